@@ -411,6 +411,7 @@ using Embedder = std::function<Result<Vectors>(const Texts& texts)>;
 class Database {
   public:
     static Result<Database> open(const std::string& path, const OpenOptions& options = {}) {
+        if (has_zero(path)) return zero_byte("path");
         grape_open_options raw = GRAPE_OPEN_OPTIONS_INIT;
         if (!options.create_if_missing) raw.flags |= GRAPE_OPEN_MUST_EXIST;
         if (options.in_memory) raw.flags |= GRAPE_OPEN_IN_MEMORY;
@@ -448,6 +449,8 @@ class Database {
     }
     // Copies the open database to a new directory (docs/backup.md).
     Status backup(const std::string& path, const BackupOptions& options = {}) const {
+        if (has_zero(path)) return zero_byte("path");
+        if (has_zero(options.collection)) return zero_byte("collection");
         grape_backup_options raw = GRAPE_BACKUP_OPTIONS_INIT;
         if (!options.collection.empty()) raw.collection = options.collection.c_str();
         if (options.progress) {
@@ -465,11 +468,13 @@ class Database {
     // `flags` is 0 or `if_not_exists`: succeed if the collection exists with the same parameters.
     Status create_collection(const std::string& name, std::uint32_t dim, Distance distance,
                              std::uint32_t flags = 0) {
+        if (has_zero(name)) return zero_byte("name");
         Failure failure;
         return failure.status(grape_create_collection(
             db_, name.c_str(), dim, static_cast<std::int32_t>(distance), flags, failure.out()));
     }
     Status delete_collection(const std::string& name) {
+        if (has_zero(name)) return zero_byte("name");
         Failure failure;
         return failure.status(grape_delete_collection(db_, name.c_str(), failure.out()));
     }
@@ -477,6 +482,7 @@ class Database {
     // each id. `payloads` is empty or contains a JSON object for each id.
     Status upsert(const std::string& collection, Slice<std::uint64_t> ids, Slice<float> vectors,
                   std::uint32_t dim, const std::vector<std::string>& payloads = {}) {
+        if (has_zero(collection)) return zero_byte("collection");
         if (dim == 0 || vectors.size() / dim != ids.size() || vectors.size() % dim != 0) {
             return invalid("vectors: expected `dim` floats for each id");
         }
@@ -484,7 +490,10 @@ class Database {
             return invalid("payloads: expected none, or one for each id");
         }
         std::vector<const char*> texts;
-        for (const std::string& payload : payloads) texts.push_back(payload.c_str());
+        for (const std::string& payload : payloads) {
+            if (has_zero(payload)) return zero_byte("payloads");
+            texts.push_back(payload.c_str());
+        }
         Failure failure;
         return failure.status(grape_upsert(db_, collection.c_str(), ids.data(), vectors.data(),
                                            ids.size(), dim, texts.empty() ? nullptr : texts.data(),
@@ -493,6 +502,7 @@ class Database {
     // Returns the points that are nearest to `vector`, nearest first.
     Result<std::vector<Hit>> search(const std::string& collection, Slice<float> vector,
                                     const SearchOptions& options = {}) const {
+        if (has_zero(collection)) return zero_byte("collection");
         // The library rejects larger limits, so do not allocate memory for them.
         const bool allowed = options.limit > 0 && options.limit <= kLimitMax;
         std::vector<std::uint64_t> ids(allowed ? options.limit : 1);
@@ -522,6 +532,7 @@ class Database {
     }
     // Returns the payload of a point as a JSON object.
     Result<std::string> get(const std::string& collection, std::uint64_t id) const {
+        if (has_zero(collection)) return zero_byte("collection");
         Failure failure;
         Buffer payload;
         if (grape_get(db_, collection.c_str(), id, payload.out(), failure.out()) < 0) {
@@ -531,12 +542,14 @@ class Database {
     }
     // Ids that do not exist are ignored.
     Status delete_points(const std::string& collection, Slice<std::uint64_t> ids) {
+        if (has_zero(collection)) return zero_byte("collection");
         Failure failure;
         return failure.status(
             grape_delete(db_, collection.c_str(), ids.data(), ids.size(), failure.out()));
     }
     // Counts the points that match the filter.
     Result<std::uint64_t> count(const std::string& collection, const Filter& filter = {}) const {
+        if (has_zero(collection)) return zero_byte("collection");
         Failure failure;
         std::uint64_t count = 0;
         if (grape_count(db_, collection.c_str(), filter.json().c_str(), &count, failure.out()) <
@@ -576,6 +589,7 @@ class Database {
     // Registers the function that computes the vectors of a model. Requests can then contain
     // {"text": "...", "model": "..."} instead of a vector (docs/embeddings.md).
     Status register_embedder(const std::string& model, Embedder embedder) {
+        if (has_zero(model)) return zero_byte("model");
         if (!embedder) return invalid("embedder: must not be empty");
         Failure failure;
         return failure.status(grape_register_embedder(
@@ -674,6 +688,11 @@ class Database {
     }
 
     static Error invalid(const char* message) { return Error{GRAPE_E_INVALID, message}; }
+    // The C functions would read such a string only up to that byte.
+    static bool has_zero(const std::string& text) { return text.find('\0') != std::string::npos; }
+    static Error zero_byte(const std::string& field) {
+        return Error{GRAPE_E_INVALID, field + ": must not contain a zero byte"};
+    }
 
     // Splits a JSON array of objects, one for each hit.
     static void split_payloads(std::string_view json, std::vector<Hit>& hits) {

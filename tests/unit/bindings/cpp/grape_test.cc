@@ -42,6 +42,21 @@ TEST(GrapeHpp, finds_the_nearest_points) {
     EXPECT_TRUE(db.close());
 }
 
+TEST(GrapeHpp, refuses_names_with_a_zero_byte) {
+    grape::Database db = open_memory();
+    ASSERT_TRUE(db.create_collection("a", 1, grape::Distance::dot));
+    const std::string name("a\0b", 3);
+    for (const grape::Error& error :
+         {db.upsert(name, {1}, {1}, 1).error(), db.search(name, {1}, 1).error(),
+          db.get(name, 1).error(), db.count(name).error(), db.delete_points(name, {1}).error(),
+          db.delete_collection(name).error(),
+          db.create_collection(name, 1, grape::Distance::dot).error(), db.backup(name).error(),
+          grape::Database::open(name).error()}) {
+        EXPECT_TRUE(error.message.find("zero byte") != std::string::npos) << error.message;
+    }
+    EXPECT_EQ(db.count("a").value(), 0u);
+}
+
 TEST(GrapeHpp, embedders_turn_texts_into_vectors) {
     grape::Database db = open_memory();
     ASSERT_TRUE(db.create_collection("notes", 2, grape::Distance::dot));
