@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "capi/guard.h"
+#include "core/base/fork.h"
 
 namespace grape::capi {
 namespace {
@@ -170,7 +171,7 @@ Result<Call> Call::enter(const grape_db* handle) {
         if ((word & kCalls) == kCalls) return Status::make_limit("db: too many concurrent calls");
     } while (!slot.word.compare_exchange_weak(word, word + 1, std::memory_order_acq_rel));
     Call call(ticket.slot);
-    if (slot.open->process != getpid()) {
+    if (slot.open->process != base::process_id()) {
         return Status::make_forked("db: opened by process ", slot.open->process,
                                    " before fork(); open the database again in this process");
     }

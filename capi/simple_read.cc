@@ -98,6 +98,8 @@ Status Search::run(shared::Runner& runner) {
     if (with_payloads) request.with_payload.kind = request::WithPayload::Kind::all;
     GRAPE_ASSIGN(const reply::QueryReply reply,
                  capi::run<reply::QueryReply>(runner, std::move(request)));
+    ids.reserve(reply.points.size());
+    scores.reserve(reply.points.size());
     for (const reply::ScoredPoint& hit : reply.points) {
         if (hit.point.id.kind() != payload::IdKind::number) {
             return Status::make_unsupported("ids: the id of point ", hit.point.id.to_string(),

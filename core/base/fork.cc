@@ -19,6 +19,7 @@ constexpr size_t kDescriptors = 1u << 20;
 constexpr size_t kWordBits = 32;
 constinit std::atomic<uint32_t> words[kDescriptors / kWordBits] = {};
 constinit std::atomic<size_t> words_used = 0;
+constinit std::atomic<int> known_process = 0;  // 0: not known yet
 
 // Runs in the child before fork() returns, so it may only call async-signal-safe functions.
 void replace_descriptors() {
@@ -33,6 +34,14 @@ void replace_descriptors() {
 }
 
 }  // namespace
+
+int process_id() {
+    if (const int known = known_process.load(std::memory_order_relaxed); known != 0) return known;
+    static const int registered = ::pthread_atfork(nullptr, nullptr, [] { known_process = 0; });
+    const int process = ::getpid();
+    if (registered == 0) known_process = process;
+    return process;
+}
 
 void keep_from_children(int descriptor) {
     static const int registered = ::pthread_atfork(nullptr, nullptr, replace_descriptors);

@@ -8,6 +8,9 @@
 
 namespace grape::base {
 
+// Like getpid(), but without a system call after the first use in a process.
+int process_id();
+
 void keep_from_children(int descriptor);
 // Call it before the descriptor is closed, because another file may get its number.
 void forget_descriptor(int descriptor);

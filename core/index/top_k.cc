@@ -12,6 +12,7 @@ void TopK::offer(Candidate candidate) {
         std::pop_heap(heap_.begin(), heap_.end(), less);
         heap_.back() = candidate;
     } else {
+        if (heap_.empty()) heap_.reserve(std::min<size_t>(k_, 128));
         heap_.push_back(candidate);
     }
     std::push_heap(heap_.begin(), heap_.end(), less);

@@ -118,7 +118,10 @@ bool is_inside(float value, Range range) {
 // This loop and the one in has_length() have no branches, so that the compiler can vectorise them.
 bool all_inside(std::span<const float> values, Range range) {
     int outside = 0;
-    for (const float value : values) outside |= !is_inside(value, range);
+    for (const float value : values) {
+        outside |= !(value >= range.low);
+        outside |= !(value <= range.high);
+    }
     return outside == 0;
 }
 

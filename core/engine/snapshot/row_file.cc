@@ -205,13 +205,17 @@ std::shared_ptr<const RowFiles> RowFiles::make(std::vector<std::shared_ptr<const
     return out;
 }
 
-const uint8_t* RowFiles::record(uint32_t row) const {
+const uint8_t* RowFiles::record_address(uint32_t row) const {
     const uint32_t number = row / kRowChunk;
     if (number >= parts_.size() || parts_[number].chunk == nullptr) return nullptr;
     const Part& part = parts_[number];
     if (row % kRowChunk >= part.chunk->rows) return nullptr;
-    const uint8_t* found = part.chunk->records + (row % kRowChunk) * part.record_bytes;
-    return found[0] == 0 ? nullptr : found;
+    return part.chunk->records + (row % kRowChunk) * part.record_bytes;
+}
+
+const uint8_t* RowFiles::record(uint32_t row) const {
+    const uint8_t* const found = record_address(row);
+    return found == nullptr || found[0] == 0 ? nullptr : found;
 }
 
 bool RowFiles::alive(uint32_t row) const {

@@ -62,6 +62,8 @@ class RowFiles final : public RowBase {
     uint64_t version(uint32_t row) const override;
     uint64_t payload_version(uint32_t row) const override;
     Location location(uint32_t row, uint32_t vector) const override;
+    // Starts to load the record of a row into the CPU's cache.
+    void prefetch(uint32_t row) const { __builtin_prefetch(record_address(row)); }
     const std::vector<std::shared_ptr<const RowFile>>& files() const { return files_; }
 
   private:
@@ -72,6 +74,8 @@ class RowFiles final : public RowBase {
         std::shared_ptr<const std::vector<size_t>> locations_at;
     };
     const uint8_t* record(uint32_t row) const;  // null if the row is deleted or in no file
+    // Like record(), but also for deleted rows.
+    const uint8_t* record_address(uint32_t row) const;
     std::vector<std::shared_ptr<const RowFile>> files_;
     std::vector<Part> parts_;  // by number of the chunk
     uint32_t high_ = 0;
