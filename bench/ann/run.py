@@ -1,19 +1,25 @@
 #!/usr/bin/env python3
 """Compares Grape with other nearest-neighbour libraries: recall, speed, build time and memory.
 
-usage: run.py --library FILE --sets fashion,lsi,sift200,gloss --out FILE.json
+usage: run.py --library FILE --out FILE.json [--sets fashion,lsi] [--peers scann,hnswlib] [--rows N]
 
-Every engine gets the same f32 arrays. Searches use one thread. Other engines answer all queries in
-one batch call. Grape is measured with one C call per query and, separately, with one batch request.
+Writes the results to FILE.json and a chart to FILE.svg, and prints Markdown tables.
 
-Each engine is measured with several values of `ef`, called `effort` in the results. To compare
-speed at a given recall, `ef` is chosen on the first half of the queries and measured on the second
-half. QPS is the median of three rounds, in which the engines take turns. The summary of each data
-set also contains Grape's recall with default settings, and the speed of the other engines at that
-recall. The run fails if an engine is not installed.
+Every engine gets the same f32 arrays. Builds use all cores and searches use one thread; both are
+measured in CPU time. Other engines answer the queries in batches. Grape is measured with one C call
+per query and, separately, with one batch request.
+
+Each engine is measured with several search settings, called `effort` in the results. Efforts are
+chosen on the first half of the queries and measured on the second half. QPS is the median of three
+rounds, in which the engines take turns. The summary of each data set also contains Grape's recall
+with default settings, the speed of the other engines at that recall, and Grape's wall-clock speed
+with one and two threads. An engine that cannot run on this machine is reported as skipped.
 """
 
 import argparse
+import concurrent.futures
+import ctypes
+import importlib.metadata
 import json
 import os
 import resource
@@ -21,12 +27,24 @@ import statistics
 import sys
 import time
 
+# Idle worker threads must not spin, because their CPU time would count for the measured engine.
+# The libraries read these variables when they are loaded.
+os.environ.update(OMP_WAIT_POLICY="passive", OPENBLAS_NUM_THREADS="1")
+
+import chart
 import peers
 import sets
 
 K = 10
 ROUNDS = 3
 TARGETS = (0.95, 0.99)
+RECALL_MAX = 0.997  # leaves a margin, so that the second half of the queries also reaches 0.99
+RECALL_GAIN_MIN = 0.0005
+THREAD_SECONDS = 0.5
+
+
+def say(message):
+    print(message, file=sys.stderr, flush=True)
 
 
 def cpu_seconds():
@@ -35,115 +53,229 @@ def cpu_seconds():
 
 
 def resident_bytes():
+    libc = ctypes.CDLL(None)
+    if hasattr(libc, "malloc_trim"):
+        libc.malloc_trim(0)  # Freed memory must not count for any engine.
     with open("/proc/self/statm", encoding="ascii") as file:
         return int(file.read().split()[1]) * os.sysconf("SC_PAGE_SIZE")
 
 
-def ways(peer):
-    """Returns the (name, function) pairs to measure. Grape has two: single and batch searches."""
-    if hasattr(peer, "single"):
-        return [(peer.name, peer.single), (peer.name + "-batch", peer.batch)]
-    return [(peer.name, peer.batch)]
+class Engine:
+    """A built index and one of its search functions. Grape has two: single and batch."""
+
+    def __init__(self, peer, search, vectors, costs):
+        self.peer, self.search, self.vectors, self.costs = peer, search, vectors, costs
+
+    def run(self, queries, truth, effort):
+        """Returns (recall, QPS)."""
+        prepared = peers.prepared(self.peer, queries, K, effort)
+        start = time.process_time()
+        found = self.search(prepared, K, effort)
+        seconds = time.process_time() - start
+        if hasattr(self.peer, "ids"):
+            found = self.peer.ids(found, K)
+        return sets.recall(self.vectors, queries, truth, found), len(queries) / seconds
+
+    def choose_efforts(self, queries, truth):
+        """Returns a list of efforts. A sweep ends at a recall above RECALL_MAX. If the engine has
+        several sweeps, each also ends when recall levels off, and only the Pareto front is kept."""
+        several, tried = len(self.peer.sweeps) > 1, {}
+        for sweep in self.peer.sweeps:
+            previous = 0
+            for effort in sweep:
+                recall, _ = tried[effort] = self.run(queries, truth, effort)
+                if recall > RECALL_MAX or (several and recall - previous < RECALL_GAIN_MIN):
+                    break
+                previous = recall
+        if not several:
+            return list(tried)
+        front, best = [], 0
+        for effort, (recall, _) in sorted(tried.items(), key=lambda item: -item[1][1]):
+            if best < recall and best <= RECALL_MAX:
+                front.append(effort)
+                best = recall
+        return front
 
 
-def build(kind, vectors, distance):
+def build(name, vectors, distance):
+    """Builds an index and returns {name in the results: Engine}."""
+    kind = peers.load(name)
     before, cpu = resident_bytes(), cpu_seconds()
     peer = kind(vectors.shape[1], distance)
     peer.build(vectors)
-    return peer, {"build_cpu_s": round(cpu_seconds() - cpu, 2),
-                  "memory_bytes": max(0, resident_bytes() - before)}
+    costs = {"build_cpu_s": round(cpu_seconds() - cpu, 2),
+             "memory_bytes": max(0, resident_bytes() - before)}
+    batch = Engine(peer, peer.batch, vectors, costs)
+    if hasattr(peer, "single"):
+        return {name: Engine(peer, peer.single, vectors, costs), name + "-batch": batch}
+    return {name: batch}
 
 
-def measure(built, vectors, queries, truth):
-    """Returns {(name, effort): (recall on the first half of the queries, recall on the second half,
-    QPS on the second half)}."""
+def measure(engines, queries, truth):
+    """Returns {name: {effort: (recall, QPS)}} for the second half of the queries."""
     half = len(queries) // 2
-    recalls, speeds = {}, {}
-    for turn in range(ROUNDS):
-        for peer, _ in built:
-            for name, search in ways(peer):
-                for effort in peer.efforts:
-                    key = (name, effort)
-                    if turn == 0:
-                        first = search(queries[:half], K, effort)
-                        recalls[key] = [sets.recall(vectors, queries[:half], truth[:half], first)]
-                    start = time.process_time()
-                    found = search(queries[half:], K, effort)
-                    seconds = time.process_time() - start
-                    speeds.setdefault(key, []).append((len(queries) - half) / seconds)
-                    if turn == 0:
-                        recalls[key].append(
-                            sets.recall(vectors, queries[half:], truth[half:], found))
-    return {key: (*recalls[key], statistics.median(speeds[key])) for key in recalls}
+    chosen = {name: engine.choose_efforts(queries[:half], truth[:half])
+              for name, engine in engines.items()}
+    chosen["grape"].append(engines["grape"].peer.default_effort)
+    runs = {}
+    for _ in range(ROUNDS):
+        for name, engine in engines.items():
+            # Warms up the CPU caches, which contain the data of the previous engine.
+            engine.run(queries[half:], truth[half:], chosen[name][0])
+            for effort in chosen[name]:
+                runs.setdefault((name, effort), []).append(
+                    engine.run(queries[half:], truth[half:], effort))
+    return {name: {effort: tuple(map(statistics.median, zip(*runs[name, effort])))
+                   for effort in efforts} for name, efforts in chosen.items()}
+
+
+def speed_by_threads(grape, queries):
+    """Returns {threads: wall-clock QPS} at the default `ef`. Each thread has its own share of the
+    queries. The threads run in parallel, because ctypes releases the interpreter lock."""
+    def search_until(end, part):
+        count = 0
+        while time.perf_counter() < end:
+            count += len(grape.single(part, K, grape.default_effort))
+        return count
+
+    speeds = {1: [], 2: []}
+    for threads in ROUNDS * list(speeds):
+        parts = [queries[first::threads].copy() for first in range(threads)]
+        with concurrent.futures.ThreadPoolExecutor(threads) as pool:
+            start = time.perf_counter()
+            count = sum(pool.map(search_until, threads * [start + THREAD_SECONDS], parts))
+            speeds[threads].append(count / (time.perf_counter() - start))
+    return {str(threads): round(statistics.median(qps), 1) for threads, qps in speeds.items()}
 
 
 def speed_at(points, target):
-    """Returns the QPS at the recall `target`, interpolated between the two nearest efforts, which
-    are chosen on the first half of the queries. Returns None if no effort reaches the target."""
-    points = sorted(points)
-    above = next((i for i, point in enumerate(points) if point[0] >= target), None)
-    if above is None:
+    """Returns the QPS at the recall `target`, interpolated between the fastest (recall, QPS) point
+    that reaches it and the nearest faster point. Returns None if no point reaches the target."""
+    above = [(qps, recall) for recall, qps in points if recall >= target]
+    if not above:
         return None
-    if above == 0:
-        return points[0][2]
-    (_, low, low_speed), (_, high, high_speed) = points[above - 1], points[above]
-    if high <= low:
-        return high_speed
-    part = min(1.0, max(0.0, (target - low) / (high - low)))
-    return low_speed + part * (high_speed - low_speed)
+    high_speed, high = max(above)
+    below = [(recall, qps) for recall, qps in points if qps > high_speed]
+    if not below:
+        return round(high_speed, 1)
+    low, low_speed = max(below)
+    return round(low_speed + (target - low) / (high - low) * (high_speed - low_speed), 1)
 
 
-def at_default(measured, built):
-    """Returns Grape's recall and QPS with default settings, and the QPS of its peers at that
-    recall."""
-    _, found, speed = measured[peers.Grape.name, peers.Grape.default_effort]
-    others = {peer.name: speed_at([measured[peer.name, effort] for effort in peer.efforts], found)
-              for peer, _ in built if not isinstance(peer, peers.Grape)}
-    return {"recall": round(found, 5), "qps": round(speed, 1),
-            "qps_of_others": {name: qps and round(qps, 1) for name, qps in others.items()}}
-
-
-def run_set(name, arguments):
-    vectors, queries, distance = sets.load(arguments.folder, name, arguments.queries)
+def run_set(name, others, arguments):
+    vectors, queries, distance = sets.load(arguments.folder, name, arguments.rows,
+                                           arguments.queries)
     truth = sets.furthest_true(vectors, queries, K)
-    built = [build(kind, vectors, distance) for kind in peers.ALL]
-    measured = measure(built, vectors, queries, truth)
-    rows, at = [], {}
-    for peer, facts in built:
-        for way, _ in ways(peer):
-            points = {effort: measured[way, effort] for effort in peer.efforts}
-            rows += [{"set": name, "engine": way, "effort": effort, "threads": 1,
-                      "recall": round(point[1], 5), "qps": round(point[2], 1), **facts}
-                     for effort, point in points.items()]
-            at[way] = {str(target): speed_at(points.values(), target) for target in TARGETS}
-        peer.close()
-    return rows, {"set": name, "qps_at": at, "default": at_default(measured, built)}
+    engines = {}
+    try:
+        for engine in ("grape", *others):
+            say(f"{name}: building {engine}")
+            engines.update(build(engine, vectors, distance))
+        say(f"{name}: searching")
+        grape = engines["grape"].peer
+        measured = measure(engines, queries, truth)
+        by_threads = speed_by_threads(grape, queries)
+    finally:
+        for peer in {engine.peer for engine in engines.values()}:
+            peer.close()
+    recall, qps = measured["grape"].pop(grape.default_effort)
+    rows = [{"set": name, "engine": engine, "effort": effort, "threads": 1,
+             "recall": round(point[0], 5), "qps": round(point[1], 1), **engines[engine].costs}
+            for engine, points in measured.items() for effort, point in points.items()]
+    return rows, {
+        "set": name, "vectors": len(vectors), "dim": vectors.shape[1],
+        "qps_at": {engine: {str(target): speed_at(points.values(), target) for target in TARGETS}
+                   for engine, points in measured.items()},
+        "build_cpu_s": {engine: engines[engine].costs["build_cpu_s"] for engine in engines},
+        "default": {"recall": round(recall, 5), "qps": round(qps, 1),
+                    "wall_qps_by_threads": by_threads,
+                    "qps_of_others": {engine: speed_at(measured[engine].values(), recall)
+                                      for engine in others}}}
 
 
-def main():
+def thousands(qps):
+    return "-" if qps is None else f"{qps / 1000:.1f}k"
+
+
+def print_table(header, rows):
+    for row in (header, ["---"] + ["---:"] * (len(header) - 1), *rows):
+        print("| " + " | ".join(row) + " |")
+    print()
+
+
+def print_tables(result):
+    def cell(summary, engine):
+        speeds = " / ".join(map(thousands, summary["qps_at"][engine].values()))
+        return f"{speeds}; {summary['build_cpu_s'][engine]:.1f}"
+
+    def default_cells(default):
+        one, two = default["wall_qps_by_threads"].values()
+        return f"{default['recall']:.3f}", thousands(one), thousands(two), f"{two / one:.2f}"
+
+    summaries = result["summary"]
+    title = f"QPS at recall {' / '.join(map(str, TARGETS))}; build CPU seconds"
+    print_table([title, *(summary["set"] for summary in summaries)],
+                [[engine, *(cell(summary, engine) for summary in summaries)]
+                 for engine in summaries[0]["qps_at"]])
+    print_table(["Grape, default `ef`", "recall", "QPS, 1 thread", "QPS, 2 threads", "ratio"],
+                [[summary["set"], *default_cells(summary["default"])] for summary in summaries])
+    for engine, reason in result["skipped"].items():
+        print(f"**Skipped: {engine}** ({reason})\n")
+
+
+def names_from(allowed):
+    """Returns a parser for a list of names that are separated by commas."""
+    def parse(text):
+        names = list(dict.fromkeys(filter(None, text.split(","))))
+        for name in names:
+            if name not in allowed:
+                raise argparse.ArgumentTypeError(
+                    f"{name} is unknown (allowed: {', '.join(allowed)})")
+        return names
+    return parse
+
+
+def parse_arguments():
     parser = argparse.ArgumentParser(
         description="Compares Grape with other nearest-neighbour libraries.")
     parser.add_argument("--library", dest="shared_object", required=True,
                         help="path of libann_grape.so")
-    parser.add_argument("--sets", default=",".join(sets.FILES),
+    parser.add_argument("--sets", type=names_from(sets.FILES), default=",".join(sets.FILES),
                         help="data sets, separated by commas (default: %(default)s)")
+    parser.add_argument("--peers", type=names_from(peers.OTHERS),
+                        default=",".join(peers.OTHERS),
+                        help="engines besides Grape, separated by commas (default: %(default)s)")
+    parser.add_argument("--rows", type=int,
+                        help="maximum number of vectors per data set (default: all)")
     parser.add_argument("--out", required=True, help="file for the results, in JSON")
     parser.add_argument("--folder", default="../shared/data", help="directory with the data sets")
     parser.add_argument("--queries", type=int, default=2000,
                         help="maximum number of queries per data set (default: %(default)s)")
     arguments = parser.parse_args()
-    unknown = [name for name in arguments.sets.split(",") if name not in sets.FILES]
-    if unknown:
-        parser.error(f"unknown data set: {unknown[0]}")
-    peers.Grape.shared_object = arguments.shared_object
-    result = {"rows": [], "summary": []}
-    for name in arguments.sets.split(","):
-        rows, summary = run_set(name, arguments)
+    if not arguments.sets:
+        parser.error("argument --sets: at least one data set is required")
+    return arguments
+
+
+def main():
+    arguments = parse_arguments()
+    peers.load("grape").shared_object = arguments.shared_object
+    result = {"versions": {}, "skipped": {}, "rows": [], "summary": []}
+    for name in arguments.peers:
+        if reason := peers.failure(name):
+            say(f"skipping {name}: {reason}")
+            result["skipped"][name] = reason
+        else:
+            package = peers.load(name).package
+            result["versions"][name] = f"{package} {importlib.metadata.version(package)}"
+    for name in arguments.sets:
+        rows, summary = run_set(name, list(result["versions"]), arguments)
         result["rows"] += rows
         result["summary"].append(summary)
-        print(json.dumps(summary), file=sys.stderr, flush=True)
         with open(arguments.out, "w", encoding="utf-8") as file:
             json.dump(result, file, indent=1)
+        chart.write(result, os.path.splitext(arguments.out)[0] + ".svg")
+    print_tables(result)
     return 0
 
 

@@ -24,10 +24,10 @@ def load_array(path, normalised):
     return numpy.ascontiguousarray(array)
 
 
-def load(folder, name, queries_max):
-    """Returns (vectors, queries, distance)."""
+def load(folder, name, rows_max, queries_max):
+    """Returns (vectors, queries, distance). A maximum of None means all rows."""
     base, queries, distance, normalised = FILES[name]
-    return (load_array(os.path.join(folder, base), normalised),
+    return (load_array(os.path.join(folder, base), normalised)[:rows_max],
             load_array(os.path.join(folder, queries), normalised)[:queries_max], distance)
 
 
@@ -53,10 +53,10 @@ def furthest_true(vectors, queries, k):
 
 def recall(vectors, queries, truth, ids):
     """Returns the recall. A result is correct if it is at most as far away as the true k-th nearest
-    vector, with a relative tolerance of 1e-5."""
+    vector, with a relative tolerance of 1e-5. Invalid and repeated ids count as misses."""
     right = 0
     for query, limit, found in zip(queries, truth, ids):
-        found = found[found < len(vectors)].astype(numpy.int64)
+        found = numpy.unique(found[(found >= 0) & (found < len(vectors))]).astype(numpy.int64)
         # A relative tolerance of 1e-5 for a distance is 2e-5 for its square.
         right += int((squared(vectors[found], query) <= limit * (1 + 2e-5)).sum())
     return right / ids.size

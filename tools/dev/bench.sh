@@ -17,16 +17,16 @@ peer_folder() {
 }
 
 install_ann_peers() {
-    "$1/bin/pip" install --quiet numpy pybind11 setuptools wheel &&
+    "$1/bin/pip" install --quiet -c bench/ann/requirements.txt numpy pybind11 setuptools wheel &&
         CFLAGS="-O3 -march=native" CXXFLAGS="-O3 -march=native" "$1/bin/pip" install --quiet \
-            --no-binary hnswlib --no-build-isolation hnswlib
+            --no-binary hnswlib --no-build-isolation -r bench/ann/requirements.txt
 }
 
 install_engine_peers() {
     "$1/bin/pip" install --quiet -r bench/engine/requirements.txt
 }
 
-# `./dev bench ann --sets fashion,lsi --out FILE.json`
+# `./dev bench ann --sets fashion,lsi --peers symphonyqg,hnswlib --rows 50000 --out FILE.json`
 bench_ann() {
     local python
     python=$(peer_folder peers install_ann_peers)

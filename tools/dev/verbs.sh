@@ -16,7 +16,7 @@ usage: ./dev COMMAND [OPTION...]
                        options as `test`
   bench [NAME] [-- OPTION...]
                        build and run all benchmarks in bench/, or the one called NAME
-  bench ann --sets fashion,lsi,sift200,gloss --out FILE.json
+  bench ann --out FILE.json [--sets fashion,lsi,sift200,gloss] [--peers symphonyqg,hnswlib]
                        compare with other libraries: recall, speed, build time, memory
   bench engine --out FILE.json
                        compare with other embedded databases: import, upserts, reads,

@@ -9,14 +9,16 @@ import time
 
 import numpy
 
+import peers
+
 COSINE, EUCLID = 1, 3
 ROWS_AT_ONCE = 10_000
 
 
-class Grape:
-    name = "grape"
+class Peer:
+    package = None
     default_effort = 0  # default `ef`; single searches use grape_search()
-    efforts = (default_effort, 10, 14, 20, 28, 40, 56, 80, 112, 160, 224)
+    sweeps = (peers.EF_VALUES,)
     shared_object = None  # path, set by run.py
 
     def __init__(self, dim, distance):
@@ -34,6 +36,11 @@ class Grape:
         if status != 0:
             raise RuntimeError(f"{name}: status {status}")
 
+    def request(self, message):
+        reply = ctypes.create_string_buffer(1 << 20)
+        self.call("bench_request", json.dumps(message).encode(), reply, ctypes.c_size_t(len(reply)))
+        return json.loads(reply.value)
+
     def build(self, vectors):
         ids = numpy.arange(len(vectors), dtype=numpy.uint64)
         for first in range(0, len(vectors), ROWS_AT_ONCE):
@@ -41,16 +48,15 @@ class Grape:
             self.call("ann_add", ids[first:].ctypes.data_as(ctypes.c_void_p),
                       part.ctypes.data_as(ctypes.c_void_p), ctypes.c_size_t(len(part)),
                       ctypes.c_uint32(self.dim))
+        self.request({"optimize": {}})
         self.wait()
 
     def wait(self, seconds_max=1800):
         """Waits until no background work is pending for the collection."""
-        request = json.dumps({"get_collection": {"collection_name": "ann"}}).encode()
-        reply = ctypes.create_string_buffer(1 << 20)
         end = time.monotonic() + seconds_max
         while time.monotonic() < end:
-            self.call("bench_request", request, reply, ctypes.c_size_t(len(reply)))
-            if json.loads(reply.value)["result"]["status"] == "green":
+            reply = self.request({"get_collection": {"collection_name": "ann"}})
+            if reply["result"]["status"] == "green":
                 return
             time.sleep(0.2)
         raise RuntimeError("the collection did not become green")

@@ -2,18 +2,19 @@
 
 import hnswlib
 
+import peers
 
-class Hnswlib:
-    name = "hnswlib"
-    efforts = (10, 14, 20, 28, 40, 56, 80, 112, 160, 224, 320)
+
+class Peer:
+    package = "hnswlib"
+    sweeps = (peers.EF_VALUES,)
 
     def __init__(self, dim, distance):
-        self.index = hnswlib.Index(space="cosine" if distance == "Cosine" else "l2", dim=dim)
-        self.index.set_num_threads(1)
+        self.index = hnswlib.Index(space="ip" if distance == "Cosine" else "l2", dim=dim)
 
     def build(self, vectors):
         self.index.init_index(max_elements=len(vectors), M=16, ef_construction=200)
-        self.index.add_items(vectors, num_threads=1)
+        self.index.add_items(vectors, num_threads=peers.CORES)
 
     def batch(self, queries, k, effort):
         self.index.set_ef(effort)
