@@ -6,6 +6,7 @@
 #include <cmath>
 #include <cstring>
 #include <memory>
+#include <random>
 
 #include "core/vector/convert.h"
 
@@ -75,14 +76,27 @@ void normalise(Matrix& matrix) {
     }
 }
 
+// Appends copies with Gaussian noise of deviation 12, clipped to the range of a byte.
+void add_noisy_copies(Matrix& matrix, size_t copies) {
+    std::mt19937_64 random(1);
+    std::normal_distribution<float> noise(0, 12);
+    const size_t size = matrix.values.size();
+    matrix.values.resize(size * (copies + 1));
+    for (size_t i = size; i < matrix.values.size(); ++i) {
+        matrix.values[i] = std::clamp(matrix.values[i % size] + noise(random), 0.0F, 255.0F);
+    }
+}
+
 struct Files {
     const char *name, *base, *queries, *distance;
     bool scaled;  // rows were scaled to the full integer range: normalise them
+    size_t noisy_copies = 0;
 };
 constexpr Files kFiles[] = {
     {"fashion", "fashion-train.npy.gz", "fashion-test.npy.gz", "Euclid", false},
     {"lsi", "lsi100-base-f16.npy", "lsi100-query.npy", "Cosine", false},
     {"sift200", "sift128-base-200k-u8.npy", "sift128-query-5k-u8.npy", "Euclid", false},
+    {"sift1000", "sift128-base-200k-u8.npy", "sift128-query-5k-u8.npy", "Euclid", false, 4},
     {"gloss", "gloss384-base-i8.npy", "gloss384-query-i8.npy", "Cosine", true},
 };
 
@@ -118,6 +132,7 @@ Result<Dataset> load_dataset(const std::string& folder, const std::string& name)
         Dataset out{name, files.distance, {}, {}};
         GRAPE_ASSIGN(out.base, load_npy(folder + "/" + files.base));
         GRAPE_ASSIGN(out.queries, load_npy(folder + "/" + files.queries));
+        add_noisy_copies(out.base, files.noisy_copies);
         if (files.scaled) {
             normalise(out.base);
             normalise(out.queries);

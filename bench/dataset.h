@@ -27,7 +27,8 @@ struct Dataset {
 // Loads a two-dimensional .npy file with elements of type f32, f16, u8 or i8, gzipped or not.
 base::Result<Matrix> load_npy(const std::string& path);
 
-// Loads the data set `name` (fashion, lsi, sift200 or gloss) from `folder`.
+// Loads the data set `name` (fashion, lsi, sift200 or gloss) from `folder`. The set sift1000
+// consists of sift200 and four copies with noise.
 base::Result<Dataset> load_dataset(const std::string& folder, const std::string& name);
 
 }  // namespace grape::bench

@@ -23,6 +23,12 @@ executable('graph_check', 'graph_check.cc',
   include_directories: root_inc,
   implicit_include_directories: false,
 )
+executable('recall_check', 'recall_check.cc',
+  link_with: bench_support,
+  dependencies: [grape_dep, base_dep, dependency('threads')],
+  include_directories: root_inc,
+  implicit_include_directories: false,
+)
 executable('collections', 'collections.cc',
   dependencies: [grape_dep, dependency('threads')],
   include_directories: root_inc,

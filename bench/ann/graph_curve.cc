@@ -3,10 +3,10 @@
 //
 //   usage: graph_curve SET [--folder DIR] [--rows N] [--queries N] [--threads N] [--ef N]...
 //                      [--build-ef N] [--in-links N] [--self N] [--unindexed N] [--packing N]
-//                      [--neighbours 0]
+//                      [--block-bytes N] [--seed N]
 //
-// --packing is a value of vector::Packing (core/vector/packing.h). --neighbours 0 stores no codes
-// of neighbours.
+// --packing is a value of vector::Packing (core/vector/packing.h). --block-bytes limits the size of
+// a node; 0 selects the compact layout. --ef 0 is the default of the graph.
 #include <ctime>
 
 #include <algorithm>
@@ -19,8 +19,9 @@
 #include "bench/dataset.h"
 #include "core/index/flat_search.h"
 #include "core/index/graph/connect.h"
+#include "core/index/graph/graph_builder.h"
 #include "core/index/graph/graph_search.h"
-#include "core/index/graph/unindexed_search.h"
+#include "core/index/unindexed/unindexed_search.h"
 #include "core/index/vector_memory_segment.h"
 #include "core/vector/convert.h"
 #include "storage/disk.h"
@@ -123,6 +124,8 @@ std::shared_ptr<index::graph::GraphSegment> build(const Work& work, const Argume
                 1e6 * seconds / static_cast<double>(entries.size()),
                 static_cast<double>(distances) / static_cast<double>(entries.size()),
                 static_cast<double>(links) / static_cast<double>(entries.size()));
+    std::printf("  codes of neighbours: %u bits x %u dimensions; default ef %u\n",
+                graph.neighbours.bits, graph.neighbours.dims(graph.shape), graph.defaults.ef);
     static const auto blobs = storage::make_memory_blob_store();
     auto writer = blobs->create(1, storage::BlobKind::vectors);
     const auto location = index::graph::write_graph_section(**writer, graph);
@@ -217,7 +220,7 @@ void search_unindexed(const Work& work, const std::shared_ptr<index::graph::Grap
     }
     const index::SegmentView view{memory, rows, {}};
     const index::FlatShape shape{work.shape.datatype, work.shape.distance, work.shape.dim};
-    index::graph::UnindexedVectors unindexed(segment);
+    index::unindexed::UnindexedVectors unindexed(segment);
     const double start = cpu_seconds();
     if (!unindexed.encode({&view, 1}).ok()) std::exit(1);
     const double encoded = cpu_seconds() - start;
@@ -272,7 +275,8 @@ Arguments parse(int count, char** words) {
         if (name == "--in-links") out.options.in_links = number;
         if (name == "--unindexed") out.unindexed = number;
         if (name == "--packing") out.options.packing = static_cast<vector::Packing>(number);
-        if (name == "--neighbours") out.options.neighbour_codes = number != 0;
+        if (name == "--block-bytes") out.options.block_bytes_max = number;
+        if (name == "--seed") out.options.seed = number;
         if (name == "--self") out.self = number;
         if (name == "--ef") out.efforts.push_back(number);
     }

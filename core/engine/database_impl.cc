@@ -3,6 +3,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "core/base/fork.h"
 #include "core/base/nomem.h"
 #include "core/engine/memory_plan.h"
 
@@ -11,7 +12,8 @@ namespace grape::engine {
 using base::Result;
 using base::Status;
 
-DatabaseImpl::DatabaseImpl(const OpenOptions& options) : options_(options), opener_(getpid()) {
+DatabaseImpl::DatabaseImpl(const OpenOptions& options)
+    : options_(options), opener_(base::process_id()) {
     services_.sizes = options.sizes;
     services_.clock = options.clock == nullptr ? &base::Clock::system() : options.clock;
     services_.logger = options.logger;
@@ -20,7 +22,7 @@ DatabaseImpl::DatabaseImpl(const OpenOptions& options) : options_(options), open
 DatabaseImpl::~DatabaseImpl() = default;
 
 bool DatabaseImpl::forked() const {
-    return getpid() != opener_;
+    return base::process_id() != opener_;
 }
 
 Result<std::unique_ptr<DatabaseImpl>> DatabaseImpl::open(const OpenOptions& options) {
@@ -107,6 +109,7 @@ Status DatabaseImpl::start() {
         });
     if (!options_.background) return {};
     graphs_->start();
+    services_.on_damaged_graph = [this](uint32_t collection) { graphs_->schedule(collection); };
     services_.on_load = [this](uint32_t collection, const snapshot::ShardState& shard) {
         background_->note(collection);
         note_graphs(collection, shard);

@@ -29,6 +29,19 @@ Result<std::vector<reply::CollectionInfo::FieldInfo>> field_infos(const read::Sh
     return out;
 }
 
+std::vector<reply::CollectionInfo::GraphInfo> graph_infos(const snapshot::Collection& collection,
+                                                          const snapshot::ShardState& state) {
+    std::vector<reply::CollectionInfo::GraphInfo> out;
+    for (uint32_t vector = 0; vector < state.vectors.size(); ++vector) {
+        if (!state.vectors[vector].graph) continue;
+        const index::graph::GraphSegment& graph = *state.vectors[vector].graph->segment;
+        out.push_back({collection.vector(vector).name,
+                       graph.neighbours().bits != 0 ? "fast" : "compact",
+                       graph.blob().identity().size_bytes, graph.defaults().ef});
+    }
+    return out;
+}
+
 }  // namespace
 
 Result<reply::CollectionInfo> collection_info(const snapshot::Services& services,
@@ -60,6 +73,7 @@ Result<reply::CollectionInfo> collection_info(const snapshot::Services& services
             if (!segment.data->in_file()) out.unflushed_vectors += segment.current();
         }
     }
+    out.graphs = graph_infos(*found->collection, state);
     out.file_bytes = state.file_vector_bytes();
     out.heap_bytes = state.heap_bytes();
     out.version = state.version.number;

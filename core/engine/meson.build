@@ -26,9 +26,9 @@ engine_lib = static_library('grape_engine', 'backup/backup.cc', 'backup/shard_co
   'write/write_points.cc', 'write/write_vectors.cc',
   cpp_args: '-DGRAPE_VERSION="@0@"'.format(meson.project_version()),
   include_directories: root_inc,
-  dependencies: [base_dep, payload_dep, vector_dep, index_dep, graph_dep, sparse_dep, query_dep, formula_dep, request_dep, reply_dep, storage_dep],
+  dependencies: [base_dep, payload_dep, vector_dep, index_dep, graph_dep, unindexed_dep, sparse_dep, query_dep, formula_dep, request_dep, reply_dep, storage_dep],
   implicit_include_directories: false,
   gnu_symbol_visibility: 'hidden', pic: true,
 )
 engine_dep = declare_dependency(link_with: engine_lib, include_directories: root_inc,
-  dependencies: [base_dep, payload_dep, vector_dep, index_dep, graph_dep, sparse_dep, query_dep, formula_dep, request_dep, reply_dep, storage_dep])
+  dependencies: [base_dep, payload_dep, vector_dep, index_dep, graph_dep, unindexed_dep, sparse_dep, query_dep, formula_dep, request_dep, reply_dep, storage_dep])

@@ -5,7 +5,9 @@
 #include <cmath>
 #include <limits>
 
-#include "core/index/graph/unindexed_search.h"
+#include "core/index/graph/graph_pool.h"
+#include "core/index/unindexed/segment_partitions.h"
+#include "core/index/unindexed/unindexed_search.h"
 #include "core/query/row_filter.h"
 
 namespace grape::query {
@@ -20,6 +22,7 @@ size_t candidates_wanted(const Nearest& query, uint64_t current) {
 std::vector<Hit> hits_of(const std::vector<index::Candidate>& candidates,
                          vector::Distance distance) {
     std::vector<Hit> hits;
+    hits.reserve(candidates.size());
     for (const index::Candidate& each : candidates) {
         hits.push_back({each.row, index::score_of_key(each.key, distance)});
     }
@@ -31,11 +34,23 @@ std::vector<Hit> hits_of(const std::vector<index::Candidate>& candidates,
 constexpr uint64_t kScanPerRow = 8;
 // With at most this many rows, comparing their codes first does not pay off.
 constexpr uint64_t kCodesRowsMin = 128;
-// If a filter passes m of n rows, a graph search computes about kVisitsPerKept * n / m code
-// distances for each candidate that it keeps. In memory, each of them costs as much as
-// kCodesPerVisit codes compared in sequence (100 ns and 26 ns with 57,000 vectors of 384
-// dimensions). If the graph is not in memory, each costs as much as scoring a row.
-constexpr uint64_t kVisitsPerKept = 14, kCodesPerVisit = 4;
+// If a filter has to read payloads, it is applied to the candidates after the graph search, which
+// therefore keeps at least this many.
+constexpr uint32_t kUncheckedEfMin = 100;
+
+// If a filter passes m of n rows, a graph search makes about visits_per_kept * n / m visits for
+// each candidate that it keeps. Each takes as long as comparing the codes of rows_per_visit listed
+// rows, or as scoring that many if the graph is not in memory. docs/design/0007 has the
+// measurements.
+struct GraphCosts {
+    double visits_per_kept = 0, rows_per_visit = 0;
+};
+
+GraphCosts costs_of(const index::graph::GraphSegment& graph) {
+    const bool in_memory = graph.memory() != nullptr;
+    if (graph.neighbours().bits == 0) return {14, in_memory ? 4.0 : 1.0};
+    return {2, in_memory ? 12.0 : 1.0};
+}
 
 // The CPU itself prefetches the rest of a longer vector.
 void prefetch(const uint8_t* vector, size_t bytes) {
@@ -59,6 +74,7 @@ class Search {
             return true;
         }
         if (first == SearchWay::scan) return false;
+        if (first == SearchWay::partitions) return try_partitions();
         GRAPE_ASSIGN(bool found, try_graph(first));
         if (!found && first == SearchWay::graph && query_.filter != nullptr && has_codes()) {
             GRAPE_ASSIGN(found, try_graph(SearchWay::codes));
@@ -69,15 +85,15 @@ class Search {
         return true;
     }
     SearchWay way() const {
+        if (space_.graph == nullptr && uses_partitions()) return SearchWay::partitions;
         // A search that keeps many of the vectors as candidates is slower than a scan.
-        const bool uses_graph =
-            space_.graph != nullptr && !query_.effort.exact && kept() * 4 <= space_.graph->count();
+        const bool uses_graph = space_.graph != nullptr && !space_.graph->is_damaged() &&
+                                !query_.effort.exact && kept() * 4 <= space_.graph->count();
         if (!uses_graph) return few_rows(kScanPerRow) ? SearchWay::rows : SearchWay::scan;
         if (query_.filter == nullptr) return SearchWay::graph;
         const uint64_t rows = query_.filter->count_max();
         if (rows <= kCodesRowsMin) return SearchWay::rows;
-        const uint64_t visits = kept() * kVisitsPerKept * space_.graph->count();  // times rows
-        if (rows * rows >= visits * rows_per_visit()) return SearchWay::graph;
+        if (expected_visits() <= visits_like_rows()) return SearchWay::graph;
         if (has_codes()) return SearchWay::codes;
         return few_rows(kScanPerRow) ? SearchWay::rows : SearchWay::scan;
     }
@@ -96,11 +112,18 @@ class Search {
         return top;
     }
     uint64_t kept() const {
-        return index::graph::candidates_kept(*space_.graph, wanted(), query_.effort.ef,
-                                             query_.effort.codes);
+        return index::graph::candidates_kept(*space_.graph, wanted(), ef(), query_.effort.codes);
     }
     bool has_codes() const { return space_.graph->memory() != nullptr; }
-    uint64_t rows_per_visit() const { return has_codes() ? kCodesPerVisit : 1; }
+    // The number of visits of a graph search that cost as much as comparing all rows that may
+    // match.
+    double visits_like_rows() const {
+        return static_cast<double>(matching()) / costs_of(*space_.graph).rows_per_visit;
+    }
+    bool uses_partitions() const {
+        return space_.partitions != nullptr && !query_.effort.exact && query_.filter == nullptr &&
+               space_.partitions->can_search(space_.segments);
+    }
     uint64_t wanted() const { return candidates_wanted(query_, current_); }
     // The maximum number of vectors that can match the filter, regardless of the query's limit.
     uint64_t matching() const {
@@ -122,6 +145,13 @@ class Search {
     base::Result<index::VectorBlock> vector_of(uint32_t row) const {
         return space_.shard.vector(space_.vector, row);
     }
+    // With a score threshold, there may be few results because all other points are too far away.
+    bool has_enough() const {
+        return query_.score_threshold.has_value() || top_.size() >= std::min(wanted(), matching());
+    }
+    uint32_t ef() const;
+    double expected_visits() const;
+    base::Result<bool> try_partitions();
     base::Result<bool> try_graph(SearchWay way);
     base::Result<bool> search_graph(bool by_rows);
     base::Status search_unindexed();
@@ -143,6 +173,7 @@ base::Status Search::exact_keys(std::span<const index::graph::GraphCandidate> ca
     std::array<index::VectorBlock, kAtOnce> blocks;
     for (size_t first = 0; first < candidates.size(); first += kAtOnce) {
         const size_t size = std::min(kAtOnce, candidates.size() - first);
+        for (size_t i = 0; i < size; ++i) space_.shard.prefetch(candidates[first + i].row);
         for (size_t i = 0; i < size; ++i) {
             GRAPE_ASSIGN(blocks[i], vector_of(candidates[first + i].row));
             if (blocks[i].vectors == nullptr) {
@@ -159,22 +190,51 @@ base::Status Search::exact_keys(std::span<const index::graph::GraphCandidate> ca
     return {};
 }
 
+uint32_t Search::ef() const {
+    const bool unchecked = query_.filter != nullptr && !query_.filter->is_exact();
+    if (query_.effort.ef != 0 || !unchecked) return query_.effort.ef;
+    return std::max(space_.graph->defaults().ef, kUncheckedEfMin);
+}
+
+// Assumes that the rows that may match the filter are spread evenly over the graph.
+double Search::expected_visits() const {
+    const double share = static_cast<double>(matching() + 1) / static_cast<double>(current_ + 1);
+    const bool adapts = space_.graph->neighbours().bits != 0 && ef() == 0;
+    const uint64_t candidates =
+        adapts ? index::graph::ef_under_filter(kept(), wanted(), share) : kept();
+    return static_cast<double>(candidates) * costs_of(*space_.graph).visits_per_kept / share;
+}
+
 base::Status Search::search_unindexed() {
     const index::FlatQuery query = flat();
-    if (space_.unindexed != nullptr) {
-        return space_.unindexed->search(space_.segments, space_.shape, query);
+    std::span<const index::SegmentView> segments = space_.segments;
+    std::vector<index::SegmentView> others;
+    if (uses_partitions()) {
+        // A graph search keeps about ten candidates for each result.
+        const uint64_t results = std::max<uint64_t>(wanted(), query_.effort.ef / 10);
+        GRAPE_ASSIGN(others, space_.partitions->search(segments, query, results));
+        segments = others;
     }
-    return index::flat_search(space_.segments, space_.shape, std::span(&query, 1),
+    if (space_.unindexed != nullptr) return space_.unindexed->search(segments, space_.shape, query);
+    return index::flat_search(segments, space_.shape, std::span(&query, 1),
                               index::FlatScope::unindexed);
 }
 
+// Returns false if there are too few results; the heap is then empty.
+base::Result<bool> Search::try_partitions() {
+    GRAPE_TRY(search_unindexed());
+    if (has_enough()) return true;
+    top_ = make_heap();
+    return false;
+}
+
 // Returns false if results may be incomplete or the graph is damaged; the heap is then empty, and
-// the caller must use a method without the graph. The damage is not an error here: `verify` reports
-// it.
+// the caller must use a method without the graph.
 base::Result<bool> Search::try_graph(SearchWay way) {
     const base::Result<bool> found = search_graph(way == SearchWay::codes);
     if (!found.ok() && found.status().code() != base::Code::corrupt) return found.status();
     if (found.ok() && *found) return true;
+    if (space_.graph->is_damaged() && space_.on_damage) space_.on_damage();
     top_ = make_heap();
     return false;
 }
@@ -189,14 +249,14 @@ base::Result<bool> Search::search_graph(bool by_rows) {
     }
     query.query = query_.vector.data();
     query.k = static_cast<uint32_t>(wanted());
-    query.ef = query_.effort.ef;
+    query.ef = ef();
     query.codes = query_.effort.codes;
     query.deleted = space_.deleted_nodes;
     query.test = query_.filter;
-    // Stop the graph search after this many code distances. It has then cost about twice as much as
-    // scoring all rows that may match, which is the alternative.
-    if (query_.filter != nullptr && !by_rows) {
-        query.visits_max = query_.filter->count_max() * 2 / rows_per_visit();
+    if (query_.filter != nullptr) {
+        query.test_is_exact = query_.filter->is_exact();
+        // If the matching rows are far from the query, give up and compare them all.
+        query.visits_max = static_cast<uint64_t>(2 * visits_like_rows());
     }
     query.exact_keys = [this](std::span<const index::graph::GraphCandidate> candidates,
                               std::span<float> keys) { return exact_keys(candidates, keys); };
@@ -206,13 +266,12 @@ base::Result<bool> Search::search_graph(bool by_rows) {
                  index::graph::graph_search(*space_.graph, query, *space_.scratch));
     if (!reply.complete) return false;
     const uint64_t needed = std::min(wanted(), matching());
-    // The graph search kept as many candidates as it can, but too few of them passed the filter. It
-    // may have dropped matching rows that are further away. Check this before adding unindexed
+    // The graph search found too few candidates that pass the filter, and may have left out
+    // matching rows that are further away. Check this before adding unindexed
     // vectors: they could fill the heap although nearer rows are missing.
     if (reply.full && reply.candidates < needed) return false;
     GRAPE_TRY(search_unindexed());
-    // With a score threshold, there may be few results because all other points are too far away.
-    return query_.score_threshold.has_value() || top_.size() >= needed;
+    return has_enough();
 }
 
 uint64_t current_of(const SearchSpace& space) {
@@ -224,7 +283,7 @@ uint64_t current_of(const SearchSpace& space) {
 }  // namespace
 
 std::string_view way_name(SearchWay way) {
-    constexpr std::string_view kNames[] = {"rows", "codes", "graph", "scan"};
+    constexpr std::string_view kNames[] = {"rows", "codes", "graph", "partitions", "scan"};
     return kNames[static_cast<size_t>(way)];
 }
 

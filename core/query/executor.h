@@ -2,6 +2,7 @@
 // Thread-safe: no shared state. The SearchSpace must not change during a call.
 #pragma once
 
+#include <functional>
 #include <span>
 
 #include "core/index/flat_search.h"
@@ -9,9 +10,10 @@
 #include "core/query/query.h"
 #include "core/query/shard_source.h"
 
-namespace grape::index::graph {
+namespace grape::index::unindexed {
+class SegmentPartitions;
 class UnindexedVectors;
-}
+}  // namespace grape::index::unindexed
 namespace grape::index::sparse {
 class SegmentIndexes;
 }
@@ -30,15 +32,20 @@ struct SearchSpace {
     const base::ChunkedBitset* deleted_nodes = nullptr;
     index::graph::GraphScratchPool* scratch = nullptr;
     // Searches unindexed vectors by their codes. If null, they all get exact scores.
-    index::graph::UnindexedVectors* unindexed = nullptr;
+    index::unindexed::UnindexedVectors* unindexed = nullptr;
+    // Used instead while many vectors are unindexed. May be null.
+    index::unindexed::SegmentPartitions* partitions = nullptr;
+    // Called if a search finds the graph damaged. The search continues without the graph.
+    std::function<void()> on_damage = {};
     // The indexes of sparse vectors. If null, all segments are scanned.
     index::sparse::SegmentIndexes* sparse = nullptr;
 };
 
 // How a query is answered. `rows` scores each row that passes the filter, `codes` first compares
-// the codes of these rows in the graph, `graph` searches the graph, and `scan` scores all vectors.
-// If `codes` or `graph` finds too few results, the query continues with another method.
-enum class SearchWay : uint8_t { rows, codes, graph, scan };
+// the codes of these rows in the graph, `graph` searches the graph, `partitions` scans a part of
+// the vectors while there is no graph yet, and `scan` scores all vectors. If an approximate method
+// finds too few results, the query continues with another one.
+enum class SearchWay : uint8_t { rows, codes, graph, partitions, scan };
 SearchWay way_of(const SearchSpace& space, const Nearest& query);
 std::string_view way_name(SearchWay way);
 

@@ -8,7 +8,7 @@
 #include <optional>
 #include <vector>
 
-#include "core/index/graph/code_packer.h"
+#include "core/index/packing/code_packer.h"
 
 namespace grape::query {
 
@@ -18,7 +18,7 @@ class RowFilter;
 struct Effort {
     bool exact = false;  // compare all vectors, without the graph
     uint32_t ef = 0;     // `ef` of the graph search; 0: default
-    index::graph::CodeUse codes;
+    index::packing::CodeUse codes;
 };
 
 // A search for the points nearest to a vector.

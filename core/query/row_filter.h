@@ -24,6 +24,8 @@ class RowFilter final : public index::RowTest {
     // Reads the payload if the indexes do not decide, and remembers the result.
     base::Result<bool> matches(uint32_t row) override;
     uint64_t count_max() const override { return count_; }
+    // Whether may_match() is already exact.
+    bool is_exact() const { return sets_.exact(); }
 
     const index::field::RowBitset& possible() const { return sets_.possible; }
     const index::field::RowBitset& sure() const { return sets_.surely(); }

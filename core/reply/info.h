@@ -24,6 +24,13 @@ struct CollectionInfo {
     uint64_t version = 0;       // number of commits that changed points of the collection
     uint64_t history_hash = 0;  // checksum of all changes up to this version
     request::CollectionConfig config;
+    struct GraphInfo {
+        std::string vector;  // its name
+        std::string layout;  // fast or compact
+        uint64_t file_bytes = 0;
+        uint32_t default_ef = 0;
+    };
+    std::vector<GraphInfo> graphs;
     struct FieldInfo {
         std::string path;
         request::FieldSchema schema;

@@ -117,6 +117,15 @@ void write_collection_info(const CollectionInfo& info, JsonWriter& out) {
     out.key("heap_bytes").value(info.heap_bytes);
     out.key("version").value(info.version);
     out.key("history_hash").value(hex(info.history_hash));
+    out.key("graphs").begin_object();
+    for (const CollectionInfo::GraphInfo& graph : info.graphs) {
+        out.key(graph.vector).begin_object();
+        out.key("layout").value(std::string_view(graph.layout));
+        out.key("file_bytes").value(graph.file_bytes);
+        out.key("default_ef").value(uint64_t{graph.default_ef});
+        out.end_object();
+    }
+    out.end_object();
     out.end_object().end_object();
 }
 

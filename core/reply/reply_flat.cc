@@ -155,11 +155,19 @@ struct Encoder {
         const auto status = builder.CreateString(in.status);
         const auto config = encode_config(builder, in.config);
         const auto fields = encode_field_infos(builder, in.fields);
+        std::vector<flatbuffers::Offset<fb::GraphInfo>> list;
+        for (const CollectionInfo::GraphInfo& graph : in.graphs) {
+            const auto name = builder.CreateString(graph.vector);
+            const auto layout = builder.CreateString(graph.layout);
+            list.push_back(
+                fb::CreateGraphInfo(builder, name, layout, graph.file_bytes, graph.default_ef));
+        }
+        const auto graphs = builder.CreateVector(list);
         return body(fb::ReplyBody::CollectionInfo,
                     fb::CreateCollectionInfo(builder, status, in.points_count, in.segments_count,
                                              in.unflushed_vectors, in.file_bytes, in.heap_bytes,
                                              in.version, config, fields, in.indexed_vectors,
-                                             in.vectors, in.history_hash));
+                                             in.vectors, in.history_hash, graphs));
     }
     Result<Body> operator()(const CollectionNames& in) {
         const auto names = builder.CreateVectorOfStrings(in.names);

@@ -126,6 +126,26 @@ NeighbourDistances neighbour_distances(uint32_t bits) {
     return kernel;
 }
 
+NeighbourFields neighbour_fields_for(CodeTarget target, uint32_t bits) {
+    const CodeKernels* kernels = usable_kernels(target);
+    return kernels == nullptr ? nullptr : kernel_at(kernels->fields, static_cast<int>(bits) - 1);
+}
+
+NeighbourFields neighbour_fields(uint32_t bits) {
+    const NeighbourFields kernel = neighbour_fields_for(best_code_target(), bits);
+    GRAPE_DCHECK(kernel != nullptr);
+    return kernel;
+}
+
+Hadamard hadamard_kernel_for(CodeTarget target) {
+    const CodeKernels* kernels = usable_kernels(target);
+    return kernels == nullptr ? nullptr : kernels->hadamard;
+}
+
+Hadamard hadamard_kernel() {
+    return kernels_of(best_code_target())->hadamard;
+}
+
 CodeDistances bits_distances(Packing packing) {
     const CodeDistances kernel = bits_distances_for(best_code_target(), packing);
     GRAPE_DCHECK(kernel != nullptr);

@@ -18,6 +18,8 @@ namespace grape::vector {
 
 inline constexpr size_t code_line_bytes = 64;
 inline constexpr uint8_t code_max = 127;
+// Products of codes use values relative to this one, which keeps them small.
+inline constexpr uint8_t code_origin = 64;
 
 enum class CodeMeasure : uint8_t { squares = 1, differences = 2 };  // stored on disk
 
@@ -37,13 +39,29 @@ CodeDistances code_distances_for(CodeTarget target, CodeMeasure measure);
 using NeighbourDistances = uint32_t (*)(const uint8_t* query, const uint8_t* codes,
                                         uint32_t distance, uint32_t bound, uint32_t* distances);
 
-// The kernels of one target, indexed by measure - 1, by packing - 1 (packing.h) and by the number
-// of bits
-// - 1 (neighbours.h). Constant data, as kernels.h requires.
+// Chooses the fields of a neighbour with the code `code`, one byte for each. `bytes` is a multiple
+// of 64, and `apart` is the difference between two levels. The products are those of twice the
+// levels with the difference of both codes, and with the code of the node, whose values are taken
+// relative to code_origin.
+struct FieldProducts {
+    int32_t with_difference = 0, with_node = 0;
+};
+using NeighbourFields = FieldProducts (*)(const uint8_t* node, const uint8_t* code, size_t bytes,
+                                          int apart, uint8_t* fields);
+
+// Multiplies `size` values by their factors and applies the Walsh-Hadamard transformation. `size`
+// is a power of two.
+using Hadamard = void (*)(float* values, const float* factors, size_t size);
+Hadamard hadamard_kernel();
+Hadamard hadamard_kernel_for(CodeTarget target);
+
+// The kernels of one target. Constant data, as kernels.h requires.
 struct CodeKernels {
-    CodeDistances of[2];
-    CodeDistances bits[4];
-    NeighbourDistances neighbours[2];
+    CodeDistances of[2];               // index: measure - 1
+    CodeDistances bits[4];             // packing - 1 (packing.h)
+    NeighbourDistances neighbours[2];  // number of bits - 1 (neighbours.h)
+    NeighbourFields fields[2];         // the same
+    Hadamard hadamard;
 };
 extern const CodeKernels scalar_code_kernels;
 extern const CodeKernels sse41_code_kernels;

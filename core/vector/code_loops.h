@@ -18,6 +18,7 @@
 #include "core/vector/code_distance.h"
 #include "core/vector/neighbour_loops.h"
 #include "core/vector/packing.h"
+#include "core/vector/rotation_loops.h"
 
 namespace grape::vector {
 namespace {
@@ -135,7 +136,6 @@ void score_bits(const uint8_t* query, const uint8_t* const* rows, size_t count, 
     {                                                                                             \
         {score_codes<Simd, CodeSquares>, score_codes<Simd, CodeDifferences>},                     \
             {score_bits<Simd, 1>, score_bits<Simd, 0>, score_bits<Simd, 2>, score_bits<Simd, 4>}, \
-        {                                                                                         \
-            score_neighbours<Lookup, 1>, score_neighbours<Lookup, 2>                              \
-        }                                                                                         \
+            {score_neighbours<Lookup, 1>, score_neighbours<Lookup, 2>},                           \
+            {choose_fields<1>, choose_fields<2>}, hadamard<Lookup>,                               \
     }

@@ -14,6 +14,9 @@ struct Lookup {
     static constexpr size_t width = 32;
     using Bytes = uint8_t __attribute__((vector_size(32)));
     using Pairs = uint16_t __attribute__((vector_size(32)));
+    using Words = uint32_t __attribute__((vector_size(32)));
+    using Ints = int32_t __attribute__((vector_size(32)));
+    using Floats = float __attribute__((vector_size(32)));
     static void repeat(const uint8_t* from, Bytes& out) {
         out = reinterpret_cast<Bytes>(
             _mm256_broadcastsi128_si256(_mm_load_si128(reinterpret_cast<const __m128i*>(from))));

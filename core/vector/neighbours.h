@@ -23,11 +23,18 @@
 namespace grape::vector {
 
 inline constexpr uint32_t neighbour_count = 32;
+// With 2 bits, this distance between levels gives the smallest error for normally distributed
+// values of variance 1.
+inline constexpr float neighbour_level_distance = 0.9957F;
 
 // The codes of the neighbours consist of groups of 8 dimensions, followed by `a` and `b` of each
-// neighbour as f16. A group has 32 bytes for each bit of a field, the lowest first: byte i has the
-// bits of neighbour i. The number of groups is even, so that the size is a multiple of 64.
+// neighbour as two f16. A group has 32 bytes for each bit of a field, the lowest first: one for
+// each neighbour. The number of groups is even, so that the size is a multiple of 64.
 inline constexpr size_t neighbour_numbers_bytes = 4 * size_t{neighbour_count};
+// The byte of a neighbour among the 32. With this order, kernels need not sort their sums.
+constexpr size_t neighbour_byte(size_t neighbour) {
+    return neighbour % 8 * 4 + neighbour / 8;
+}
 constexpr uint32_t neighbour_groups(uint32_t dims) {
     return (dims + 15) / 16 * 2;
 }
@@ -54,5 +61,9 @@ inline constexpr int neighbour_offset = 4 * neighbour_value_max;
 NeighbourDistances neighbour_distances(uint32_t bits);
 // The kernel of one target, for tests. Null if the build or the CPU does not support the target.
 NeighbourDistances neighbour_distances_for(CodeTarget target, uint32_t bits);
+
+// Returns the fastest kernel that chooses the fields of a neighbour.
+NeighbourFields neighbour_fields(uint32_t bits);
+NeighbourFields neighbour_fields_for(CodeTarget target, uint32_t bits);
 
 }  // namespace grape::vector

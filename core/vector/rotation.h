@@ -17,12 +17,11 @@ class Rotation {
     explicit Rotation(size_t size);
     // `values` must have the size of the rotation.
     void apply(std::span<float> values) const;
-    size_t heap_bytes() const { return signs_.size() * sizeof(float); }
+    size_t heap_bytes() const { return factors_.size() * sizeof(float); }
 
   private:
     size_t size_ = 0, block_ = 1;  // block_: the largest power of two up to size_
-    float scale_ = 1;
-    std::vector<float> signs_;  // 1 or -1, `size_` for each round
+    std::vector<float> factors_;   // +-1 / sqrt(block_), `block_` for each round
 };
 
 }  // namespace grape::vector

@@ -70,6 +70,12 @@ void print_collection(const std::string& name, const support::Json& info, suppor
     }
     const support::Json grape = info["grape"];
     rows.push_back({"vector files", files_text(grape["file_bytes"])});
+    for (const auto& [vector, graph] : grape["graphs"].members()) {
+        rows.push_back({vector.empty() ? "graph file" : "graph file " + vector,
+                        support::cat(support::bytes_text(graph["file_bytes"].number()), ", ",
+                                     graph["layout"].text(), " layout, default ef ",
+                                     graph["default_ef"].text())});
+    }
     rows.push_back({"memory", support::bytes_text(grape["heap_bytes"].number())});
     rows.push_back({"version", grape["version"].text()});
     rows.push_back({"history hash", grape["history_hash"].text()});

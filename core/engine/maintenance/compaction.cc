@@ -5,7 +5,7 @@
 
 #include "core/engine/commit/segment_records.h"
 #include "core/engine/maintenance/field_compaction.h"
-#include "core/index/graph/unindexed_search.h"
+#include "core/index/unindexed/unindexed_search.h"
 
 namespace grape::engine::maintenance {
 

@@ -4,9 +4,9 @@
 #include <cstring>
 
 #include "core/engine/commit/segment_records.h"
-#include "core/index/graph/neighbour_codes.h"
+#include "core/index/graph/graph_builder.h"
 #include "core/index/graph/scale_training.h"
-#include "core/index/graph/unindexed_search.h"
+#include "core/index/unindexed/unindexed_search.h"
 
 namespace grape::engine::maintenance {
 
@@ -37,6 +37,7 @@ class GraphBuild {
     Status build(const std::function<bool()>& stop, GraphCounts& counts);
     Status write();
     Status enter();
+    void release_partitions() const { segments().partitions->release(current_segments()); }
     bool reuses() const { return reuses_; }
     uint64_t linked() const { return linked_; }
 
@@ -45,7 +46,8 @@ class GraphBuild {
     std::optional<uint32_t> vector_in(const snapshot::CollectionState* collection) const;
     Status gather(bool reuse);
     Result<bool> gather_new();
-    bool may_have_neighbour_codes(const index::graph::GraphBuildOptions& options) const;
+    uint64_t block_bytes_max() const;
+    std::vector<index::SegmentView> current_segments() const;
     Result<index::graph::ScratchMaker> hold_memory(index::graph::GraphBuildOptions& options);
     Status read(uint32_t first, uint32_t count, uint8_t* out) const;
     Status apply(commit::StagedCommit& staged);
@@ -125,7 +127,7 @@ Status GraphBuild::read(uint32_t first, uint32_t count, uint8_t* out) const {
 // must be built from scratch.
 Result<bool> GraphBuild::gather_new() {
     const std::optional<snapshot::GraphState>& old = segments().graph;
-    if (!old || is_worn(*old) || old->deleted.count() >= old->segment->count()) return false;
+    if (!old || needs_rebuild(*old) || old->deleted.count() >= old->segment->count()) return false;
     GRAPE_TRY(gather(true));
     const auto count = static_cast<uint32_t>(new_nodes_.entries.size());
     GRAPE_ASSIGN(const bool fits, index::graph::scale_fits(
@@ -149,6 +151,13 @@ Result<bool> GraphBuild::prepare(bool anew) {
     GRAPE_ASSIGN(shard_, found->shard->get());
     snapshot_.reset();  // shard_ keeps the segments; keys are not read
     const std::optional<snapshot::GraphState>& old = segments().graph;
+    if (old && old->segment->is_damaged()) {
+        base::log(services_.logger, base::LogLevel::warning,
+                  base::cat("collection '", collection_->name(), "': the graph of vector '",
+                            collection_->vector(vector_).name, "' in file ",
+                            old->segment->blob().identity().file_number,
+                            " is damaged; the graph will be rebuilt"));
+    }
     GRAPE_ASSIGN(const bool reuse, anew ? Result<bool>(false) : gather_new());
     if (!reuse) GRAPE_TRY(gather(false));
     reuses_ = reuse;
@@ -161,7 +170,7 @@ Result<bool> GraphBuild::prepare(bool anew) {
     options.threads = plan_.threads;
     options.packing = packing;
     kept_ = reuse ? old->segment->count() - old->deleted.count() : 0;
-    options.neighbour_codes = may_have_neighbour_codes(options);
+    options.block_bytes_max = block_bytes_max();
     GRAPE_ASSIGN(index::graph::ScratchMaker scratch, hold_memory(options));
     GRAPE_ASSIGN(builder_, index::graph::GraphBuilder::create(
                                collection_->graph_shape(vector_), options, new_nodes_.entries,
@@ -174,34 +183,46 @@ Result<bool> GraphBuild::prepare(bool anew) {
 
 // Codes of neighbours make a graph up to five times as large. Searches in memory are faster with
 // them only if the whole graph fits there. With placement `cold`, they save most of the reads.
-bool GraphBuild::may_have_neighbour_codes(const index::graph::GraphBuildOptions& options) const {
-    if (collection_->vector(vector_).placement == storage::Placement::cold) return true;
-    const uint64_t nodes = kept_ + new_nodes_.entries.size();
-    const uint64_t node =
-        index::graph::bytes_with_neighbours(collection_->graph_shape(vector_), options.degree);
-    return node * nodes <= services_.sizes.neighbour_codes_max;
+uint64_t GraphBuild::block_bytes_max() const {
+    if (collection_->vector(vector_).placement == storage::Placement::cold) return UINT64_MAX;
+    return services_.sizes.neighbour_codes_max / (kept_ + new_nodes_.entries.size());
+}
+
+// Returns the segments of the newest snapshot; none if the vector was deleted.
+std::vector<index::SegmentView> GraphBuild::current_segments() const {
+    const std::shared_ptr<const snapshot::Snapshot> snapshot = services_.snapshots.current();
+    const snapshot::CollectionState* found = snapshot->state().collections.find(plan_.collection);
+    const std::optional<uint32_t> vector = vector_in(found);
+    const auto shard = vector ? found->shard->loaded() : nullptr;
+    if (shard == nullptr) return {};
+    return shard->vectors[*vector].all;
 }
 
 // Reserves the memory of the build. Nodes that do not fit into the budget are put into a mapped
 // scratch file. Vectors with `cold` placement must not be mapped, so their build fails instead.
-// Each thread needs memory of its own: if that is too much, only one thread builds.
+// Each thread needs memory of its own: if that is too much, only one thread builds. If it is
+// still too much, the graph gets the compact layout, which needs no projection.
 Result<index::graph::ScratchMaker> GraphBuild::hold_memory(
     index::graph::GraphBuildOptions& options) {
     const uint64_t nodes = kept_ + new_nodes_.entries.size();
     const index::graph::GraphShape shape = collection_->graph_shape(vector_);
-    index::graph::GraphBuilder::Memory needed =
-        index::graph::GraphBuilder::memory(shape, options, nodes);
+    const bool may_map = collection_->vector(vector_).placement != storage::Placement::cold;
     const uint64_t sources =
         new_nodes_.entries.size() * (2 * sizeof(index::VectorEntry) + sizeof(NewNodes::Source));
     memory_ = base::MemoryHold(services_.build_memory);
-    if (needed.other_bytes + sources > services_.build_memory.bytes_max()) {
-        options.threads = 1;
-        needed = index::graph::GraphBuilder::memory(shape, options, nodes);
-    }
+    const auto fits = [&] {
+        const auto needed = index::graph::GraphBuilder::memory(shape, options, nodes);
+        return needed.other_bytes + sources + (may_map ? 0 : needed.block_bytes) <=
+               services_.build_memory.bytes_max();
+    };
+    options.threads = 1;
+    if (!fits()) options.block_bytes_max = 0;
+    options.threads = plan_.threads;
+    if (!fits()) options.threads = 1;
+    const auto needed = index::graph::GraphBuilder::memory(shape, options, nodes);
     GRAPE_TRY(memory_.grow(needed.other_bytes + sources, "graph"));
     const Status blocks = memory_.grow(needed.block_bytes, "graph");
     if (blocks.ok()) return index::graph::ScratchMaker();
-    const bool may_map = collection_->vector(vector_).placement != storage::Placement::cold;
     if (!may_map) return blocks;
     return index::graph::ScratchMaker(
         [this](size_t size_bytes) { return services_.blobs->scratch(size_bytes); });
@@ -213,6 +234,10 @@ Status GraphBuild::build(const std::function<bool()>& stop, GraphCounts& counts)
     const Status built = builder_->run([&] {
         const uint64_t linked = progress.nodes_linked;
         counts.building_linked = linked - std::min(linked, kept_);
+        if (segments().partitions->take_request()) {
+            segments().partitions->build(current_segments(), collection_->graph_shape(vector_),
+                                         services_.pinned_memory, stop);
+        }
         return stop();
     });
     counts.building = 0;
@@ -232,6 +257,8 @@ Status GraphBuild::write() {
     GRAPE_ASSIGN(location_, index::graph::write_graph_section(*out, graph));
     GRAPE_ASSIGN(blob_, out->finish());
     file_ = number;
+    // Partitions and pinned files share one budget.
+    if (services_.memory_is_limited()) segments().partitions->release({});
     GRAPE_ASSIGN(std::shared_ptr<storage::Blob> blob,
                  services_.files->open(blob_, storage::BlobKind::graph,
                                        collection_->vector(vector_).placement));
@@ -350,6 +377,7 @@ Status build_graph(snapshot::Services& services, commit::CommitQueue& commit_que
         const base::MutexLock work(work_mutex);
         GRAPE_TRY(build.enter());
     }
+    build.release_partitions();
     ++counts.done;
     counts.vectors_linked += build.linked();
     return {};

@@ -2,6 +2,7 @@
 // old graph.
 //
 // 1. Build, from one snapshot and without a lock: from scratch, or by extending the old graph.
+//    If searches request partitions of the unindexed vectors, the build pauses to make them.
 // 2. Mark the vectors of the current snapshot that are nodes. Background::work_mutex() is locked
 //    from here on, so that no file is added or removed.
 // 3. Register, in the commit queue. Vectors that were deleted since step 2 are marked as deleted in

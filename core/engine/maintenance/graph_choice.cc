@@ -4,8 +4,9 @@
 
 namespace grape::engine::maintenance {
 
-bool is_worn(const snapshot::GraphState& graph) {
-    return uint64_t{graph.deleted.count()} * 5 > graph.segment->count();
+bool needs_rebuild(const snapshot::GraphState& graph) {
+    return graph.segment->is_damaged() ||
+           uint64_t{graph.deleted.count()} * 5 > graph.segment->count();
 }
 
 bool is_graph_due(const snapshot::Sizes& sizes, const snapshot::Collection& collection,
@@ -14,8 +15,9 @@ bool is_graph_due(const snapshot::Sizes& sizes, const snapshot::Collection& coll
     if (collection.vector(vector).kind != vector::VectorKind::dense) return false;
     const snapshot::VectorSegments& segments = shard.vectors[vector];
     const uint64_t vectors = segments.current();
+    if (vectors != 0 && segments.graph && segments.graph->segment->is_damaged()) return true;
     if (vectors < sizes.graph_vectors_min) return false;
-    if (segments.graph && (is_worn(*segments.graph) ||
+    if (segments.graph && (needs_rebuild(*segments.graph) ||
                            segments.graph->segment->packing() != collection.packing(vector))) {
         return true;
     }

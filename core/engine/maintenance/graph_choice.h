@@ -14,14 +14,15 @@ constexpr uint64_t kUnindexedPercentBusy = 10, kUnindexedPercentIdle = 1;
 // Whether more than `percent` percent of the vectors are unindexed, or more than a fifth of the
 // graph's nodes are deleted. With fewer than `graph_vectors_min` vectors, no graph is needed. With
 // fewer than five times that number, `percent` is taken of five times `graph_vectors_min`. A graph
-// is also due if the codes of the current one are not packed as the collection demands.
+// is also due if the current one is damaged, or its codes are not packed as the collection demands.
 bool is_graph_due(const snapshot::Sizes& sizes, const snapshot::Collection& collection,
                   const snapshot::ShardState& shard, uint32_t vector, uint64_t percent);
 // Whether a graph is due for at least one named vector of the shard.
 bool is_graph_due(const snapshot::Sizes& sizes, const snapshot::Collection& collection,
                   const snapshot::ShardState& shard, uint64_t percent);
 
-// Whether so many nodes are deleted that the next graph must be built from scratch.
-bool is_worn(const snapshot::GraphState& graph);
+// Whether the next graph must be built from scratch, because this one is damaged or many of its
+// nodes are deleted.
+bool needs_rebuild(const snapshot::GraphState& graph);
 
 }  // namespace grape::engine::maintenance

@@ -17,6 +17,15 @@ constexpr std::chrono::milliseconds kRoundTime{200};  // between checks of a bus
 constexpr uint64_t kIdleUs = 1'000'000;               // idle: no commit for this long
 constexpr uint64_t kRetryUs = 60'000'000;
 
+// Verifies the graph files. This marks damaged graphs, which makes new ones due.
+void look_for_damage(const snapshot::CollectionState& collection) {
+    const std::shared_ptr<const snapshot::ShardState> shard = collection.shard->loaded();
+    if (shard == nullptr) return;
+    for (const snapshot::VectorSegments& segments : shard->vectors) {
+        if (segments.graph) static_cast<void>(segments.graph->segment->verify_file());
+    }
+}
+
 }  // namespace
 
 void GraphWorker::start() {
@@ -138,6 +147,8 @@ Status GraphWorker::update(uint32_t collection, uint64_t percent, uint32_t threa
         const auto shard = found == nullptr ? nullptr : found->shard->loaded();
         if (shard == nullptr) return {};
         for (uint32_t vector = 0; vector < shard->vectors.size(); ++vector) {
+            // A cancelled build may have left partitions that are no longer needed.
+            shard->vectors[vector].partitions->release(shard->vectors[vector].all);
             if (is_graph_due(services_.sizes, *found->collection, *shard, vector, percent)) {
                 due.push_back(found->collection->vector(vector).id);
             }
@@ -161,8 +172,10 @@ Status GraphWorker::optimize(std::optional<uint32_t> only) {
     const uint32_t threads = std::max(1u, std::thread::hardware_concurrency());
     std::vector<uint32_t> all;
     services_.snapshots.current()->state().collections.for_each(
-        [&](uint32_t number, const std::shared_ptr<const snapshot::CollectionState>&) {
-            if (!only || *only == number) all.push_back(number);
+        [&](uint32_t number, const std::shared_ptr<const snapshot::CollectionState>& collection) {
+            if (only && *only != number) return;
+            look_for_damage(*collection);
+            all.push_back(number);
         });
     for (const uint32_t number : all) {
         const Status updated = update(number, 0, threads, [] { return false; });

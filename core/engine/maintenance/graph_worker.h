@@ -27,7 +27,7 @@ class GraphWorker final : public commit::CommitObserver {
     // Called when a shard was loaded or changed.
     void note(const snapshot::Collection& collection, const snapshot::ShardState& shard)
         GRAPE_EXCLUDES(mutex_);
-    // Schedules a check of the collection, whose settings have changed.
+    // Schedules a check of the collection, whose settings have changed or whose graph is damaged.
     void schedule(uint32_t collection) GRAPE_EXCLUDES(mutex_);
     void on_published(const commit::StagedCommit& staged) noexcept override GRAPE_EXCLUDES(mutex_);
     // Cancels a running background build; none starts until resume().
@@ -35,7 +35,8 @@ class GraphWorker final : public commit::CommitObserver {
     void resume() GRAPE_EXCLUDES(mutex_);
 
     // Indexes the unindexed vectors, using all cores, and returns when this is finished. Vectors
-    // that are too few for a graph stay unindexed. `only`: indexes this collection alone.
+    // that are too few for a graph stay unindexed. Also verifies the graphs and replaces damaged
+    // ones. `only`: indexes this collection alone.
     base::Status optimize(std::optional<uint32_t> only) GRAPE_EXCLUDES(mutex_)
         GRAPE_EXCLUDES(build_mutex_);
     const GraphCounts& counts() const { return counts_; }

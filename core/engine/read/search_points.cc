@@ -18,6 +18,8 @@ Result<reply::QueryReply> make_reply(const ShardReader& reader, const request::Q
     }
     const std::vector<query::Hit>& hits = result.ranking.hits;
     reply::QueryReply reply;
+    // Larger replies grow step by step, while their memory is reserved.
+    reply.points.reserve(std::min<size_t>(hits.size(), 128));
     for (size_t i = static_cast<size_t>(request.offset); i < hits.size(); ++i) {
         GRAPE_ASSIGN(reply::ReplyPoint point,
                      reader.read(hits[i].row, request.with_payload, request.with_vectors));
@@ -73,6 +75,7 @@ query::SearchSpace search_space(const snapshot::ShardSnapshot& shard, uint32_t n
     const snapshot::VectorSegments& segments = shard.state().vectors[number];
     query::SearchSpace space{shard, number, segments.all, shard.collection().flat_shape(number)};
     if (shard.published()) space.sparse = segments.sparse.get();
+    space.partitions = segments.partitions.get();
     if (segments.graph) {
         space.graph = segments.graph->segment.get();
         space.deleted_nodes = &segments.graph->deleted;
@@ -86,8 +89,14 @@ query::SearchSpace search_space(const snapshot::ShardSnapshot& shard, uint32_t n
 
 query::StageSource stage_source(const snapshot::Services& services,
                                 const snapshot::ShardSnapshot& shard) {
-    return {shard, [&shard](uint32_t number) { return search_space(shard, number); },
-            *services.clock};
+    const auto space_of = [&services, &shard](uint32_t number) {
+        query::SearchSpace space = search_space(shard, number);
+        space.on_damage = [&services, &shard] {
+            services.on_damaged_graph(shard.collection().number());
+        };
+        return space;
+    };
+    return {shard, space_of, *services.clock};
 }
 
 Result<reply::QueryReply> query_points(const snapshot::Services& services, const ReadView& view,

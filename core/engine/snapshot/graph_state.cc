@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <functional>
 
-#include "core/index/graph/unindexed_search.h"
+#include "core/index/unindexed/unindexed_search.h"
 
 namespace grape::engine::snapshot {
 
@@ -37,7 +37,7 @@ GraphState GraphState::of(std::shared_ptr<const index::graph::GraphSegment> grap
                           base::MemoryBudget& memory) {
     GraphState out;
     out.scratch = std::make_shared<index::graph::GraphScratchPool>();
-    out.unindexed = std::make_shared<index::graph::UnindexedVectors>(graph, &memory);
+    out.unindexed = std::make_shared<index::unindexed::UnindexedVectors>(graph, &memory);
     out.segment = std::move(graph);
     return out;
 }

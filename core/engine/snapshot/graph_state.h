@@ -15,7 +15,7 @@
 namespace grape::base {
 class MemoryBudget;
 }
-namespace grape::index::graph {
+namespace grape::index::unindexed {
 class UnindexedVectors;
 }
 
@@ -26,7 +26,7 @@ struct GraphState {
     uint32_t id = 0;              // segment id in the graph's record
     base::ChunkedBitset deleted;  // nodes whose vector was replaced or deleted
     std::shared_ptr<index::graph::GraphScratchPool> scratch;
-    std::shared_ptr<index::graph::UnindexedVectors> unindexed;
+    std::shared_ptr<index::unindexed::UnindexedVectors> unindexed;
 
     // Creates the state of a graph without deleted nodes. `memory` limits quantised copies of
     // unindexed vectors and must outlive all snapshots.

@@ -38,6 +38,8 @@ struct Services {
     SnapshotSlots snapshots;
     // Called on any thread after a shard has been loaded. Set before the first request.
     std::function<void(uint32_t collection, const ShardState& shard)> on_load;
+    // Called on any thread that finds a graph of the collection damaged. Set like `on_load`.
+    std::function<void(uint32_t collection)> on_damaged_graph = [](uint32_t) {};
     std::atomic<uint64_t> last_file_number{0};
     std::atomic<uint64_t> unflushed_bytes{0};  // vectors waiting for a flush; an upper bound
     uint64_t discarded_log_bytes = 0;          // incomplete writes discarded at open

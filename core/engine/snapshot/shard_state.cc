@@ -1,6 +1,6 @@
 #include "core/engine/snapshot/shard_state.h"
 
-#include "core/index/graph/unindexed_search.h"
+#include "core/index/unindexed/unindexed_search.h"
 
 namespace grape::engine::snapshot {
 
@@ -67,7 +67,7 @@ size_t ShardState::heap_bytes() const {
     for (const VectorSegments& each : vectors) {
         for (const index::SegmentView& segment : each.all)
             bytes += segment.data->heap_bytes(segment.length);
-        bytes += each.sparse->heap_bytes();
+        bytes += each.sparse->heap_bytes() + each.partitions->heap_bytes();
         if (!each.graph) continue;
         bytes += each.graph->scratch->heap_bytes() + each.graph->unindexed->heap_bytes();
     }

@@ -16,6 +16,7 @@
 #include "core/engine/snapshot/row_set_cache.h"
 #include "core/engine/snapshot/row_table.h"
 #include "core/index/sparse/segment_indexes.h"
+#include "core/index/unindexed/segment_partitions.h"
 #include "core/index/vector_memory_segment.h"
 
 namespace grape::engine::snapshot {
@@ -26,6 +27,9 @@ struct VectorSegments {
     std::vector<index::SegmentView> all;
     bool last_is_open = false;  // whether the last segment accepts new vectors
     std::optional<GraphState> graph;
+    // Dense vectors only. Shared by all snapshots of the shard.
+    std::shared_ptr<index::unindexed::SegmentPartitions> partitions =
+        std::make_shared<index::unindexed::SegmentPartitions>();
     // Sparse vectors only. Shared by all snapshots of the shard.
     std::shared_ptr<index::sparse::SegmentIndexes> sparse =
         std::make_shared<index::sparse::SegmentIndexes>();

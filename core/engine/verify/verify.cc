@@ -198,6 +198,7 @@ void Verifier::verify_segments(const snapshot::Collection& collection,
             [&](const std::string& text) {
                 problem(base::cat(where, ": the graph of vector '", collection.vector(vector).name,
                                   "': ", text));
+                services_.on_damaged_graph(collection.number());
             },
             out_);
         for (const index::SegmentView& segment : shard.vectors[vector].all) {

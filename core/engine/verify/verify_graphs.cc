@@ -14,7 +14,7 @@ void verify_graph(const snapshot::VectorSegments& segments, uint32_t rows_high,
     const index::graph::GraphSegment& graph = *segments.graph->segment;
     ++out.files;
     out.pages += graph.blob().identity().size_bytes / storage::kBlobPageBytes;
-    if (!check(graph.blob().verify()) || !check(graph.verify())) return;
+    if (!check(graph.verify_file()) || !check(graph.verify())) return;
     snapshot::GraphState marked;
     marked.segment = segments.graph->segment;
     std::vector<index::SegmentView> again = segments.all;

@@ -26,21 +26,15 @@ inline constexpr uint32_t kDegreeMax = 128;
 // The buffers of one search, which the next search reuses.
 struct BeamScratch {
     CandidatePool pool;
-    CandidatePool results;  // of NeighbourSearch
+    Frontier frontier;  // of NeighbourSearch
     VisitedSet visited;
-    std::vector<uint8_t> query_bytes;  // larger than a code, for alignment
+    AlignedBytes code;      // of the query
+    AlignedBytes prepared;  // the query for packed codes or for codes of neighbours
     std::vector<float> floats;
 
-    // Returns a buffer for the code of the query, aligned to 64 bytes.
-    uint8_t* query(size_t code_bytes) {
-        query_bytes.resize(code_bytes + vector::code_line_bytes);
-        const auto at = reinterpret_cast<uintptr_t>(query_bytes.data());
-        return query_bytes.data() +
-               (vector::code_line_bytes - at % vector::code_line_bytes) % vector::code_line_bytes;
-    }
     size_t heap_bytes() const {
-        return pool.heap_bytes() + results.heap_bytes() + visited.heap_bytes() +
-               query_bytes.capacity() + floats.capacity() * sizeof(float);
+        return pool.heap_bytes() + frontier.heap_bytes() + visited.heap_bytes() + code.size() +
+               prepared.size() + floats.capacity() * sizeof(float);
     }
 };
 
@@ -56,8 +50,6 @@ struct BeamQuery {
 
 // Reads nodes from memory that is already verified.
 struct MemoryNodes {
-    static constexpr uint64_t visits_per_block = 6;
-
     const uint8_t* base = nullptr;
     BlockShape shape;
     size_t stride = 0;
@@ -84,9 +76,9 @@ struct MemoryNodes {
         __builtin_prefetch(at);
         __builtin_prefetch(at + 64);
     }
-    void prefetch_block(uint32_t node) const {
+    void prefetch_block(uint32_t node, size_t first, size_t end) const {
         const uint8_t* const at = base + stride * node;
-        for (size_t i = 0; i < stride; i += 64) __builtin_prefetch(at + i);
+        for (size_t i = first; i < end; i += 64) __builtin_prefetch(at + i);
     }
 };
 
@@ -96,11 +88,18 @@ template <typename Nodes>
 int fresh_links(Nodes& nodes, uint32_t node, VisitedSet& visited, uint32_t* fresh) {
     const uint8_t* links = nullptr;
     if (!nodes.links(node, &links)) return -1;
-    int size = 0;
+    // The first loop has no branch that the CPU cannot predict. The second one finds a visited node
+    // only if a link is there twice.
+    int found = 0, size = 0;
     for (uint32_t i = 0; i < nodes.degree(); ++i) {
         const uint32_t link = link_at(links, i);
-        if (link >= nodes.count()) return link == kNoNode ? size : -1;
-        if (visited.visit(link)) fresh[size++] = link;
+        if (link == kNoNode) break;
+        if (link >= nodes.count()) return -1;
+        fresh[found] = link;
+        found += static_cast<int>(!visited.contains(link));
+    }
+    for (int i = 0; i < found; ++i) {
+        if (visited.visit(fresh[i])) fresh[size++] = fresh[i];
     }
     return size;
 }

@@ -3,12 +3,14 @@
 //   code (graph_code.h) | codes of the neighbours (neighbour_codes.h) |
 //   links: u32 x degree, unused ones are kNoNode
 // Only files have codes of neighbours.
-// GraphMemory is the aligned memory for them.
+// GraphMemory holds the blocks of a whole graph, and AlignedBytes small buffers.
 // Not thread-safe: one owner may write. Several threads may read while no thread writes.
 #pragma once
 
+#include <algorithm>
 #include <cstdint>
 #include <memory>
+#include <vector>
 
 #include "core/base/bytes.h"
 #include "core/base/status.h"
@@ -17,7 +19,6 @@
 namespace grape::index::graph {
 
 inline constexpr uint32_t kNoNode = UINT32_MAX;
-inline constexpr uint8_t root_code = 64;
 
 struct BlockShape {
     uint32_t count = 0;   // number of nodes
@@ -42,6 +43,29 @@ inline uint32_t link_count(const uint8_t* links, uint32_t degree) {
     while (count < degree && link_at(links, count) != kNoNode) ++count;
     return count;
 }
+
+// Bytes on the heap, aligned to 64 bytes as the distance kernels require. New bytes are zeros.
+class AlignedBytes {
+  public:
+    AlignedBytes() = default;
+    explicit AlignedBytes(size_t size) { resize(size); }
+    explicit AlignedBytes(base::Bytes bytes) : AlignedBytes(bytes.size()) {
+        std::copy(bytes.begin(), bytes.end(), data());
+    }
+
+    // Rounds the size up to a multiple of 64.
+    void resize(size_t size) { lines_.resize((size + sizeof(Line) - 1) / sizeof(Line)); }
+    uint8_t* data() { return reinterpret_cast<uint8_t*>(lines_.data()); }
+    const uint8_t* data() const { return reinterpret_cast<const uint8_t*>(lines_.data()); }
+    size_t size() const { return lines_.size() * sizeof(Line); }
+    base::Bytes bytes() const { return {data(), size()}; }
+
+  private:
+    struct alignas(64) Line {
+        uint8_t bytes[64];
+    };
+    std::vector<Line> lines_;
+};
 
 // Zeroed memory, aligned to 64 bytes. It is either allocated here or a ScratchMemory from the
 // caller.

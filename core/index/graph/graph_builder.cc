@@ -11,6 +11,7 @@
 #include "core/index/graph/link_filler.h"
 #include "core/index/graph/neighbour_codes.h"
 #include "core/index/graph/scale_training.h"
+#include "core/index/graph/tuning.h"
 #include "core/index/graph/workers.h"
 
 namespace grape::index::graph {
@@ -64,37 +65,54 @@ Status check(const GraphShape& shape, const GraphBuildOptions& options, uint64_t
     return {};
 }
 
+std::vector<NeighbourFormat> possible_formats(const GraphShape& shape,
+                                              const GraphBuildOptions& options) {
+    if (options.packing != vector::Packing::none) return {};
+    std::vector<NeighbourFormat> out = neighbour_formats(shape, options.degree);
+    std::erase_if(out, [&](NeighbourFormat format) {
+        const BlockShape block{1, options.degree, shape.code_bytes(), format.bytes(shape)};
+        return block.stride() > options.block_bytes_max;
+    });
+    return out;
+}
+
+// Returns 0 if no format needs a projection. Those that need one come first.
+uint32_t projected_dims(std::span<const NeighbourFormat> formats) {
+    return formats.empty() ? 0 : formats.front().projected_dims;
+}
+
 }  // namespace
 
 GraphBuilder::GraphBuilder(const GraphShape& shape, const GraphBuildOptions& options,
                            ReadVectors read)
-    : options_(options), read_(std::move(read)) {
+    : options_(options), formats_(possible_formats(shape, options)), read_(std::move(read)) {
     graph_.shape = shape;
     graph_.degree = options.degree;
-    if (options.neighbour_codes && options.packing == vector::Packing::none) {
-        graph_.neighbour_bits = neighbour_bits(shape, options.degree);
-    }
 }
 
 GraphBuilder::~GraphBuilder() = default;
 
 GraphBuilder::Memory GraphBuilder::memory(const GraphShape& shape, const GraphBuildOptions& options,
                                           uint64_t count) {
-    const bool fills = options.neighbour_codes && options.packing == vector::Packing::none &&
-                       neighbour_bits(shape, options.degree) != 0;
+    const std::vector<NeighbourFormat> formats = possible_formats(shape, options);
+    const bool fills = !formats.empty();
     const uint64_t block = shape.code_bytes() + 4u * growing_degree(options.degree);
     // For each node: its entry, its packed code, and 4 bytes each for node_of_ and for the parents
     // and the order in connect_nodes().
-    const uint64_t node = sizeof(VectorEntry) + 3 * sizeof(uint32_t) +
-                          (options.packing == vector::Packing::none
-                               ? 0
-                               : CodePacker::packed_bytes(options.packing, shape.code_bytes()));
+    const uint64_t node =
+        sizeof(VectorEntry) + 3 * sizeof(uint32_t) +
+        (options.packing == vector::Packing::none
+             ? 0
+             : packing::CodePacker::packed_bytes(options.packing, shape.code_bytes()));
     const uint64_t sample =
         uint64_t{scale_sample(shape, count)} * (shape.row_bytes() + 4u * shape.code_dims());
     const uint64_t worker = count / 8 + (fills ? 4 * count : 0) + 64u * options.ef +
                             16u * shape.code_dims() + (1u << 20);
+    const uint32_t dims = projected_dims(formats);
+    const uint64_t projection =
+        dims == 0 ? 0 : Projection::training_bytes(shape, dims) + dims * count;
     const uint64_t batch = uint64_t{kBatchMax} * options.degree * 8 * 2;
-    return {block * count, node * count + sample + batch + worker * options.threads};
+    return {block * count, node * count + sample + projection + batch + worker * options.threads};
 }
 
 Result<std::unique_ptr<GraphBuilder>> GraphBuilder::create(const GraphShape& shape,
@@ -174,6 +192,10 @@ Status GraphBuilder::step() {
             return connect();
         case Step::fill:
             return fill();
+        case Step::project:
+            return project();
+        case Step::tune:
+            return tune();
         case Step::done:
             break;
     }
@@ -352,7 +374,8 @@ Status GraphBuilder::trim() {
 Status GraphBuilder::pack() {
     if (options_.packing != vector::Packing::none) {
         if (graph_.packer == nullptr) GRAPE_TRY(train_packer());
-        const size_t bytes = CodePacker::packed_bytes(options_.packing, graph_.shape.code_bytes());
+        const size_t bytes =
+            packing::CodePacker::packed_bytes(options_.packing, graph_.shape.code_bytes());
         graph_.packed.resize(bytes * linked_);
         GRAPE_TRY(workers_->run(linked_, *stop_, [&](size_t node, size_t worker) {
             graph_.packer->pack(graph_.blocks.code(static_cast<uint32_t>(node)),
@@ -365,17 +388,15 @@ Status GraphBuilder::pack() {
 
 Status GraphBuilder::train_packer() {
     const size_t code_bytes = graph_.shape.code_bytes();
-    std::vector<const uint8_t*> sample(std::min(linked_, CodePacker::sample_max));
-    for (size_t i = 0; i < sample.size(); ++i) {
-        sample[i] = graph_.blocks.code(static_cast<uint32_t>(i * linked_ / sample.size()));
-    }
-    std::vector<uint8_t> parameters(CodePacker::parameter_bytes(options_.packing, code_bytes));
-    const uint32_t parts = CodePacker::parts(options_.packing, code_bytes);
+    const std::vector<const uint8_t*> sample = graph_.sample_codes(packing::CodePacker::sample_max);
+    std::vector<uint8_t> parameters(
+        packing::CodePacker::parameter_bytes(options_.packing, code_bytes));
+    const uint32_t parts = packing::CodePacker::parts(options_.packing, code_bytes);
     GRAPE_TRY(workers_->run(parts, *stop_, [&](size_t part, size_t) {
-        CodePacker::train(options_.packing, code_bytes, sample, static_cast<uint32_t>(part),
-                          parameters);
+        packing::CodePacker::train(options_.packing, code_bytes, sample,
+                                   static_cast<uint32_t>(part), parameters);
     }));
-    graph_.packer = CodePacker::make(options_.packing, code_bytes, std::move(parameters));
+    graph_.packer = packing::CodePacker::make(options_.packing, code_bytes, std::move(parameters));
     return {};
 }
 
@@ -389,18 +410,43 @@ Status GraphBuilder::connect() {
 
 // Can be repeated until the gaps are closed.
 Status GraphBuilder::fill() {
-    if (graph_.neighbour_bits != 0) {
+    if (!formats_.empty()) {
         std::vector<std::unique_ptr<LinkFiller>> fillers(workers_->count());
         for (auto& filler : fillers) {
             filler = std::make_unique<LinkFiller>(graph_.blocks, graph_.shape.measure());
         }
-        GRAPE_TRY(workers_->run(linked_, *stop_, [&](size_t node, size_t worker) {
-            fillers[worker]->fill(static_cast<uint32_t>(node), graph_.degree);
+        GRAPE_TRY(workers_->run(linked_, *stop_, [&](size_t item, size_t worker) {
+            fillers[worker]->fill(graph_.order[item], graph_.degree);
         }));
         for (uint32_t node = 0; node < linked_; ++node) {
             LinkFiller::close_gap(graph_.blocks, node, graph_.degree);
         }
     }
+    step_ = Step::project;
+    return {};
+}
+
+Status GraphBuilder::project() {
+    if (const uint32_t dims = projected_dims(formats_); dims != 0) {
+        GRAPE_ASSIGN(
+            graph_.projection,
+            Projection::train(graph_.shape, dims, graph_.sample_codes(Projection::sample_max),
+                              *workers_, *stop_));
+        GRAPE_TRY(graph_.projected.allocate(size_t{dims} * linked_));
+        GRAPE_TRY(workers_->run(linked_, *stop_, [&](size_t node, size_t worker) {
+            graph_.projection->apply(graph_.blocks.code(static_cast<uint32_t>(node)),
+                                     graph_.projected.data() + dims * node,
+                                     scratch_[worker]->beam.prepared);
+        }));
+    }
+    step_ = Step::tune;
+    return {};
+}
+
+Status GraphBuilder::tune() {
+    GRAPE_ASSIGN(const Tuning tuning, tune_graph(graph_, formats_, *workers_, *stop_));
+    graph_.neighbours = tuning.neighbours;
+    graph_.defaults = tuning.defaults;
     scratch_.clear();
     workers_.reset();
     step_ = Step::done;

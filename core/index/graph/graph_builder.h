@@ -1,6 +1,6 @@
 // GraphBuilder: builds a graph over stored vectors, either from scratch or by adding new vectors to
-// an existing graph. It quantises all vectors to codes, links the nodes in batches, and then makes
-// every node reachable from the entry points.
+// an existing graph. It quantises all vectors to codes, links the nodes in batches, makes
+// every node reachable from the entry points, and tunes the search (tuning.h).
 //
 // Invariants: the same input, options and seed give the same graph on every CPU and with any number
 // of threads. For this reason, the nodes of a batch search the graph as it was before the batch.
@@ -14,10 +14,7 @@
 #include <vector>
 
 #include "core/base/result.h"
-#include "core/index/graph/code_packer.h"
-#include "core/index/graph/graph_blocks.h"
-#include "core/index/graph/graph_code.h"
-#include "core/index/vector_segment.h"
+#include "core/index/graph/built_graph.h"
 
 namespace grape::index::graph {
 
@@ -32,9 +29,9 @@ struct GraphBuildOptions {
     uint32_t threads = 1;
     uint64_t seed = 1;
     vector::Packing packing = vector::Packing::none;  // for the codes in the file
-    // Whether the file may contain codes of neighbours. They make searches faster and the file
-    // larger.
-    bool neighbour_codes = true;
+    // The file contains codes of neighbours if a block is then at most this large. They make
+    // searches faster.
+    uint64_t block_bytes_max = UINT64_MAX;
 };
 
 // Copies the stored vectors of the new entries [first, first + count) to `out`, without gaps.
@@ -61,24 +58,6 @@ struct GraphProgress {
     std::atomic<uint64_t> distances{0};     // code distances computed so far
 };
 
-// A finished graph in memory. write_graph_section() in graph_segment.h writes it to a file.
-struct BuiltGraph {
-    GraphShape shape;
-    CodeScale scale;
-    Blocks blocks;                     // with more link slots than `degree`
-    uint32_t degree = 0;               // maximum number of links per node
-    uint32_t neighbour_bits = 0;       // bits per dimension in codes of neighbours; 0: none
-    std::vector<VectorEntry> entries;  // indexed by node
-    std::vector<uint32_t> entry_points;
-    std::vector<uint32_t> order;               // the nodes in the order of the file
-    std::unique_ptr<const CodePacker> packer;  // null if the codes in the file are not packed
-    std::vector<uint8_t> packed;               // the packed code of each node
-
-    vector::Packing packing() const {
-        return packer == nullptr ? vector::Packing::none : packer->packing();
-    }
-};
-
 class GraphBuilder {
   public:
     // `entries` belong to the new vectors. Returns Code::invalid if an option is out of range.
@@ -103,7 +82,19 @@ class GraphBuilder {
     static Memory memory(const GraphShape& shape, const GraphBuildOptions& options, uint64_t count);
 
   private:
-    enum class Step : uint8_t { reuse, train, read, link, trim, pack, connect, fill, done };
+    enum class Step : uint8_t {
+        reuse,
+        train,
+        read,
+        link,
+        trim,
+        pack,
+        connect,
+        fill,
+        project,
+        tune,
+        done
+    };
 
     GraphBuilder(const GraphShape& shape, const GraphBuildOptions& options, ReadVectors read);
     void place_new(std::vector<VectorEntry> entries);
@@ -122,10 +113,13 @@ class GraphBuilder {
     base::Status train_packer();
     base::Status connect();
     base::Status fill();
+    base::Status project();
+    base::Status tune();
     void set_links(uint32_t node, std::span<const uint32_t> links);
     uint32_t batch_end() const;
 
     const GraphBuildOptions options_;
+    const std::vector<NeighbourFormat> formats_;  // the possible ones
     const ReadVectors read_;
     GraphReuse reuse_;
     BuiltGraph graph_;

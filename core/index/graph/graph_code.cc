@@ -181,19 +181,36 @@ CodeScale::QueryFacts CodeScale::encode_query(const void* query, uint8_t* code,
         std::memcpy(values.data(), query, values.size_bytes());
         rotate(values);
     }
+    return finish_query(scratch, code);
+}
+
+void CodeScale::to_query(const uint8_t* stored_code, uint8_t* code) const {
+    std::memcpy(code, stored_code, shape_.code_bytes());
+    if (shape_.distance != Distance::dot) return;
+    std::vector<float> rotated(shape_.code_dims());
+    for (uint32_t d = 0; d < shape_.dim; ++d) {
+        rotated[d] =
+            to_float((code[d] - double{kMiddle}) * parameters_.step + parameters_.centres[d]);
+    }
+    finish_query(rotated, code);
+}
+
+// `rotated` has room for the extra dimensions.
+CodeScale::QueryFacts CodeScale::finish_query(std::vector<float>& rotated, uint8_t* code) const {
+    const std::span<float> values(rotated.data(), shape_.dim);
     const double step = parameters_.step;
     QueryFacts facts{1 / step, 0};
     if (shape_.distance == Distance::dot) {
         const double norm = std::sqrt(sum_of_squares(values));
         const double scale = norm > 0 ? parameters_.query_norm / norm : 0;
         for (float& value : values) value = to_float(value * scale);
-        std::fill(scratch.begin() + shape_.dim, scratch.end(), 0.0F);
+        std::fill(rotated.begin() + shape_.dim, rotated.end(), 0.0F);
         const double longest = parameters_.norm_max, own = parameters_.query_norm;
         facts = {2 * scale / (step * step), (longest * longest + own * own) / (step * step)};
     } else if (shape_.distance == Distance::cosine) {
         facts = {2 / (step * step), 2 / (step * step)};
     }
-    put_code(scratch, code);
+    put_code(rotated, code);
     return facts;
 }
 

@@ -79,6 +79,8 @@ class CodeScale {
     uint32_t cut_values(const uint8_t* stored, std::vector<float>& scratch) const;
     // `query` must come from vector::encode_query().
     QueryFacts encode_query(const void* query, uint8_t* code, std::vector<float>& scratch) const;
+    // Turns the code of a stored vector into its code as a query. They differ only for dot.
+    void to_query(const uint8_t* stored_code, uint8_t* code) const;
     // Returns a code distance that vectors with this exact key, or a nearer one, rarely exceed:
     // about one in a thousand does.
     double reach(float key, const QueryFacts& facts) const;
@@ -87,6 +89,7 @@ class CodeScale {
 
   private:
     void put_code(std::span<const float> values, uint8_t* code) const;
+    QueryFacts finish_query(std::vector<float>& rotated, uint8_t* code) const;
     void rotate(std::span<float> values) const;
     void prepare(const uint8_t* stored, std::span<float> out) const;
     bool prepare_stored(const uint8_t* stored, std::vector<float>& out) const;

@@ -8,6 +8,7 @@
 
 #include "core/index/graph/graph_blocks.h"
 #include "core/index/graph/graph_code.h"
+#include "core/index/graph/neighbour_codes.h"
 #include "core/vector/packing.h"
 
 namespace grape::index::graph {
@@ -16,11 +17,22 @@ inline constexpr size_t kGraphHeaderBytes = 128;
 inline constexpr size_t kGraphAlignment = 64;
 inline constexpr uint32_t kDegreeStep = 16;  // degrees are multiples of this
 
+// The search settings that tuning.h has chosen for a graph.
+struct SearchDefaults {
+    static constexpr uint32_t ef_max = 10'000;
+
+    uint32_t ef = 100;
+    float slack = 0;  // see StoppingRule in neighbour_search.h
+};
+
 struct GraphHeader {
     uint32_t vector = 0, datatype = 0, distance = 0, dim = 0;
     uint32_t code_bytes = 0, degree = 0, count = 0, entry_points = 0;
     float step = 0, norm_max = 0, query_norm = 0;
-    uint32_t packing = 0, neighbour_bits = 0;
+    uint32_t packing = 0;
+    NeighbourFormat neighbours;
+    float projection_factor = 0;
+    SearchDefaults defaults;
 
     bool has_shape(const GraphShape& shape) const;
     // Whether all counts are within their limits. GraphLayout cannot overflow then.
@@ -31,7 +43,8 @@ struct GraphHeader {
 // Offsets of the parts, in bytes from the start of the section.
 struct GraphLayout {
     BlockShape block;
-    uint64_t centres, entry_points, packer, rows, versions, sorted, roots, blocks, codes, end;
+    uint64_t centres, entry_points, packer, rows, versions, sorted, projection, roots, blocks,
+        codes, end;
     uint32_t root_count;
     GraphLayout(const GraphHeader& header, const GraphShape& shape);
 };

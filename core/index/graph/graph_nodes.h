@@ -5,7 +5,6 @@
 #pragma once
 
 #include <cstring>
-#include <vector>
 
 #include "core/index/graph/beam_search.h"
 #include "core/index/graph/graph_segment.h"
@@ -14,8 +13,6 @@ namespace grape::index::graph {
 
 class CachedNodes {
   public:
-    static constexpr uint64_t visits_per_block = MemoryNodes::visits_per_block;
-
     explicit CachedNodes(const GraphSegment& segment)
         : segment_(segment), memory_(segment.memory(), segment.block_shape()) {}
 
@@ -34,7 +31,9 @@ class CachedNodes {
         return check(node) && memory_.block(node, out);
     }
     void prefetch_links(uint32_t) const {}
-    void prefetch_block(uint32_t node) const { memory_.prefetch_block(node); }
+    void prefetch_block(uint32_t node, size_t first, size_t end) const {
+        memory_.prefetch_block(node, first, end);
+    }
     const base::Status& status() const { return status_; }
 
   private:
@@ -54,8 +53,6 @@ class CachedNodes {
 // With `unpacked`, it reads codes that are not packed, even if those in the blocks are.
 class ColdNodes {
   public:
-    static constexpr uint64_t visits_per_block = 1;  // each is one read
-
     ColdNodes(const GraphSegment& segment, bool unpacked)
         : segment_(segment),
           unpacked_(unpacked),
@@ -71,10 +68,8 @@ class ColdNodes {
     bool codes(const uint32_t* nodes, size_t size, const uint8_t** out) {
         // Each code is aligned, and kernels may read up to 63 bytes after the last one.
         const size_t apart = vector::line_up(code_bytes_);
-        buffer_.resize(size * apart + 2 * vector::code_line_bytes);
-        const auto start = reinterpret_cast<uintptr_t>(buffer_.data());
-        uint8_t* at = buffer_.data() + (vector::code_line_bytes - start % vector::code_line_bytes) %
-                                           vector::code_line_bytes;
+        buffer_.resize(size * apart + vector::code_line_bytes);
+        uint8_t* at = buffer_.data();
         for (size_t i = 0; i < size; ++i, at += apart) {
             if (!(unpacked_ ? read_code(nodes[i]) : read(nodes[i]))) return false;
             std::memcpy(at, view_.bytes().data(), code_bytes_);
@@ -85,23 +80,16 @@ class ColdNodes {
     // Copies the block to aligned memory, too.
     bool block(uint32_t node, const uint8_t** out) {
         if (!read(node)) return false;
-        *out = aligned(view_.bytes());
+        buffer_.resize(view_.bytes().size());
+        std::memcpy(buffer_.data(), view_.bytes().data(), view_.bytes().size());
+        *out = buffer_.data();
         return true;
     }
     void prefetch_links(uint32_t) const {}
-    void prefetch_block(uint32_t) const {}
+    void prefetch_block(uint32_t, size_t, size_t) const {}
     const base::Status& status() const { return status_; }
 
   private:
-    const uint8_t* aligned(base::Bytes bytes) {
-        buffer_.resize(bytes.size() + vector::code_line_bytes);
-        const auto start = reinterpret_cast<uintptr_t>(buffer_.data());
-        uint8_t* const at =
-            buffer_.data() +
-            (vector::code_line_bytes - start % vector::code_line_bytes) % vector::code_line_bytes;
-        std::memcpy(at, bytes.data(), bytes.size());
-        return at;
-    }
     bool read(uint32_t node) {
         auto view = segment_.blocks(node, 1);
         status_ = view.status();
@@ -119,7 +107,7 @@ class ColdNodes {
     const bool unpacked_;
     const size_t code_bytes_;
     storage::BlobView view_;
-    std::vector<uint8_t> buffer_;
+    AlignedBytes buffer_;
     base::Status status_;
 };
 

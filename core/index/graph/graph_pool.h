@@ -1,27 +1,50 @@
-// CandidatePool and VisitedSet: the state of one graph search. The pool holds the nearest nodes
-// found so far in a sorted array. The set holds all nodes whose distance was computed.
+// CandidatePool, Frontier and VisitedSet: the state of one graph search. The pool holds the nearest
+// nodes found so far in a sorted array. The set holds all nodes whose distance was computed.
 //
 // A pool entry is one number, distance << 34 | node << 2 | flags, so that entries sort by distance
-// and then by node. Deleted nodes and nodes that fail the filter are flagged as hidden: the search
-// continues through them, but they are never results. Distances must be less than 2^30.
+// and then by node. Deleted nodes and nodes that fail the filter are flagged as excluded: the
+// search continues through them, but they are never results. Distances must be less than 2^30.
 //
-// Invariants: the pool is sorted and holds at most `capacity` nodes that are not hidden.
-// Not thread-safe: both belong to one search.
+// Invariants: the pool is sorted and holds at most `capacity` nodes that are not excluded.
+// Not thread-safe: all belong to one search.
 #pragma once
 
 #include <algorithm>
+#include <cmath>
 #include <cstdint>
 #include <cstring>
+#include <span>
 #include <vector>
 
 namespace grape::index::graph {
+
+// Inserts `entry` into the sorted range [first, last), which grows by one, and returns its
+// position. Near the end, one loop is twice as fast as a binary search followed by a move.
+inline uint64_t* insert_sorted(uint64_t* first, uint64_t* last, uint64_t entry) {
+    constexpr std::ptrdiff_t kLoopMax = 64;
+    uint64_t* position = last;
+    if (last - first > kLoopMax && entry < last[-kLoopMax]) {
+        position = std::lower_bound(first, last - kLoopMax, entry);
+        std::copy_backward(position, last, last + 1);
+    } else {
+        for (; position != first && entry < position[-1]; --position) *position = position[-1];
+    }
+    *position = entry;
+    return position;
+}
+
+// If only a share of the nodes near the query passes a filter, a search also visits the other nodes
+// between its candidates. Fewer than `ef` candidates then give the same recall.
+inline uint64_t ef_under_filter(uint64_t ef, uint64_t results, double share) {
+    const auto fewer = static_cast<uint64_t>(static_cast<double>(ef) * std::sqrt(share));
+    return std::min(ef, std::max(fewer, 2 * results + 4));
+}
 
 class CandidatePool {
   public:
     static constexpr uint32_t kNone = UINT32_MAX;
     static constexpr uint64_t kNoEntry = UINT64_MAX;
     static uint32_t node_of(uint64_t entry) { return static_cast<uint32_t>(entry >> 2); }
-    static bool may_answer(uint64_t entry) { return (entry & kExcluded) == 0; }
 
     void reset(size_t capacity) {
         capacity_ = capacity;
@@ -37,9 +60,9 @@ class CandidatePool {
         if (distance >= bound()) return;
         const uint64_t entry =
             uint64_t{distance} << 34 | uint64_t{node} << 2 | (may_answer ? 0 : kExcluded);
-        const size_t index = place(entry);
-        entries_.insert(entries_.begin() + static_cast<std::ptrdiff_t>(index), entry);
-        if (index < next_) next_ = index;
+        entries_.push_back(entry);
+        const uint64_t* const position = insert_sorted(entries_.data(), &entries_.back(), entry);
+        next_ = std::min(next_, static_cast<size_t>(position - entries_.data()));
         if (may_answer) ++answers_;
         trim();
     }
@@ -57,15 +80,11 @@ class CandidatePool {
         return next_ == entries_.size() ? kNone : node_of(entries_[next_]);
     }
     size_t capacity() const { return capacity_; }
-    // Must not be less than answers().
-    void set_capacity(size_t capacity) { capacity_ = capacity; }
-    // Calls use(node) for all nodes.
-    template <typename Use>
-    void each(Use use) const {
-        for (const uint64_t entry : entries_) use(node_of(entry));
+    uint32_t distance_at(size_t index) const {
+        return static_cast<uint32_t>(entries_[index] >> 34);
     }
     size_t answers() const { return answers_; }
-    // Calls use(distance, node) for each node that is not hidden, nearest first, until it returns
+    // Calls use(distance, node) for each node that is not excluded, nearest first, until it returns
     // false.
     template <typename Use>
     void each_answer(Use use) const {
@@ -78,16 +97,6 @@ class CandidatePool {
 
   private:
     static constexpr uint64_t kExpanded = 1, kExcluded = 2;
-    // Returns the number of smaller entries: a binary search without branches.
-    size_t place(uint64_t entry) const {
-        const uint64_t* first = entries_.data();
-        for (size_t size = entries_.size(); size > 0;) {
-            const size_t half = size - size / 2;
-            first += half & (size_t{0} - static_cast<size_t>(first[half - 1] < entry));
-            size /= 2;
-        }
-        return static_cast<size_t>(first - entries_.data());
-    }
     void advance() {
         while (next_ < entries_.size() && (entries_[next_] & kExpanded) != 0) ++next_;
     }
@@ -102,6 +111,44 @@ class CandidatePool {
 
     std::vector<uint64_t> entries_;
     size_t capacity_ = 0, answers_ = 0, next_ = 0;
+};
+
+// The nodes that a search may expand next, sorted by estimated distance. A node may be in it
+// several times.
+class Frontier {
+  public:
+    static uint64_t entry(uint32_t distance, uint32_t node) {
+        return uint64_t{distance} << 32 | node;
+    }
+
+    void clear() { first_ = end_ = 0; }
+    // The smallest distance, or UINT32_MAX if the frontier is empty.
+    uint32_t nearest() const { return first_ == end_ ? UINT32_MAX : distance_at(first_); }
+    uint32_t pop() { return static_cast<uint32_t>(entries_[first_++]); }
+    // Entries that are further away are not worth adding: nearer ones would soon displace them.
+    uint32_t bound(size_t size_max) const {
+        return end_ - first_ < size_max * 2 / 3 ? UINT32_MAX : distance_at(end_ - 1);
+    }
+    // Adds the entries and keeps the nearest `size_max`, which must not decrease during a search.
+    void add(std::span<const uint64_t> entries, size_t size_max) {
+        if (entries_.size() <= first_ + size_max) entries_.resize(2 * (first_ + size_max));
+        uint64_t* const first = entries_.data() + first_;
+        size_t size = end_ - first_;
+        for (const uint64_t each : entries) {
+            insert_sorted(first, first + size, each);
+            size = std::min(size + 1, size_max);
+        }
+        end_ = first_ + size;
+    }
+    size_t heap_bytes() const { return entries_.capacity() * sizeof(uint64_t); }
+
+  private:
+    uint32_t distance_at(size_t index) const {
+        return static_cast<uint32_t>(entries_[index] >> 32);
+    }
+
+    std::vector<uint64_t> entries_;
+    size_t first_ = 0, end_ = 0;
 };
 
 class VisitedSet {
@@ -123,10 +170,11 @@ class VisitedSet {
         uint64_t& word = words_[node / 64];
         const uint64_t mask = uint64_t{1} << (node % 64);
         if ((word & mask) != 0) return false;
+        touched_.push_back(node);  // first, because it may run out of memory
         word |= mask;
-        touched_.push_back(node);
         return true;
     }
+    const std::vector<uint32_t>& nodes() const { return touched_; }
     bool contains(uint32_t node) const { return (words_[node / 64] >> node % 64 & 1) != 0; }
     size_t heap_bytes() const { return words_.capacity() * 8 + touched_.capacity() * 4; }
 

@@ -7,6 +7,7 @@
 #include "core/index/graph/beam_search.h"
 #include "core/index/graph/graph_nodes.h"
 #include "core/index/graph/neighbour_search.h"
+#include "core/index/graph/query_sample.h"
 
 namespace grape::index::graph {
 
@@ -73,12 +74,9 @@ class Selection {
     bool operator()(uint32_t node) {
         if (query_.deleted != nullptr && query_.deleted->test(node)) return false;
         if (query_.test == nullptr) return true;
-        uint32_t row = 0;
-        if (Status read = segment_.rows(node, std::span(&row, 1)); !read.ok()) {
-            status_ = std::move(read);
-            return false;
-        }
-        return query_.test->may_match(row);
+        const Result<uint32_t> row = segment_.row(node);
+        if (!row.ok()) status_ = row.status();
+        return row.ok() && query_.test->may_match(*row);
     }
     const Status& status() const { return status_; }
 
@@ -87,6 +85,17 @@ class Selection {
     const GraphQuery& query_;
     Status status_;
 };
+
+// The slack was tuned for the default `ef`. It grows with `ef`, so that a larger `ef` still
+// improves recall.
+StoppingRule stopping_rule(const GraphSegment& segment, const GraphQuery& query, size_t kept) {
+    // It is not known yet which of the candidates are results.
+    if (query.test != nullptr && !query.test_is_exact) return {};
+    const SearchDefaults& defaults = segment.defaults();
+    const float times = std::max(1.0F, static_cast<float>(kept) / static_cast<float>(defaults.ef));
+    return {std::max(query.k, SampleQuery::results), defaults.slack * times,
+            query.test != nullptr && query.ef == 0};
+}
 
 template <typename Nodes>
 Status search_nodes(const GraphSegment& segment, const GraphQuery& query, const BeamQuery& beam,
@@ -97,9 +106,10 @@ Status search_nodes(const GraphSegment& segment, const GraphQuery& query, const 
             return beam_search(nodes, beam, segment.entry_points(), scratch, may_answer,
                                &reply->visits, query.visits_max);
         }
-        NeighbourSearch search(nodes, segment.block_shape(), beam, segment.roots(), scratch,
+        NeighbourSearch search(nodes, segment.block_shape(), beam,
+                               stopping_rule(segment, query, scratch.pool.capacity()), scratch,
                                may_answer);
-        return search.run(&reply->visits, query.visits_max);
+        return search.run(segment.roots(), &reply->visits, query.visits_max);
     };
     if (query.test == nullptr && (query.deleted == nullptr || query.deleted->empty())) {
         done = find([](uint32_t) { return true; });
@@ -129,25 +139,20 @@ class PinnedNodes : public MemoryNodes {
 template <typename Nodes>
 Status compare_rows(const GraphSegment& segment, const GraphQuery& query, const BeamQuery& beam,
                     Nodes& nodes, BeamScratch& scratch, GraphReply* reply) {
-    std::vector<uint32_t> fresh;
-    fresh.reserve(kDegreeMax);
-    bool good = true;
+    GRAPE_ASSIGN(std::vector<uint32_t> found, segment.find_all(*query.rows));
+    if (query.deleted != nullptr && !query.deleted->empty()) {
+        std::erase_if(found, [&](uint32_t node) { return query.deleted->test(node); });
+    }
     const auto all = [](uint32_t) { return true; };
-    const auto compare = [&] {
-        reply->visits += fresh.size();
-        good = good && !query.stop.is_requested() &&
-               score_into_pool(nodes, beam, fresh, scratch.pool, all);
-        fresh.clear();
-    };
-    GRAPE_TRY(segment.find_all(*query.rows, [&](uint32_t node) {
-        if (query.deleted != nullptr && query.deleted->test(node)) return;
-        fresh.push_back(node);
-        if (fresh.size() == kDegreeMax) compare();
-    }));
-    compare();
-    GRAPE_TRY(query.stop.check());
-    reply->complete = good;
-    return nodes.status();
+    for (std::span<const uint32_t> rest(found); !rest.empty();) {
+        GRAPE_TRY(query.stop.check());
+        const auto part = rest.first(std::min<size_t>(rest.size(), kDegreeMax));
+        if (!score_into_pool(nodes, beam, part, scratch.pool, all)) return nodes.status();
+        rest = rest.subspan(part.size());
+    }
+    reply->visits = found.size();
+    reply->complete = true;
+    return {};
 }
 
 // Compares the rows in query.rows if there are any; otherwise searches the graph.
@@ -159,7 +164,7 @@ Status find_in(const GraphSegment& segment, const GraphQuery& query, const BeamQ
 }
 
 // Returns what packed the codes that the search compares, or null.
-const CodePacker* packer_of(const GraphSegment& segment, const CodeUse& use) {
+const packing::CodePacker* packer_of(const GraphSegment& segment, const packing::CodeUse& use) {
     return use.ignore_packing ? nullptr : segment.packer();
 }
 
@@ -198,9 +203,9 @@ Status score_piece(const GraphQuery& query, std::span<const GraphCandidate> piec
 }
 
 // Candidates beyond `reach` of the worst result need no exact score.
-Status score_candidates(const GraphSegment& segment, const GraphQuery& query,
-                        const std::function<double(float key)>& reach, SearchScratch& scratch,
-                        GraphReply* reply) {
+template <typename Reach>
+Status score_candidates(const GraphSegment& segment, const GraphQuery& query, const Reach& reach,
+                        SearchScratch& scratch, GraphReply* reply) {
     scratch.candidates.clear();
     scratch.distances.clear();
     scratch.beam.pool.each_answer([&](uint32_t distance, uint32_t node) {
@@ -220,7 +225,7 @@ Status score_candidates(const GraphSegment& segment, const GraphQuery& query,
         size_t end = first;
         for (; end < all.size() && end - first < size_max; ++end) {
             if (scratch.distances[end] > distance_max) break;
-            GRAPE_TRY(segment.rows(all[end].node, std::span(&all[end].row, 1)));
+            GRAPE_ASSIGN(all[end].row, segment.row(all[end].node));
         }
         if (end == first) break;
         GRAPE_TRY(score_piece(query, all.subspan(first, end - first), scratch, reply));
@@ -234,25 +239,22 @@ Status score_candidates(const GraphSegment& segment, const GraphQuery& query,
 BeamQuery prepare_query(const GraphSegment& segment, const GraphQuery& query, BeamScratch& scratch,
                         CodeScale::QueryFacts* facts) {
     const GraphShape& shape = segment.shape();
-    const CodePacker* packer = packer_of(segment, query.codes);
-    // With query.rows, no node is expanded.
-    const uint32_t bits = query.rows == nullptr ? segment.neighbour_bits() : 0;
-    const size_t packed_bytes = packer != nullptr ? packer->query_bytes()
-                                : bits != 0       ? neighbour_query_bytes(shape.dim)
-                                                  : 0;
-    uint8_t* const buffer = scratch.query(packed_bytes + shape.code_bytes());
-    uint8_t* const code = buffer + packed_bytes;
+    scratch.code.resize(shape.code_bytes());
+    uint8_t* const code = scratch.code.data();
     *facts = segment.scale().encode_query(query.query, code, scratch.floats);
-    if (packer == nullptr) {
-        BeamQuery out{code, shape.code_bytes(), vector::code_distances(shape.measure())};
-        if (bits == 0) return out;
-        encode_neighbour_query(shape.dim, bits, code, buffer);
-        out.neighbour_query = buffer;
-        out.neighbours = vector::neighbour_distances(bits);
-        return out;
+    if (const packing::CodePacker* packer = packer_of(segment, query.codes)) {
+        scratch.prepared.resize(packer->query_bytes());
+        packer->pack_query(code, scratch.prepared.data(), scratch.floats);
+        return {scratch.prepared.data(), segment.block_shape().code_bytes, packer->kernel()};
     }
-    packer->pack_query(code, buffer, scratch.floats);
-    return {buffer, segment.block_shape().code_bytes, packer->kernel()};
+    BeamQuery out{code, shape.code_bytes(), vector::code_distances(shape.measure())};
+    // With query.rows, no node is expanded.
+    if (segment.neighbours().bits == 0 || query.rows != nullptr) return out;
+    prepare_neighbour_query(shape, segment.neighbours(), segment.projection(), code,
+                            scratch.prepared);
+    out.neighbour_query = scratch.prepared.data();
+    out.neighbours = vector::neighbour_distances(segment.neighbours().bits);
+    return out;
 }
 
 Status search_with(const GraphSegment& segment, const GraphQuery& query, SearchScratch& scratch,
@@ -265,14 +267,11 @@ Status search_with(const GraphSegment& segment, const GraphQuery& query, SearchS
     const uint64_t wanted = query.rows != nullptr ? query.k + query.k / 2 : query.k;
     const auto kept = static_cast<size_t>(
         std::max(wanted, candidates_kept(segment, query.k, query.ef, query.codes)));
-    // Estimated distances need some more candidates.
-    scratch.beam.pool.reset(beam.neighbours == nullptr ? kept : kept + kept / 8 + 8);
-    scratch.beam.results.reset(kept);
+    scratch.beam.pool.reset(kept);
     scratch.beam.visited.reset(segment.count());
     GRAPE_TRY(find_candidates(segment, query, beam, scratch.beam, reply));
-    if (beam.neighbours != nullptr) std::swap(scratch.beam.pool, scratch.beam.results);
-    reply->full = scratch.beam.pool.answers() == kept;
-    const CodePacker* const packer = packer_of(segment, query.codes);
+    reply->full = scratch.beam.pool.answers() == kept || beam.neighbours != nullptr;
+    const packing::CodePacker* const packer = packer_of(segment, query.codes);
     const auto reach = [&](float key) {
         const double distance = segment.scale().reach(key, facts);
         if (packer == nullptr) return distance;
@@ -286,15 +285,18 @@ Status search_with(const GraphSegment& segment, const GraphQuery& query, SearchS
 
 }  // namespace
 
-uint64_t candidates_kept(const GraphSegment& segment, uint64_t k, uint32_t ef, const CodeUse& use) {
+uint64_t candidates_kept(const GraphSegment& segment, uint64_t k, uint32_t ef,
+                         const packing::CodeUse& use) {
     const double oversampling = use.oversampling != 0 ? use.oversampling
                                 : packer_of(segment, use) == nullptr
                                     ? 1
-                                    : CodePacker::oversampling(segment.packing());
+                                    : packing::CodePacker::oversampling(segment.packing());
     const double wanted = std::ceil(static_cast<double>(k) * oversampling);
     const auto most = static_cast<double>(segment.count());
-    return std::max<uint64_t>(
-        {ef == 0 ? kDefaultEf : ef, k, 1u, static_cast<uint64_t>(std::min(wanted, most))});
+    // The default was tuned for ten results. More results need a margin, too.
+    const uint64_t tuned = segment.defaults().ef;
+    const uint64_t chosen = ef != 0 ? ef : std::max(tuned, k + tuned / 2);
+    return std::max({chosen, k, static_cast<uint64_t>(std::min(wanted, most))});
 }
 
 Result<GraphReply> graph_search(const GraphSegment& segment, const GraphQuery& query,

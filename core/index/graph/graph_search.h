@@ -26,9 +26,6 @@
 
 namespace grape::index::graph {
 
-// The default `ef`. It gives a recall@10 of at least 0.95 on all benchmark data sets.
-inline constexpr uint32_t kDefaultEf = 100;
-
 struct GraphCandidate {
     uint32_t node = 0, row = 0;
 };
@@ -40,9 +37,10 @@ struct GraphQuery {
     const void* query = nullptr;  // from vector::encode_query()
     uint32_t k = 10;              // wanted number of results
     uint32_t ef = 0;              // `ef`: candidates to keep, at least k; 0: default
-    CodeUse codes;
+    packing::CodeUse codes;
     const base::ChunkedBitset* deleted = nullptr;  // deleted nodes
-    RowTest* test = nullptr;  // filter; matches() is called at most once per candidate
+    RowTest* test = nullptr;     // filter; matches() is called at most once per candidate
+    bool test_is_exact = false;  // whether all rows that pass may_match() also pass matches()
     uint64_t visits_max = UINT64_MAX;
     // If set, the codes of these rows are compared instead of searching the graph. The rows must be
     // in ascending order; those without a node are skipped.
@@ -53,10 +51,10 @@ struct GraphQuery {
 };
 
 struct GraphReply {
-    uint64_t visits = 0;      // code distances computed, or what costs as much
+    uint64_t visits = 0;      // code distances computed
     uint32_t candidates = 0;  // candidates found, without those that failed RowTest::matches()
     uint32_t scored = 0;      // exact scores computed
-    // The search found as many candidates as it keeps, so it may have dropped others further away.
+    // The search may have left out nodes that are further away than its candidates.
     bool full = false;
     // False if the search stopped at `visits_max`. It may have missed near rows then.
     bool complete = false;
@@ -80,7 +78,8 @@ class GraphScratchPool {
 };
 
 // The number of candidates that a search keeps.
-uint64_t candidates_kept(const GraphSegment& segment, uint64_t k, uint32_t ef, const CodeUse& use);
+uint64_t candidates_kept(const GraphSegment& segment, uint64_t k, uint32_t ef,
+                         const packing::CodeUse& use);
 
 base::Result<GraphReply> graph_search(const GraphSegment& segment, const GraphQuery& query,
                                       GraphScratchPool& scratch);

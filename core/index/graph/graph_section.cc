@@ -2,9 +2,10 @@
 // section, and graph_header.h has the layout.
 #include <algorithm>
 #include <bit>
-#include <optional>
+#include <cmath>
 
 #include "core/base/bytes.h"
+#include "core/index/graph/block_encoder.h"
 #include "core/index/graph/graph_header.h"
 #include "core/index/graph/graph_segment.h"
 
@@ -16,7 +17,7 @@ using base::Status;
 namespace {
 
 constexpr uint32_t kMagic = 0x31524747;  // "GGR1"
-constexpr uint32_t kVersion = 2;
+constexpr uint32_t kVersion = 3;
 constexpr uint32_t kStoredEntryPointsMax = 4096;
 constexpr uint32_t kDegreeMaxStored = 64;
 constexpr size_t kBufferBytes = 64u << 10;
@@ -84,85 +85,24 @@ Status append_sorted(storage::BlobWriter& out, const BuiltGraph& graph) {
     return out.align(kGraphAlignment);
 }
 
-// Makes the codes of each node's neighbours.
-class NeighbourColumn {
-  public:
-    NeighbourColumn(const BuiltGraph& graph, uint32_t bits)
-        : graph_(graph),
-          encoder_(graph.shape, graph.scale, bits),
-          kernel_(vector::code_distances(graph.shape.measure())),
-          out_(encoder_.bytes()) {}
-
-    base::Bytes of_node(uint32_t node) {
-        uint32_t nodes[vector::neighbour_count];
-        const uint8_t* links = graph_.blocks.links(node);
-        const uint32_t count = link_count(links, graph_.degree);
-        for (uint32_t i = 0; i < count; ++i) nodes[i] = link_at(links, i);
-        return of(graph_.blocks.code(node), {nodes, count});
-    }
-    base::Bytes of(const uint8_t* code, std::span<const uint32_t> nodes) {
-        Neighbour neighbours[vector::neighbour_count];
-        const uint8_t* codes[vector::neighbour_count];
-        uint32_t distances[vector::neighbour_count];
-        for (size_t i = 0; i < nodes.size(); ++i) codes[i] = graph_.blocks.code(nodes[i]);
-        kernel_(code, codes, nodes.size(), graph_.blocks.shape.code_bytes, distances);
-        for (size_t i = 0; i < nodes.size(); ++i) neighbours[i] = {codes[i], distances[i]};
-        encoder_.encode(code, {neighbours, nodes.size()}, out_.data());
-        return out_;
-    }
-
-  private:
-    const BuiltGraph& graph_;
-    NeighbourEncoder encoder_;
-    const vector::CodeDistances kernel_;
-    std::vector<uint8_t> out_;
-};
-
-// The roots are not nodes of the graph. Their neighbours are the entry points.
-Status append_roots(storage::BlobWriter& out, const BuiltGraph& graph,
-                    const std::vector<uint32_t>& new_of, NeighbourColumn& neighbours) {
-    Column column(out);
-    GraphMemory code;
-    GRAPE_TRY(code.allocate(graph.shape.code_bytes()));
-    std::fill_n(code.data(), graph.shape.code_dims(), root_code);
-    const std::span<const uint32_t> entries(graph.entry_points);
-    for (size_t first = 0; first < entries.size(); first += vector::neighbour_count) {
-        const auto part = entries.subspan(
-            first, std::min<size_t>(entries.size() - first, vector::neighbour_count));
-        GRAPE_TRY(out.append({code.data(), code.size()}));
-        GRAPE_TRY(out.append(neighbours.of(code.data(), part)));
-        for (size_t i = 0; i < vector::neighbour_count; ++i) {
-            GRAPE_TRY(column.put(i < part.size() ? new_of[part[i]] : kNoNode));
-        }
-        GRAPE_TRY(column.flush());
+// Appends the roots and the nodes.
+Status append_blocks(storage::BlobWriter& out, const BuiltGraph& graph,
+                     const std::vector<uint32_t>& new_of) {
+    BlockEncoder encoder(graph, graph.neighbours);
+    const size_t stride = encoder.shape().stride();
+    const auto append = [&](uint8_t* block) {
+        uint8_t* const links = block + encoder.shape().links_at();
+        const uint32_t count = link_count(links, graph.degree);
+        for (uint32_t i = 0; i < count; ++i) set_link(links, i, new_of[link_at(links, i)]);
+        return out.append({block, stride});
+    };
+    AlignedBytes roots = encoder.roots(), block(stride);
+    for (size_t at = 0; at < roots.size(); at += stride) GRAPE_TRY(append(roots.data() + at));
+    for (const uint32_t node : graph.order) {
+        encoder.encode(node, block.data());
+        GRAPE_TRY(append(block.data()));
     }
     return {};
-}
-
-Status append_blocks(storage::BlobWriter& out, const BuiltGraph& graph,
-                     const std::vector<uint32_t>& new_of, uint32_t bits) {
-    Column column(out);
-    std::optional<NeighbourColumn> neighbours;
-    if (bits != 0) {
-        neighbours.emplace(graph, bits);
-        GRAPE_TRY(append_roots(out, graph, new_of, *neighbours));
-    }
-    const size_t code_bytes = graph.blocks.shape.code_bytes;
-    const size_t stored_bytes = CodePacker::packed_bytes(graph.packing(), code_bytes);
-    for (const uint32_t node : graph.order) {
-        GRAPE_TRY(column.flush());
-        const uint8_t* const code = graph.packer == nullptr
-                                        ? graph.blocks.code(node)
-                                        : graph.packed.data() + stored_bytes * node;
-        GRAPE_TRY(out.append({code, stored_bytes}));
-        if (neighbours) GRAPE_TRY(out.append(neighbours->of_node(node)));
-        const uint8_t* links = graph.blocks.links(node);
-        for (uint32_t i = 0; i < graph.degree; ++i) {
-            const uint32_t link = link_at(links, i);
-            GRAPE_TRY(column.put(link == kNoNode ? kNoNode : new_of[link]));
-        }
-    }
-    return column.flush();
 }
 
 // The blocks contain packed codes. The next graph and searches that ignore quantisation need the
@@ -174,6 +114,14 @@ Status append_codes(storage::BlobWriter& out, const BuiltGraph& graph) {
         GRAPE_TRY(out.append({graph.blocks.code(node), graph.blocks.shape.code_bytes}));
     }
     return {};
+}
+
+bool has_sane_neighbours(const GraphHeader& header) {
+    const auto [bits, projected] = header.neighbours;
+    if (bits == 0) return projected == 0;
+    return bits <= 2 && header.degree == vector::neighbour_count && header.packing == 0 &&
+           projected % vector::code_line_bytes == 0 && projected <= Projection::dims_max &&
+           projected < header.dim && std::isfinite(header.projection_factor);
 }
 
 }  // namespace
@@ -188,24 +136,27 @@ bool GraphHeader::is_sane() const {
     return count > 0 && count < kNoNode && entry_points > 0 &&
            entry_points <= kStoredEntryPointsMax && degree > 0 && degree <= kDegreeMaxStored &&
            degree % kDegreeStep == 0 && packing <= vector::packing_max &&
-           (neighbour_bits == 0 || (neighbour_bits <= 2 && degree == vector::neighbour_count));
+           has_sane_neighbours(*this) && defaults.ef > 0 && defaults.ef <= SearchDefaults::ef_max &&
+           std::isfinite(defaults.slack) && defaults.slack >= 0;
 }
 
 GraphLayout::GraphLayout(const GraphHeader& header, const GraphShape& shape) {
     const uint64_t count = header.count;
     const vector::Packing packing = header.code_packing();
-    block = {header.count, header.degree, CodePacker::packed_bytes(packing, shape.code_bytes()),
-             vector::neighbour_bytes(shape.dim, header.neighbour_bits)};
+    block = {header.count, header.degree,
+             packing::CodePacker::packed_bytes(packing, shape.code_bytes()),
+             header.neighbours.bytes(shape)};
     centres = kGraphHeaderBytes;
     entry_points = centres + 4u * shape.code_dims();
     packer = entry_points + 4u * header.entry_points;
-    rows = align_up(packer + CodePacker::parameter_bytes(packing, shape.code_bytes()));
+    rows = align_up(packer + packing::CodePacker::parameter_bytes(packing, shape.code_bytes()));
     versions = align_up(rows + 4 * count);
     sorted = versions + 8 * count;
-    roots = align_up(sorted + 4 * count);
-    root_count = header.neighbour_bits == 0 ? 0
-                                            : (header.entry_points + vector::neighbour_count - 1) /
-                                                  vector::neighbour_count;
+    projection = align_up(sorted + 4 * count);
+    roots = projection + Projection::stored_bytes(shape, header.neighbours.projected_dims);
+    root_count = header.neighbours.bits == 0 ? 0
+                                             : (header.entry_points + vector::neighbour_count - 1) /
+                                                   vector::neighbour_count;
     blocks = roots + block.stride() * root_count;
     codes = blocks + block.stride() * count;
     end = codes;
@@ -221,7 +172,9 @@ std::string encode_header(const GraphHeader& header) {
          {kMagic, kVersion, header.vector, header.datatype, header.distance, header.dim,
           header.code_bytes, header.degree, header.count, header.entry_points,
           std::bit_cast<uint32_t>(header.step), std::bit_cast<uint32_t>(header.norm_max),
-          std::bit_cast<uint32_t>(header.query_norm), header.packing, header.neighbour_bits}) {
+          std::bit_cast<uint32_t>(header.query_norm), header.packing, header.neighbours.bits,
+          header.neighbours.projected_dims, std::bit_cast<uint32_t>(header.projection_factor),
+          header.defaults.ef, std::bit_cast<uint32_t>(header.defaults.slack)}) {
         base::append_le(out, number);
     }
     out.resize(kGraphHeaderBytes, '\0');
@@ -240,7 +193,11 @@ bool decode_header(base::Bytes bytes, GraphHeader* header) {
         *number = std::bit_cast<float>(in.le<uint32_t>());
     }
     header->packing = in.le<uint32_t>();
-    header->neighbour_bits = in.le<uint32_t>();
+    header->neighbours.bits = in.le<uint32_t>();
+    header->neighbours.projected_dims = in.le<uint32_t>();
+    header->projection_factor = std::bit_cast<float>(in.le<uint32_t>());
+    header->defaults.ef = in.le<uint32_t>();
+    header->defaults.slack = std::bit_cast<float>(in.le<uint32_t>());
     return in.ok();
 }
 
@@ -262,7 +219,10 @@ Result<SectionLocation> write_graph_section(storage::BlobWriter& out, const Buil
     header.norm_max = scale.norm_max;
     header.query_norm = scale.query_norm;
     header.packing = static_cast<uint32_t>(graph.packing());
-    header.neighbour_bits = graph.neighbour_bits;
+    header.neighbours = graph.neighbours;
+    header.defaults = graph.defaults;
+    const bool is_projected = graph.neighbours.projected_dims != 0;
+    if (is_projected) header.projection_factor = graph.projection->factor();
     GRAPE_TRY(out.align(kGraphAlignment));
     SectionLocation location;
     location.offset = out.written();
@@ -270,7 +230,8 @@ Result<SectionLocation> write_graph_section(storage::BlobWriter& out, const Buil
     GRAPE_TRY(append_small(out, graph, new_of));
     GRAPE_TRY(append_entries(out, graph));
     GRAPE_TRY(append_sorted(out, graph));
-    GRAPE_TRY(append_blocks(out, graph, new_of, header.neighbour_bits));
+    if (is_projected) GRAPE_TRY(out.append(graph.projection->rows()));
+    GRAPE_TRY(append_blocks(out, graph, new_of));
     GRAPE_TRY(append_codes(out, graph));
     location.length = out.written() - location.offset;
     return location;

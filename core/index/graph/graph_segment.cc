@@ -1,7 +1,6 @@
 #include "core/index/graph/graph_segment.h"
 
 #include <algorithm>
-#include <cstring>
 
 #include "core/base/bytes.h"
 #include "core/index/graph/graph_header.h"
@@ -16,21 +15,33 @@ namespace {
 constexpr uint64_t kPieceBytes = 64u << 10;
 constexpr uint32_t kVerifyNodes = 1024;
 
+}  // namespace
+
+Status GraphSegment::note_damage(Status status) const {
+    if (status.code() == base::Code::corrupt) damaged_.store(true, std::memory_order_relaxed);
+    return status;
+}
+
+Result<storage::BlobView> GraphSegment::read(uint64_t offset, uint64_t size) const {
+    Result<storage::BlobView> view = blob_->read(offset, size);
+    if (!view.ok()) return note_damage(view.status());
+    return view;
+}
+
 template <typename Number, typename Put>
-Status read_numbers(const storage::Blob& blob, uint64_t offset, size_t count, Put put) {
+Status GraphSegment::read_numbers(uint64_t offset, size_t count, Put put) const {
     if (count == 0) return {};
-    GRAPE_ASSIGN(const storage::BlobView view, blob.read(offset, count * sizeof(Number)));
+    GRAPE_ASSIGN(const storage::BlobView view, read(offset, count * sizeof(Number)));
     for (size_t i = 0; i < count; ++i) {
         put(i, base::load_le<Number>(view.bytes().data() + i * sizeof(Number)));
     }
     return {};
 }
 
-}  // namespace
-
 Status GraphSegment::malformed(const char* what) const {
-    return Status::make_corrupt("vector file ", blob_->identity().file_number,
-                                ": the graph of vector ", shape_.vector, " is malformed: ", what);
+    return note_damage(Status::make_corrupt("vector file ", blob_->identity().file_number,
+                                            ": the graph of vector ", shape_.vector,
+                                            " is malformed: ", what));
 }
 
 Status GraphSegment::bad_link() const {
@@ -49,18 +60,12 @@ Result<std::shared_ptr<GraphSegment>> GraphSegment::open(std::shared_ptr<storage
         location.offset > content - location.length || location.offset % kGraphAlignment != 0) {
         return segment->malformed("invalid location in the file");
     }
-    GRAPE_ASSIGN(const storage::BlobView view,
-                 segment->blob_->read(location.offset, kGraphHeaderBytes));
+    GRAPE_ASSIGN(const storage::BlobView view, segment->read(location.offset, kGraphHeaderBytes));
     GraphHeader header;
     if (!decode_header(view.bytes(), &header))
         return segment->malformed("wrong magic number or version");
     if (!header.has_shape(shape))
         return segment->malformed("it does not match the vector's configuration");
-    if (header.neighbour_bits != 0 &&
-        (header.packing != 0 ||
-         header.neighbour_bits != graph::neighbour_bits(shape, header.degree))) {
-        return segment->malformed("it cannot contain codes of neighbours");
-    }
     if (!header.is_sane()) return segment->malformed("invalid value in the header");
     const GraphLayout layout(header, shape);
     if (layout.end != location.length) return segment->malformed("wrong length");
@@ -72,7 +77,9 @@ Result<std::shared_ptr<GraphSegment>> GraphSegment::open(std::shared_ptr<storage
     segment->codes_at_ = location.offset + layout.codes;
     GRAPE_TRY(segment->read_small(location.offset, header));
     GRAPE_TRY(segment->read_packer(location.offset + layout.packer, header));
-    segment->neighbour_bits_ = header.neighbour_bits;
+    segment->neighbours_ = header.neighbours;
+    segment->defaults_ = header.defaults;
+    GRAPE_TRY(segment->read_projection(location.offset + layout.projection, header));
     GRAPE_TRY(segment->read_roots(location.offset + layout.roots, layout.root_count));
     GRAPE_TRY(segment->place_memory());
     return segment;
@@ -84,12 +91,12 @@ Status GraphSegment::read_small(uint64_t offset, const GraphHeader& header) {
     CodeScale::Parameters parameters{header.step, header.norm_max, header.query_norm, {}};
     parameters.centres.resize(shape_.code_dims());
     GRAPE_TRY(read_numbers<uint32_t>(
-        *blob_, offset + layout.centres, parameters.centres.size(),
+        offset + layout.centres, parameters.centres.size(),
         [&](size_t i, uint32_t bits) { parameters.centres[i] = std::bit_cast<float>(bits); }));
     if (!CodeScale::is_valid(shape_, parameters)) return malformed("invalid quantisation scale");
     scale_ = CodeScale(shape_, std::move(parameters));
     entry_points_.resize(header.entry_points);
-    GRAPE_TRY(read_numbers<uint32_t>(*blob_, offset + layout.entry_points, entry_points_.size(),
+    GRAPE_TRY(read_numbers<uint32_t>(offset + layout.entry_points, entry_points_.size(),
                                      [&](size_t i, uint32_t node) { entry_points_[i] = node; }));
     // Also fails if a node is there twice.
     const bool ascend = std::adjacent_find(entry_points_.begin(), entry_points_.end(),
@@ -100,10 +107,20 @@ Status GraphSegment::read_small(uint64_t offset, const GraphHeader& header) {
 Status GraphSegment::read_packer(uint64_t offset, const GraphHeader& header) {
     const vector::Packing packing = header.code_packing();
     if (packing == vector::Packing::none) return {};
-    const size_t size = CodePacker::parameter_bytes(packing, shape_.code_bytes());
-    GRAPE_ASSIGN(const storage::BlobView view, blob_->read(offset, size));
-    packer_ =
-        CodePacker::make(packing, shape_.code_bytes(), {view.bytes().begin(), view.bytes().end()});
+    const size_t size = packing::CodePacker::parameter_bytes(packing, shape_.code_bytes());
+    GRAPE_ASSIGN(const storage::BlobView view, read(offset, size));
+    packer_ = packing::CodePacker::make(packing, shape_.code_bytes(),
+                                        {view.bytes().begin(), view.bytes().end()});
+    return {};
+}
+
+Status GraphSegment::read_projection(uint64_t offset, const GraphHeader& header) {
+    const uint32_t dims = header.neighbours.projected_dims;
+    if (dims == 0) return {};
+    GRAPE_ASSIGN(const storage::BlobView view,
+                 read(offset, Projection::stored_bytes(shape_, dims)));
+    projection_ = std::make_unique<Projection>(shape_, dims, AlignedBytes(view.bytes()),
+                                               header.projection_factor);
     return {};
 }
 
@@ -112,6 +129,9 @@ Status GraphSegment::read_packer(uint64_t offset, const GraphHeader& header) {
 // the blob, so each piece must be read that way once before searches use the memory directly.
 Status GraphSegment::place_memory() {
     if (blob_->placement() == storage::Placement::cold) return {};
+    GRAPE_ASSIGN(const storage::BlobView rows,
+                 read(rows_at_, uint64_t{count()} * sizeof(uint32_t)));
+    rows_ = rows.bytes().data();
     const uint64_t stride = block_shape_.stride();
     const uint64_t wanted = blob_->placement() == storage::Placement::pinned
                                 ? count()
@@ -130,9 +150,8 @@ Status GraphSegment::place_memory() {
 Status GraphSegment::read_roots(uint64_t at, uint32_t count) {
     if (count == 0) return {};
     const size_t size = block_shape_.stride() * count;
-    GRAPE_ASSIGN(const storage::BlobView view, blob_->read(at, size));
-    GRAPE_TRY(roots_.allocate(size));
-    std::memcpy(roots_.data(), view.bytes().data(), size);
+    GRAPE_ASSIGN(const storage::BlobView view, read(at, size));
+    roots_ = AlignedBytes(view.bytes());
     for (size_t i = 0; i < count * size_t{vector::neighbour_count}; ++i) {
         const size_t root = i / vector::neighbour_count * block_shape_.stride();
         const uint8_t* const links = roots_.data() + root + block_shape_.links_at();
@@ -163,21 +182,21 @@ Status GraphSegment::check_all() const {
 }
 
 Status GraphSegment::rows(uint32_t first, std::span<uint32_t> rows) const {
-    return read_numbers<uint32_t>(*blob_, rows_at_ + 4 * uint64_t{first}, rows.size(),
+    return read_numbers<uint32_t>(rows_at_ + 4 * uint64_t{first}, rows.size(),
                                   [&](size_t i, uint32_t row) { rows[i] = row; });
 }
 
 Status GraphSegment::entries(uint32_t first, std::span<VectorEntry> entries) const {
-    GRAPE_TRY(read_numbers<uint32_t>(*blob_, rows_at_ + 4 * uint64_t{first}, entries.size(),
+    GRAPE_TRY(read_numbers<uint32_t>(rows_at_ + 4 * uint64_t{first}, entries.size(),
                                      [&](size_t i, uint32_t row) { entries[i].row = row; }));
     return read_numbers<uint64_t>(
-        *blob_, versions_at_ + 8 * uint64_t{first}, entries.size(),
+        versions_at_ + 8 * uint64_t{first}, entries.size(),
         [&](size_t i, uint64_t version) { entries[i].version = version; });
 }
 
 Result<storage::BlobView> GraphSegment::blocks(uint32_t first, uint32_t size) const {
     const uint64_t stride = block_shape_.stride();
-    return blob_->read(blocks_at_ + stride * first, stride * size);
+    return read(blocks_at_ + stride * first, stride * size);
 }
 
 Result<CodesView> GraphSegment::codes(uint32_t first, uint32_t size) const {
@@ -188,7 +207,7 @@ Result<CodesView> GraphSegment::codes(uint32_t first, uint32_t size) const {
     } else {
         const uint64_t stride = shape_.code_bytes();
         out.stride = shape_.code_bytes();
-        GRAPE_ASSIGN(out.view, blob_->read(codes_at_ + stride * first, stride * size));
+        GRAPE_ASSIGN(out.view, read(codes_at_ + stride * first, stride * size));
     }
     return out;
 }
@@ -196,11 +215,12 @@ Result<CodesView> GraphSegment::codes(uint32_t first, uint32_t size) const {
 // Looks up each row by binary search in the list of the graph's rows. This list mostly has no gaps,
 // so a row that is n greater than the previous one is usually n positions further. The search
 // starts there; if rows are missing in between, the position is smaller, never greater.
-Status GraphSegment::find_all(std::span<const uint32_t> rows,
-                              const std::function<void(uint32_t node)>& use) const {
+Result<std::vector<uint32_t>> GraphSegment::find_all(std::span<const uint32_t> rows) const {
+    std::vector<uint32_t> nodes;
+    nodes.reserve(rows.size());
     const uint64_t bytes = uint64_t{count()} * sizeof(uint32_t);
-    GRAPE_ASSIGN(const storage::BlobView rows_view, blob_->read(rows_at_, bytes));
-    GRAPE_ASSIGN(const storage::BlobView sorted_view, blob_->read(sorted_at_, bytes));
+    GRAPE_ASSIGN(const storage::BlobView rows_view, read(rows_at_, bytes));
+    GRAPE_ASSIGN(const storage::BlobView sorted_view, read(sorted_at_, bytes));
     const uint8_t* const sorted = sorted_view.bytes().data();
     const uint8_t* const row_of = rows_view.bytes().data();
     uint64_t low = 0, last_row = 0;  // the next row is at `low` or later
@@ -226,11 +246,12 @@ Status GraphSegment::find_all(std::span<const uint32_t> rows,
         last_row = row;
         if (!inside || low == count()) break;
         if (low == high) continue;
-        use(base::load_le<uint32_t>(sorted + 4 * place));
+        nodes.push_back(base::load_le<uint32_t>(sorted + 4 * place));
         low = place + 1;
         ++last_row;
     }
-    return inside ? Status() : malformed("invalid row order");
+    if (!inside) return malformed("invalid row order");
+    return nodes;
 }
 
 Result<uint32_t> GraphSegment::find(uint32_t row) const {
@@ -238,7 +259,7 @@ Result<uint32_t> GraphSegment::find(uint32_t row) const {
     while (low < high) {
         const uint32_t middle = low + (high - low) / 2;
         uint32_t node = 0, found = 0;
-        GRAPE_TRY(read_numbers<uint32_t>(*blob_, sorted_at_ + 4 * uint64_t{middle}, 1,
+        GRAPE_TRY(read_numbers<uint32_t>(sorted_at_ + 4 * uint64_t{middle}, 1,
                                          [&](size_t, uint32_t value) { node = value; }));
         if (node >= count()) return malformed("invalid row order");
         GRAPE_TRY(rows(node, std::span(&found, 1)));
@@ -293,13 +314,17 @@ Status GraphSegment::verify_reach() const {
     return reached == count() ? Status() : malformed("some nodes are unreachable");
 }
 
+Status GraphSegment::verify_file() const {
+    return note_damage(blob_->verify());
+}
+
 Status GraphSegment::verify() const {
     uint64_t next_row = 0;  // the smallest row that may come next
     for (uint32_t first = 0; first < count(); first += kVerifyNodes) {
         const uint32_t size = std::min(kVerifyNodes, count() - first);
         GRAPE_TRY(verify_piece(first, size));
         std::vector<uint32_t> nodes(size);
-        GRAPE_TRY(read_numbers<uint32_t>(*blob_, sorted_at_ + 4 * uint64_t{first}, size,
+        GRAPE_TRY(read_numbers<uint32_t>(sorted_at_ + 4 * uint64_t{first}, size,
                                          [&](size_t i, uint32_t node) { nodes[i] = node; }));
         for (const uint32_t node : nodes) {
             if (node >= count()) return malformed("invalid row order");
@@ -315,7 +340,8 @@ Status GraphSegment::verify() const {
 size_t GraphSegment::heap_bytes() const {
     return sizeof(*this) + blob_->heap_bytes() + entry_points_.size() * sizeof(uint32_t) +
            scale_.parameters().centres.size() * sizeof(float) +
-           (packer_ == nullptr ? 0 : packer_->heap_bytes()) + roots_.size() +
+           (packer_ == nullptr ? 0 : packer_->heap_bytes()) +
+           (projection_ == nullptr ? 0 : projection_->heap_bytes()) + roots_.size() +
            (checked_ == nullptr ? 0 : (count() - 1) / piece_nodes_ + 1);
 }
 

@@ -3,30 +3,26 @@
 //
 //   header (128 bytes) | centres f32 x code dims | entry points u32 | pad to 64 |
 //   rows u32 x n, by node | pad to 64 | versions u64 x n | nodes u32 x n, in the order of their
-//   rows | pad to 64 | roots | blocks (graph_blocks.h) x n
+//   rows | pad to 64 | projection | roots | blocks (graph_blocks.h) x n
 //
 // If the codes in the blocks are packed (code_packer.h), the parameters of the packer follow the
 // entry points, and the codes themselves follow the blocks.
 //
-// open() checks only the small parts, so that large graphs open quickly. Searches check each link
-// before they follow it, and verify() checks everything. Deleted nodes stay in the segment; each
-// snapshot has its own set of them.
+// open() checks only the small parts and the rows, so that large graphs open quickly. Searches
+// check each link before they follow it, and verify() checks everything. Deleted nodes stay in the
+// segment; each snapshot has its own set of them.
 //
-// Immutable and thread-safe.
+// Thread-safe. The graph itself is immutable.
 #pragma once
 
 #include <atomic>
-#include <functional>
 #include <memory>
 #include <vector>
 
-#include "core/index/graph/graph_builder.h"
-#include "core/index/graph/neighbour_codes.h"
+#include "core/index/graph/built_graph.h"
 #include "core/index/vector_file.h"
 
 namespace grape::index::graph {
-
-struct GraphHeader;
 
 // The codes of consecutive nodes, not packed.
 struct CodesView {
@@ -52,31 +48,42 @@ class GraphSegment {
     const BlockShape& block_shape() const { return block_shape_; }
     const CodeScale& scale() const { return scale_; }
     // What packed the codes in the blocks; null if they are not packed.
-    const CodePacker* packer() const { return packer_.get(); }
-    // The number of bits for each dimension in the codes of neighbours; 0 if the blocks have none.
-    uint32_t neighbour_bits() const { return neighbour_bits_; }
+    const packing::CodePacker* packer() const { return packer_.get(); }
+    NeighbourFormat neighbours() const { return neighbours_; }
+    const SearchDefaults& defaults() const { return defaults_; }
+    // Null if the codes of neighbours are not projected.
+    const Projection* projection() const { return projection_.get(); }
     vector::Packing packing() const {
         return packer_ == nullptr ? vector::Packing::none : packer_->packing();
     }
     const std::vector<uint32_t>& entry_points() const { return entry_points_; }
-    base::Bytes roots() const { return {roots_.data(), roots_.size()}; }
+    base::Bytes roots() const { return roots_.bytes(); }
     const storage::Blob& blob() const { return *blob_; }
     SectionLocation location() const { return location_; }
 
+    base::Result<uint32_t> row(uint32_t node) const {
+        if (rows_ != nullptr) return base::load_le<uint32_t>(rows_ + sizeof(uint32_t) * node);
+        uint32_t out = 0;
+        GRAPE_TRY(rows(node, std::span(&out, 1)));
+        return out;
+    }
     // Read the rows, entries or blocks of consecutive nodes, starting with node `first`.
     base::Status rows(uint32_t first, std::span<uint32_t> rows) const;
     base::Status entries(uint32_t first, std::span<VectorEntry> entries) const;
     base::Result<storage::BlobView> blocks(uint32_t first, uint32_t count) const;
     base::Result<CodesView> codes(uint32_t first, uint32_t count) const;
-    // Calls use(node) for each of the rows that has a node. `rows` must be in ascending order.
-    base::Status find_all(std::span<const uint32_t> rows,
-                          const std::function<void(uint32_t node)>& use) const;
+    // Returns the nodes of those rows that have one. `rows` must be in ascending order.
+    base::Result<std::vector<uint32_t>> find_all(std::span<const uint32_t> rows) const;
     // Returns the node of a row, or kNoNode if it has none.
     base::Result<uint32_t> find(uint32_t row) const;
+    // Reads the whole file again and verifies its checksums.
+    base::Status verify_file() const;
     // Checks all codes, links and rows, and that every node is reachable from the entry points.
     base::Status verify() const;
     // The error for a link to a node that does not exist.
     base::Status bad_link() const;
+    // Whether a function of this object has returned Code::corrupt.
+    bool is_damaged() const { return damaged_.load(std::memory_order_relaxed); }
     size_t heap_bytes() const;
 
     // All blocks in memory, aligned to 64 bytes; null if blocks must be read one by one (placement
@@ -94,8 +101,13 @@ class GraphSegment {
 
   private:
     GraphSegment() = default;
+    base::Status note_damage(base::Status status) const;
+    base::Result<storage::BlobView> read(uint64_t offset, uint64_t size) const;
+    template <typename Number, typename Put>
+    base::Status read_numbers(uint64_t offset, size_t count, Put put) const;
     base::Status read_small(uint64_t offset, const GraphHeader& header);
     base::Status read_packer(uint64_t offset, const GraphHeader& header);
+    base::Status read_projection(uint64_t offset, const GraphHeader& header);
     base::Status place_memory();
     base::Status read_roots(uint64_t at, uint32_t count);
     base::Status malformed(const char* what) const;
@@ -108,11 +120,15 @@ class GraphSegment {
     BlockShape block_shape_;
     CodeScale scale_;
     std::vector<uint32_t> entry_points_;
-    GraphMemory roots_;
-    std::unique_ptr<const CodePacker> packer_;
-    uint32_t neighbour_bits_ = 0;
+    AlignedBytes roots_;
+    std::unique_ptr<const packing::CodePacker> packer_;
+    std::unique_ptr<const Projection> projection_;
+    NeighbourFormat neighbours_;
+    SearchDefaults defaults_;
     uint64_t rows_at_ = 0, versions_at_ = 0, sorted_at_ = 0, blocks_at_ = 0, codes_at_ = 0;
     const uint8_t* memory_ = nullptr;
+    const uint8_t* rows_ = nullptr;  // verified; null with placement `cold`
+    mutable std::atomic<bool> damaged_{false};
     uint32_t piece_nodes_ = 1;
     mutable std::unique_ptr<std::atomic<uint8_t>[]> checked_;
     mutable std::atomic<uint32_t> unchecked_{0};

@@ -1,10 +1,11 @@
 graph_lib = static_library('grape_graph',
-  'bits_packer.cc', 'code_packer.cc', 'connect.cc', 'graph_blocks.cc', 'graph_builder.cc', 'graph_code.cc', 'graph_reuse.cc',
-  'graph_search.cc', 'graph_section.cc', 'graph_segment.cc', 'link_choice.cc', 'link_filler.cc', 'neighbour_codes.cc', 'product_packer.cc', 'scale_training.cc',
-  'unindexed_search.cc', 'workers.cc',
+  'block_encoder.cc', 'connect.cc', 'graph_blocks.cc', 'graph_builder.cc', 'graph_code.cc',
+  'graph_reuse.cc', 'graph_search.cc', 'graph_section.cc', 'graph_segment.cc', 'link_choice.cc',
+  'link_filler.cc', 'neighbour_codes.cc', 'projection.cc', 'projection_training.cc',
+  'query_sample.cc', 'scale_training.cc', 'tuning.cc', 'workers.cc',
   include_directories: root_inc,
-  dependencies: [base_dep, vector_dep, index_dep],
+  dependencies: [base_dep, vector_dep, index_dep, packing_dep],
   implicit_include_directories: false,
   gnu_symbol_visibility: 'hidden', pic: true,
 )
-graph_dep = declare_dependency(link_with: graph_lib, dependencies: [base_dep, vector_dep, index_dep])
+graph_dep = declare_dependency(link_with: graph_lib, dependencies: [base_dep, vector_dep, index_dep, packing_dep])

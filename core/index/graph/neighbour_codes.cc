@@ -5,24 +5,24 @@
 #include <cstring>
 #include <vector>
 
-#include "core/index/graph/graph_blocks.h"
+#include "core/index/graph/projection.h"
 #include "core/vector/convert.h"
 #include "core/vector/packing.h"
 
 namespace grape::index::graph {
 namespace {
 
-// With more dimensions, one bit for each is enough.
+// Below this, searches with one bit for each dimension are slower than without codes of neighbours.
+constexpr uint32_t kOneBitMin = 192;
+// Above this, two bits for each dimension make blocks too large, unless codes are projected.
 constexpr uint32_t kTwoBitsMax = 256;
-// With 784 dimensions, searches were not faster, but the graph was four times as large.
-constexpr uint32_t kDimsMax = 512;
+// Longer vectors than this are projected to more dimensions.
+constexpr uint32_t kShortProjectionMax = 1024;
+// Training a projection of longer vectors would take too long.
+constexpr uint32_t kDimsMax = 4096;
 // Small codes are quick to compare, and estimates with few dimensions are not good enough.
 constexpr uint32_t kDimsMin = 32;
-// The distance between levels that gives the smallest error for normally distributed values of
-// variance 1, with 2 bits.
-constexpr float kApart = 0.9957F;
-// Products with codes use their distance from this value, which keeps them small.
-constexpr int kMiddle = 64;
+constexpr int kOrigin = vector::code_origin;
 
 // `a` is stored in units of half the dimensions, so that it fits into an f16, whose range ends at
 // 65,504.
@@ -42,116 +42,108 @@ uint8_t gather_bits(uint64_t bytes) {
     return static_cast<uint8_t>((bytes & 0x0101010101010101u) * 0x0102040810204080u >> 56);
 }
 
-// Computes in blocks of this many dimensions. Codes are padded to a multiple of it.
-constexpr size_t kAtOnce = vector::code_line_bytes;
+// Writes the 16 sums of four values. Each is between 0 and 120, so eight of them can be computed as
+// one number.
+void put_table(const int8_t* values, uint8_t* table) {
+    // kSet[i] has a 1 in each byte whose number contains bit i.
+    constexpr int64_t kSet[] = {0x0100010001000100, 0x0101000001010000, 0x0101010100000000},
+                      kAll = 0x0101010101010101;
+    const int64_t low = kAll * vector::neighbour_offset + kSet[0] * values[0] +
+                        kSet[1] * values[1] + kSet[2] * values[2];
+    base::store_le(table, static_cast<uint64_t>(low));
+    base::store_le(table + 8, static_cast<uint64_t>(low + kAll * values[3]));
+}
 
 }  // namespace
 
-uint32_t neighbour_bits(const GraphShape& shape, uint32_t degree) {
-    if (degree != vector::neighbour_count || shape.measure() != vector::CodeMeasure::squares) {
-        return 0;
+std::vector<NeighbourFormat> neighbour_formats(const GraphShape& shape, uint32_t degree) {
+    if (degree != vector::neighbour_count || shape.measure() != vector::CodeMeasure::squares ||
+        shape.dim < kDimsMin || shape.dim > kDimsMax) {
+        return {};
     }
-    if (shape.dim < kDimsMin || shape.dim > kDimsMax) return 0;
-    return shape.dim <= kTwoBitsMax ? 2 : 1;
+    if (shape.dim < kOneBitMin) return {{2, 0}};
+    if (shape.dim <= kTwoBitsMax) return {{1, 0}, {2, 0}};
+    const uint32_t projected = shape.dim <= kShortProjectionMax ? 256 : Projection::dims_max;
+    return {{1, projected}, {2, projected}, {1, 0}};
 }
 
-size_t bytes_with_neighbours(const GraphShape& shape, uint32_t degree) {
-    const uint32_t bits = neighbour_bits(shape, degree);
-    return BlockShape{1, degree, shape.code_bytes(), vector::neighbour_bytes(shape.dim, bits)}
-        .stride();
-}
-
-struct NeighbourEncoder::Products {
-    int32_t with_difference = 0,
-            with_node = 0;  // of the difference and the node with twice the levels
-};
-
-NeighbourEncoder::NeighbourEncoder(const GraphShape& shape, const CodeScale& scale, uint32_t bits)
-    : dims_(shape.dim),
-      bits_(bits),
-      node_(vector::line_up(dims_)),
-      code_(vector::line_up(dims_)),
-      centred_(vector::line_up(dims_)) {
-    if (shape.code_dims() == dims_) return;
-    const std::vector<float> zeros(dims_);
+NeighbourEncoder::NeighbourEncoder(const GraphShape& shape, const CodeScale& scale,
+                                   NeighbourFormat format)
+    : dims_(format.dims(shape)),
+      bits_(format.bits),
+      end_(shape.dim),
+      choose_fields_(vector::neighbour_fields(bits_)),
+      code_bytes_(shape.code_bytes()),
+      node_(vector::line_up(dims_), vector::code_origin),
+      code_(vector::line_up(dims_), vector::code_origin),
+      fields_(vector::line_up(dims_)) {
+    if (shape.code_dims() == shape.dim) return;
+    const std::vector<float> zeros(shape.dim);
     std::vector<float> scratch;
     std::vector<uint8_t> code(shape.code_bytes());
     scale.encode_query(zeros.data(), code.data(), scratch);
-    query_end_.assign(code.begin() + dims_, code.begin() + shape.code_dims());
+    query_end_.assign(code.begin() + shape.dim, code.begin() + shape.code_dims());
 }
 
-// Writes the fields of one neighbour. `apart` is the difference between two levels. The loops have
-// no branches, so that the compiler can use vectors.
-template <int bits>
-void NeighbourEncoder::choose_fields(int apart, uint8_t* out, Products& products) const {
-    const auto level = static_cast<int16_t>(apart), minus = static_cast<int16_t>(-apart);
-    const size_t groups = vector::neighbour_groups(dims_);
-    for (size_t first = 0; first < node_.size(); first += kAtOnce) {
-        const uint8_t* const node = node_.data() + first;
-        const uint8_t* const code = code_.data() + first;
-        const int16_t* const centred = centred_.data() + first;
-        int16_t difference[kAtOnce], twice[kAtOnce];
-        uint8_t fields[kAtOnce];
-        for (size_t d = 0; d < kAtOnce; ++d)
-            difference[d] = static_cast<int16_t>(code[d] - node[d]);
-        for (size_t d = 0; d < kAtOnce; ++d) {
-            int field = difference[d] >= 0;
-            if (bits == 2) field += (difference[d] > minus) + (difference[d] >= level);
-            fields[d] = static_cast<uint8_t>(field);
-            twice[d] = static_cast<int16_t>(2 * field - ((1 << bits) - 1));
-        }
-        int32_t with_difference = 0, with_node = 0;
-        for (size_t d = 0; d < kAtOnce; ++d) with_difference += twice[d] * difference[d];
-        for (size_t d = 0; d < kAtOnce; ++d) with_node += twice[d] * centred[d];
-        products.with_difference += with_difference;
-        products.with_node += with_node;
-        for (size_t i = 0; i < kAtOnce / 8 && first / 8 + i < groups; ++i) {
-            uint64_t eight = 0;
-            std::memcpy(&eight, fields + 8 * i, sizeof(eight));
-            for (int bit = 0; bit < bits; ++bit, out += vector::neighbour_count) {
-                *out = gather_bits(eight >> bit);
-            }
+// Writes the fields of one neighbour. `apart` is the difference between two levels.
+vector::FieldProducts NeighbourEncoder::put_fields(int apart, uint8_t* out) {
+    const vector::FieldProducts products =
+        choose_fields_(node_.data(), code_.data(), node_.size(), apart, fields_.data());
+    for (size_t group = 0; group < vector::neighbour_groups(dims_); ++group) {
+        const auto eight = base::load_le<uint64_t>(fields_.data() + 8 * group);
+        for (uint32_t bit = 0; bit < bits_; ++bit, out += vector::neighbour_count) {
+            *out = gather_bits(eight >> bit);
         }
     }
+    return products;
 }
 
-// Let r = x - c be the difference between the codes of the neighbour and the node, and let its
-// levels l be near r in direction. Then r is about s * l, where s is chosen so that s * (l * r) = r
-// * r, and
+// Let r = x - c be the difference between the codes of the neighbour and the node. Its levels l
+// point in a similar direction, so r is about s l, with s = (r * r) / (l * r). Then
 //   |q - x|^2 = |q - c|^2 + |x - c|^2 - 2 (q - c) * r
 //             = |q - c|^2 + (|x - c|^2 + 2 s (l * c)) - 2 s (l * q).
-// With the dot product, codes have additional dimensions. Those of q are known, so their part of (q
-// - c) * r is too.
-void NeighbourEncoder::encode(const uint8_t* node, std::span<const Neighbour> neighbours,
+// If codes are projected, all products with l are those of projected codes. The part of r that the
+// projection loses makes s greater: for queries near x, the lost part of q - c is similar.
+// With the dot product, codes have additional dimensions. They are equal for all queries, so their
+// part of (q - c) * r is known.
+void NeighbourEncoder::encode(const NodeCodes& node, std::span<const NodeCodes> neighbours,
                               uint8_t* out) {
     std::memset(out, 0, bytes());
     uint8_t* const numbers = out + bytes() - vector::neighbour_numbers_bytes;
-    std::copy_n(node, dims_, node_.begin());
-    for (size_t d = 0; d < dims_; ++d) centred_[d] = static_cast<int16_t>(node[d] - kMiddle);
+    const vector::CodeDistances kernel = vector::code_distances(vector::CodeMeasure::squares);
+    const uint8_t* codes[vector::neighbour_count];
+    uint32_t distances[vector::neighbour_count], projected[vector::neighbour_count] = {};
+    const bool is_projected = dims_ < end_;
+    if (is_projected) {
+        for (size_t k = 0; k < neighbours.size(); ++k) codes[k] = neighbours[k].projected;
+        kernel(node.projected, codes, neighbours.size(), dims_, projected);
+    }
+    for (size_t k = 0; k < neighbours.size(); ++k) codes[k] = neighbours[k].code;
+    kernel(node.code, codes, neighbours.size(), code_bytes_, distances);
+    std::copy_n(node.projected, dims_, node_.begin());
     for (size_t k = 0; k < neighbours.size(); ++k) {
-        const uint8_t* const code = neighbours[k].code;
-        std::copy_n(code, dims_, code_.begin());
+        std::copy_n(neighbours[k].projected, dims_, code_.begin());
         int32_t at_end = 0, end_squares = 0;
         for (size_t e = 0; e < query_end_.size(); ++e) {
-            const int difference = code[dims_ + e] - node[dims_ + e];
-            at_end += (query_end_[e] - node[dims_ + e]) * difference;
+            const int difference = codes[k][end_ + e] - node.code[end_ + e];
+            at_end += (query_end_[e] - node.code[end_ + e]) * difference;
             end_squares += difference * difference;
         }
-        const auto distance = static_cast<float>(neighbours[k].distance);
+        const auto distance = static_cast<float>(distances[k]);
         const float squares = distance - static_cast<float>(end_squares);
+        const float variance =
+            (is_projected ? static_cast<float>(projected[k]) : squares) / static_cast<float>(dims_);
         const auto apart =
-            static_cast<int>(std::ceil(kApart * std::sqrt(squares / static_cast<float>(dims_))));
-        Products products;
-        bits_ == 1 ? choose_fields<1>(apart, out + k, products)
-                   : choose_fields<2>(apart, out + k, products);
+            static_cast<int>(std::ceil(vector::neighbour_level_distance * std::sqrt(variance)));
+        const vector::FieldProducts products = put_fields(apart, out + vector::neighbour_byte(k));
         const float scale = products.with_difference > 0
                                 ? 2 * squares / static_cast<float>(products.with_difference)
                                 : 0;
         const float a = distance + scale * static_cast<float>(products.with_node) -
                         2 * static_cast<float>(at_end);
         const uint16_t half_a = to_half(a / a_unit(dims_)), half_b = to_half(-2 * scale);
-        base::store_le(numbers + 2 * k, half_a);
-        base::store_le(numbers + 2 * (vector::neighbour_count + k), half_b);
+        base::store_le(numbers + 4 * k, half_a);
+        base::store_le(numbers + 4 * k + 2, half_b);
     }
 }
 
@@ -160,33 +152,31 @@ size_t neighbour_query_bytes(uint32_t dims) {
 }
 
 void encode_neighbour_query(uint32_t dims, uint32_t bits, const uint8_t* code, uint8_t* query) {
-    const auto [least, most] = std::minmax_element(code, code + dims);
-    const auto largest = static_cast<float>(std::max({kMiddle - *least, *most - kMiddle, 1}));
+    uint8_t least = kOrigin, most = kOrigin;
+    for (uint32_t d = 0; d < dims; ++d) {
+        least = std::min(least, code[d]);
+        most = std::max(most, code[d]);
+    }
+    const auto largest = static_cast<float>(std::max({kOrigin - least, most - kOrigin, 1}));
     constexpr float kMost = vector::neighbour_value_max;
     const float per_unit = kMost / largest;
     const uint32_t groups = vector::neighbour_groups(dims);
     int32_t sum = 0;
     uint8_t* out = query + vector::code_line_bytes;
-    for (size_t first = 0; first < size_t{8} * groups; first += 4, out += 16) {
-        // Each byte of a table is a sum between 0 and 120, so eight of them can be computed as one
-        // number. kSet has a 1 in each byte whose number contains the bit.
-        constexpr uint64_t kSet[] = {0x0100010001000100u, 0x0101000001010000u, 0x0101010100000000u},
-                           kAll = 0x0101010101010101u;
-        uint64_t low = kAll * vector::neighbour_offset, last = 0;
-        for (size_t i = 0; i < 4 && first + i < dims; ++i) {
+    constexpr size_t kPart = 256;
+    for (size_t first = 0; first < dims; first += kPart) {
+        const size_t size = std::min<size_t>(kPart, dims - first);
+        int8_t values[kPart] = {};
+        for (size_t i = 0; i < size; ++i) {
             // Adding a positive number first makes the conversion round to the nearest integer.
-            const float scaled = static_cast<float>(code[first + i] - kMiddle) * per_unit;
-            const int value = static_cast<int>(scaled + kMost + 0.5F) - vector::neighbour_value_max;
+            const float scaled = static_cast<float>(code[first + i] - kOrigin) * per_unit;
+            const int value =
+                static_cast<int>(scaled + (kMost + 0.5F)) - vector::neighbour_value_max;
+            values[i] = static_cast<int8_t>(value);
             sum += value;
-            const auto number = static_cast<uint64_t>(int64_t{value});
-            if (i < 3) {
-                low += kSet[i] * number;
-            } else {
-                last = kAll * number;
-            }
         }
-        base::store_le(out, low);
-        base::store_le(out + 8, low + last);
+        const size_t end = std::min(kPart, size_t{8} * groups - first);
+        for (size_t i = 0; i < end; i += 4, out += 16) put_table(values + i, out);
     }
     vector::NeighbourQuery facts;
     facts.a_unit = a_unit(dims);
@@ -196,6 +186,18 @@ void encode_neighbour_query(uint32_t dims, uint32_t bits, const uint8_t* code, u
     const auto offsets = static_cast<float>(2 * vector::neighbour_offset * groups);
     facts.shift = facts.per_product * levels * (static_cast<float>(sum) / 2 + offsets);
     std::memcpy(query, &facts, sizeof(facts));
+}
+
+void prepare_neighbour_query(const GraphShape& shape, NeighbourFormat format,
+                             const Projection* projection, const uint8_t* code,
+                             AlignedBytes& query) {
+    query.resize(neighbour_query_bytes(shape.dim));
+    uint8_t projected[Projection::dims_max];
+    if (format.projected_dims != 0) {
+        projection->apply(code, projected, query);
+        code = projected;
+    }
+    encode_neighbour_query(format.dims(shape), format.bits, code, query.data());
 }
 
 }  // namespace grape::index::graph

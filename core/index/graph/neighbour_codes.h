@@ -10,48 +10,68 @@
 #include <span>
 #include <vector>
 
+#include "core/index/graph/graph_blocks.h"
 #include "core/index/graph/graph_code.h"
 #include "core/vector/neighbours.h"
 
 namespace grape::index::graph {
 
-// The number of bits for each dimension; 0 if graphs of this shape store no codes of neighbours.
-uint32_t neighbour_bits(const GraphShape& shape, uint32_t degree);
+class Projection;
 
-// The size of a node in a file with these codes.
-size_t bytes_with_neighbours(const GraphShape& shape, uint32_t degree);
+// The size of the codes of neighbours.
+struct NeighbourFormat {
+    uint32_t bits = 0;            // per dimension: 1 or 2; 0 if a graph has no such codes
+    uint32_t projected_dims = 0;  // see projection.h; 0 if the codes are not projected
 
-// A neighbour of a node. `distance` is the distance between their codes.
-struct Neighbour {
-    const uint8_t* code = nullptr;
-    uint32_t distance = 0;
+    uint32_t dims(const GraphShape& shape) const {
+        return projected_dims != 0 ? projected_dims : shape.dim;
+    }
+    // For all neighbours of a node.
+    size_t bytes(const GraphShape& shape) const {
+        return vector::neighbour_bytes(dims(shape), bits);
+    }
+};
+
+// Returns the formats that a build can choose from, projected ones first. Empty if graphs of this
+// shape have no codes of neighbours.
+std::vector<NeighbourFormat> neighbour_formats(const GraphShape& shape, uint32_t degree);
+
+// Both codes must be aligned to 64 bytes.
+struct NodeCodes {
+    const uint8_t* code = nullptr;       // from CodeScale
+    const uint8_t* projected = nullptr;  // equal to `code` if there is no projection
 };
 
 // Not thread-safe: has buffers.
 class NeighbourEncoder {
   public:
-    NeighbourEncoder(const GraphShape& shape, const CodeScale& scale, uint32_t bits);
+    NeighbourEncoder(const GraphShape& shape, const CodeScale& scale, NeighbourFormat format);
 
     size_t bytes() const { return vector::neighbour_bytes(dims_, bits_); }
-    // Describes the neighbours of the node with the code `node` in bytes() bytes.
-    void encode(const uint8_t* node, std::span<const Neighbour> neighbours, uint8_t* out);
+    // Describes the neighbours of a node in bytes() bytes. A node has at most neighbour_count.
+    void encode(const NodeCodes& node, std::span<const NodeCodes> neighbours, uint8_t* out);
 
   private:
-    struct Products;
-    template <int bits>
-    void choose_fields(int apart, uint8_t* out, Products& products) const;
+    vector::FieldProducts put_fields(int apart, uint8_t* out);
 
-    uint32_t dims_, bits_;
+    const uint32_t dims_, bits_;
+    const size_t end_;  // where the additional dimensions of a code begin
+    const vector::NeighbourFields choose_fields_;
+    const size_t code_bytes_;
     // Dot: the additional dimensions of a code, which are equal for all queries.
     std::vector<uint8_t> query_end_;
-    // The codes of the node and of the current neighbour, without additional dimensions, and the
-    // node as numbers around 0. Padded with zeros.
-    std::vector<uint8_t> node_, code_;
-    std::vector<int16_t> centred_;
+    // The projected codes of the node and of the current neighbour, without additional dimensions,
+    // and the fields of the neighbour.
+    std::vector<uint8_t> node_, code_, fields_;
 };
 
 // The size of a prepared query, a multiple of 64.
 size_t neighbour_query_bytes(uint32_t dims);
 void encode_neighbour_query(uint32_t dims, uint32_t bits, const uint8_t* code, uint8_t* query);
+// Prepares the code of a query for a graph with this format. `projection` is used only if the
+// format has one.
+void prepare_neighbour_query(const GraphShape& shape, NeighbourFormat format,
+                             const Projection* projection, const uint8_t* code,
+                             AlignedBytes& query);
 
 }  // namespace grape::index::graph

@@ -1,11 +1,14 @@
 // NeighbourSearch: a graph search like beam_search(), for graphs whose blocks contain codes of the
-// neighbours. Expanding a node reads only its own block and estimates the distances of all
-// neighbours. The node also gets its exact code distance, and becomes a candidate.
+// neighbours. It expands the node with the smallest estimated distance: it reads its block, adds
+// the node to the pool with its code distance, and adds its neighbours to the frontier with
+// estimates. It ends when the frontier has no estimate that is small enough for the pool.
 //
-// `Nodes` has these functions, besides those that beam_search() needs:
-//   bool block(node, const uint8_t** block)   valid until the next call
-//   void prefetch_block(node)
-//   visits_per_block          the number of code distances that take as long as reading a block
+// A node counts as visited only once it is expanded. Until then, each link to it gives it another
+// estimate, so that one bad estimate does not lose a result.
+//
+// `Nodes` has these members:
+//   bool block(node, const uint8_t** block)   valid until the next call; false if reading failed
+//   void prefetch_block(node, first, end)     loads these bytes of the block into the CPU's cache
 // Not thread-safe: belongs to one search.
 #pragma once
 
@@ -16,108 +19,167 @@
 
 namespace grape::index::graph {
 
+// The search ignores nodes whose distance exceeds that of result number `rank` by more than the
+// share `slack`.
+struct StoppingRule {
+    size_t rank = 1;
+    float slack = 0;         // 0: no limit
+    bool adapts_ef = false;  // whether to apply ef_under_filter()
+};
+
 template <typename Nodes, typename MayAnswer>
 class NeighbourSearch {
   public:
-    // `roots` contains blocks whose neighbours are the entry points.
     NeighbourSearch(Nodes& nodes, const BlockShape& shape, const BeamQuery& query,
-                    base::Bytes roots, BeamScratch& scratch, MayAnswer may_answer)
+                    StoppingRule rule, BeamScratch& scratch, MayAnswer may_answer)
         : nodes_(nodes),
           shape_(shape),
           query_(query),
-          roots_(roots),
-          pool_(scratch.pool),
-          results_(scratch.results),
-          visited_(scratch.visited),
+          rule_(rule),
+          scratch_(scratch),
           may_answer_(std::move(may_answer)) {}
 
-    // Like beam_search(), but leaves the candidates in scratch.results.
-    bool run(uint64_t* visits, uint64_t visits_max) {
-        // The nearest entry points are enough, unless they lead to too few nodes.
-        constexpr size_t kEntryPoints = 8;
-        if (!enter(kEntryPoints) || !expand_all(visits, visits_max)) return false;
-        if (results_.answers() == results_.capacity()) return true;
-        return enter(pool_.capacity()) && expand_all(visits, visits_max);
-    }
-
-  private:
-    // Adds the nearest entry points to the pool.
-    bool enter(size_t most) {
-        const size_t capacity = pool_.capacity();
-        pool_.set_capacity(std::min(capacity, std::max(most, pool_.answers())));
-        const uint8_t* block = roots_.data();
-        uint32_t distance = 0;  // all roots have the same code
-        query_.kernel(query_.code, &block, 1, query_.code_bytes, &distance);
-        bool good = true;
-        for (; block != roots_.data() + roots_.size(); block += shape_.stride()) {
-            good = good && each_near(block, distance, [&](uint32_t apart, uint32_t node) {
-                       if (!visited_.contains(node)) pool_.insert(apart, node, may_answer_(node));
-                   });
+    // Like beam_search(), but `visits` counts expanded nodes. The neighbours of the blocks in
+    // `roots` are the entry points.
+    bool run(base::Bytes roots, uint64_t* visits, uint64_t visits_max) {
+        bool good = enter(roots) && expand_all(visits, visits_max);
+        // In a tight cluster, the frontier may have dropped all links that lead out of it.
+        while (good && limit_ == UINT32_MAX && *visits <= visits_max &&
+               !query_.stop.is_requested()) {
+            frontier_min_ = std::min<size_t>(2 * frontier_max(), shape_.count);
+            good = enter(roots) && add_neighbours_again();
+            if (scratch_.frontier.nearest() == UINT32_MAX) break;
+            good = good && expand_all(visits, visits_max);
         }
-        pool_.set_capacity(capacity);
-        // Entry points that are no longer in the pool can still be met.
-        pool_.each([&](uint32_t node) { visited_.visit(node); });
         return good;
     }
 
-    // Calls use(estimated distance, node) for the neighbours in a block that are near enough for
-    // the pool. Returns false if a link is out of range.
-    template <typename Use>
-    bool each_near(const uint8_t* block, uint32_t distance, Use use) {
-        uint32_t distances[vector::neighbour_count];
-        uint32_t near = query_.neighbours(query_.neighbour_query, block + shape_.code_bytes,
-                                          distance, pool_.bound(), distances);
-        const uint8_t* const links = block + shape_.links_at();
-        for (; near != 0; near &= near - 1) {
-            const auto i = static_cast<uint32_t>(std::countr_zero(near));
-            const uint32_t link = link_at(links, i);
-            if (link >= shape_.count) return link == kNoNode;
-            if (distances[i] < pool_.bound()) use(distances[i], link);
+  private:
+    // A CPU stalls if it is asked to prefetch more at once. The rest of a block follows later.
+    static constexpr size_t kPrefetchBytes = 1024;
+
+    bool enter(base::Bytes roots) {
+        scratch_.frontier.clear();
+        const uint32_t distance = distance_of(roots.data());  // all roots have the same code
+        for (size_t at = 0; at < roots.size(); at += shape_.stride()) {
+            if (!add_neighbours(roots.data() + at, estimate(roots.data() + at, distance)))
+                return false;
         }
         return true;
-    }
-
-    uint64_t choose() {
-        const uint64_t entry = pool_.expand();
-        if (entry != CandidatePool::kNoEntry) nodes_.prefetch_block(CandidatePool::node_of(entry));
-        return entry;
-    }
-
-    bool expand(uint64_t entry) {
-        const uint32_t node = CandidatePool::node_of(entry);
-        const uint8_t* block = nullptr;
-        if (!nodes_.block(node, &block)) return false;
-        uint32_t distance = 0;
-        query_.kernel(query_.code, &block, 1, query_.code_bytes, &distance);
-        if (CandidatePool::may_answer(entry)) results_.insert(distance, node, true);
-        return each_near(block, distance, [&](uint32_t apart, uint32_t near) {
-            if (visited_.visit(near)) pool_.insert(apart, near, may_answer_(near));
-        });
     }
 
     // The next node is chosen before the current one is expanded, so that its block arrives
     // meanwhile. The neighbours of the current one have to wait for one more step.
     bool expand_all(uint64_t* visits, uint64_t visits_max) {
-        uint64_t next = choose();
-        while (next != CandidatePool::kNoEntry && *visits <= visits_max &&
-               !query_.stop.is_requested()) {
-            const uint64_t current = next;
-            next = choose();
-            if (!expand(current)) return false;
-            if (next == CandidatePool::kNoEntry) next = choose();
-            *visits += Nodes::visits_per_block;
+        uint32_t node = choose();
+        while (node != kNoNode && ++*visits <= visits_max && !query_.stop.is_requested()) {
+            const uint32_t next = choose();
+            if (!expand(node, next)) return false;
+            node = next != kNoNode ? next : choose();
         }
         return true;
     }
 
+    bool add_neighbours_again() {
+        for (const uint32_t node : scratch_.visited.nodes()) {
+            if (query_.stop.is_requested()) break;
+            const uint8_t* block = nullptr;
+            if (!nodes_.block(node, &block)) return false;
+            if (!add_neighbours(block, estimate(block, distance_of(block)))) return false;
+        }
+        return true;
+    }
+
+    uint32_t distance_of(const uint8_t* block) const {
+        uint32_t distance = 0;
+        query_.kernel(query_.code, &block, 1, query_.code_bytes, &distance);
+        return distance;
+    }
+
+    uint32_t choose() {
+        while (scratch_.frontier.nearest() < limit_) {
+            const uint32_t node = scratch_.frontier.pop();
+            if (!scratch_.visited.visit(node)) continue;
+            nodes_.prefetch_block(node, 0, std::min(kPrefetchBytes, shape_.stride()));
+            return node;
+        }
+        return kNoNode;
+    }
+
+    bool expand(uint32_t node, uint32_t next) {
+        const uint8_t* block = nullptr;
+        if (!nodes_.block(node, &block)) return false;
+        const uint32_t distance = distance_of(block);
+        const uint32_t near = estimate(block, distance);
+        if (next != kNoNode) nodes_.prefetch_block(next, kPrefetchBytes, shape_.stride());
+        if (distance < limit_) add_result(distance, node);
+        return add_neighbours(block, near);
+    }
+
+    void add_result(uint32_t distance, uint32_t node) {
+        if (!may_answer_(node)) {
+            ++excluded_;
+            return;
+        }
+        CandidatePool& pool = scratch_.pool;
+        pool.insert(distance, node, true);
+        ++accepted_;
+        size_t ef = pool.capacity();
+        if (rule_.adapts_ef) {
+            const double share =
+                static_cast<double>(accepted_) / static_cast<double>(accepted_ + excluded_);
+            ef = static_cast<size_t>(ef_under_filter(ef, rule_.rank, share));
+        }
+        if (pool.answers() >= ef) limit_ = pool.distance_at(ef - 1);
+        if (rule_.slack == 0 || pool.answers() < rule_.rank) return;
+        // The size of a code covers the rounding errors of small distances.
+        const double limit = pool.distance_at(rule_.rank - 1) * (1.0 + rule_.slack) +
+                             static_cast<double>(query_.code_bytes);
+        if (limit < limit_) limit_ = static_cast<uint32_t>(limit);
+    }
+
+    // A short frontier is faster, and the nodes that it drops are usually met again. It grows with
+    // the number of nodes that the search has to pass.
+    size_t frontier_max() const {
+        return frontier_min_ + std::min<size_t>((scratch_.pool.capacity() + excluded_) / 3, 1024);
+    }
+
+    // Fills estimates_. Returns a bit for each neighbour that is near enough for the frontier.
+    uint32_t estimate(const uint8_t* block, uint32_t distance) {
+        const uint32_t bound = std::min(limit_, scratch_.frontier.bound(frontier_max()));
+        return query_.neighbours(query_.neighbour_query, block + shape_.code_bytes, distance, bound,
+                                 estimates_);
+    }
+
+    // Returns false if a link is out of range.
+    bool add_neighbours(const uint8_t* block, uint32_t near) {
+        const uint8_t* const links = block + shape_.links_at();
+        uint64_t entries[vector::neighbour_count];
+        size_t size = 0;
+        for (; near != 0; near &= near - 1) {
+            const auto i = static_cast<uint32_t>(std::countr_zero(near));
+            const uint32_t link = link_at(links, i);
+            if (link == kNoNode) break;
+            if (link >= shape_.count) return false;
+            // Without a branch, which the CPU could not predict.
+            entries[size] = Frontier::entry(estimates_[i], link);
+            size += static_cast<size_t>(!scratch_.visited.contains(link));
+        }
+        scratch_.frontier.add({entries, size}, frontier_max());
+        return true;
+    }
+
     Nodes& nodes_;
-    const BlockShape& shape_;
+    const BlockShape shape_;
     const BeamQuery& query_;
-    const base::Bytes roots_;
-    CandidatePool& pool_;
-    CandidatePool& results_;
-    VisitedSet& visited_;
+    const StoppingRule rule_;
+    BeamScratch& scratch_;
     MayAnswer may_answer_;
+    uint32_t limit_ = UINT32_MAX;  // nodes at this distance or further away are ignored
+    size_t frontier_min_ = 10;
+    size_t accepted_ = 0;  // expanded nodes that entered the pool
+    size_t excluded_ = 0;  // expanded nodes that are deleted or fail the filter
+    uint32_t estimates_[vector::neighbour_count];
 };
 
 }  // namespace grape::index::graph

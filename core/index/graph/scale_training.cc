@@ -10,7 +10,7 @@ namespace {
 
 constexpr uint32_t kSampleVectors = 4096;  // largest sample, if it fits into kSampleBytes
 constexpr uint32_t kSampleBytes = 2u << 20;
-constexpr uint32_t kReadAtOnce = 256;
+constexpr uint32_t kNormsAtOnce = 256;
 // scale_fits() accepts a scale that clips up to this share of the new values. Training itself clips
 // one value in 2,000.
 constexpr double kCutShareMax = 0.01;
@@ -29,11 +29,11 @@ Result<std::vector<uint8_t>> read_sample(const GraphShape& shape, uint32_t count
 }
 
 Result<float> longest_norm(const GraphShape& shape, uint32_t count, const ReadVectors& read) {
-    std::vector<uint8_t> rows(kReadAtOnce * shape.row_bytes());
+    std::vector<uint8_t> rows(kNormsAtOnce * shape.row_bytes());
     std::vector<float> scratch;
     float out = 0;
-    for (uint32_t first = 0; first < count; first += kReadAtOnce) {
-        const uint32_t size = std::min(kReadAtOnce, count - first);
+    for (uint32_t first = 0; first < count; first += kNormsAtOnce) {
+        const uint32_t size = std::min(kNormsAtOnce, count - first);
         GRAPE_TRY(read(first, size, rows.data()));
         for (uint32_t i = 0; i < size; ++i) {
             out = std::max(out, stored_norm(shape, rows.data() + i * shape.row_bytes(), scratch));

@@ -1698,6 +1698,100 @@ func FieldInfoEnd(builder *flatbuffers.Builder) flatbuffers.UOffsetT {
 	return builder.EndObject()
 }
 
+type GraphInfo struct {
+	_tab flatbuffers.Table
+}
+
+func GetRootAsGraphInfo(buf []byte, offset flatbuffers.UOffsetT) *GraphInfo {
+	n := flatbuffers.GetUOffsetT(buf[offset:])
+	x := &GraphInfo{}
+	x.Init(buf, n+offset)
+	return x
+}
+
+func FinishGraphInfoBuffer(builder *flatbuffers.Builder, offset flatbuffers.UOffsetT) {
+	builder.Finish(offset)
+}
+
+func GetSizePrefixedRootAsGraphInfo(buf []byte, offset flatbuffers.UOffsetT) *GraphInfo {
+	n := flatbuffers.GetUOffsetT(buf[offset+flatbuffers.SizeUint32:])
+	x := &GraphInfo{}
+	x.Init(buf, n+offset+flatbuffers.SizeUint32)
+	return x
+}
+
+func FinishSizePrefixedGraphInfoBuffer(builder *flatbuffers.Builder, offset flatbuffers.UOffsetT) {
+	builder.FinishSizePrefixed(offset)
+}
+
+func (rcv *GraphInfo) Init(buf []byte, i flatbuffers.UOffsetT) {
+	rcv._tab.Bytes = buf
+	rcv._tab.Pos = i
+}
+
+func (rcv *GraphInfo) Table() flatbuffers.Table {
+	return rcv._tab
+}
+
+func (rcv *GraphInfo) Vector() []byte {
+	o := flatbuffers.UOffsetT(rcv._tab.Offset(4))
+	if o != 0 {
+		return rcv._tab.ByteVector(o + rcv._tab.Pos)
+	}
+	return nil
+}
+
+func (rcv *GraphInfo) Layout() []byte {
+	o := flatbuffers.UOffsetT(rcv._tab.Offset(6))
+	if o != 0 {
+		return rcv._tab.ByteVector(o + rcv._tab.Pos)
+	}
+	return nil
+}
+
+func (rcv *GraphInfo) FileBytes() uint64 {
+	o := flatbuffers.UOffsetT(rcv._tab.Offset(8))
+	if o != 0 {
+		return rcv._tab.GetUint64(o + rcv._tab.Pos)
+	}
+	return 0
+}
+
+func (rcv *GraphInfo) MutateFileBytes(n uint64) bool {
+	return rcv._tab.MutateUint64Slot(8, n)
+}
+
+func (rcv *GraphInfo) DefaultEf() uint32 {
+	o := flatbuffers.UOffsetT(rcv._tab.Offset(10))
+	if o != 0 {
+		return rcv._tab.GetUint32(o + rcv._tab.Pos)
+	}
+	return 0
+}
+
+func (rcv *GraphInfo) MutateDefaultEf(n uint32) bool {
+	return rcv._tab.MutateUint32Slot(10, n)
+}
+
+func GraphInfoStart(builder *flatbuffers.Builder) {
+	builder.StartObject(4)
+}
+func GraphInfoAddVector(builder *flatbuffers.Builder, vector flatbuffers.UOffsetT) {
+	builder.PrependUOffsetTSlot(0, flatbuffers.UOffsetT(vector), 0)
+}
+func GraphInfoAddLayout(builder *flatbuffers.Builder, layout flatbuffers.UOffsetT) {
+	builder.PrependUOffsetTSlot(1, flatbuffers.UOffsetT(layout), 0)
+}
+func GraphInfoAddFileBytes(builder *flatbuffers.Builder, fileBytes uint64) {
+	builder.PrependUint64Slot(2, fileBytes, 0)
+}
+func GraphInfoAddDefaultEf(builder *flatbuffers.Builder, defaultEf uint32) {
+	builder.PrependUint32Slot(3, defaultEf, 0)
+}
+func GraphInfoEnd(builder *flatbuffers.Builder) flatbuffers.UOffsetT {
+	return builder.EndObject()
+}
+
 type CollectionInfo struct {
 	_tab flatbuffers.Table
 }
@@ -1882,8 +1976,28 @@ func (rcv *CollectionInfo) MutateHistoryHash(n uint64) bool {
 	return rcv._tab.MutateUint64Slot(26, n)
 }
 
+func (rcv *CollectionInfo) Graphs(obj *GraphInfo, j int) bool {
+	o := flatbuffers.UOffsetT(rcv._tab.Offset(28))
+	if o != 0 {
+		x := rcv._tab.Vector(o)
+		x += flatbuffers.UOffsetT(j) * 4
+		x = rcv._tab.Indirect(x)
+		obj.Init(rcv._tab.Bytes, x)
+		return true
+	}
+	return false
+}
+
+func (rcv *CollectionInfo) GraphsLength() int {
+	o := flatbuffers.UOffsetT(rcv._tab.Offset(28))
+	if o != 0 {
+		return rcv._tab.VectorLen(o)
+	}
+	return 0
+}
+
 func CollectionInfoStart(builder *flatbuffers.Builder) {
-	builder.StartObject(12)
+	builder.StartObject(13)
 }
 func CollectionInfoAddStatus(builder *flatbuffers.Builder, status flatbuffers.UOffsetT) {
 	builder.PrependUOffsetTSlot(0, flatbuffers.UOffsetT(status), 0)
@@ -1923,6 +2037,12 @@ func CollectionInfoAddVectors(builder *flatbuffers.Builder, vectors uint64) {
 }
 func CollectionInfoAddHistoryHash(builder *flatbuffers.Builder, historyHash uint64) {
 	builder.PrependUint64Slot(11, historyHash, 0)
+}
+func CollectionInfoAddGraphs(builder *flatbuffers.Builder, graphs flatbuffers.UOffsetT) {
+	builder.PrependUOffsetTSlot(12, flatbuffers.UOffsetT(graphs), 0)
+}
+func CollectionInfoStartGraphsVector(builder *flatbuffers.Builder, numElems int) flatbuffers.UOffsetT {
+	return builder.StartVector(4, numElems, 4)
 }
 func CollectionInfoEnd(builder *flatbuffers.Builder) flatbuffers.UOffsetT {
 	return builder.EndObject()

@@ -3929,6 +3929,154 @@ impl core::fmt::Debug for FieldInfo<'_> {
       ds.finish()
   }
 }
+pub enum GraphInfoOffset {}
+#[derive(Copy, Clone, PartialEq)]
+
+pub struct GraphInfo<'a> {
+  pub _tab: flatbuffers::Table<'a>,
+}
+
+impl<'a> flatbuffers::Follow<'a> for GraphInfo<'a> {
+  type Inner = GraphInfo<'a>;
+  #[inline]
+  unsafe fn follow(buf: &'a [u8], loc: usize) -> Self::Inner {
+    Self { _tab: flatbuffers::Table::new(buf, loc) }
+  }
+}
+
+impl<'a> GraphInfo<'a> {
+  pub const VT_VECTOR: flatbuffers::VOffsetT = 4;
+  pub const VT_LAYOUT: flatbuffers::VOffsetT = 6;
+  pub const VT_FILE_BYTES: flatbuffers::VOffsetT = 8;
+  pub const VT_DEFAULT_EF: flatbuffers::VOffsetT = 10;
+
+  #[inline]
+  pub unsafe fn init_from_table(table: flatbuffers::Table<'a>) -> Self {
+    GraphInfo { _tab: table }
+  }
+  #[allow(unused_mut)]
+  pub fn create<'bldr: 'args, 'args: 'mut_bldr, 'mut_bldr>(
+    _fbb: &'mut_bldr mut flatbuffers::FlatBufferBuilder<'bldr>,
+    args: &'args GraphInfoArgs<'args>
+  ) -> flatbuffers::WIPOffset<GraphInfo<'bldr>> {
+    let mut builder = GraphInfoBuilder::new(_fbb);
+    builder.add_file_bytes(args.file_bytes);
+    builder.add_default_ef(args.default_ef);
+    if let Some(x) = args.layout { builder.add_layout(x); }
+    if let Some(x) = args.vector { builder.add_vector(x); }
+    builder.finish()
+  }
+
+
+  #[inline]
+  pub fn vector(&self) -> Option<&'a str> {
+    // Safety:
+    // Created from valid Table for this object
+    // which contains a valid value in this slot
+    unsafe { self._tab.get::<flatbuffers::ForwardsUOffset<&str>>(GraphInfo::VT_VECTOR, None)}
+  }
+  #[inline]
+  pub fn layout(&self) -> Option<&'a str> {
+    // Safety:
+    // Created from valid Table for this object
+    // which contains a valid value in this slot
+    unsafe { self._tab.get::<flatbuffers::ForwardsUOffset<&str>>(GraphInfo::VT_LAYOUT, None)}
+  }
+  #[inline]
+  pub fn file_bytes(&self) -> u64 {
+    // Safety:
+    // Created from valid Table for this object
+    // which contains a valid value in this slot
+    unsafe { self._tab.get::<u64>(GraphInfo::VT_FILE_BYTES, Some(0)).unwrap()}
+  }
+  #[inline]
+  pub fn default_ef(&self) -> u32 {
+    // Safety:
+    // Created from valid Table for this object
+    // which contains a valid value in this slot
+    unsafe { self._tab.get::<u32>(GraphInfo::VT_DEFAULT_EF, Some(0)).unwrap()}
+  }
+}
+
+impl flatbuffers::Verifiable for GraphInfo<'_> {
+  #[inline]
+  fn run_verifier(
+    v: &mut flatbuffers::Verifier, pos: usize
+  ) -> Result<(), flatbuffers::InvalidFlatbuffer> {
+    use self::flatbuffers::Verifiable;
+    v.visit_table(pos)?
+     .visit_field::<flatbuffers::ForwardsUOffset<&str>>("vector", Self::VT_VECTOR, false)?
+     .visit_field::<flatbuffers::ForwardsUOffset<&str>>("layout", Self::VT_LAYOUT, false)?
+     .visit_field::<u64>("file_bytes", Self::VT_FILE_BYTES, false)?
+     .visit_field::<u32>("default_ef", Self::VT_DEFAULT_EF, false)?
+     .finish();
+    Ok(())
+  }
+}
+pub struct GraphInfoArgs<'a> {
+    pub vector: Option<flatbuffers::WIPOffset<&'a str>>,
+    pub layout: Option<flatbuffers::WIPOffset<&'a str>>,
+    pub file_bytes: u64,
+    pub default_ef: u32,
+}
+impl<'a> Default for GraphInfoArgs<'a> {
+  #[inline]
+  fn default() -> Self {
+    GraphInfoArgs {
+      vector: None,
+      layout: None,
+      file_bytes: 0,
+      default_ef: 0,
+    }
+  }
+}
+
+pub struct GraphInfoBuilder<'a: 'b, 'b> {
+  fbb_: &'b mut flatbuffers::FlatBufferBuilder<'a>,
+  start_: flatbuffers::WIPOffset<flatbuffers::TableUnfinishedWIPOffset>,
+}
+impl<'a: 'b, 'b> GraphInfoBuilder<'a, 'b> {
+  #[inline]
+  pub fn add_vector(&mut self, vector: flatbuffers::WIPOffset<&'b  str>) {
+    self.fbb_.push_slot_always::<flatbuffers::WIPOffset<_>>(GraphInfo::VT_VECTOR, vector);
+  }
+  #[inline]
+  pub fn add_layout(&mut self, layout: flatbuffers::WIPOffset<&'b  str>) {
+    self.fbb_.push_slot_always::<flatbuffers::WIPOffset<_>>(GraphInfo::VT_LAYOUT, layout);
+  }
+  #[inline]
+  pub fn add_file_bytes(&mut self, file_bytes: u64) {
+    self.fbb_.push_slot::<u64>(GraphInfo::VT_FILE_BYTES, file_bytes, 0);
+  }
+  #[inline]
+  pub fn add_default_ef(&mut self, default_ef: u32) {
+    self.fbb_.push_slot::<u32>(GraphInfo::VT_DEFAULT_EF, default_ef, 0);
+  }
+  #[inline]
+  pub fn new(_fbb: &'b mut flatbuffers::FlatBufferBuilder<'a>) -> GraphInfoBuilder<'a, 'b> {
+    let start = _fbb.start_table();
+    GraphInfoBuilder {
+      fbb_: _fbb,
+      start_: start,
+    }
+  }
+  #[inline]
+  pub fn finish(self) -> flatbuffers::WIPOffset<GraphInfo<'a>> {
+    let o = self.fbb_.end_table(self.start_);
+    flatbuffers::WIPOffset::new(o.value())
+  }
+}
+
+impl core::fmt::Debug for GraphInfo<'_> {
+  fn fmt(&self, f: &mut core::fmt::Formatter<'_>) -> core::fmt::Result {
+    let mut ds = f.debug_struct("GraphInfo");
+      ds.field("vector", &self.vector());
+      ds.field("layout", &self.layout());
+      ds.field("file_bytes", &self.file_bytes());
+      ds.field("default_ef", &self.default_ef());
+      ds.finish()
+  }
+}
 pub enum CollectionInfoOffset {}
 #[derive(Copy, Clone, PartialEq)]
 
@@ -3957,6 +4105,7 @@ impl<'a> CollectionInfo<'a> {
   pub const VT_INDEXED_VECTORS: flatbuffers::VOffsetT = 22;
   pub const VT_VECTORS: flatbuffers::VOffsetT = 24;
   pub const VT_HISTORY_HASH: flatbuffers::VOffsetT = 26;
+  pub const VT_GRAPHS: flatbuffers::VOffsetT = 28;
 
   #[inline]
   pub unsafe fn init_from_table(table: flatbuffers::Table<'a>) -> Self {
@@ -3977,6 +4126,7 @@ impl<'a> CollectionInfo<'a> {
     builder.add_unflushed_vectors(args.unflushed_vectors);
     builder.add_segments_count(args.segments_count);
     builder.add_points_count(args.points_count);
+    if let Some(x) = args.graphs { builder.add_graphs(x); }
     if let Some(x) = args.fields { builder.add_fields(x); }
     if let Some(x) = args.config { builder.add_config(x); }
     if let Some(x) = args.status { builder.add_status(x); }
@@ -4068,6 +4218,13 @@ impl<'a> CollectionInfo<'a> {
     // which contains a valid value in this slot
     unsafe { self._tab.get::<u64>(CollectionInfo::VT_HISTORY_HASH, Some(0)).unwrap()}
   }
+  #[inline]
+  pub fn graphs(&self) -> Option<flatbuffers::Vector<'a, flatbuffers::ForwardsUOffset<GraphInfo<'a>>>> {
+    // Safety:
+    // Created from valid Table for this object
+    // which contains a valid value in this slot
+    unsafe { self._tab.get::<flatbuffers::ForwardsUOffset<flatbuffers::Vector<'a, flatbuffers::ForwardsUOffset<GraphInfo>>>>(CollectionInfo::VT_GRAPHS, None)}
+  }
 }
 
 impl flatbuffers::Verifiable for CollectionInfo<'_> {
@@ -4089,6 +4246,7 @@ impl flatbuffers::Verifiable for CollectionInfo<'_> {
      .visit_field::<u64>("indexed_vectors", Self::VT_INDEXED_VECTORS, false)?
      .visit_field::<u64>("vectors", Self::VT_VECTORS, false)?
      .visit_field::<u64>("history_hash", Self::VT_HISTORY_HASH, false)?
+     .visit_field::<flatbuffers::ForwardsUOffset<flatbuffers::Vector<'_, flatbuffers::ForwardsUOffset<GraphInfo>>>>("graphs", Self::VT_GRAPHS, false)?
      .finish();
     Ok(())
   }
@@ -4106,6 +4264,7 @@ pub struct CollectionInfoArgs<'a> {
     pub indexed_vectors: u64,
     pub vectors: u64,
     pub history_hash: u64,
+    pub graphs: Option<flatbuffers::WIPOffset<flatbuffers::Vector<'a, flatbuffers::ForwardsUOffset<GraphInfo<'a>>>>>,
 }
 impl<'a> Default for CollectionInfoArgs<'a> {
   #[inline]
@@ -4123,6 +4282,7 @@ impl<'a> Default for CollectionInfoArgs<'a> {
       indexed_vectors: 0,
       vectors: 0,
       history_hash: 0,
+      graphs: None,
     }
   }
 }
@@ -4181,6 +4341,10 @@ impl<'a: 'b, 'b> CollectionInfoBuilder<'a, 'b> {
     self.fbb_.push_slot::<u64>(CollectionInfo::VT_HISTORY_HASH, history_hash, 0);
   }
   #[inline]
+  pub fn add_graphs(&mut self, graphs: flatbuffers::WIPOffset<flatbuffers::Vector<'b , flatbuffers::ForwardsUOffset<GraphInfo<'b >>>>) {
+    self.fbb_.push_slot_always::<flatbuffers::WIPOffset<_>>(CollectionInfo::VT_GRAPHS, graphs);
+  }
+  #[inline]
   pub fn new(_fbb: &'b mut flatbuffers::FlatBufferBuilder<'a>) -> CollectionInfoBuilder<'a, 'b> {
     let start = _fbb.start_table();
     CollectionInfoBuilder {
@@ -4210,6 +4374,7 @@ impl core::fmt::Debug for CollectionInfo<'_> {
       ds.field("indexed_vectors", &self.indexed_vectors());
       ds.field("vectors", &self.vectors());
       ds.field("history_hash", &self.history_hash());
+      ds.field("graphs", &self.graphs());
       ds.finish()
   }
 }

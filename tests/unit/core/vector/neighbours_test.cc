@@ -3,6 +3,7 @@
 
 #include <gtest/gtest.h>
 
+#include <bit>
 #include <cstring>
 #include <random>
 #include <vector>
@@ -50,7 +51,7 @@ NeighbourCase random_neighbours(std::mt19937_64& random, uint32_t bits, uint32_t
 
 uint32_t expected_distance(NeighbourCase& each, uint32_t neighbour, uint32_t distance) {
     int64_t sum = 0;
-    const uint8_t* code = each.codes() + neighbour;
+    const uint8_t* code = each.codes() + neighbour_byte(neighbour);
     for (uint32_t group = 0; group < each.groups; ++group) {
         for (uint32_t bit = 0; bit < each.bits; ++bit, code += neighbour_count) {
             sum +=
@@ -61,8 +62,8 @@ uint32_t expected_distance(NeighbourCase& each, uint32_t neighbour, uint32_t dis
     NeighbourQuery facts;
     std::memcpy(&facts, each.query(), sizeof(facts));
     uint16_t a = 0, b = 0;
-    std::memcpy(&a, each.numbers() + 2 * neighbour, sizeof(a));
-    std::memcpy(&b, each.numbers() + 2 * (neighbour_count + neighbour), sizeof(b));
+    std::memcpy(&a, each.numbers() + 4 * neighbour, sizeof(a));
+    std::memcpy(&b, each.numbers() + 4 * neighbour + 2, sizeof(b));
     const float product = static_cast<float>(sum) * facts.per_product - facts.shift;
     const float estimate =
         f16_to_f32(a) * facts.a_unit + f16_to_f32(b) * product + static_cast<float>(distance);
@@ -115,6 +116,51 @@ TEST(Neighbours, estimates_are_always_small_enough) {
         EXPECT_EQ(kernel(each.query(), each.codes(), 5, UINT32_MAX, distances.data()), UINT32_MAX);
         EXPECT_EQ(distances, first);
         for (const uint32_t distance : distances) EXPECT_LT(distance, 1u << 30);
+    }
+}
+
+TEST(Neighbours, all_targets_choose_the_same_fields) {
+    std::mt19937_64 random(9);
+    std::vector<uint8_t> node(192), code(192), wanted(192), fields(192);
+    for (uint8_t& byte : node) byte = random() & code_max;
+    for (uint8_t& byte : code) byte = random() & code_max;
+    for (const uint32_t bits : {1u, 2u}) {
+        const FieldProducts first = neighbour_fields_for(CodeTarget::scalar, bits)(
+            node.data(), code.data(), 192, 30, wanted.data());
+        for (const CodeTarget target : kNeighbourTargets) {
+            const NeighbourFields kernel = neighbour_fields_for(target, bits);
+            if (kernel == nullptr) continue;
+            const FieldProducts products = kernel(node.data(), code.data(), 192, 30, fields.data());
+            EXPECT_EQ(fields, wanted);
+            EXPECT_EQ(products.with_difference, first.with_difference);
+            EXPECT_EQ(products.with_node, first.with_node);
+        }
+    }
+}
+
+TEST(Hadamard, all_targets_agree_with_the_matrix_and_with_each_other) {
+    std::mt19937_64 random(10);
+    std::normal_distribution<float> normal;
+    for (size_t size = 1; size <= 512; size *= 2) {
+        std::vector<float> input(size), factors(size);
+        for (float& value : input) value = normal(random);
+        for (float& value : factors) value = normal(random);
+        std::vector<float> wanted = input;
+        hadamard_kernel_for(CodeTarget::scalar)(wanted.data(), factors.data(), size);
+        for (size_t row = 0; row < size; ++row) {
+            double sum = 0;
+            for (size_t i = 0; i < size; ++i) {
+                sum += (std::popcount(row & i) % 2 == 0 ? 1.0 : -1.0) * input[i] * factors[i];
+            }
+            EXPECT_NEAR(wanted[row], sum, 1e-3) << size;
+        }
+        for (const CodeTarget target : kNeighbourTargets) {
+            const Hadamard kernel = hadamard_kernel_for(target);
+            if (kernel == nullptr) continue;
+            std::vector<float> values = input;
+            kernel(values.data(), factors.data(), size);
+            EXPECT_EQ(values, wanted) << size;
+        }
     }
 }
 

@@ -38,8 +38,63 @@ TEST(GraphWorker, tries_again_a_minute_after_a_failure) {
 // Imports points with background work disabled, so that no graph is built.
 void import_points(Graphs& graphs) {
     TestDatabase database(graphs.path(), sizes_for_graphs());
-    Graphs::make(database);
+    graphs.make(database);
     graphs.put(database, 0, 1000);
+}
+
+// Opening does not read the damaged pages.
+void make_damaged_graph(Graphs& graphs) {
+    graphs.dim = 32;
+    import_points(graphs);
+    TestDatabase(graphs.path(), sizes_for_graphs()).run(R"({"optimize": {}})");
+    std::string bytes = storage::read_bytes(graphs.graph_files().at(0));
+    for (size_t at = bytes.size() / 4; at < bytes.size() * 3 / 4; at += 4096) bytes[at] ^= 1;
+    storage::write_bytes(graphs.graph_files().at(0), bytes);
+}
+
+TEST_F(Graphs, are_rebuilt_after_a_search_finds_damage) {
+    make_damaged_graph(*this);
+    TestDatabase database(path(), sizes_for_graphs(), true);
+    EXPECT_EQ(status(database), "green");
+    const std::vector<float> query = draw();
+    EXPECT_EQ(find(database, query, false), find(database, query, true));
+    EXPECT_TRUE(test::wait_until([&] { return info(database).graphs_done == 1; }));
+    EXPECT_NE(database.logged().find("the graph will be rebuilt"), std::string::npos);
+    expect_right(database);
+}
+
+TEST_F(Graphs, are_rebuilt_after_verify_finds_damage) {
+    make_damaged_graph(*this);
+    TestDatabase database(path(), sizes_for_graphs(), true);
+    EXPECT_NE(database.problems(), "");
+    EXPECT_TRUE(test::wait_until([&] { return info(database).graphs_done == 1; }));
+    expect_right(database);
+}
+
+TEST_F(Graphs, optimize_finds_and_repairs_damage) {
+    make_damaged_graph(*this);
+    TestDatabase database(path(), sizes_for_graphs());
+    database.run(R"({"optimize": {}})");
+    expect_right(database);
+}
+
+// Building the partitions takes a small fraction of the time that the graph needs.
+TEST_F(Graphs, searches_use_partitions_during_a_large_build) {
+    TestDatabase database(path(), sizes_for_graphs(), true);
+    const auto uses_partitions = [&] {
+        return database.run(R"({"explain": {"collection_name": "a"}})").find("partitions") !=
+               std::string::npos;
+    };
+    make(database);
+    database.run(R"({"pause_background": {}})");
+    put(database, 0, 60'000);
+    EXPECT_FALSE(uses_partitions());
+    database.run(R"({"resume_background": {}})");
+    ASSERT_TRUE(test::wait_until(uses_partitions));
+    database.run(R"({"pause_background": {}})");
+    database.ask<reply::WriteReply>(deletion("a", 0, 3000));
+    put(database, 58'000, 4000);
+    expect_right_answers(database);
 }
 
 TEST_F(Graphs, optimize_as_first_request_indexes_everything) {

@@ -26,16 +26,18 @@ class Graphs : public testing::Test {
 
     std::string path() const { return directory_.file("db"); }
 
-    static void make(TestDatabase& database, std::string_view distance = "Euclid",
-                     std::string_view memory = "cached") {
+    void make(TestDatabase& database, std::string_view distance = "Euclid",
+              std::string_view memory = "cached") const {
         database.run(base::cat(R"({"create_collection": {"collection_name": "a",
-                         "vectors": {"size": 8, "distance": ")",
-                               distance, R"(", "memory": ")", memory, R"("}}})"));
+                         "vectors": {"size": )",
+                               dim, R"(, "distance": ")", distance, R"(", "memory": ")", memory,
+                               R"("}}})"));
     }
     std::vector<float> draw() {
         std::normal_distribution<float> normal(0, width);
         std::vector<float> out(kDim);
         for (float& value : out) value = normal(random_);
+        out.resize(dim);
         return out;
     }
     // Inserts or updates points with random vectors.
@@ -47,7 +49,7 @@ class Graphs : public testing::Test {
             request::PointInput& point = request.points.emplace_back();
             point.id = payload::PointId::number(id);
             point.vectors.push_back(
-                {"", request::VectorData{values->data(), vector::Datatype::f32, kDim, values}});
+                {"", request::VectorData{values->data(), vector::Datatype::f32, dim, values}});
         }
         database.ask<reply::WriteReply>(request);
     }
@@ -55,8 +57,8 @@ class Graphs : public testing::Test {
                                       bool exact) {
         request::QueryPoints request;
         request.collection = "a";
-        request.query = request::Nearest{
-            request::VectorData{query.data(), vector::Datatype::f32, kDim, nullptr}};
+        request.query = request::Nearest{request::VectorData{
+            query.data(), vector::Datatype::f32, static_cast<uint32_t>(query.size()), nullptr}};
         request.params.exact = exact;
         request.params.hnsw_ef = 200;
         std::vector<uint64_t> out;
@@ -132,7 +134,8 @@ class Graphs : public testing::Test {
         return database.ask<reply::CollectionInfo>(request::GetCollection{"a"}).status;
     }
 
-    float width = 1;  // standard deviation of new vectors
+    uint32_t dim = kDim;  // of the collection; further dimensions are 0
+    float width = 1;      // standard deviation of new vectors
 
   private:
     TemporaryDirectory directory_;

@@ -52,9 +52,7 @@ void expect_sound(const BuiltGraph& graph) {
 }
 
 std::string content_of(GraphFiles& files, const BuiltGraph& graph) {
-    const auto section = files.write(graph);
-    const auto blob = files.blob(section, storage::Placement::pinned);
-    return std::string(base::as_text(blob->read(0, blob->content_bytes())->bytes()));
+    return files.content(files.write(graph));
 }
 
 TEST(GraphBuilder, reaches_every_node) {

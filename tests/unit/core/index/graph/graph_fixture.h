@@ -12,6 +12,7 @@
 #include <vector>
 
 #include "core/index/graph/connect.h"
+#include "core/index/graph/graph_builder.h"
 #include "core/index/graph/graph_segment.h"
 #include "core/vector/convert.h"
 #include "storage/disk.h"
@@ -125,6 +126,10 @@ class GraphFiles {
         auto out = blobs_->open(section.identity, storage::BlobKind::vectors, placement);
         EXPECT_TRUE(out.ok()) << out.status().to_string();
         return *out;
+    }
+    std::string content(const Section& section) {
+        const auto file = blob(section, storage::Placement::pinned);
+        return std::string(base::as_text(file->read(0, file->content_bytes())->bytes()));
     }
     std::shared_ptr<GraphSegment> open(const Section& section, const GraphShape& shape,
                                        storage::Placement placement = storage::Placement::pinned) {

@@ -26,8 +26,9 @@ Code use(GraphFiles& files, const TestVectors& vectors, std::string_view content
     if (!segment.ok()) return segment.status().code();
     for (uint32_t row = 0; row < 20; ++row) static_cast<void>((*segment)->find(row));
     const std::vector<uint32_t> rows = {0, 1, 5, 8, 15, 21, 1000};
-    static_cast<void>(
-        (*segment)->find_all(rows, [&](uint32_t node) { EXPECT_LT(node, (*segment)->count()); }));
+    if (const auto nodes = (*segment)->find_all(rows); nodes.ok()) {
+        for (const uint32_t node : *nodes) EXPECT_LT(node, (*segment)->count());
+    }
     static_cast<void>(GraphTester(vectors).search(**segment, 0, 5));
     auto builder = GraphBuilder::create(vectors.shape, {}, {}, {}, {*segment, {}});
     if (builder.ok()) static_cast<void>((*builder)->run());
@@ -63,15 +64,14 @@ TEST(GraphSegment, finds_the_nodes_of_many_rows) {
     const auto segment = files.open(files.write(build_graph(vectors)), vectors.shape);
     std::mt19937_64 random(10);
     for (const uint32_t part : {1u, 2u, 7u, 100u, 4000u}) {
-        std::vector<uint32_t> rows, wanted, found;
+        std::vector<uint32_t> rows, wanted;
         for (uint32_t row = 0; row < 4000; ++row) {
             if (random() % part != 0) continue;
             rows.push_back(row);
             const uint32_t node = *segment->find(row);
             if (node != kNoNode) wanted.push_back(node);
         }
-        ASSERT_TRUE(segment->find_all(rows, [&](uint32_t node) { found.push_back(node); }).ok());
-        EXPECT_EQ(found, wanted) << part;
+        EXPECT_EQ(*segment->find_all(rows), wanted) << part;
     }
 }
 

@@ -47,15 +47,12 @@ Estimates estimate(Codes& codes, uint32_t dims, uint32_t bits, const uint8_t* qu
                    const uint8_t* node, size_t count) {
     GraphMemory near, prepared;
     const GraphShape shape{0, vector::Datatype::f32, vector::Distance::euclid, dims};
-    NeighbourEncoder encoder(shape, CodeScale(shape, {}), bits);
+    NeighbourEncoder encoder(shape, CodeScale(shape, {}), {bits, 0});
     EXPECT_TRUE(near.allocate(encoder.bytes()).ok());
     EXPECT_TRUE(prepared.allocate(neighbour_query_bytes(dims)).ok());
-    std::vector<Neighbour> neighbours;
-    for (size_t i = 0; i < count; ++i) {
-        neighbours.push_back(
-            {codes.at(i), static_cast<uint32_t>(codes.squares(node, codes.at(i)))});
-    }
-    encoder.encode(node, neighbours, near.data());
+    std::vector<NodeCodes> neighbours;
+    for (size_t i = 0; i < count; ++i) neighbours.push_back({codes.at(i), codes.at(i)});
+    encoder.encode({node, node}, neighbours, near.data());
     encode_neighbour_query(dims, bits, query, prepared.data());
     Estimates out;
     vector::neighbour_distances(bits)(prepared.data(), near.data(),

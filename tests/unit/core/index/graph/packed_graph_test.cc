@@ -41,7 +41,8 @@ TEST(PackedGraph, is_smaller) {
     const size_t code_bytes = 1536;
     const size_t sizes[] = {1536, 200, 296, 392, 776, 768, 384, 192, 96};
     for (const Packing packing : kPackings) {
-        EXPECT_EQ(CodePacker::packed_bytes(packing, code_bytes), sizes[static_cast<int>(packing)]);
+        EXPECT_EQ(packing::CodePacker::packed_bytes(packing, code_bytes),
+                  sizes[static_cast<int>(packing)]);
     }
 }
 
@@ -63,7 +64,7 @@ TEST(PackedGraph, every_placement_gives_the_same_answers) {
     for (uint32_t i = 0; i < 2000; i += 3) rows.push_back(TestVectors::row(i));
     GraphTester tester(vectors);
     GraphBuildOptions options;
-    options.neighbour_codes = false;
+    options.block_bytes_max = 0;
     const auto plain = files.open(files.write(build_graph(vectors, options)), vectors.shape);
     for (const Packing packing : {Packing::bits1, Packing::bits1_5, Packing::product32}) {
         const auto section = files.write(build_graph(vectors, packed_by(packing)), 100);

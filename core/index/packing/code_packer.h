@@ -1,5 +1,5 @@
-// CodePacker: packs the codes of a graph (graph_code.h), which have one byte per dimension, into
-// smaller ones; core/vector/packing.h lists the kinds. A graph then needs less memory, and its
+// CodePacker: packs the codes of a graph (graph/graph_code.h), which have one byte per dimension,
+// into smaller ones; core/vector/packing.h lists the kinds. A graph then needs less memory, and its
 // searches find more candidates to make up for less exact distances.
 //
 // The distances between a query and packed codes approximate the squared Euclidean distances
@@ -15,7 +15,7 @@
 
 #include "core/vector/packing.h"
 
-namespace grape::index::graph {
+namespace grape::index::packing {
 
 // How a search uses the codes of a graph.
 struct CodeUse {
@@ -67,4 +67,4 @@ class CodePacker {
     std::vector<uint8_t> parameters_;
 };
 
-}  // namespace grape::index::graph
+}  // namespace grape::index::packing

@@ -1,15 +1,25 @@
 // Searches for vectors that are not in the graph. Their recall is measured against exact search.
-#include "core/index/graph/unindexed_search.h"
+#include "core/index/unindexed/unindexed_search.h"
 
 #include <atomic>
 #include <thread>
 
 #include "core/base/cat.h"
 #include "core/base/radix.h"
+#include "core/index/unindexed/partitions.h"
 #include "tests/unit/core/index/graph/graph_fixture.h"
 
-namespace grape::index::graph {
+namespace grape::index::unindexed {
 namespace {
+
+using graph::clumped;
+using graph::graph_shape;
+using graph::GraphFiles;
+using graph::GraphShape;
+using graph::make_vectors;
+using graph::TestVectors;
+using vector::Datatype;
+using vector::Distance;
 
 class OneInSeven final : public RowTest {
   public:
@@ -34,7 +44,16 @@ class World {
         add_segment(count / 2, count);
     }
 
+    // Makes searches by codes use partitions.
+    void partition(base::MemoryBudget& memory) {
+        for (const SegmentView& segment : segments) {
+            partitions.push_back(
+                *Partitions::build(segment, vectors_.shape, memory, [] { return false; }));
+        }
+    }
+
     std::vector<SegmentView> segments;
+    std::vector<std::shared_ptr<const Partitions>> partitions;
     UnindexedVectors& unindexed() { return *unindexed_; }
     const TestVectors& vectors() const { return vectors_; }
 
@@ -47,7 +66,7 @@ class World {
         TopK top(10, order_);
         const FlatQuery asked{encoded.data(), &top, test};
         const base::Status searched =
-            by_codes ? unindexed_->search(segments, flat, asked)
+            by_codes ? search_codes(flat, asked)
                      : flat_search(segments, flat, std::span(&asked, 1), FlatScope::unindexed);
         EXPECT_TRUE(searched.ok()) << searched.to_string();
         return top.take();
@@ -67,6 +86,12 @@ class World {
   private:
     static constexpr uint32_t kIndexed = 500;
 
+    base::Status search_codes(const FlatShape& shape, const FlatQuery& query) {
+        if (partitions.empty()) return unindexed_->search(segments, shape, query);
+        for (size_t i = 0; i < segments.size(); ++i)
+            GRAPE_TRY(partitions[i]->search(segments[i], query, 10));
+        return {};
+    }
     void add_segment(uint32_t begin, uint32_t end) {
         const auto bytes = static_cast<uint32_t>(vectors_.shape.row_bytes());
         auto memory = std::make_shared<VectorMemorySegment>(begin, bytes);
@@ -173,5 +198,35 @@ TEST(UnindexedVectors, are_encoded_and_searched_by_many_threads) {
     EXPECT_GE(world.recall(), 0.995);
 }
 
+TEST(Partitions, find_the_nearest_in_a_part_of_the_vectors) {
+    base::MemoryBudget memory;
+    for (const Distance distance :
+         {Distance::cosine, Distance::dot, Distance::euclid, Distance::manhattan}) {
+        for (const Datatype datatype : {Datatype::f32, Datatype::u8}) {
+            SCOPED_TRACE(base::cat(int(distance), " ", int(datatype)));
+            World world(make_vectors(graph_shape(12, distance, datatype), 6000, 1));
+            world.partition(memory);
+            EXPECT_GE(world.recall(), 0.97);
+            EXPECT_LT(world.partitions[0]->scanned_share(), 0.4);
+        }
+    }
+}
+
+TEST(Partitions, are_not_built_without_memory_or_after_a_stop) {
+    const World world(make_vectors(graph_shape(12), 2000, 1));
+    base::MemoryBudget memory;
+    const auto build = [&](bool stop) {
+        return Partitions::build(world.segments[0], world.vectors().shape, memory,
+                                 [&] { return stop; })
+            .status()
+            .code();
+    };
+    EXPECT_EQ(build(true), Code::cancelled);
+    memory.set_bytes_max(100'000);
+    EXPECT_EQ(build(false), Code::nomem);
+    memory.set_bytes_max(140'000);
+    EXPECT_EQ(build(false), Code::ok);
+}
+
 }  // namespace
-}  // namespace grape::index::graph
+}  // namespace grape::index::unindexed

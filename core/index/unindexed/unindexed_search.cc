@@ -1,123 +1,36 @@
-#include "core/index/graph/unindexed_search.h"
+#include "core/index/unindexed/unindexed_search.h"
 
 #include <algorithm>
-#include <array>
 #include <atomic>
-#include <limits>
 #include <new>
 #include <utility>
 
-#include "core/index/graph/graph_segment.h"
+#include "core/index/unindexed/code_scan.h"
 
-namespace grape::index::graph {
+namespace grape::index::unindexed {
 
 using base::Result;
 using base::Status;
 
 namespace {
 
-constexpr uint32_t kNoLimit = std::numeric_limits<uint32_t>::max();
 // A block of codes covers this many bytes of vectors. Making one takes about half a millisecond, so
 // the first search after a large commit is not slow. An in-memory segment gets a new block only
 // once it has kBlockVectorsMin more vectors; until then, these get exact scores.
 constexpr uint32_t kBlockBytes = 1u << 20, kBlockVectorsMin = 128;
 
-struct alignas(vector::code_line_bytes) CodeLine {
-    uint8_t bytes[vector::code_line_bytes];
-};
-
 // The codes of some unindexed vectors of a segment. Immutable once it is in the list.
-struct CodeBlock {
-    std::vector<uint32_t> positions;
-    std::vector<CodeLine> codes;
-    uint32_t end = 0;        // this and earlier blocks cover all positions below
-    bool comparable = true;  // false if CodeScale::encode() returned false
+struct CodeBlock : CodeList {
+    uint32_t end = 0;  // this and earlier blocks cover all positions below
     base::MemoryHold hold;
     std::atomic<CodeBlock*> next{nullptr};
 };
-
-struct CodeQuery {
-    CodeQuery(const GraphSegment& graph, const void* query)
-        : scale(graph.scale()),
-          kernel(vector::code_distances(graph.shape().measure())),
-          code(graph.shape().code_bytes() / sizeof(CodeLine)) {
-        std::vector<float> scratch;
-        facts = scale.encode_query(query, code.front().bytes, scratch);
-    }
-    const uint8_t* bytes() const { return reinterpret_cast<const uint8_t*>(code.data()); }
-    // Returns the largest code distance at which a vector may still be a result.
-    uint32_t limit(const TopK& top) const {
-        if (top.bound() == std::numeric_limits<float>::max()) return kNoLimit;
-        return static_cast<uint32_t>(std::min<double>(scale.reach(top.bound(), facts), kNoLimit));
-    }
-
-    const CodeScale& scale;
-    const vector::CodeDistances kernel;
-    std::vector<CodeLine> code;
-    CodeScale::QueryFacts facts;
-};
-
-// A set of codes to compare with the query. Long codes are compared piece by piece, because the
-// first piece already rules out most of them.
-struct Comparison {
-    static constexpr size_t kCodesMax = 256, kPieceBytes = 256;
-
-    void add(uint32_t position, const uint8_t* code) {
-        positions[size] = position;
-        codes[size] = code;
-        distances[size++] = 0;
-    }
-    // Computes the distances and keeps only codes within `limit`.
-    void run(const CodeQuery& query, uint32_t limit);
-
-    size_t size = 0;
-    std::array<uint32_t, kCodesMax> positions, distances;
-    std::array<const uint8_t*, kCodesMax> codes;  // the parts that are not compared yet
-};
-
-void Comparison::run(const CodeQuery& query, uint32_t limit) {
-    const size_t bytes = query.code.size() * sizeof(CodeLine);
-    std::array<uint32_t, kCodesMax> more;
-    for (size_t from = 0; from < bytes && size != 0; from += kPieceBytes) {
-        const size_t piece = std::min(kPieceBytes, bytes - from);
-        query.kernel(query.bytes() + from, codes.data(), size, piece, more.data());
-        size_t kept = 0;
-        for (size_t i = 0; i < size; ++i) {
-            const uint32_t distance = distances[i] + more[i];
-            positions[kept] = positions[i];
-            codes[kept] = codes[i] + piece;
-            distances[kept] = distance;
-            kept += distance <= limit ? 1 : 0;
-        }
-        size = kept;
-    }
-}
-
-Status search_block(const SegmentView& segment, const CodeBlock& block, const CodeQuery& coded,
-                    const FlatShape& shape, const FlatQuery& query) {
-    const size_t lines = coded.code.size();
-    for (size_t next = 0; next < block.positions.size();) {
-        GRAPE_TRY(query.stop.check());
-        Comparison near;
-        for (; next < block.positions.size() && near.size < Comparison::kCodesMax; ++next) {
-            near.add(block.positions[next], block.codes[next * lines].bytes);
-        }
-        near.run(coded, block.comparable ? coded.limit(*query.top) : kNoLimit);
-        for (size_t i = 0; i < near.size; ++i) {
-            if (near.positions[i] >= segment.length) return {};  // written after this snapshot
-            if (block.comparable && near.distances[i] > coded.limit(*query.top)) continue;
-            GRAPE_TRY(
-                search_unindexed(segment, near.positions[i], near.positions[i] + 1, shape, query));
-        }
-    }
-    return {};
-}
 
 }  // namespace
 
 class SegmentCodes {
   public:
-    SegmentCodes(const GraphSegment& graph, base::MemoryBudget* memory)
+    SegmentCodes(const graph::GraphSegment& graph, base::MemoryBudget* memory)
         : graph_(graph), memory_(memory) {}
     ~SegmentCodes() {
         for (CodeBlock* block = first_.load(); block != nullptr;) {
@@ -137,7 +50,7 @@ class SegmentCodes {
     Result<bool> add_block(const SegmentView& segment) GRAPE_REQUIRES(encoding_);
     Status fill(const SegmentView& segment, CodeBlock& block) const;
 
-    const GraphSegment& graph_;
+    const graph::GraphSegment& graph_;
     base::MemoryBudget* const memory_;
     std::atomic<CodeBlock*> first_{nullptr};
     base::Mutex encoding_;
@@ -178,8 +91,8 @@ Status SegmentCodes::fill(const SegmentView& segment, CodeBlock& block) const {
     if (memory_ != nullptr) block.hold = base::MemoryHold(*memory_);
     GRAPE_TRY(block.hold.grow(size * (code_bytes + sizeof(uint32_t)), "quantised vectors"));
     block.positions.reserve(size);
-    block.codes.resize(size * code_bytes / sizeof(CodeLine));
-    auto* const codes = reinterpret_cast<uint8_t*>(block.codes.data());
+    block.codes.resize(size * code_bytes);
+    uint8_t* const codes = block.codes.data();
     std::vector<float> scratch;
     while (block.end < segment.length && block.positions.size() < size) {
         const auto left = static_cast<uint32_t>(size - block.positions.size());
@@ -208,7 +121,7 @@ Status UnindexedVectors::search(std::span<const SegmentView> segments, const Fla
                                 const FlatQuery& query) {
     const auto unindexed = [](const SegmentView& segment) { return segment.unindexed() != 0; };
     if (std::none_of(segments.begin(), segments.end(), unindexed)) return {};
-    const CodeQuery coded(*graph_, query.query);
+    const CodeQuery coded(graph_->shape(), graph_->scale(), query.query);
     for (const SegmentView& segment : segments) {
         if (!unindexed(segment)) continue;
         const std::shared_ptr<SegmentCodes> codes = codes_of(segment);
@@ -216,7 +129,7 @@ Status UnindexedVectors::search(std::span<const SegmentView> segments, const Fla
         uint32_t end = 0;
         for (const CodeBlock* block = codes->first(); block != nullptr;
              block = block->next.load(std::memory_order_acquire)) {
-            GRAPE_TRY(search_block(segment, *block, coded, shape, query));
+            GRAPE_TRY(scan_codes(segment, *block, coded, shape, query));
             end = block->end;
         }
         GRAPE_TRY(search_unindexed(segment, end, segment.length, shape, query));
@@ -249,11 +162,10 @@ size_t UnindexedVectors::heap_bytes() const {
     for (const auto& [segment, codes] : codes_) {
         for (const CodeBlock* block = codes->first(); block != nullptr;
              block = block->next.load(std::memory_order_acquire)) {
-            sum += sizeof(*block) + block->positions.capacity() * sizeof(uint32_t) +
-                   block->codes.capacity() * sizeof(CodeLine);
+            sum += sizeof(*block) + block->heap_bytes();
         }
     }
     return sum;
 }
 
-}  // namespace grape::index::graph
+}  // namespace grape::index::unindexed

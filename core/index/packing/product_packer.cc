@@ -1,6 +1,6 @@
 // The centroids of a group are stored by dimension: the first values of all 256 centroids, then all
 // second values, and so on. The distances to all centroids can then be computed side by side.
-#include "core/index/graph/product_packer.h"
+#include "core/index/packing/product_packer.h"
 
 #include <algorithm>
 #include <array>
@@ -9,7 +9,7 @@
 
 #include "core/base/bytes.h"
 
-namespace grape::index::graph {
+namespace grape::index::packing {
 namespace {
 
 using vector::Packing;
@@ -156,4 +156,4 @@ double ProductPacker::reach(double, const uint8_t*) const {
     return std::numeric_limits<double>::infinity();
 }
 
-}  // namespace grape::index::graph
+}  // namespace grape::index::packing

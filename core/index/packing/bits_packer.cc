@@ -1,10 +1,10 @@
-#include "core/index/graph/bits_packer.h"
+#include "core/index/packing/bits_packer.h"
 
 #include <algorithm>
 #include <cmath>
 #include <cstring>
 
-namespace grape::index::graph {
+namespace grape::index::packing {
 namespace {
 
 using vector::Packing;
@@ -139,4 +139,4 @@ double BitsPacker::reach(double code_distance, const uint8_t* query) const {
     return code_distance + squares + kDeviations * 2 * lengths * error;
 }
 
-}  // namespace grape::index::graph
+}  // namespace grape::index::packing

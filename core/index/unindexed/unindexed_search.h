@@ -1,8 +1,6 @@
 // UnindexedVectors: approximate search of the vectors that a graph does not contain yet.
 //
-// It quantises vectors with the scale of the graph (graph_code.h), compares the codes, and computes
-// exact scores only for vectors that may be results. Rounding hides about one result in a thousand
-// (see CodeScale::reach()).
+// It quantises vectors with the scale of the graph and scans their codes (code_scan.h).
 //
 // Each search quantises some of the vectors that have no code yet and computes exact scores for the
 // rest. Codes are kept in memory only, until their segment or the graph is gone.
@@ -17,17 +15,17 @@
 #include "core/base/memory_budget.h"
 #include "core/base/mutex.h"
 #include "core/index/flat_search.h"
+#include "core/index/graph/graph_segment.h"
 
-namespace grape::index::graph {
+namespace grape::index::unindexed {
 
-class GraphSegment;
 class SegmentCodes;
 
 class UnindexedVectors {
   public:
     // Vectors whose codes do not fit into `memory` get exact scores. Null means no limit. `memory`
     // must outlive this object.
-    explicit UnindexedVectors(std::shared_ptr<const GraphSegment> graph,
+    explicit UnindexedVectors(std::shared_ptr<const graph::GraphSegment> graph,
                               base::MemoryBudget* memory = nullptr)
         : graph_(std::move(graph)), memory_(memory) {}
 
@@ -42,11 +40,11 @@ class UnindexedVectors {
   private:
     std::shared_ptr<SegmentCodes> codes_of(const SegmentView& segment) GRAPE_EXCLUDES(mutex_);
 
-    const std::shared_ptr<const GraphSegment> graph_;
+    const std::shared_ptr<const graph::GraphSegment> graph_;
     base::MemoryBudget* const memory_;
     mutable base::Mutex mutex_;
     std::map<std::weak_ptr<const VectorSegment>, std::shared_ptr<SegmentCodes>, std::owner_less<>>
         codes_ GRAPE_GUARDED_BY(mutex_);
 };
 
-}  // namespace grape::index::graph
+}  // namespace grape::index::unindexed

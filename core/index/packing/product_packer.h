@@ -4,9 +4,9 @@
 // Immutable.
 #pragma once
 
-#include "core/index/graph/code_packer.h"
+#include "core/index/packing/code_packer.h"
 
-namespace grape::index::graph {
+namespace grape::index::packing {
 
 class ProductPacker : public CodePacker {
   public:
@@ -30,4 +30,4 @@ class ProductPacker : public CodePacker {
     size_t dims_ = 0, groups_ = 0;  // dimensions of a group, number of groups
 };
 
-}  // namespace grape::index::graph
+}  // namespace grape::index::packing

@@ -1,9 +1,9 @@
-#include "core/index/graph/code_packer.h"
+#include "core/index/packing/code_packer.h"
 
-#include "core/index/graph/bits_packer.h"
-#include "core/index/graph/product_packer.h"
+#include "core/index/packing/bits_packer.h"
+#include "core/index/packing/product_packer.h"
 
-namespace grape::index::graph {
+namespace grape::index::packing {
 
 using vector::Packing;
 
@@ -41,10 +41,10 @@ size_t CodePacker::packed_bytes(Packing packing, size_t code_bytes) {
 }
 
 // With these, searches found 94 to 99 % of the nearest neighbours in four data sets, and 88 % with
-// product64. Searches for few neighbours keep more candidates anyway (kDefaultEf).
+// product64. Searches for few neighbours keep more candidates anyway.
 double CodePacker::oversampling(Packing packing) {
     constexpr double kOversampling[] = {1, 5, 4, 3, 1.5, 2, 3, 5, 8};
     return kOversampling[static_cast<size_t>(packing)];
 }
 
-}  // namespace grape::index::graph
+}  // namespace grape::index::packing

@@ -7,10 +7,10 @@
 // 2024). Immutable.
 #pragma once
 
-#include "core/index/graph/code_packer.h"
+#include "core/index/packing/code_packer.h"
 #include "core/vector/rotation.h"
 
-namespace grape::index::graph {
+namespace grape::index::packing {
 
 class BitsPacker : public CodePacker {
   public:
@@ -45,4 +45,4 @@ class BitsPacker : public CodePacker {
     vector::Rotation rotation_;
 };
 
-}  // namespace grape::index::graph
+}  // namespace grape::index::packing

@@ -1,0 +1,48 @@
+// BuiltGraph: a graph in the memory of a build. write_graph_section() in graph_segment.h writes it
+// to a file.
+// Not thread-safe: several threads may read it while no thread writes.
+#pragma once
+
+#include <algorithm>
+#include <memory>
+#include <vector>
+
+#include "core/index/graph/graph_header.h"
+#include "core/index/graph/projection.h"
+#include "core/index/packing/code_packer.h"
+#include "core/index/vector_segment.h"
+
+namespace grape::index::graph {
+
+struct BuiltGraph {
+    GraphShape shape;
+    CodeScale scale;
+    Blocks blocks;                     // with more link slots than `degree`
+    uint32_t degree = 0;               // maximum number of links per node
+    std::vector<VectorEntry> entries;  // indexed by node
+    std::vector<uint32_t> entry_points;
+    std::vector<uint32_t> order;  // the nodes in the order of the file
+    NeighbourFormat neighbours;
+    SearchDefaults defaults;
+    // Null if the codes in the file are not packed.
+    std::unique_ptr<const packing::CodePacker> packer;
+    std::vector<uint8_t> packed;  // the packed code of each node
+    // May be null if the codes of neighbours are not projected.
+    std::unique_ptr<const Projection> projection;
+    GraphMemory projected;  // the projected code of each node
+
+    vector::Packing packing() const {
+        return packer == nullptr ? vector::Packing::none : packer->packing();
+    }
+    // Returns the codes of up to `count_max` evenly spaced nodes.
+    std::vector<const uint8_t*> sample_codes(uint32_t count_max) const {
+        const uint64_t count = blocks.shape.count;
+        std::vector<const uint8_t*> out(std::min(blocks.shape.count, count_max));
+        for (size_t i = 0; i < out.size(); ++i) {
+            out[i] = blocks.code(static_cast<uint32_t>(i * count / out.size()));
+        }
+        return out;
+    }
+};
+
+}  // namespace grape::index::graph

@@ -1,0 +1,183 @@
+#include "core/index/graph/tuning.h"
+
+#include <atomic>
+#include <limits>
+
+#include "core/index/graph/block_encoder.h"
+#include "core/index/graph/neighbour_search.h"
+#include "core/index/graph/query_sample.h"
+#include "core/index/graph/workers.h"
+
+namespace grape::index::graph {
+namespace {
+
+using base::Result;
+
+// In smaller graphs, a search with the untuned settings visits a large part of the nodes.
+constexpr uint32_t kTunedNodesMin = 2048;
+// The size of the sample keeps tuning at a few percent of the time of a build.
+constexpr uint32_t kNodesPerQuery = 400, kQueriesMin = 32, kQueriesMax = 256;
+
+// The settings to try, cheapest first. Real queries may be harder than stored vectors, so even the
+// first one is more than most samples need.
+constexpr SearchDefaults kFastSteps[] = {{64, 0.3F},  {96, 0.4F}, {144, 0.5F},
+                                         {216, 0.7F}, {324, 1},   {486, 0}};
+constexpr SearchDefaults kCompactSteps[] = {{100, 0}, {150, 0}, {225, 0}, {340, 0}, {500, 0}};
+// A step is good enough if it reaches kRecallWanted, or if it reaches kRecallMin and is hardly
+// better than the step before.
+constexpr double kRecallWanted = 0.99, kRecallMin = 0.98, kGainMin = 0.002;
+
+// Formats are compared in short searches, which miss enough results to show a difference.
+constexpr SearchDefaults kShortSearch = {16, 0};
+
+// Reads the blocks that the file would contain, and encodes only those that a search needs.
+class EncodedNodes {
+  public:
+    EncodedNodes(const BuiltGraph& graph, NeighbourFormat format)
+        : encoder_(graph, format), block_(encoder_.shape().stride()) {}
+
+    const BlockShape& shape() const { return encoder_.shape(); }
+    bool block(uint32_t node, const uint8_t** out) {
+        encoder_.encode(node, block_.data());
+        *out = block_.data();
+        return true;
+    }
+    void prefetch_block(uint32_t, size_t, size_t) const {}
+
+  private:
+    BlockEncoder encoder_;
+    AlignedBytes block_;
+};
+
+// Counts the results that are as near as the true ones.
+uint32_t correct_results(const SampleQuery& query, const CandidatePool& found) {
+    uint32_t correct = 0;
+    found.each_answer([&](uint32_t distance, uint32_t) {
+        return distance <= query.nearest.bound() && ++correct < SampleQuery::results;
+    });
+    return correct;
+}
+
+class Tuner {
+  public:
+    Tuner(const BuiltGraph& graph, std::vector<SampleQuery> queries, Workers& workers,
+          const std::function<bool()>& stop)
+        : graph_(graph), queries_(std::move(queries)), workers_(workers), stop_(stop) {}
+
+    Result<NeighbourFormat> choose_format(std::span<const NeighbourFormat> formats) const;
+    Result<SearchDefaults> choose_defaults(NeighbourFormat format) const;
+
+  private:
+    struct Average {
+        double recall = 0, visits = 0;
+    };
+    Result<Average> measure(const Tuning& tuning) const;
+    uint64_t search(const Tuning& tuning, const SampleQuery& query, base::Bytes roots,
+                    BeamScratch& scratch) const;
+    double cost(NeighbourFormat format, double visits) const;
+
+    const BuiltGraph& graph_;
+    const std::vector<SampleQuery> queries_;
+    Workers& workers_;
+    const std::function<bool()>& stop_;
+};
+
+// Leaves the results in scratch.pool, and returns the number of visits.
+uint64_t Tuner::search(const Tuning& tuning, const SampleQuery& query, base::Bytes roots,
+                       BeamScratch& scratch) const {
+    const GraphShape& shape = graph_.shape;
+    scratch.pool.reset(tuning.defaults.ef);
+    scratch.visited.reset(graph_.blocks.shape.count);
+    // Avoid the query's own node, whose links would lead directly to the results.
+    scratch.visited.visit(query.node);
+    BeamQuery beam{query.code.data(), shape.code_bytes(), vector::code_distances(shape.measure())};
+    const auto all = [](uint32_t) { return true; };
+    uint64_t visits = 0;
+    if (tuning.neighbours.bits == 0) {
+        MemoryNodes nodes(graph_.blocks.memory.data(), graph_.blocks.shape);
+        beam_search(nodes, beam, graph_.entry_points, scratch, all, &visits, UINT64_MAX);
+        return visits;
+    }
+    prepare_neighbour_query(shape, tuning.neighbours, graph_.projection.get(), beam.code,
+                            scratch.prepared);
+    beam.neighbour_query = scratch.prepared.data();
+    beam.neighbours = vector::neighbour_distances(tuning.neighbours.bits);
+    EncodedNodes nodes(graph_, tuning.neighbours);
+    const StoppingRule rule{SampleQuery::results, tuning.defaults.slack};
+    NeighbourSearch(nodes, nodes.shape(), beam, rule, scratch, all).run(roots, &visits, UINT64_MAX);
+    return visits;
+}
+
+Result<Tuner::Average> Tuner::measure(const Tuning& tuning) const {
+    const AlignedBytes roots = BlockEncoder(graph_, tuning.neighbours).roots();
+    std::vector<BeamScratch> scratch(workers_.count());
+    std::atomic<uint64_t> correct{0}, visits{0};
+    GRAPE_TRY(workers_.run(queries_.size(), stop_, [&](size_t i, size_t worker) {
+        visits += search(tuning, queries_[i], roots.bytes(), scratch[worker]);
+        correct += correct_results(queries_[i], scratch[worker].pool);
+    }));
+    const auto count = static_cast<double>(queries_.size());
+    return Average{static_cast<double>(correct) / (count * SampleQuery::results),
+                   static_cast<double>(visits) / count};
+}
+
+// Estimates the time of a search, as the number of bytes that could be read from memory instead.
+double Tuner::cost(NeighbourFormat format, double visits) const {
+    constexpr size_t kVisitBytes = 600;  // for links, pool and frontier
+    constexpr size_t kCacheSpeed = 4;    // the projection stays in the CPU's cache
+    const GraphShape& shape = graph_.shape;
+    const size_t visit = kVisitBytes + shape.code_bytes() + format.bytes(shape);
+    const size_t query = Projection::stored_bytes(shape, format.projected_dims) / kCacheSpeed;
+    return visits * static_cast<double>(visit) + static_cast<double>(query);
+}
+
+// A search that takes twice as long misses about a quarter as many results. The format with the
+// smallest product of misses and squared cost is therefore the fastest one at equal recall.
+Result<NeighbourFormat> Tuner::choose_format(std::span<const NeighbourFormat> formats) const {
+    constexpr double kUnnoticed = 0.005;  // misses that the sample may be too small to show
+    NeighbourFormat best;
+    double least = std::numeric_limits<double>::infinity();
+    for (const NeighbourFormat format : formats) {
+        GRAPE_ASSIGN(const Average average, measure({format, kShortSearch}));
+        const double time = cost(format, average.visits);
+        const double product = (1 - average.recall + kUnnoticed) * time * time;
+        if (product >= least) continue;
+        least = product;
+        best = format;
+    }
+    return best;
+}
+
+Result<SearchDefaults> Tuner::choose_defaults(NeighbourFormat format) const {
+    using Steps = std::span<const SearchDefaults>;
+    const Steps steps = format.bits == 0 ? Steps(kCompactSteps) : Steps(kFastSteps);
+    double before = 0;
+    for (const SearchDefaults& step : steps.first(steps.size() - 1)) {
+        GRAPE_ASSIGN(const Average average, measure({format, step}));
+        const bool stalls = average.recall - before < kGainMin;
+        if (average.recall >= (stalls ? kRecallMin : kRecallWanted)) return step;
+        before = average.recall;
+    }
+    return steps.back();
+}
+
+}  // namespace
+
+Result<Tuning> tune_graph(const BuiltGraph& graph, std::span<const NeighbourFormat> formats,
+                          Workers& workers, const std::function<bool()>& stop) {
+    Tuning out;
+    if (!formats.empty()) out.neighbours = formats.back();
+    const uint32_t nodes = graph.blocks.shape.count;
+    if (nodes < kTunedNodesMin) return out;
+    const uint32_t count = std::clamp(nodes / kNodesPerQuery, kQueriesMin, kQueriesMax);
+    GRAPE_ASSIGN(std::vector<SampleQuery> queries,
+                 sample_queries(graph.shape, graph.scale, graph.blocks, count, stop));
+    const Tuner tuner(graph, std::move(queries), workers, stop);
+    if (formats.size() > 1) {
+        GRAPE_ASSIGN(out.neighbours, tuner.choose_format(formats));
+    }
+    GRAPE_ASSIGN(out.defaults, tuner.choose_defaults(out.neighbours));
+    return out;
+}
+
+}  // namespace grape::index::graph

@@ -1,0 +1,25 @@
+// tune_graph(): chooses the settings of a graph by searching it for a sample of its own vectors.
+//
+// Invariant: the result depends only on the graph, not on the CPU or the number of threads. For
+// this reason, the cost of a search is counted, not timed. Not thread-safe: belongs to one graph
+// build.
+#pragma once
+
+#include <functional>
+#include <span>
+
+#include "core/index/graph/built_graph.h"
+
+namespace grape::index::graph {
+
+struct Tuning {
+    NeighbourFormat neighbours;
+    SearchDefaults defaults;
+};
+
+// Chooses one of `formats`, or no codes of neighbours if there is none. Returns Code::cancelled if
+// `stop` returns true.
+base::Result<Tuning> tune_graph(const BuiltGraph& graph, std::span<const NeighbourFormat> formats,
+                                Workers& workers, const std::function<bool()>& stop);
+
+}  // namespace grape::index::graph

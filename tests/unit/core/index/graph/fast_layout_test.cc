@@ -1,0 +1,163 @@
+// Graphs with codes of neighbours: all formats, filters and deletions, tuning, and damaged files.
+#include "tests/unit/core/index/graph/graph_tester.h"
+
+namespace grape::index::graph {
+namespace {
+
+// Random vectors and queries that vary in only `rank` directions.
+TestVectors vectors_of_rank(const GraphShape& shape, uint32_t count, uint32_t rank) {
+    std::mt19937_64 random(rank);
+    const std::vector<float> weights = clumped(random, std::vector<float>(shape.dim), 1);
+    const auto draw = [&] {
+        const std::vector<float> hidden = clumped(random, std::vector<float>(rank), 1);
+        std::vector<float> out(shape.dim);
+        for (uint32_t d = 0; d < shape.dim; ++d)
+            out[d] = std::copysign(1.0F, weights[d]) * hidden[d % rank];
+        return out;
+    };
+    TestVectors out{shape, std::vector<uint8_t>(count * shape.row_bytes()), {}};
+    for (uint32_t i = 0; i < count; ++i) {
+        vector::encode(draw(), shape.datatype, shape.distance,
+                       out.stored.data() + i * shape.row_bytes());
+    }
+    for (int i = 0; i < 50; ++i) out.queries.push_back(draw());
+    return out;
+}
+
+// The searches are short, so they match those that compare all codes only if the estimates are
+// good.
+TEST(FastLayout, every_format_finds_as_much_as_the_compact_layout) {
+    for (const GraphShape& shape :
+         {graph_shape(33, Distance::cosine), graph_shape(200, Distance::dot),
+          graph_shape(257, Distance::dot), graph_shape(1025)}) {
+        const TestVectors vectors = vectors_of_rank(shape, 1000, 12);
+        BuiltGraph graph = build_graph(vectors);
+        GraphFiles files;
+        GraphTester tester(vectors);
+        const auto short_search = [](GraphQuery& query) { query.ef = 20; };
+        graph.neighbours = {};
+        const double compact =
+            tester.recall(*files.open(files.write(graph), shape), 10, short_search);
+        EXPECT_GE(compact, 0.9);
+        for (const NeighbourFormat format : neighbour_formats(shape, graph.degree)) {
+            SCOPED_TRACE(base::cat(shape.dim, ": ", format.bits, " x ", format.dims(shape)));
+            graph.neighbours = format;
+            const auto segment = files.open(files.write(graph), shape);
+            EXPECT_TRUE(segment->verify().ok());
+            EXPECT_GE(tester.recall(*segment, 10, short_search), compact - 0.02);
+            EXPECT_LE(tester.search(*segment, 0, 10, short_search).reply.visits, 60u);
+        }
+    }
+}
+
+TEST(FastLayout, finds_results_behind_deleted_nodes) {
+    const TestVectors vectors = vectors_of_rank(graph_shape(48), 3000, 12);
+    GraphFiles files;
+    const auto segment = files.open(files.write(build_graph(vectors)), vectors.shape);
+    ASSERT_GT(segment->defaults().slack, 0);
+    GraphTester tester(vectors);
+    // The deleted nodes form one region, which contains more and more of the queries.
+    for (const uint32_t count : {300u, 1500u, 2900u}) {
+        base::ChunkedBitset deleted;
+        for (const Candidate& each : tester.exact(0, count))
+            deleted.set(*segment->find(each.row), 1);
+        std::vector<bool> live(vectors.count());
+        for (uint32_t node = 0; node < segment->count(); ++node) {
+            live[TestVectors::index(*segment->row(node))] = !deleted.test(node);
+        }
+        EXPECT_GE(tester.recall(
+                      *segment, 10, [&](GraphQuery& query) { query.deleted = &deleted; },
+                      [&](uint32_t row) -> bool { return live[TestVectors::index(row)]; }),
+                  0.97)
+            << count;
+    }
+    // The stopping rule must not end a search for many results early.
+    EXPECT_GE(tester.recall(*segment, 500), 0.98);
+}
+
+TEST(FastLayout, leaves_tight_clusters_to_find_enough_results) {
+    TestVectors vectors = vectors_of_rank(graph_shape(48), 2000, 48);
+    auto* const values = reinterpret_cast<float*>(vectors.stored.data());
+    // Ten clusters of 200 vectors, each around a query.
+    for (size_t i = 0; i < 2000 * 48; ++i)
+        values[i] = vectors.queries[i / 48 % 10][i % 48] + values[i] / 10;
+    GraphFiles files;
+    const auto segment = files.open(files.write(build_graph(vectors)), vectors.shape);
+    GraphTester tester(vectors);
+    for (size_t query = 0; query < 10; ++query) {
+        for (const uint32_t k : {201u, 450u, 2000u}) {
+            EXPECT_EQ(tester.search(*segment, query, k).found.size(), k) << query;
+        }
+    }
+}
+
+TEST(FastLayout, is_used_only_within_the_size_limit) {
+    const TestVectors vectors = vectors_of_rank(graph_shape(256), 100, 12);
+    for (const auto& [bytes, bits] : {std::pair{1535u, 0u}, {1536u, 1u}, {2560u, 2u}}) {
+        GraphBuildOptions options;
+        options.block_bytes_max = bytes;
+        EXPECT_EQ(build_graph(vectors, options).neighbours.bits, bits);
+    }
+}
+
+TEST(Tuning, gives_hard_data_a_larger_ef) {
+    const TestVectors easy = vectors_of_rank(graph_shape(64), 2100, 8);
+    const TestVectors hard = vectors_of_rank(graph_shape(64, Distance::cosine), 8000, 64);
+    GraphFiles files;
+    const auto segment = files.open(files.write(build_graph(hard)), hard.shape);
+    EXPECT_GT(segment->defaults().ef, build_graph(easy).defaults.ef);
+    EXPECT_GE(GraphTester(hard).recall(*segment, 10), 0.97);
+}
+
+TEST(Tuning, projects_vectors_of_low_rank_in_the_same_way_with_any_number_of_threads) {
+    const TestVectors vectors = vectors_of_rank(graph_shape(768), 2100, 12);
+    std::vector<std::string> contents;
+    for (const uint32_t threads : {1u, 3u}) {
+        GraphBuildOptions options;
+        options.threads = threads;
+        options.ef = 30;
+        const BuiltGraph graph = build_graph(vectors, options);
+        EXPECT_EQ(graph.neighbours.projected_dims, 256u);
+        GraphFiles files;
+        contents.push_back(files.content(files.write(graph)));
+    }
+    EXPECT_TRUE(contents[0] == contents[1]);
+}
+
+TEST(FastLayout, equal_vectors_can_be_projected) {
+    TestVectors vectors = vectors_of_rank(graph_shape(300), 100, 1);
+    std::fill(vectors.stored.begin(), vectors.stored.end(), 0);
+    BuiltGraph graph = build_graph(vectors);
+    graph.neighbours = {2, 256};
+    GraphFiles files;
+    const auto segment = files.open(files.write(graph), vectors.shape);
+    EXPECT_EQ(GraphTester(vectors).search(*segment, 0, 10).found.size(), 10u);
+}
+
+// The checksums of the file are correct, as if it had been made by an attacker.
+TEST(FastLayout, damaged_bytes_are_harmless) {
+    const TestVectors vectors = vectors_of_rank(graph_shape(260), 12, 4);
+    BuiltGraph graph = build_graph(vectors);
+    graph.neighbours = {1, 256};
+    GraphFiles original;
+    const auto section = original.write(graph);
+    const std::string content = original.content(section);
+    for (size_t at = 0; at < content.size(); at += at < kGraphHeaderBytes ? 4 : 124) {
+        for (const uint32_t value : {0u, 2u, 384u, 0x7F7FFFFFu, 0xFFFFFFFFu}) {
+            std::string damaged = content;
+            base::store_le(damaged.data() + at, value);
+            GraphFiles files;
+            const auto segment = GraphSegment::open(
+                files.blob(files.write_raw(damaged, section.location), storage::Placement::pinned),
+                section.location, vectors.shape);
+            const base::Status status = segment.ok()
+                                            ? GraphTester(vectors).search(**segment, 0, 5).status
+                                            : segment.status();
+            EXPECT_TRUE(status.ok() || status.code() == Code::corrupt) << at;
+            EXPECT_TRUE(!segment.ok() || (*segment)->is_damaged() == !status.ok()) << at;
+        }
+    }
+}
+
+}  // namespace
+}  // namespace grape::index::graph
