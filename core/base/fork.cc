@@ -33,13 +33,19 @@ void replace_descriptors() {
     if (unused >= 0) ::close(unused);
 }
 
+void forget_process() {
+    known_process = 0;
+}
+
 }  // namespace
 
 int process_id() {
     if (const int known = known_process.load(std::memory_order_relaxed); known != 0) return known;
-    static const int registered = ::pthread_atfork(nullptr, nullptr, [] { known_process = 0; });
+    // Without a lock, which a forked child could inherit. Registering twice is harmless.
+    static constinit std::atomic<bool> registered = false;
+    if (!registered) registered = ::pthread_atfork(nullptr, nullptr, forget_process) == 0;
     const int process = ::getpid();
-    if (registered == 0) known_process = process;
+    if (registered) known_process = process;
     return process;
 }
 

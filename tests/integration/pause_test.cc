@@ -186,11 +186,13 @@ TEST_F(Pause, holds_all_background_work_until_it_is_resumed) {
         });
     }
     ASSERT_TRUE(done) << "it did not go on";
+    // A graph is counted shortly after searches begin to use it.
+    EXPECT_TRUE(
+        test::wait_until([&] { return info().vectors_linked >= before.vectors_linked + kPoints; }));
     const reply::DatabaseInfoReply after = info();
     EXPECT_GT(after.flushes_done, before.flushes_done);
     EXPECT_GT(after.vectors_flushed, before.vectors_flushed);
     EXPECT_GT(after.graphs_done, before.graphs_done);
-    EXPECT_GE(after.vectors_linked, before.vectors_linked + kPoints);
     EXPECT_EQ(after.background_failures, 0u) << after.background_error;
     expect_right(50);
     expect_sound();

@@ -377,9 +377,9 @@ Status build_graph(snapshot::Services& services, commit::CommitQueue& commit_que
         const base::MutexLock work(work_mutex);
         GRAPE_TRY(build.enter());
     }
-    build.release_partitions();
     ++counts.done;
     counts.vectors_linked += build.linked();
+    build.release_partitions();
     return {};
 }
 

@@ -46,7 +46,7 @@ class NeighbourSearch {
         // In a tight cluster, the frontier may have dropped all links that lead out of it.
         while (good && limit_ == UINT32_MAX && *visits <= visits_max &&
                !query_.stop.is_requested()) {
-            frontier_min_ = std::min<size_t>(2 * frontier_max(), shape_.count);
+            if (frontier_min_ < shape_.count) frontier_min_ = 2 * frontier_max();
             good = enter(roots) && add_neighbours_again();
             if (scratch_.frontier.nearest() == UINT32_MAX) break;
             good = good && expand_all(visits, visits_max);
