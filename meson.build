@@ -10,10 +10,10 @@ add_project_arguments('-Wall', '-Wextra', '-Wconversion', '-Wshadow', '-ffp-cont
 if cpp.get_id() == 'clang'
   add_project_arguments('-Wthread-safety', language: 'cpp')
 endif
+# A unity build compiles several sources as one, so names in different files can shadow each other.
+unity_args = cpp.get_supported_arguments('-Wno-shadow', '-Wno-subobject-linkage', '-Wno-maybe-uninitialized')
 if get_option('unity') != 'off'
-  # A unity build compiles several sources as one, so names in different files can shadow each other.
-  add_project_arguments(cpp.get_supported_arguments('-Wno-shadow', '-Wno-subobject-linkage',
-    '-Wno-maybe-uninitialized'), language: ['c', 'cpp'])
+  add_project_arguments(unity_args, language: ['c', 'cpp'])
 endif
 is_32_bit = host_machine.cpu_family() in ['arm', 'x86']
 if is_32_bit

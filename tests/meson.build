@@ -1,8 +1,10 @@
 # For tests that make memory allocations fail. They must not use unity builds: gcc would warn about an
 # `operator new` that it can see.
 failing_memory = files('support/failing_memory.cc')
+# For programs with several sources. Half of the time for a source is spent on the same headers.
+quick_build = ['unity=on', 'unity_size=8', 'optimization=1']
 # Many tests use 64-bit random numbers as sizes.
-test_args = is_32_bit ? ['-Wno-conversion'] : []
+test_args = unity_args + (is_32_bit ? ['-Wno-conversion'] : [])
 subdir('unit')
 subdir('lint')
 subdir('capi')

@@ -40,7 +40,7 @@ build() {
 
 # Compiles files in groups of eight. This halves the time of a full build, but a rebuild after a small
 # change takes longer. Used for builds that are rarely repeated: ./dev demo and sanitizers in CI. It
-# hides missing includes and some warnings, so ./dev test always compiles each file alone.
+# hides missing includes and some warnings, so ./dev test compiles each file of the library alone.
 UNITY=(-Dunity=on -Dunity_size=8)
 
 # The code as it is shipped. At this level of optimisation, gcc 12 reports members of std::variant that are

@@ -1,6 +1,7 @@
 test_vector = executable('test_vector',
   'code_distance_test.cc', 'code_encode_test.cc', 'convert_test.cc', 'distance_test.cc', 'neighbours_test.cc', 'packing_test.cc', 'sparse_test.cc',
   dependencies: [gtest_dep, vector_dep],
+  override_options: quick_build,
   include_directories: root_inc,
   implicit_include_directories: false,
 )
