@@ -85,6 +85,7 @@ Result<Request> decode_request_flatbuffers(std::span<const uint8_t> message,
     GRAPE_TRY(read_table(static_cast<const flatbuffers::Table*>(in->body()), root, operation.type(),
                          context, operation.emplace(&out.body)));
     GRAPE_TRY(check_writes(operation, out.write));
+    out.timeout_s = in->timeout();
     out.transaction = in->transaction().value_or(0);
     GRAPE_TRY(check_transaction(out, in->transaction().has_value()));
     return out;

@@ -73,6 +73,20 @@ TEST(DecodeRequest, copies_a_message_that_is_not_aligned) {
     }
 }
 
+TEST(DecodeRequest, reads_the_timeout_of_a_binary_request) {
+    Builder builder;
+    const auto count = fb::CreateCountPoints(builder, builder.CreateString("c"));
+    fb::RequestBuilder request(builder);
+    request.add_body_type(fb::RequestBody::CountPoints);
+    request.add_body(count.Union());
+    request.add_timeout(7);
+    fb::FinishRequestBuffer(builder, request.Finish());
+    AlignedMessage message;
+    const auto decoded = decode_flat(builder, message);
+    ASSERT_TRUE(decoded.ok());
+    EXPECT_EQ(decoded->timeout_s, 7u);
+}
+
 TEST(DecodeRequest, refuses_a_kind_without_its_table) {
     for (int kind = 1; kind <= static_cast<int>(fb::RequestBody::MAX); kind++) {
         Builder builder;
