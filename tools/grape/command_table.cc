@@ -147,7 +147,7 @@ const Command kExport = {
                   {.name = "FILE",
                    .help = "file to create, which must not exist; - writes to stdout",
                    .value = Value::file}},
-    .options = {kQuiet},
+    .options = {kWhere, kFilter, kQuiet},
     .examples = {{"", "grape export my.grape words words.jsonl.gz"},
                  {"restore it", "grape import my.grape restored words.jsonl.gz --create"}},
     .run = run_export};

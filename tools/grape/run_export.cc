@@ -5,6 +5,7 @@
 
 #include "tools/grape/export_file.h"
 #include "tools/grape/export_header.h"
+#include "tools/grape/filter_option.h"
 #include "tools/grape/run.h"
 #include "tools/grape/session.h"
 #include "tools/grape/support/interrupts.h"
@@ -58,8 +59,8 @@ void check_name(const std::string& path) {
     }
 }
 
-void write_points(const std::string& collection, uint64_t total, Snapshot& snapshot,
-                  support::Progress& progress, ExportFile& file) {
+void write_points(const std::string& collection, const std::string& filter, uint64_t total,
+                  Snapshot& snapshot, support::Progress& progress, ExportFile& file) {
     uint64_t done = 0;
     uint64_t limit = 100;
     for (std::string from; from != "null";) {
@@ -69,7 +70,7 @@ void write_points(const std::string& collection, uint64_t total, Snapshot& snaps
         const support::Json page = snapshot.request(
             "scroll_points", collection,
             support::cat("\"with_payload\":true,\"with_vector\":true,\"limit\":",
-                         std::to_string(limit), from.empty() ? "" : ",\"offset\":", from));
+                         std::to_string(limit), filter, from.empty() ? "" : ",\"offset\":", from));
         const std::vector<support::Json> points = page["points"].elements();
         for (const support::Json& point : points) file.line(point.raw());
         done += points.size();
@@ -90,16 +91,19 @@ support::Exit run_export(const Arguments& arguments, support::Output& out) {
     if (path == "-" && out.columns() > 0) {
         throw arguments.wrong("FILE: stdout is a terminal; redirect it or name a file");
     }
+    const std::string filter = filter_member(arguments);
     Session session(arguments, Access::read);
     Snapshot snapshot(session);
-    const uint64_t points = snapshot.request("count_points", collection, "")["count"].number();
+    const uint64_t points =
+        snapshot.request("count_points", collection, "\"exact\":true" + filter)["count"].number();
+    if (points == 0) hint_at_fields(arguments, session, out);
     const std::string header =
         export_header(session.request(request_text("get_collection", collection)), points);
     ExportFile file(path);
     const support::Interrupts interrupts;  // Ctrl-C deletes the incomplete file
     support::Progress progress("export", points, !out.json() && !arguments.has("quiet"));
     file.line(header);
-    write_points(collection, points, snapshot, progress, file);
+    write_points(collection, filter, points, snapshot, progress, file);
     snapshot.end();
     file.finish();
     const double seconds = progress.seconds();

@@ -65,6 +65,16 @@ def settings(folder, collection):
                             for field, index in info["payload_schema"].items()}
 
 
+def a_filter_selects_the_points_of_an_export(folder):
+    make(folder)
+    points = [{"id": n, "vector": [1, 2, 3], "payload": {"n": n % 3}} for n in range(900)]
+    grape(folder, "import", "db", "c", write_lines(folder, points))
+    grape(folder, "export", "db", "c", "some.jsonl", "--where", "n = 1")
+    grape(folder, "import", "db", "some", "some.jsonl", "--create")
+    found = grape(folder, "scroll", "db", "some", "--all").points()
+    assert [point["id"] for point in found] == list(range(1, 900, 3))
+
+
 def import_restores_an_export(folder):
     print(f"seed {SEED}")
     random_ = random.Random(SEED)
