@@ -61,6 +61,9 @@ class DatabaseImpl {
     base::Result<reply::ReplyBody> dispatch(const request::Request& request, index::StopToken stop);
     base::Result<reply::ReplyBody> read(const snapshot::Snapshot& snapshot,
                                         const request::RequestBody& body, index::StopToken stop);
+    base::Result<reply::ReplyBody> try_read(const snapshot::Snapshot& snapshot,
+                                            const request::RequestBody& body,
+                                            index::StopToken stop);
     base::Result<reply::ReplyBody> transact(const request::Request& request, index::StopToken stop);
     base::Result<reply::ReplyBody> read_in(transaction::Transaction& transaction,
                                            const request::RequestBody& body, index::StopToken stop);

@@ -71,6 +71,18 @@ std::string operation_path(bool batch, size_t index) {
     return batch ? base::cat("operations[", index, "].") : std::string();
 }
 
+// Marks payload indexes with damaged pages, so that the next flush rebuilds them.
+void look_for_damaged_fields(const snapshot::Snapshot& snapshot, std::optional<uint32_t> only) {
+    snapshot.state().collections.for_each(
+        [&](uint32_t number, const std::shared_ptr<const snapshot::CollectionState>& collection) {
+            const auto shard = collection->shard->loaded();
+            if (shard == nullptr || (only && *only != number)) return;
+            for (const snapshot::FieldSegments& field : shard->fields) {
+                for (const auto& file : field.files) file->section().look_for_damage();
+            }
+        });
+}
+
 }  // namespace
 
 std::optional<write::OperationRef> single_operation(const request::RequestBody& body) {
@@ -116,9 +128,25 @@ Result<reply::ReplyBody> DatabaseImpl::dispatch(const request::Request& request,
     return reply;
 }
 
+// A read that finds damage in an index marks it, and later reads do not use it. So the read is
+// repeated until it succeeds or finds the same damage again.
 Result<reply::ReplyBody> DatabaseImpl::read(const snapshot::Snapshot& snapshot,
                                             const request::RequestBody& body,
                                             index::StopToken stop) {
+    constexpr int kAttemptsMax = 16;
+    std::string damage;
+    for (int attempt = 1;; ++attempt) {
+        Result<reply::ReplyBody> reply = try_read(snapshot, body, stop);
+        if (reply.ok() || reply.status().code() != base::Code::corrupt) return reply;
+        if (reply.status().message() == damage || attempt == kAttemptsMax) return reply;
+        damage = reply.status().message();
+        background_->note_all();  // rebuilds damaged payload indexes
+    }
+}
+
+Result<reply::ReplyBody> DatabaseImpl::try_read(const snapshot::Snapshot& snapshot,
+                                                const request::RequestBody& body,
+                                                index::StopToken stop) {
     const read::ReadView view(snapshot, stop);
     if (const auto* r = std::get_if<request::GetPoints>(&body)) {
         return wrap(read::get_points(services_, view, *r));
@@ -160,8 +188,11 @@ Result<reply::ReplyBody> DatabaseImpl::read(const snapshot::Snapshot& snapshot,
         return reply::ReplyBody(database_info(services_, snapshot, *background_, graphs_->counts(),
                                               *garbage_collector_, commit_queue_->health()));
     }
-    if (std::holds_alternative<request::VerifyDatabase>(body))
-        return wrap(verify::verify(services_, snapshot, stop));
+    if (std::holds_alternative<request::VerifyDatabase>(body)) {
+        GRAPE_ASSIGN(reply::VerifyReply found, verify::verify(services_, snapshot, stop));
+        if (!found.problems.empty()) background_->note_all();
+        return reply::ReplyBody(std::move(found));
+    }
     return Status::make_unsupported("request: this type is not supported by this version");
 }
 
@@ -421,6 +452,7 @@ Status DatabaseImpl::optimize(const std::string& collection) {
         only = found->collection->number();
     }
     GRAPE_TRY(load(only));
+    look_for_damaged_fields(*services_.snapshots.current(), only);
     GRAPE_TRY(expiry_->delete_all(only));
     GRAPE_TRY(background_->drain(true, only));
     return graphs_->optimize(only);

@@ -61,6 +61,12 @@ void Background::note(uint32_t collection) {
     wake_.notify_one();
 }
 
+void Background::note_all() {
+    const base::MutexLock lock(mutex_);
+    all_dirty_ = woken_ = true;
+    wake_.notify_one();
+}
+
 void Background::pause() {
     const base::MutexLock lock(mutex_);
     paused_ = true;

@@ -35,6 +35,7 @@ class Background final : public commit::CommitObserver {
     void on_published(const commit::StagedCommit& staged) noexcept override GRAPE_EXCLUDES(mutex_);
     // Schedules a check of whether the collection needs a flush or a compaction.
     void note(uint32_t collection) GRAPE_EXCLUDES(mutex_);
+    void note_all() GRAPE_EXCLUDES(mutex_);
     // Called with the size of the vectors in bytes before a commit that upserts points or changes
     // vectors. Waits while flushing or garbage collection is far behind. Vectors of a collection
     // whose flush failed do not count, because they cannot be flushed now. With a memory budget,

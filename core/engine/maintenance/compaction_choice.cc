@@ -58,7 +58,7 @@ bool wants_flush(const snapshot::Sizes& sizes, const snapshot::ShardState& state
     // Flush if a payload index lacks older points, because it is new or was damaged. The flush adds
     // them.
     for (const snapshot::FieldSegments& field : state.fields) {
-        if (field.covered_after != 0) return true;
+        if (field.covered_after != 0 || field.is_damaged()) return true;
     }
     const bool large = std::max(state.unflushed_bytes, row_bytes) >= sizes.small_shard_bytes;
     return force && (large || !state.log_files.empty());

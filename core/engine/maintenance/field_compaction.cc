@@ -42,10 +42,10 @@ FieldCompaction::~FieldCompaction() {
 bool FieldCompaction::choose(const snapshot::FieldSegments& field, Output& out) const {
     uint64_t entries = 0;
     for (const snapshot::FieldMemoryPart& part : field.in_memory) entries += part.length;
-    const bool is_new = field.covered_after != 0 && field.files.empty();
-    if (entries == 0 && !is_new) return false;
+    out.from_payloads = field.is_damaged() ? field.flushed_until() : field.covered_after;
+    if (entries == 0 && out.from_payloads == 0) return false;
     out.before = &field;
-    out.kept_segments = field.files.size();
+    out.kept_segments = out.from_payloads == 0 ? field.files.size() : 0;
     while (out.kept_segments > 0) {
         const uint64_t last = field.files[out.kept_segments - 1]->entry_count();
         if (out.kept_segments < kSegmentsMax && last >= 2 * entries) break;
@@ -59,13 +59,13 @@ bool FieldCompaction::choose(const snapshot::FieldSegments& field, Output& out) 
 }
 
 // Returns one in-memory segment with all entries that are in no file yet, in the order of versions.
-// For a new index it also reads and indexes the payloads of older points.
-Result<snapshot::FieldMemoryPart> FieldCompaction::gather(
-    const snapshot::FieldSegments& field) const {
-    if (field.in_memory.size() == 1 && field.covered_after == 0) return field.in_memory.front();
+// For a new or damaged index it also reads and indexes the payloads of older points.
+Result<snapshot::FieldMemoryPart> FieldCompaction::gather(const Output& output) const {
+    const snapshot::FieldSegments& field = *output.before;
+    if (field.in_memory.size() == 1 && output.from_payloads == 0) return field.in_memory.front();
     snapshot::FieldSegments out;
     out.type = field.type;
-    if (field.covered_after != 0) GRAPE_TRY(add_uncovered(field, out));
+    if (output.from_payloads != 0) GRAPE_TRY(add_uncovered(output, out));
     index::field::FieldValues scratch;
     for (const snapshot::FieldMemoryPart& part : field.in_memory) {
         for (uint32_t position = 0; position < part.length; ++position) {
@@ -79,26 +79,26 @@ Result<snapshot::FieldMemoryPart> FieldCompaction::gather(
 }
 
 // Indexes the payloads of points that existed before the index was created or rebuilt.
-Status FieldCompaction::add_uncovered(const snapshot::FieldSegments& field,
-                                      snapshot::FieldSegments& out) const {
-    const snapshot::Collection::Field* schema = sealed_.collection->field_of_number(field.number);
+Status FieldCompaction::add_uncovered(const Output& output, snapshot::FieldSegments& out) const {
+    const snapshot::Collection::Field* schema =
+        sealed_.collection->field_of_number(output.before->number);
     if (schema == nullptr) return Status::make_internal("a payload index has no schema");
     const snapshot::ShardSnapshot shard(services_, *sealed_.collection, *sealed_.state);
     return snapshot::index_payloads(
-        *schema, {0, field.covered_after}, sealed_.state->rows,
+        *schema, {0, output.from_payloads}, sealed_.state->rows,
         [&shard](uint32_t row) { return shard.payload(row); }, services_.logger, out);
 }
 
 Status FieldCompaction::write_one(storage::BlobWriter& out, Output& output) {
     const snapshot::FieldSegments& field = *output.before;
-    GRAPE_ASSIGN(const snapshot::FieldMemoryPart memory, gather(field));
+    GRAPE_ASSIGN(const snapshot::FieldMemoryPart memory, gather(output));
     const index::field::FieldMemoryView memory_view(memory.segment, memory.length);
     const snapshot::RowTable& rows = sealed_.state->rows;
     const auto is_current = [&rows](uint32_t row, VersionInterval interval) {
         return rows.alive(row) && interval.contains(rows.payload_version(row));
     };
-    const std::span<const std::shared_ptr<const index::field::FieldSegment>> merged(
-        field.files.begin() + static_cast<std::ptrdiff_t>(output.kept_segments), field.files.end());
+    std::span<const std::shared_ptr<const index::field::FieldSegment>> merged;
+    if (output.from_payloads == 0) merged = std::span(field.files).subspan(output.kept_segments);
     GRAPE_ASSIGN(output.location,
                  index::field::merge_field_segments(out, output.interval, field.type, merged,
                                                     &memory_view, is_current));
@@ -117,11 +117,30 @@ Status FieldCompaction::open_segments(const storage::BlobIdentity& blob) {
     return {};
 }
 
+// Starts again if a merge finds a damaged segment, and then rebuilds that index.
 Status FieldCompaction::write() {
+    const auto needs_rebuild = [](const Output& output) {
+        return output.from_payloads == 0 && output.before->is_damaged();
+    };
+    while (true) {
+        const Status written = try_write();
+        if (written.code() != base::Code::corrupt || file_ != 0) return written;
+        if (std::none_of(outputs_.begin(), outputs_.end(), needs_rebuild)) return written;
+        outputs_.clear();
+    }
+}
+
+Status FieldCompaction::try_write() {
     for (size_t i = 0; i < sealed_.state->fields.size(); ++i) {
         Output output;
         output.segment_id = sealed_.field_segment_ids[i];
-        if (choose(sealed_.state->fields[i], output)) outputs_.push_back(std::move(output));
+        if (!choose(sealed_.state->fields[i], output)) continue;
+        if (output.from_payloads != 0 && output.before->is_damaged()) {
+            base::log(services_.logger, base::LogLevel::warning,
+                      base::cat("collection '", sealed_.collection->name(),
+                                "': rebuilding a damaged payload index"));
+        }
+        outputs_.push_back(std::move(output));
     }
     if (outputs_.empty()) return {};
     GRAPE_ASSIGN(const uint64_t number, services_.next_file_number());

@@ -1,7 +1,7 @@
 // FieldCompaction: the part of a compaction that writes payload indexes. For each field, it writes
 // the in-memory segments of the sealed shard into one new segment. It merges small older segments
-// into it, so that a field never has more than four. For a new index, it also reads the payloads of
-// older points.
+// into it, so that a field never has more than four. For a new or damaged index, it also reads the
+// payloads of older points.
 //
 // Invariant: nothing refers to the new file before apply(). Without that call, the destructor
 // deletes the file.
@@ -37,6 +37,8 @@ class FieldCompaction {
     struct Output {
         const snapshot::FieldSegments* before = nullptr;
         size_t kept_segments = 0;  // the first segments of `before` stay
+        // Unless 0, entries up to this version come from the payloads, and no file is read.
+        uint64_t from_payloads = 0;
         uint32_t segment_id = 0;
         index::field::VersionInterval interval;
         index::field::FieldLocation location;
@@ -44,9 +46,9 @@ class FieldCompaction {
     };
 
     bool choose(const snapshot::FieldSegments& field, Output& out) const;
-    base::Result<snapshot::FieldMemoryPart> gather(const snapshot::FieldSegments& field) const;
-    base::Status add_uncovered(const snapshot::FieldSegments& field,
-                               snapshot::FieldSegments& out) const;
+    base::Result<snapshot::FieldMemoryPart> gather(const Output& output) const;
+    base::Status add_uncovered(const Output& output, snapshot::FieldSegments& out) const;
+    base::Status try_write();
     base::Status write_one(storage::BlobWriter& out, Output& output);
     base::Status open_segments(const storage::BlobIdentity& blob);
 

@@ -1,5 +1,7 @@
 #include "core/engine/snapshot/field_segments.h"
 
+#include <algorithm>
+
 namespace grape::engine::snapshot {
 
 void FieldSegments::put(uint32_t row, uint64_t version, const index::field::FieldValues& values) {
@@ -12,11 +14,20 @@ void FieldSegments::put(uint32_t row, uint64_t version, const index::field::Fiel
     ++part.length;
 }
 
+bool FieldSegments::is_damaged() const {
+    return std::any_of(files.begin(), files.end(),
+                       [](const auto& file) { return file->section().is_damaged(); });
+}
+
 query::FieldIndex FieldSegments::index() const {
     query::FieldIndex out;
     out.type = type;
-    out.covered_after = covered_after;
-    out.sources.assign(files.begin(), files.end());
+    if (is_damaged()) {
+        out.covered_after = flushed_until();
+    } else {
+        out.covered_after = covered_after;
+        out.sources.assign(files.begin(), files.end());
+    }
     for (const FieldMemoryPart& part : in_memory) {
         if (part.length == 0) continue;
         out.sources.push_back(

@@ -31,7 +31,10 @@ struct FieldSegments {
     // Appends a row's entry to the open in-memory segment, or to a new one. If snapshots share the
     // segment, only the leader of the commit queue may call this.
     void put(uint32_t row, uint64_t version, const index::field::FieldValues& values);
+    // Leaves out the files if one is damaged, so that queries read the payloads instead.
     query::FieldIndex index() const;
+    // Whether a read has found damage in a file. The next flush replaces all of them.
+    bool is_damaged() const;
     // Returns the version after which the in-memory segments begin: the last one that the file
     // segments cover, or `covered_after` if there are no file segments.
     uint64_t flushed_until() const {

@@ -11,8 +11,22 @@ using base::Result;
 using base::Status;
 
 Status FieldSection::damaged(std::string_view what) const {
+    *damaged_ = true;
     return Status::make_corrupt("file ", blob_->identity().file_number,
                                 ": payload index section is damaged: ", what);
+}
+
+Result<storage::BlobView> FieldSection::read(uint64_t offset, uint64_t size) const {
+    Result<storage::BlobView> view = blob_->read(offset, size);
+    if (!view.ok() && view.status().code() == base::Code::corrupt) *damaged_ = true;
+    return view;
+}
+
+void FieldSection::look_for_damage() const {
+    constexpr uint64_t kAtOnce = 1u << 20;
+    for (uint64_t done = 0; done < location_.length; done += kAtOnce) {
+        if (!read(location_.offset + done, std::min(kAtOnce, location_.length - done)).ok()) return;
+    }
 }
 
 Result<FieldSection> FieldSection::open(std::shared_ptr<storage::Blob> blob, FieldLocation location,
@@ -25,8 +39,7 @@ Result<FieldSection> FieldSection::open(std::shared_ptr<storage::Blob> blob, Fie
         location.offset > content - location.length) {
         return section.damaged("it extends past the end of the file");
     }
-    GRAPE_ASSIGN(const storage::BlobView bytes,
-                 section.blob_->read(location.offset, kFieldHeaderBytes));
+    GRAPE_ASSIGN(const storage::BlobView bytes, section.read(location.offset, kFieldHeaderBytes));
     const std::optional<FieldHeader> header = decode_field_header(base::as_text(bytes.bytes()));
     if (!header.has_value()) return section.damaged("the header is malformed");
     if (header->kind != kind) return section.damaged("wrong index type");
@@ -53,7 +66,7 @@ Status FieldSection::place_parts(FieldLocation location) {
 Status FieldSection::read_fences(uint64_t at) {
     if (header_.fences > kFencesMax) return damaged("too many fences");
     if (header_.fences == 0) return {};
-    GRAPE_ASSIGN(const storage::BlobView view, blob_->read(at, header_.fence_bytes));
+    GRAPE_ASSIGN(const storage::BlobView view, read(at, header_.fence_bytes));
     base::ByteReader in(base::as_text(view.bytes()));
     for (uint32_t i = 0; i < header_.fences; ++i) {
         Fence fence;
@@ -105,7 +118,7 @@ Result<FieldSection::HeldKey> FieldSection::key(uint32_t ordinal) const {
 
 Result<storage::BlobView> FieldSection::read_keys(PartSpan span) const {
     if (span.size() == 0) return storage::BlobView();
-    return blob_->read(keys_at_ + span.begin, span.size());
+    return read(keys_at_ + span.begin, span.size());
 }
 
 Result<PartSpan> FieldSection::postings_of(std::string_view wanted) const {
@@ -165,7 +178,7 @@ Status FieldSection::read_forward(uint64_t first, std::span<uint32_t> out) const
 
 Status FieldSection::read_numbers(uint64_t at, std::span<uint32_t> out) const {
     if (out.empty()) return {};
-    GRAPE_ASSIGN(const storage::BlobView view, blob_->read(at, out.size_bytes()));
+    GRAPE_ASSIGN(const storage::BlobView view, read(at, out.size_bytes()));
     const uint8_t* from = view.bytes().data();
     for (size_t i = 0; i < out.size(); ++i) out[i] = base::load_le<uint32_t>(from + 4 * i);
     return {};
@@ -191,8 +204,7 @@ Status FieldSection::read_offsets(const OffsetTable& table, uint64_t first, size
                                   std::vector<uint64_t>& out) const {
     const size_t width = table.width();
     out.resize(count + 1);
-    GRAPE_ASSIGN(const storage::BlobView view,
-                 blob_->read(table.at + width * first, width * (count + 1)));
+    GRAPE_ASSIGN(const storage::BlobView view, read(table.at + width * first, width * (count + 1)));
     const uint8_t* from = view.bytes().data();
     for (size_t i = 0; i <= count; ++i) {
         out[i] = width == 4 ? base::load_le<uint32_t>(from + 4 * i)
@@ -208,7 +220,7 @@ Result<PartSpan> FieldSection::read_span(const OffsetTable& table, uint64_t firs
                                          uint64_t last) const {
     const auto load = [&](uint64_t index) -> Result<uint64_t> {
         const size_t width = table.width();
-        GRAPE_ASSIGN(const storage::BlobView view, blob_->read(table.at + width * index, width));
+        GRAPE_ASSIGN(const storage::BlobView view, read(table.at + width * index, width));
         const uint8_t* from = view.bytes().data();
         return width == 4 ? base::load_le<uint32_t>(from) : base::load_le<uint64_t>(from);
     };

@@ -16,6 +16,7 @@
 #pragma once
 
 #include <array>
+#include <atomic>
 #include <memory>
 #include <span>
 #include <string>
@@ -102,7 +103,12 @@ class FieldSection {
     base::Status posting_offsets(uint64_t first, size_t count, std::vector<uint64_t>& out) const;
     base::Status forward_offsets(uint64_t first, size_t count, std::vector<uint64_t>& out) const;
 
+    // Marks the section as damaged, and returns the error.
     base::Status damaged(std::string_view what) const;
+    // Whether a read has found damage. The index must then be rebuilt from the payloads.
+    bool is_damaged() const { return damaged_->load(std::memory_order_relaxed); }
+    // Reads all pages of the section, so that is_damaged() reports wrong checksums.
+    void look_for_damage() const;
 
   private:
     struct Fence {
@@ -115,6 +121,7 @@ class FieldSection {
         size_t width() const { return total > UINT32_MAX ? 8 : 4; }
     };
 
+    base::Result<storage::BlobView> read(uint64_t offset, uint64_t size) const;
     base::Status place_parts(FieldLocation location);
     base::Status read_fences(uint64_t at);
     base::Status read_numbers(uint64_t at, std::span<uint32_t> out) const;
@@ -123,6 +130,7 @@ class FieldSection {
     base::Result<PartSpan> read_span(const OffsetTable& table, uint64_t first, uint64_t last) const;
 
     std::shared_ptr<storage::Blob> blob_;
+    std::unique_ptr<std::atomic<bool>> damaged_ = std::make_unique<std::atomic<bool>>(false);
     FieldLocation location_;
     FieldHeader header_;
     std::vector<Fence> fences_;

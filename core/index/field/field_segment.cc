@@ -62,6 +62,7 @@ Status FieldSegment::count_values(const EntryTest& test, const KeyCount& visit) 
 namespace {
 
 // Iterates over the ordinals [first, last) in either direction, with the rows of each in batches.
+// The section must outlive it.
 class SegmentCursor final : public FieldCursor {
   public:
     SegmentCursor(const FieldSection& section, uint32_t first, uint32_t last, bool descending)
@@ -85,7 +86,7 @@ class SegmentCursor final : public FieldCursor {
 
   private:
     static constexpr uint64_t kSliceRows = 1024;
-    const FieldSection section_;  // keeps the blob open
+    const FieldSection& section_;
     uint32_t first_, last_;
     const bool descending_;
     FieldSection::HeldKey key_;

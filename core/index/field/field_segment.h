@@ -4,7 +4,7 @@
 // Invariants: only the header and at most 128 keys are kept on the heap. Everything else is read
 // from the file when it is needed.
 //
-// Thread-safe: immutable, except for a cache with a lock of its own.
+// Thread-safe: immutable, except for the mark of damage and a cache with a lock of its own.
 #pragma once
 
 #include "core/index/field/field_memory_segment.h"

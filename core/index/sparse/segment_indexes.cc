@@ -48,7 +48,17 @@ std::shared_ptr<SegmentIndexes::Entry> SegmentIndexes::entry_of(const SegmentVie
     added = std::make_shared<Entry>();
     added->segment = segment.data;
     added->file = open_index(*segment.data);
+    added->uses_file = added->file != nullptr;
     return added;
+}
+
+// Searches also read vectors. If those are damaged, an index in memory does not help.
+Status SegmentIndexes::Entry::note_damage(Status status) {
+    if (status.code() != base::Code::corrupt) return status;
+    const auto vectors = std::static_pointer_cast<const VectorFile>(segment.lock());
+    const SectionLocation at = vectors->index();
+    if (!vectors->blob().read(at.offset, at.length).ok()) uses_file = false;
+    return status;
 }
 
 Status SegmentIndexes::search(std::span<const SegmentView> segments, SparseSearch& search) {
@@ -57,9 +67,8 @@ Status SegmentIndexes::search(std::span<const SegmentView> segments, SparseSearc
         const std::shared_ptr<Entry> entry = entry_of(segment);
         const SegmentSource source(*segment.data);
         const SparseScope scope{source, segment.length, segment.deleted};
-        const Status status = entry->file == nullptr ? entry->memory.search(search, scope)
-                                                     : search.search(*entry->file, scope);
-        GRAPE_TRY(status);
+        GRAPE_TRY(entry->uses_file ? entry->note_damage(search.search(*entry->file, scope))
+                                   : entry->memory.search(search, scope));
     }
     return {};
 }
@@ -72,8 +81,9 @@ Status SegmentIndexes::count_vectors(std::span<const SegmentView> segments,
         const std::shared_ptr<Entry> entry = entry_of(segment);
         const SegmentSource source(*segment.data);
         const SparseScope scope{source, segment.length, segment.deleted};
-        GRAPE_TRY(entry->file == nullptr ? entry->memory.count_vectors(scope, indices, counts)
-                                         : entry->file->count_vectors(scope, indices, counts));
+        GRAPE_TRY(entry->uses_file
+                      ? entry->note_damage(entry->file->count_vectors(scope, indices, counts))
+                      : entry->memory.count_vectors(scope, indices, counts));
     }
     return {};
 }

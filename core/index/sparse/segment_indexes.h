@@ -1,10 +1,11 @@
 // SegmentIndexes: the indexes of all segments of one sparse vector. An index of a file is opened at
 // its first use. If it is missing or damaged, and for segments in memory, searches build indexes in
-// memory instead.
+// memory instead. The search that finds the damage fails, and can be repeated.
 //
 // Thread-safe. Shared by all snapshots of a shard.
 #pragma once
 
+#include <atomic>
 #include <map>
 #include <memory>
 #include <span>
@@ -28,8 +29,12 @@ class SegmentIndexes {
   private:
     struct Entry {
         std::weak_ptr<const VectorSegment> segment;
-        std::shared_ptr<const SparseIndex> file;  // null: use `memory`
+        std::shared_ptr<const SparseIndex> file;
+        std::atomic<bool> uses_file{false};  // false: `file` is null or damaged
         SparseMemoryIndex memory;
+
+        // Returns the status of a read from `file`, and stops using the file if it is damaged.
+        base::Status note_damage(base::Status status);
     };
 
     std::shared_ptr<Entry> entry_of(const SegmentView& segment);

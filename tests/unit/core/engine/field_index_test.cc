@@ -149,6 +149,38 @@ TEST_P(FieldIndexDamage, is_made_again_and_answers_stay_right) {
 INSTANTIATE_TEST_SUITE_P(Kinds, FieldIndexDamage, testing::Values("missing", "cut", "flipped"),
                          [](const auto& each) { return "of_a_" + each.param + "_file"; });
 
+// Opening a file checks only the pages with headers.
+TEST(FieldIndex, is_rebuilt_whichever_request_finds_a_damaged_page) {
+    for (const std::string finder : {"read", "merge", "verify", "optimize"}) {
+        SCOPED_TRACE(finder);
+        TemporaryDirectory directory;
+        Tested tested(directory.file("db"), file_sizes());
+        tested.make_indexes();
+        tested.put(0, 3000, "red", 0);
+        ASSERT_TRUE(tested.database.close().ok());
+        const std::string file = field_files(tested.database.path()).begin()->string();
+        std::string bytes = storage::read_bytes(file);
+        bytes.at(2 * 4096) ^= 1;  // the postings of "red"
+        storage::write_bytes(file, bytes);
+        tested.database.open();
+
+        if (finder == "read") {
+            const Question red = questions().front();
+            const auto reply = tested.database.ask<reply::ScrollReply>(scroll_of(red.filter));
+            EXPECT_EQ(ids_of(reply), matching(tested.points, red));
+        } else if (finder == "merge") {
+            tested.put(2000, 3000, "blue", 3);
+        } else if (finder == "verify") {
+            EXPECT_NE(tested.database.problems(), "");
+        } else {
+            tested.database.ask<reply::WriteReply>(request::Optimize{});
+        }
+        tested.database.reopen();
+        EXPECT_EQ(tested.database.problems(), "");
+        tested.check(true);
+    }
+}
+
 TEST(FieldIndex, an_update_by_filter_sees_what_its_batch_did_before) {
     TestDatabase database;
     make_pairs_collection(database, "points");

@@ -184,6 +184,34 @@ TEST(VectorKinds, have_a_graph_only_if_they_are_dense) {
     EXPECT_EQ(database.ask<reply::DatabaseInfoReply>(request::DatabaseInfo{}).graphs_started, 0u);
 }
 
+TEST(VectorKinds, searches_work_without_a_damaged_sparse_index) {
+    TemporaryDirectory directory;
+    TestDatabase database(directory.file("db"), small_sizes());
+    database.run(kCreate);
+    request::UpsertPoints many;
+    many.collection = "c";
+    for (uint32_t id = 0; id < 3000; ++id) {
+        const auto value = static_cast<float>(id);
+        many.points.emplace_back().id = payload::PointId::number(id);
+        many.points[id].vectors.push_back({"terms", request::SparseData{{1, 2, 3}, {value, 1, 1}}});
+    }
+    database.run(request::Request{many, {}});
+    constexpr std::string_view kSearch = R"({"query_points": {"collection_name": "c",
+        "using": "terms", "query": {"indices": [1, 2, 3], "values": [1, 1, 1]}}})";
+    const std::string expected = database.run(kSearch);
+    ASSERT_FALSE(is_error(expected, "GRAPE_E")) << expected;
+    ASSERT_TRUE(database.close().ok());
+    for (const auto& file : std::filesystem::directory_iterator(database.path() + "/files")) {
+        if (file.path().extension() != ".vec") continue;
+        std::string bytes = storage::read_bytes(file.path().string());
+        bytes.at(bytes.size() - 5 * 4096) ^= 1;  // the index follows the vectors
+        storage::write_bytes(file.path().string(), bytes);
+    }
+    database.open();
+    EXPECT_EQ(database.run(kSearch), expected);
+    EXPECT_NE(database.problems(), "");
+}
+
 // A sparse vector whose indices do not ascend cannot come from a request, only from a damaged file.
 TEST(VectorKinds, a_damaged_vector_affects_only_its_point) {
     TemporaryDirectory directory;
