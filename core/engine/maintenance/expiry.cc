@@ -86,7 +86,7 @@ bool Expiry::delete_some() {
     Expired& expired = found_.back();
     const Status deleted = delete_next(expired);
     log_failure(*expired.collection, deleted);
-    if (!expired.is_complete) next_search_us_ = 0;
+    if (deleted.ok() && expired.ids.empty() && !expired.is_complete) next_search_us_ = 0;
     if (!deleted.ok() || expired.ids.empty()) found_.pop_back();
     return true;
 }

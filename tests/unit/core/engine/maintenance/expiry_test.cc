@@ -168,9 +168,7 @@ TEST_F(ExpiryTest, needs_a_datetime_index) {
     EXPECT_TRUE(is_error(run("update_collection", R"("ttl_field": "until")"), "GRAPE_E_INVALID"));
 }
 
-// Between the search and the deletion, another writer changes the time of a point.
-TEST_F(ExpiryTest, checks_the_time_again_when_it_deletes) {
-    EngineParts parts;
+void expire_by_until(EngineParts& parts) {
     request::UpdateCollection update;
     update.collection = "points";
     update.ttl_field = "until";
@@ -179,16 +177,35 @@ TEST_F(ExpiryTest, checks_the_time_again_when_it_deletes) {
         return write::apply_update(staged, update);
     };
     ASSERT_TRUE(parts.commit_queue->run(change).ok());
-    const auto payload = [](const char* json) {
-        return payload::encode_payload_value(*base::parse_json(json));
-    };
-    ASSERT_TRUE(parts.run(pairs("points", 1, 2, payload(R"({"until": "2023-01-01"})"))).ok());
+}
+
+std::string payload_until(std::string_view date) {
+    return payload::encode_payload_value(
+        *base::parse_json(base::cat(R"({"until": ")", date, "\"}")));
+}
+
+// Between the search and the deletion, another writer changes the time of a point.
+TEST_F(ExpiryTest, checks_the_time_again_when_it_deletes) {
+    EngineParts parts;
+    expire_by_until(parts);
+    ASSERT_TRUE(parts.run(pairs("points", 1, 2, payload_until("2023-01-01"))).ok());
     Expiry expiry(parts.services(), [&](const request::DeletePoints& points, const std::string&) {
-        GRAPE_TRY(parts.run(pairs("points", 1, 1, payload(R"({"until": "2025-01-01"})"))));
+        GRAPE_TRY(parts.run(pairs("points", 1, 1, payload_until("2025-01-01"))));
         return parts.run(points);
     });
     ASSERT_TRUE(expiry.delete_all().ok());
     EXPECT_EQ(parts.versions(), (std::map<uint64_t, uint64_t>{{1, 2}}));
+}
+
+TEST_F(ExpiryTest, waits_after_a_failure_even_if_one_search_does_not_find_all_points) {
+    EngineParts parts;
+    expire_by_until(parts);
+    ASSERT_TRUE(parts.run(pairs("points", 0, 100'001, payload_until("2023-01-01"))).ok());
+    Expiry expiry(parts.services(), [](const request::DeletePoints&, const std::string&) {
+        return Status::make_io("the disk is broken");
+    });
+    EXPECT_TRUE(expiry.delete_some());
+    EXPECT_FALSE(expiry.delete_some());
 }
 
 TEST_F(ExpiryTest, happens_in_the_background) {
