@@ -28,6 +28,15 @@ Result<reply::ReplyBody> wrap(Result<T> result) {
     return reply::ReplyBody(std::move(result).value());
 }
 
+// Visits the filter of a request, and those of its prefetches.
+template <typename Read, typename Visit>
+void visit_filters(const Read& request, const Visit& visit) {
+    if (request.filter != nullptr) visit(*request.filter);
+    if constexpr (requires { request.prefetch; }) {
+        for (const request::Prefetch& each : request.prefetch) visit_filters(each, visit);
+    }
+}
+
 bool is_catalogue(const request::RequestBody& body) {
     return std::holds_alternative<request::CreateCollection>(body) ||
            std::holds_alternative<request::UpdateCollection>(body) ||
@@ -200,9 +209,15 @@ Result<reply::ReplyBody> DatabaseImpl::try_read(const snapshot::Snapshot& snapsh
 void DatabaseImpl::note_reads(const snapshot::Snapshot& snapshot, const request::RequestBody& body,
                               const reply::ReplyBody& reply) {
     const auto note = [&](const auto& request, const auto& got) {
-        if (request.filter == nullptr || !got.payload_reads) return;
-        automatic_fields_->note(snapshot, request.collection, *request.filter, *got.payload_reads);
+        if (!got.payload_reads) return;
+        visit_filters(request, [&](const query::Filter& filter) {
+            automatic_fields_->note(snapshot, request.collection, filter, *got.payload_reads);
+        });
     };
+    if (const auto* r = std::get_if<request::QueryBatch>(&body)) {
+        const auto& results = std::get<reply::QueryBatchReply>(reply).results;
+        for (size_t i = 0; i < results.size(); ++i) note(r->searches[i], results[i]);
+    }
     if (const auto* r = std::get_if<request::ScrollPoints>(&body))
         note(*r, std::get<reply::ScrollReply>(reply));
     if (const auto* r = std::get_if<request::CountPoints>(&body))

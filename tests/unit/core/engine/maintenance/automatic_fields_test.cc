@@ -84,6 +84,18 @@ TEST(AutomaticFields, come_after_filters_that_read_many_payloads) {
     EXPECT_EQ(database.problems(), "");
 }
 
+TEST(AutomaticFields, come_after_filters_in_batches_and_prefetches) {
+    TestDatabase database("", eager_sizes(), true);
+    fill(database);
+    EXPECT_TRUE(test::wait_until([&] {
+        database.run(R"({"query_batch_points": {"collection_name": "a", "searches": [
+            {"query": [1, 2], "filter": {"must": {"key": "w", "match": {"value": "w3"}}}}]}})");
+        database.run(R"({"query_points": {"collection_name": "a", "query": [1, 2], "prefetch":
+            {"query": [1, 2], "filter": {"must": {"key": "n", "match": {"value": 3}}}}}})");
+        return fields_of(database).size() == 2;
+    }));
+}
+
 // During the pause, unflushed data exceeds the limit at which writers wait. The thread that creates
 // the index also does the flushes, so it must not wait for them.
 TEST(AutomaticFields, wait_for_the_end_of_a_pause) {
