@@ -1,6 +1,7 @@
 // Each round changes the signs of some values and then applies the Walsh-Hadamard transformation,
 // which needs a power of two. The rounds alternate between the first `block_` values and the last
-// ones, which overlap because `block_` is more than half of the size.
+// ones, which overlap because `block_` is more than half of the size. If they overlap only a
+// little, an additional step mixes them.
 #include "core/vector/rotation.h"
 
 #include <bit>
@@ -23,6 +24,17 @@ bool flips(uint64_t number) {
     return (number >> 63) != 0;
 }
 
+// Rotates each pair of a value in the first half and one in the second half by 45 degrees.
+void mix_halves(std::span<float> values) {
+    constexpr float kScale = 0.70710678F;
+    const size_t half = values.size() / 2;
+    for (size_t i = 0; i < half; ++i) {
+        const float a = values[i], b = values[half + i];
+        values[i] = (a + b) * kScale;
+        values[half + i] = (a - b) * kScale;
+    }
+}
+
 }  // namespace
 
 Rotation::Rotation(size_t size)
@@ -36,6 +48,7 @@ void Rotation::apply(std::span<float> values) const {
     for (size_t round = 0; round < kRounds; ++round) {
         const size_t first = round % 2 == 0 ? 0 : size_ - block_;
         transform(values.data() + first, factors_.data() + round * block_, block_);
+        if (round == 1 && 8 * size_ > 13 * block_) mix_halves(values.first(size_));
     }
 }
 

@@ -17,7 +17,7 @@ using base::Status;
 namespace {
 
 constexpr uint32_t kMagic = 0x31524747;  // "GGR1"
-constexpr uint32_t kVersion = 3;
+constexpr uint32_t kVersion = 4;
 constexpr uint32_t kStoredEntryPointsMax = 4096;
 constexpr uint32_t kDegreeMaxStored = 64;
 constexpr size_t kBufferBytes = 64u << 10;

@@ -23,7 +23,7 @@ double product(const std::vector<float>& a, const std::vector<float>& b) {
 TEST(Rotation, keeps_lengths_and_angles_and_spreads_values) {
     std::mt19937_64 random(1);
     std::normal_distribution<float> normal;
-    for (const size_t size : {1u, 2u, 3u, 64u, 192u, 832u, 1536u}) {
+    for (const size_t size : {1u, 2u, 3u, 64u, 192u, 255u, 832u, 1000u, 1536u}) {
         const Rotation rotation(size);
         std::vector<float> a(size), b(size);
         for (float& value : a) value = normal(random);
@@ -37,6 +37,9 @@ TEST(Rotation, keeps_lengths_and_angles_and_spreads_values) {
         std::vector<float> single(size);
         single[size / 3] = 1;
         rotation.apply(single);
+        const std::vector<float> end(single.end() - static_cast<std::ptrdiff_t>(size / 2),
+                                     single.end());
+        EXPECT_NEAR(product(end, end), 0.5, 0.25) << size;
         for (const float value : single) {
             EXPECT_LT(std::fabs(value), 6 / std::sqrt(static_cast<float>(size))) << size;
         }
