@@ -24,20 +24,6 @@ struct Date {
     int64_t year, month, day;
 };
 
-Date date_of(int64_t days) {
-    days += 719468;
-    const int64_t era = (days >= 0 ? days : days - 146096) / 146097;
-    const int64_t day_of_era = days - era * 146097;
-    const int64_t year_of_era =
-        (day_of_era - day_of_era / 1460 + day_of_era / 36524 - day_of_era / 146096) / 365;
-    const int64_t day_of_year =
-        day_of_era - (365 * year_of_era + year_of_era / 4 - year_of_era / 100);
-    const int64_t from_march = (5 * day_of_year + 2) / 153;
-    const int64_t month = from_march < 10 ? from_march + 3 : from_march - 9;
-    return {year_of_era + era * 400 + (month <= 2), month,
-            day_of_year - (153 * from_march + 2) / 5 + 1};
-}
-
 bool is_leap(int64_t year) {
     return (year % 4 == 0 && year % 100 != 0) || year % 400 == 0;
 }
@@ -137,12 +123,6 @@ bool take_time(Reader& in, int64_t& time_us) {
     return true;
 }
 
-void append_digits(std::string& out, int64_t value, size_t width) {
-    std::string digits = std::to_string(value);
-    if (digits.size() < width) digits.insert(0, width - digits.size(), '0');
-    out += digits;
-}
-
 }  // namespace
 
 std::optional<int64_t> parse_datetime_us(std::string_view text) {
@@ -159,30 +139,6 @@ std::optional<int64_t> parse_datetime_us(std::string_view text) {
         if (!take_time(in, time_us) || !in.done()) return std::nullopt;
     }
     return days_of(date.year, date.month, date.day) * kDayUs + time_us;
-}
-
-std::string format_datetime_us(int64_t datetime_us) {
-    int64_t days = datetime_us / kDayUs;
-    int64_t rest = datetime_us % kDayUs;
-    if (rest < 0) {
-        rest += kDayUs;
-        --days;
-    }
-    const Date date = date_of(days);
-    std::string out = date.year < 0 ? "-" : "";
-    append_digits(out, date.year < 0 ? -date.year : date.year, 4);
-    const auto part = [&](char before, int64_t value, size_t width) {
-        out.push_back(before);
-        append_digits(out, value, width);
-    };
-    part('-', date.month, 2);
-    part('-', date.day, 2);
-    part('T', rest / (60 * kMinuteUs), 2);
-    part(':', rest / kMinuteUs % 60, 2);
-    part(':', rest / kSecondUs % 60, 2);
-    if (rest % kSecondUs != 0) part('.', rest % kSecondUs, 6);
-    out.push_back('Z');
-    return out;
 }
 
 }  // namespace grape::base

@@ -1,4 +1,4 @@
-// Converts between text and microseconds since 1970-01-01 UTC, for filters and payload indexes.
+// Converts text to microseconds since 1970-01-01 UTC, for filters and payload indexes.
 // Thread-safe: pure functions.
 // Accepts RFC 3339 and the shorter forms that Qdrant accepts: `YYYY-MM-DD` and
 // `YYYY-MM-DD[ T]HH:MM[:SS[.f]]`. Times without a time zone are in UTC.
@@ -6,7 +6,6 @@
 
 #include <cstdint>
 #include <optional>
-#include <string>
 #include <string_view>
 
 namespace grape::base {
@@ -14,7 +13,5 @@ namespace grape::base {
 // Truncates to microseconds. Returns nullopt if the text is not a date or the year is not between
 // 0001 and 9999.
 std::optional<int64_t> parse_datetime_us(std::string_view text);
-// Returns RFC 3339 text in UTC, such as "2024-02-29T12:30:00.000001Z".
-std::string format_datetime_us(int64_t datetime_us);
 
 }  // namespace grape::base

@@ -34,7 +34,7 @@ class Load {
     Status open_segments();
     Status rows_from_points();
     Status rows_from_changes();
-    Status refresh_row(uint32_t row, uint64_t version, bool must_exist);
+    Status refresh_row(uint32_t row, uint64_t version);
     Status gather_log_vectors();
     Status gather_pending();
     Status gather_file_entries();
@@ -194,7 +194,7 @@ Status Load::rows_from_points() {
 }
 
 // Updates a row from its newest key in `points`.
-Status Load::refresh_row(uint32_t row, uint64_t version, bool must_exist) {
+Status Load::refresh_row(uint32_t row, uint64_t version) {
     uint64_t newest = 0;
     payload::PointId id;
     GRAPE_TRY(storage::scan(store_, storage::point_row_prefix(collection_.shard(), row),
@@ -208,7 +208,6 @@ Status Load::refresh_row(uint32_t row, uint64_t version, bool must_exist) {
                                 return {};
                             }));
     if (newest == 0) {
-        if (!must_exist) return {};
         return Status::make_corrupt("collection '", collection_.name(), "': row ", row,
                                     " of version ", version, " is missing from the store");
     }
@@ -237,7 +236,7 @@ Status Load::rows_from_changes() {
         };
         for (const std::vector<uint32_t>* list : {&change.inserted, &change.put}) {
             for (const uint32_t row : *list) {
-                if (!dies_later(row)) GRAPE_TRY(refresh_row(row, version, true));
+                if (!dies_later(row)) GRAPE_TRY(refresh_row(row, version));
             }
         }
         for (const uint32_t row : change.vectors) {

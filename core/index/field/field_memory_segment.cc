@@ -124,25 +124,6 @@ Result<FieldEstimate> FieldMemoryView::estimate(const FieldLookup& lookup) const
     return FieldEstimate{matching, matching * length_ / tested, length_ - (tested - matching)};
 }
 
-Status FieldMemoryView::update(const FieldLookup& lookup, uint32_t first, RowBitset& rows) const {
-    while (first < length_) {
-        const std::span<const FieldMemorySegment::Entry> entries = memory_->entries(first, length_);
-        for (const FieldMemorySegment::Entry& entry : entries) {
-            if (!matches(lookup, memory_->facts(entry), memory_->keys(entry))) {
-                rows.clear(entry.row);
-                continue;
-            }
-            if (entry.row >= rows.size()) {
-                const uint64_t grown = uint64_t{entry.row} + entry.row / 8 + 1;
-                rows.resize(static_cast<uint32_t>(std::min<uint64_t>(grown, UINT32_MAX)));
-            }
-            rows.set(entry.row);
-        }
-        first += static_cast<uint32_t>(entries.size());
-    }
-    return {};
-}
-
 Status FieldMemoryView::find(const FieldLookup& lookup, const EntrySink& sink) const {
     // The sink takes one interval per call, so collect rows of the same version.
     std::vector<uint32_t> rows;

@@ -95,12 +95,6 @@ class FieldMemoryView final : public FieldSource {
     // Tests a sample of a few hundred entries.
     base::Result<FieldEstimate> estimate(const FieldLookup& lookup) const override;
     base::Status find(const FieldLookup& lookup, const EntrySink& sink) const override;
-    // Extends an earlier result after the segment has grown. Before the call, `rows` must contain
-    // the rows whose last entry before position `first` matches. Afterwards it contains the rows
-    // whose last entry before length() matches, and is enlarged if necessary. In the newest segment
-    // of a snapshot, the last entry of a live row is its current one, so the caller only has to
-    // remove deleted rows.
-    base::Status update(const FieldLookup& lookup, uint32_t first, RowBitset& rows) const;
     base::Result<bool> read(uint32_t row, uint64_t version, FieldValues& out) const override;
     base::Status count_values(const EntryTest& test, const KeyCount& visit) const override;
     base::Result<std::unique_ptr<FieldCursor>> ordered(

@@ -162,12 +162,4 @@ void extract_field(PayloadView payload, const payload::JsonPath& path, const Fie
     if (type.kind != FieldKind::text) out.sort_unique();
 }
 
-FieldFacts extract_facts(PayloadView payload, const payload::JsonPath& path) {
-    FieldFacts facts;
-    size_t visited = 0;
-    payload::for_each_value_at(payload, path,
-                               [&](PayloadView value) { note_value(value, visited++, facts); });
-    return facts;
-}
-
 }  // namespace grape::index::field

@@ -73,8 +73,5 @@ class FieldValues {
 // Replaces the contents of `out`.
 void extract_field(payload::PayloadView payload, const payload::JsonPath& path,
                    const FieldType& type, FieldValues& out);
-// Returns the same facts as extract_field(), except that has_other is always false: it depends on
-// the kind of index.
-FieldFacts extract_facts(payload::PayloadView payload, const payload::JsonPath& path);
 
 }  // namespace grape::index::field

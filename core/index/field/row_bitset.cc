@@ -15,10 +15,6 @@ void RowBitset::set_all() {
     trim();
 }
 
-void RowBitset::clear_all() {
-    std::fill(words_.begin(), words_.end(), 0);
-}
-
 void RowBitset::resize(uint32_t size) {
     size_ = size;
     words_.resize((size_t{size} + 63) / 64);
@@ -52,11 +48,6 @@ void RowBitset::and_not(const RowBitset& other) {
     for (size_t i = 0; i < common; ++i) words_[i] &= ~other.words_[i];
 }
 
-void RowBitset::invert() {
-    for (uint64_t& word : words_) word = ~word;
-    trim();
-}
-
 uint32_t RowBitset::count() const {
     // Filters often match few rows, so empty words are skipped in groups of eight.
     constexpr size_t kAtOnce = 8;
@@ -68,13 +59,6 @@ uint32_t RowBitset::count() const {
         for (size_t k = 0; k < kAtOnce; ++k) count += base::bit_count(words_[i + k]);
     }
     for (; i < words_.size(); ++i) count += base::bit_count(words_[i]);
-    return static_cast<uint32_t>(count);
-}
-
-uint32_t RowBitset::count_and(const RowBitset& other) const {
-    const size_t common = std::min(words_.size(), other.words_.size());
-    size_t count = 0;
-    for (size_t i = 0; i < common; ++i) count += base::bit_count(words_[i] & other.words_[i]);
     return static_cast<uint32_t>(count);
 }
 

@@ -32,7 +32,6 @@ class RowBitset {
     }
     void set(std::span<const uint32_t> rows);
     void set_all();
-    void clear_all();
     // Changes size(). Rows that this adds are not in the set.
     void resize(uint32_t size);
 
@@ -42,10 +41,8 @@ class RowBitset {
     void or_with(const RowBitset& other);
     void or_with_both(const RowBitset& a, const RowBitset& b);  // adds the rows that are in both
     void and_not(const RowBitset& other);
-    void invert();
 
     uint32_t count() const;
-    uint32_t count_and(const RowBitset& other) const;
     bool any() const;
     // Returns the first row in the set that is not less than `from`, or size() if there is none.
     uint32_t next(uint32_t from) const;

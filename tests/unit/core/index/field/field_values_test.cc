@@ -96,10 +96,6 @@ TEST(FieldValues, say_what_there_is_besides_values) {
         const FieldValues values = values_of(each.json, type_of(FieldKind::keyword), each.path);
         EXPECT_EQ(values.facts, each.facts) << each.json << " " << each.path;
         EXPECT_EQ(FieldFacts::unpack(values.facts.pack()), values.facts);
-        const std::string payload = payload_of(each.json);
-        FieldFacts facts = extract_facts(payload::PayloadView(payload), path_of(each.path));
-        facts.has_other = each.facts.has_other;
-        EXPECT_EQ(facts, each.facts) << each.json;
     }
 }
 

@@ -38,16 +38,15 @@ TEST(RowBitset, keeps_bits_beyond_its_size_zero) {
     EXPECT_EQ(bitset.count(), 70u);
     bitset.resize(130);
     EXPECT_EQ(bitset.count(), 70u);
-    bitset.invert();
-    EXPECT_EQ(bitset.count(), 60u);
+    bitset.set(100);
     bitset.resize(71);
-    EXPECT_EQ(bitset.count(), 1u);
+    EXPECT_EQ(bitset.count(), 70u);
     bitset.or_with(RowBitset(1000));
     RowBitset all(1000);
     all.set_all();
     bitset.or_with(all);
     EXPECT_EQ(bitset.count(), 71u);
-    bitset.clear_all();
+    bitset.and_not(all);
     EXPECT_FALSE(bitset.any());
 }
 
@@ -80,7 +79,6 @@ TEST(RowBitset, combines_sets_of_any_sizes) {
             if (row < size_a) either.insert(row);
         const RowBitset other = bitset_of(b, size_b);
         RowBitset result = bitset_of(a, size_a);
-        EXPECT_EQ(result.count_and(other), both.size());
         result.and_with(other);
         EXPECT_EQ(rows_of(result), both);
         result = bitset_of(a, size_a);

@@ -110,7 +110,7 @@ TEST_F(TokenPostingsTest, counts_current_documents) {
     for (uint32_t row = 100; row < kRows; row += 2) current.clear(row);
     expect_totals();
     expect_totals();
-    current.clear_all();
+    current = RowBitset(current.size());
     expect_totals();
 }
 
