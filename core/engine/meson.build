@@ -2,6 +2,7 @@ engine_lib = static_library('grape_engine', 'backup/backup.cc', 'backup/shard_co
   'commit/change_hash.cc', 'commit/commit_group.cc', 'commit/commit_queue.cc', 'commit/garbage.cc', 'commit/idempotency.cc',
   'commit/log_uses.cc', 'commit/segment_records.cc', 'commit/staged_commit.cc',
   'commit/sync_timer.cc', 'database.cc', 'database_impl.cc', 'dispatch.cc', 'info.cc',
+  'run_maintenance.cc', 'run_write.cc',
   'maintenance/automatic_fields.cc', 'maintenance/background.cc',
   'maintenance/background_admission.cc', 'maintenance/compaction.cc',
   'maintenance/compaction_choice.cc', 'maintenance/compaction_files.cc', 'maintenance/expiry.cc',

@@ -4,7 +4,7 @@
 #include <cmath>
 #include <limits>
 
-#include "core/query/query.h"
+#include "core/query/nearest.h"
 
 namespace grape::query {
 

@@ -5,7 +5,7 @@
 #include <vector>
 
 #include "core/index/top_k.h"
-#include "core/query/query.h"
+#include "core/query/nearest.h"
 
 namespace grape::query {
 

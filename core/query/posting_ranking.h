@@ -17,7 +17,7 @@
 #include "core/index/field/token_postings.h"
 #include "core/index/field/token_weight.h"
 #include "core/index/top_k.h"
-#include "core/query/query.h"
+#include "core/query/nearest.h"
 #include "core/query/row_filter.h"
 
 namespace grape::query {

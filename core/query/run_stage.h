@@ -5,8 +5,8 @@
 #include <functional>
 
 #include "core/base/clock.h"
-#include "core/query/executor.h"
 #include "core/query/fusion.h"
+#include "core/query/nearest_search.h"
 #include "core/query/stage.h"
 
 namespace grape::query {

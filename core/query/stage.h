@@ -12,7 +12,7 @@
 #include "core/query/example_scores.h"
 #include "core/query/examples.h"
 #include "core/query/fusion.h"
-#include "core/query/query.h"
+#include "core/query/nearest.h"
 
 namespace grape::query {
 

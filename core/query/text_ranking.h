@@ -17,7 +17,7 @@
 #include <string>
 #include <vector>
 
-#include "core/query/query.h"
+#include "core/query/nearest.h"
 #include "core/query/row_filter.h"
 
 namespace grape::query {

@@ -318,7 +318,7 @@ void CommitGroup::publish(std::shared_ptr<const snapshot::Snapshot> next) noexce
     state_.database = std::move(database_);
     state_.last_hash = last_hash_;
     log_uses_.take_over(log_use_change_);
-    notify(&CommitObserver::on_durable);
+    notify(&CommitObserver::on_written);
     services_.snapshots.publish(std::move(next));
     notify(&CommitObserver::on_published);
     try {

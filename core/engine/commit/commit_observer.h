@@ -17,7 +17,7 @@ class CommitObserver {
     // gets the same number.
     virtual void on_staged(const StagedCommit&) {}
     // The commit is in the store (and synced, if requested), but not yet visible to readers.
-    virtual void on_durable(const StagedCommit&) noexcept {}
+    virtual void on_written(const StagedCommit&) noexcept {}
     // The commit is visible to readers.
     virtual void on_published(const StagedCommit&) noexcept {}
 };

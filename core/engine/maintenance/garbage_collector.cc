@@ -43,7 +43,7 @@ void GarbageCollector::on_staged(const commit::StagedCommit& staged) {
 }
 
 // Moves list nodes instead of copying items, so that it cannot run out of memory.
-void GarbageCollector::on_durable(const commit::StagedCommit& staged) noexcept {
+void GarbageCollector::on_written(const commit::StagedCommit& staged) noexcept {
     for (const storage::ShardChange& change : staged.record().changes) {
         recorded_rows_ += change.rows();
     }

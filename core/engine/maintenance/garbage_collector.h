@@ -32,7 +32,7 @@ class GarbageCollector final : public commit::CommitObserver {
     // Garbage is queued before readers see the commit, so that waiting_rows() includes every row
     // that a snapshot shows as deleted.
     void on_staged(const commit::StagedCommit& staged) override;
-    void on_durable(const commit::StagedCommit& staged) noexcept override GRAPE_EXCLUDES(mutex_);
+    void on_written(const commit::StagedCommit& staged) noexcept override GRAPE_EXCLUDES(mutex_);
     // Processes one slice of the garbage of commits up to `commit`. Returns false if nothing can be
     // deleted now.
     base::Result<bool> step(uint64_t commit = UINT64_MAX) GRAPE_EXCLUDES(mutex_);

@@ -3,8 +3,8 @@
 #include "core/engine/read/query_planner.h"
 #include "core/engine/read/search_points.h"
 #include "core/engine/read/shard_reader.h"
-#include "core/query/executor.h"
-#include "core/query/filter_plan.h"
+#include "core/query/explain_filter.h"
+#include "core/query/nearest_search.h"
 
 namespace grape::engine::read {
 

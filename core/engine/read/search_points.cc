@@ -38,9 +38,9 @@ constexpr uint64_t kPreparedBytesMax = 64u << 20;
 // be for the same collection. After an error, `failed` is the index of the request that caused it,
 // or empty if that is not known.
 // `reply_bytes` is the size of all replies of the batch so far.
-Status query_group(const snapshot::Services& services, const ReadView& view,
-                   std::span<const request::QueryPoints> requests, reply::QueryBatchReply& out,
-                   std::optional<size_t>* failed, uint64_t* reply_bytes) {
+Status run_batch_part(const snapshot::Services& services, const ReadView& view,
+                      std::span<const request::QueryPoints> requests, reply::QueryBatchReply& out,
+                      std::optional<size_t>* failed, uint64_t* reply_bytes) {
     *failed = 0;
     GRAPE_ASSIGN(const std::unique_ptr<ShardReader> reader,
                  ShardReader::open(services, view, requests.front().collection));
@@ -104,7 +104,7 @@ Result<reply::QueryReply> query_points(const snapshot::Services& services, const
     reply::QueryBatchReply out;
     std::optional<size_t> failed;
     uint64_t reply_bytes = 0;
-    GRAPE_TRY(query_group(services, view, std::span(&request, 1), out, &failed, &reply_bytes));
+    GRAPE_TRY(run_batch_part(services, view, std::span(&request, 1), out, &failed, &reply_bytes));
     return std::move(out.results.front());
 }
 
@@ -125,8 +125,8 @@ Result<reply::QueryBatchReply> query_batch(const snapshot::Services& services, c
             ++end;
         }
         std::optional<size_t> failed;
-        const Status status = query_group(services, view, requests.subspan(first, end - first), out,
-                                          &failed, &reply_bytes);
+        const Status status = run_batch_part(services, view, requests.subspan(first, end - first),
+                                             out, &failed, &reply_bytes);
         if (status.ok()) continue;
         return failed ? status.with_context(base::cat("searches[", first + *failed, "]")) : status;
     }

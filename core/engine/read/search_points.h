@@ -16,7 +16,7 @@ base::Result<reply::QueryBatchReply> query_batch(const snapshot::Services& servi
                                                  const ReadView& view,
                                                  std::span<const request::QueryPoints> requests);
 
-// Describes one vector of the shard, given by its number in the collection, to the query executor.
+// Describes one vector of the shard, given by its number in the collection, for searches.
 // `shard` must outlive the result.
 query::SearchSpace search_space(const snapshot::ShardSnapshot& shard, uint32_t number);
 query::StageSource stage_source(const snapshot::Services& services,

@@ -15,7 +15,7 @@ using test::FailingMemory;
 // Makes all allocations of the commit queue's leader fail once a commit is durable.
 class Starver final : public CommitObserver {
   public:
-    void on_durable(const StagedCommit&) noexcept override { FailingMemory::starve(true); }
+    void on_written(const StagedCommit&) noexcept override { FailingMemory::starve(true); }
 };
 
 struct Observed {
@@ -70,7 +70,7 @@ TEST(CommitObserver, background_work_finds_a_commit_that_there_was_no_memory_to_
 TEST(CommitObserver, is_told_nothing_of_background_work) {
     Observed observed(small_sizes());
     ASSERT_TRUE(observed.parts.flush().ok());
-    const std::string text(100, 'x');  // allocates: fails if on_durable() was called
+    const std::string text(100, 'x');  // allocates: fails if on_written() was called
     EXPECT_EQ(text.size(), 100u);
 }
 

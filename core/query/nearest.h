@@ -1,6 +1,5 @@
-// The query plan: a vector search with names resolved and vectors encoded. All request formats are
-// decoded to it, and the executor runs it.
-// Not thread-safe: plain values.
+// A search for the nearest vectors, with names resolved and vectors encoded. nearest_search.h runs
+// it. Not thread-safe: plain values.
 #pragma once
 
 #include <cstdint>

@@ -1,4 +1,4 @@
-// Runs vector searches (query.h) on one named vector of one shard.
+// Runs vector searches (nearest.h) on one named vector of one shard.
 // Thread-safe: no shared state. The SearchSpace must not change during a call.
 #pragma once
 
@@ -7,7 +7,7 @@
 
 #include "core/index/flat_search.h"
 #include "core/index/graph/graph_search.h"
-#include "core/query/query.h"
+#include "core/query/nearest.h"
 #include "core/query/shard_source.h"
 
 namespace grape::index::unindexed {

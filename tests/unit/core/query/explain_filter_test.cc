@@ -1,5 +1,5 @@
 // Filter plans: which conditions use an index, and whether the estimates are consistent.
-#include "core/query/filter_plan.h"
+#include "core/query/explain_filter.h"
 
 #include "core/query/row_sets.h"
 #include "core/request/decode/json_filter.h"

@@ -1,4 +1,4 @@
-#include "core/query/filter_plan.h"
+#include "core/query/explain_filter.h"
 
 #include <algorithm>
 

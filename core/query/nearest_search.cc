@@ -1,4 +1,4 @@
-#include "core/query/executor.h"
+#include "core/query/nearest_search.h"
 
 #include <algorithm>
 #include <array>

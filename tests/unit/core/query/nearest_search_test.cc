@@ -1,6 +1,6 @@
 // Nearest-neighbour queries: limits, offsets, thresholds and batches. Pages are compared with the
 // complete list of hits.
-#include "core/query/executor.h"
+#include "core/query/nearest_search.h"
 
 #include <cmath>
 
@@ -55,7 +55,7 @@ class Line {
     PlainShard shard;
 };
 
-TEST(Executor, gives_the_nearest_first_with_scores) {
+TEST(NearestSearch, gives_the_nearest_first_with_scores) {
     const Line line;
     const auto hits = line.run(nearest_to({0.75F}));
     EXPECT_EQ(rows_of(hits), (Rows{1, 0, 2, 3, 4}));
@@ -63,35 +63,35 @@ TEST(Executor, gives_the_nearest_first_with_scores) {
     EXPECT_EQ(hits[1].score, 0.75F);
 }
 
-TEST(Executor, a_higher_dot_product_comes_first) {
+TEST(NearestSearch, a_higher_dot_product_comes_first) {
     const Line line;
     const auto hits = line.run(nearest_to({2}), Distance::dot);
     EXPECT_EQ(rows_of(hits), (Rows{4, 3, 2, 1, 0}));
     EXPECT_EQ(hits[0].score, 8.0F);
 }
 
-TEST(Executor, returns_the_first_hits) {
+TEST(NearestSearch, returns_the_first_hits) {
     const Line line;
     Nearest query = nearest_to({0});
     query.limit = 2;
     EXPECT_EQ(rows_of(line.run(query)), (Rows{0, 1}));
 }
 
-TEST(Executor, a_limit_of_0_gives_nothing) {
+TEST(NearestSearch, a_limit_of_0_gives_nothing) {
     const Line line;
     Nearest query = nearest_to({0});
     query.limit = 0;
     EXPECT_TRUE(line.run(query).empty());
 }
 
-TEST(Executor, a_huge_limit_costs_no_memory) {
+TEST(NearestSearch, a_huge_limit_costs_no_memory) {
     const Line line;
     Nearest query = nearest_to({0});
     query.limit = uint64_t{1} << 62;
     EXPECT_EQ(line.run(query).size(), 5u);
 }
 
-TEST(Executor, a_threshold_is_strict) {
+TEST(NearestSearch, a_threshold_is_strict) {
     const Line line;
     Nearest query = nearest_to({0});
     query.score_threshold = 2.0F;  // distance below 2
@@ -103,7 +103,7 @@ TEST(Executor, a_threshold_is_strict) {
     EXPECT_EQ(rows_of(line.run(query, Distance::dot)), (Rows{4, 3}));
 }
 
-TEST(Executor, does_not_count_hidden_vectors) {
+TEST(NearestSearch, does_not_count_hidden_vectors) {
     Line line;
     line.segments[1].deleted.set(2, base::next_writer());  // row 2
     Nearest query = nearest_to({2});
@@ -111,7 +111,7 @@ TEST(Executor, does_not_count_hidden_vectors) {
     EXPECT_EQ(rows_of(line.run(query)), (Rows{1, 3}));
 }
 
-TEST(Executor, without_runs_there_are_no_hits) {
+TEST(NearestSearch, without_runs_there_are_no_hits) {
     const Nearest query = nearest_to({1});
     const FlatShape shape{vector::Datatype::f32, Distance::dot, 1};
     const PlainShard shard;
@@ -121,7 +121,7 @@ TEST(Executor, without_runs_there_are_no_hits) {
     EXPECT_TRUE(hits->at(0).empty());
 }
 
-TEST(Executor, answers_a_batch_as_it_answers_each) {
+TEST(NearestSearch, answers_a_batch_as_it_answers_each) {
     for (uint64_t seed = 1; seed <= 30; ++seed) {
         SCOPED_TRACE(seed);
         std::mt19937_64 random(seed);

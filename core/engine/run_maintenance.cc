@@ -1,0 +1,75 @@
+// Runs the requests `flush` and `optimize`, and pauses background work.
+#include "core/engine/database_impl.h"
+
+namespace grape::engine {
+
+using base::Result;
+using base::Status;
+
+namespace {
+
+// Marks payload indexes with damaged pages, so that the next flush rebuilds them.
+void look_for_damaged_fields(const snapshot::Snapshot& snapshot, std::optional<uint32_t> only) {
+    snapshot.state().collections.for_each(
+        [&](uint32_t number, const std::shared_ptr<const snapshot::CollectionState>& collection) {
+            const auto shard = collection->shard->loaded();
+            if (shard == nullptr || (only && *only != number)) return;
+            for (const snapshot::FieldSegments& field : shard->fields) {
+                for (const auto& file : field.files) file->section().look_for_damage();
+            }
+        });
+}
+
+}  // namespace
+
+// Loads collections that were not used since the database was opened, so that flushing and indexing
+// include them. Skips damaged collections.
+Status DatabaseImpl::load(std::optional<uint32_t> only) const {
+    Status failed;
+    services_.snapshots.current()->state().collections.for_each(
+        [&](uint32_t number, const std::shared_ptr<const snapshot::CollectionState>& collection) {
+            if (only && *only != number) return;
+            const Status loaded = collection->shard->get().status();
+            if (failed.ok() && loaded.code() != base::Code::corrupt) failed = loaded;
+        });
+    return failed;
+}
+
+Status DatabaseImpl::optimize(const std::string& collection) {
+    std::optional<uint32_t> only;
+    if (!collection.empty()) {
+        const std::shared_ptr<const snapshot::Snapshot> snapshot = services_.snapshots.current();
+        GRAPE_ASSIGN(const snapshot::CollectionState* found, snapshot->find(collection));
+        only = found->collection->number();
+    }
+    GRAPE_TRY(load(only));
+    look_for_damaged_fields(*services_.snapshots.current(), only);
+    GRAPE_TRY(expiry_->delete_all(only));
+    GRAPE_TRY(background_->drain(true, only));
+    return graphs_->optimize(only);
+}
+
+Result<reply::ReplyBody> DatabaseImpl::maintain(const request::RequestBody& body) {
+    if (std::holds_alternative<request::PauseBackground>(body)) {
+        background_->pause();
+        graphs_->pause();
+    }
+    if (std::holds_alternative<request::ResumeBackground>(body)) {
+        background_->resume();
+        graphs_->resume();
+    }
+    if (std::holds_alternative<request::Flush>(body)) {
+        GRAPE_TRY(load({}));
+        GRAPE_TRY(drain(false));
+        GRAPE_TRY(services_.store->sync());
+    }
+    if (const auto* request = std::get_if<request::Optimize>(&body)) {
+        GRAPE_TRY(optimize(request->collection));
+    }
+    reply::WriteReply reply;
+    reply.commit = services_.snapshots.current()->commit();
+    reply.boolean_result = true;
+    return reply::ReplyBody(reply);
+}
+
+}  // namespace grape::engine

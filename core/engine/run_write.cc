@@ -1,0 +1,252 @@
+// Runs write requests: checks them, waits for memory, and passes them to the commit queue.
+#include "core/engine/database_impl.h"
+#include "core/engine/write/write_collections.h"
+#include "core/engine/write/write_fields.h"
+#include "core/engine/write/write_points.h"
+#include "core/engine/write/write_vectors.h"
+
+namespace grape::engine {
+
+using base::Result;
+using base::Status;
+
+namespace {
+
+// Tells Background when an admitted commit has ended, successfully or not, so that commits that
+// wait for memory can continue.
+class Admitted {
+  public:
+    Admitted(maintenance::Background& background, uint64_t bytes)
+        : background_(background), bytes_(bytes) {}
+    ~Admitted() { background_.leave(bytes_); }
+    Admitted(const Admitted&) = delete;
+    Admitted& operator=(const Admitted&) = delete;
+
+  private:
+    maintenance::Background& background_;
+    const uint64_t bytes_;
+};
+
+std::string operation_path(bool batch, size_t index) {
+    return batch ? base::cat("operations[", index, "].") : std::string();
+}
+
+}  // namespace
+
+Status DatabaseImpl::check_memory(uint64_t bytes) const {
+    if (!counts_all() || bytes == 0) return {};
+    const uint64_t max = options_.memory_bytes_max;
+    const uint64_t used = services_.files->totals().heap_bytes + services_.store->memory_bytes() +
+                          services_.unflushed_bytes;
+    if (used + bytes <= max) return {};
+    return Status::make_nomem("commit: not enough memory: needs ", bytes, " bytes, but ", used,
+                              " of ", max, " bytes are in use (memory_bytes_max)");
+}
+
+Result<reply::WriteReply> DatabaseImpl::commit(commit::Change& change,
+                                               const request::WriteOptions& options,
+                                               std::optional<CommitBytes> points) {
+    const request::Durability durability = options.durability.value_or(options_.durability);
+    change.sync = durability == request::Durability::full;
+    change.idempotency_key = options.idempotency_key;
+    const CommitBytes bytes = points.value_or(CommitBytes());
+    Status room = check_memory(bytes.all);
+    // Catalogue changes must not wait here: the background thread creates payload indexes itself,
+    // and would wait for its own flush.
+    if (room.ok() && points) room = background_->admit(bytes.vectors);
+    if (!room.ok()) return repeat_or_refuse(room, options);
+    const Admitted admitted(*background_, bytes.vectors);
+    GRAPE_TRY(commit_queue_->run(change));
+    if (durability == request::Durability::group) {
+        const uint32_t delay_ms =
+            options.group_delay_ms != 0 ? options.group_delay_ms : options_.group_delay_ms;
+        // If the delayed sync cannot be scheduled, sync now: the commit is already applied and must
+        // become durable.
+        if (!timer_->sync_within(delay_ms).ok()) GRAPE_TRY(services_.store->sync());
+    }
+    reply::WriteReply reply;
+    reply.commit = change.commit;
+    reply.version = change.version;
+    reply.durability = durability;
+    reply.repeated = change.repeated;
+    return reply;
+}
+
+Result<reply::WriteReply> DatabaseImpl::repeat_or_refuse(const Status& refused,
+                                                         const request::WriteOptions& options) {
+    if (options.idempotency_key.empty()) return refused;
+    commit::Change change;  // the commit queue looks up the key first
+    change.apply = [&](commit::StagedCommit&) { return refused; };
+    return commit(change, options);
+}
+
+Result<DatabaseImpl::CheckedPoints> DatabaseImpl::check_points(
+    const std::vector<write::OperationRef>& operations, bool batch) const {
+    const std::shared_ptr<const snapshot::Snapshot> snapshot = services_.snapshots.current();
+    CheckedPoints out;
+    for (size_t i = 0; i < operations.size(); ++i) {
+        GRAPE_ASSIGN(const snapshot::CollectionState* collection,
+                     snapshot->find(write::collection_of(operations[i])));
+        // Load the shard here: in the commit queue, loading would delay writers of other
+        // collections.
+        GRAPE_TRY(collection->shard->get().status());
+        GRAPE_TRY(write::check_operation(*collection->collection, operations[i],
+                                         operation_path(batch, i)));
+        out.collections.push_back(collection->collection);
+        out.key_bytes += write::estimate_key_bytes(operations[i]);
+        if (counts_all()) out.payload_bytes += write::payload_bytes(operations[i]);
+        out.vector_bytes += write::vector_bytes(*collection->collection, operations[i]);
+    }
+    return out;
+}
+
+Result<reply::ReplyBody> DatabaseImpl::write_points(
+    const std::vector<write::OperationRef>& operations, bool batch,
+    const request::WriteOptions& options) {
+    // The snapshot is released before the commit: the commit may wait for garbage collection, which
+    // cannot delete anything that a snapshot still uses.
+    const Result<CheckedPoints> checked = check_points(operations, batch);
+    if (!checked.ok()) {
+        GRAPE_ASSIGN(const reply::WriteReply earlier, repeat_or_refuse(checked.status(), options));
+        return reply::ReplyBody(earlier);
+    }
+    commit::Change change;
+    uint64_t points = 0;
+    change.alone = checked->key_bytes > 2 * services_.sizes.batch_bytes;
+    change.apply = [&](commit::StagedCommit& staged) -> Status {
+        for (size_t i = 0; i < operations.size(); ++i) {
+            GRAPE_TRY(write::apply_operation(staged, operations[i], operation_path(batch, i),
+                                             checked->collections[i].get()));
+        }
+        points = staged.changed_points();
+        return {};
+    };
+    const uint64_t all_bytes = checked->vector_bytes + checked->key_bytes + checked->payload_bytes;
+    GRAPE_ASSIGN(reply::WriteReply reply,
+                 commit(change, options, CommitBytes{checked->vector_bytes, all_bytes}));
+    if (!reply.repeated) reply.points = points;
+    return reply::ReplyBody(reply);
+}
+
+Result<reply::ReplyBody> DatabaseImpl::write_catalogue(const request::RequestBody& body,
+                                                       const request::WriteOptions& options) {
+    bool existed = true;
+    std::vector<uint64_t> old_files;
+    const auto* const updated = std::get_if<request::UpdateCollection>(&body);
+    if (updated != nullptr && updated->ttl_field) GRAPE_TRY(load_shard(updated->collection));
+    commit::Change change;
+    change.apply = [&](commit::StagedCommit& staged) -> Status {
+        if (const auto* r = std::get_if<request::CreateCollection>(&body)) {
+            GRAPE_TRY(write::apply_create(staged, *r));
+            return write::require_ttl_index(staged, r->collection, &old_files);
+        }
+        if (updated != nullptr) {
+            GRAPE_TRY(write::apply_update(staged, *updated));
+            return write::require_ttl_index(staged, updated->collection, &old_files);
+        }
+        if (const auto* r = std::get_if<request::UpdateAliases>(&body))
+            return write::apply_aliases(staged, *r);
+        return write::apply_delete(staged, std::get<request::DeleteCollection>(body), &existed);
+    };
+    GRAPE_ASSIGN(reply::WriteReply reply, commit(change, options));
+    for (const uint64_t file : old_files) services_.files->delete_when_unused(file);
+    if (updated != nullptr) {
+        note_changed_settings(updated->collection);
+        if (updated->ttl_field) GRAPE_TRY(cover_index(updated->collection));
+    }
+    reply.existed = existed;
+    reply.boolean_result = true;
+    return reply::ReplyBody(reply);
+}
+
+// Other quantisation needs new graphs. A running build may still use the old settings.
+void DatabaseImpl::note_changed_settings(const std::string& collection) {
+    const std::shared_ptr<const snapshot::Snapshot> snapshot = services_.snapshots.current();
+    const auto found = snapshot->find(collection);
+    if (found.ok()) graphs_->schedule((*found)->collection->number());
+}
+
+Result<reply::ReplyBody> DatabaseImpl::write_field_index(const request::RequestBody& body,
+                                                         const request::WriteOptions& options) {
+    bool existed = true;
+    std::vector<uint64_t> old_files;
+    const auto* const created = std::get_if<request::CreateFieldIndex>(&body);
+    GRAPE_TRY(load_shard(created != nullptr
+                             ? created->collection
+                             : std::get<request::DeleteFieldIndex>(body).collection));
+    commit::Change change;
+    change.apply = [&](commit::StagedCommit& staged) -> Status {
+        if (const auto* r = std::get_if<request::CreateFieldIndex>(&body)) {
+            return write::apply_create_field(staged, *r, &old_files);
+        }
+        return write::apply_delete_field(staged, std::get<request::DeleteFieldIndex>(body),
+                                         &existed, &old_files);
+    };
+    GRAPE_ASSIGN(reply::WriteReply reply, commit(change, options));
+    for (const uint64_t file : old_files) services_.files->delete_when_unused(file);
+    if (const auto* r = std::get_if<request::CreateFieldIndex>(&body)) {
+        GRAPE_TRY(cover_index(r->collection));
+    }
+    reply.existed = existed;
+    return reply::ReplyBody(reply);
+}
+
+// Loads the shard of a collection before a commit needs it, because other writers wait during the
+// commit. If there is no such collection, the commit reports it.
+Status DatabaseImpl::load_shard(const std::string& collection) const {
+    const std::shared_ptr<const snapshot::Snapshot> snapshot = services_.snapshots.current();
+    const auto found = snapshot->find(collection);
+    return found.ok() ? (*found)->shard->get().status() : Status();
+}
+
+Result<reply::ReplyBody> DatabaseImpl::write_vector_name(const request::RequestBody& body,
+                                                         const request::WriteOptions& options) {
+    const auto* const created = std::get_if<request::CreateVectorName>(&body);
+    GRAPE_TRY(load_shard(created != nullptr
+                             ? created->collection
+                             : std::get<request::DeleteVectorName>(body).collection));
+    std::optional<write::DeletedVector> deleted;
+    commit::Change change;
+    change.apply = [&](commit::StagedCommit& staged) -> Status {
+        if (created != nullptr) return write::apply_create_vector(staged, *created);
+        return write::apply_delete_vector(staged, std::get<request::DeleteVectorName>(body),
+                                          &deleted);
+    };
+    GRAPE_ASSIGN(reply::WriteReply reply, commit(change, options));
+    if (deleted) write::remove_deleted_vector(services_, *deleted);
+    reply.existed = deleted || created != nullptr;
+    return reply::ReplyBody(reply);
+}
+
+// Adds the points that existed before a payload index was created. The commit queue indexes them if
+// the collection is small; otherwise a compaction does.
+Status DatabaseImpl::cover_index(const std::string& collection) {
+    bool is_covered = false;
+    commit::Change change;
+    change.is_commit = false;
+    change.sync = false;
+    change.apply = [&](commit::StagedCommit& staged) {
+        return write::cover_fields(staged, collection, &is_covered);
+    };
+    const Status covered = commit_queue_->run(change);
+    // If the collection was deleted meanwhile, there is nothing to index.
+    if (covered.code() == base::Code::not_found) return {};
+    GRAPE_TRY(covered);
+    return is_covered ? Status() : background_->cover_fields(collection);
+}
+
+// Must not wait for background work, because the background thread calls it.
+Status DatabaseImpl::delete_expired(const request::DeletePoints& points,
+                                    const std::string& ttl_field) {
+    commit::Change change;
+    change.apply = [&](commit::StagedCommit& staged) -> Status {
+        GRAPE_ASSIGN(const snapshot::CollectionState* found, staged.find(points.collection));
+        if (found->collection->record().ttl_field != ttl_field) {
+            return Status::make_not_found("the collection has another ttl_field now");
+        }
+        return write::apply_operation(staged, &points, "", nullptr);
+    };
+    return commit(change, {}).status();
+}
+
+}  // namespace grape::engine
