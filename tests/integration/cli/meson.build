@@ -8,6 +8,7 @@ cli_tests = {
   'export': files('export_test.py'),
   'files': files('files_test.py'),
   'import': files('import_test.py'),
+  'old_databases': files('old_databases_test.py'),
   'pages': files('pages_test.py'),
   'tables': files('tables_test.py'),
   'where': files('where_test.py'),

@@ -254,7 +254,7 @@ TEST(EncodeReply, counts_the_payloads_read_for_filters) {
 
 TEST(EncodeReply, gives_every_number_of_the_database) {
     DatabaseInfoReply info;
-    info.version = "0.1.0";
+    info.version = "0.2.0";
     info.health = "ok";
     info.compactions_done = 4;
     info.mapped_bytes = 5;
@@ -264,7 +264,7 @@ TEST(EncodeReply, gives_every_number_of_the_database) {
     const Sent sent(info);
     const auto* got = sent.get()->body_as_DatabaseInfoReply();
     ASSERT_NE(got, nullptr);
-    EXPECT_EQ(got->version()->str(), "0.1.0");
+    EXPECT_EQ(got->version()->str(), "0.2.0");
     EXPECT_EQ(got->health()->str(), "ok");
     EXPECT_EQ(got->compactions_done(), 4u);
     EXPECT_EQ(got->mapped_bytes(), 5u);

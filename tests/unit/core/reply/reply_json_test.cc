@@ -179,12 +179,12 @@ TEST(ReplyJson, collection_info_has_qdrants_shape) {
 
 TEST(ReplyJson, database_replies_name_every_number) {
     DatabaseInfoReply info;
-    info.version = "0.1.0";
+    info.version = "0.2.0";
     info.health = "ok";
     info.compactions_done = 5;
     const base::Result<base::JsonValue> read = base::parse_json(result_of(info));
     ASSERT_TRUE(read.ok());
-    EXPECT_EQ(read->find("version")->as_string(), "0.1.0");
+    EXPECT_EQ(read->find("version")->as_string(), "0.2.0");
     EXPECT_EQ(read->find("health")->as_string(), "ok");
     EXPECT_EQ(read->find("background")->find("compactions_done")->as_integer(), 5);
     EXPECT_EQ(result_of(VerifyReply{1, 2, 3, 4, 5, {"x"}}),

@@ -210,5 +210,12 @@ TEST(Unicode, cuts_between_characters) {
     EXPECT_TRUE(text.empty());
 }
 
+// Databases store stems. These are different with Snowball 3; see docs/upgrading.md.
+TEST(Tokenizer, has_the_stems_that_existing_databases_contain) {
+    TextOptions options;
+    options.stemmer = "english";
+    EXPECT_EQ(document(options, "evening university organic added"), "even|univers|organ|ad");
+}
+
 }  // namespace
 }  // namespace grape::index::text

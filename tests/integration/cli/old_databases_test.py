@@ -1,0 +1,111 @@
+#!/usr/bin/env python3
+"""Tests that databases of earlier versions still work: old_databases_test.py GRAPE.
+
+old_databases/ has an archive for each version, which never changes. It contains the same database twice,
+`closed` and `killed`, and requests with the results that this version gave. To add the current version:
+
+    old_databases_test.py GRAPE --add 0.3
+"""
+
+import json
+import math
+import pathlib
+import shutil
+import subprocess
+import sys
+import tarfile
+import tempfile
+
+import sample_database
+from cli_support import grape, run_cases, start
+from sample_database import request, upsert
+
+ARCHIVES = pathlib.Path(__file__).resolve().with_name("old_databases")
+STATES = ("closed", "killed")
+
+
+def expect_same(old, new, where):
+    """Later versions may add members to objects, and round scores differently."""
+    if isinstance(old, dict):
+        for name, value in old.items():
+            assert name in new, f"{where}.{name} is missing"
+            expect_same(value, new[name], f"{where}.{name}")
+    elif isinstance(old, list):
+        assert len(old) == len(new), f"{where}: {len(new)} elements instead of {len(old)}"
+        for index, pair in enumerate(zip(old, new)):
+            expect_same(*pair, f"{where}[{index}]")
+    else:
+        same = math.isclose(old, new, rel_tol=1e-5) if where.endswith(".score") else old == new
+        assert same, f"{where}: {new!r} instead of {old!r}"
+
+
+def old_databases_give_the_same_answers_and_accept_writes(folder):
+    archives = sorted(ARCHIVES.glob("*.tar.xz"))
+    assert archives
+    for archive in archives:
+        version = pathlib.Path(folder, archive.name)
+        shutil.unpack_archive(archive, version)
+        requests, results = json.loads((version / "answers.json").read_text())
+        for state in STATES:
+            for each, old, new in zip(requests, results, request(version / state, *requests), strict=True):
+                expect_same(old, new, f"{archive.name}, {state}, {each!s:.200}: result")
+            grape(version / state, "verify", "db")
+
+
+def kill_after(directory, requests):
+    """Leaves writes in the logs, for recovery."""
+    with start(directory, "request", "db", "-", stdin=subprocess.PIPE) as process:
+        for each in requests:
+            process.stdin.write(json.dumps(each).encode() + b"\n")
+            process.stdin.flush()
+            assert process.stdout.readline(), process.stderr.read()
+        process.kill()
+
+
+def lasting_part(result):
+    """Leaves out sizes, times and the state of background work."""
+    if not isinstance(result, dict):
+        return result
+    if "config" in result:
+        return {"config": result["config"], "payload_schema": result["payload_schema"],
+                "grape": {name: result["grape"][name] for name in ("version", "history_hash")}}
+    return {name: result[name] for name in ("points", "count", "aliases") if name in result}
+
+
+def anonymous(member):
+    member.uid = member.gid = member.mtime = 0
+    member.uname = member.gname = ""
+    return member
+
+
+def add_version(name, work):
+    closed, killed = (work / state for state in STATES)
+    killed.mkdir()
+    sample_database.create(killed)
+    sample_database.change(killed)
+    # Only commits with at least 64 KiB of vectors use the vector log.
+    large = {"upsert_points": {"collection_name": "many", "points": [
+        {"id": 20_000 + number, "vector": [1] * sample_database.GRAPH_DIM} for number in range(1100)]}}
+    kill_after(killed, [upsert(320, 330), large,
+                        {"delete_points": {"collection_name": "all", "points": [12]}}])
+    shutil.copytree(killed / "db", closed / "db", ignore=shutil.ignore_patterns("socket"))
+    request(closed, {"flush": {}})
+
+    reads = [{"get_collection": {"collection_name": "all"}}, {"get_collection": {"collection_name": "many"}},
+             {"count_points": {"collection_name": "many"}}, *sample_database.searches(),
+             {"scroll_points": {"collection_name": "alias", "limit": 1000, "with_vector": True}}]
+    requests = [*reads, upsert(100, 160), upsert(400, 420), {"optimize": {}}, *reads]
+    shutil.copytree(closed / "db", work / "db")
+    results = [lasting_part(result) for result in request(work, *requests)]
+    (work / "answers.json").write_text(json.dumps([requests, results]))
+    with tarfile.open(ARCHIVES / f"{name}.tar.xz", "x:xz", preset=9) as archive:
+        for part in ("answers.json", "closed/db", "killed/db"):
+            archive.add(work / part, part, filter=anonymous)
+
+
+if __name__ == "__main__":
+    if sys.argv[2:3] == ["--add"]:
+        with tempfile.TemporaryDirectory() as temporary:
+            add_version(sys.argv[3], pathlib.Path(temporary))
+    else:
+        run_cases(sys.modules[__name__])
