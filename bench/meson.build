@@ -56,5 +56,6 @@ executable('sparse', 'sparse.cc',
   implicit_include_directories: false,
 )
 subdir('ann')
+subdir('calls')
 subdir('engine')
 subdir('text')

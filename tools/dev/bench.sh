@@ -78,3 +78,9 @@ bench_text() {
     python=$(peer_folder text-peers install_text_peers)
     "$python" bench/text/run.py --program "$BUILD/release/bench/text/rank_text" "$@"
 }
+
+# `./dev bench calls`
+bench_calls() {
+    verb_wheel >&2
+    bench/calls/run.sh "$BUILD/release" "$BUILD"/wheel/*.whl
+}

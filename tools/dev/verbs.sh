@@ -21,6 +21,7 @@ usage: ./dev COMMAND [OPTION...]
   bench engine --out FILE.json
                        compare with other embedded databases: import, upserts, reads,
                        filtered search, updates, opening, memory, disk space
+  bench calls          measure the time of a search call in each language
   bench python         compare the Python package with those of other embedded databases
   bench relevance      measure how well searches by text and by vectors find relevant texts
   wheel                build the Python package for distribution, in build/wheel
@@ -78,7 +79,7 @@ verb_bench() {
     fi
     configure_release
     build release
-    if [ "$name" = ann ] || [ "$name" = engine ] || [ "$name" = text ]; then
+    if [[ $name =~ ^(ann|calls|engine|text)$ ]]; then
         "bench_$name" "$@"
         return
     fi
