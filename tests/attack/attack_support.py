@@ -28,6 +28,7 @@ DURABILITY_FULL, DURABILITY_GROUP, DURABILITY_NONE = 1, 2, 3
 JSON = 1
 F32, U64 = 1, 4
 API_VERSION = 1  # 0.1, as major << 16 | minor
+MULTI = {"multivector_config": {"comparator": "max_sim"}}
 
 
 class Error(c.Structure):
@@ -36,6 +37,12 @@ class Error(c.Structure):
 
 class Buffer(c.Structure):
     _fields_ = [("data", c.c_void_p), ("size", c.c_size_t), ("owner", c.c_void_p)]
+
+    def take(self):
+        """Returns the bytes and releases the buffer."""
+        data = c.string_at(self.data, self.size)
+        lib.grape_buffer_release(c.byref(self))
+        return data
 
 
 class Options(c.Structure):
@@ -67,6 +74,8 @@ def load_library():
     library.grape_search.argtypes = [pointer, text, pointer, u32, size, text, pointer, pointer,
                                      pointer, pointer, pointer]
     library.grape_delete.argtypes = [pointer, text, pointer, size, pointer]
+    library.grape_backup.argtypes = [pointer, text, pointer, pointer]
+    library.grape_rest.argtypes = [pointer, text, text, text, text, size, pointer, pointer, pointer]
     return library
 
 
@@ -85,9 +94,9 @@ class Refused(Exception):
 class Database:
     """An open database."""
 
-    def __init__(self, path, flags=0, durability=DURABILITY_NONE):
+    def __init__(self, path, flags=0, durability=DURABILITY_NONE, **more):
         self.handle = c.c_void_p()
-        options = Options(c.sizeof(Options), API_VERSION, flags, durability)
+        options = Options(c.sizeof(Options), API_VERSION, flags, durability, **more)
         error = Error()
         name = None if path is None else os.fsencode(path)
         self.check(lib.grape_open(name, c.byref(options), c.byref(self.handle), c.byref(error)),
@@ -105,9 +114,18 @@ class Database:
         status = lib.grape_request(self.handle, JSON, request, len(request), array, len(blobs),
                                    c.byref(reply), c.byref(error))
         self.check(status, error)
-        data = c.string_at(reply.data, reply.size)
-        lib.grape_buffer_release(c.byref(reply))
-        return data
+        return reply.take()
+
+    def rest(self, method, path, query=None, body=b""):
+        """Calls grape_rest() with bytes. Returns the HTTP status and the body."""
+        status, reply, error = c.c_int32(), Buffer(), Error()
+        self.check(lib.grape_rest(self.handle, method, path, query, body, len(body),
+                                  c.byref(status), c.byref(reply), c.byref(error)), error)
+        return status.value, reply.take()
+
+    def backup(self, path):
+        error = Error()
+        self.check(lib.grape_backup(self.handle, os.fsencode(path), None, c.byref(error)), error)
 
     def ask(self, operation, body=None, **envelope):
         """Runs a request and returns its result: ask("count_points", {...})."""
@@ -228,6 +246,18 @@ def finish(passed, failed):
     """Prints the result for the test runner and ends the program."""
     print(f"{passed} passed, {failed} failed, 0 skipped")
     sys.exit(1 if failed or not passed else 0)
+
+
+def run_rounds(options, work):
+    """Runs work(folder, seed) with consecutive seeds, each in a child process. It must return None."""
+    failed = 0
+    for seed in range(options.seed, options.seed + options.rounds):
+        with temporary_folder() as folder:
+            answer = in_child(lambda: work(folder, seed), 300)  # pylint: disable=cell-var-from-loop
+        if answer != ["ok", None]:
+            failed += 1
+            print(f"FAILED seed {seed}:", *answer[1:], flush=True)
+    finish(options.rounds - failed, failed)
 
 
 def run_cases(module):

@@ -2,8 +2,8 @@
 """Damages one file of a closed or killed database and compares all answers with those before.
 
 Each case flips a bit, or overwrites, cuts, extends, deletes or swaps a file in a copy of the
-database. Then the copy is opened twice, each time in a new process. Every answer must be correct or
-an error. A table shows how often the damage was harmless or detected.
+database. Then the copy is opened twice, each time in a new process, and then a backup of it. Every
+answer must be correct or an error. A table shows how often the damage was harmless or detected.
 
 A killed database whose store log has lost its last frames may open as it was a few commits earlier
 (docs/known-issues.md).
@@ -16,7 +16,7 @@ import random
 import shutil
 import zlib
 
-from attack_support import (Database, NO_BACKGROUND, Refused, files_below, finish, in_child,
+from attack_support import (Database, MULTI, NO_BACKGROUND, Refused, files_below, finish, in_child,
                             parse_options, temporary_folder)
 
 DIM = 16
@@ -26,6 +26,14 @@ POINTS = 12000  # enough for a graph
 def vector(key):
     dice = random.Random(key)
     return [round(dice.uniform(-1, 1), 3) for _ in range(DIM)]
+
+
+def mixed_point(key):
+    """Returns a point with all kinds of vectors and a text."""
+    row = vector(key)
+    vectors = {"": row, "deleted": row, "multi": [row[:2], row[2:4]][:1 + key % 2],
+               "sparse": {"indices": [key % 7, 7 + key % 90], "values": row[:2]}}
+    return key, vectors, {"n": key % 50, "text": f"w{key % 7} w{key % 90}", "until": "2999-01-01"}
 
 
 def search(name, key, **more):
@@ -46,6 +54,11 @@ QUESTIONS = [
     search("a", 7, params={"exact": True}),
     search("a", 9, **matching(match={"value": 9})),
     search("b", 11),
+    ("scroll_points", {"collection_name": "c", "limit": 500, "with_vector": True}),
+    search("c", 0, using="sparse", query={"indices": [3, 50], "values": [1, 2]}),
+    search("c", 0, using="multi", query=[[1, 2], [-1, 0]]),
+    search("c", 0, using="text", query={"text": "w3 w50"}),
+    search("c", 8, params={"hnsw_ef": 500}),  # finds the same points as an exact search
     search("a", 8),  # approximate, so it must stay last
 ]
 
@@ -62,6 +75,17 @@ def ask_all(db):
     return answers
 
 
+def create_mixed_collection(db):
+    dense = {"size": DIM, "distance": "Euclid"}
+    db.ask("create_collection", {
+        "collection_name": "c", "ttl_field": "until", "quantization_config": {"turbo": {}},
+        "vectors": {"": dense, "deleted": {**dense, **MULTI}, "multi": {**dense, **MULTI, "size": 2}},
+        "sparse_vectors": {"sparse": {"modifier": "idf"}}})
+    db.ask("create_field_index", {
+        "collection_name": "c", "field_name": "text", "field_schema": "text"})
+    db.upsert("c", map(mixed_point, range(POINTS)))
+
+
 def create_database(path, crash):
     """Creates files of all kinds. Returns the answers after each of the last commits."""
     db = Database(path)
@@ -72,9 +96,13 @@ def create_database(path, crash):
     points = [(key, vector(key), {"n": key % 50, "word": f"w{key}"}) for key in range(POINTS)]
     db.upsert("a", points)
     db.upsert("b", points[:600])
+    create_mixed_collection(db)
     db.ask("optimize")
     history = [ask_all(db)]
     for change in (
+            lambda: db.upsert("c", map(mixed_point, range(0, POINTS, 20))),
+            lambda: db.ask("delete_vector_name", {
+                "collection_name": "c", "vector_name": "deleted"}),
             lambda: db.ask("delete_points", {
                 "collection_name": "a", "points": list(range(0, POINTS, 100))}),
             lambda: db.upsert("a", [(key + 20000, row, payload)
@@ -100,6 +128,12 @@ def read_database(path):
         sound = False
     db.close()
     return answers, sound
+
+
+def read_backup(path):
+    with temporary_folder() as folder:
+        Database(path, NO_BACKGROUND).backup(folder)
+        return read_database(folder)
 
 
 def choose_file(path, kinds, dice):
@@ -188,6 +222,11 @@ def run_case(folder, histories, kinds, dice):
         outcome = judge(answer, histories[state], may_be_older)
         if outcome in ("wrong", "died"):
             break
+    else:
+        answer = in_child(lambda: read_backup(copy), 60)
+        of_backup = judge(answer, histories[state], may_be_older)
+        if of_backup in ("wrong", "died"):
+            what, outcome = what + ", then a backup", of_backup
     shutil.rmtree(copy)
     return state, kind, what, outcome, answer
 

@@ -23,7 +23,7 @@ import time
 
 from attack_support import (DURABILITY_FULL, DURABILITY_GROUP, DURABILITY_NONE, Database, Refused,
                             finish, in_child, parse_options, temporary_folder)
-from operations import IDS, apply, copy_state, random_operation, run
+from operations import IDS, apply, copy_state, random_operation, run, vectors
 
 WRITERS = 3
 EXT4_SHUTDOWN, WITHOUT_JOURNAL = 0x8004587D, 2
@@ -78,9 +78,10 @@ def start_writers(path, logs, states, durability, dice):
 
 def read_point(point):
     """Returns the id of a point and its value in the model."""
-    vector = point.get("vector") or None
-    assert vector is None or vector[1] == point["id"], f"another point's vector: {point}"
-    return point["id"], point["payload"]["n"], vector and int(vector[0])
+    found = point.get("vector") or None
+    number = found and int(found[""][0])
+    assert found is None or found == vectors(point["id"], number), f"wrong vectors: {point}"
+    return point["id"], point["payload"]["n"], number
 
 
 def read_database(path):

@@ -30,6 +30,9 @@ if not (sanitizers.contains('address') or sanitizers.contains('thread') or sanit
     'flip': [files('flip.py'), '--cases', '20'],
     'growth': [files('growth.py'), '--reopens', '50', '--requests', '5000', '--points', '6000'],
     'kill': [files('kill.py'), '--cycles', '6'],
+    'mutate': [files('mutate.py'), '--rounds', '4'],
+    'queries': [files('queries.py')],
+    'twins': [files('twins.py'), '--rounds', '1'],
     'values': [files('values.py')],
   }
   foreach name, command : attacks

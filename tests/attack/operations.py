@@ -8,13 +8,33 @@ one in the vector, which is None if the point has no vector.
 import array
 import json
 
-from attack_support import Blob, F32, U64
+from attack_support import Blob, F32, MULTI, U64
 
 DIM, IDS = 64, 4000
+CONFIG = {"sparse_vectors": {"sparse": {}}, "vectors": {
+    "": {"size": DIM, "distance": "Euclid"}, "multi": {"size": 2, "distance": "Dot", **MULTI}}}
+# These operations do not change the model. The vector "extra" changes the positions of the others.
+SETTINGS = {
+    "index_numbers": ("create_field_index", {"field_name": "n", "field_schema": "integer"}),
+    "index_texts": ("create_field_index", {"field_name": "text", "field_schema": "text"}),
+    "set_ttl": ("update_collection", {"ttl_field": "until"}),
+    "create_vector": ("create_vector_name", {
+        "vector_name": "extra", "dense": {"size": 3, "distance": "Dot"}}),
+    "delete_vector": ("delete_vector_name", {"vector_name": "extra"})}
 
 
 def vector(key, number):
     return [float(number), float(key)] + [0.0] * (DIM - 2)
+
+
+def vectors(key, number):
+    """Returns the vectors of a point. Their sizes vary."""
+    return {"": vector(key, number), "multi": [[number, key]] * (1 + key % 3),
+            "sparse": {"indices": [key, IDS][:key % 3], "values": [number, 1][:key % 3]}}
+
+
+def payload(number):
+    return {"n": number, "text": f"word {number}"}
 
 
 def copy_state(state):
@@ -56,17 +76,18 @@ def request_of(kind, keys, number):
     """Returns the request of a change of points, without the name of the collection."""
     if kind == "upsert":
         return "upsert_points", {"points": [
-            {"id": key, "vector": vector(key, number), "payload": {"n": number}} for key in keys]}
+            {"id": key, "vector": vectors(key, number), "payload": payload(number)}
+            for key in keys]}
     if kind == "delete":
         return "delete_points", {"points": keys}
     if kind == "delete_by_filter":
         return "delete_points", {"filter": {"must": {"key": "n", "match": {"value": number}}}}
     if kind == "set_payload":
-        return "set_payload", {"points": keys, "payload": {"n": number}}
+        return "set_payload", {"points": keys, "payload": payload(number)}
     if kind == "update_vectors":
         return "update_vectors", {"points": [
-            {"id": key, "vector": vector(key, number)} for key in keys]}
-    return "delete_vectors", {"points": keys, "vector": [""]}
+            {"id": key, "vector": vectors(key, number)} for key in keys]}
+    return "delete_vectors", {"points": keys, "vector": ["", "multi", "sparse"]}
 
 
 def upsert_blobs(db, name, keys, number):
@@ -74,9 +95,11 @@ def upsert_blobs(db, name, keys, number):
     rows = array.array("f", [value for key in keys for value in vector(key, number)])
     blobs = [Blob(rows.buffer_info()[0], len(ids), 0, F32, DIM),
              Blob(ids.buffer_info()[0], len(ids), 0, U64, 1)]
+    points = [vectors(key, number) for key in keys]
+    columns = {kind: [point[kind] for point in points] for kind in ("multi", "sparse")}
     db.raw(json.dumps({"upsert_points": {"collection_name": name, "batch": {
-        "ids": {"blob": 1}, "vectors": {"blob": 0},
-        "payloads": [{"n": number}] * len(keys)}}}).encode(), blobs)
+        "ids": {"blob": 1}, "vectors": {"": {"blob": 0}, **columns},
+        "payloads": [payload(number)] * len(keys)}}}).encode(), blobs)
 
 
 def run_batch(db, name, parts):
@@ -97,11 +120,12 @@ def run_transaction(db, parts):
 def run(db, operation):
     kind, name, *rest = operation
     if kind == "create":
-        db.create(name, DIM)
+        db.ask("create_collection", {"collection_name": name, **CONFIG})
     elif kind == "delete_collection":
         db.ask(kind, {"collection_name": name})
-    elif kind == "create_field_index":
-        db.ask(kind, {"collection_name": name, "field_name": "n", "field_schema": "integer"})
+    elif kind in SETTINGS:
+        request, body = SETTINGS[kind]
+        db.ask(request, {"collection_name": name, **body})
     elif kind in ("flush", "optimize"):
         db.ask(kind)
     elif kind == "batch":
@@ -135,9 +159,9 @@ def random_operation(state, names, number, dice):
     roll = dice.random()
     if roll < 0.02:
         return ["delete_collection", name]
-    if roll < 0.06:
-        return [dice.choice(["flush", "create_field_index", "optimize"]), name]
-    if roll > 0.25:
+    if roll < 0.16:
+        return [dice.choice(["flush", "optimize", *SETTINGS]), name]
+    if roll > 0.33:
         return random_change(state, name, number, dice)
     kind, after, parts = dice.choice(["batch", "transaction"]), copy_state(state), []
     for _ in range(dice.randint(2, 5)):
