@@ -9,6 +9,7 @@ using base::Result;
 namespace {
 
 constexpr uint32_t kSampleVectors = 4096;  // largest sample, if it fits into kSampleBytes
+constexpr uint32_t kSampleVectorsMin = 64;
 constexpr uint32_t kSampleBytes = 2u << 20;
 constexpr uint32_t kNormsAtOnce = 256;
 // scale_fits() accepts a scale that clips up to this share of the new values. Training itself clips
@@ -24,6 +25,30 @@ Result<std::vector<uint8_t>> read_sample(const GraphShape& shape, uint32_t count
     for (uint32_t i = 0; i < size; ++i) {
         const auto at = static_cast<uint32_t>(uint64_t{i} * count / size);
         GRAPE_TRY(read(at, 1, out.data() + i * shape.row_bytes()));
+    }
+    return out;
+}
+
+// Removes vectors that are far longer than nearly all others. They would shift the centres and
+// widen the step until all other vectors have the same code.
+std::vector<uint8_t> without_outliers(const GraphShape& shape, const std::vector<uint8_t>& sample) {
+    constexpr size_t kVectorsPerOutlier = 200;
+    constexpr float kTimesLonger = 16;
+    const size_t bytes = shape.row_bytes();
+    std::vector<float> norms, scratch;
+    for (size_t at = 0; at < sample.size(); at += bytes) {
+        norms.push_back(stored_norm(shape, sample.data() + at, scratch));
+    }
+    if (norms.size() < kSampleVectorsMin) return sample;
+    std::vector<float> sorted = norms;
+    std::sort(sorted.rbegin(), sorted.rend());
+    const float usual = sorted[1 + sorted.size() / kVectorsPerOutlier];
+    if (usual == 0) return sample;
+    std::vector<uint8_t> out;
+    out.reserve(sample.size());
+    for (size_t i = 0; i < norms.size(); ++i) {
+        const uint8_t* const row = sample.data() + i * bytes;
+        if (norms[i] / kTimesLonger <= usual) out.insert(out.end(), row, row + bytes);
     }
     return out;
 }
@@ -56,7 +81,7 @@ double cut_share(const CodeScale& scale, const GraphShape& shape,
 }  // namespace
 
 uint32_t scale_sample(const GraphShape& shape, uint64_t count) {
-    const size_t fit = std::max<size_t>(kSampleBytes / shape.row_bytes(), 64);
+    const size_t fit = std::max<size_t>(kSampleBytes / shape.row_bytes(), kSampleVectorsMin);
     return static_cast<uint32_t>(std::min<uint64_t>({count, kSampleVectors, fit}));
 }
 
@@ -66,7 +91,7 @@ Result<CodeScale> train_scale(const GraphShape& shape, uint32_t count, const Rea
     if (shape.distance == vector::Distance::dot) {
         GRAPE_ASSIGN(norm_max, longest_norm(shape, count, read));
     }
-    return CodeScale::train(shape, sample, norm_max);
+    return CodeScale::train(shape, without_outliers(shape, sample), norm_max);
 }
 
 Result<bool> scale_fits(const CodeScale& scale, const GraphShape& shape, uint32_t count,
