@@ -52,6 +52,14 @@ GraphCosts costs_of(const index::graph::GraphSegment& graph) {
     return {2, in_memory ? 12.0 : 1.0};
 }
 
+// With the dot product, the longest vector determines the step of all codes. If it is far longer
+// than the average, codes cannot distinguish the other vectors. Other distances have no norm_max.
+bool has_coarse_codes(const index::graph::GraphSegment& graph) {
+    constexpr float kTimesLonger = 64;  // recall was over 0.95 with 30, and 0.6 to 0.9 with 100
+    const auto& scale = graph.scale().parameters();
+    return scale.norm_max / kTimesLonger > scale.query_norm;
+}
+
 // The CPU itself prefetches the rest of a longer vector.
 void prefetch(const uint8_t* vector, size_t bytes) {
     constexpr size_t kBytesMax = 512, kLine = 64;
@@ -88,7 +96,8 @@ class Search {
         if (space_.graph == nullptr && uses_partitions()) return SearchWay::partitions;
         // A search that keeps many of the vectors as candidates is slower than a scan.
         const bool uses_graph = space_.graph != nullptr && !space_.graph->is_damaged() &&
-                                !query_.effort.exact && kept() * 4 <= space_.graph->count();
+                                !has_coarse_codes(*space_.graph) && !query_.effort.exact &&
+                                kept() * 4 <= space_.graph->count();
         if (!uses_graph) return few_rows(kScanPerRow) ? SearchWay::rows : SearchWay::scan;
         if (query_.filter == nullptr) return SearchWay::graph;
         const uint64_t rows = query_.filter->count_max();
