@@ -66,10 +66,13 @@ class Grouper {
         groups_max_ = groups_.size();
         std::vector<query::MatchScalar> open = open_groups();
         if (open.empty()) return {};
+        const auto all_full = [&] { return full_ == groups_.size(); };
+        // A filter would change what the prefetches find, and with it the ranks and scores.
+        if (!request_.search.prefetch.empty()) return read_ranking(nullptr, all_full);
         auto filter = std::make_shared<query::Filter>();
         filter->must.emplace_back(
             query::FieldCondition{request_.group_by, query::MatchAny{std::move(open)}});
-        return read_ranking(std::move(filter), [&] { return full_ == groups_.size(); });
+        return read_ranking(std::move(filter), all_full);
     }
     Result<reply::GroupsReply> reply() const;
 
