@@ -61,6 +61,8 @@ Result<ExampleReader> ExampleReader::open(const snapshot::Services& services, co
 }
 
 Status ExampleReader::take(uint64_t elements, const FieldPath& at) {
+    // The first example is not reserved: a batch would keep the reservations of all its searches.
+    if (bytes_ != 0) GRAPE_TRY(reader_.take_memory(elements * sizeof(float)));
     bytes_ += elements * sizeof(float);
     if (bytes_ <= kExampleBytesMax) return {};
     return Status::make_limit(at.say("the vectors of the examples are too large (maximum ",

@@ -28,6 +28,10 @@ class ExampleReader {
     // object.
     void set_corpus(query::RowFilter* corpus) { corpus_ = corpus; }
 
+    // The size of all examples so far. All stages of a search share one limit.
+    uint64_t bytes() const { return bytes_; }
+    void set_bytes(uint64_t bytes) { bytes_ = bytes; }
+
     const query::VectorField& field() const { return field_; }
     base::Result<query::Example> read(const request::Example& example,
                                       const request::FieldPath& at);

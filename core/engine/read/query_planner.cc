@@ -255,7 +255,9 @@ Status QueryPlanner::plan_order(const Request& request, const FieldPath& at, que
                                      request.lookup_from, at));
     GRAPE_ASSIGN(query::RowFilter * corpus, prepare_filter(request.params.idf));
     examples.set_corpus(corpus);
+    examples.set_bytes(example_bytes_);
     GRAPE_TRY(std::visit(VectorPlanner{search, examples}, request.query));
+    example_bytes_ = examples.bytes();
     stage.excluded = examples.mentioned();
     return {};
 }
@@ -289,6 +291,7 @@ Result<query::Stage> QueryPlanner::plan_search(const Request& request, uint64_t 
 
 Result<query::Stage> QueryPlanner::plan(const request::QueryPoints& request, const FieldPath& at) {
     samples_ = 0;
+    example_bytes_ = 0;
     return plan_search(request, request.offset + request.limit, Outer(), at);
 }
 

@@ -59,6 +59,7 @@ class QueryPlanner {
     std::vector<request::FilterPtr> joined_;  // filters of stages inside others
     std::map<const query::Filter*, std::unique_ptr<query::RowFilter>> filters_;
     uint64_t prepared_bytes_ = 0;
+    uint64_t example_bytes_ = 0;  // of the current request
 };
 
 }  // namespace grape::engine::read
