@@ -108,7 +108,10 @@ Result<bool> Examples::compare(uint32_t row, std::span<float> out) {
     if (block.vectors == nullptr) return false;
     const base::Bytes stored = block.at(block.first);
     if (field_.shape.kind != VectorKind::sparse) {
-        for (size_t i = 0; i < examples_.size(); ++i) out[i] = compare_dense(examples_[i], stored);
+        for (size_t i = 0; i < examples_.size(); ++i) {
+            if (i != 0 && stop_.is_requested()) break;
+            out[i] = compare_dense(examples_[i], stored);
+        }
         if (stop_.is_requested()) return stop_.check();
         return true;
     }
