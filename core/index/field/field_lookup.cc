@@ -4,6 +4,7 @@
 #include <bit>
 
 #include "core/base/bytes.h"
+#include "core/index/field/phrase.h"
 
 namespace grape::index::field {
 namespace {
@@ -20,15 +21,6 @@ bool has_key(const KeyList& keys, std::string_view wanted) {
     return any_key(keys, [&](std::string_view key) { return key == wanted; });
 }
 
-bool has_phrase(const KeyList& keys, const std::vector<std::string>& tokens) {
-    for (size_t first = 0; first + tokens.size() <= keys.size(); ++first) {
-        size_t same = 0;
-        while (same < tokens.size() && keys[first + same] == tokens[same]) ++same;
-        if (same == tokens.size()) return true;
-    }
-    return false;
-}
-
 struct Matcher {
     const FieldFacts& facts;
     const KeyList& keys;
@@ -43,16 +35,21 @@ struct Matcher {
         return any_key(keys, [&](std::string_view key) { return area.contains(geo_of_key(key)); });
     }
     bool operator()(const TokenMatch& match) const {
-        const auto has = [&](const std::string& token) { return has_key(keys, token); };
         if (match.tokens.empty()) return false;
-        switch (match.kind) {
-            case TokenMatch::Kind::all:
-                return std::all_of(match.tokens.begin(), match.tokens.end(), has);
-            case TokenMatch::Kind::any:
-                return std::any_of(match.tokens.begin(), match.tokens.end(), has);
-            default:
-                return has_phrase(keys, match.tokens);
+        if (match.kind == TokenMatch::Kind::phrase) return contains_phrase(keys, match.tokens);
+        constexpr size_t kScansMax = 64;  // with more tokens, it is faster to sort the keys
+        std::vector<std::string_view> sorted;
+        if (match.tokens.size() > kScansMax) {
+            for (size_t i = 0; i < keys.size(); ++i) sorted.push_back(keys[i]);
+            std::sort(sorted.begin(), sorted.end());
         }
+        const auto has = [&](std::string_view token) {
+            return sorted.empty() ? has_key(keys, token)
+                                  : std::binary_search(sorted.begin(), sorted.end(), token);
+        };
+        return match.kind == TokenMatch::Kind::all
+                   ? std::all_of(match.tokens.begin(), match.tokens.end(), has)
+                   : std::any_of(match.tokens.begin(), match.tokens.end(), has);
     }
     bool operator()(const CountRange& range) const {
         return !facts.has_several && facts.values_count >= range.first &&

@@ -5,6 +5,7 @@
 #include "core/index/field/field_layout.h"
 #include "core/index/field/field_scan.h"
 #include "core/index/field/field_segment.h"
+#include "core/index/field/phrase.h"
 
 namespace grape::index::field {
 namespace {
@@ -266,8 +267,7 @@ Status Finder::find_phrase(const std::vector<uint32_t>& phrase, const std::vecto
         GRAPE_ASSIGN(const PartSpan span, section_.forward_of(index));
         GRAPE_ASSIGN(const std::span<const uint32_t> words,
                      window.get(span, section_.header().forward));
-        const auto found = std::search(words.begin(), words.end(), phrase.begin(), phrase.end());
-        if (found != words.end()) out.add(row);
+        if (contains_phrase(words, phrase)) out.add(row);
     }
     return {};
 }
