@@ -289,7 +289,9 @@ impl<'a> Vectors<'a> {
     /// Returns dense 32-bit vectors, as embedders make them.
     pub(crate) fn into_matrix(self) -> Option<Matrix<'a>> {
         match self.0 {
-            Column::Matrix(matrix) if !matrix.numbers_f32().is_empty() => Some(matrix),
+            Column::Matrix(matrix) if !matrix.numbers_f32().is_empty() => {
+                (matrix.len() * matrix.dim == matrix.numbers.len()).then_some(matrix)
+            }
             _ => None,
         }
     }

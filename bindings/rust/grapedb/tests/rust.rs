@@ -273,6 +273,16 @@ fn embedders_receive_texts_and_report_errors() {
 }
 
 #[test]
+fn embedders_must_return_whole_rows() {
+    let db = Database::open_in_memory().unwrap();
+    let words = words(&db);
+    db.register_embedder("long", |_| Ok(Matrix::new(vec![1.0; 5], 2))).unwrap();
+    let texts = ["a", "b"].map(|text| Text::new(text, "long"));
+    let error = words.upsert([3, 4], texts).run().unwrap_err();
+    assert!(error.to_string().contains("same length"), "{error}");
+}
+
+#[test]
 fn backups_can_be_cancelled() {
     let folder = Folder::new("backup");
     let db = Database::open_in_memory().unwrap();
