@@ -180,22 +180,22 @@ impl Field {
 
     /// Matches lower numbers, or earlier dates.
     pub fn lt(&self, value: impl Into<Value>) -> Filter {
-        self.check("range", json!({"lt": value.into()}))
+        self.check("range", json!({"lt": limit(value)}))
     }
 
     /// Matches equal or lower numbers, or earlier dates.
     pub fn le(&self, value: impl Into<Value>) -> Filter {
-        self.check("range", json!({"lte": value.into()}))
+        self.check("range", json!({"lte": limit(value)}))
     }
 
     /// Matches higher numbers, or later dates.
     pub fn gt(&self, value: impl Into<Value>) -> Filter {
-        self.check("range", json!({"gt": value.into()}))
+        self.check("range", json!({"gt": limit(value)}))
     }
 
     /// Matches equal or higher numbers, or later dates.
     pub fn ge(&self, value: impl Into<Value>) -> Filter {
-        self.check("range", json!({"gte": value.into()}))
+        self.check("range", json!({"gte": limit(value)}))
     }
 
     /// Matches numbers or dates in a range: `Field::new("year").range(1990..2000)`. Dates are strings
@@ -289,11 +289,20 @@ impl Field {
 fn bounds<T: Into<Value> + Clone>(range: impl RangeBounds<T>) -> Value {
     let mut found = Map::new();
     let mut add = |bound: Bound<&T>, included: &str, excluded: &str| match bound {
-        Bound::Included(value) => drop(found.insert(included.into(), value.clone().into())),
-        Bound::Excluded(value) => drop(found.insert(excluded.into(), value.clone().into())),
+        Bound::Included(value) => drop(found.insert(included.into(), limit(value.clone()))),
+        Bound::Excluded(value) => drop(found.insert(excluded.into(), limit(value.clone()))),
         Bound::Unbounded => (),
     };
     add(range.start_bound(), "gte", "gt");
     add(range.end_bound(), "lte", "lt");
     found.into()
+}
+
+/// Returns the value of a bound. serde_json converts NaN and infinity to null, which would mean no
+/// bound, so null becomes a text that the library refuses.
+fn limit(value: impl Into<Value>) -> Value {
+    match value.into() {
+        Value::Null => "NaN, infinity or null".into(),
+        value => value,
+    }
 }

@@ -283,6 +283,18 @@ fn embedders_must_return_whole_rows() {
 }
 
 #[test]
+fn bounds_must_be_finite() {
+    let db = Database::open_in_memory().unwrap();
+    let words = words(&db);
+    words.set_payload(1, json!({"n": 1})).run().unwrap();
+    let n = Field::new("n");
+    for filter in [n.lt(f64::NAN), n.gt(f64::INFINITY), n.range(0.0..f64::NAN), n.le(None::<u64>)] {
+        assert_eq!(words.delete(filter).run().unwrap_err().kind(), ErrorKind::Invalid);
+    }
+    assert_eq!(words.count().run().unwrap(), 2);
+}
+
+#[test]
 fn backups_can_be_cancelled() {
     let folder = Folder::new("backup");
     let db = Database::open_in_memory().unwrap();
