@@ -295,6 +295,16 @@ fn bounds_must_be_finite() {
 }
 
 #[test]
+fn real_numbers_in_payloads_are_exact() {
+    let db = Database::open_in_memory().unwrap();
+    let words = words(&db);
+    for number in (1..100).map(|i| 1.0 / f64::from(i)) {
+        words.set_payload(1, json!({"n": number})).run().unwrap();
+        assert_eq!(words.get(1).run().unwrap().unwrap().payload["n"], number);
+    }
+}
+
+#[test]
 fn backups_can_be_cancelled() {
     let folder = Folder::new("backup");
     let db = Database::open_in_memory().unwrap();
