@@ -322,7 +322,10 @@ impl Encode for Row<'_> {
         match &self.0.0 {
             Column::None => out.value(&()),
             Column::Matrix(matrix) => matrix.encode_part(Some(self.1), None, out),
-            Column::List(list) => list[self.1].encode(out),
+            Column::List(list) => match list.get(self.1) {
+                Some(vector) => vector.encode(out),
+                None => out.fail("vectors: the columns have different lengths".into()),
+            },
             Column::Named(columns) => out.object(|out| {
                 columns.iter().for_each(|(name, column)| out.member(name, &Row(column, self.1)));
             }),

@@ -305,6 +305,14 @@ fn real_numbers_in_payloads_are_exact() {
 }
 
 #[test]
+fn columns_of_queries_must_have_the_same_length() {
+    let db = Database::open_in_memory().unwrap();
+    let words = words(&db);
+    let queries = [("a", vec![[1.0, 0.0]]), ("b", vec![])];
+    assert_eq!(words.search_many(queries).run().unwrap_err().kind(), ErrorKind::Invalid);
+}
+
+#[test]
 fn backups_can_be_cancelled() {
     let folder = Folder::new("backup");
     let db = Database::open_in_memory().unwrap();
