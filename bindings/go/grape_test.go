@@ -88,6 +88,17 @@ func TestClosedDatabase(t *testing.T) {
 	}
 }
 
+func TestInvalidUTF8(t *testing.T) {
+	collection := words(t, open(t), 0)
+	id := grape.TextID("a\xff")
+	_, upserted := collection.Upsert(ctx, grape.UpsertPoints{Points: []grape.PointInput{
+		{ID: id, Vector: grape.Vector{1, 0}}}})
+	_, counted := collection.Count(ctx, grape.HasID(id))
+	if !errors.Is(upserted, grape.ErrInvalid) || !errors.Is(counted, grape.ErrInvalid) {
+		t.Errorf("got %v and %v", upserted, counted)
+	}
+}
+
 func TestErrors(t *testing.T) {
 	_, err := open(t).Collection("words").Count(ctx, nil)
 	var failure *grape.Error

@@ -12,6 +12,7 @@ import (
 	"strconv"
 	"strings"
 	"sync"
+	"unicode/utf8"
 	"unsafe"
 )
 
@@ -109,6 +110,9 @@ func (m *message) string(text string) {
 	isPlain := func(c byte) bool { return c >= ' ' && c != '"' && c != '\\' && c < 0x80 }
 	for i := range len(text) {
 		if !isPlain(text[i]) {
+			if !utf8.ValidString(text) { // json.Marshal would replace the invalid bytes.
+				m.fail("%q is not valid UTF-8", text)
+			}
 			m.any(text)
 			return
 		}

@@ -5,7 +5,9 @@ import "C"
 
 import (
 	"encoding/json"
+	"fmt"
 	"strconv"
+	"unicode/utf8"
 	"unsafe"
 )
 
@@ -54,6 +56,9 @@ func (id PointID) String() string {
 
 // MarshalJSON returns a number or a string.
 func (id PointID) MarshalJSON() ([]byte, error) {
+	if !utf8.ValidString(id.text) {
+		return nil, fmt.Errorf("%q is not valid UTF-8", id.text)
+	}
 	if id.isText {
 		return json.Marshal(id.text)
 	}
