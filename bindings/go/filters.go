@@ -1,5 +1,10 @@
 package grape
 
+import (
+	"encoding/json"
+	"errors"
+)
+
 // Filter is a condition on points, in the JSON form that docs/filters.md describes. The methods of
 // [Field] create filters; [And], [Or] and [Not] combine them:
 //
@@ -21,6 +26,17 @@ type Range struct {
 	AtLeast     any `json:"gte,omitempty"`
 	LessThan    any `json:"lt,omitempty"`
 	AtMost      any `json:"lte,omitempty"`
+}
+
+// A bound is the value of a comparison. It must not be nil, which would match all numbers.
+type bound struct{ value any }
+
+func (b bound) MarshalJSON() ([]byte, error) {
+	text, err := json.Marshal(b.value)
+	if string(text) == "null" {
+		return nil, errors.New("range: expected a number or a date, got nil")
+	}
+	return text, err
 }
 
 // GeoPoint is a geographic point, in degrees. Payloads contain them in the same form.
@@ -78,16 +94,16 @@ func (f Field) Equals(value any) Filter {
 }
 
 // GreaterThan matches numbers and dates greater than the value.
-func (f Field) GreaterThan(value any) Filter { return f.Between(Range{GreaterThan: value}) }
+func (f Field) GreaterThan(value any) Filter { return f.Between(Range{GreaterThan: bound{value}}) }
 
 // AtLeast matches numbers and dates greater than the value or equal to it.
-func (f Field) AtLeast(value any) Filter { return f.Between(Range{AtLeast: value}) }
+func (f Field) AtLeast(value any) Filter { return f.Between(Range{AtLeast: bound{value}}) }
 
 // LessThan matches numbers and dates less than the value.
-func (f Field) LessThan(value any) Filter { return f.Between(Range{LessThan: value}) }
+func (f Field) LessThan(value any) Filter { return f.Between(Range{LessThan: bound{value}}) }
 
 // AtMost matches numbers and dates less than the value or equal to it.
-func (f Field) AtMost(value any) Filter { return f.Between(Range{AtMost: value}) }
+func (f Field) AtMost(value any) Filter { return f.Between(Range{AtMost: bound{value}}) }
 
 // Between matches numbers and dates within all given bounds.
 func (f Field) Between(bounds Range) Filter { return f.check("range", bounds) }

@@ -99,6 +99,15 @@ func TestInvalidUTF8(t *testing.T) {
 	}
 }
 
+func TestComparisonWithNil(t *testing.T) {
+	collection := words(t, open(t), 1)
+	for _, value := range []any{nil, (*int)(nil)} {
+		if _, err := collection.Count(ctx, grape.Field("n").LessThan(value)); !errors.Is(err, grape.ErrInvalid) {
+			t.Errorf("got %v", err)
+		}
+	}
+}
+
 func TestErrors(t *testing.T) {
 	_, err := open(t).Collection("words").Count(ctx, nil)
 	var failure *grape.Error
