@@ -88,7 +88,8 @@ func (e Embedder) vectors(texts *C.grape_texts) (found [][]float32, err error) {
 	}
 	found, err = e(request)
 	if err != nil {
-		return nil, err
+		// The methods of the error can panic too, so they are called here.
+		return nil, &Error{Status: statusOf(err, ErrIO), Message: err.Error()}
 	}
 	if len(found) != len(request.Texts) {
 		return nil, fmt.Errorf("expected %d vectors, one for each text, got %d", len(request.Texts), len(found))

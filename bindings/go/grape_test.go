@@ -108,6 +108,15 @@ func TestComparisonWithNil(t *testing.T) {
 	}
 }
 
+func TestNilPointerAsErrorOfAnEmbedder(t *testing.T) {
+	db := open(t)
+	check(t, db.RegisterEmbedder("small", func(grape.Texts) ([][]float32, error) { return nil, (*os.PathError)(nil) }))
+	_, err := words(t, db, 0).Search(t.Context(), grape.QueryPoints{Query: grape.Text{Text: "elm", Model: "small"}})
+	if !errors.Is(err, grape.ErrIO) {
+		t.Errorf("got %v", err)
+	}
+}
+
 func TestErrors(t *testing.T) {
 	_, err := open(t).Collection("words").Count(ctx, nil)
 	var failure *grape.Error
