@@ -92,6 +92,9 @@ final class Native {
         if (text.indexOf('\0') >= 0) {
             throw GrapeException.invalid("a text contains a zero byte");
         }
+        if (!StandardCharsets.UTF_8.newEncoder().canEncode(text)) {
+            throw GrapeException.invalid("a text contains an unpaired surrogate");
+        }
         return bytes(text);
     }
 

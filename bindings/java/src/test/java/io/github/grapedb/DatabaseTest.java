@@ -307,6 +307,13 @@ class DatabaseTest {
     }
 
     @Test
+    void unpairedSurrogatesAreRefused() {
+        try (Database db = Database.inMemory()) {
+            assertFails(Status.INVALID, () -> db.rest("PUT", "/collections/a", "", "{\"metadata\":{\"a\":\"\ud800\"}}"));
+        }
+    }
+
+    @Test
     void payloadsKeepTheirValues() {
         try (Database db = Database.inMemory()) {
             Collection words = db.createCollection("words", 1);
