@@ -11,6 +11,7 @@ final class Json {
 
     private final StringBuilder out = new StringBuilder(256);
     private final Blobs blobs = new Blobs();
+    private int depth;
 
     /** Returns the value of a JSON text: a map, a list, a string, a number, a boolean or null. */
     static Object parse(String text) {
@@ -45,6 +46,9 @@ final class Json {
     }
 
     private void write(Object value) {
+        if (++depth > JsonReader.DEPTH_MAX) {
+            throw GrapeException.invalid("cannot be converted to JSON: too many nested values");
+        }
         if (value == null || value instanceof Boolean || value instanceof Long || value instanceof Integer) {
             out.append(value);
         } else if (value instanceof String text) {
@@ -68,6 +72,7 @@ final class Json {
         } else {
             other(value);
         }
+        depth--;
     }
 
     /** Writes values of payloads. */
@@ -89,6 +94,8 @@ final class Json {
             out.append(comma.equals("[") ? "[]" : "]");
         } else if (value.getClass().isArray()) {
             array(value);
+        } else if (value.toString().startsWith(value.getClass().getName() + "@")) { // Object.toString()
+            throw GrapeException.invalid("cannot be converted to JSON: " + value.getClass().getName());
         } else {
             string(value.toString()); // dates, UUIDs, paths, enums
         }

@@ -9,7 +9,7 @@ import java.util.Map;
 /** Reads a JSON text. Integers become Long, or BigInteger if they are too large; other numbers Double. */
 final class JsonReader {
     /** Prevents a stack overflow. The library allows less. */
-    private static final int DEPTH_MAX = 500;
+    static final int DEPTH_MAX = 500;
 
     private final String text;
     private int position;

@@ -314,6 +314,18 @@ class DatabaseTest {
     }
 
     @Test
+    void valuesWithoutJsonFormAreRefused() {
+        List<Object> cycle = new ArrayList<>();
+        cycle.add(cycle);
+        try (Database db = Database.inMemory()) {
+            Collection words = db.createCollection("words", 1);
+            for (Object value : List.of(new Object(), cycle)) {
+                assertFails(Status.INVALID, () -> words.upsert(o -> o.points(p -> p.id(1).payload(Map.of("a", value)))));
+            }
+        }
+    }
+
+    @Test
     void payloadsKeepTheirValues() {
         try (Database db = Database.inMemory()) {
             Collection words = db.createCollection("words", 1);
