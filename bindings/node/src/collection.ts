@@ -1,6 +1,7 @@
 /** Collections: the methods that read and write points. */
 import type { Connection } from './connection.js';
 import { GrapeError } from './errors.js';
+import { checkConditions } from './json.js';
 import type * as requests from './requests.js';
 import { readGroups, readPoints, readWritten } from './results.js';
 import type { FacetValue, Group, Hit, OrderedPoint, Pair, Point, Written } from './results.js';
@@ -31,6 +32,7 @@ function selection(points: Selection, blobs: Blobs): object {
   if (Array.isArray(points) || points instanceof BigUint64Array) {
     return { points: idsJson(points as PointIds, blobs) };
   }
+  checkConditions(points);
   return { filter: points };
 }
 

@@ -4,6 +4,8 @@
  */
 import { randomUUID } from 'node:crypto';
 
+import { GrapeError } from './errors.js';
+
 /** Marks integers that are passed through JSON as strings. */
 const MARK = `bigint ${randomUUID()} `;
 const MARKED = new RegExp(`"${MARK}(-?\\d+)"`, 'g');
@@ -20,13 +22,50 @@ export function parse(text: string): unknown {
     typeof value === 'string' && value.startsWith(MARK) ? BigInt(value.slice(MARK.length)) : value);
 }
 
+/** Prevents a stack overflow if a value contains itself. The library allows less. */
+const DEPTH_MAX = 500;
+
+function refuse(name: string, what: unknown): never {
+  throw new GrapeError('GRAPE_E_INVALID', `${name}: ${String(what)} cannot be converted to JSON`);
+}
+
+/** Refuses values that JSON.stringify() would replace by null or {}. `name` is their member. */
+function check(value: any, name: string, depth: number): void {
+  if (typeof value === 'number' && !Number.isFinite(value)) refuse(name, value);
+  if (typeof value !== 'object' || value === null) return;
+  if (depth > DEPTH_MAX) refuse(name, 'a value with so many levels');
+  if (typeof value.toJSON === 'function') {
+    if (value instanceof Date && Number.isNaN(value.getTime())) refuse(name, value);
+    const json: unknown = value.toJSON(name);
+    if (json !== value) return check(json, name, depth + 1);
+  }
+  if (Array.isArray(value)) {
+    for (const each of value) check(each, name, depth + 1);
+  } else if (value[Symbol.iterator] || value[Symbol.asyncIterator] || typeof value.then === 'function') {
+    refuse(name, value[Symbol.toStringTag] ?? 'the object');
+  } else {
+    for (const key of Object.keys(value)) check(value[key], key, depth + 1);
+  }
+}
+
+/** Refuses parts of a filter such as `{ lt: undefined }`, which would not restrict the points. */
+export function checkConditions(filter: unknown): void {
+  JSON.stringify(filter, (_, part: unknown) => {
+    if (typeof part !== 'object' || part === null) return null;
+    const [name] = Object.keys(part);
+    if (name === undefined || Object.values(part).some((each) => each != null)) return part;
+    throw new GrapeError('GRAPE_E_INVALID', `filter: ${name} has no value`);
+  });
+}
+
 export function stringify(value: unknown): string {
+  check(value, 'request', 0);
   try {
     return JSON.stringify(value);
   } catch (error) {
     if (!(error instanceof TypeError)) throw error;
   }
-  // It contains a bigint, or itself.
+  // It contains a bigint.
   const text = JSON.stringify(value, (_, each: unknown) =>
     typeof each === 'bigint' ? MARK + each.toString() : each);
   return text.replace(MARKED, '$1');

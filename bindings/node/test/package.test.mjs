@@ -204,6 +204,20 @@ test('embedders are asynchronous, and their errors reject the call', async () =>
   await db.close();
 });
 
+test('values that JSON would lose are refused', async () => {
+  const { db, words } = await openWords();
+  for (const points of [new Set([1]), Promise.resolve([1]), new Uint32Array(0), field('n').lt(NaN),
+                        field('n').lt(new Date(NaN)), field('n').lt(undefined), { id: undefined }]) {
+    await assert.rejects(words.delete(points), hasCode('GRAPE_E_INVALID'));
+  }
+  await assert.rejects(words.delete(1, { if_version: NaN }), /if_version: NaN cannot be converted/);
+  await assert.rejects(words.setPayload(1, { n: [new Map([[1, 2]])] }), /n: Map cannot be converted/);
+  await assert.rejects(words.upsert([{ id: 1, vector: Promise.resolve([1, 1]) }]), /vector: Promise/);
+  assert.equal(await words.count(), 2);
+  assert.equal((await words.delete({ must: field('n').lt(2), should: undefined })).points, 1);
+  await db.close();
+});
+
 test('transaction() commits, or rolls back after an error', async () => {
   const { db, words } = await openWords();
   const result = await db.transaction(async (transaction) => {
