@@ -55,7 +55,7 @@ grape_status give_vectors(napi_env env, napi_value answer, size_t count, grape_v
     }
     float* const out = grape_vectors_allocate(vectors, static_cast<uint32_t>(length / count));
     if (out == nullptr) return GRAPE_E_NOMEM;
-    std::copy_n(static_cast<const float*>(data), length, out);
+    std::copy_n(static_cast<const float*>(data), length / count * count, out);
     return GRAPE_OK;
 }
 

@@ -57,7 +57,8 @@ function embed(question: number, connection: number, model: string, texts: strin
   const vectors = embedder?.(texts, isQuery, parse(options) as object)
     ?? Promise.reject(new Error('the embedder was removed'));
   vectors.then((found) => native.answer(question, found),
-               (error: unknown) => native.answer(question, String(error)));
+               (error: unknown) => native.answer(question, String(error)))
+    .catch(() => native.answer(question, 'the embedder failed'));  // String() can throw.
 }
 
 function progress(question: number, number: number, copied: number, total: number): void {

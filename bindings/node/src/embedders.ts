@@ -17,7 +17,7 @@ export type Embedder = (texts: string[], context: EmbedContext) =>
 /** Returns a function that puts the vectors of an embedder into one array. */
 export function flattened(embedder: Embedder): Embed {
   return async (texts, isQuery, options) => {
-    const vectors = await embedder(texts, { isQuery, options });
+    const vectors = await embedder([...texts], { isQuery, options });
     const dim = vectors[0]?.length ?? 0;
     if (vectors.length !== texts.length) {
       throw new Error(`the embedder returned ${vectors.length} vectors for ${texts.length} texts`);
@@ -25,7 +25,7 @@ export function flattened(embedder: Embedder): Embed {
     if (!vectors.every((vector) => vector.length === dim)) {
       throw new Error('the embedder returned vectors of different lengths');
     }
-    const all = new Float32Array(dim * vectors.length);
+    const all = new Float32Array(dim * texts.length);
     vectors.forEach((vector, row) => all.set(vector, row * dim));
     return all;
   };

@@ -218,6 +218,16 @@ test('values that JSON would lose are refused', async () => {
   await db.close();
 });
 
+test('embedders can change their argument and throw any value', async () => {
+  const { db, words } = await openWords();
+  const points = ['a', 'b'].map((text, id) => ({ id, vector: { text, model: 'odd' } }));
+  db.registerEmbedder('odd', (texts) => { texts.pop(); return [[1, 2, 3, 4, 5]]; });
+  await assert.rejects(words.upsert(points), /1 vectors for 2 texts/);
+  db.registerEmbedder('odd', () => { throw Object.create(null); });
+  await assert.rejects(words.upsert(points), /the embedder failed/);
+  await db.close();
+});
+
 test('transaction() commits, or rolls back after an error', async () => {
   const { db, words } = await openWords();
   const result = await db.transaction(async (transaction) => {
