@@ -45,8 +45,14 @@ export class Blobs {
       const rows = new Float32Array(parts.length * dim);
       parts.forEach((part, row) => rows.set(part, row * dim));
       return rows;
-    });
+    }).map(withFixedSize);
   }
+}
+
+/** Copies an array whose memory could shrink while the library reads it. */
+function withFixedSize(array: BlobArray): BlobArray {
+  const { resizable } = array.buffer as { resizable?: boolean };
+  return resizable ? Uint8Array.prototype.slice.call(array) : array;  // slice() of a Buffer does not copy
 }
 
 /** Whether the value is a vector. Others are sent as they are, and the library says what is wrong. */

@@ -228,6 +228,16 @@ test('embedders can change their argument and throw any value', async () => {
   await db.close();
 });
 
+test('an array can shrink during a call', async () => {
+  const { db, words } = await openWords();
+  const buffer = new ArrayBuffer(8, { maxByteLength: 8 });
+  db.registerEmbedder('shrink', () => { buffer.resize(0); return [[1, 1]]; });
+  await words.upsert([{ id: 1, vector: new Float32Array(buffer).fill(7) },
+                      { id: 2, vector: { text: 'a', model: 'shrink' } }]);
+  assert.deepEqual((await words.get(1, { with_vector: true })).vector, new Float32Array([7, 7]));
+  await db.close();
+});
+
 test('transaction() commits, or rolls back after an error', async () => {
   const { db, words } = await openWords();
   const result = await db.transaction(async (transaction) => {
