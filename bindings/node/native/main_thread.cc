@@ -86,6 +86,12 @@ void MainThread::answer(napi_env env, uint32_t number, napi_value value) {
     answered_.notify_all();
 }
 
+void MainThread::stop() {
+    const std::lock_guard lock(mutex_);
+    has_ended_ = true;
+    answered_.notify_all();
+}
+
 void MainThread::give_up(uint32_t number) {
     const std::lock_guard lock(mutex_);
     const auto found = waiting_.find(number);

@@ -73,6 +73,9 @@ class MainThread {
     grape_status ask(std::unique_ptr<Question> question, Answer answer);
     void answer(napi_env env, uint32_t number, napi_value value);
 
+    // Cancels all current and later questions, because the environment is ending.
+    void stop();
+
     // While requests are running, the environment must not end.
     void begin_request(napi_env env);
     void end_request(napi_env env);

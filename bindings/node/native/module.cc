@@ -25,6 +25,11 @@ napi_value answer(napi_env env, napi_callback_info info) {
     return nullptr;
 }
 
+napi_value stop(napi_env env, napi_callback_info) {
+    MainThread::of(env).stop();
+    return nullptr;
+}
+
 // Throws a JavaScript exception if C++ has no memory.
 template <napi_callback function>
 napi_value guarded(napi_env env, napi_callback_info info) {
@@ -51,6 +56,7 @@ napi_value init(napi_env env, napi_value exports) {
     new MainThread(env);  // belongs to the environment
     add<setup>(env, exports, "setup");
     add<answer>(env, exports, "answer");
+    add<stop>(env, exports, "stop");
     add<open>(env, exports, "open");
     add<close>(env, exports, "close");
     add<submit>(env, exports, "submit");

@@ -238,6 +238,15 @@ test('an array can shrink during a call', async () => {
   await db.close();
 });
 
+test('a process can exit during a backup', async () => {
+  const program = `require('grapedb').open(':memory:').then(async (db) => {
+    await (await db.createCollection('words', {})).upsert({ ids: [1] });
+    await db.backup(process.argv[1], { progress: () => process.exit(7) });
+  })`;
+  const options = { cwd: here, timeout: 60000 };
+  assert.equal(spawnSync(process.execPath, ['-e', program, join(folder, 'exited')], options).status, 7);
+});
+
 test('transaction() commits, or rolls back after an error', async () => {
   const { db, words } = await openWords();
   const result = await db.transaction(async (transaction) => {
