@@ -8,7 +8,7 @@ import type { FacetValue, Group, Hit, OrderedPoint, Pair, Point, Written } from 
 import type {
   CallOptions, Columns, FieldSchema, FilterLike, Payload, PointId, PointIds, Query, WriteOptions,
 } from './values.js';
-import { Blobs, columnsJson, idsJson, pointVectorsJson, queryJson, searchJson } from './vectors.js';
+import { Blobs, columnsJson, idJson, idsJson, pointVectorsJson, queryJson, searchJson } from './vectors.js';
 
 /** The points that a method changes: an id, several ids, or all points that match a filter. */
 export type Selection = PointId | PointIds | FilterLike;
@@ -28,7 +28,7 @@ function isId(value: unknown): value is PointId {
 
 /** Returns the members that select the points of an operation. */
 function selection(points: Selection, blobs: Blobs): object {
-  if (isId(points)) return { points: [points] };
+  if (isId(points)) return { points: [idJson(points)] };
   if (Array.isArray(points) || points instanceof BigUint64Array) {
     return { points: idsJson(points as PointIds, blobs) };
   }
@@ -103,7 +103,8 @@ export class Collection<P extends object = Payload> {
     const blobs = new Blobs();
     const body = 'ids' in points
       ? { batch: columnsJson(points, blobs) }
-      : { points: points.map((each) => ({ ...each, vector: pointVectorsJson(each.vector, blobs) })) };
+      : { points: points.map((each) =>
+        ({ ...each, id: idJson(each.id), vector: pointVectorsJson(each.vector, blobs) })) };
     return readWritten(await this.#write('upsert_points', body, options, blobs));
   }
 
@@ -112,7 +113,7 @@ export class Collection<P extends object = Payload> {
                       options: Options<requests.UpdateVectors> = {}): Promise<Written> {
     const blobs = new Blobs();
     const body = {
-      points: points.map(({ id, vector }) => ({ id, vector: pointVectorsJson(vector, blobs) })),
+      points: points.map(({ id, vector }) => ({ id: idJson(id), vector: pointVectorsJson(vector, blobs) })),
     };
     return readWritten(await this.#write('update_vectors', body, options, blobs));
   }

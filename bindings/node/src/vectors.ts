@@ -120,9 +120,15 @@ export function pointVectorsJson(value: unknown, blobs: Blobs): unknown {
   return mapValues(value, (each) => vectorJson(each, blobs));
 }
 
+/** Refuses numbers that may have been rounded. */
+export function idJson(id: unknown): unknown {
+  if (typeof id !== 'number' || id <= Number.MAX_SAFE_INTEGER) return id;
+  throw new GrapeError('GRAPE_E_INVALID', `id: ${id} is not a safe integer; use a bigint`);
+}
+
 export function idsJson(ids: PointIds, blobs: Blobs): unknown {
   if (ids instanceof BigUint64Array && ids.length > 0) return blobs.addColumn(ids, 1);
-  return Array.from(ids);
+  return typeof ids === 'object' ? Array.from<unknown, unknown>(ids, idJson) : ids;
 }
 
 function isHalfArray(column: ArrayBufferView): column is HalfArray {

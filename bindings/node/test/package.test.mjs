@@ -247,6 +247,15 @@ test('a process can exit during a backup', async () => {
   assert.equal(spawnSync(process.execPath, ['-e', program, join(folder, 'exited')], options).status, 7);
 });
 
+test('ids that would be changed are refused', async () => {
+  const { db, words } = await openWords();
+  await assert.rejects(words.upsert([{ id: 2 ** 60, vector: [1, 1] }]), /use a bigint/);
+  await assert.rejects(words.upsert({ ids: [2 ** 60] }), /use a bigint/);
+  await assert.rejects(words.delete(2 ** 60), /use a bigint/);
+  await assert.rejects(words.upsert({ ids: 'ab' }), hasCode('GRAPE_E_INVALID'));
+  await db.close();
+});
+
 test('transaction() commits, or rolls back after an error', async () => {
   const { db, words } = await openWords();
   const result = await db.transaction(async (transaction) => {
