@@ -33,6 +33,13 @@ def test_strings_are_not_lists():
             (lambda: c.get(1, vectors="a"), "vectors: expected a list")])
 
 
+def test_comparisons_need_a_value():
+    with words() as c:
+        fail_without_changes(c, grapedb.InvalidError, [
+            (lambda: c.delete(Field("rank") < None), "rank: expected a number or a date, got None"),
+            (lambda: c.delete(Field("rank") >= np.datetime64("NaT", "s")), "NaT")])
+
+
 def test_filters_keep_their_lists():
     ranks, some = [1], [1]
     with words() as c:

@@ -155,16 +155,21 @@ class Field:
         return ~(self == value)
 
     def __lt__(self, value: Ordered) -> Filter:
-        return self.range(lt=value)
+        return self._compare("lt", value)
 
     def __le__(self, value: Ordered) -> Filter:
-        return self.range(lte=value)
+        return self._compare("lte", value)
 
     def __gt__(self, value: Ordered) -> Filter:
-        return self.range(gt=value)
+        return self._compare("gt", value)
 
     def __ge__(self, value: Ordered) -> Filter:
-        return self.range(gte=value)
+        return self._compare("gte", value)
+
+    def _compare(self, name: str, value: Ordered | None) -> Filter:
+        if value is None or value != value:  # NaT would become null, which means no bound.
+            raise InvalidError(f"{self.path}: expected a number or a date, got {value!r}")
+        return self._check("range", {name: value})
 
     def range(self, *, gt: Ordered | None = None, gte: Ordered | None = None,
               lt: Ordered | None = None, lte: Ordered | None = None) -> Filter:
