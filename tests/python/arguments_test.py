@@ -40,6 +40,14 @@ def test_comparisons_need_a_value():
             (lambda: c.delete(Field("rank") >= np.datetime64("NaT", "s")), "NaT")])
 
 
+def test_times_in_nanoseconds_are_dates():
+    times = np.array(["2020-01-02", "NaT"], "datetime64[ns]")
+    with words() as c:
+        c.set_payload(1, {"times": times})
+        assert c.get(1).payload["times"] == ["2020-01-02T00:00:00.000000000", None]
+        assert c.count(Field("times") >= times[0]) == 1
+
+
 def test_filters_keep_their_lists():
     ranks, some = [1], [1]
     with words() as c:

@@ -69,6 +69,8 @@ def _plain(value: object) -> object:
     if isinstance(value, Filter):
         return value.to_dict()
     if isinstance(value, (np.ndarray, np.generic)):
+        if value.dtype == "datetime64[ns]":  # tolist() would return integers
+            return np.where(np.isnat(value), np.array(None), value.astype(str)).tolist()
         return value.tolist()
     if isinstance(value, datetime.date):
         return value.isoformat()
