@@ -92,6 +92,22 @@ print(words.count())
     assert run(program).startswith("20000")
 
 
+def test_the_interpreter_ends_while_threads_open_databases():
+    program = """
+import grapedb, logging, threading, time
+logged = threading.Event()
+def wait(record):
+    logged.set()
+    while True:
+        time.sleep(0.0001)
+logging.getLogger("grapedb").setLevel(logging.DEBUG)
+logging.getLogger("grapedb").addFilter(wait)
+threading.Thread(target=grapedb.open, args=["a.grape"], daemon=True).start()
+logged.wait()
+"""
+    assert run(program) == ""
+
+
 def test_memory_does_not_grow():
     with words() as collection:
         vectors = np.ones((100, 2), np.float32)

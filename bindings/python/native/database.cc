@@ -25,9 +25,10 @@ void log(void* ctx, int32_t level, const char* message) {
     const Callback callback;
     const Ref text(
         PyUnicode_DecodeUTF8(message, static_cast<Py_ssize_t>(std::strlen(message)), "replace"));
-    const Ref done(text
-                       ? PyObject_CallFunction(static_cast<PyObject*>(ctx), "iO", level, text.get())
-                       : nullptr);
+    const auto call = [&] {
+        return PyObject_CallFunction(static_cast<PyObject*>(ctx), "iO", level, text.get());
+    };
+    const Ref done(text ? without_unwinding(call) : nullptr);
     if (!done) PyErr_WriteUnraisable(static_cast<PyObject*>(ctx));
 }
 

@@ -6,6 +6,7 @@
 #define Py_LIMITED_API 0x030b0000
 #include <Python.h>
 #include <grape/grape.h>
+#include <unistd.h>
 
 #include <cstring>
 #include <utility>
@@ -34,10 +35,21 @@ class Ref {
     PyObject* object_ = nullptr;
 };
 
+// Runs `call`, which can wait for the GIL. At exit, Python before 3.14 ends daemon threads there
+// with pthread_exit(). Unwinding the library would abort the process, so the thread sleeps instead.
+template <typename Call>
+auto without_unwinding(const Call& call) {
+    try {
+        return call();
+    } catch (...) {
+        while (true) ::pause();
+    }
+}
+
 // Holds the GIL while the library calls a function of this module, on any thread.
 class Callback {
   public:
-    Callback() : state_(PyGILState_Ensure()) { depth_++; }
+    Callback() : state_(without_unwinding(PyGILState_Ensure)) { depth_++; }
     Callback(const Callback&) = delete;
     Callback& operator=(const Callback&) = delete;
     ~Callback() {
@@ -58,7 +70,7 @@ template <typename Call>
 auto without_gil(const Call& call) {
     PyThreadState* const state = PyEval_SaveThread();
     const auto result = call();
-    PyEval_RestoreThread(state);
+    without_unwinding([&] { PyEval_RestoreThread(state); });
     return result;
 }
 
