@@ -27,6 +27,7 @@ std::string export_header(const support::Json& info, uint64_t points) {
                         ",\"sparse_vectors\":", params["sparse_vectors"].raw(),
                         ",\"quantization_config\":", config["quantization_config"].raw(),
                         ",\"metadata\":", config["metadata"].raw(),
+                        ",\"ttl_field\":", config["ttl_field"].raw(),
                         ",\"indexes\":", indexes_json(info["payload_schema"]), "}");
 }
 
@@ -44,7 +45,7 @@ std::optional<ExportHeader> read_export_header(const input::ObjectReader& lines,
     ExportHeader header;
     header.collection.exported = true;
     for (const std::string_view name :
-         {"vectors", "sparse_vectors", "quantization_config", "metadata"}) {
+         {"vectors", "sparse_vectors", "quantization_config", "metadata", "ttl_field"}) {
         header.collection.members += support::cat(header.collection.members.empty() ? "" : ",",
                                                   support::quote(name), ":", object[name].raw());
     }

@@ -51,7 +51,7 @@ def make_rich(folder, collection):
         {"create_collection": {"collection_name": collection, "vectors": vectors,
                                "sparse_vectors": {"words": {"modifier": "idf"}},
                                "quantization_config": {"binary": {"encoding": "two_bits"}},
-                               "metadata": {"owner": "\u00fc", "n": [1.0, None]}}},
+                               "ttl_field": "expires", "metadata": {"owner": "\u00fc", "n": [1.0, None]}}},
         {"create_field_index": {"collection_name": collection, "field_name": "\"b c\".x[]",
                                 "field_schema": "integer"}},
         {"create_field_index": {"collection_name": collection, "field_name": "a", "field_schema": {
