@@ -21,7 +21,11 @@ ExportFile::ExportFile(const std::string& path) : path_(path) {
                                    support::cat(path_, ": the file exists; delete it first"));
         }
         part_path_ = path_ + ".part";
-        descriptor_ = ::open(part_path_.c_str(), O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0666);
+        descriptor_ = ::open(part_path_.c_str(), O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0666);
+        if (descriptor_ < 0 && errno == EEXIST) {
+            throw support::Failure(support::Exit::exists,
+                                   support::cat(part_path_, ": the file exists; delete it first"));
+        }
     }
     if (descriptor_ < 0) throw support::system_failure("cannot create", path_, errno);
     // The mode T writes plain text. Level 1 is four times as fast as the default, and the files are

@@ -146,6 +146,13 @@ def an_export_replaces_no_file(folder):
     assert settings(folder, "copy") == settings(folder, "c")
 
 
+def an_export_follows_no_link(folder):
+    make(folder)
+    os.symlink(write(folder, "kept", "x"), os.path.join(folder, "c.jsonl.part"))
+    grape(folder, "export", "db", "c", "c.jsonl", code=5, text="c.jsonl.part: the file exists")
+    assert os.path.getsize(os.path.join(folder, "kept")) == 1
+
+
 def a_name_must_not_promise_another_format(folder):
     make(folder)
     for name in ("c.csv", "c.CSV.gz", "c.npy", "c.json", "c.parquet", "c.jsonl.zst"):
