@@ -229,6 +229,14 @@ def payloads_that_do_not_fit_the_rows(folder):
     assert count(folder) == 0
 
 
+def damaged_gzip_data_is_not_imported(folder):
+    make(folder)
+    lines = b"".join(b'{"id": %d, "vector": [1, 2, 3]}\n' % i for i in range(9000))
+    file = write(folder, "p.jsonl.gz", gzip.compress(lines, 0).replace(b"[1, 2", b"[7, 2", 1))
+    grape(folder, "import", "db", "c", file, code=4, text="invalid gzip data")
+    assert count(folder) == 0
+
+
 def options_that_do_not_go_together(folder):
     make(folder)
     file = write_npy(folder, rows(5, 3))

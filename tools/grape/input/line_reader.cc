@@ -9,6 +9,8 @@ namespace grape::cli::input {
 
 bool LineReader::fill() {
     if (ended_) return false;
+    // The checksum of gzip data is at its end, so read the whole file before using any line.
+    if (line_number_ == 0 && buffer_.empty() && text_.is_gzip()) (void)count();
     buffer_.erase(0, begin_);
     begin_ = 0;
     const size_t there = buffer_.size();
