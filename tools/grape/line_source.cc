@@ -133,7 +133,8 @@ class LineSource final : public PointSource {
     }
 
     void count_point() {
-        if (next_id_) ++*next_id_;
+        if (!has_ids_left_) throw lines_->wrong("id: would exceed 18446744073709551615");
+        if (next_id_) has_ids_left_ = ++*next_id_ != 0;
     }
 
     void append_point(const base::JsonParts& object, std::string& out) {
@@ -208,6 +209,7 @@ class LineSource final : public PointSource {
 
     std::unique_ptr<input::ObjectReader> lines_;
     std::string id_field_, vector_field_, using_;
+    bool has_ids_left_ = true;
     uint64_t left_ = 0;
     uint64_t points_ = 0;  // read or skipped so far
     std::optional<ExportHeader> header_;

@@ -237,6 +237,14 @@ def damaged_gzip_data_is_not_imported(folder):
     assert count(folder) == 0
 
 
+def ids_do_not_overflow(folder):
+    make(folder)
+    words = ["import", "db", "c", write_lines(folder, [{"vector": [1, 2, 3]}] * 2), "--first-id"]
+    grape(folder, *words, 2**64 - 1, code=4, text="line 2: id: would exceed")
+    assert count(folder) == 0
+    grape(folder, *words, 2**64 - 2)
+
+
 def options_that_do_not_go_together(folder):
     make(folder)
     file = write_npy(folder, rows(5, 3))
