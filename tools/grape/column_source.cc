@@ -60,6 +60,11 @@ class ColumnSource final : public PointSource {
         std::string payloads;
         batch = PointBatch();
         if (lines_) count = read_lines(count, ids, payloads, batch.starts);
+        // The lines of a pipe could not be counted in advance.
+        std::string_view extra;
+        if (lines_ && row_ + count == vectors_->rows() && lines_->next(extra)) {
+            throw lines_->wrong("more payloads than rows in " + vectors_->path());
+        }
         batch.count = count;
         batch.blobs = {vectors_->read(row_, count)};
         if (next_id_) batch.blobs.push_back(number_rows(count));

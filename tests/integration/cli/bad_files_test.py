@@ -245,6 +245,12 @@ def ids_do_not_overflow(folder):
     grape(folder, *words, 2**64 - 2)
 
 
+def too_many_payloads_in_a_pipe(folder):
+    make(folder)
+    grape(folder, "import", "db", "c", write_npy(folder, rows(2, 3)), "--payloads", "-",
+          stdin=b"{}\n" * 3, code=4, text="line 3: more payloads than rows")
+
+
 def options_that_do_not_go_together(folder):
     make(folder)
     file = write_npy(folder, rows(5, 3))
