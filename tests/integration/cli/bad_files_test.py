@@ -251,6 +251,12 @@ def too_many_payloads_in_a_pipe(folder):
           stdin=b"{}\n" * 3, code=4, text="line 3: more payloads than rows")
 
 
+def too_many_cells(folder):
+    make(folder)
+    file = write(folder, "p.csv", "v\n" + "," * 200000)
+    grape(folder, "import", "db", "c", file, "--vector-field", "v", code=4, text="more than 100000 cells")
+
+
 def options_that_do_not_go_together(folder):
     make(folder)
     file = write_npy(folder, rows(5, 3))

@@ -13,6 +13,7 @@ namespace {
 using support::cat;
 
 constexpr size_t kRowBytesMax = 128u << 20;
+constexpr size_t kCellsMax = 100000;
 
 // Returns whether a number keeps its value in a payload. Integers of more than 64 bits become
 // reals.
@@ -111,6 +112,7 @@ bool CsvReader::read_cells() {
     row_line_ = line_;
     cell_count_ = 0;
     while (true) {
+        if (cell_count_ == kCellsMax) throw wrong("has more than 100000 cells");
         if (cell_count_ == cells_.size()) cells_.emplace_back();
         Cell& cell = cells_[cell_count_++];
         cell.text.clear();
