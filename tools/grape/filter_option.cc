@@ -18,8 +18,12 @@ std::string filter_text(const Arguments& arguments) {
     std::string text = arguments.text("filter");
     if (text == "-") text = input::read_standard_input();
     const base::Result<base::JsonParts> read = base::split_json(text);
-    if (!read.ok())
-        throw support::Failure(support::Exit::invalid, "--filter: " + read.status().message());
+    if (!read.ok()) {
+        const char* const advice =
+            text.find('{') == std::string::npos ? "; for an expression, use --where" : "";
+        throw support::Failure(support::Exit::invalid,
+                               support::cat("--filter: ", read.status().message(), advice));
+    }
     if (read->value.kind != base::JsonKind::object) {
         throw support::Failure(support::Exit::invalid,
                                "--filter: expected a JSON object, for example {\"must\": ...}");
@@ -64,6 +68,30 @@ std::string chosen_points(const Arguments& arguments) {
         throw arguments.wrong("--filter: matches all points; use --all if you mean that");
     }
     return member;
+}
+
+void refuse_misspelt_fields(const Arguments& arguments, Session& session) {
+    if (!arguments.has("where")) return;
+    const where::Filter filter = where::translate(arguments.text("where"));
+    const std::string collection = arguments.text("COLLECTION");
+    std::vector<std::string> known = field_names(collection, session);
+    // set-payload may select the points that do not have its new field yet.
+    const std::string payload = arguments.text("PAYLOAD");
+    if (const base::Result<base::JsonParts> added = base::split_json(payload); added.ok()) {
+        for (const base::JsonParts::Part& part : added->parts) known.push_back(part.name);
+    }
+    for (const std::string& field : filter.fields) {
+        const std::string key = first_key(field);
+        if (std::find(known.begin(), known.end(), key) != known.end()) continue;
+        const std::string advice = support::did_you_mean(key, known);
+        if (advice.empty() || !index_types(collection, field, session).empty()) continue;
+        const std::string count =
+            request_text("count_points", collection, "\"filter\":" + filter.json);
+        if (session.request(count)["count"].number() == 0) return;
+        throw support::Failure(support::Exit::invalid,
+                               support::cat("--where: no point has a value for '", key, "'", advice,
+                                            " To skip this check, use --filter"));
+    }
 }
 
 void hint_at_fields(const Arguments& arguments, Session& session, const support::Output& out) {

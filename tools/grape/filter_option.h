@@ -17,6 +17,10 @@ std::string filter_member(const Arguments& arguments);
 // `filter` of the request.
 std::string chosen_points(const Arguments& arguments);
 
+// Throws a Failure if --where matches points although it seems to have a typo, as in "knid !=
+// tree".
+void refuse_misspelt_fields(const Arguments& arguments, Session& session);
+
 // If --where or the argument FIELD names fields that do not seem to exist, says so and suggests
 // similar ones. For commands that have found nothing.
 void hint_at_fields(const Arguments& arguments, Session& session, const support::Output& out);

@@ -1,6 +1,8 @@
 // Points from JSON lines or CSV. Each object is either a point in the format of upsert_points or,
 // with --vector-field, any object with a vector in one of its fields. The first line of a file
 // written by `grape export` describes the collection.
+#include <algorithm>
+
 #include "tools/grape/export_header.h"
 #include "tools/grape/point_source.h"
 #include "tools/grape/support/json.h"
@@ -64,7 +66,11 @@ class LineSource final : public PointSource {
                 found.push_back({name, params_of(each)});
             }
         }
-        if (found.empty()) throw lines_->wrong(field + ": required for --create");
+        if (found.empty()) {
+            throw lines_->wrong(field +
+                                ": required for --create; name another field with --vector-field, "
+                                "or import a file of vectors with --payloads");
+        }
         for (auto& [name, params] : found) {
             params.distance = arguments.text_or("distance", params.distance);
         }
@@ -148,6 +154,15 @@ class LineSource final : public PointSource {
     // Appends a point in the format of upsert_points. Omits `version`, which replies contain but
     // requests do not allow.
     void append_spelled(const base::JsonParts& object, std::string& out) {
+        const auto has = [&](std::string_view name) {
+            return std::any_of(object.parts.begin(), object.parts.end(),
+                               [&](const auto& part) { return part.name == name; });
+        };
+        // Such a line comes from `grape scroll`, and would erase the vectors of an existing point.
+        if (!header_ && has("version") && !has("vector")) {
+            throw lines_->wrong(
+                "vector: is missing; print the points with --vectors, or use grape export");
+        }
         out += '{';
         bool has_id = next_id_.has_value();
         if (next_id_) out += "\"id\":" + std::to_string(*next_id_) + ",";

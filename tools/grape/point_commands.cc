@@ -110,10 +110,11 @@ const Command kGet = {
 const Command kScroll = {
     .name = "scroll",
     .summary = "list points in the order of their ids",
-    .text = {"Numbers come first, then UUIDs, then other texts. If more points follow, a "
-             "message says how to get the next page with --from.",
-             "Prints a table on a terminal, and otherwise JSON lines, one per point, which `grape "
-             "import` reads. `grape export` writes a complete collection."},
+    .text =
+        {"Numbers come first, then UUIDs, then other texts. If more points follow, a "
+         "message says how to get the next page with --from.",
+         "Prints a table on a terminal, and otherwise JSON lines, one per point. With --vectors, "
+         "`grape import` can read them. `grape export` writes a complete collection."},
     .arguments = {kDatabase, kCollection},
     .options = {{.name = "limit",
                  .help = "points per page; the default is 20",

@@ -29,6 +29,7 @@ support::Exit change_points(const Arguments& arguments, const char* operation,
                             support::Output& out) {
     const std::string chosen = chosen_points(arguments);
     Session session(arguments, Access::write);
+    refuse_misspelt_fields(arguments, session);
     const uint64_t points = session
                                 .request(request_text(operation, arguments.text("COLLECTION"),
                                                       support::cat(chosen, members)))["points"]

@@ -53,11 +53,21 @@ support::Exit run_create_index(const Arguments& arguments, support::Output& out)
     const std::string collection = arguments.text("COLLECTION");
     const std::string field = arguments.text("FIELD");
     Session session(arguments, Access::write);
-    const std::string type =
-        arguments.has("type") ? arguments.text("type") : fitting_type(collection, field, session);
-    session.request(request_text(
-        "create_field_index", collection,
-        cat("\"field_name\":", support::quote(field), ",\"field_schema\":", support::quote(type))));
+    const support::Json index =
+        session.request(request_text("get_collection", collection))["payload_schema"][field];
+    const bool exists = index.is(base::JsonKind::object) && !index["automatic"].boolean();
+    const std::string old_type = exists ? index["data_type"].text() : "";
+    // Values do not show whether they are meant as text or as UUIDs, so such an index stays.
+    std::string type =
+        arguments.text_or("type", old_type == "text" || old_type == "uuid" ? old_type : "");
+    if (type.empty()) type = fitting_type(collection, field, session);
+    // An existing index of this type keeps its options.
+    if (type != old_type) {
+        session.request(request_text("create_field_index", collection,
+                                     cat("\"field_name\":", support::quote(field),
+                                         ",\"field_schema\":", support::quote(type))));
+        if (exists) out.hint(cat("replaced the index of type ", old_type));
+    }
     session.close();
     out.line(out.json() ? cat("{\"indexed\":", support::quote(field), ",\"type\":\"", type, "\"}")
                         : cat("indexed '", field, "' as ", type));

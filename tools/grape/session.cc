@@ -29,8 +29,12 @@ Database open(const Arguments& arguments, Access access) {
     options.shared = true;
     options.durability = durability_of(arguments.text("durability"));
     Result<Database> opened = Database::open(arguments.text("DATABASE"), options);
-    if (!opened) throw failure_of(opened.error());
-    return std::move(opened).value();
+    if (opened) return std::move(opened).value();
+    Error error = opened.error();
+    if (error.status == GRAPE_E_NOT_FOUND && access == Access::write) {
+        error.message += "; `grape create` and `grape import --create` create a database";
+    }
+    throw failure_of(error);
 }
 
 }  // namespace

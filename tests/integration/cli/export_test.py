@@ -75,6 +75,22 @@ def a_filter_selects_the_points_of_an_export(folder):
     assert [point["id"] for point in found] == list(range(1, 900, 3))
 
 
+def points_that_were_printed_without_vectors_are_not_imported(folder):
+    fill(folder)
+    printed = write(folder, "printed.jsonl", grape(folder, "scroll", "db", "c").out)
+    grape(folder, "import", "db", "c", printed, code=4, text="--vectors")
+
+
+def an_existing_index_keeps_its_settings(folder):
+    grape(folder, "create", "db", "other", "-d", 1)
+    make_rich(folder, "c")
+    before = settings(folder, "c")
+    grape(folder, "create-index", "db", "c", "a")
+    grape(folder, "create-index", "db", "c", "a", "--type", "text")
+    assert settings(folder, "c") == before
+    grape(folder, "create-index", "db", "c", "a", "--type", "keyword", text="replaced the index")
+
+
 def import_restores_an_export(folder):
     print(f"seed {SEED}")
     random_ = random.Random(SEED)

@@ -207,6 +207,14 @@ def unknown_fields_are_pointed_out(folder):
           text="no field 'id'; `grape get` shows points by their ids")
 
 
+def a_misspelt_field_does_not_select_all_points_for_a_write(folder):
+    points = [{"id": n, "vector": [1], "payload": {"domain": "animal"}} for n in range(3)]
+    grape(folder, "import", "db", "c", write_lines(folder, points), "--create")
+    grape(folder, "delete", "db", "c", "--where", "domian != animal", code=4, text="did you mean")
+    seen = grape(folder, "set-payload", "db", "c", '{"domain2": 1}', "--where", "domain2 is empty")
+    assert seen.out == "changed 3 points\n"
+
+
 def plans_explain_expressions(folder):
     fill(folder)
     grape(folder, "create-index", "db", "c", "height", "--type", "integer")
