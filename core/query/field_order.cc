@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <map>
+#include <utility>
 
 namespace grape::query {
 
@@ -138,16 +139,22 @@ Status visit_in_order(const FieldRows& of, bool descending, std::optional<std::s
                       const OrderedVisit& visit) {
     GRAPE_ASSIGN(const std::vector<std::unique_ptr<Lane>> lanes, open_lanes(of, descending, from));
     std::vector<uint32_t> rows;
+    std::vector<std::pair<payload::PointId, uint32_t>> heap;
+    const auto is_later = [](const auto& a, const auto& b) { return b.first < a.first; };
     while (const std::optional<std::string> key = first_key(lanes, descending)) {
         GRAPE_TRY(of.rows.stop().check());
         rows.clear();
         for (const auto& lane : lanes) {
             while (!lane->done() && lane->key() == *key) GRAPE_TRY(lane->take(of, rows));
         }
-        std::sort(rows.begin(), rows.end(),
-                  [&of](uint32_t a, uint32_t b) { return of.rows.id(a) < of.rows.id(b); });
-        rows.erase(std::unique(rows.begin(), rows.end()), rows.end());
-        for (const uint32_t row : rows) {
+        // Many rows can have the same key, and callers often need only the first ones.
+        heap.clear();
+        for (const uint32_t row : rows) heap.emplace_back(of.rows.id(row), row);
+        std::make_heap(heap.begin(), heap.end(), is_later);
+        for (std::optional<uint32_t> last; !heap.empty(); heap.pop_back()) {
+            std::pop_heap(heap.begin(), heap.end(), is_later);
+            const uint32_t row = heap.back().second;
+            if (std::exchange(last, row) == row) continue;
             GRAPE_ASSIGN(const bool more, visit(row, *key));
             if (!more) return {};
         }
