@@ -132,6 +132,11 @@ Status plan_text(const Search& search, const request::TextRanking& query, const 
         return Status::make_unsupported(FieldPath(at, "params.idf").say("only for sparse vectors"));
     }
     const FieldPath here(at, "using");
+    if (search.using_vector.empty()) {
+        return Status::make_invalid(
+            here.say("a search by words needs a payload field; to search by meaning, add `model` "
+                     "to the query"));
+    }
     GRAPE_ASSIGN(payload::JsonPath field,
                  payload::JsonPath::parse(search.using_vector, here.text()));
     if (find_own_index(search.reader, field, {index::field::FieldKind::text}) == nullptr) {

@@ -212,8 +212,8 @@ Status Transaction::note_read(const request::RequestBody& body) {
         return {};
     }
     return Status::make_unsupported(
-        "transaction: only point reads and writes are allowed; send this request without a "
-        "transaction");
+        "transaction: only get, scroll, count, facet, searches without groups, and writes of "
+        "points are allowed; send this request without a transaction");
 }
 
 void Transaction::note_scroll(const request::ScrollPoints& request,
