@@ -1,7 +1,7 @@
 // Checks that a finished graph finds every point in it. Imports a data set, waits for the graph
 // with `optimize`, and runs `verify`, which also checks that every node is reachable. Then searches
-// for each row by its own vector, with default settings and with `exact`; an identical vector
-// counts as found.
+// for each row by its own vector, with default settings and with `exact`; a vector that scores
+// cannot distinguish from it counts as found.
 //
 // Prints one line of JSON per data set. The exit code is 1 if `exact` misses a row, if default
 // searches miss more than one row in a thousand, or if `verify` reports a problem.
@@ -11,7 +11,9 @@
 #include <algorithm>
 #include <atomic>
 #include <chrono>
+#include <cmath>
 #include <cstdio>
+#include <numeric>
 #include <thread>
 
 #include "bench/database.h"
@@ -68,6 +70,16 @@ class Check {
     }
 
   private:
+    // Scores are floats, so a cosine within a few units in the last place of 1 is a tie.
+    bool is_same(const float* a, const float* b) const {
+        const size_t dim = set_.base.dim;
+        if (distance_of(set_) != Distance::cosine) return std::equal(a, a + dim, b);
+        const auto dot = [dim](const float* x, const float* y) {
+            return std::inner_product(x, x + dim, y, 0.0, std::plus<>(), std::multiplies<double>());
+        };
+        return dot(a, b) / std::sqrt(dot(a, a) * dot(b, b)) > 1 - 4e-7;
+    }
+
     size_t found_first_of(size_t first, size_t count, bool exact) const {
         std::string request = grape::base::cat(R"({"query_batch_points": {"collection_name": ")",
                                                set_.name, R"(", "searches": [)");
@@ -86,7 +98,7 @@ class Check {
             const float* const wanted = set_.base.row(first++);
             if (points.empty()) continue;
             const auto id = static_cast<size_t>(points.front().find("id")->as_real());
-            found += std::equal(wanted, wanted + set_.base.dim, set_.base.row(id)) ? 1 : 0;
+            found += is_same(wanted, set_.base.row(id)) ? 1 : 0;
         }
         return found;
     }
