@@ -50,8 +50,13 @@ type GeoPoint struct {
 // And matches points that match all filters.
 func And(filters ...Filter) Filter { return Filter{"must": filters} }
 
-// Or matches points that match at least one of the filters.
-func Or(filters ...Filter) Filter { return Filter{"should": filters} }
+// Or matches points that match at least one of the filters. Without filters, it matches no points.
+func Or(filters ...Filter) Filter {
+	if len(filters) == 0 {
+		return Not(Filter{}) // An empty clause would match all points.
+	}
+	return Filter{"should": filters}
+}
 
 // Not matches points that match none of the filters.
 func Not(filters ...Filter) Filter { return Filter{"must_not": filters} }

@@ -117,6 +117,16 @@ func TestNilPointerAsErrorOfAnEmbedder(t *testing.T) {
 	}
 }
 
+func TestNoAlternatives(t *testing.T) {
+	collection := words(t, open(t), 3)
+	for _, filter := range []grape.Filter{grape.Or(), grape.Or([]grape.Filter{}...)} {
+		must[grape.Written](t)(collection.Delete(ctx, grape.DeletePoints{Filter: filter}))
+		if count := must[uint64](t)(collection.Count(ctx, grape.Not(filter))); count != 3 {
+			t.Errorf("%v: got %d points", filter, count)
+		}
+	}
+}
+
 func TestErrors(t *testing.T) {
 	_, err := open(t).Collection("words").Count(ctx, nil)
 	var failure *grape.Error

@@ -115,7 +115,9 @@ func makeFilter(value object) grape.Filter {
 		case "must":
 			parts = append(parts, grape.And(conditions(each)...))
 		case "should":
-			parts = append(parts, grape.Or(conditions(each)...))
+			if some := conditions(each); len(some) > 0 { // Unlike Or(), an empty clause matches all points.
+				parts = append(parts, grape.Or(some...))
+			}
 		case "must_not":
 			parts = append(parts, grape.Not(conditions(each)...))
 		case "min_should":
