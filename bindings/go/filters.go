@@ -63,6 +63,9 @@ func Not(filters ...Filter) Filter { return Filter{"must_not": filters} }
 
 // MinShould matches points that match at least `count` of the filters.
 func MinShould(count int, filters ...Filter) Filter {
+	if len(filters) == 0 && count > 0 {
+		return Or()
+	}
 	return Filter{"min_should": map[string]any{"conditions": filters, "min_count": count}}
 }
 

@@ -119,7 +119,7 @@ func TestNilPointerAsErrorOfAnEmbedder(t *testing.T) {
 
 func TestNoAlternatives(t *testing.T) {
 	collection := words(t, open(t), 3)
-	for _, filter := range []grape.Filter{grape.Or(), grape.Or([]grape.Filter{}...)} {
+	for _, filter := range []grape.Filter{grape.Or(), grape.Or([]grape.Filter{}...), grape.MinShould(1)} {
 		must[grape.Written](t)(collection.Delete(ctx, grape.DeletePoints{Filter: filter}))
 		if count := must[uint64](t)(collection.Count(ctx, grape.Not(filter))); count != 3 {
 			t.Errorf("%v: got %d points", filter, count)

@@ -170,3 +170,8 @@ def test_searching_with_a_text():
     with words() as c:
         error = fails(grapedb.NotFoundError, lambda: c.search("how do I?"), "there is no point how do I?")
         assert "with a model" in error.__notes__[0]
+
+
+def test_no_alternatives_match_no_points():
+    with words() as c:
+        assert c.delete(Filter.min_should([], 1)).points == 0

@@ -61,6 +61,8 @@ export class Filter {
 
   /** Matches points for which at least `minCount` of the conditions are true. */
   static minShould(conditions: readonly (Filter | ConditionJson)[], minCount: number): Filter {
+    // An empty clause would match all points.
+    if (conditions.length === 0 && minCount > 0) return new Filter({}).not();
     return new Filter({ min_should: { conditions, min_count: minCount } });
   }
 

@@ -11,7 +11,7 @@ import { fileURLToPath } from 'node:url';
 import { Worker } from 'node:worker_threads';
 
 import { QdrantClient } from '@qdrant/js-client-rest';
-import { field, GrapeError, open, qdrantUrl } from 'grapedb';
+import { field, Filter, GrapeError, open, qdrantUrl } from 'grapedb';
 
 const folder = mkdtempSync(join(tmpdir(), 'grape-'));
 after(() => rmSync(folder, { recursive: true }));
@@ -38,6 +38,12 @@ async function collectUntil(isDone) {
   }
   return false;
 }
+
+test('no alternatives match no points', async () => {
+  const { db, words } = await openWords();
+  assert.equal((await words.delete(Filter.minShould([], 1))).points, 0);
+  await db.close();
+});
 
 test('texts with a zero byte are refused', async () => {
   const db = await open(':memory:');

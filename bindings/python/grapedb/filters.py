@@ -103,8 +103,10 @@ class Filter:
     @staticmethod
     def min_should(conditions: Iterable[FilterLike], min_count: int) -> Filter:
         """Matches points for which at least `min_count` of the conditions are true."""
-        return Filter({"min_should": {"conditions": [_filter(each)._json for each in conditions],
-                                      "min_count": min_count}})
+        parts = [_filter(each)._json for each in conditions]
+        if not parts and min_count > 0:
+            return ~Filter({})  # An empty clause would match all points.
+        return Filter({"min_should": {"conditions": parts, "min_count": min_count}})
 
     @staticmethod
     def has_id(ids: Iterable[PointId]) -> Filter:

@@ -45,6 +45,9 @@ impl Filter {
     /// Matches points for which at least `min_count` of the filters are true.
     pub fn min_should(filters: impl IntoIterator<Item = Filter>, min_count: u64) -> Self {
         let conditions: Vec<Value> = filters.into_iter().map(|filter| filter.0).collect();
+        if conditions.is_empty() && min_count > 0 {
+            return !Self(json!({})); // An empty clause would match all points.
+        }
         Self(json!({"min_should": {"conditions": conditions, "min_count": min_count}}))
     }
 

@@ -358,3 +358,13 @@ fn messages_go_to_the_log_function() {
     assert_eq!(Arc::strong_count(&messages), 1, "the function was not freed");
     assert!(!messages.lock().unwrap().is_empty());
 }
+
+#[test]
+fn no_alternatives_match_no_points() -> grapedb::Result<()> {
+    let db = Database::open_in_memory()?;
+    let words = db.create_collection("words").vectors(2).run()?;
+    words.upsert([1], [[1.0, 0.0]]).run()?;
+    words.delete(grapedb::Filter::min_should([], 1)).run()?;
+    assert_eq!(words.count().run()?, 1);
+    Ok(())
+}

@@ -52,6 +52,9 @@ public final class Filter {
 
     /** Matches points for which at least {@code count} of the conditions are true. */
     public static Filter minShould(int count, Filter... conditions) {
+        if (conditions.length == 0 && count > 0) {
+            return of(Map.of()).not(); // An empty clause would match all points.
+        }
         List<?> list = Arrays.stream(conditions).map(each -> each.json).toList();
         return of(Map.of("min_should", Map.of("conditions", list, "min_count", count)));
     }

@@ -54,6 +54,16 @@ class DatabaseTest {
     }
 
     @Test
+    void noAlternativesMatchNoPoints() {
+        try (Database db = Database.inMemory()) {
+            Collection words = db.createCollection("words", 2);
+            words.upsert(new long[] {1}, new float[][] {{1, 0}}, null);
+            words.delete(o -> o.filter(Filter.minShould(1)));
+            assertEquals(1, words.count());
+        }
+    }
+
+    @Test
     void garbageCollectorClosesAbandonedDatabases(@TempDir Path folder) throws InterruptedException {
         String path = folder.resolve("db").toString();
         Collection words = Database.open(path, o -> o.shared(false)).createCollection("words", 2);
