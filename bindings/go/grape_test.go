@@ -41,6 +41,13 @@ func check(t testing.TB, err error) {
 	}
 }
 
+func checkInvalid(t testing.TB, err error, text string) {
+	t.Helper()
+	if !errors.Is(err, grape.ErrInvalid) || !strings.Contains(err.Error(), text) {
+		t.Errorf("got %v instead of %s", err, text)
+	}
+}
+
 func open(t testing.TB, options ...grape.Options) *grape.Database {
 	t.Helper()
 	db := must[*grape.Database](t)(grape.Open(":memory:", options...))
@@ -125,6 +132,14 @@ func TestNoAlternatives(t *testing.T) {
 			t.Errorf("%v: got %d points", filter, count)
 		}
 	}
+}
+
+func TestMissingID(t *testing.T) {
+	collection := words(t, open(t), 0)
+	_, err := collection.Upsert(ctx, grape.UpsertPoints{Points: []grape.PointInput{{Vector: grape.Vector{1, 0}}}})
+	checkInvalid(t, err, "id: missing")
+	_, err = collection.Count(ctx, grape.HasID(grape.PointID{}))
+	checkInvalid(t, err, "id: missing")
 }
 
 func TestErrors(t *testing.T) {

@@ -5,6 +5,7 @@ import "C"
 
 import (
 	"encoding/json"
+	"errors"
 	"fmt"
 	"strconv"
 	"unicode/utf8"
@@ -30,21 +31,24 @@ func (j *JSON) UnmarshalJSON(text []byte) error {
 // --- ids ---
 
 // PointID is the id of a point: a number, a UUID or a text of up to 255 bytes. Ids can be compared
-// with == and used as keys of maps.
+// with == and used as keys of maps. The zero value is not an id, and requests refuse it.
 type PointID struct {
 	number uint64
 	text   string
 	isText bool
+	isSet  bool
 }
 
+var errNoID = errors.New("id: missing; use grape.ID or grape.TextID")
+
 // ID returns the id with this number.
-func ID(number uint64) PointID { return PointID{number: number} }
+func ID(number uint64) PointID { return PointID{number: number, isSet: true} }
 
 // TextID returns the id with this text, which can be a UUID.
-func TextID(text string) PointID { return PointID{text: text, isText: true} }
+func TextID(text string) PointID { return PointID{text: text, isText: true, isSet: true} }
 
-// Number returns the number of the id, and false if it is a UUID or a text.
-func (id PointID) Number() (number uint64, ok bool) { return id.number, !id.isText }
+// Number returns the number of the id, and false if it is a UUID, a text or the zero value.
+func (id PointID) Number() (number uint64, ok bool) { return id.number, id.isSet && !id.isText }
 
 // String returns the id as text.
 func (id PointID) String() string {
@@ -56,6 +60,9 @@ func (id PointID) String() string {
 
 // MarshalJSON returns a number or a string.
 func (id PointID) MarshalJSON() ([]byte, error) {
+	if !id.isSet {
+		return nil, errNoID
+	}
 	if !utf8.ValidString(id.text) {
 		return nil, fmt.Errorf("%q is not valid UTF-8", id.text)
 	}
@@ -67,7 +74,7 @@ func (id PointID) MarshalJSON() ([]byte, error) {
 
 // UnmarshalJSON reads a number or a string.
 func (id *PointID) UnmarshalJSON(text []byte) error {
-	*id = PointID{isText: len(text) > 0 && text[0] == '"'}
+	*id = PointID{isText: len(text) > 0 && text[0] == '"', isSet: string(text) != "null"}
 	if id.isText {
 		return json.Unmarshal(text, &id.text)
 	}
@@ -75,7 +82,9 @@ func (id *PointID) UnmarshalJSON(text []byte) error {
 }
 
 func (id PointID) encode(m *message) {
-	if id.isText {
+	if !id.isSet {
+		m.fail("%v", errNoID)
+	} else if id.isText {
 		m.string(id.text)
 	} else {
 		m.json = strconv.AppendUint(m.json, id.number, 10)
