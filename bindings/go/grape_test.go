@@ -385,13 +385,15 @@ func TestTransactions(t *testing.T) {
 	if point := must[grape.Point](t)(collection.Get(ctx, grape.ID(1))); runs != 2 || point.Payload != `{"run":2}` {
 		t.Errorf("got %s after %d runs", point.Payload, runs)
 	}
+	runs = 0
 	err := db.Transaction(ctx, func(transaction *grape.Transaction) error {
+		runs++
 		wrong := uint64(99)
 		_, err := transaction.Collection("words").ClearPayload(ctx, grape.ClearPayload{Points: grape.IDs{1}, IfVersion: &wrong})
 		return err
 	})
-	if !errors.Is(err, grape.ErrConflict) {
-		t.Errorf("got %v", err)
+	if !errors.Is(err, grape.ErrConflict) || runs != 1 {
+		t.Errorf("got %v after %d runs", err, runs)
 	}
 	failure := errors.New("changed my mind")
 	err = db.Transaction(ctx, func(transaction *grape.Transaction) error {

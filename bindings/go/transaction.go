@@ -5,7 +5,7 @@ import (
 	"errors"
 )
 
-// attemptsMax limits how often a transaction is repeated: a wrong IfVersion conflicts each time.
+// attemptsMax limits how often a transaction is repeated.
 const attemptsMax = 100
 
 // Transaction combines several reads and writes. Reads see the state in which the transaction began,
@@ -20,27 +20,28 @@ type Transaction struct {
 // visible together, or none if `run` returns an error or panics.
 //
 // If another commit has changed data that the transaction used, it is repeated, up to 100 times. So `run`
-// can be called several times.
+// can be called several times. An [ErrConflict] from `run`, such as a wrong IfVersion, is returned at once.
 func (db *Database) Transaction(ctx context.Context, run func(*Transaction) error, options ...BeginTransaction) error {
 	for attempt := 1; ; attempt++ {
-		err := db.runOnce(ctx, run, options)
-		if !errors.Is(err, ErrConflict) && !errors.Is(err, ErrRetry) || attempt == attemptsMax {
+		isCommitConflict, err := db.runOnce(ctx, run, options)
+		if !isCommitConflict && !errors.Is(err, ErrRetry) || attempt == attemptsMax {
 			return err
 		}
 	}
 }
 
-func (db *Database) runOnce(ctx context.Context, run func(*Transaction) error, options []BeginTransaction) error {
+// runOnce returns true if the commit conflicts with another one.
+func (db *Database) runOnce(ctx context.Context, run func(*Transaction) error, options []BeginTransaction) (bool, error) {
 	transaction, err := db.Begin(ctx, options...)
 	if err != nil {
-		return err
+		return false, err
 	}
 	defer transaction.Rollback()
 	if err := run(transaction); err != nil {
-		return err
+		return false, err
 	}
 	_, err = transaction.Commit(ctx)
-	return err
+	return errors.Is(err, ErrConflict), err
 }
 
 // Begin begins a transaction. It ends with Commit or Rollback, or after a timeout. Usually
