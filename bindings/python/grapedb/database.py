@@ -293,6 +293,9 @@ class Transaction:
     ...     except (grapedb.ConflictError, grapedb.RetryError):
     ...         pass
 
+    A write with a wrong `if_version` also raises ConflictError. Handle it within the block, or this
+    loop never ends.
+
     Use a transaction from one thread at a time. docs/transactions.md describes the guarantees.
     """
 
