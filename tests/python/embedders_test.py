@@ -172,3 +172,13 @@ def test_errors_of_a_service():
     closed = embedders.Service(server.url, "small", retries=0)
     fails(grapedb.IoError, lambda: closed.embed(["a"]), server.url)
     fails(grapedb.InvalidError, lambda: embedders.Service("localhost", "small"), "url")
+
+
+def test_callbacks_cannot_close_the_database():
+    with open_notes() as (db, notes):
+        db.register_embedder("letters", lambda texts: db.close())
+        fails(grapedb.InvalidError, lambda: notes.search(text("a")), "close: not allowed")
+        fails(grapedb.InvalidError, lambda: db.backup("copy", progress=lambda *_: db.close()),
+              "close: not allowed")
+        assert notes.count() == 3
+    fails(grapedb.ClosedError, notes.count, "closed")

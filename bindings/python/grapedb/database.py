@@ -68,7 +68,9 @@ class Database:
 
     def close(self) -> None:
         """Closes the database. Reads that other threads are running end with ClosedError, and writes are
-        completed. Later calls raise ClosedError, except `close()`."""
+        completed. Later calls raise ClosedError, except `close()`.
+
+        Raises InvalidError in an embedder, a progress function or a log handler of any database."""
         self._connection.call(self._connection.native.close)
 
     def _send(self, operation: str, body: Mapping[str, Any] = {},

@@ -185,8 +185,15 @@ PyObject* create(PyTypeObject* type, PyObject* arguments, PyObject*) {
 
 PyObject* close(PyObject* self, PyObject*) {
     DatabaseObject* const database = as_database(self);
-    if (std::exchange(database->closed, true)) Py_RETURN_NONE;
-    grape_error error;
+    if (database->closed) Py_RETURN_NONE;
+    grape_error error = GRAPE_ERROR_INIT;
+    if (Callback::is_running()) {  // grape_close() would wait for the call that runs the callback.
+        error.status = GRAPE_E_INVALID;
+        std::snprintf(error.message, sizeof(error.message),
+                      "close: not allowed in an embedder, a progress function or a log handler");
+        return raise(error);
+    }
+    database->closed = true;
     if (without_gil([&] { return grape_close(database->db, &error); }) < 0) return raise(error);
     Py_RETURN_NONE;
 }
