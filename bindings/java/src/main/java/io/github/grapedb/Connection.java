@@ -10,16 +10,27 @@ final class Connection {
     private static final Cleaner CLEANER = Cleaner.create();
 
     private final long db;
-    private final Cleaner.Cleanable cleanable;
 
     Connection(long db) {
         this.db = db;
-        cleanable = CLEANER.register(this, () -> Native.close(db));
+        CLEANER.register(this, () -> close(db));
     }
 
     /** Closes the database, unless this was done before. */
     void close() {
-        cleanable.clean();
+        close(db);
+        Reference.reachabilityFence(this);
+    }
+
+    /** Always asks the library, because it may have refused an earlier call. */
+    private static void close(long db) {
+        try {
+            Native.close(db);
+        } catch (GrapeException error) {
+            if (error.status() != GrapeException.Status.CLOSED) {
+                throw error;
+            }
+        }
     }
 
     Object request(boolean hasPoints, Message message, long transaction) {

@@ -228,7 +228,8 @@ public final class Database implements AutoCloseable {
     }
 
     /** Closes the database after waiting for running calls of other threads. Later calls fail with
-     *  {@code CLOSED}, except {@code close()}. */
+     *  {@code CLOSED}, except {@code close()}. Calling it from an embedder or a progress function can
+     *  deadlock. */
     @Override
     public void close() {
         session.connection().close();

@@ -64,6 +64,20 @@ class DatabaseTest {
     }
 
     @Test
+    void closeWorksAfterItWasRefused() {
+        Database db = Database.inMemory();
+        Collection words = db.createCollection("words", 2);
+        db.registerEmbedder("model", texts -> {
+            assertFails(Status.INVALID, db::close);
+            return new float[][] {{1, 0}};
+        });
+        Map<String, ?> query = Map.of("text", "elm", "model", "model");
+        db.async().request(Map.of("query_points", Map.of("collection_name", "words", "query", query))).join();
+        db.close();
+        assertFails(Status.CLOSED, words::count);
+    }
+
+    @Test
     void garbageCollectorClosesAbandonedDatabases(@TempDir Path folder) throws InterruptedException {
         String path = folder.resolve("db").toString();
         Collection words = Database.open(path, o -> o.shared(false)).createCollection("words", 2);
