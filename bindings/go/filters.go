@@ -3,6 +3,8 @@ package grape
 import (
 	"encoding/json"
 	"errors"
+	"reflect"
+	"slices"
 )
 
 // Filter is a condition on points, in the JSON form that docs/filters.md describes. The methods of
@@ -11,7 +13,8 @@ import (
 //	tall := grape.Field("height").AtLeast(20)
 //	grape.And(tall, grape.Not(grape.Field("name").Equals("yew")))
 //
-// nil selects all points, except in writes, where the empty filter Filter{} does.
+// nil selects all points, except in writes, where the empty filter Filter{} does. And of only nil
+// filters and Or with a nil filter return nil, so writes refuse them too.
 type Filter map[string]any
 
 // Field is a payload field, for filters. Its path can lead into objects and arrays: "source.page",
@@ -48,25 +51,47 @@ type GeoPoint struct {
 // --- combining filters ---
 
 // And matches points that match all filters.
-func And(filters ...Filter) Filter { return Filter{"must": filters} }
+func And(filters ...Filter) Filter {
+	others := slices.DeleteFunc(slices.Clone(filters), isNil)
+	if len(others) == 0 && len(filters) > 0 {
+		return nil
+	}
+	return Filter{"must": others}
+}
 
 // Or matches points that match at least one of the filters. Without filters, it matches no points.
 func Or(filters ...Filter) Filter {
 	if len(filters) == 0 {
 		return Not(Filter{}) // An empty clause would match all points.
 	}
+	if slices.ContainsFunc(filters, isNil) {
+		return nil
+	}
 	return Filter{"should": filters}
 }
 
 // Not matches points that match none of the filters.
-func Not(filters ...Filter) Filter { return Filter{"must_not": filters} }
+func Not(filters ...Filter) Filter { return Filter{"must_not": conditions(filters)} }
 
 // MinShould matches points that match at least `count` of the filters.
 func MinShould(count int, filters ...Filter) Filter {
 	if len(filters) == 0 && count > 0 {
 		return Or()
 	}
-	return Filter{"min_should": map[string]any{"conditions": filters, "min_count": count}}
+	return Filter{"min_should": map[string]any{"conditions": conditions(filters), "min_count": count}}
+}
+
+func isNil(filter Filter) bool { return filter == nil }
+
+// conditions returns the filters with the empty filter instead of nil.
+func conditions(filters []Filter) []Filter {
+	all := append([]Filter{}, filters...)
+	for i := range all {
+		if all[i] == nil {
+			all[i] = Filter{}
+		}
+	}
+	return all
 }
 
 // --- conditions on points ---
@@ -116,12 +141,27 @@ func (f Field) AtMost(value any) Filter { return f.Between(Range{AtMost: bound{v
 // Between matches numbers and dates within all given bounds.
 func (f Field) Between(bounds Range) Filter { return f.check("range", bounds) }
 
-// In matches values in the list: strings or integers.
-func (f Field) In(values ...any) Filter { return f.match("any", append([]any{}, values...)) }
+// In matches values in the list: strings or integers, or slices of them.
+func (f Field) In(values ...any) Filter { return f.match("any", flattened(values)) }
 
 // NotIn matches values that are neither in the list nor null. Unlike Not(field.In(...)), it does not
 // match points without the field, but arrays with at least one other element.
-func (f Field) NotIn(values ...any) Filter { return f.match("except", append([]any{}, values...)) }
+func (f Field) NotIn(values ...any) Filter { return f.match("except", flattened(values)) }
+
+// flattened replaces slices by their elements, except []byte, whose JSON form is a single value.
+func flattened(values []any) []any {
+	all := []any{}
+	for _, value := range values {
+		if list := reflect.ValueOf(value); list.Kind() == reflect.Slice && list.Type().Elem().Kind() != reflect.Uint8 {
+			for i := range list.Len() {
+				all = append(all, list.Index(i).Interface())
+			}
+		} else {
+			all = append(all, value)
+		}
+	}
+	return all
+}
 
 // Text matches strings that contain the text. With an index of the type text, it matches strings that
 // contain all words of the text.

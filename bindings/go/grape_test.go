@@ -142,6 +142,28 @@ func TestMissingID(t *testing.T) {
 	checkInvalid(t, err, "id: missing")
 }
 
+func TestNilAndSlicesInFilters(t *testing.T) {
+	collection := words(t, open(t), 3)
+	must[grape.Written](t)(collection.SetPayload(ctx, grape.SetPayload{Points: grape.IDs{1}, Payload: grape.JSON(`{"name":"elm"}`)}))
+	name := grape.Field("name")
+	elm := name.In([]string{"oak", "elm"})
+	for want, filters := range map[uint64][]grape.Filter{
+		0: {grape.Not(nil), name.In([]int{}), name.NotIn([]string{"elm"})},
+		1: {elm, grape.And(nil, elm), grape.MinShould(2, nil, elm)},
+		3: {grape.And(nil), grape.Or(nil, elm)},
+	} {
+		for _, filter := range filters {
+			if count := must[uint64](t)(collection.Count(ctx, filter)); count != want {
+				t.Errorf("%v: got %d points", filter, count)
+			}
+		}
+	}
+	for _, filter := range []grape.Filter{grape.And(nil, nil), grape.Or(nil, elm)} {
+		_, err := collection.Delete(ctx, grape.DeletePoints{Filter: filter})
+		checkInvalid(t, err, "filter")
+	}
+}
+
 func TestErrors(t *testing.T) {
 	_, err := open(t).Collection("words").Count(ctx, nil)
 	var failure *grape.Error
