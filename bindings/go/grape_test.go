@@ -164,6 +164,16 @@ func TestNilAndSlicesInFilters(t *testing.T) {
 	}
 }
 
+func TestEmptyVectorAndBytesAsPayload(t *testing.T) {
+	collection := words(t, open(t), 1)
+	_, err := collection.Search(ctx, grape.QueryPoints{Query: grape.Vector{}})
+	checkInvalid(t, err, "vector: is empty")
+	_, err = collection.SetPayload(ctx, grape.SetPayload{Points: grape.IDs{1}, Payload: []byte("{}")})
+	checkInvalid(t, err, "grape.JSON")
+	_, err = collection.Upsert(ctx, grape.UpsertPoints{Batch: &grape.Columns{IDs: grape.IDs{1}, Payloads: []any{[]byte("{}")}}})
+	checkInvalid(t, err, "grape.JSON")
+}
+
 func TestErrors(t *testing.T) {
 	_, err := open(t).Collection("words").Count(ctx, nil)
 	var failure *grape.Error

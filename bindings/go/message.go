@@ -201,7 +201,15 @@ func (m *message) optionalNumber(name string, value *float64) {
 	}
 }
 
+// refuseBytes fails for a []byte, which json.Marshal would convert to a Base64 string.
+func (m *message) refuseBytes(name string, value any) {
+	if _, ok := value.([]byte); ok {
+		m.fail("%s: got []byte; use grape.JSON(bytes) for a JSON text", name)
+	}
+}
+
 func (m *message) value(name string, value any) {
+	m.refuseBytes(name, value)
 	if value != nil {
 		m.key(name)
 		m.any(value)
@@ -279,7 +287,7 @@ func (m *message) refer(blob, row, rows int) {
 // vector writes one vector, which is only copied if there are many of them.
 func (m *message) vector(values []float32) {
 	if len(values) == 0 {
-		m.json = append(m.json, "[]"...)
+		m.fail("vector: is empty; expected one number for each dimension")
 	} else if len(m.blobs) < blobsMax {
 		m.refer(m.addBlob(unsafe.Pointer(&values[0]), 1, len(values), C.GRAPE_F32), 0, 1)
 	} else {

@@ -199,6 +199,9 @@ func (c Columns) encode(m *message) {
 	m.part("ids", c.IDs)
 	m.part("vectors", c.Vectors)
 	if c.Payloads != nil {
+		for _, payload := range c.Payloads {
+			m.refuseBytes("payloads", payload)
+		}
 		m.value("payloads", c.Payloads)
 	}
 	if c.IfVersions != nil {
