@@ -182,3 +182,11 @@ def test_callbacks_cannot_close_the_database():
               "close: not allowed")
         assert notes.count() == 3
     fails(grapedb.ClosedError, notes.count, "closed")
+
+
+def test_model_of_a_new_collection():
+    with open_notes() as (db, _):
+        other = db.create_collection("other", dim=3, model="large")
+        fails(grapedb.InvalidError, lambda: other.upsert([1], [text("a")]), "large")
+        fails(grapedb.InvalidError,
+              lambda: db.create_collection("named", vectors={"a": {"dim": 3}}, model="large"), "needs dim")

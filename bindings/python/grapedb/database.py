@@ -81,7 +81,7 @@ class Database:
     # --- collections ---
 
     def create_collection(self, name: str, dim: int | None = None, distance: Distance = "cosine", *,
-                          vectors: Mapping[str, VectorParams] | None = None,
+                          model: str | None = None, vectors: Mapping[str, VectorParams] | None = None,
                           metadata: Mapping[str, Any] | None = None, ttl_field: str | None = None,
                           quantization_config: Mapping[str, Any] | None = None,
                           if_not_exists: bool = False, durability: Durability | None = None, idempotency_key: str | None = None
@@ -94,6 +94,7 @@ class Database:
         Args:
             distance: How vectors are compared. With "cosine" and "dot", a higher score is nearer,
                 with "euclid" (or "l2") and "manhattan" a lower one.
+            model: The model that computes the vectors. Texts for other models are refused.
             vectors: Instead of `dim`, for points with several vectors or with other settings:
                 `{"image": {"dim": 512, "datatype": "float16"}, "text": {"dim": 384}}`. With
                 `{"sparse": True}` instead of `dim`, vectors are sparse; with `"multi": True`, each
@@ -107,6 +108,9 @@ class Database:
         """
         if dim is not None and vectors is None:
             config = {"vectors": requests.vector_params({"dim": dim, "distance": distance})}
+            config["vectors"]["model"] = model
+        elif model is not None:
+            raise InvalidError('model: needs dim; with vectors, set "model" for each of them')
         elif isinstance(vectors, Mapping) and dim is None:
             config = requests.named_vectors(vectors)
         else:
