@@ -175,3 +175,8 @@ def test_searching_with_a_text():
 def test_no_alternatives_match_no_points():
     with words() as c:
         assert c.delete(Filter.min_should([], 1)).points == 0
+
+
+def test_comparisons_need_parentheses():
+    fails(TypeError, lambda: Field("n") > 1 & Field("n") < 3, "parentheses")
+    fails(TypeError, lambda: Field("a") == "x" | Field("a") == "y", "parentheses")

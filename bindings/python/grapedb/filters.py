@@ -21,7 +21,7 @@ from __future__ import annotations
 import datetime
 import reprlib
 from collections.abc import Iterable, Mapping, Sequence
-from typing import Any, TypeAlias, TypedDict
+from typing import Any, NoReturn, TypeAlias, TypedDict
 
 from ._arguments import as_list
 from ._types import PointId
@@ -167,6 +167,11 @@ class Field:
 
     def __ge__(self, value: Ordered) -> Filter:
         return self._compare("gte", value)
+
+    def __rand__(self, other: object) -> NoReturn:
+        raise TypeError('each comparison needs parentheses: (Field("n") > 1) & (Field("n") < 3)')
+
+    __ror__ = __rand__
 
     def _compare(self, name: str, value: Ordered | None) -> Filter:
         if value is None or value != value:  # NaT would become null, which means no bound.
