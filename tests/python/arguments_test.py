@@ -180,3 +180,13 @@ def test_no_alternatives_match_no_points():
 def test_comparisons_need_parentheses():
     fails(TypeError, lambda: Field("n") > 1 & Field("n") < 3, "parentheses")
     fails(TypeError, lambda: Field("a") == "x" | Field("a") == "y", "parentheses")
+
+
+def test_masked_arrays_are_refused():
+    masked = np.ma.array([1, 2], mask=[False, True])
+    with words() as c:
+        fail_without_changes(c, grapedb.InvalidError, [
+            (lambda: c.delete(masked), "points: masked"),
+            (lambda: c.upsert([7], masked.reshape(1, 2)), "vectors: masked"),
+            (lambda: c.upsert([7], [masked]), "vectors: masked"),
+            (lambda: c.search(masked), "query: masked")])

@@ -109,8 +109,16 @@ def _parts(value: object) -> Iterable[tuple[str, object]]:
     return ()
 
 
+def _refuse_masked(values: object, where: str) -> None:
+    """Refuses a masked array, or a list with one. NumPy would ignore the mask."""
+    kinds = set(map(type, values)) if isinstance(values, (list, tuple)) else {type(values)}
+    if any(issubclass(kind, np.ma.MaskedArray) for kind in kinds):
+        raise InvalidError(f"{where}: masked arrays are not supported; use filled() or compressed()")
+
+
 def ids(values: PointIds, where: str = "ids") -> Any:
     """Returns a list of ids, as a blob if all of them are valid numbers."""
+    _refuse_masked(values, where)
     if isinstance(values, np.ndarray) and values.ndim == 1 and values.dtype.kind in "iu":
         if values.dtype.kind == "u" or values.min(initial=0) >= 0:
             return Blob(np.ascontiguousarray(values, np.uint64))
@@ -144,8 +152,10 @@ def collect(values: T) -> T | list[Any]:
 
 def numbers(values: Vectors, where: str) -> npt.NDArray[Any]:
     """Returns an array of any shape, with a type that the library can read."""
+    values = collect(values)
+    _refuse_masked(values, where)
     try:
-        found = np.asarray(collect(values))
+        found = np.asarray(values)
     except ValueError as error:
         raise InvalidError(f"{where}: the vectors have different lengths") from error
     if found.dtype.kind not in "fiub":
