@@ -40,11 +40,18 @@ const NO_BACKGROUND = 4;
 const NO_AUTOMATIC_INDEXES = 8;
 const SHARED = 16;
 
+/** Returns the value of an option, or 0 for its default. */
+function integerOption(name: string, value: number | undefined, max = 2 ** 32 - 1): number {
+  value ??= 0;
+  if (Number.isInteger(value) && value >= 0 && value <= max) return value;
+  throw new GrapeError('GRAPE_E_INVALID', `${name}: expected an integer from 0 to ${max}, got ${value}`);
+}
+
 /** Returns the level and the delay in milliseconds. */
 function durabilityLevel(durability: Durability): [number, number] {
   if (durability === 'full') return [1, 0];
   if (durability === 'none') return [3, 0];
-  if (typeof durability?.group === 'number') return [2, durability.group];
+  if (typeof durability?.group === 'number') return [2, integerOption('durability.group', durability.group)];
   throw new GrapeError('GRAPE_E_INVALID',
                        "durability: expected 'full', 'none' or { group: milliseconds }");
 }
@@ -64,8 +71,9 @@ export async function open(path: string, options: OpenOptions = {}): Promise<Dat
   if (options.automaticIndexes === false) flags |= NO_AUTOMATIC_INDEXES;
   const connection = await Connection.open({
     path: isInMemory ? '' : path, flags, durability, groupDelayMs, log: options.log,
-    threadsMax: options.threadsMax ?? 0, waitingMax: options.waitingMax ?? 0,
-    memoryBytesMax: options.memoryBytesMax ?? 0,
+    threadsMax: integerOption('threadsMax', options.threadsMax),
+    waitingMax: integerOption('waitingMax', options.waitingMax),
+    memoryBytesMax: integerOption('memoryBytesMax', options.memoryBytesMax, Number.MAX_SAFE_INTEGER),
   });
   return new Database(connection, path);
 }

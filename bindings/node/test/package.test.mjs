@@ -45,6 +45,16 @@ test('no alternatives match no points', async () => {
   await db.close();
 });
 
+test('open options must be in range', async () => {
+  for (const n of [-1, 1.5, NaN, Infinity, 2 ** 64]) {
+    for (const options of [{ threadsMax: n }, { waitingMax: n }, { memoryBytesMax: n },
+                           { durability: { group: n } }]) {
+      await assert.rejects(open(':memory:', options), /expected an integer from 0/);
+    }
+  }
+  await assert.rejects(open(':memory:', { threadsMax: 2 ** 32 }), hasCode('GRAPE_E_INVALID'));
+});
+
 test('texts with a zero byte are refused', async () => {
   const db = await open(':memory:');
   await assert.rejects(open(join(folder, 'a\0b')), /zero byte/);
