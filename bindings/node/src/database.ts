@@ -9,6 +9,7 @@ import { readWritten } from './results.js';
 import type { Written } from './results.js';
 import { Transaction } from './transaction.js';
 import type { AliasOperation, CallOptions, Durability, Payload, WriteOptions } from './values.js';
+import { Blobs, operationJson } from './vectors.js';
 
 export interface OpenOptions {
   /** False: fail with `GRAPE_E_NOT_FOUND` if there is no database. */
@@ -251,7 +252,9 @@ export class Database {
   async batchUpdate(operations: requests.BatchUpdate['operations'],
                     options: Omit<requests.BatchUpdate, 'operations'> & WriteOptions = {}
   ): Promise<Written> {
-    return readWritten(await this.#connection.write('batch_update', { operations }, options));
+    const blobs = new Blobs();
+    const body = { operations: operations.map((each) => operationJson(each, blobs)) };
+    return readWritten(await this.#connection.write('batch_update', body, options, undefined, blobs));
   }
 
   /** Runs any request in its JSON form, as described in docs/requests.md. Returns the `result`. */

@@ -162,3 +162,16 @@ export function columnsJson({ ids, vectors, ...others }: Columns, blobs: Blobs):
   }
   return { ids: idsJson(ids, blobs), vectors: converted, ...others };
 }
+
+/** Returns the JSON form of an operation of a batch. */
+export function operationJson(operation: unknown, blobs: Blobs): unknown {
+  if (!isPlainObject(operation)) return operation;
+  const pointJson = (point: any) => point?.vector === undefined ? point
+    : { ...point, id: idJson(point.id), vector: pointVectorsJson(point.vector, blobs) };
+  return mapValues(operation, (body) => {
+    if (!isPlainObject(body)) return body;
+    const { batch, points } = body as { batch?: Columns; points?: unknown };
+    if (batch?.ids != null) return { ...body, batch: columnsJson(batch, blobs) };
+    return Array.isArray(points) ? { ...body, points: points.map(pointJson) } : body;
+  });
+}

@@ -55,6 +55,18 @@ test('open options must be in range', async () => {
   await assert.rejects(open(':memory:', { threadsMax: 2 ** 32 }), hasCode('GRAPE_E_INVALID'));
 });
 
+test('batchUpdate accepts typed arrays', async () => {
+  const { db, words } = await openWords();
+  await db.batchUpdate([
+    { upsert: { points: [{ id: 3, vector: Float32Array.of(3, 0) }] } },
+    { upsert: { batch: { ids: [4], vectors: Float32Array.of(4, 0) } } },
+    { update_vectors: { points: [{ id: 2, vector: { '': Float32Array.of(2, 0) } }] } },
+    { delete: { points: [1] } },
+  ], { collection_name: 'words' });
+  assert.deepEqual((await words.search([1, 0])).map((hit) => hit.score), [4, 3, 2]);
+  await db.close();
+});
+
 test('texts with a zero byte are refused', async () => {
   const db = await open(':memory:');
   await assert.rejects(open(join(folder, 'a\0b')), /zero byte/);
