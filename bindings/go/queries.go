@@ -53,7 +53,8 @@ type Feedback struct {
 }
 
 // OrderBy sorts points by a payload field, which needs an index of the type integer, float or
-// datetime.
+// datetime. Values of another type than the index are left out, such as 1.5 with an integer index.
+// A float index also contains integers.
 type OrderBy struct {
 	Key string
 	// "asc" (default) or "desc".

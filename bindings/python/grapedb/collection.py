@@ -278,7 +278,8 @@ class Collection:
             vectors: True, or a list of names, to return vectors, too.
             using: The name of the vectors to search.
             offset: The number of nearest points to skip.
-            score_threshold: Only return points with a better score.
+            score_threshold: Only return points with a better score. In a hybrid search, this applies
+                to the fused rank score, not to the similarity of the vectors.
             exact: Compare all vectors.
             ef: Search effort: higher is slower, with better recall.
             prefetch: One or several searches. Their results are ranked by `query`, or combined by
