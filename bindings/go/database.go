@@ -46,7 +46,7 @@ type Options struct {
 type Database struct {
 	handle  *C.grape_db
 	cleanup runtime.Cleanup
-	once    sync.Once
+	closing sync.Mutex
 }
 
 // Open opens the database in a directory, which is created if necessary. The path ":memory:" creates
@@ -91,15 +91,19 @@ func Open(path string, options ...Options) (*Database, error) {
 }
 
 // Close closes the database after waiting for running calls. Later calls return [ErrClosed], except
-// Close, which does nothing.
+// Close, which does nothing. Calling it from an embedder or a progress function can deadlock.
 func (db *Database) Close() error {
-	var err error
-	db.once.Do(func() {
+	db.closing.Lock()
+	defer db.closing.Unlock()
+	var failure C.grape_error
+	status := C.grape_close(db.handle, &failure)
+	if status == C.GRAPE_E_CLOSED {
+		return nil
+	}
+	if status == C.GRAPE_OK { // Otherwise the library may have refused the call.
 		db.cleanup.Stop()
-		var failure C.grape_error
-		err = newError(C.grape_close(db.handle, &failure), &failure)
-	})
-	return err
+	}
+	return newError(status, &failure)
 }
 
 func (db *Database) scope() scope { return scope{db: db} }

@@ -174,6 +174,18 @@ func TestEmptyVectorAndBytesAsPayload(t *testing.T) {
 	checkInvalid(t, err, "grape.JSON")
 }
 
+func TestCloseAfterItWasRefused(t *testing.T) {
+	db := open(t)
+	collection := words(t, db, 0)
+	check(t, db.RegisterEmbedder("small", func(grape.Texts) ([][]float32, error) { return nil, db.Close() }))
+	_, err := collection.Search(t.Context(), grape.QueryPoints{Query: grape.Text{Text: "elm", Model: "small"}})
+	checkInvalid(t, err, "must not close")
+	check(t, db.Close())
+	if _, err := collection.Count(ctx, nil); !errors.Is(err, grape.ErrClosed) {
+		t.Errorf("got %v", err)
+	}
+}
+
 func TestErrors(t *testing.T) {
 	_, err := open(t).Collection("words").Count(ctx, nil)
 	var failure *grape.Error
