@@ -229,7 +229,7 @@ class Filter {
   public:
     // The points must match all of these conditions.
     Filter& must(const Condition& condition) { return add(must_, condition); }
-    // The points must match at least one of these conditions.
+    // The points must match at least one of these conditions. If none is added, all points match.
     Filter& should(const Condition& condition) { return add(should_, condition); }
     // The points must match none of these conditions.
     Filter& must_not(const Condition& condition) { return add(must_not_, condition); }

@@ -348,7 +348,7 @@ GRAPE_API GRAPE_CHECKED grape_status grape_open(const char* path, const grape_op
  *  Ends reads that other threads are running (GRAPE_E_CLOSED). Cancels submitted requests, except
  *  running writes (GRAPE_E_CANCELLED). Waits for all other running calls.
  *
- *  Do not call it from a log callback or a completion function. */
+ *  Do not call it from any callback: it would fail without closing, or never return. */
 GRAPE_API grape_status grape_close(grape_db* db, grape_error* error) GRAPE_NOEXCEPT;
 
 /** Makes all writes so far durable and moves vectors from memory to their files. */
