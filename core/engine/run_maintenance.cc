@@ -1,4 +1,6 @@
 // Runs the requests `flush` and `optimize`, and pauses background work.
+#include <set>
+
 #include "core/engine/database_impl.h"
 
 namespace grape::engine {
@@ -10,12 +12,17 @@ namespace {
 
 // Marks payload indexes with damaged pages, so that the next flush rebuilds them.
 void look_for_damaged_fields(const snapshot::Snapshot& snapshot, std::optional<uint32_t> only) {
+    std::set<uint64_t> files;
     snapshot.state().collections.for_each(
         [&](uint32_t number, const std::shared_ptr<const snapshot::CollectionState>& collection) {
             const auto shard = collection->shard->loaded();
             if (shard == nullptr || (only && *only != number)) return;
             for (const snapshot::FieldSegments& field : shard->fields) {
-                for (const auto& file : field.files) file->section().look_for_damage();
+                for (const auto& segment : field.files) {
+                    const index::field::FieldSection& section = segment->section();
+                    if (files.insert(section.blob().identity().file_number).second)
+                        section.look_for_damage();
+                }
             }
         });
 }

@@ -28,6 +28,22 @@ void copy_entry(const index::field::FieldMemorySegment& from,
     out.put(entry.row, entry.version, scratch);
 }
 
+// A file contains several indexes. If it is damaged, all of them must be rebuilt before it can be
+// deleted.
+void mark_indexes_in_damaged_files(const snapshot::ShardState& shard) {
+    std::vector<const index::field::FieldSection*> sections;
+    std::set<uint64_t> damaged;
+    for (const snapshot::FieldSegments& field : shard.fields) {
+        for (const auto& segment : field.files) sections.push_back(&segment->section());
+    }
+    for (const auto* each : sections) {
+        if (each->is_damaged()) damaged.insert(each->blob().identity().file_number);
+    }
+    for (const auto* each : sections) {
+        if (damaged.contains(each->blob().identity().file_number)) each->look_for_damage();
+    }
+}
+
 }  // namespace
 
 FieldCompaction::~FieldCompaction() {
@@ -131,6 +147,7 @@ Status FieldCompaction::write() {
 }
 
 Status FieldCompaction::try_write() {
+    mark_indexes_in_damaged_files(*sealed_.state);
     for (size_t i = 0; i < sealed_.state->fields.size(); ++i) {
         Output output;
         output.segment_id = sealed_.field_segment_ids[i];

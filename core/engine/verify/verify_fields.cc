@@ -29,7 +29,9 @@ class FieldVerifier {
             // A file can hold the segments of several indexes.
             const storage::Blob& file = segment->section().blob();
             if (!verified_files_.insert(file.identity().file_number).second) continue;
-            check(schema, file.verify());
+            const Status pages = file.verify();
+            check(schema, pages);
+            if (!pages.ok()) segment->section().look_for_damage();
             ++out_.files;
             out_.pages += file.identity().size_bytes / storage::kBlobPageBytes;
         }

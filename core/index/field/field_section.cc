@@ -23,10 +23,7 @@ Result<storage::BlobView> FieldSection::read(uint64_t offset, uint64_t size) con
 }
 
 void FieldSection::look_for_damage() const {
-    constexpr uint64_t kAtOnce = 1u << 20;
-    for (uint64_t done = 0; done < location_.length; done += kAtOnce) {
-        if (!read(location_.offset + done, std::min(kAtOnce, location_.length - done)).ok()) return;
-    }
+    if (blob_->verify().code() == base::Code::corrupt) *damaged_ = true;
 }
 
 Result<FieldSection> FieldSection::open(std::shared_ptr<storage::Blob> blob, FieldLocation location,

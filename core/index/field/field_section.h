@@ -107,7 +107,7 @@ class FieldSection {
     base::Status damaged(std::string_view what) const;
     // Whether a read has found damage. The index must then be rebuilt from the payloads.
     bool is_damaged() const { return damaged_->load(std::memory_order_relaxed); }
-    // Reads all pages of the section, so that is_damaged() reports wrong checksums.
+    // Reads all pages of the file, so that is_damaged() reports wrong checksums.
     void look_for_damage() const;
 
   private:
