@@ -98,6 +98,8 @@ def create_database(path, crash):
     db.upsert("b", points[:600])
     create_mixed_collection(db)
     db.ask("optimize")
+    db.close()
+    db = Database(path)  # starts a new store log, which has only the commits in `history`
     history = [ask_all(db)]
     for change in (
             lambda: db.upsert("c", map(mixed_point, range(0, POINTS, 20))),
