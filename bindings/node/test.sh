@@ -10,5 +10,6 @@ need npm 9.0
 
 check ./build.sh "$libraries"
 check node --expose-gc test/package.test.mjs
-check ../memory.sh "$libraries" node --max-semi-space-size=1 test/memory.mjs # with a small heap
+# With a small heap, and without the optimising compiler, whose first use needs 4 MiB.
+check ../memory.sh "$libraries" node --max-semi-space-size=1 --no-opt test/memory.mjs
 conformance node "$root/tests/conformance/runner.mjs" . "$root"/tests/conformance/*.json
