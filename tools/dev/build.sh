@@ -39,8 +39,8 @@ build() {
 }
 
 # Compiles files in groups of eight. This halves the time of a full build, but a rebuild after a small
-# change takes longer. Used for builds that are rarely repeated: ./dev demo and sanitizers in CI. It
-# hides missing includes and some warnings, so ./dev test compiles each file of the library alone.
+# change takes longer. Used for releases, the demo, benchmarks and sanitizers in CI. It hides missing
+# includes and some warnings, so ./dev test compiles each file of the library alone.
 UNITY=(-Dunity=on -Dunity_size=8)
 
 # The code as it is shipped. At this level of optimisation, gcc 12 reports members of std::variant that are
@@ -48,7 +48,7 @@ UNITY=(-Dunity=on -Dunity_size=8)
 RELEASE=(-Dbuildtype=release -Ddebug_checks=false -Dtests=false -Dcpp_args=-Wno-maybe-uninitialized)
 
 configure_release() {
-    configure release gcc "${RELEASE[@]}" -Dbench=true
+    configure release gcc "${RELEASE[@]}" "${UNITY[@]}" -Dbench=true
 }
 configure_demo() {
     configure demo gcc "${RELEASE[@]}" "${UNITY[@]}"
