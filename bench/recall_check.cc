@@ -8,8 +8,8 @@
 // deleting the point and inserting a new one. Afterwards, the collection has the same vectors as
 // before.
 //
-// Prints one line of JSON per measurement. The exit code is 1 if recall under a filter is less than
-// 0.95, or if the replacements cost more than 0.01.
+// Prints one line of JSON per measurement. The exit code is 1 if the recall of a finished graph is
+// less than 0.97, or 0.95 with a filter, or if the replacements cost more than 0.01.
 //
 //    recall_check [--data DIR] [--sets gloss] [--rows N] [--queries N] [--limit N] [--replace N]
 #include <CLI/CLI.hpp>
@@ -29,7 +29,7 @@ namespace grape::bench {
 namespace {
 
 constexpr size_t kAtOnce = 1000, kSearchesAtOnce = 100;
-constexpr double kFilteredMin = 0.95, kLossMax = 0.01;
+constexpr double kRecallMin = 0.97, kFilteredMin = 0.95, kLossMax = 0.01;
 
 struct Options {
     std::string data = "../shared/data";
@@ -246,7 +246,8 @@ bool check_replacements(Check& check, const std::string& set, const Scores& trut
         after = check.measure("{}", truth);
         after.print(set, grape::base::cat(R"("replacements": )", i));
     }
-    return after.recall >= before.recall - kLossMax;
+    return std::min(before.recall, after.recall) >= kRecallMin &&
+           after.recall >= before.recall - kLossMax;
 }
 
 bool run(const Options& options, const std::string& name) {

@@ -26,6 +26,8 @@ constexpr SearchDefaults kCompactSteps[] = {{100, 0}, {150, 0}, {225, 0}, {340, 
 // A step is good enough if it reaches kRecallWanted, or if it reaches kRecallMin and is hardly
 // better than the step before.
 constexpr double kRecallWanted = 0.99, kRecallMin = 0.98, kGainMin = 0.002;
+// The first step is meant for graphs up to this size.
+constexpr double kFirstStepNodes = 250'000;
 
 // Formats are compared in short searches, which miss enough results to show a difference.
 constexpr SearchDefaults kShortSearch = {16, 0};
@@ -56,6 +58,20 @@ uint32_t correct_results(const SampleQuery& query, const CandidatePool& found) {
         return distance <= query.nearest.bound() && ++correct < SampleQuery::results;
     });
     return correct;
+}
+
+// Returns the steps to try. The sample overestimates recall if vectors have near copies, and the
+// error grows with the graph. So the smallest `ef` grows with the cube root of the number of nodes.
+std::span<const SearchDefaults> steps_for(NeighbourFormat format, uint32_t nodes) {
+    using Steps = std::span<const SearchDefaults>;
+    Steps steps = format.bits == 0 ? Steps(kCompactSteps) : Steps(kFastSteps);
+    const double first_ef = steps.front().ef;
+    while (steps.size() > 1) {
+        const double times = steps.front().ef / first_ef;
+        if (nodes <= kFirstStepNodes * times * times * times) break;
+        steps = steps.subspan(1);
+    }
+    return steps;
 }
 
 class Tuner {
@@ -149,8 +165,7 @@ Result<NeighbourFormat> Tuner::choose_format(std::span<const NeighbourFormat> fo
 }
 
 Result<SearchDefaults> Tuner::choose_defaults(NeighbourFormat format) const {
-    using Steps = std::span<const SearchDefaults>;
-    const Steps steps = format.bits == 0 ? Steps(kCompactSteps) : Steps(kFastSteps);
+    const std::span<const SearchDefaults> steps = steps_for(format, graph_.blocks.shape.count);
     double before = 0;
     for (const SearchDefaults& step : steps.first(steps.size() - 1)) {
         GRAPE_ASSIGN(const Average average, measure({format, step}));
