@@ -32,6 +32,8 @@ UNEMULATED = {
     "capi_scheduling": "QEMU does not support filters for system calls",
     "demo": "the program starts itself again, which only works outside of the emulator",
 }
+# GoogleTest cases that fail in an emulator. QEMU ignores madvise(), which detects a file that was cut.
+UNEMULATED_CASES = ["BlobDamage.of_a_file_that_is_cut_under_its_map_is_a_status_at_first_use"]
 print_lock = threading.Lock()
 
 
@@ -107,6 +109,8 @@ def environment(test, args, json_path):
         result["GRAPE_TEST_QUICK"] = "1"
     if args.filter and args.filter not in test["name"]:
         result["GTEST_FILTER"] = f"*{args.filter}*"
+    if args.emulator:
+        result["GTEST_FILTER"] = result.get("GTEST_FILTER", "*") + "-" + ":".join(UNEMULATED_CASES)
     return result
 
 

@@ -264,7 +264,9 @@ class BlobDisk : public testing::Test {
 TEST_F(BlobDisk, writes_the_bytes_of_format_version_1) {
     const auto store = make_disk_blob_store(options_);
     std::vector<uint8_t> content(100 * 4096 + 10);
-    for (size_t i = 0; i < content.size(); ++i) content[i] = static_cast<uint8_t>(i * i / 7);
+    for (size_t i = 0; i < content.size(); ++i) {
+        content[i] = static_cast<uint8_t>(uint64_t{i} * i / 7);
+    }
     const auto identity = write(*store, 42, content);
     const auto file = storage::read_file(directory_.path() + "/000042.vec");
     ASSERT_EQ(file.size(), identity.size_bytes);

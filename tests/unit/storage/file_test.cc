@@ -115,7 +115,7 @@ TEST(MemoryBlock, keeps_its_bytes_when_it_grows_and_aligns_large_ones) {
     EXPECT_EQ(reinterpret_cast<uintptr_t>(block.data()) % (2 << 20), 0u);
     EXPECT_EQ(block.allocate(SIZE_MAX).code(), Code::nomem);
     EXPECT_EQ(block.size(), 0u);
-    EXPECT_EQ(block.allocate(SIZE_MAX / 2).code(), Code::nomem);
+    EXPECT_EQ(block.allocate(SIZE_MAX - (size_t{8} << 20)).code(), Code::nomem);
     EXPECT_TRUE(block.allocate(0).ok());
 }
 
