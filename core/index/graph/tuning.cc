@@ -60,8 +60,8 @@ uint32_t correct_results(const SampleQuery& query, const CandidatePool& found) {
     return correct;
 }
 
-// Returns the steps to try. The sample overestimates recall if vectors have near copies, and the
-// error grows with the graph. So the smallest `ef` grows with the cube root of the number of nodes.
+// Returns the steps to try. The sample overestimates recall if vectors have near copies. As a
+// safeguard, the smallest `ef` grows with the cube root of the number of nodes.
 std::span<const SearchDefaults> steps_for(NeighbourFormat format, uint32_t nodes) {
     using Steps = std::span<const SearchDefaults>;
     Steps steps = format.bits == 0 ? Steps(kCompactSteps) : Steps(kFastSteps);
