@@ -100,16 +100,20 @@ def children_can_be_forked_while_threads_write(folder):
 
 def a_child_that_outlives_its_parent_does_not_keep_the_lock(folder):
     reader, writer = os.pipe()
+    wait_for_child, child_started = os.pipe()
     parent = os.fork()
     if parent == 0:
         db = Database(folder + "/db")
         if os.fork() == 0:
+            os.close(child_started)
             os.close(writer)
             os.read(reader, 1)  # returns when the test closes the pipe
         del db
         os._exit(0)
     os.waitpid(parent, 0)
     os.close(reader)
+    os.close(child_started)
+    os.read(wait_for_child, 1)  # the child shares the lock until fork() has returned in it
     Database(folder + "/db").close()
     os.close(writer)
 
