@@ -8,6 +8,8 @@ need go 1.24 version
 download go mod download
 printf 'Name: grape\nDescription: the library to test\nVersion: 0\nLibs: -L%s -lgrape\n' "$libraries" > "$work/grape.pc"
 export PKG_CONFIG_PATH=$work LD_LIBRARY_PATH=$libraries${LD_LIBRARY_PATH:+:$LD_LIBRARY_PATH}
+# Go's build cache notices a change of this variable, but not a change of grape.pc.
+export CGO_LDFLAGS=-L$libraries
 
 # Public functions that no case of tests/conformance calls.
 declare -A uncalled=(
