@@ -2,7 +2,9 @@ project('grape', 'cpp', 'c',
   version: '0.2.0',
   license: 'Apache-2.0',
   meson_version: '>=1.0.1',
-  default_options: ['cpp_std=c++20', 'c_std=c99', 'buildtype=release', 'warning_level=2', 'b_ndebug=false'],
+  default_options: ['cpp_std=c++20', 'c_std=c99', 'buildtype=release', 'warning_level=2', 'b_ndebug=false',
+    # Compiles files in groups of eight, which halves the time of a full build.
+    'unity=on', 'unity_size=8'],
 )
 
 cpp = meson.get_compiler('cpp')

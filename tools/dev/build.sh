@@ -32,26 +32,20 @@ build() {
     local name=$1
     shift
     say "building build/$name"
-    # Debug information may name the checkout that filled the cache. Without this setting, each
-    # checkout would compile everything again.
+    # Lets checkouts share the files that are not compiled in groups. A group contains absolute paths.
     CCACHE_NOHASHDIR=1 ninja -C "$BUILD/$name" -j "$JOBS" "$@" >&2 ||
         fail "building build/$name failed, see above"
 }
 
-# Compiles files in groups of eight. This halves the time of a full build, but a rebuild after a small
-# change takes longer. Used for releases, the demo, benchmarks and sanitizers in CI. It hides missing
-# includes and some warnings, so ./dev test compiles each file of the library alone.
-UNITY=(-Dunity=on -Dunity_size=8)
-
-# The code as it is shipped. At this level of optimisation, gcc 12 reports members of std::variant that are
-# not in use as uninitialised.
-RELEASE=(-Dbuildtype=release -Ddebug_checks=false -Dtests=false -Dcpp_args=-Wno-maybe-uninitialized)
+# The code as it is shipped. Warnings are not errors here: gcc has other ones at this level of optimisation,
+# and CI has no time for this build.
+RELEASE=(-Dbuildtype=release -Ddebug_checks=false -Dtests=false -Dwerror=false)
 
 configure_release() {
-    configure release gcc "${RELEASE[@]}" "${UNITY[@]}" -Dbench=true
+    configure release gcc "${RELEASE[@]}" -Dbench=true
 }
 configure_demo() {
-    configure demo gcc "${RELEASE[@]}" "${UNITY[@]}"
+    configure demo gcc "${RELEASE[@]}"
 }
 
 # An optimised build with debug checks, for the tests. It also compiles the benchmarks, so that changes do

@@ -21,7 +21,7 @@ verb_cross() {
         "${CROSS_LIBRARIES[@]/%/:$architecture}"
     configure "$architecture" gcc --cross-file "packaging/cross/$architecture.txt" \
         -Dprofile="$profile" -Doptimization=2 -Ddebug=false -Ddebug_checks=true -Dtests=true \
-        -Dcpp_args=-D_GLIBCXX_ASSERTIONS "${UNITY[@]}"
+        -Dcpp_args=-D_GLIBCXX_ASSERTIONS
     build "$architecture"
     # A test exchanges databases with this program.
     configure_demo

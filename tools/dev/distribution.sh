@@ -22,7 +22,7 @@ verb_packages() {
     for name in "${ALL_PACKAGES[@]}"; do source "packaging/$name.sh"; done
 
     rm -rf "$STAGE"
-    configure package-objects gcc "${RELEASE[@]}" "${UNITY[@]}" --prefix=/usr
+    configure package-objects gcc "${RELEASE[@]}" --prefix=/usr
     # Other packages copy the library of the tarball, or are tested with the Debian packages.
     for name in tarball debian $(printf '%s\n' "$@" | grep -vx -e tarball -e debian); do
         say "building the package $name"

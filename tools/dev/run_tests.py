@@ -43,20 +43,25 @@ def options():
     parser.add_argument("--timeout-factor", type=float, default=4, help=argparse.SUPPRESS)
     parser.add_argument("--sanitizer", action="store_true", help=argparse.SUPPRESS)
     parser.add_argument("--emulator", help=argparse.SUPPRESS)
+    parser.add_argument("--print-targets", action="store_true", help=argparse.SUPPRESS)
+    parser.add_argument("--without", metavar="SUITE", help="leave out a suite, such as `unit`")
     parser.add_argument("--filter", default="", help="run only tests or cases whose name contains this text")
     parser.add_argument("--quick", action="store_true", help="leave out slow tests (suite `slow`)")
     parser.add_argument("--jobs", type=int, default=os.cpu_count() or 1)
     return parser.parse_args()
 
 
+def ask_meson(what, args):
+    return json.loads(subprocess.run(["meson", "introspect", what, args.build], check=True,
+                                     stdout=subprocess.PIPE, text=True).stdout)
+
+
 def list_tests(args):
-    text = subprocess.run(["meson", "introspect", "--tests", args.build], check=True,
-                          stdout=subprocess.PIPE, text=True).stdout
     tests = []
-    for test in json.loads(text):
+    for test in ask_meson("--tests", args):
         # Meson prefixes suites with the project: `grape:unit`.
         test["suites"] = {suite.rpartition(":")[2] for suite in test["suite"]}
-        if args.quick and "slow" in test["suites"]:
+        if (args.quick and "slow" in test["suites"]) or args.without in test["suites"]:
             continue
         if args.sanitizer and TREE_SUITE in test["suites"]:
             continue
@@ -67,6 +72,13 @@ def list_tests(args):
     # alone come last.
     tests.sort(key=lambda test: (not test["is_parallel"], -test["priority"], -test["timeout"]))
     return tests
+
+
+def targets_of(tests, args):
+    """Returns the files that ninja must build for the tests."""
+    needed = {target for test in tests for target in test["depends"]}
+    return [os.path.relpath(path, args.build) for target in ask_meson("--targets", args)
+            if target["id"] in needed for path in target["filename"]]
 
 
 def emulate(test, args):
@@ -197,6 +209,9 @@ def main():
     args = options()
     args.build = os.path.abspath(args.build)
     tests = [test for test in list_tests(args) if is_program_chosen(test, args.filter)]
+    if args.print_targets:
+        print(*targets_of(tests, args))
+        return 0
     folder = os.path.join(args.build, "results")
     os.makedirs(folder, exist_ok=True)
     with tempfile.TemporaryDirectory(dir=folder) as results:

@@ -13,7 +13,6 @@ SANITIZER_ENVIRONMENT=(
 configure_sanitizer() {
     local -a common=(-Doptimization=1 -Ddebug=false -Db_lundef=false -Ddebug_checks=true
         -Dtests=true)
-    [ -n "${CI:-}" ] && common+=("${UNITY[@]}")
     # Reports only need line numbers. Full debug information would take a quarter of the build time.
     local lines=-gline-tables-only hardened=-D_GLIBCXX_ASSERTIONS
     case "$1" in
@@ -39,9 +38,17 @@ verb_sanitizer() {
         need_packages "${SANITIZER_PACKAGES[@]}"
     fi
     configure_sanitizer "$name"
-    build "$name"
+    local -a targets
+    read -r -a targets < <(run_tests "$name" 1 --sanitizer --print-targets "$@")
+    build "$name" "${targets[@]}"
     export "${SANITIZER_ENVIRONMENT[@]}"
     run_tests "$name" 20 --sanitizer "$@"
+}
+
+configure_fuzz() {
+    configure fuzz clang -Doptimization=1 -Ddebug=false -Db_lundef=false \
+        -Db_sanitize=address,undefined -Ddebug_checks=true -Dtests=false -Dfuzz=true \
+        "-Dcpp_args=-gline-tables-only -fsanitize=fuzzer-no-link"
 }
 
 # verb_fuzz [TARGET] [SECONDS]: runs one fuzz target, or all of them, for SECONDS each.
@@ -51,14 +58,12 @@ verb_fuzz() {
         if [[ $argument =~ ^[0-9]+$ ]]; then seconds=$argument; else wanted=$argument; fi
     done
     need_packages "${FUZZ_PACKAGES[@]}"
-    configure fuzz clang -Doptimization=1 -Ddebug=true -Db_lundef=false \
-        -Db_sanitize=address,undefined -Ddebug_checks=true -Dtests=false -Dfuzz=true \
-        -Dcpp_args=-fsanitize=fuzzer-no-link
-    build fuzz
+    configure_fuzz
     export "${SANITIZER_ENVIRONMENT[@]}"
     for target in fuzz/fuzz_*.cc; do
         target=$(basename "$target" .cc)
         [ -z "$wanted" ] || [ "$wanted" = "$target" ] || [ "$wanted" = "${target#fuzz_}" ] || continue
+        build fuzz "fuzz/$target"
         fuzz_one "$target" "$seconds"
         ran=$((ran + 1))
     done

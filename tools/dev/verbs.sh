@@ -11,6 +11,7 @@ usage: ./dev COMMAND [OPTION...]
   test                 build and run all tests; the last line is `N passed, N failed, N skipped`
     --filter TEXT        only tests or cases whose name contains TEXT
     --quick              leave out slow tests (suite `slow`)
+    --without SUITE      leave out a suite, such as `unit`
     --jobs N             run N test programs in parallel (default: number of cores)
   cross arm64|armhf    build for 64-bit or 32-bit ARM and run the tests in an emulator; same
                        options as `test`
