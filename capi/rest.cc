@@ -34,11 +34,10 @@ Status CallRest::run(shared::Runner& runner) {
     base::MemoryHold memory = runner.database().hold_memory();
     const Message message{GRAPE_JSON, body, body_bytes, nullptr, 0};
     GRAPE_TRY(memory.grow(decoded_bytes(message, MessageLife::outlives_request), "request"));
-    const auto execute = [&](const request::Request& request) -> Result<reply::Reply> {
-        request::Request copy = request;  // execute() adds options
-        GRAPE_ASSIGN(const bool is_ready, texts.fill(copy.body, memory));
+    const auto execute = [&](request::Request request) -> Result<reply::Reply> {
+        GRAPE_ASSIGN(const bool is_ready, texts.fill(request.body, memory));
         if (!is_ready) return Status::make_cancelled("not run");
-        return runner.execute(copy);
+        return runner.execute(request);
     };
     rest::HttpReply answer = rest::respond(http_request(*this), execute);
     if (texts.are_missing) return {};
@@ -50,9 +49,8 @@ Status CallRest::run(shared::Runner& runner) {
 // If a model fails, the reply is the same as if this process had the database open.
 Result<bool> CallRest::compute_vectors() {
     Status computed;
-    const auto compute = [&](const request::Request& request) -> Result<reply::Reply> {
-        request::RequestBody copy = request.body;
-        computed = texts.compute(copy);
+    const auto compute = [&](request::Request request) -> Result<reply::Reply> {
+        computed = texts.compute(request.body);
         return computed.ok() ? Status::make_cancelled("not run") : computed;
     };
     rest::HttpReply answer = rest::respond(http_request(*this), compute);

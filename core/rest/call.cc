@@ -64,6 +64,23 @@ Status convert_old_recommendation(JsonValue& search) {
     return {};
 }
 
+// Moves the target and the pairs of examples into a query.
+Status convert_old_discovery(JsonValue& search) {
+    JsonValue query = JsonValue::make_object();
+    const bool has_context = find_value(search, "context") != nullptr;
+    set_member(query, "context", has_context ? take(search, "context") : JsonValue::make_array());
+    if (find_value(search, "target") != nullptr) {
+        set_member(query, "target", take(search, "target"));
+        JsonValue discover = std::exchange(query, JsonValue::make_object());
+        set_member(query, "discover", std::move(discover));
+    } else if (!has_context) {
+        return Status::make_invalid("target: is required if there is no context");
+    }
+    set_member(search, "query", std::move(query));
+    rename(search, "top", "limit");
+    return {};
+}
+
 // Converts each element of `searches`. The decoder refuses anything else.
 Status convert_each(Call& call, Status (*convert)(JsonValue& search)) {
     JsonValue* searches = find_value(call.body, "searches");
@@ -106,6 +123,14 @@ Status convert_recommendation(Call& call) {
 
 Status convert_recommendations(Call& call) {
     return convert_each(call, convert_old_recommendation);
+}
+
+Status convert_discovery(Call& call) {
+    return convert_old_discovery(call.body);
+}
+
+Status convert_discoveries(Call& call) {
+    return convert_each(call, convert_old_discovery);
 }
 
 }  // namespace grape::rest

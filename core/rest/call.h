@@ -23,11 +23,13 @@ void set_member(base::JsonValue& object, std::string_view name, base::JsonValue 
 
 // GET /points/{id}: changes {"id": "7"} to the ids of get_points.
 base::Status convert_point_id(Call& call);
-// The next four are for routes of older versions of Qdrant. These name a vector as {"vector":
+// The others are for routes of older versions of Qdrant. These name a vector as {"vector":
 // {"name": "image", "vector": [0.1, 0.2]}} and accept `top` for `limit`.
 base::Status convert_search(Call& call);
 base::Status convert_searches(Call& call);
 base::Status convert_recommendation(Call& call);
 base::Status convert_recommendations(Call& call);
+base::Status convert_discovery(Call& call);
+base::Status convert_discoveries(Call& call);
 
 }  // namespace grape::rest

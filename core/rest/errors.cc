@@ -48,6 +48,7 @@ Kind kind_of(Code code) {
 HttpReply error_reply(int status, std::string_view text) {
     HttpReply reply;
     reply.status = status;
+    reply.error = text;
     base::JsonWriter out(reply.body);
     out.begin_object().key("status").begin_object().key("error").value(text).end_object();
     out.key("time").value(0.0).end_object();

@@ -1,5 +1,6 @@
 rest_lib = static_library('grape_rest',
-  'call.cc', 'errors.cc', 'parameters.cc', 'rest.cc', 'result_form.cc', 'routes.cc', 'service.cc', 'url.cc',
+  'call.cc', 'errors.cc', 'metrics.cc', 'operation.cc', 'parameters.cc', 'rest.cc', 'result_form.cc',
+  'routes.cc', 'service.cc', 'url.cc',
   include_directories: root_inc,
   dependencies: [base_dep, request_dep, reply_dep],
   implicit_include_directories: false,

@@ -22,10 +22,11 @@ struct HttpRequest {
 struct HttpReply {
     int status = 200;
     std::string body;  // JSON; plain text for the health checks and /metrics; "" for unknown routes
+    std::string error = {};  // the text of an error, which is also in `body`
 };
 
 // Runs a request on a database.
-using Execute = std::function<base::Result<reply::Reply>(const request::Request& request)>;
+using Execute = std::function<base::Result<reply::Reply>(request::Request request)>;
 
 // Invalid requests and failed operations are HTTP errors, with Qdrant's status codes and texts.
 HttpReply respond(const HttpRequest& request, const Execute& execute);

@@ -168,6 +168,14 @@ void write_collection(std::string_view result, JsonWriter& out) {
     out.end_object();
 }
 
+void write_shards(std::string_view collection, JsonWriter& out) {
+    out.begin_object().key("peer_id").value(uint64_t{0}).key("shard_count").value(uint64_t{1});
+    out.key("local_shards").begin_array().begin_object().key("shard_id").value(uint64_t{0});
+    out.key("points_count").raw(member(split(collection), "points_count"));
+    out.key("state").value("Active").end_object().end_array();
+    out.key("remote_shards").raw("[]").key("shard_transfers").raw("[]").end_object();
+}
+
 void write_result(std::string_view result, ResultForm form, size_t operations, JsonWriter& out) {
     switch (form) {
         case ResultForm::unchanged:
@@ -190,6 +198,9 @@ void write_result(std::string_view result, ResultForm form, size_t operations, J
             break;
         case ResultForm::collection:
             write_collection(result, out);
+            break;
+        case ResultForm::shards:
+            write_shards(result, out);
             break;
     }
 }

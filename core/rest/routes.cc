@@ -13,15 +13,36 @@ namespace {
 
 using Form = ResultForm;
 
+constexpr Route service_route(std::string_view method, std::string_view pattern,
+                              std::string_view name, HttpReply (*service)(const Execute&)) {
+    return {.method = method, .pattern = pattern, .operation = name, .service = service};
+}
+
 constexpr Route kRoutes[] = {
     // The server itself
-    {.method = "GET", .pattern = "/", .service = root},
-    {.method = "GET", .pattern = "/healthz", .service = healthz},
-    {.method = "GET", .pattern = "/livez", .service = healthz},
-    {.method = "GET", .pattern = "/readyz", .service = readyz},
-    {.method = "GET", .pattern = "/telemetry", .service = telemetry},
-    {.method = "GET", .pattern = "/metrics", .service = metrics},
-    {.method = "GET", .pattern = "/cluster", .service = cluster_status},
+    service_route("GET", "/", "root", root),
+    service_route("GET", "/healthz", "healthz", healthz),
+    service_route("GET", "/livez", "livez", healthz),
+    service_route("GET", "/readyz", "readyz", readyz),
+    service_route("GET", "/telemetry", "telemetry", telemetry),
+    service_route("GET", "/metrics", "metrics", metrics),
+    service_route("GET", "/cluster", "cluster_status", cluster_status),
+    service_route("GET", "/issues", "get_issues", get_issues),
+    service_route("DELETE", "/issues", "clear_issues", clear_issues),
+
+    // Snapshots are files of a server, so grape-server answers these routes itself.
+    service_route("GET", "/snapshots", "list_full_snapshots", no_snapshots),
+    service_route("POST", "/snapshots", "create_full_snapshot", no_snapshots),
+    service_route("GET", "/snapshots/{snapshot_name}", "get_full_snapshot", no_snapshots),
+    service_route("DELETE", "/snapshots/{snapshot_name}", "delete_full_snapshot", no_snapshots),
+    service_route("GET", "/collections/{collection_name}/snapshots", "list_snapshots",
+                  no_snapshots),
+    service_route("POST", "/collections/{collection_name}/snapshots", "create_snapshot",
+                  no_snapshots),
+    service_route("GET", "/collections/{collection_name}/snapshots/{snapshot_name}", "get_snapshot",
+                  no_snapshots),
+    service_route("DELETE", "/collections/{collection_name}/snapshots/{snapshot_name}",
+                  "delete_snapshot", no_snapshots),
 
     // Collections, aliases and payload indexes
     {"GET", "/collections", "get_collections"},
@@ -29,6 +50,7 @@ constexpr Route kRoutes[] = {
     {"PUT", "/collections/{collection_name}", "create_collection"},
     {"PATCH", "/collections/{collection_name}", "update_collection"},
     {"DELETE", "/collections/{collection_name}", "delete_collection"},
+    {"GET", "/collections/{collection_name}/cluster", "get_collection", nullptr, Form::shards},
     {"GET", "/collections/{collection_name}/exists", "collection_exists"},
     {"PUT", "/collections/{collection_name}/vectors/{vector_name}", "create_vector_name"},
     {"DELETE", "/collections/{collection_name}/vectors/{vector_name}", "delete_vector_name"},
@@ -69,6 +91,14 @@ constexpr Route kRoutes[] = {
      convert_recommendation, Form::points},
     {"POST", "/collections/{collection_name}/points/recommend/batch", "query_batch_points",
      convert_recommendations, Form::points_of_each},
+    {"POST", "/collections/{collection_name}/points/discover", "query_points", convert_discovery,
+     Form::points},
+    {"POST", "/collections/{collection_name}/points/discover/batch", "query_batch_points",
+     convert_discoveries, Form::points_of_each},
+    {"POST", "/collections/{collection_name}/points/search/groups", "query_points_groups",
+     convert_search},
+    {"POST", "/collections/{collection_name}/points/recommend/groups", "query_points_groups",
+     convert_recommendation},
 };
 
 // Routes of features that Grape does not have.
@@ -77,30 +107,21 @@ struct MissingRoute {
 };
 
 constexpr MissingRoute kMissingRoutes[] = {
-    {"POST", "/collections/{}/points/search/groups", "grouped queries"},
-    {"POST", "/collections/{}/points/recommend/groups", "grouped queries"},
-    {"POST", "/collections/{}/points/discover", "discovery queries"},
-    {"POST", "/collections/{}/points/discover/batch", "discovery queries"},
     {"GET", "/collections/{}/optimizations", "optimization reports"},
     {"GET", "/collections/{}/memory", "memory reports"},
-    {"GET POST", "/snapshots", "snapshots"},
-    {"GET DELETE", "/snapshots/{}", "snapshots"},
-    {"GET POST", "/collections/{}/snapshots", "snapshots"},
-    {"GET DELETE", "/collections/{}/snapshots/{}", "snapshots"},
-    {"POST", "/collections/{}/snapshots/upload", "snapshots"},
-    {"PUT", "/collections/{}/snapshots/recover", "snapshots"},
-    {"GET", "/collections/{}/shards/{}/snapshot", "snapshots"},
-    {"GET POST", "/collections/{}/shards/{}/snapshots", "snapshots"},
-    {"GET DELETE", "/collections/{}/shards/{}/snapshots/{}", "snapshots"},
-    {"POST", "/collections/{}/shards/{}/snapshots/upload", "snapshots"},
-    {"PUT", "/collections/{}/shards/{}/snapshots/recover", "snapshots"},
+    {"POST", "/collections/{}/snapshots/upload", "recovery from snapshots"},
+    {"PUT", "/collections/{}/snapshots/recover", "recovery from snapshots"},
+    {"GET", "/collections/{}/shards/{}/snapshot", "snapshots of shards"},
+    {"GET POST", "/collections/{}/shards/{}/snapshots", "snapshots of shards"},
+    {"GET DELETE", "/collections/{}/shards/{}/snapshots/{}", "snapshots of shards"},
+    {"POST", "/collections/{}/shards/{}/snapshots/upload", "recovery from snapshots"},
+    {"PUT", "/collections/{}/shards/{}/snapshots/recover", "recovery from snapshots"},
     {"GET PUT", "/collections/{}/shards", "shard keys"},
     {"POST", "/collections/{}/shards/delete", "shard keys"},
-    {"GET POST", "/collections/{}/cluster", "clusters"},
+    {"POST", "/collections/{}/cluster", "clusters"},
     {"GET", "/cluster/telemetry", "clusters"},
     {"POST", "/cluster/recover", "clusters"},
     {"DELETE", "/cluster/peer/{}", "clusters"},
-    {"GET DELETE", "/issues", "issue reports"},
     {"GET PUT", "/quotas", "quotas"},
     {"GET POST", "/logger", "the logger of a server"},
     {"POST", "/audit/logs", "audit logs"},
@@ -130,6 +151,13 @@ std::optional<Named> match_pattern(std::string_view pattern, const PathParts& pa
 }
 
 }  // namespace
+
+std::string_view Match::part(std::string_view name) const {
+    for (const auto& [each, value] : parts) {
+        if (each == name) return value;
+    }
+    return {};
+}
 
 std::optional<Match> find_route(std::string_view method, std::string_view path) {
     const PathParts parts = split_path(path);

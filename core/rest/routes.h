@@ -20,7 +20,8 @@ struct Route {
     std::string_view method;
     // The part of the path in the place of {name} becomes the member `name` of the body.
     std::string_view pattern;
-    std::string_view operation = "";  // its name in docs/requests.md
+    // Its name in docs/requests.md. With `service`, the name of the route in Qdrant's API.
+    std::string_view operation;
     // Changes the body of this route to the body of the operation. Null: they are the same.
     base::Status (*convert)(Call& call) = nullptr;
     ResultForm result = ResultForm::unchanged;
@@ -30,6 +31,9 @@ struct Route {
 struct Match {
     const Route* route;
     std::vector<std::pair<std::string_view, std::string>> parts;  // name in the pattern, value
+
+    // Returns the part of the path in the place of {name}, or "".
+    std::string_view part(std::string_view name) const;
 };
 // Returns nothing if Grape has no such route.
 std::optional<Match> find_route(std::string_view method, std::string_view path);

@@ -6,6 +6,7 @@
 
 #include "core/base/json.h"
 #include "core/rest/errors.h"
+#include "core/rest/metrics.h"
 
 namespace grape::rest {
 
@@ -13,9 +14,6 @@ using base::JsonWriter;
 using base::Result;
 
 namespace {
-
-// The version of Qdrant's API. Clients compare it with their own.
-constexpr std::string_view kApiVersion = "1.19.0";
 
 struct Info {
     reply::DatabaseInfoReply database;
@@ -27,12 +25,6 @@ Result<Info> database_info(const Execute& execute) {
     request.body = request::DatabaseInfo{};
     GRAPE_ASSIGN(const reply::Reply reply, execute(request));
     return Info{std::get<reply::DatabaseInfoReply>(reply.body), reply.time_s};
-}
-
-void add_metric(std::string_view name, std::string_view help, std::string_view labels,
-                uint64_t value, std::string& out) {
-    base::cat_append(out, base::cat("# HELP ", name, ' ', help, "\n# TYPE ", name, " gauge\n", name,
-                                    labels, ' ', value, '\n'));
 }
 
 }  // namespace
@@ -66,7 +58,8 @@ HttpReply telemetry(const Execute& execute) {
     out.key("id").value("grape");
     out.key("collections").begin_object();
     out.key("number_of_collections").value(info->database.collections);
-    out.end_object().end_object();
+    out.end_object();
+    out.key("cluster").begin_object().key("enabled").value(false).end_object().end_object();
     out.key("status").value("ok").key("time").value(info->time_s).end_object();
     return reply;
 }
@@ -74,22 +67,24 @@ HttpReply telemetry(const Execute& execute) {
 HttpReply metrics(const Execute& execute) {
     const Result<Info> info = database_info(execute);
     if (!info.ok()) return operation_error(info.status());
-    const reply::DatabaseInfoReply& database = info->database;
-    HttpReply reply;
-    add_metric("app_info", "information about qdrant server",
-               base::cat("{name=\"qdrant\",version=\"", kApiVersion, "\"}"), 1, reply.body);
-    add_metric("collections_total", "number of collections", "", database.collections, reply.body);
-    add_metric("grape_info", "information about the embedded database",
-               base::cat("{version=\"", database.version, "\"}"), 1, reply.body);
-    add_metric("grape_points", "number of points in all collections", "", database.points,
-               reply.body);
-    add_metric("grape_file_bytes", "size of the vector files and derived files", "",
-               database.file_bytes, reply.body);
-    return reply;
+    return {200, database_metrics(info->database, execute)};
 }
 
 HttpReply cluster_status(const Execute&) {
     return {200, R"({"result":{"status":"disabled"},"status":"ok","time":0.0})"};
+}
+
+HttpReply get_issues(const Execute&) {
+    return {200, R"({"result":{"issues":[]},"status":"ok","time":0.0})"};
+}
+
+HttpReply clear_issues(const Execute&) {
+    return {200, R"({"result":true,"status":"ok","time":0.0})"};
+}
+
+HttpReply no_snapshots(const Execute&) {
+    return operation_error(
+        base::Status::make_unsupported("snapshots: not supported without a server; use a backup"));
 }
 
 }  // namespace grape::rest

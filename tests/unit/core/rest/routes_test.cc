@@ -16,6 +16,9 @@ constexpr Line kSupported[] = {
     {"POST", "/collections/c/points/search/matrix/pairs"},
     {"POST", "/collections/c/points/search/matrix/offsets"},
     {"GET", "/cluster"},
+    {"GET", "/collections/c/cluster"},
+    {"GET", "/issues"},
+    {"DELETE", "/issues"},
     {"GET", "/"},
     {"GET", "/telemetry"},
     {"GET", "/metrics"},
@@ -59,10 +62,7 @@ constexpr Line kMissing[] = {
     {"GET", "/cluster/telemetry"},
     {"POST", "/cluster/recover"},
     {"DELETE", "/cluster/peer/x"},
-    {"GET", "/collections/c/cluster"},
     {"POST", "/collections/c/cluster"},
-    {"GET", "/issues"},
-    {"DELETE", "/issues"},
     {"GET", "/quotas"},
     {"PUT", "/quotas"},
     {"GET", "/collections/c/optimizations"},
@@ -96,7 +96,8 @@ TEST_F(Rest, every_documented_route_has_an_answer) {
         const HttpReply reply = send(line.method, line.path, "{}");
         EXPECT_EQ(reply.status, 501) << line.method << " " << line.path << ": " << reply.body;
     }
-    EXPECT_EQ(error("POST", "/snapshots"), "501 snapshots: not supported");
+    EXPECT_EQ(error("POST", "/snapshots"),
+              "501 snapshots: not supported without a server; use a backup");
 }
 
 TEST_F(Rest, unknown_routes_have_an_empty_answer) {
@@ -118,12 +119,14 @@ TEST_F(Rest, clients_recognise_the_server) {
     EXPECT_EQ(send("GET", "/readyz").body, "all shards are ready");
     EXPECT_EQ(result("GET", "/cluster"), R"({"status":"disabled"})");
     create_words();
-    EXPECT_EQ(result("GET", "/telemetry"),
-              R"({"id":"grape","collections":{"number_of_collections":1}})");
+    EXPECT_EQ(
+        result("GET", "/telemetry"),
+        R"({"id":"grape","collections":{"number_of_collections":1},"cluster":{"enabled":false}})");
     const std::string metrics = send("GET", "/metrics").body;
     EXPECT_NE(metrics.find("\napp_info{name=\"qdrant\",version=\"1.19.0\"} 1\n"), metrics.npos);
     EXPECT_NE(metrics.find("\ncollections_total 1\n"), metrics.npos);
     EXPECT_NE(metrics.find("\ngrape_points 3\n"), metrics.npos);
+    EXPECT_NE(metrics.find("\ncollection_points{id=\"words\"} 3\n"), metrics.npos);
 }
 
 TEST_F(Rest, collections_have_the_settings_that_clients_require) {

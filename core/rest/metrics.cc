@@ -1,0 +1,103 @@
+#include "core/rest/metrics.h"
+
+#include <cstdint>
+#include <utility>
+#include <variant>
+#include <vector>
+
+#include "core/rest/service.h"
+
+namespace grape::rest {
+
+namespace {
+
+// With more collections, their metrics are left out: describing a collection loads it.
+constexpr size_t kDescribedCollectionsMax = 1000;
+
+template <typename Source>
+struct Metric {
+    std::string_view name, help;
+    uint64_t Source::*value;
+
+    std::string head() const {
+        const bool is_counter = name.starts_with("grape_") && name.ends_with("_total");
+        return metric_head(name, is_counter ? "counter" : "gauge", help);
+    }
+};
+
+using DatabaseFacts = reply::DatabaseInfoReply;
+constexpr Metric<DatabaseFacts> kDatabaseMetrics[] = {
+    {"collections_total", "number of collections", &DatabaseFacts::collections},
+    {"grape_points", "number of points in all collections", &DatabaseFacts::points},
+    {"grape_file_bytes", "size of the vector files and derived files", &DatabaseFacts::file_bytes},
+    {"grape_log_bytes", "size of the vector log", &DatabaseFacts::log_bytes},
+    {"grape_heap_bytes", "memory of the collections", &DatabaseFacts::heap_bytes},
+    {"grape_mapped_bytes", "size of the memory-mapped files", &DatabaseFacts::mapped_bytes},
+    {"grape_commits_total", "number of the last commit", &DatabaseFacts::last_commit},
+    {"grape_flushes_total", "finished flushes", &DatabaseFacts::flushes_done},
+    {"grape_compactions_total", "finished compactions", &DatabaseFacts::compactions_done},
+    {"grape_graph_builds_total", "finished graph builds", &DatabaseFacts::graphs_done},
+    {"grape_background_failures_total", "failed background tasks",
+     &DatabaseFacts::background_failures},
+};
+
+using CollectionFacts = reply::CollectionInfo;
+constexpr Metric<CollectionFacts> kCollectionMetrics[] = {
+    {"collection_points", "number of points", &CollectionFacts::points_count},
+    {"grape_collection_vectors", "number of vectors", &CollectionFacts::vectors},
+    {"grape_collection_indexed_vectors", "vectors in graphs", &CollectionFacts::indexed_vectors},
+    {"grape_collection_segments", "number of segments", &CollectionFacts::segments_count},
+    {"grape_collection_file_bytes", "size of the files", &CollectionFacts::file_bytes},
+};
+
+// Leaves out collections that cannot be read, for example because they were just deleted.
+std::vector<std::pair<std::string, CollectionFacts>> describe_collections(const Execute& execute) {
+    std::vector<std::pair<std::string, CollectionFacts>> all;
+    const base::Result<reply::Reply> list = execute({request::GetCollections{}, {}});
+    if (!list.ok()) return all;
+    for (const std::string& name : std::get<reply::CollectionNames>(list->body).names) {
+        base::Result<reply::Reply> info = execute({request::GetCollection{name}, {}});
+        if (info.ok()) all.emplace_back(name, std::get<CollectionFacts>(std::move(info->body)));
+    }
+    return all;
+}
+
+}  // namespace
+
+std::string metric_head(std::string_view name, std::string_view type, std::string_view help) {
+    return base::cat("# HELP ", name, ' ', help, "\n# TYPE ", name, ' ', type, '\n');
+}
+
+std::string metric_label(std::string_view name, std::string_view value) {
+    std::string out = base::cat(name, "=\"");
+    for (const char each : value) {
+        if (each == '\\' || each == '"' || each == '\n') out += '\\';
+        out += each == '\n' ? 'n' : each;
+    }
+    return out + '"';
+}
+
+std::string database_metrics(const reply::DatabaseInfoReply& database, const Execute& execute) {
+    std::string out =
+        base::cat(metric_head("app_info", "gauge", "information about qdrant server"),
+                  "app_info{name=\"qdrant\",", metric_label("version", kApiVersion), "} 1\n",
+                  metric_head("grape_info", "gauge", "the version of Grape"), "grape_info{",
+                  metric_label("version", database.version), "} 1\n",
+                  metric_head("grape_writable", "gauge", "0 if a failure has stopped all writes"),
+                  "grape_writable ", database.health == "ok" ? 1 : 0, '\n');
+    for (const auto& metric : kDatabaseMetrics) {
+        out += base::cat(metric.head(), metric.name, ' ', database.*metric.value, '\n');
+    }
+    if (database.collections > kDescribedCollectionsMax) return out;
+    const auto collections = describe_collections(execute);
+    for (const auto& metric : kCollectionMetrics) {
+        out += metric.head();
+        for (const auto& [name, info] : collections) {
+            out += base::cat(metric.name, '{', metric_label("id", name), "} ", info.*metric.value,
+                             '\n');
+        }
+    }
+    return out;
+}
+
+}  // namespace grape::rest
