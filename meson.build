@@ -52,6 +52,10 @@ subdir('core/query/formula')
 subdir('core/engine')
 subdir('capi')
 subdir('tools/grape')
+if get_option('server')
+  subdir('net/transport')
+  subdir('net/server')
+endif
 if get_option('python')
   subdir('bindings/python')
 endif

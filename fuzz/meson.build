@@ -11,6 +11,9 @@ fuzz_targets = {
   'fuzz_point_id': payload_dep,
   'fuzz_rest': [rest_dep, engine_dep],
 }
+if get_option('server')
+  fuzz_targets += {'fuzz_grpc': grpc_dep, 'fuzz_http1': http_dep, 'fuzz_http2': http_dep}
+endif
 foreach name, needs : fuzz_targets
   sources = [name + '.cc']
   flags = []

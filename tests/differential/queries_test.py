@@ -1,14 +1,16 @@
 #!/usr/bin/env python3
 """Compares all kinds of queries in Grape with the local mode of qdrant-client.
 
-usage: queries_test.py [--cases N] [--seed N] [--kind TEXT]
+usage: queries_test.py [--cases N] [--seed N] [--kind TEXT] [--server PROGRAM]
 
 Sends the same random requests through a Qdrant client to Grape and to local mode. The package grapedb
-must be in PYTHONPATH. waiting.txt lists the kinds that Grape does not support yet. The test fails if
+must be in PYTHONPATH, unless the requests go to grape-server, by gRPC.
+waiting.txt lists the kinds that Grape does not support yet. The test fails if
 another kind gives different answers, or if a kind in the list works. docs/testing.md has the details.
 """
 
 import argparse
+import contextlib
 import json
 import os
 import random
@@ -33,7 +35,23 @@ def options():
     parser.add_argument("--cases", type=int, default=QUICK if quick else CASES, help="requests of each kind")
     parser.add_argument("--seed", type=int, default=1)
     parser.add_argument("--kind", default="", help="only kinds whose name contains this text")
+    parser.add_argument("--server", help="the path of grape-server")
     return parser.parse_args()
+
+
+@contextlib.contextmanager
+def open_grape(folder, server):
+    """Yields a Qdrant client for a new database."""
+    if not server:
+        import grapedb
+        with grapedb.open(os.path.join(folder, "grape"), durability="none") as database:
+            yield grapedb.qdrant_client(database)
+        return
+    sys.path.insert(0, os.path.join(HERE, "..", "server"))
+    from qdrant_client import QdrantClient
+    from server_support import Server
+    with Server(folder, command=[os.path.abspath(server)]) as running:
+        yield QdrantClient("127.0.0.1", port=running.port, grpc_port=running.grpc_port, prefer_grpc=True, timeout=120)
 
 
 def read_waiting():
@@ -92,7 +110,6 @@ def describe(world, kind, args, fault, route, body):
 def main():
     if not use_python_with_the_oracle():
         return finish(0, [], {"oracle": "the Python package qdrant-client is not installed"})
-    import grapedb
     from query_cases import KINDS
     from query_world import World
     args, waiting = options(), read_waiting()
@@ -100,9 +117,8 @@ def main():
     failed = [f"{kind} is in waiting.txt, but not a kind" for kind in waiting if kind not in KINDS]
     passed = 0
     print(f"seed {args.seed}, {args.cases} requests of each kind", flush=True)
-    with tempfile.TemporaryDirectory(prefix="grape-queries-") as folder, \
-            grapedb.open(os.path.join(folder, "grape"), durability="none") as database:
-        world = World(grapedb.qdrant_client(database), args.seed)
+    with tempfile.TemporaryDirectory(prefix="grape-queries-") as folder, open_grape(folder, args.server) as client:
+        world = World(client, args.seed)
         for kind in chosen:
             started = time.monotonic()
             difference = run(world, kind, args)

@@ -1,5 +1,6 @@
 """Compares Grape's answer to a request with local mode's. Points with equal scores may be in any order."""
 
+import grpc
 import numpy as np
 from qdrant_client.http.exceptions import ResponseHandlingException, UnexpectedResponse
 from qdrant_client.local.distances import calculate_distance
@@ -200,6 +201,10 @@ def difference(world, route, body):
             fault = f"both refuse the request, Grape with status {refused.status_code}"
             return None if 400 <= refused.status_code < 500 else fault, False
         return f"Grape refuses the request: {refused.content.decode()}", False
+    except grpc.RpcError as refused:
+        if refusal and refused.code().name in ("INVALID_ARGUMENT", "NOT_FOUND"):
+            return None, False
+        return f"Grape refuses the request: {refused.details()}", False
     except ResponseHandlingException as error:
         return f"Grape's response is invalid: {error}", False
     if refusal:

@@ -52,5 +52,5 @@ configure_demo() {
 # not break them unnoticed.
 configure_test() {
     configure test gcc -Doptimization=2 -Ddebug=false -Ddebug_checks=true -Dtests=true -Dbench=true \
-        -Dpython=true -Dcpp_args=-D_GLIBCXX_ASSERTIONS
+        -Dpython=true -Dserver=true -Dcpp_args=-D_GLIBCXX_ASSERTIONS
 }

@@ -6,13 +6,15 @@ BUILD_PACKAGES=(g++ ccache meson ninja-build pkg-config python3-minimal python3
     libleveldb-dev libsnappy-dev libxxhash-dev rapidjson-dev
     libutf8proc-dev libstemmer-dev
     libflatbuffers-dev flatbuffers-compiler libcli11-dev libbenchmark-dev zlib1g-dev)
+SERVER_PACKAGES=("${BUILD_PACKAGES[@]}" libuv1-dev libnghttp2-dev libboost1.81-dev libssl-dev libprotobuf-dev
+    protobuf-compiler libyaml-cpp-dev libarchive-dev)
 LINT_PACKAGES=(python3 git clang-format-14 flatbuffers-compiler)
-TEST_PACKAGES=("${BUILD_PACKAGES[@]}" "${LINT_PACKAGES[@]}" libgtest-dev libjson-c-dev binutils mandoc abigail-tools
-    python3-venv python3-dev)
+TEST_PACKAGES=("${SERVER_PACKAGES[@]}" "${LINT_PACKAGES[@]}" libgtest-dev libjson-c-dev binutils mandoc abigail-tools
+    curl openssl chromium-driver python3-venv python3-dev)
 # The engines that Grape is compared with are compiled in a Python virtual environment.
 BENCH_PACKAGES=("${BUILD_PACKAGES[@]}" python3-venv python3-dev)
 CLANG_PACKAGES=(clang-14 libclang-rt-14-dev llvm-14)
-FUZZ_PACKAGES=("${BUILD_PACKAGES[@]}" "${CLANG_PACKAGES[@]}" libgtest-dev)
+FUZZ_PACKAGES=("${SERVER_PACKAGES[@]}" "${CLANG_PACKAGES[@]}" libgtest-dev)
 SANITIZER_PACKAGES=("${TEST_PACKAGES[@]}" "${CLANG_PACKAGES[@]}")
 TSAN_PACKAGES=("${SANITIZER_PACKAGES[@]}" dpkg-dev ca-certificates)
 

@@ -47,7 +47,7 @@ verb_sanitizer() {
 
 configure_fuzz() {
     configure fuzz clang -Doptimization=1 -Ddebug=false -Db_lundef=false \
-        -Db_sanitize=address,undefined -Ddebug_checks=true -Dtests=false -Dfuzz=true \
+        -Db_sanitize=address,undefined -Ddebug_checks=true -Dtests=false -Dfuzz=true -Dserver=true \
         "-Dcpp_args=-gline-tables-only -fsanitize=fuzzer-no-link"
 }
 

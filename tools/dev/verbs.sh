@@ -8,6 +8,7 @@ verb_help() {
 usage: ./dev COMMAND [OPTION...]
 
   demo                 build and run the demo on real data
+  serve [OPTION...]    build and start the server, with the data of the demo
   test                 build and run all tests; the last line is `N passed, N failed, N skipped`
     --filter TEXT        only tests or cases whose name contains TEXT
     --quick              leave out slow tests (suite `slow`)
@@ -47,6 +48,22 @@ verb_demo() {
     configure_demo
     build demo "$DEMO_TARGET"
     "$BUILD/demo/$DEMO_TARGET" "$@"
+}
+
+verb_serve() {
+    need_packages "${SERVER_PACKAGES[@]}"
+    configure server gcc "${RELEASE[@]}" -Dserver=true
+    build server net/server/grape-server tools/grape/grape
+    local grape=$BUILD/server/tools/grape/grape database=$BUILD/words.grape data=examples/demo/data
+    if [ ! -e "$database" ]; then
+        rm -rf "$database.new"
+        "$grape" import "$database.new" words "$data/definitions.npy" --payloads "$data/definitions.jsonl" \
+            --id-field id --create
+        "$grape" request "$database.new" '{"create_field_index": {"collection_name": "words",
+            "field_name": "definition", "field_schema": {"type": "text", "scoring": true}}}' >/dev/null
+        mv "$database.new" "$database"
+    fi
+    exec "$BUILD/server/net/server/grape-server" "$database" "$@"
 }
 
 verb_test() {

@@ -282,6 +282,37 @@ const Command kRequest = {
                  {"several requests", "grape request my.grape - < requests.jsonl"}},
     .run = run_request};
 
+const Command kServe = {
+    .name = "serve",
+    .summary = "serve a database with Qdrant's REST and gRPC APIs",
+    .text = {"Starts the program grape-server, which creates the database if necessary. Other "
+             "programs cannot open the directory meanwhile. Ctrl-C stops the server.",
+             "grape-server --print-config lists all settings."},
+    .arguments = {kDatabase},
+    .options = {{.name = "host",
+                 .help = "address to listen on (default: 127.0.0.1, or 0.0.0.0 if there is a key)",
+                 .value = Value::text,
+                 .shown = "ADDRESS"},
+                {.name = "port",
+                 .help = "port for REST (default: 6333)",
+                 .value = Value::number,
+                 .shown = "N"},
+                {.name = "grpc-port",
+                 .help = "port for gRPC (default: 6334)",
+                 .value = Value::number,
+                 .shown = "N"},
+                {.name = "config",
+                 .help = "read settings from this YAML file",
+                 .value = Value::file,
+                 .shown = "FILE"},
+                {.name = "set",
+                 .help = "change a setting; may be repeated",
+                 .value = Value::text,
+                 .shown = "KEY=VALUE",
+                 .repeated = true}},
+    .examples = {{"", "grape serve my.grape"}},
+    .run = run_serve};
+
 const Command kHelp = {
     .name = "help",
     .summary = "show help for grape or for one command",
@@ -307,10 +338,10 @@ const Command kCompletions = {.name = "completions",
 
 std::span<const Command> commands() {
     static const std::array kAll = {
-        kCreate,       kImport,       kExport,      kOptimize,    kSearch,     kGet,
-        kScroll,       kCount,        kFacet,       kExplain,     kSetPayload, kDelete,
-        kCreateVector, kDeleteVector, kCreateIndex, kDeleteIndex, kInfo,       kVerify,
-        kInspect,      kBackup,       kRequest,     kHelp,        kMan,        kCompletions};
+        kCreate,      kImport,      kExport,  kOptimize,   kSearch,  kGet,          kScroll,
+        kCount,       kFacet,       kExplain, kSetPayload, kDelete,  kCreateVector, kDeleteVector,
+        kCreateIndex, kDeleteIndex, kInfo,    kVerify,     kInspect, kBackup,       kRequest,
+        kServe,       kHelp,        kMan,     kCompletions};
     return kAll;
 }
 

@@ -13,7 +13,7 @@ from cli_support import GRAPE, Skip, grape, rows, run_cases, write, write_lines,
 PAGE = os.path.abspath(sys.argv[2])
 COMMANDS = ["create", "import", "export", "optimize", "search", "get", "scroll", "count", "facet",
             "explain", "set-payload", "delete", "create-index", "delete-index", "info", "verify",
-            "inspect", "backup", "request", "help"]
+            "inspect", "backup", "request", "serve", "help"]
 
 
 def help_explains_each_command(folder):
@@ -62,7 +62,7 @@ def complete(folder, *words):
 
 
 def bash_completes(folder):
-    assert complete(folder, "se") == ["search", "set-payload"]
+    assert complete(folder, "se") == ["search", "set-payload", "serve"]
     assert "man" not in complete(folder, "")
     assert complete(folder, "search", "db", "c", "--thr") == ["--threshold"]
     assert complete(folder, "create", "db", "c", "--distance", "d") == ["dot"]

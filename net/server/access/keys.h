@@ -1,0 +1,28 @@
+// Keys: the secrets of a server, which authenticate requests. Thread-safe.
+#pragma once
+
+#include <memory>
+
+#include "core/base/mutex.h"
+#include "core/base/result.h"
+#include "net/server/access/rights.h"
+#include "net/server/http/message.h"
+#include "net/server/settings/settings.h"
+
+namespace grape::net::server::access {
+
+class Keys {
+  public:
+    explicit Keys(const settings::Settings& settings) { replace(settings); }
+    // Applies to all requests that arrive later.
+    void replace(const settings::Settings& settings);
+    // Returns Code::invalid for a missing or unknown key, and Code::readonly for a token that is
+    // not accepted. If the server has no key, every client has all rights.
+    base::Result<Rights> authenticate(const http::Head& head) const;
+
+  private:
+    mutable base::Mutex mutex_;
+    std::shared_ptr<const settings::Settings> settings_ GRAPE_GUARDED_BY(mutex_);
+};
+
+}  // namespace grape::net::server::access

@@ -1,0 +1,174 @@
+#include "net/server/access/rights.h"
+
+#include <algorithm>
+#include <utility>
+
+namespace grape::net::server::access {
+
+using base::Status;
+
+namespace {
+
+using Scope = Permission::Scope;
+
+constexpr Permission kAnyone = {Scope::anyone};
+constexpr Permission kAnyKey = {Scope::any_key};
+constexpr Permission kRead = {Scope::collection, Level::read};
+constexpr Permission kWritePoints = {Scope::collection, Level::write_points};
+constexpr Permission kWrite = {Scope::collection, Level::write};
+constexpr Permission kReadAll = {Scope::everywhere, Level::read};
+constexpr Permission kManage = {Scope::everywhere, Level::manage};
+
+constexpr std::pair<std::string_view, Permission> kPermissions[] = {
+    {"query_points", kRead},
+    {"query_batch_points", kRead},
+    {"query_points_groups", kRead},
+    {"search_matrix_pairs", kRead},
+    {"get_points", kRead},
+    {"scroll_points", kRead},
+    {"count_points", kRead},
+    {"facet", kRead},
+    {"get_collection", kRead},
+    {"collection_exists", kRead},
+    {"get_collection_aliases", kRead},
+    {"list_snapshots", kRead},
+    {"get_snapshot", kRead},
+
+    {"upsert_points", kWritePoints},
+    {"delete_points", kWritePoints},
+    {"update_vectors", kWritePoints},
+    {"delete_vectors", kWritePoints},
+    {"set_payload", kWritePoints},
+    {"overwrite_payload", kWritePoints},
+    {"delete_payload", kWritePoints},
+    {"clear_payload", kWritePoints},
+    {"batch_update", kWritePoints},
+
+    {"create_field_index", kWrite},
+    {"delete_field_index", kWrite},
+    {"create_vector_name", kWrite},
+    {"delete_vector_name", kWrite},
+    {"create_snapshot", kWrite},
+    {"delete_snapshot", kWrite},
+
+    {"telemetry", kReadAll},
+    {"metrics", kReadAll},
+    {"cluster_status", kReadAll},
+    {"get_issues", kReadAll},
+    {"list_full_snapshots", kReadAll},
+    {"get_full_snapshot", kReadAll},
+
+    {"create_collection", kManage},
+    {"update_collection", kManage},
+    {"delete_collection", kManage},
+    {"update_aliases", kManage},
+    {"clear_issues", kManage},
+    {"create_full_snapshot", kManage},
+    {"delete_full_snapshot", kManage},
+
+    {"get_collections", kAnyKey},
+    {"get_collections_aliases", kAnyKey},
+
+    {"root", kAnyone},
+    {"healthz", kAnyone},
+    {"livez", kAnyone},
+    {"readyz", kAnyone},
+};
+
+Status check_collection(const Rights& rights, std::string_view collection, Level level) {
+    if (rights.on(collection) >= level) return {};
+    return Status::make_readonly(level == Level::read ? "Access" : "Write access",
+                                 " to collection ", collection, " is required");
+}
+
+// `search` is a QueryPoints or a Prefetch.
+Status check_lookups(const Rights& rights, const auto& search) {
+    if (search.lookup_from) {
+        GRAPE_TRY(check_collection(rights, search.lookup_from->collection, Level::read));
+    }
+    for (const request::Prefetch& each : search.prefetch) GRAPE_TRY(check_lookups(rights, each));
+    return {};
+}
+
+Status check_search(const Rights& rights, const request::QueryPoints& search) {
+    GRAPE_TRY(check_collection(rights, search.collection, Level::read));
+    return check_lookups(rights, search);
+}
+
+}  // namespace
+
+Level Rights::on(std::string_view collection) const {
+    const auto found = collections.find(collection);
+    return found == collections.end() ? everywhere : found->second;
+}
+
+const Permission* find_permission(std::string_view operation) {
+    for (const auto& [name, permission] : kPermissions) {
+        if (name == operation) return &permission;
+    }
+    return nullptr;
+}
+
+Status check_route(const Rights& rights, const Permission& permission,
+                   std::string_view collection) {
+    if (permission.scope == Scope::collection) {
+        return check_collection(rights, collection, permission.level);
+    }
+    if (rights.everywhere >= permission.level) return {};
+    return Status::make_readonly(permission.level == Level::manage ? "Global manage" : "Global",
+                                 " access is required");
+}
+
+Status check_route_somewhere(const Rights& rights, const Permission& permission) {
+    if (permission.scope != Scope::collection) return check_route(rights, permission, "");
+    Level best = rights.everywhere;
+    for (const auto& [name, level] : rights.collections) best = std::max(best, level);
+    if (best >= permission.level) return {};
+    return Status::make_readonly(permission.level == Level::read ? "Access" : "Write access",
+                                 " to a collection is required");
+}
+
+Status check_request(const Rights& rights, const Permission& permission,
+                     const request::RequestBody& body) {
+    const auto check_own = [&](const auto& each) -> Status {
+        if constexpr (requires { each.collection.size(); }) {
+            return check_collection(rights, each.collection, permission.level);
+        }
+        return {};
+    };
+    GRAPE_TRY(std::visit(check_own, body));
+    if (const auto* search = std::get_if<request::QueryPoints>(&body)) {
+        return check_search(rights, *search);
+    }
+    if (const auto* groups = std::get_if<request::QueryGroups>(&body)) {
+        GRAPE_TRY(check_search(rights, groups->search));
+        if (!groups->with_lookup) return {};
+        return check_collection(rights, groups->with_lookup->collection, Level::read);
+    }
+    if (const auto* searches = std::get_if<request::QueryBatch>(&body)) {
+        for (const request::QueryPoints& each : searches->searches) {
+            GRAPE_TRY(check_search(rights, each));
+        }
+    }
+    if (const auto* writes = std::get_if<request::BatchUpdate>(&body)) {
+        for (const request::PointOperation& each : writes->operations) {
+            GRAPE_TRY(std::visit(check_own, each));
+        }
+    }
+    return {};
+}
+
+void hide_collections(const Rights& rights, reply::ReplyBody& body) {
+    const auto is_hidden = [&rights](const std::string& name) {
+        return rights.on(name) == Level::none;
+    };
+    if (auto* list = std::get_if<reply::CollectionNames>(&body)) {
+        std::erase_if(list->names, is_hidden);
+    } else if (auto* aliases = std::get_if<reply::AliasesReply>(&body)) {
+        std::erase_if(aliases->aliases, [&](const auto& alias) {
+            return is_hidden(alias.first) || is_hidden(alias.second);
+        });
+    }
+}
+
+}  // namespace grape::net::server::access

@@ -1,0 +1,215 @@
+#include "net/server/call/call.h"
+
+#include <algorithm>
+#include <exception>
+#include <utility>
+
+#include "core/embed/documents.h"
+#include "core/rest/errors.h"
+#include "net/server/http/decompress.h"
+
+namespace grape::net::server::call {
+
+using base::Code;
+using base::LogLevel;
+using base::Result;
+using base::Status;
+
+namespace {
+
+constexpr size_t kLoggedTextBytesMax = 256;
+// Smaller responses are always sent, so that slow clients cannot stop all others.
+constexpr size_t kSmallResponseBytes = 64u << 10;
+
+bool is_printable(std::string_view text) {
+    return std::all_of(text.begin(), text.end(), [](char each) { return each > 32 && each < 127; });
+}
+
+std::string request_id_of(const http::Head& head, Services& services) {
+    for (const std::string_view name : {"x-request-id", "x-tracing-id"}) {
+        const std::string_view id = head.header(name).substr(0, kLoggedTextBytesMax);
+        if (!id.empty() && is_printable(id)) return std::string(id);
+    }
+    return base::cat(services.started_wall_ms / 1000, '-', ++services.calls);
+}
+
+// Reads the header of W3C Trace Context: version-trace-parent-flags.
+std::string_view trace_id_of(const http::Head& head) {
+    const std::string_view value = head.header("traceparent");
+    return value.size() >= 55 && value[2] == '-' && value[35] == '-' ? value.substr(3, 32) : "";
+}
+
+}  // namespace
+
+Call::Call(Services& services, const http::Head& head, std::shared_ptr<http::Exchange> exchange,
+           report::Endpoint endpoint, int left_status)
+    : services_(services),
+      exchange_(std::move(exchange)),
+      request_id_(request_id_of(head, services)),
+      endpoint_(endpoint),
+      left_status_(left_status),
+      started_us_(base::Clock::system().monotonic_us()),
+      peer_(head.peer),
+      trace_id_(trace_id_of(head)) {}
+
+Call::~Call() {
+    try {
+        if (!is_recorded_) error_ = "the client has left";
+        record(left_status_);
+    } catch (const std::bad_alloc&) {
+        // Only the record is lost.
+    }
+}
+
+bool Call::authenticate(const http::Head& head) {
+    needs_key_ = true;
+    Result<access::Rights> rights = services_.keys.authenticate(head);
+    if (rights.ok()) {
+        rights_ = std::move(rights).value();
+        is_authenticated_ = true;
+        return true;
+    }
+    const Status& status = rights.status();
+    // Qdrant sends these errors as plain text.
+    fail({status.code() == Code::invalid ? 401 : 403, status.message(), status.message()});
+    return false;
+}
+
+bool Call::authorize(const access::Permission& permission, std::string_view collection) {
+    collection_ = collection.substr(0, kLoggedTextBytesMax);
+    const Status status = access::check_route(rights_, permission, collection);
+    if (!status.ok()) fail(rest::operation_error(status));
+    return status.ok();
+}
+
+void Call::run_after_body(const access::Permission& permission) {
+    const Status allowed = access::check_route_somewhere(rights_, permission);
+    if (!allowed.ok()) return fail(rest::operation_error(allowed));
+    permission_ = permission;
+    exchange_->collect_body(
+        services_.settings.request_bytes_max(), [self = shared_from_this()](const Status& status) {
+            if (!status.ok()) return self->fail(self->body_error(status));
+            self->submit(self->may_write() ? Workers::Kind::write : Workers::Kind::read);
+        });
+}
+
+void Call::submit(Workers::Kind kind) {
+    if (!services_.workers.submit(kind, [self = shared_from_this()] { self->work(); }).ok()) {
+        fail(rest::operation_error(Status::make_busy("too many requests are waiting; try again")));
+    }
+}
+
+void Call::work() {
+    if (exchange_->cancelled()) return;
+    try {
+        const Status status = check_condition();
+        status.ok() ? run() : fail({401, status.message(), status.message()});
+    } catch (const std::exception& error) {
+        // A write may have been committed, so no status would be right.
+        exchange_->abort();
+        services_.log.write(LogLevel::error, "request aborted",
+                            {{"request_id", request_id_}, {"error", error.what()}});
+    }
+}
+
+Status Call::check_condition() {
+    if (!rights_.condition) return {};
+    const Result<reply::Reply> reply =
+        services_.database->execute(*rights_.condition, &exchange_->cancelled());
+    if (reply.ok() && std::get<reply::CountReply>(reply->body).count != 0) return {};
+    return Status::make_invalid("Invalid JWT, stateful validation failed");
+}
+
+rest::HttpReply Call::body_error(const Status& status) const {
+    if (status.code() == Code::unsupported) return rest::error_reply(415, status.message());
+    if (status.code() != Code::limit) return rest::operation_error(status);
+    return rest::error_reply(400, base::cat("Payload is larger than allowed (limit: ",
+                                            services_.settings.request_bytes_max(), " bytes)."));
+}
+
+std::optional<std::string> Call::decompress(std::string_view encoding, std::string body) {
+    if (encoding.empty() || encoding == "identity") return body;
+    Result<std::string> plain =
+        http::decompress(encoding, body, services_.settings.request_bytes_max());
+    if (plain.ok()) return std::move(plain).value();
+    fail(body_error(plain.status()));
+    return std::nullopt;
+}
+
+bool Call::reserve(uint64_t bytes) {
+    memory_ = services_.database->hold_memory();
+    const Status status = memory_.grow(bytes, "request");
+    if (!status.ok()) fail(rest::operation_error(status));
+    return status.ok();
+}
+
+rest::Execute Call::executor() {
+    return [this](request::Request request) { return execute(std::move(request)); };
+}
+
+Result<reply::Reply> Call::execute(request::Request request) {
+    GRAPE_TRY(access::check_request(rights_, permission_, request.body));
+    if (embed::Documents documents(request.body); !documents.empty()) {
+        GRAPE_ASSIGN(const std::vector<embed::Vector> vectors, documents.embed(services_.models));
+        GRAPE_TRY(documents.replace(vectors));
+    }
+    if (request.timeout_s == 0) request.timeout_s = services_.settings.search_timeout_s;
+    Result<reply::Reply> reply = services_.database->execute(request, &exchange_->cancelled());
+    if (reply.ok()) access::hide_collections(rights_, reply->body);
+    return reply;
+}
+
+// The response to a write is always sent, because the write has been committed.
+bool Call::has_room_for(size_t response_bytes) {
+    const http::Buffers& buffers = services_.site.buffers;
+    if (may_write() || response_bytes <= kSmallResponseBytes ||
+        buffers.unsent_bytes < buffers.received.bytes_max()) {
+        return true;
+    }
+    fail(rest::operation_error(Status::make_busy("too many unsent responses; try again")));
+    return false;
+}
+
+void Call::finish(int status, http::Response response) {
+    memory_.release();
+    record(status);
+    response.headers.emplace_back("x-request-id", request_id_);
+    exchange_->respond(std::move(response));
+}
+
+void Call::record(int status) {
+    if (std::exchange(is_recorded_, true)) return;
+    const uint64_t duration_us = base::Clock::system().monotonic_us() - started_us_;
+    services_.statistics.add(endpoint_, status, duration_us);
+    const double duration_s = static_cast<double>(duration_us) / 1e6;
+    const bool has_failed = error_status_ == 500 || error_status_ == 507;
+    const bool is_slow = duration_s > services_.settings.slow_query_s;
+    const LogLevel level = has_failed ? LogLevel::error
+                           : is_slow  ? LogLevel::warning
+                                      : LogLevel::debug;
+    const bool is_audited = needs_key_ && services_.settings.enable_audit;
+    if (!is_audited && !services_.log.shows(level)) return;
+    const report::Fields fields = {
+        {"request_id", request_id_},
+        {"trace_id", trace_id_},
+        {"remote", peer_},
+        {"auth_type", rights_.kind},
+        {"subject", rights_.subject},
+        {"api", endpoint_.api},
+        {"method", endpoint_.method},
+        {"endpoint", endpoint_.path},
+        {"collection", collection_},
+        {"status", int64_t{status}},
+        {"seconds", duration_s},
+        {"error", std::string_view(error_).substr(0, kLoggedTextBytesMax)}};
+    services_.log.write(level,
+                        has_failed ? "request failed"
+                        : is_slow  ? "slow request"
+                                   : "request",
+                        fields);
+    if (!is_audited) return;
+    is_authenticated_ ? services_.audit_log.write(fields)
+                      : services_.audit_log.write_stranger(fields);
+}
+
+}  // namespace grape::net::server::call

@@ -1,0 +1,80 @@
+// Call: one request from its head to its response, in the steps that REST and gRPC have in common:
+// authentication, permissions, execution on a worker, and the record in logs and statistics.
+//
+// Invariants: a body is neither stored nor parsed before the client is authenticated. Every call is
+// recorded exactly once, also if the client leaves.
+// Not thread-safe: a call belongs to its loop until it is passed to a worker.
+#pragma once
+
+#include <memory>
+#include <optional>
+#include <string>
+
+#include "core/rest/operation.h"
+#include "net/server/call/services.h"
+
+namespace grape::net::server::call {
+
+class Call : public std::enable_shared_from_this<Call> {
+  public:
+    virtual ~Call();
+    Call(const Call&) = delete;
+    Call& operator=(const Call&) = delete;
+
+  protected:
+    // Until finish() is called, the status is `left_status`: the client has left.
+    Call(Services& services, const http::Head& head, std::shared_ptr<http::Exchange> exchange,
+         report::Endpoint endpoint, int left_status);
+
+    // Sends an error, given as that of REST, and calls finish().
+    virtual void fail(rest::HttpReply error) = 0;
+    // Does the work and responds. Runs on a worker.
+    virtual void run() = 0;
+
+    // These two call fail() and return false if the client may not go on.
+    bool authenticate(const http::Head& head);
+    bool authorize(const access::Permission& permission, std::string_view collection);
+    // Calls run() when the body has arrived, or fail() if no body could be allowed.
+    void run_after_body(const access::Permission& permission);
+    // Calls run() without waiting for the body, or fail() if the workers are overloaded.
+    void submit(Workers::Kind kind);
+
+    // For run(). Returns the body if it was not compressed, and otherwise decompresses it.
+    std::optional<std::string> decompress(std::string_view encoding, std::string body);
+    // For run(). Reserves the memory of the parsed body. Calls fail() if there is not enough.
+    bool reserve(uint64_t bytes);
+    // For run(). Returns the function that runs requests with the rights of the client.
+    rest::Execute executor();
+    // Returns whether the response can wait in memory for its client. Otherwise calls fail().
+    bool has_room_for(size_t response_bytes);
+    // Records the call and sends the response. `status` is that of HTTP or of gRPC.
+    void finish(int status, http::Response response);
+    // Records the call without a response, for streams.
+    void record(int status);
+
+    Services& services_;
+    const std::shared_ptr<http::Exchange> exchange_;
+    const std::string request_id_;
+    // The status in REST and the text of a failure, for the logs. Set by fail().
+    int error_status_ = 0;
+    std::string error_;
+
+  private:
+    bool may_write() const { return permission_.level > access::Level::read; }
+    void work();
+    base::Status check_condition();
+    base::Result<reply::Reply> execute(request::Request request);
+    rest::HttpReply body_error(const base::Status& status) const;
+
+    const report::Endpoint endpoint_;
+    const int left_status_;
+    const uint64_t started_us_;
+    const std::string peer_, trace_id_;
+    access::Rights rights_;
+    access::Permission permission_ = {access::Permission::Scope::everywhere, access::Level::manage};
+    std::string collection_;
+    base::MemoryHold memory_;
+    bool needs_key_ = false, is_authenticated_ = false, is_recorded_ = false;
+};
+
+}  // namespace grape::net::server::call

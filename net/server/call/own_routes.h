@@ -1,0 +1,18 @@
+// The routes that the server answers itself, because they need more than a database: snapshots,
+// metrics and telemetry. Thread-safe.
+#pragma once
+
+#include <optional>
+
+#include "core/rest/routes.h"
+#include "net/server/call/services.h"
+
+namespace grape::net::server::call {
+
+// Returns nothing for other routes.
+std::optional<rest::HttpReply> run_own_route(Services& services, const rest::Match& match,
+                                             const rest::Execute& execute);
+// Returns whose snapshots a route is about. An alias stands for its collection.
+snapshots::Subject subject_of(const Services& services, const rest::Match& match);
+
+}  // namespace grape::net::server::call

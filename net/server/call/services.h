@@ -1,0 +1,40 @@
+// Services: what all calls of a server share. Thread-safe: each member is, and `database` and
+// `dashboard` are set before the first call arrives.
+#pragma once
+
+#include <memory>
+
+#include "core/base/clock.h"
+#include "core/embed/models.h"
+#include "core/engine/database.h"
+#include "net/server/access/keys.h"
+#include "net/server/call/workers.h"
+#include "net/server/dashboard/files.h"
+#include "net/server/http/exchange.h"
+#include "net/server/report/audit_log.h"
+#include "net/server/report/statistics.h"
+#include "net/server/snapshots/store.h"
+#include "net/transport/limits.h"
+
+namespace grape::net::server::call {
+
+struct Services {
+    explicit Services(const settings::Settings& given) : settings(given) {}
+
+    const settings::Settings settings;
+    const uint64_t started_wall_ms = base::Clock::system().wall_ms();
+    const report::Log log{settings};
+    report::AuditLog audit_log{settings, log};
+    report::Statistics statistics;
+    access::Keys keys{settings};
+    std::unique_ptr<engine::Database> database;
+    const embed::Models models;
+    snapshots::Store snapshots{settings.snapshots_path};
+    dashboard::Files dashboard;
+    transport::Limits limits;
+    http::Site site;
+    std::atomic<uint64_t> calls = 0;  // numbers the request ids
+    Workers workers{static_cast<uint32_t>(settings.workers_max)};
+};
+
+}  // namespace grape::net::server::call

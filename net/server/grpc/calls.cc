@@ -1,0 +1,218 @@
+#include "net/server/grpc/calls.h"
+
+#include <utility>
+
+#include "core/base/limits.h"
+#include "core/rest/errors.h"
+#include "net/server/call/call.h"
+#include "net/server/call/own_routes.h"
+#include "net/server/grpc/from_json.h"
+#include "net/server/grpc/methods.h"
+#include "net/server/grpc/points_reply.h"
+#include "net/server/grpc/reflection.h"
+#include "net/server/grpc/to_json.h"
+
+namespace grape::net::server::grpc {
+
+using base::JsonValue;
+using base::Result;
+
+namespace {
+
+constexpr int kOk = 0, kCancelled = 1, kInternal = 13;
+// The status of gRPC for each error of REST.
+constexpr std::pair<int, int> kStatusOfHttp[] = {{400, 3},  {401, 16}, {403, 7},  {404, 5},
+                                                 {408, 4},  {409, 6},  {415, 12}, {422, 3},
+                                                 {501, 12}, {503, 14}, {507, 8}};
+constexpr size_t kErrorBytesMax = 2000;  // clients limit the size of headers
+constexpr size_t kReflectionBytesMax = 64u << 10;
+constexpr std::string_view kHealthPath = "/grpc.health.v1.Health/Check";
+constexpr std::string_view kReflectionPaths[] = {
+    "/grpc.reflection.v1.ServerReflection/ServerReflectionInfo",
+    "/grpc.reflection.v1alpha.ServerReflection/ServerReflectionInfo"};
+
+http::Headers response_headers() {
+    return {{"content-type", "application/grpc"},
+            {"grpc-accept-encoding", "identity,gzip,deflate"}};
+}
+
+int status_of(int http_status) {
+    for (const auto& [from, to] : kStatusOfHttp) {
+        if (from == http_status) return to;
+    }
+    return kInternal;
+}
+
+std::string encode_percent(std::string_view text) {
+    std::string out;
+    for (const char each : text) {
+        const auto byte = static_cast<uint8_t>(each);
+        if (byte >= ' ' && byte <= '~' && byte != '%') {
+            out += each;
+        } else {
+            out += base::cat('%', "0123456789ABCDEF"[byte >> 4], "0123456789ABCDEF"[byte & 15]);
+        }
+    }
+    return out;
+}
+
+class GrpcCall : public call::Call {
+  public:
+    GrpcCall(call::Services& services, const http::Head& head,
+             std::shared_ptr<http::Exchange> exchange, std::string_view path)
+        : Call(services, head, std::move(exchange), {"grpc", "", path}, kCancelled) {}
+
+  protected:
+    void succeed(std::string frame) {
+        finish(kOk, {200, response_headers(), std::move(frame), {{"grpc-status", "0"}}});
+    }
+
+    void fail(rest::HttpReply error) override {
+        error_status_ = error.status;
+        error_ = error.error.substr(0, kErrorBytesMax);
+        const int status = status_of(error.status);
+        http::Headers headers = response_headers();
+        headers.emplace_back("grpc-status", base::cat(status));
+        headers.emplace_back("grpc-message", encode_percent(error_));
+        finish(status, {200, std::move(headers)});
+    }
+};
+
+// A method with one request and one response, which a route of the REST API answers.
+class RouteCall final : public GrpcCall {
+  public:
+    RouteCall(call::Services& services, const http::Head& head,
+              std::shared_ptr<http::Exchange> exchange, const Method& method)
+        : GrpcCall(services, head, std::move(exchange), method.path),
+          method_(method),
+          permission_(*access::find_permission(method.match.route->operation)),
+          encoding_(head.header("grpc-encoding")) {}
+
+    void start(const http::Head& head) {
+        if (permission_.scope == access::Permission::Scope::anyone) {
+            return respond(rest::run_route(method_.match, JsonValue::make_object(), nullptr));
+        }
+        if (authenticate(head)) run_after_body(permission_);
+    }
+
+  private:
+    void run() override {
+        std::optional<JsonValue> body = read_body();
+        if (!body) return;
+        rest::Match match = method_.match;
+        for (auto& [name, value] : match.parts) value = body->find(name)->as_string();
+        if (!authorize(permission_, match.part("collection_name"))) return;
+        std::optional<rest::HttpReply> own = call::run_own_route(services_, match, executor());
+        respond(own ? *std::move(own) : rest::run_route(match, *std::move(body), executor()));
+    }
+
+    std::optional<JsonValue> read_body() {
+        std::optional<std::string> bytes = exchange_->take_body();
+        std::string_view rest = *bytes;
+        std::optional<Frame> frame = take_frame(rest);
+        if (!frame || !rest.empty()) return refuse("expected exactly one complete message");
+        if (frame->is_compressed) {
+            if (encoding_.empty()) return refuse("a compressed message needs grpc-encoding");
+            bytes = decompress(encoding_, std::string(frame->message));
+            if (!bytes) return std::nullopt;
+            frame->message = *bytes;
+        }
+        // A float grows from 4 to 16 bytes in the tree, and is then copied to the request.
+        if (!reserve(6 * frame->message.size())) return std::nullopt;
+        Result<JsonValue> body =
+            to_json(*method_.request, frame->message, services_.settings.tree_bytes_max());
+        if (!body.ok()) return refuse(body.status().message());
+        return std::move(body).value();
+    }
+
+    std::nullopt_t refuse(std::string_view reason) {
+        fail(rest::error_reply(400, base::cat("Validation error in body: ", reason)));
+        return std::nullopt;
+    }
+
+    void respond(rest::Outcome outcome) {
+        const rest::Answer* answer = std::get_if<rest::Answer>(&outcome);
+        rest::HttpReply* other = std::get_if<rest::HttpReply>(&outcome);
+        if (other != nullptr && other->status != 200) return fail(std::move(*other));
+        WireWriter out;
+        if (answer == nullptr || !write_points_reply(answer->reply, out)) {
+            const Result<JsonValue> body = base::parse_json(answer ? answer->json() : other->body);
+            if (!body.ok()) return fail(rest::error_reply(500, body.status().message()));
+            write_response(*method_.response, *body, out);
+        }
+        std::string frame = out.take_frame();
+        if (frame.size() > base::limits::message_bytes_max) {
+            return fail(rest::error_reply(507, "the response is too large; request fewer points"));
+        }
+        if (has_room_for(frame.size())) succeed(std::move(frame));
+    }
+
+    const Method& method_;
+    const access::Permission& permission_;
+    const std::string encoding_;
+};
+
+// Health checks, reflection, and methods that the server does not have.
+class OtherCall final : public GrpcCall {
+  public:
+    using GrpcCall::GrpcCall;
+
+    void answer_health() {
+        WireWriter out;
+        out.varint(1, 1);  // status: SERVING
+        succeed(out.take_frame());
+    }
+    void start_reflection(const http::Head& head) {
+        if (!authenticate(head)) return;
+        exchange_->stream_body();
+        submit(call::Workers::Kind::reflection);
+    }
+    void refuse_method(const http::Head& head) {
+        if (authenticate(head)) fail(rest::error_reply(501, head.path + ": not supported"));
+    }
+
+  private:
+    void run() override {
+        exchange_->begin_response({200, response_headers(), std::nullopt});
+        std::string input;
+        for (std::optional<std::string> part; (part = exchange_->read());) {
+            if (part->empty()) {
+                record(kOk);
+                return exchange_->finish({{"grpc-status", "0"}});
+            }
+            input += *part;
+            std::string_view rest = input;
+            while (const std::optional<Frame> frame = take_frame(rest)) {
+                if (!exchange_->write(reflect(frame->message))) return;
+            }
+            if (rest.size() > kReflectionBytesMax) return exchange_->abort();
+            input.erase(0, input.size() - rest.size());
+        }
+    }
+};
+
+}  // namespace
+
+bool is_grpc(const http::Head& head) {
+    const std::string_view type = head.header("content-type");
+    return head.is_http2 && head.method == "POST" &&
+           (type == "application/grpc" || type == "application/grpc+proto");
+}
+
+void start_call(call::Services& services, const http::Head& head,
+                const std::shared_ptr<http::Exchange>& exchange) {
+    const Method* method = find_method(head.path);
+    if (method != nullptr && access::find_permission(method->match.route->operation) != nullptr) {
+        return std::make_shared<RouteCall>(services, head, exchange, *method)->start(head);
+    }
+    const auto other = [&](std::string_view path) {
+        return std::make_shared<OtherCall>(services, head, exchange, path);
+    };
+    if (head.path == kHealthPath) return other(kHealthPath)->answer_health();
+    for (const std::string_view path : kReflectionPaths) {
+        if (head.path == path) return other(path)->start_reflection(head);
+    }
+    other("other")->refuse_method(head);
+}
+
+}  // namespace grape::net::server::grpc

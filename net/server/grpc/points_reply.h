@@ -1,0 +1,13 @@
+// Writes replies that contain points directly as responses of gRPC, so that vectors and payloads
+// are not converted to JSON first. Thread-safe: a pure function.
+#pragma once
+
+#include "core/reply/reply.h"
+#include "net/server/grpc/wire.h"
+
+namespace grape::net::server::grpc {
+
+// Returns false and writes nothing if the reply is of another kind.
+bool write_points_reply(const reply::Reply& reply, WireWriter& out);
+
+}  // namespace grape::net::server::grpc

@@ -1,0 +1,186 @@
+#include "net/server/http/exchange.h"
+
+#include <utility>
+
+namespace grape::net::server::http {
+
+using base::MutexLock;
+using base::Status;
+
+namespace {
+
+// The writer of a stream waits while this much is unread.
+constexpr size_t kStreamBytesMax = 256u << 10;
+// Smaller responses do not count as unsent, so that clients without a key cannot use up the budget.
+constexpr size_t kCountedBytesMin = 1024;
+
+}  // namespace
+
+Exchange::Exchange(Buffers& buffers, std::function<void()> wake)
+    : buffers_(buffers), wake_(std::move(wake)), input_memory_(buffers.received) {}
+
+Exchange::~Exchange() {
+    buffers_.unsent_bytes -= counted_bytes_;
+}
+
+void Exchange::collect_body(uint64_t bytes_max, std::function<void(Status)> done) {
+    input_mode_ = Input::collected;
+    input_bytes_max_ = bytes_max;
+    collected_ = std::move(done);
+}
+
+void Exchange::stream_body() {
+    input_mode_ = Input::streamed;
+}
+
+std::string Exchange::take_body() {
+    const MutexLock lock(mutex_);
+    input_memory_.release();
+    return std::exchange(input_, {});
+}
+
+std::optional<std::string> Exchange::read() {
+    std::string part;
+    {
+        const MutexLock lock(mutex_);
+        while (input_.empty() && !has_input_ended_ && !cancelled_) changed_.wait(mutex_);
+        if (cancelled_) return std::nullopt;
+        part.swap(input_);
+    }
+    wake_();
+    return part;
+}
+
+void Exchange::respond(Response response) {
+    {
+        const MutexLock lock(mutex_);
+        head_ = {response.status, std::move(response.headers), std::nullopt};
+        output_ = std::move(response.body);
+        constant_output_ = response.constant_body;
+        if (response.trailers.empty()) head_->body_bytes = unsent().size();
+        if (output_.size() >= kCountedBytesMin) count_output(output_.size());
+        trailers_ = std::move(response.trailers);
+        has_output_ended_ = true;
+    }
+    wake_();
+}
+
+void Exchange::begin_response(ResponseHead head) {
+    {
+        const MutexLock lock(mutex_);
+        head_ = std::move(head);
+    }
+    wake_();
+}
+
+bool Exchange::write(std::string_view bytes) {
+    {
+        const MutexLock lock(mutex_);
+        while (output_.size() >= kStreamBytesMax && !cancelled_) changed_.wait(mutex_);
+        if (cancelled_) return false;
+        output_ += bytes;
+        count_output(bytes.size());
+    }
+    wake_();
+    return true;
+}
+
+void Exchange::finish(Headers trailers) {
+    {
+        const MutexLock lock(mutex_);
+        trailers_ = std::move(trailers);
+        has_output_ended_ = true;
+    }
+    wake_();
+}
+
+void Exchange::abort() {
+    {
+        const MutexLock lock(mutex_);
+        is_aborted_ = true;
+    }
+    wake_();
+}
+
+void Exchange::add_input(std::string_view bytes) {
+    if (input_mode_ == Input::discarded) return;
+    Status failure;
+    {
+        const MutexLock lock(mutex_);
+        if (input_mode_ == Input::streamed) {
+            if (!has_output_ended_) input_ += bytes;
+            return changed_.notify_all();
+        }
+        if (input_.size() + bytes.size() > input_bytes_max_) {
+            failure = Status::make_limit("body: is too large");
+        } else if (!input_memory_.grow(bytes.size(), "body").ok()) {
+            failure = Status::make_busy("too many large requests at the same time; try again");
+        } else {
+            input_ += bytes;
+            return;
+        }
+    }
+    take_body();
+    end_collecting(std::move(failure));
+}
+
+void Exchange::end_input() {
+    if (input_mode_ == Input::collected) return end_collecting({});
+    const MutexLock lock(mutex_);
+    has_input_ended_ = true;
+    changed_.notify_all();
+}
+
+void Exchange::end_collecting(Status status) {
+    input_mode_ = Input::discarded;
+    std::exchange(collected_, nullptr)(std::move(status));
+}
+
+void Exchange::cancel() {
+    input_mode_ = Input::discarded;
+    collected_ = nullptr;  // it may own this object
+    const MutexLock lock(mutex_);
+    cancelled_ = true;
+    changed_.notify_all();
+}
+
+Exchange::Progress Exchange::progress() const {
+    const MutexLock lock(mutex_);
+    const bool is_streaming = input_mode_ == Input::streamed && !has_output_ended_;
+    return {.wants_input = !is_streaming || input_.size() < kStreamBytesMax,
+            .has_output = !unsent().empty() || has_output_ended_,
+            .is_streaming = is_streaming,
+            .is_aborted = is_aborted_};
+}
+
+std::optional<ResponseHead> Exchange::take_head() {
+    const MutexLock lock(mutex_);
+    return std::exchange(head_, std::nullopt);
+}
+
+Exchange::Output Exchange::take_output(size_t bytes_max) {
+    const MutexLock lock(mutex_);
+    Output out;
+    out.bytes = unsent().substr(0, bytes_max);
+    sent_bytes_ += out.bytes.size();
+    if (!unsent().empty()) return out;
+    buffers_.unsent_bytes -= std::exchange(counted_bytes_, 0);
+    sent_bytes_ = 0;
+    constant_output_ = {};
+    std::string().swap(output_);
+    changed_.notify_all();
+    out.is_last = has_output_ended_;
+    out.trailers.swap(trailers_);
+    return out;
+}
+
+std::string_view Exchange::unsent() const {
+    return (constant_output_.empty() ? output_ : constant_output_).substr(sent_bytes_);
+}
+
+void Exchange::count_output(size_t bytes) {
+    counted_bytes_ += bytes;
+    buffers_.unsent_bytes += bytes;
+}
+
+}  // namespace grape::net::server::http

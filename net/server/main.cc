@@ -1,0 +1,147 @@
+// The program grape-server: reads the command line, runs a Server and handles signals.
+#include <getopt.h>
+#include <unistd.h>
+
+#include <csignal>
+#include <cstdio>
+
+#include "core/base/split.h"
+#include "net/server/server.h"
+
+namespace grape::net::server {
+namespace {
+
+using base::LogLevel;
+using base::Result;
+using base::Status;
+
+constexpr int kExitFailure = 1, kExitUsage = 2;
+
+constexpr const char* kHelp = R"(usage: grape-server [OPTION...] [DIRECTORY]
+
+Serves the database in DIRECTORY with Qdrant's REST and gRPC APIs, and creates it if necessary.
+
+  --host ADDRESS     listen on this address (default: 127.0.0.1, or 0.0.0.0 if there is a key)
+  --port N           the port for REST (default: 6333)
+  --grpc-port N      the port for gRPC (default: 6334)
+  --config FILE      read settings from this YAML file
+  --set KEY=VALUE    change a setting, such as service.enable_tls=true; may be repeated
+  --print-config     print and explain all settings, then exit
+  --version          print the version
+  --help             print this text
+
+Environment variables such as GRAPE__SERVICE__API_KEY and QDRANT__SERVICE__API_KEY also change
+settings. SIGHUP reloads keys and certificates. SIGTERM and SIGINT stop the server.
+)";
+
+enum class Task : uint8_t { serve, print_config, print_version, print_help };
+
+struct CommandLine {
+    Task task = Task::serve;
+    settings::Sources sources;
+};
+
+Status apply_option(int letter, std::string_view value, CommandLine& out) {
+    auto& changes = out.sources.command_line;
+    if (letter == 'H') changes.emplace_back("service.host", value);
+    if (letter == 'P') changes.emplace_back("service.http_port", value);
+    if (letter == 'G') changes.emplace_back("service.grpc_port", value);
+    if (letter == 'C') out.sources.file = value;
+    if (letter == 'p') out.task = Task::print_config;
+    if (letter == 'v') out.task = Task::print_version;
+    if (letter == 'h') out.task = Task::print_help;
+    if (letter != 'S') return {};
+    if (value.find('=') == value.npos) return Status::make_invalid("--set: expected KEY=VALUE");
+    const std::string_view key = base::take_until('=', value);
+    changes.emplace_back(key, value);
+    return {};
+}
+
+Result<CommandLine> read_command_line(int count, char** words) {
+    static constexpr option kOptions[] = {
+        {"host", required_argument, nullptr, 'H'},
+        {"port", required_argument, nullptr, 'P'},
+        {"grpc-port", required_argument, nullptr, 'G'},
+        {"config", required_argument, nullptr, 'C'},
+        {"config-path", required_argument, nullptr, 'C'},  // Qdrant's name
+        {"set", required_argument, nullptr, 'S'},
+        {"print-config", no_argument, nullptr, 'p'},
+        {"version", no_argument, nullptr, 'v'},
+        {"help", no_argument, nullptr, 'h'},
+        {}};
+    CommandLine out;
+    for (int letter = 0; (letter = ::getopt_long(count, words, "h", kOptions, nullptr)) != -1;) {
+        if (letter == '?') return Status::make_invalid("--help lists the options");
+        GRAPE_TRY(apply_option(letter, optarg != nullptr ? optarg : "", out));
+    }
+    if (optind + 1 < count) return Status::make_invalid("expected only one directory");
+    if (optind < count)
+        out.sources.command_line.emplace_back("storage.storage_path", words[optind]);
+    for (char** each = environ; *each != nullptr; ++each) out.sources.environment.push_back(*each);
+    return out;
+}
+
+int report_error(const Status& status, int exit_code) {
+    std::fprintf(stderr, "grape-server: %s\n", status.message().c_str());
+    return exit_code;
+}
+
+Status reload(Server& server, const settings::Sources& sources) {
+    GRAPE_ASSIGN(const settings::Loaded loaded, settings::load(sources));
+    return server.reload(loaded.settings);
+}
+
+Status serve(const settings::Loaded& loaded, const settings::Sources& sources) {
+    sigset_t signals;
+    sigemptyset(&signals);
+    for (const int each : {SIGHUP, SIGINT, SIGTERM}) sigaddset(&signals, each);
+    ::pthread_sigmask(SIG_BLOCK, &signals, nullptr);
+    std::signal(SIGPIPE, SIG_IGN);
+    std::signal(SIGXFSZ, SIG_IGN);
+
+    const report::Log log(loaded.settings);
+    for (const std::string& key : loaded.ignored) {
+        log.write(LogLevel::warning, "unknown setting ignored", {{"key", key}});
+    }
+    Server server(loaded.settings);
+    GRAPE_TRY(server.start());
+    for (int number = 0; ::sigwait(&signals, &number) == 0 && number == SIGHUP;) {
+        const Status status = reload(server, sources);
+        log.write(status.ok() ? LogLevel::info : LogLevel::error,
+                  status.ok() ? "reloaded" : "not reloaded", {{"error", status.message()}});
+    }
+    log.write(LogLevel::info, "stopping");
+    // A second signal ends the process at once, which loses no acknowledged write.
+    sigdelset(&signals, SIGHUP);
+    ::pthread_sigmask(SIG_UNBLOCK, &signals, nullptr);
+    return server.stop();
+}
+
+int run_program(int count, char** words) {
+    const Result<CommandLine> line = read_command_line(count, words);
+    if (!line.ok()) return report_error(line.status(), kExitUsage);
+    if (line->task == Task::print_help || line->task == Task::print_version) {
+        std::fputs(line->task == Task::print_help ? kHelp : "grape-server " GRAPE_VERSION "\n",
+                   stdout);
+        return 0;
+    }
+    const Result<settings::Loaded> loaded = settings::load(line->sources);
+    if (!loaded.ok()) return report_error(loaded.status(), kExitUsage);
+    if (line->task == Task::print_config) {
+        std::fputs(settings::describe(loaded->settings).c_str(), stdout);
+        return 0;
+    }
+    if (loaded->settings.storage_path.empty()) {
+        return report_error(Status::make_invalid("the directory of the database is required"),
+                            kExitUsage);
+    }
+    const Status status = serve(*loaded, line->sources);
+    return status.ok() ? 0 : report_error(status, kExitFailure);
+}
+
+}  // namespace
+}  // namespace grape::net::server
+
+int main(int count, char** words) {
+    return grape::net::server::run_program(count, words);
+}

@@ -1,0 +1,61 @@
+# The program grape-server, built with -Dserver=true.
+embed_file = [find_program('python3'), '-B', files('../../tools/dev/embed_file.py')]
+subdir('http')
+
+dashboard_sources = []
+foreach name, file : {'kIndex': 'index.html', 'kStyle': 'style.css', 'kPage': 'page.js', 'kMap': 'map.js'}
+  dashboard_sources += custom_target(file, input: 'dashboard' / file, output: file + '.cc',
+    command: embed_file + ['grape::net::server::dashboard::' + name, '@INPUT@', '@OUTPUT@'])
+endforeach
+
+call_needs = [http_dep, engine_dep, embed_dep, rest_dep, dependency('libarchive'),
+  dependency('yaml-cpp', include_type: 'system')]
+call_lib = static_library('grape_call',
+  'access/keys.cc', 'access/rights.cc', 'access/token.cc',
+  'call/call.cc', 'call/own_routes.cc', 'call/workers.cc',
+  'dashboard/files.cc', dashboard_sources,
+  'report/audit_log.cc', 'report/log.cc', 'report/statistics.cc',
+  'settings/settings.cc', 'snapshots/archive.cc', 'snapshots/store.cc',
+  include_directories: root_inc,
+  dependencies: call_needs,
+  implicit_include_directories: false,
+)
+call_dep = declare_dependency(link_with: call_lib, dependencies: call_needs)
+
+descriptor_set = custom_target('descriptor_set',
+  input: ['grpc/proto/collections_service.proto', 'grpc/proto/health.proto', 'grpc/proto/points_service.proto',
+    'grpc/proto/qdrant.proto', 'grpc/proto/snapshots_service.proto'],
+  depend_files: ['grpc/proto/collections.proto', 'grpc/proto/json_with_int.proto', 'grpc/proto/points.proto',
+    'grpc/proto/qdrant_common.proto'],
+  output: 'descriptor_set.bin',
+  command: [find_program('protoc'), '--include_imports', '--descriptor_set_out=@OUTPUT@',
+    '--proto_path=@CURRENT_SOURCE_DIR@/grpc/proto', '@INPUT@'],
+)
+descriptor_source = custom_target('descriptor_source', input: descriptor_set, output: 'descriptor_set.cc',
+  command: embed_file + ['grape::net::server::grpc::kDescriptorSet', '@INPUT@', '@OUTPUT@'],
+)
+grpc_needs = [call_dep, dependency('protobuf', include_type: 'system')]
+grpc_lib = static_library('grape_grpc',
+  'grpc/adapters.cc', 'grpc/calls.cc', 'grpc/from_json.cc', 'grpc/methods.cc', 'grpc/points_reply.cc',
+  'grpc/reflection.cc', 'grpc/rules.cc', 'grpc/schema.cc', 'grpc/to_json.cc', 'grpc/wire.cc',
+  descriptor_source,
+  include_directories: root_inc,
+  dependencies: grpc_needs,
+  implicit_include_directories: false,
+)
+grpc_dep = declare_dependency(link_with: grpc_lib, dependencies: grpc_needs)
+
+server_lib = static_library('grape_server', 'browsers.cc', 'rest_call.cc', 'server.cc',
+  include_directories: root_inc,
+  dependencies: grpc_dep,
+  implicit_include_directories: false,
+)
+server_dep = declare_dependency(link_with: server_lib, dependencies: grpc_dep)
+grape_server = executable('grape-server', 'main.cc',
+  cpp_args: '-DGRAPE_VERSION="@0@"'.format(meson.project_version()),
+  link_args: ['-Wl,-z,relro', '-Wl,-z,now'],
+  include_directories: root_inc,
+  dependencies: server_dep,
+  implicit_include_directories: false,
+  install: true,
+)

@@ -1,0 +1,121 @@
+#include "net/server/report/statistics.h"
+
+#include <sys/resource.h>
+#include <unistd.h>
+
+#include <algorithm>
+#include <fstream>
+
+#include "core/base/clock.h"
+#include "core/rest/metrics.h"
+#include "net/server/report/log.h"
+
+namespace grape::net::server::report {
+
+using base::cat;
+using base::JsonValue;
+using rest::metric_head;
+using rest::metric_label;
+
+namespace {
+
+// A decimal number without an exponent.
+std::string seconds_of(uint64_t microseconds) {
+    std::string text =
+        cat(microseconds / 1'000'000, '.', cat(1'000'000 + microseconds % 1'000'000).substr(1));
+    text.erase(text.find_last_not_of('0') + 1);
+    if (text.ends_with('.')) text.pop_back();
+    return text;
+}
+
+// Returns the member, which is added as an empty object if it is missing.
+JsonValue& object_at(JsonValue& object, std::string_view name) {
+    if (JsonValue* found = object.find(name)) return *found;
+    return object.members().emplace_back(name, JsonValue::make_object()).second;
+}
+
+}  // namespace
+
+void Statistics::add(const Endpoint& endpoint, int status, uint64_t duration_us) {
+    const uint64_t now_ms = base::Clock::system().wall_ms();
+    const base::MutexLock lock(mutex_);
+    Durations& row = table_[{endpoint, status}];
+    ++row.count;
+    row.total_us += duration_us;
+    row.min_us = std::min(row.min_us, duration_us);
+    row.max_us = std::max(row.max_us, duration_us);
+    row.last_wall_ms = now_ms;
+    for (size_t i = 0; i < kBoundsUs.size(); ++i) row.at_most[i] += duration_us <= kBoundsUs[i];
+}
+
+Statistics::Table Statistics::copy() const {
+    const base::MutexLock lock(mutex_);
+    return table_;
+}
+
+std::string Statistics::metrics() const {
+    const Table table = copy();
+    return metrics_of("rest", table) + metrics_of("grpc", table);
+}
+
+std::string Statistics::metrics_of(std::string_view api, const Table& table) {
+    const std::string total = cat(api, "_responses_total");
+    const std::string duration = cat(api, "_responses_duration_seconds");
+    std::string totals = metric_head(total, "counter", "number of responses");
+    std::string durations = metric_head(duration, "histogram", "time from request to response");
+    for (const auto& [key, row] : table) {
+        const auto& [endpoint, status] = key;
+        if (endpoint.api != api) continue;
+        const std::string labels =
+            cat('{', endpoint.method.empty() ? "" : metric_label("method", endpoint.method) + ',',
+                metric_label("endpoint", endpoint.path), ',', metric_label("status", cat(status)));
+        totals += cat(total, labels, "} ", row.count, '\n');
+        for (size_t i = 0; i < kBoundsUs.size(); ++i) {
+            durations += cat(duration, "_bucket", labels, ",le=\"", seconds_of(kBoundsUs[i]),
+                             "\"} ", row.at_most[i], '\n');
+        }
+        durations += cat(duration, "_bucket", labels, ",le=\"+Inf\"} ", row.count, '\n');
+        durations += cat(duration, "_sum", labels, "} ", seconds_of(row.total_us), '\n');
+        durations += cat(duration, "_count", labels, "} ", row.count, '\n');
+    }
+    return totals + durations;
+}
+
+JsonValue Statistics::telemetry() const {
+    JsonValue out = JsonValue::make_object();
+    for (const std::string_view api : {"rest", "grpc"}) object_at(object_at(out, api), "responses");
+    for (const auto& [key, row] : copy()) {
+        const auto& [endpoint, status] = key;
+        const std::string name =
+            cat(endpoint.method, endpoint.method.empty() ? "" : " ", endpoint.path);
+        JsonValue& responses = object_at(object_at(out, endpoint.api), "responses");
+        object_at(object_at(responses, name), cat(status)).members() = {
+            {"count", JsonValue::of_unsigned(row.count)},
+            {"avg_duration_micros", JsonValue::of_unsigned(row.total_us / row.count)},
+            {"min_duration_micros", JsonValue::of_unsigned(row.min_us)},
+            {"max_duration_micros", JsonValue::of_unsigned(row.max_us)},
+            {"total_duration_micros", JsonValue::of_unsigned(row.total_us)},
+            {"last_responded", JsonValue::of_string(time_text(row.last_wall_ms))}};
+    }
+    return out;
+}
+
+std::string process_metrics(uint64_t connections) {
+    uint64_t pages = 0, resident_pages = 0;
+    std::ifstream("/proc/self/statm") >> pages >> resident_pages;
+    rusage usage = {};
+    ::getrusage(RUSAGE_SELF, &usage);
+    const auto used_us =
+        static_cast<uint64_t>((int64_t{usage.ru_utime.tv_sec} + usage.ru_stime.tv_sec) * 1'000'000 +
+                              usage.ru_utime.tv_usec + usage.ru_stime.tv_usec);
+    const auto line = [](std::string_view name, std::string_view type, std::string_view help,
+                         const auto& value) {
+        return cat(metric_head(name, type, help), name, ' ', value, '\n');
+    };
+    return line("process_resident_memory_bytes", "gauge", "memory in use, with mapped files",
+                resident_pages * static_cast<uint64_t>(::getpagesize())) +
+           line("process_cpu_seconds_total", "counter", "processor time", seconds_of(used_us)) +
+           line("grape_connections", "gauge", "open connections", connections);
+}
+
+}  // namespace grape::net::server::report

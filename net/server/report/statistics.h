@@ -1,0 +1,58 @@
+// Statistics: the number and duration of requests, by endpoint and status, for /metrics and
+// /telemetry. Endpoints are patterns, so clients cannot make the table grow without limit.
+// Thread-safe.
+#pragma once
+
+#include <array>
+#include <compare>
+#include <cstdint>
+#include <map>
+#include <string>
+#include <string_view>
+
+#include "core/base/json.h"
+#include "core/base/mutex.h"
+
+namespace grape::net::server::report {
+
+// The texts must be constants.
+struct Endpoint {
+    std::string_view api;     // "rest" or "grpc"
+    std::string_view method;  // empty for gRPC
+    std::string_view path;    // "/collections/{collection_name}" or "/qdrant.Points/Query"
+
+    auto operator<=>(const Endpoint&) const = default;
+};
+
+class Statistics {
+  public:
+    // `status` is that of HTTP or of gRPC.
+    void add(const Endpoint& endpoint, int status, uint64_t duration_us);
+    // Returns the text for Prometheus.
+    std::string metrics() const;
+    // Returns the member `requests` of Qdrant's telemetry.
+    base::JsonValue telemetry() const;
+
+  private:
+    static constexpr std::array<uint64_t, 15> kBoundsUs = {
+        100,    250,     500,     1'000,   2'500,     5'000,     10'000,    25'000,
+        50'000, 100'000, 250'000, 500'000, 1'000'000, 5'000'000, 30'000'000};
+
+    struct Durations {
+        uint64_t count = 0, total_us = 0, min_us = UINT64_MAX, max_us = 0;
+        uint64_t last_wall_ms = 0;
+        std::array<uint64_t, kBoundsUs.size()> at_most = {};  // counts, for each bound
+    };
+    using Table = std::map<std::pair<Endpoint, int>, Durations>;
+
+    Table copy() const;
+    static std::string metrics_of(std::string_view api, const Table& table);
+
+    mutable base::Mutex mutex_;
+    Table table_ GRAPE_GUARDED_BY(mutex_);
+};
+
+// Returns the text for Prometheus about memory, processor time and connections of this process.
+std::string process_metrics(uint64_t connections);
+
+}  // namespace grape::net::server::report

@@ -1,0 +1,128 @@
+#include "net/server/server.h"
+
+#include <sys/resource.h>
+
+#include <algorithm>
+#include <thread>
+#include <utility>
+
+#include "net/server/grpc/calls.h"
+#include "net/server/http/protocols.h"
+#include "net/server/rest_call.h"
+
+namespace grape::net::server {
+
+using base::LogLevel;
+using base::Status;
+using transport::Listener;
+
+namespace {
+
+constexpr unsigned kCoresPerLoop = 4;
+
+// Raises the limit of open files, and returns how many connections fit. Half of the limit is left
+// to the database, because a file that it cannot open may stop all writes.
+uint64_t possible_connections() {
+    rlimit files = {};
+    ::getrlimit(RLIMIT_NOFILE, &files);
+    const rlimit raised = {files.rlim_max, files.rlim_max};
+    return (::setrlimit(RLIMIT_NOFILE, &raised) == 0 ? raised : files).rlim_cur / 2;
+}
+
+Status open_services(call::Services& services) {
+    const settings::Settings& settings = services.settings;
+    engine::OpenOptions options;
+    options.path = settings.storage_path;
+    options.memory_bytes_max = settings.memory_max_mb << 20;
+    options.logger = [&log = services.log](LogLevel level, std::string_view message) {
+        log.write(level, "database", {{"message", message}});
+    };
+    GRAPE_ASSIGN(services.database, engine::Database::open(options));
+    services.site.buffers.received.set_bytes_max(settings.buffered_max_mb << 20);
+    services.site.handler = [&services](const http::Head& head, const auto& exchange) {
+        const bool is_grpc = services.settings.enable_grpc && grpc::is_grpc(head);
+        (is_grpc ? grpc::start_call : start_rest_call)(services, head, exchange);
+    };
+    return settings.enable_audit ? services.audit_log.open() : Status();
+}
+
+}  // namespace
+
+Server::~Server() {
+    for (const auto& loop : loops_) loop->shut_down(0);
+    for (const auto& loop : loops_) loop->join();
+    services_.workers.close();  // before the loops are destroyed, because workers wake them
+}
+
+Status Server::start() {
+    const settings::Settings& settings = services_.settings;
+    services_.limits.connections_max = std::min(settings.connections_max, possible_connections());
+    services_.limits.idle_timeout_ms = settings.idle_timeout_s * 1000;
+    services_.limits.client_timeout_ms = settings.client_timeout_s * 1000;
+    GRAPE_TRY(load_certificates(settings));
+    if (settings.enable_dashboard) GRAPE_TRY(services_.dashboard.load(settings.dashboard_path));
+    Listeners listeners(settings.enable_grpc ? 2 : 1);
+    for (size_t i = 0; i < listeners.size(); ++i) {
+        const auto port = static_cast<uint16_t>(i == 0 ? settings.http_port : settings.grpc_port);
+        GRAPE_ASSIGN(listeners[i], Listener::open(settings.host, port));
+    }
+    GRAPE_TRY(open_services(services_));
+    GRAPE_TRY(start_loops(listeners));
+    announce(listeners);
+    return {};
+}
+
+Status Server::reload(const settings::Settings& settings) {
+    if (settings.has_key() != services_.settings.has_key()) {
+        return Status::make_invalid(
+            "setting the first key or removing the last requires a restart");
+    }
+    GRAPE_TRY(load_certificates(settings));
+    services_.keys.replace(settings);
+    return {};
+}
+
+Status Server::stop() {
+    for (const auto& loop : loops_) loop->shut_down(services_.settings.shutdown_timeout_s * 1000);
+    for (const auto& loop : loops_) loop->join();
+    services_.workers.close();
+    return services_.database->close();
+}
+
+Status Server::load_certificates(const settings::Settings& settings) {
+    if (!services_.settings.enable_tls) return {};
+    return tls_.load({settings.tls_certificate, settings.tls_key,
+                      settings.verify_client_certificate ? settings.tls_authorities : ""});
+}
+
+Status Server::start_loops(const Listeners& listeners) {
+    const auto make_protocol = [this](transport::Peer peer) {
+        std::unique_ptr<transport::Protocol> plain =
+            http::make_http(services_.site, std::move(peer));
+        return services_.settings.enable_tls ? tls_.wrap(std::move(plain)) : std::move(plain);
+    };
+    while (loops_.size() < std::max(1u, std::thread::hardware_concurrency() / kCoresPerLoop)) {
+        GRAPE_ASSIGN(auto loop, transport::Loop::start(listeners, make_protocol, services_.limits));
+        loops_.push_back(std::move(loop));
+    }
+    return {};
+}
+
+void Server::announce(const Listeners& listeners) const {
+    const settings::Settings& settings = services_.settings;
+    if (!listeners[0]->is_loopback() && !settings.has_key() &&
+        !settings.verify_client_certificate) {
+        services_.log.write(LogLevel::warning, "no key is set: every client has full access");
+    } else if (!listeners[0]->is_loopback() && !settings.enable_tls) {
+        services_.log.write(LogLevel::warning, "TLS is off: keys are sent without encryption");
+    }
+    const std::string rest =
+        base::cat(settings.enable_tls ? "https://" : "http://", listeners[0]->address());
+    const std::string grpc = listeners.size() > 1 ? listeners[1]->address() : "";
+    const std::string page = settings.enable_dashboard ? rest + "/dashboard" : "";
+    services_.log.write(
+        LogLevel::info, "listening",
+        {{"rest", rest}, {"grpc", grpc}, {"dashboard", page}, {"database", settings.storage_path}});
+}
+
+}  // namespace grape::net::server

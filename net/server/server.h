@@ -1,0 +1,38 @@
+// Server: an open database with its listeners and loops. Not thread-safe: the main thread calls all
+// functions.
+#pragma once
+
+#include <memory>
+#include <vector>
+
+#include "net/server/call/services.h"
+#include "net/transport/loop.h"
+#include "net/transport/tls.h"
+
+namespace grape::net::server {
+
+class Server {
+  public:
+    explicit Server(const settings::Settings& settings) : services_(settings) {}
+    ~Server();
+
+    // Opens the database and starts to answer requests.
+    base::Status start();
+    // Applies new keys and certificates. After an error, nothing has changed.
+    base::Status reload(const settings::Settings& settings);
+    // Finishes the accepted requests, then closes the database.
+    base::Status stop();
+
+  private:
+    using Listeners = std::vector<std::unique_ptr<transport::Listener>>;
+
+    base::Status load_certificates(const settings::Settings& settings);
+    base::Status start_loops(const Listeners& listeners);
+    void announce(const Listeners& listeners) const;
+
+    call::Services services_;
+    transport::Tls tls_;
+    std::vector<std::unique_ptr<transport::Loop>> loops_;
+};
+
+}  // namespace grape::net::server

@@ -1,0 +1,279 @@
+#include "net/server/settings/settings.h"
+
+#include <yaml-cpp/yaml.h>
+
+#include <algorithm>
+#include <charconv>
+#include <filesystem>
+#include <variant>
+
+#include "core/base/json.h"
+#include "core/base/split.h"
+
+namespace grape::net::server::settings {
+
+using base::cat;
+using base::Result;
+using base::Status;
+
+namespace {
+
+struct Text {
+    std::string Settings::*member;
+    bool is_secret = false;
+};
+struct Choice {
+    std::string Settings::*member;
+    std::string_view words;
+};
+template <typename Type>
+struct Number {
+    Type Settings::*member;
+    Type min, max;
+};
+using Whole = Number<uint64_t>;
+struct Switch {
+    bool Settings::*member;
+};
+
+struct Setting {
+    std::string_view key;
+    std::variant<Text, Choice, Whole, Number<double>, Switch> value;
+    std::string_view help;
+};
+
+constexpr uint64_t kDayS = 24 * 3600;
+
+// Keys with the same beginning must be adjacent, for describe().
+const Setting kSettings[] = {
+    {"log_level", Choice{&Settings::log_level, "error warn info debug trace"},
+     "error, warn, info, or debug, which logs every request"},
+    {"logger.format", Choice{&Settings::log_format, "text json"}, "text or json"},
+    {"storage.storage_path", Text{&Settings::storage_path}, "the directory of the database"},
+    {"storage.snapshots_path", Text{&Settings::snapshots_path},
+     "the directory for snapshots; default: that of the database with -snapshots"},
+    {"storage.max_memory_mb", Whole{&Settings::memory_max_mb, 0, 1u << 30},
+     "memory of the database and of running requests, at least 16; 0: no limit"},
+    {"storage.performance.search_timeout_sec", Whole{&Settings::search_timeout_s, 0, kDayS},
+     "time for a read that does not set `timeout`; 0: no limit"},
+    {"service.host", Text{&Settings::host},
+     "the address to listen on; default: 0.0.0.0 with a key, 127.0.0.1 without"},
+    {"service.http_port", Whole{&Settings::http_port, 0, 65535},
+     "the port for REST; 0: any free port"},
+    {"service.grpc_port", Whole{&Settings::grpc_port, 0, 65535},
+     "the port for gRPC; 0: any free port"},
+    {"service.enable_grpc", Switch{&Settings::enable_grpc}, "whether to answer gRPC"},
+    {"service.max_request_size_mb", Whole{&Settings::request_max_mb, 1, 256},
+     "size of a body, also after decompression"},
+    {"service.max_buffered_mb", Whole{&Settings::buffered_max_mb, 1, 1u << 20},
+     "size of all waiting bodies, and of all unsent responses"},
+    {"service.max_connections", Whole{&Settings::connections_max, 1, 1'000'000},
+     "further connections are closed at once"},
+    {"service.max_workers", Whole{&Settings::workers_max, 0, 1024},
+     "reads that run at the same time; 0: two per core"},
+    {"service.http_keep_alive_timeout_sec", Whole{&Settings::idle_timeout_s, 1, kDayS},
+     "time after which an unused connection is closed"},
+    {"service.http_client_request_timeout_sec", Whole{&Settings::client_timeout_s, 1, kDayS},
+     "time for which a client may stall a request or a response"},
+    {"service.shutdown_timeout_sec", Whole{&Settings::shutdown_timeout_s, 0, kDayS},
+     "time for accepted requests to finish when the server stops"},
+    {"service.slow_query_secs", Number<double>{&Settings::slow_query_s, 0, kDayS},
+     "requests that take longer are logged"},
+    {"service.enable_cors", Switch{&Settings::enable_cors},
+     "whether web pages of other sites may send requests"},
+    {"service.enable_static_content", Switch{&Settings::enable_dashboard},
+     "whether to serve /dashboard"},
+    {"service.static_content_dir", Text{&Settings::dashboard_path},
+     "a directory whose files replace the dashboard; they need no key"},
+    {"service.api_key", Text{&Settings::api_key, true}, "the key for full access"},
+    {"service.alt_api_key", Text{&Settings::alternative_key, true},
+     "a second key for full access, for the time of a change of keys"},
+    {"service.read_only_api_key", Text{&Settings::read_only_key, true}, "the key for reads"},
+    {"service.jwt_rbac", Switch{&Settings::accept_tokens},
+     "whether to accept tokens that are signed with a key for full access"},
+    {"service.enable_tls", Switch{&Settings::enable_tls}, "whether to encrypt all connections"},
+    {"service.verify_https_client_certificate", Switch{&Settings::verify_client_certificate},
+     "whether clients need a certificate that is signed by tls.ca_cert"},
+    {"tls.cert", Text{&Settings::tls_certificate}, "the file with the certificate of the server"},
+    {"tls.key", Text{&Settings::tls_key}, "the file with its private key"},
+    {"tls.ca_cert", Text{&Settings::tls_authorities},
+     "the file with the authorities for certificates of clients"},
+    {"audit.enabled", Switch{&Settings::enable_audit}, "whether to write the audit log"},
+    {"audit.dir", Text{&Settings::audit_path},
+     "its directory; default: that of the database with -audit"},
+    {"audit.max_log_files", Whole{&Settings::audit_files_max, 1, 100'000},
+     "how many files to keep; each day has one"},
+};
+
+std::string in_lower_case(std::string_view text) {
+    std::string out(text);
+    for (char& each : out) each = static_cast<char>(std::tolower(static_cast<unsigned char>(each)));
+    return out;
+}
+
+Status assign(const Text& kind, std::string_view text, Settings& out) {
+    out.*kind.member = text;
+    return {};
+}
+
+Status assign(const Choice& kind, std::string_view text, Settings& out) {
+    out.*kind.member = in_lower_case(text);
+    for (std::string_view rest = kind.words; !rest.empty();) {
+        if (base::take_until(' ', rest) == out.*kind.member) return {};
+    }
+    return Status::make_invalid("'", text, "' is not one of: ", kind.words);
+}
+
+template <typename Type>
+Status assign(const Number<Type>& kind, std::string_view text, Settings& out) {
+    Type& number = out.*kind.member;
+    const char* end = text.data() + text.size();
+    const auto [last, error] = std::from_chars(text.data(), end, number);
+    if (error == std::errc() && last == end && number >= kind.min && number <= kind.max) return {};
+    return Status::make_invalid("'", text, "' is not a number from ", kind.min, " to ", kind.max);
+}
+
+Status assign(const Switch& kind, std::string_view text, Settings& out) {
+    const std::string word = in_lower_case(text);
+    out.*kind.member = word == "true" || word == "1";
+    if (out.*kind.member || word == "false" || word == "0") return {};
+    return Status::make_invalid("'", text, "' is not true or false");
+}
+
+// Returns Code::not_found for an unknown key.
+Status set(std::string_view key, std::string_view text, Settings& out) {
+    const Setting* setting = std::ranges::find(kSettings, key, &Setting::key);
+    if (setting == std::end(kSettings)) {
+        return Status::make_not_found(key, ": unknown setting; --print-config lists all");
+    }
+    const Status status =
+        std::visit([&](const auto& kind) { return assign(kind, text, out); }, setting->value);
+    return status.ok() ? status : status.with_context(key);
+}
+
+Status set_or_ignore(const std::string& key, std::string_view text, Loaded& out) {
+    const Status status = set(key, text, out.settings);
+    if (status.code() != base::Code::not_found) return status;
+    out.ignored.push_back(key);
+    return {};
+}
+
+Status read_node(const YAML::Node& node, const std::string& key, Loaded& out) {
+    if (node.IsNull()) {
+        if (key == "service.grpc_port") out.settings.enable_grpc = false;  // as in Qdrant
+        return {};
+    }
+    if (node.IsScalar() && !key.empty()) return set_or_ignore(key, node.Scalar(), out);
+    if (std::ranges::find(kSettings, key, &Setting::key) != std::end(kSettings)) {
+        return Status::make_invalid(key, ": must be a single value");
+    }
+    if (!node.IsMap()) {
+        if (key.empty()) return Status::make_invalid("expected lines such as `log_level: info`");
+        return set_or_ignore(key, "", out);
+    }
+    // Anchors can make a map contain itself.
+    if (key.size() > 200) return Status::make_invalid(key, ": is nested too deeply");
+    for (const auto& member : node) {
+        const std::string name = member.first.Scalar();
+        GRAPE_TRY(read_node(member.second, key.empty() ? name : cat(key, ".", name), out));
+    }
+    return {};
+}
+
+Status read_file(const std::string& path, Loaded& out) {
+    try {
+        const Status status = read_node(YAML::LoadFile(path), "", out);
+        return status.ok() ? status : status.with_context(path);
+    } catch (const YAML::BadFile&) {
+        return Status::make_invalid(path, ": cannot be read");
+    } catch (const std::exception& error) {
+        return Status::make_invalid(path, ": ", error.what());
+    }
+}
+
+// GRAPE__SERVICE__HTTP_PORT sets service.http_port.
+Status read_environment(const std::vector<std::string>& variables, std::string_view prefix,
+                        Loaded& out) {
+    for (std::string_view value : variables) {
+        if (!value.starts_with(prefix)) continue;
+        const std::string_view name = base::take_until('=', value);
+        std::string key = in_lower_case(name.substr(prefix.size()));
+        for (size_t at = 0; (at = key.find("__", at)) != key.npos;) key.replace(at, 2, ".");
+        const Status status =
+            prefix == "GRAPE__" ? set(key, value, out.settings) : set_or_ignore(key, value, out);
+        if (!status.ok()) return status.with_context(name);
+    }
+    return {};
+}
+
+// Returns the path of a directory next to that of the database.
+std::string beside(const std::string& database, std::string_view suffix) {
+    std::error_code ignored;
+    std::string path = std::filesystem::absolute(database, ignored).lexically_normal();
+    if (path.ends_with('/')) path.pop_back();
+    return cat(path, suffix);
+}
+
+Status complete(Settings& out) {
+    if (out.accept_tokens && out.api_key.empty() && out.alternative_key.empty()) {
+        return Status::make_invalid("service.jwt_rbac: requires service.api_key");
+    }
+    if (out.verify_client_certificate && (!out.enable_tls || out.tls_authorities.empty())) {
+        return Status::make_invalid(
+            "service.verify_https_client_certificate: requires service.enable_tls and tls.ca_cert");
+    }
+    if (out.memory_max_mb != 0 && out.memory_max_mb < 16) {
+        return Status::make_invalid("storage.max_memory_mb: must be 0 or at least 16");
+    }
+    out.buffered_max_mb = std::max(out.buffered_max_mb, 2 * out.request_max_mb);
+    if (out.host.empty()) out.host = out.has_key() ? "0.0.0.0" : "127.0.0.1";
+    if (out.storage_path.empty()) return {};
+    if (out.snapshots_path.empty()) out.snapshots_path = beside(out.storage_path, "-snapshots");
+    if (out.audit_path.empty()) out.audit_path = beside(out.storage_path, "-audit");
+    return {};
+}
+
+std::string value_line(std::string_view name, const Setting& setting, const Settings& settings) {
+    const Text* text = std::get_if<Text>(&setting.value);
+    if (text != nullptr && text->is_secret) {
+        return cat("# ", name, (settings.*text->member).empty() ? ": not set" : ": set, not shown");
+    }
+    std::string line = cat(name, ": ");
+    std::visit([&](const auto& kind) { base::JsonWriter(line).value(settings.*kind.member); },
+               setting.value);
+    return line;
+}
+
+}  // namespace
+
+Result<Loaded> load(const Sources& sources) {
+    Loaded out;
+    if (!sources.file.empty()) GRAPE_TRY(read_file(sources.file, out));
+    GRAPE_TRY(read_environment(sources.environment, "QDRANT__", out));
+    GRAPE_TRY(read_environment(sources.environment, "GRAPE__", out));
+    for (const auto& [key, value] : sources.command_line) GRAPE_TRY(set(key, value, out.settings));
+    GRAPE_TRY(complete(out.settings));
+    return out;
+}
+
+std::string describe(const Settings& settings) {
+    std::string out;
+    std::string_view previous;
+    for (const Setting& setting : kSettings) {
+        std::string indent;
+        std::string_view name = setting.key;
+        while (name.find('.') != name.npos) {
+            const std::string_view group = base::take_until('.', name);
+            const bool is_new =
+                !previous.starts_with(setting.key.substr(0, setting.key.size() - name.size()));
+            if (is_new) out += cat(indent, group, ":\n");
+            indent += "  ";
+        }
+        out += cat(indent, "# ", setting.help, "\n", indent, value_line(name, setting, settings),
+                   "\n");
+        previous = setting.key;
+    }
+    return out;
+}
+
+}  // namespace grape::net::server::settings

@@ -1,0 +1,67 @@
+// Settings: the configuration of a server, from a file, the environment and the command line.
+// Where Qdrant has the same setting, it has the same name. Not thread-safe: plain values.
+#pragma once
+
+#include <cstdint>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "core/base/result.h"
+
+namespace grape::net::server::settings {
+
+// The table in settings.cc names and explains each member.
+struct Settings {
+    std::string storage_path, snapshots_path;
+    uint64_t memory_max_mb = 0;
+    uint64_t search_timeout_s = 60;
+
+    std::string host;
+    uint64_t http_port = 6333, grpc_port = 6334;
+    bool enable_grpc = true;
+    uint64_t request_max_mb = 32, buffered_max_mb = 128;
+    uint64_t connections_max = 4096;
+    uint64_t workers_max = 0;
+    uint64_t idle_timeout_s = 120, client_timeout_s = 30, shutdown_timeout_s = 30;
+    bool enable_cors = false, enable_dashboard = true;
+    std::string dashboard_path;
+
+    std::string api_key, alternative_key, read_only_key;
+    bool accept_tokens = false;
+    bool enable_tls = false, verify_client_certificate = false;
+    std::string tls_certificate = "./tls/cert.pem", tls_key = "./tls/key.pem";
+    std::string tls_authorities = "./tls/cacert.pem";
+
+    std::string log_level = "info", log_format = "text";
+    double slow_query_s = 1;
+    bool enable_audit = false;
+    std::string audit_path;
+    uint64_t audit_files_max = 7;
+
+    bool has_key() const {
+        return !api_key.empty() || !alternative_key.empty() || !read_only_key.empty();
+    }
+    uint64_t request_bytes_max() const { return request_max_mb << 20; }
+    // Limits the parsed body, which can be twenty times as large as a hostile request.
+    uint64_t tree_bytes_max() const { return 4 * request_bytes_max(); }
+};
+
+// A later source overrides an earlier one.
+struct Sources {
+    std::string file;                                               // in YAML; empty: none
+    std::vector<std::string> environment;                           // NAME=VALUE
+    std::vector<std::pair<std::string, std::string>> command_line;  // key, value
+};
+
+struct Loaded {
+    Settings settings;
+    // Unknown keys in the file and in QDRANT__ variables, which may be meant for Qdrant.
+    std::vector<std::string> ignored;
+};
+
+base::Result<Loaded> load(const Sources& sources);
+// Returns the settings as a file that load() can read, with explanations. Keys are left out.
+std::string describe(const Settings& settings);
+
+}  // namespace grape::net::server::settings

@@ -1,0 +1,168 @@
+#include "net/transport/connection.h"
+
+#include <algorithm>
+#include <new>
+#include <utility>
+
+#include "net/transport/listener.h"
+
+namespace grape::net::transport {
+
+namespace {
+
+// A client that transfers less than this loses time, and is eventually disconnected.
+constexpr uint64_t kBytesPerMsMin = 8;
+// A finished connection is closed when the client has been silent for this time.
+constexpr uint64_t kLingerMs = 500;
+// After this many writes in a row, other connections get their turn.
+constexpr int kWritesPerTurn = 4;
+
+}  // namespace
+
+Connection::Connection(const Limits& limits, std::span<char> buffer, std::function<void()> closed)
+    : limits_(limits), buffer_(buffer), closed_(std::move(closed)) {
+    socket_.data = write_.data = this;
+}
+
+void Connection::accept(uv_stream_t* listener) {
+    uv_tcp_init(listener->loop, &socket_);
+    if (uv_accept(listener, stream()) != 0) return close();
+    uv_tcp_nodelay(&socket_, 1);
+}
+
+void Connection::start(const MakeProtocol& make_protocol, std::function<void()> wake) {
+    if (uv_is_closing(handle()) != 0) return;
+    sockaddr_storage address = {};
+    int size = sizeof(address);
+    uv_tcp_getpeername(&socket_, reinterpret_cast<sockaddr*>(&address), &size);
+    try {
+        protocol_ = make_protocol({address_text(address), std::move(wake)});
+    } catch (const std::bad_alloc&) {
+        return close();
+    }
+    pump();
+}
+
+// Runs `action`, then sends the output. Without memory, only this connection fails.
+template <typename Action>
+void Connection::with_protocol(Action action) {
+    if (protocol_ == nullptr) return;
+    try {
+        action();
+        send_output();
+        if (protocol_ != nullptr) apply_state();
+    } catch (const std::bad_alloc&) {
+        close();
+    }
+}
+
+void Connection::pump() {
+    with_protocol([] {});
+}
+
+void Connection::shut_down() {
+    is_shut_down_ = true;
+    with_protocol([this] { protocol_->shut_down(); });
+}
+
+void Connection::check_deadline() {
+    if (now_ms() < deadline_ms_) return;
+    if (protocol_ == nullptr || wait_ != Wait::request || is_shut_down_) return close();
+    deadline_ms_ = now_ms() + kLingerMs;
+    shut_down();
+}
+
+void Connection::close() {
+    protocol_.reset();
+    if (uv_is_closing(handle()) != 0) return;
+    uv_close(handle(), [](uv_handle_t* closed) {
+        // A copy, because the call destroys the original.
+        const std::function<void()> destroy = static_cast<Connection*>(closed->data)->closed_;
+        destroy();
+    });
+}
+
+void Connection::receive(ssize_t size) {
+    if (size < 0) return close();
+    if (protocol_ == nullptr) {
+        deadline_ms_ = std::min(now_ms() + kLingerMs, linger_end_ms_);
+        return;
+    }
+    const std::string_view bytes(buffer_.data(), static_cast<size_t>(size));
+    extend_deadline(bytes.size());
+    with_protocol([&] { protocol_->receive(bytes); });
+}
+
+void Connection::send_output() {
+    for (int turn = 0; !is_writing_ && protocol_ != nullptr; ++turn) {
+        output_.clear();
+        protocol_->produce(output_);
+        if (output_.empty()) break;
+        const uv_buf_t all = {output_.data(), output_.size()};
+        const int result = turn < kWritesPerTurn ? uv_try_write(stream(), &all, 1) : 0;
+        const auto written = static_cast<size_t>(std::max(result, 0));
+        extend_deadline(written);
+        if (written < output_.size()) write_later(written);
+    }
+    if (!is_writing_ && output_.capacity() > 4096) std::string().swap(output_);
+}
+
+void Connection::write_later(size_t offset) {
+    const auto done = [](uv_write_t* write, int error) {
+        auto& self = *static_cast<Connection*>(write->data);
+        self.is_writing_ = false;
+        if (error != 0) return self.close();
+        self.extend_deadline(self.output_.size());
+        self.pump();
+    };
+    const uv_buf_t rest = {output_.data() + offset, output_.size() - offset};
+    if (uv_write(&write_, stream(), &rest, 1, done) != 0) return close();
+    is_writing_ = true;
+}
+
+void Connection::apply_state() {
+    const Protocol::State state = protocol_->state();
+    if (state.is_finished && !is_writing_) return linger();
+    set_reading(state.wants_input);
+    const Wait wait = is_writing_ ? Wait::client : state.wait;
+    if (std::exchange(wait_, wait) != wait) restart_deadline();
+}
+
+void Connection::set_reading(bool is_wanted) {
+    if (std::exchange(is_reading_, is_wanted) == is_wanted) return;
+    const auto allocate = [](uv_handle_t* socket, size_t, uv_buf_t* out) {
+        const std::span<char> buffer = static_cast<Connection*>(socket->data)->buffer_;
+        *out = {buffer.data(), buffer.size()};
+    };
+    const auto received = [](uv_stream_t* socket, ssize_t size, const uv_buf_t*) {
+        if (size != 0) static_cast<Connection*>(socket->data)->receive(size);
+    };
+    const int error =
+        is_wanted ? uv_read_start(stream(), allocate, received) : uv_read_stop(stream());
+    if (error != 0) close();
+}
+
+void Connection::restart_deadline() {
+    deadline_ms_ = wait_ == Wait::server    ? UINT64_MAX
+                   : wait_ == Wait::request ? now_ms() + limits_.idle_timeout_ms
+                                            : now_ms() + limits_.client_timeout_ms;
+}
+
+// A limit on pauses alone would let a client keep its connection by sending one byte at a time.
+void Connection::extend_deadline(size_t bytes) {
+    if (wait_ != Wait::client) return restart_deadline();
+    deadline_ms_ =
+        std::min(deadline_ms_ + bytes / kBytesPerMsMin, now_ms() + limits_.client_timeout_ms);
+}
+
+// Closing a socket with unread input resets the connection, and the client may lose the response.
+// So this ends the output only, and discards the input for a while.
+void Connection::linger() {
+    protocol_.reset();
+    deadline_ms_ = now_ms() + kLingerMs;
+    linger_end_ms_ = now_ms() + limits_.client_timeout_ms;
+    if (uv_shutdown(&shutdown_, stream(), nullptr) != 0) return close();
+    set_reading(true);
+}
+
+}  // namespace grape::net::transport

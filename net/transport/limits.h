@@ -1,0 +1,17 @@
+// The limits of connections, which all loops of a server share. Thread-safe once the loops run:
+// only `connections` changes.
+#pragma once
+
+#include <atomic>
+#include <cstdint>
+
+namespace grape::net::transport {
+
+struct Limits {
+    uint64_t connections_max = 0;    // further connections are closed at once
+    uint64_t idle_timeout_ms = 0;    // for Wait::request
+    uint64_t client_timeout_ms = 0;  // for Wait::client
+    std::atomic<uint64_t> connections = 0;
+};
+
+}  // namespace grape::net::transport

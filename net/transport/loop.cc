@@ -1,0 +1,187 @@
+#include "net/transport/loop.h"
+
+#include <fcntl.h>
+#include <unistd.h>
+#include <uv.h>
+
+#include <array>
+#include <cerrno>
+#include <list>
+#include <optional>
+#include <unordered_map>
+#include <utility>
+#include <vector>
+
+#include "core/base/mutex.h"
+#include "core/base/thread.h"
+#include "net/transport/connection.h"
+
+namespace grape::net::transport {
+
+using base::Result;
+using base::Status;
+
+namespace {
+
+constexpr uint64_t kSweepIntervalMs = 250;  // between checks of the deadlines
+
+Status uv_status(int error) {
+    return error == 0 ? Status() : Status::make_io("event loop: ", uv_strerror(error));
+}
+
+template <typename Handle>
+void close_handle(Handle& handle) {
+    auto* common = reinterpret_cast<uv_handle_t*>(&handle);
+    if (common->loop != nullptr && uv_is_closing(common) == 0) uv_close(common, nullptr);
+}
+
+class UvLoop final : public Loop {
+  public:
+    UvLoop(MakeProtocol make_protocol, Limits& limits)
+        : make_protocol_(std::move(make_protocol)), limits_(limits) {}
+
+    ~UvLoop() override {
+        if (loop_.data == nullptr) return;
+        if (thread_.running()) shut_down(0);
+        join();
+        close_own_handles();  // they are still open if run() has failed
+        uv_run(&loop_, UV_RUN_DEFAULT);
+        uv_loop_close(&loop_);
+    }
+
+    Status run(std::span<const std::unique_ptr<Listener>> listeners) {
+        GRAPE_TRY(uv_status(uv_loop_init(&loop_)));
+        loop_.data = this;
+        uv_timer_init(&loop_, &sweep_);
+        const auto woken = [](uv_async_t* async) { of(async).read_messages(); };
+        GRAPE_TRY(uv_status(uv_async_init(&loop_, &async_, woken)));
+        for (const auto& listener : listeners) GRAPE_TRY(listen(*listener));
+        return thread_.start("grape-io", [this] { uv_run(&loop_, UV_RUN_DEFAULT); });
+    }
+
+    void shut_down(uint64_t grace_ms) override {
+        const base::MutexLock lock(mutex_);
+        grace_ms_ = grace_ms;
+        if (!has_ended_) uv_async_send(&async_);
+    }
+
+    void join() override {
+        if (thread_.running()) thread_.join();
+    }
+
+  private:
+    template <typename Handle>
+    static UvLoop& of(Handle* handle) {
+        return *static_cast<UvLoop*>(handle->loop->data);
+    }
+
+    Status listen(const Listener& listener) {
+        uv_tcp_t& socket = listeners_.emplace_back();
+        uv_tcp_init(&loop_, &socket);
+        const int copy = ::fcntl(listener.descriptor(), F_DUPFD_CLOEXEC, 3);
+        if (copy < 0) return uv_status(-errno);
+        if (const int error = uv_tcp_open(&socket, copy); error != 0) {
+            ::close(copy);
+            return uv_status(error);
+        }
+        const auto connected = [](uv_stream_t* from, int error) {
+            if (error == 0) of(from).accept(from);
+        };
+        return uv_status(uv_listen(reinterpret_cast<uv_stream_t*>(&socket), SOMAXCONN, connected));
+    }
+
+    void accept(uv_stream_t* listener) {
+        const uint64_t id = ++last_id_;
+        Connection& connection =
+            connections_.try_emplace(id, limits_, buffer_, [this, id] { forget(id); })
+                .first->second;
+        connection.accept(listener);
+        if (connections_.size() == 1) {
+            const auto tick = [](uv_timer_t* timer) { of(timer).sweep(); };
+            uv_timer_start(&sweep_, tick, kSweepIntervalMs, kSweepIntervalMs);
+        }
+        if (++limits_.connections > limits_.connections_max) return connection.close();
+        connection.start(make_protocol_, [this, id] { wake(id); });
+    }
+
+    void forget(uint64_t id) {
+        connections_.erase(id);
+        --limits_.connections;
+        if (!connections_.empty()) return;
+        uv_timer_stop(&sweep_);
+        if (end_ms_) close_own_handles();
+    }
+
+    void wake(uint64_t id) {
+        const base::MutexLock lock(mutex_);
+        if (has_ended_) return;
+        woken_.push_back(id);
+        uv_async_send(&async_);
+    }
+
+    void read_messages() {
+        std::vector<uint64_t> woken;
+        std::optional<uint64_t> grace_ms;
+        {
+            const base::MutexLock lock(mutex_);
+            woken.swap(woken_);
+            grace_ms.swap(grace_ms_);
+        }
+        for (const uint64_t id : woken) {
+            const auto found = connections_.find(id);
+            if (found != connections_.end()) found->second.pump();
+        }
+        if (grace_ms) begin_to_end(*grace_ms);
+    }
+
+    void begin_to_end(uint64_t grace_ms) {
+        end_ms_ = uv_now(&loop_) + grace_ms;
+        for (uv_tcp_t& listener : listeners_) close_handle(listener);
+        for (auto& [id, connection] : connections_) connection.shut_down();
+        if (connections_.empty()) close_own_handles();
+    }
+
+    void sweep() {
+        const bool is_over = end_ms_ && uv_now(&loop_) >= *end_ms_;
+        for (auto& [id, connection] : connections_) {
+            is_over ? connection.close() : connection.check_deadline();
+        }
+    }
+
+    // Without open handles, uv_run() returns.
+    void close_own_handles() {
+        const base::MutexLock lock(mutex_);
+        has_ended_ = true;
+        for (uv_tcp_t& listener : listeners_) close_handle(listener);
+        close_handle(sweep_);
+        close_handle(async_);
+    }
+
+    const MakeProtocol make_protocol_;
+    Limits& limits_;
+    uv_loop_t loop_ = {};
+    uv_async_t async_ = {};
+    uv_timer_t sweep_ = {};
+    std::list<uv_tcp_t> listeners_;
+    std::unordered_map<uint64_t, Connection> connections_;
+    uint64_t last_id_ = 0;
+    std::optional<uint64_t> end_ms_;  // when a shutdown closes the remaining connections
+    std::array<char, 64u << 10> buffer_;
+    base::Thread thread_;
+
+    base::Mutex mutex_;
+    std::vector<uint64_t> woken_ GRAPE_GUARDED_BY(mutex_);
+    std::optional<uint64_t> grace_ms_ GRAPE_GUARDED_BY(mutex_);
+    bool has_ended_ GRAPE_GUARDED_BY(mutex_) = false;
+};
+
+}  // namespace
+
+Result<std::unique_ptr<Loop>> Loop::start(std::span<const std::unique_ptr<Listener>> listeners,
+                                          MakeProtocol make_protocol, Limits& limits) {
+    auto loop = std::make_unique<UvLoop>(std::move(make_protocol), limits);
+    GRAPE_TRY(loop->run(listeners));
+    return std::unique_ptr<Loop>(std::move(loop));
+}
+
+}  // namespace grape::net::transport

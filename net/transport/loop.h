@@ -1,0 +1,33 @@
+// Loop: a thread that accepts connections and does their I/O. Several loops can share listeners.
+// Threads: one thread calls the functions. Peer::wake may be called on any thread until the loop is
+// destroyed.
+#pragma once
+
+#include <cstdint>
+#include <memory>
+#include <span>
+
+#include "core/base/result.h"
+#include "net/transport/limits.h"
+#include "net/transport/listener.h"
+#include "net/transport/protocol.h"
+
+namespace grape::net::transport {
+
+class Loop {
+  public:
+    // The loop duplicates the sockets of the listeners. `limits` must outlive it.
+    static base::Result<std::unique_ptr<Loop>> start(
+        std::span<const std::unique_ptr<Listener>> listeners, MakeProtocol make_protocol,
+        Limits& limits);
+    // Closes all connections at once, and waits for the thread.
+    virtual ~Loop() = default;
+
+    // Stops accepting connections and requests. Connections close when their requests are finished,
+    // or after `grace_ms`.
+    virtual void shut_down(uint64_t grace_ms) = 0;
+    // Waits until the last connection has closed after shut_down().
+    virtual void join() = 0;
+};
+
+}  // namespace grape::net::transport

@@ -1,0 +1,34 @@
+// Tls: encrypts connections with TLS 1.3, by OpenSSL. Thread-safe.
+#pragma once
+
+#include <memory>
+#include <string>
+
+#include "core/base/mutex.h"
+#include "core/base/status.h"
+#include "net/transport/protocol.h"
+
+struct ssl_ctx_st;
+
+namespace grape::net::transport {
+
+class Tls {
+  public:
+    // Paths of files in PEM format.
+    struct Files {
+        std::string certificate, key;
+        // If it is not empty, clients need a certificate that one of these authorities has signed.
+        std::string client_authorities;
+    };
+
+    // Reads the files, for all later connections. After an error, the previous ones stay in use.
+    base::Status load(const Files& files);
+    // Returns a protocol that speaks `inner` through TLS. Requires a successful load().
+    std::unique_ptr<Protocol> wrap(std::unique_ptr<Protocol> inner) const;
+
+  private:
+    mutable base::Mutex mutex_;
+    std::shared_ptr<ssl_ctx_st> context_ GRAPE_GUARDED_BY(mutex_);
+};
+
+}  // namespace grape::net::transport

@@ -1,0 +1,18 @@
+# Tests of grape-server, through its sockets.
+python = find_program('python3')
+server_tests = {
+  'access': files('access_test.py'),
+  'client': files('client_test.py'),
+  'dashboard': files('dashboard_test.py'),
+  'http1': files('http1_test.py'),
+  'http2': files('http2_test.py'),
+  'operations': files('operations_test.py'),
+}
+foreach name, script : server_tests
+  test('server_' + name, python, args: ['-B', script, grape_server],
+    env: {'GRAPE_PROGRAM': grape_program.full_path()}, depends: grape_program,
+    suite: name == 'dashboard' ? ['server', 'slow'] : 'server', timeout: 120)
+endforeach
+test('differential_grpc', python,
+  args: ['-B', files('../differential/queries_test.py'), '--cases', '30', '--server', grape_server],
+  suite: ['server', 'slow'], timeout: 120)

@@ -1,0 +1,208 @@
+#!/usr/bin/env python3
+"""Tests settings, logs, metrics, snapshots, shutdown and crashes: operations_test.py GRAPE_SERVER [CASE].
+
+The variable GRAPE_PROGRAM names the program `grape`; GRAPE_SEED repeats the random choices.
+"""
+
+import contextlib
+import hashlib
+import http.client
+import io
+import itertools
+import json
+import os
+import random
+import re
+import subprocess
+import sys
+import tarfile
+import threading
+
+from server_support import ROOT, Server, program, read_to_end, run_cases, wait_until
+
+
+def run(*words, code=0, **environment):
+    done = subprocess.run([program(), *words], env={**os.environ, **environment}, capture_output=True,
+                          text=True, timeout=60, check=False)
+    assert done.returncode == code, done
+    return done.stdout + done.stderr
+
+
+def write(path, text):
+    with open(path, "w", encoding="utf-8") as file:
+        file.write(text)
+    return path
+
+
+def later_sources_override_earlier_ones(folder):
+    file = write(folder + "/a.yaml", "service:\n  http_port: 1\n  grpc_port: null\nstorage: {wal: {size: 3}}")
+    words, environment = ["--print-config", "--config", file], {}
+    assert "http_port: 1\n" in run(*words) and "enable_grpc: false" in run(*words)
+    for port, name in enumerate(["QDRANT__SERVICE__HTTP_PORT", "GRAPE__SERVICE__HTTP_PORT"], 2):
+        environment[name] = str(port)
+        assert f"http_port: {port}\n" in run(*words, **environment)
+    printed = run(*words, "--port", "4", folder, **environment)
+    assert "http_port: 4\n" in printed
+    assert run("--print-config", "--config", write(file, printed)) == printed
+
+
+def only_a_server_with_a_key_listens_on_all_addresses(folder):
+    assert 'host: "127.0.0.1"' in run("--print-config", folder, QDRANT__SERVICE__API_KEY="")
+    printed = run("--print-config", folder, QDRANT__SERVICE__API_KEY="s3cret")
+    assert 'host: "0.0.0.0"' in printed and "s3cret" not in printed
+
+
+def invalid_settings_are_explained(folder):
+    database = folder + "/db"
+    assert "directory" in run(code=2)
+    assert "0 to 65535" in run(database, "--port", "65536", code=2)
+    assert "unknown setting" in run(database, code=2, GRAPE__SERVICE__APIKEY="a")
+    assert "requires service.api_key" in run(database, "--set", "service.jwt_rbac=true", code=2)
+    for text in ("service: [", "service: {api_key: [a]}", "a: &a {b: *a}", "text"):
+        assert "a.yaml" in run(database, "--config", write(folder + "/a.yaml", text), code=2)
+    assert "cert.pem: No such file" in run(database, "--set", "service.enable_tls=true", code=1)
+    assert not os.path.exists(database)
+    with Server(folder) as server:
+        assert "in use by process" in run(database, "--port", "0", "--grpc-port", "0", code=1)
+        assert "Address already in use" in run(folder + "/other", "--port", str(server.port), code=1)
+
+
+def the_documentation_lists_all_settings(folder):
+    with open(os.path.join(ROOT, "docs", "server.md"), encoding="utf-8") as file:
+        assert run("--print-config") in file.read(), "copy the output of --print-config to docs/server.md"
+    assert not os.listdir(folder)
+
+
+def the_commands_of_the_documentation_work(folder):
+    with open(os.path.join(ROOT, "docs", "server.md"), encoding="utf-8") as file:
+        script = "".join(re.findall(r"^```sh\n(.*?)^```", file.read(), re.M | re.S))
+    path = os.path.dirname(os.path.abspath(os.environ["GRAPE_PROGRAM"])) + ":" + os.environ["PATH"]
+    with Server(folder) as server:
+        server.fill("words", 6038)
+        done = subprocess.run(["bash", "-ec", script.replace("6333", str(server.port))], cwd=folder, text=True,
+                              env={**os.environ, "PATH": path, "no_proxy": "*"}, capture_output=True, check=False)
+    assert done.returncode == 0 and '"id":6037' in done.stdout and '"result":true' in done.stdout, done
+
+
+def grape_serve_starts_the_server(folder):
+    path = os.environ["PATH"]
+    os.environ["PATH"] = os.path.dirname(program())
+    try:
+        with Server(folder, command=[os.path.abspath(os.environ["GRAPE_PROGRAM"]), "serve"]) as server:
+            server.fill()
+    finally:
+        os.environ["PATH"] = path
+
+
+def slow_requests_are_logged_with_their_ids(folder):
+    trace = "4bf92f3577b34da6a3ce929d0e0e4736"
+    with Server(folder, service__slow_query_secs=0) as server:
+        reply = server.send("GET", "/collections/c", None, {"traceparent": f"00-{trace}-00f067aa0ba902b7-01"})
+        [event] = server.events("slow request")
+        assert [event[name] for name in ("request_id", "trace_id", "status", "collection")] == [
+            reply.headers["x-request-id"], trace, 404, "c"]
+
+
+def metrics_count_requests(folder):
+    with Server(folder) as server:
+        server.fill()
+        for _ in range(3):
+            server.count()
+        for path in ("/", "/a", "/b", "/collections"):
+            server.send("GET", path)
+        lines = server.send("GET", "/metrics").body.decode().splitlines()
+        values = dict(line.rsplit(" ", 1) for line in lines if line[0] != "#")
+        assert len(values) >= 100
+        assert all(re.fullmatch(r'\w+(\{\w+="[^"]*"(,\w+="[^"]*")*\})?', name) for name in values)
+        labels = 'method="POST",endpoint="/collections/{collection_name}/points/count",status="200"'
+        assert values[f"rest_responses_total{{{labels}}}"] == "3"
+        assert values[f'rest_responses_duration_seconds_bucket{{{labels},le="30"}}'] == "3"
+        assert values['rest_responses_total{endpoint="other",status="404"}'] == "2"
+        assert values['collection_points{id="c"}'] == "3"
+        responses = server.send("GET", "/telemetry").result["requests"]["rest"]["responses"]
+        assert responses["PUT /collections/{collection_name}/points"]["200"]["count"] == 1
+
+
+def a_snapshot_is_a_database_in_a_tar_file(folder):
+    with Server(folder) as server:
+        server.fill("c", 20_000)
+        server.fill("d")
+        assert [server.send(method, "/collections/e/snapshots").status for method in ("POST", "GET")] == [404, 404]
+        server.send("POST", "/collections/aliases", {"actions": [
+            {"create_alias": {"collection_name": "c", "alias_name": "e"}}]})
+        for start, names in [("/collections/c", ["c"]), ("", ["c", "d"])]:
+            created = server.send("POST", start + "/snapshots").result
+            assert server.send("GET", start.replace("s/c", "s/e") + "/snapshots").result == [created]
+            path = f"{start}/snapshots/{created['name']}"
+            assert server.send("GET", f"/collections/d/snapshots/{created['name']}").status == 404
+            data = server.send("GET", path).body
+            assert (len(data), hashlib.sha256(data).hexdigest()) == (created["size"], created["checksum"])
+            copy = f"{folder}/copy{len(names)}"
+            with tarfile.open(fileobj=io.BytesIO(data)) as archive:
+                archive.extractall(copy + "/db")
+            with Server(copy) as restored:
+                assert [each["name"] for each in restored.send("GET", "/collections").result["collections"]] == names
+                assert restored.count() == 20_000
+            with server.connect() as connection:  # a client that leaves
+                connection.sendall(f"GET {path} HTTP/1.1\r\n\r\n".encode())
+                connection.recv(1)
+            assert server.send("DELETE", path).result
+            assert server.send("GET", start + "/snapshots").result == []
+
+
+def a_shutdown_finishes_accepted_requests(folder):
+    body = json.dumps({"points": [{"id": 9, "vector": [1, 1]}]}).encode()
+    start = b"PUT /collections/c/points HTTP/1.1\r\nexpect: 100-continue\r\ncontent-length: %d\r\n\r\n" % len(body)
+    with Server(folder) as server, server.connect() as idle, server.connect() as busy:
+        server.fill()
+        busy.sendall(start)
+        assert b" 100 " in busy.recv(100)
+        server.process.terminate()
+        assert read_to_end(idle) == b""
+        busy.sendall(body)
+        assert re.match(rb"HTTP/1.1 200 .*connection: close", read_to_end(busy), re.S)
+        assert server.process.wait(60) == 0
+    with Server(folder, service__shutdown_timeout_sec=1) as server, server.connect() as stalled:
+        assert server.count() == 4
+        stalled.sendall(start)
+        stalled.recv(100)
+        server.stop()
+
+
+def a_kill_loses_no_acknowledged_write(folder):
+    seed = int(os.environ.get("GRAPE_SEED", random.randrange(1 << 32)))
+    print("seed", seed)
+    choices, numbers, acknowledged, size = random.Random(seed), itertools.count(1), [], 10
+
+    def write_batches():
+        with contextlib.closing(server.client()) as client, contextlib.suppress(OSError, http.client.HTTPException):
+            for batch in numbers:
+                points = [{"id": batch * size + i, "vector": [batch, i], "payload": {}} for i in range(size)]
+                client.request("PUT", "/collections/c/points", json.dumps({"points": points}))
+                response = client.getresponse()
+                response.read()
+                if response.status == 200:
+                    acknowledged.append(batch)
+
+    with Server(folder) as server:
+        server.fill(count=1)
+    for _ in range(int(os.environ.get("GRAPE_KILLS", 5))):
+        with Server(folder) as server:
+            writers = [threading.Thread(target=write_batches) for _ in range(6)]
+            goal = len(acknowledged) + choices.randint(1, 150)
+            for writer in writers:
+                writer.start()
+            wait_until(lambda: len(acknowledged) >= goal)
+            server.process.kill()
+            server.process.wait()
+            for writer in writers:
+                writer.join()
+    with Server(folder) as server:
+        points = server.send("POST", "/collections/c/points/scroll", {"limit": 1_000_000, "offset": size}).result
+    batches = {batch: len(list(group)) for batch, group
+               in itertools.groupby(point["id"] // size for point in points["points"])}
+    assert set(batches.values()) == {size} and set(acknowledged) <= set(batches)
+
+
+if __name__ == "__main__":
+    run_cases(sys.modules[__name__])

@@ -1,0 +1,151 @@
+"""Shared helpers of the server's tests: starting the server, sending requests, running cases.
+
+The first argument of a test program is the path of `grape-server`, and an optional second one selects
+the cases whose name contains it. A case is a function whose only parameter is `folder`, a new directory.
+"""
+
+import collections
+import contextlib
+import http.client
+import inspect
+import json
+import os
+import signal
+import socket
+import subprocess
+import sys
+import tempfile
+import time
+import traceback
+
+ROOT = os.path.dirname(os.path.dirname(os.path.dirname(os.path.abspath(__file__))))
+# Sanitizers need much memory of their own.
+HAS_SANITIZER = "ASAN_OPTIONS" in os.environ
+
+
+class Reply(collections.namedtuple("Reply", "status headers body")):
+    @property
+    def result(self):
+        assert self.status == 200, self
+        return json.loads(self.body)["result"]
+
+
+def program():
+    return os.path.abspath(sys.argv[1])
+
+
+def wait_until(condition, seconds=120):
+    """Returns the first true result of `condition`."""
+    end = time.monotonic() + seconds
+    while not (result := condition()):
+        assert time.monotonic() < end, f"timeout while waiting in {inspect.stack()[1].function}"
+        time.sleep(0.01)
+    return result
+
+
+class Server:
+    """A running server with a database in `folder`. A setting `a__b=1` stands for `--set a.b=1`.
+
+    At the end of a `with` block, it must still be running, and must stop cleanly."""
+
+    def __init__(self, folder, *options, command=None, context=None, **settings):
+        self.folder, self.context = folder, context
+        self.headers = {"api-key": settings["service__api_key"]} if "service__api_key" in settings else {}
+        self.log_path = os.path.join(folder, "log")
+        words = [*(command or [program()]), os.path.join(folder, "db"), "--host", "127.0.0.1", "--port", "0",
+                 "--grpc-port", "0", "--set", "logger.format=json", *options]
+        for name, value in settings.items():
+            words += ["--set", f"{name.replace('__', '.')}={value}"]
+        with open(self.log_path, "wb") as log:
+            self.process = subprocess.Popen(words, stderr=log, cwd=folder)
+        started = wait_until(lambda: self.events("listening") or self.process.poll() is not None)
+        assert started is not True, self.log()
+        self.port, self.grpc_port = (int(started[0][api].rpartition(":")[2]) for api in ("rest", "grpc"))
+
+    def __enter__(self):
+        return self
+
+    def __exit__(self, failure, *_):
+        if failure:
+            self.process.kill()
+            self.process.wait()
+            print(self.log()[-6000:])
+        elif self.process.returncode is None:
+            self.stop()
+
+    def stop(self):
+        self.process.send_signal(signal.SIGTERM)
+        assert self.process.wait(120) == 0, self.log()[-6000:]
+
+    def log(self):
+        with open(self.log_path, encoding="utf-8", errors="replace") as file:
+            return file.read()
+
+    def events(self, name):
+        lines = [json.loads(line) for line in self.log().splitlines(True) if line[0] + line[-1] == "{\n"]
+        return [line for line in lines if line["event"] == name]
+
+    def connect(self):
+        return socket.create_connection(("127.0.0.1", self.port), timeout=60)
+
+    def client(self):
+        if self.context:
+            return http.client.HTTPSConnection("localhost", self.port, timeout=120, context=self.context)
+        return http.client.HTTPConnection("127.0.0.1", self.port, timeout=120)
+
+    def send(self, method, path, body=None, headers=None):
+        """Sends a request on a new connection. Without `headers`, it has the key of the server."""
+        with contextlib.closing(self.client()) as client:
+            data = body if body is None or isinstance(body, bytes) else json.dumps(body).encode()
+            client.request(method, path, data, self.headers if headers is None else headers)
+            response = client.getresponse()
+            return Reply(response.status, response.headers, response.read())
+
+    def fill(self, name="c", count=3):
+        """Creates a collection whose points have the ids from 1 to `count`."""
+        assert self.send("PUT", f"/collections/{name}", {"vectors": {"size": 2, "distance": "Dot"}}).result
+        points = [{"id": i, "vector": [i, 1], "payload": {"n": i}} for i in range(1, count + 1)]
+        assert self.send("PUT", f"/collections/{name}/points", {"points": points}).result
+
+    def count(self, name="c"):
+        return self.send("POST", f"/collections/{name}/points/count", {}).result["count"]
+
+    def metric(self, name):
+        lines = self.send("GET", "/metrics").body.decode().splitlines()
+        return sum(float(line.rpartition(" ")[2]) for line in lines if line.startswith(name))
+
+    def check_health(self):
+        """Checks that the server answers, and has never used more than 256 MiB."""
+        assert self.send("GET", "/collections").status == 200
+        with open(f"/proc/{self.process.pid}/status", encoding="ascii") as file:
+            peak_kib = next(int(line.split()[1]) for line in file if line.startswith("VmHWM"))
+        assert HAS_SANITIZER or peak_kib < 256 << 10, f"{peak_kib >> 10} MiB"
+
+
+def read_to_end(connection):
+    """Returns all bytes until the server closes or resets the connection."""
+    parts = []
+    with contextlib.suppress(ConnectionResetError):
+        while part := connection.recv(1 << 20):
+            parts.append(part)
+    return b"".join(parts)
+
+
+def run_cases(module):
+    wanted = sys.argv[2] if len(sys.argv) > 2 else ""
+    cases = [value for value in vars(module).values()
+             if inspect.isfunction(value) and value.__module__ == module.__name__
+             and list(inspect.signature(value).parameters) == ["folder"] and wanted in value.__name__]
+    failed = 0
+    for case in cases:
+        started = time.monotonic()
+        with tempfile.TemporaryDirectory(prefix="grape-server-") as folder:
+            try:
+                case(folder)
+            except Exception:  # pylint: disable=broad-except
+                traceback.print_exc(file=sys.stdout)
+                print(f"FAILED {case.__name__}")
+                failed += 1
+        print(f"{case.__name__}: {time.monotonic() - started:.1f} s", flush=True)
+    print(f"{len(cases) - failed} passed, {failed} failed, 0 skipped")
+    sys.exit(1 if failed else 0)
