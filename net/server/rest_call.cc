@@ -15,12 +15,23 @@ namespace {
 constexpr int kClientLeft = 499;  // as in the logs of nginx
 constexpr size_t kDownloadPartBytes = 256u << 10;
 
-// Estimates the memory of the JsonValue for a text, by its values, containers and strings.
+// Estimates the memory for parsing a text, by its values, containers and strings. The parser copies
+// the values of an array at its end, so the longest array counts twice.
 uint64_t tree_bytes(std::string_view json) {
-    const auto count = [json](char mark) {
-        return static_cast<uint64_t>(std::count(json.begin(), json.end(), mark));
-    };
-    return 16 * count(',') + 48 * (count('[') + count('{')) + 32 * count('"');
+    constexpr uint64_t kValueBytes = 16, kContainerBytes = 48, kQuoteBytes = 32;
+    uint64_t bytes = 0, values = 0, values_max = 0;
+    for (const char each : json) {
+        if (each == ',') {
+            bytes += kValueBytes;
+            values_max = std::max(values_max, ++values);
+        } else if (each == '[' || each == '{') {
+            bytes += kContainerBytes;
+            values = 0;
+        } else if (each == '"') {
+            bytes += kQuoteBytes;
+        }
+    }
+    return bytes + kValueBytes * values_max;
 }
 
 class RestCall final : public call::Call {

@@ -118,7 +118,7 @@ def oversized_and_nested_bodies_are_refused(folder):
         assert reply.status == 400 and b"larger than allowed" in reply.body
         for nested in (b"[" * 1_000_000, b'{"filter":' + b'{"must":[' * 100_000):
             assert server.send("POST", "/collections/c/points/count", nested).status in (400, 422)
-        for item, counts in [(b"0,", (8_000_000, 16_000_000)), (b"{},", (2_000_000, 10_000_000)),
+        for item, counts in [(b"0,", (4_000_000, 8_000_000)), (b"{},", (2_000_000, 10_000_000)),
                              (b'{"a":0},', (1_000_000, 4_000_000))]:  # below and above the limit
             for count in counts:
                 assert server.send("PUT", "/collections/c/points", b"[" + item * count + b"0]").status == 400
@@ -140,7 +140,7 @@ def compressed_bodies_are_limited(folder):
 
 
 def unfinished_bodies_share_a_budget(folder):
-    with Server(folder) as server, contextlib.ExitStack() as stack:
+    with Server(folder, service__http_client_request_timeout_sec=600) as server, contextlib.ExitStack() as stack:
         server.fill()
         connections = [stack.enter_context(server.connect()) for _ in range(16)]
         for connection in connections:

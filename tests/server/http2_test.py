@@ -113,7 +113,8 @@ def stalled_streams_end_the_connection(folder):
 
 
 def unsent_responses_share_a_budget(folder):
-    with Server(folder, service__max_request_size_mb=4, service__max_buffered_mb=16) as server:
+    with Server(folder, service__max_request_size_mb=4, service__max_buffered_mb=16,
+                service__http_client_request_timeout_sec=600) as server:
         server.fill()
         server.send("POST", "/collections/c/points/payload", {"payload": {"a": "b" * 1_000_000}, "filter": {}})
         with connect(server, struct.pack(">HI", 4, 0)) as connection:

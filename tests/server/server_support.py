@@ -119,7 +119,8 @@ class Server:
         assert self.send("GET", "/collections").status == 200
         with open(f"/proc/{self.process.pid}/status", encoding="ascii") as file:
             peak_kib = next(int(line.split()[1]) for line in file if line.startswith("VmHWM"))
-        assert HAS_SANITIZER or peak_kib < 256 << 10, f"{peak_kib >> 10} MiB"
+        print(f"peak memory: {peak_kib >> 10} MiB")
+        assert HAS_SANITIZER or peak_kib < 256 << 10
 
 
 def read_to_end(connection):

@@ -1,5 +1,7 @@
 #include "net/server/call/call.h"
 
+#include <malloc.h>
+
 #include <algorithm>
 #include <exception>
 #include <utility>
@@ -20,6 +22,9 @@ namespace {
 constexpr size_t kLoggedTextBytesMax = 256;
 // Smaller responses are always sent, so that slow clients cannot stop all others.
 constexpr size_t kSmallResponseBytes = 64u << 10;
+// After a larger request, free memory is returned to the system. glibc would keep it for each
+// thread.
+constexpr uint64_t kLargeRequestBytes = 64u << 20;
 
 bool is_printable(std::string_view text) {
     return std::all_of(text.begin(), text.end(), [](char each) { return each > 32 && each < 127; });
@@ -137,6 +142,7 @@ std::optional<std::string> Call::decompress(std::string_view encoding, std::stri
 }
 
 bool Call::reserve(uint64_t bytes) {
+    is_large_ = bytes > kLargeRequestBytes;
     memory_ = services_.database->hold_memory();
     const Status status = memory_.grow(bytes, "request");
     if (!status.ok()) fail(rest::operation_error(status));
@@ -172,6 +178,7 @@ bool Call::has_room_for(size_t response_bytes) {
 
 void Call::finish(int status, http::Response response) {
     memory_.release();
+    if (is_large_) ::malloc_trim(0);
     record(status);
     response.headers.emplace_back("x-request-id", request_id_);
     exchange_->respond(std::move(response));

@@ -74,6 +74,7 @@ class Call : public std::enable_shared_from_this<Call> {
     access::Permission permission_ = {access::Permission::Scope::everywhere, access::Level::manage};
     std::string collection_;
     base::MemoryHold memory_;
+    bool is_large_ = false;
     bool needs_key_ = false, is_authenticated_ = false, is_recorded_ = false;
 };
 
