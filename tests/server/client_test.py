@@ -101,7 +101,8 @@ def plain(value):
     if hasattr(value, "model_dump"):
         value = value.model_dump(mode="json")
     if isinstance(value, dict):
-        members = {key: plain(each) for key, each in value.items() if key != "wal_retain_closed"}
+        # The server never sends this setting. Only for REST, the client fills in its default.
+        members = {key: plain(each) for key, each in value.items() if (key, each) != ("wal_retain_closed", 1)}
         return {key: each for key, each in members.items() if each not in (None, {}) or key in PAYLOAD}
     return [plain(each) for each in value] if isinstance(value, (list, tuple)) else value
 

@@ -123,7 +123,7 @@ std::string Session::search_some(uint64_t points) {
 }
 
 bool Session::wait_for_graph() {
-    for (int i = 0; i < 6000; ++i) {  // 20 minutes: builds with ThreadSanitizer are slow
+    for (int i = 0; i < 600; ++i) {
         std::string reply;
         if (!call(R"({"get_collection": {"collection_name": "c"}})", &reply).empty()) return false;
         if (reply.find(R"("status":"green")") != std::string::npos) return true;

@@ -371,9 +371,9 @@ def wait_until_blocked(process):
         time.sleep(0.3)
 
 
-def reported_points(line):
-    """Reads a progress line. The first one comes after a quarter of the points, or earlier on a slow machine."""
-    return int(re.match(rb"import: \d+ %, ([\d,]+) of", line)[1].replace(b",", b""))
+def wait_for_a_quarter(stream):
+    """Skips the progress lines that a slow import prints before that for the first quarter."""
+    assert any(line.startswith(b"import: 25 %") for line in iter(stream.readline, b""))
 
 
 def a_later_signal_ends_the_program(folder):
@@ -381,7 +381,7 @@ def a_later_signal_ends_the_program(folder):
     write_npy(folder, rows(40000, 3))
     out, into = os.pipe()
     process = start(folder, "import", "db", "c", "vectors.npy", "--batch", 10, stderr=into)
-    reported = reported_points(os.read(out, 1000))
+    wait_for_a_quarter(open(out, "rb", buffering=0, closefd=False))
     # The import blocks when it writes its next progress line.
     fill_pipe(into)
     wait_until_blocked(process)
@@ -394,7 +394,7 @@ def a_later_signal_ends_the_program(folder):
     os.close(into)
     os.close(out)
     there = count(folder)
-    assert there % 10 == 0 and reported <= there < 40000, there
+    assert there % 10 == 0 and 10000 <= there < 40000, there
     grape(folder, "verify", "db")
 
 
@@ -402,11 +402,11 @@ def a_killed_import_leaves_whole_requests(folder):
     make(folder)
     write_npy(folder, rows(40000, 3))
     process = start(folder, "import", "db", "c", "vectors.npy", "--batch", 10)
-    reported = reported_points(process.stderr.readline())
+    wait_for_a_quarter(process.stderr)
     process.kill()
     process.communicate()
     there = count(folder)
-    assert there % 10 == 0 and reported <= there < 40000, there
+    assert there % 10 == 0 and 10000 <= there < 40000, there
     assert [p["id"] for p in points(folder)] == list(range(there))
     grape(folder, "verify", "db")
 
