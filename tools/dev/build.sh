@@ -37,9 +37,8 @@ build() {
         fail "building build/$name failed, see above"
 }
 
-# The code as it is shipped. Warnings are not errors here: gcc has other ones at this level of optimisation,
-# and CI has no time for this build.
-RELEASE=(-Dbuildtype=release -Ddebug_checks=false -Dtests=false -Dwerror=false)
+# The code as it is shipped.
+RELEASE=(-Dbuildtype=release -Ddebug_checks=false -Dtests=false)
 
 configure_release() {
     configure release gcc "${RELEASE[@]}" -Dbench=true

@@ -52,7 +52,7 @@ verb_demo() {
 
 verb_serve() {
     need_packages "${SERVER_PACKAGES[@]}"
-    configure server gcc "${RELEASE[@]}" -Dserver=true
+    configure server gcc "${RELEASE[@]}" -Dserver=true -Dwerror=false
     build server net/server/grape-server tools/grape/grape
     local grape=$BUILD/server/tools/grape/grape database=$BUILD/words.grape data=examples/demo/data
     if [ ! -e "$database" ]; then

@@ -10,7 +10,7 @@ verb_wheel() {
         fail "pip could not install tools/dev/wheel.txt"
     rm -rf "$out"
     # With the options of `configure_demo`, ccache compiles nothing again for the wheel.
-    local -a options=("${RELEASE[@]}")
+    local -a options=(-Dwerror=true "${RELEASE[@]}")
     CCACHE_NOHASHDIR=1 CC="ccache gcc" CXX="ccache g++" PATH="$tools/bin:$PATH" \
         "$tools/bin/pip" wheel --quiet --disable-pip-version-check --no-deps --no-build-isolation \
         --wheel-dir "$out/unstripped" --config-settings=build-dir="$BUILD/wheel-objects" \
