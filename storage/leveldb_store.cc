@@ -145,6 +145,7 @@ class LevelDbStore final : public Store {
     Result<std::optional<std::string>> get(std::string_view key) const override;
     std::unique_ptr<Iterator> iterate(std::string_view prefix) const override;
     Result<std::optional<std::string>> last_key(std::string_view prefix) const override;
+    Result<uint64_t> estimate_bytes(std::string_view prefix) const override;
     Status write(const WriteBatch& batch, Sync sync) override;
     Status sync() override;
     Status settle() override;
@@ -316,6 +317,14 @@ Status LevelDbStore::settle() {
         left -= kLook;
     }
     return check_writable();
+}
+
+Result<uint64_t> LevelDbStore::estimate_bytes(std::string_view prefix) const {
+    const std::string end = end_of_prefix(prefix);
+    const leveldb::Range range({prefix.data(), prefix.size()}, end);
+    uint64_t bytes = 0;
+    GRAPE_TRY(call_leveldb(*env_, [&] { db_->GetApproximateSizes(&range, 1, &bytes); }));
+    return bytes;
 }
 
 size_t LevelDbStore::memory_bytes() const {

@@ -45,6 +45,7 @@ class MemoryStore final : public Store {
     Result<std::optional<std::string>> get(std::string_view key) const override;
     std::unique_ptr<Iterator> iterate(std::string_view prefix) const override;
     Result<std::optional<std::string>> last_key(std::string_view prefix) const override;
+    Result<uint64_t> estimate_bytes(std::string_view prefix) const override;
     Status write(const WriteBatch& batch, Sync sync) override;
     Status sync() override { return {}; }
     Status settle() override { return {}; }
@@ -201,6 +202,18 @@ Status MemoryStore::write(const WriteBatch& batch, Sync) {
         [this](std::string_view key)
             GRAPE_THREAD_ATTRIBUTE(no_thread_safety_analysis) { add(key, std::nullopt); });
     return {};
+}
+
+Result<uint64_t> MemoryStore::estimate_bytes(std::string_view prefix) const {
+    MutexLock lock(mutex_);
+    uint64_t bytes = 0;
+    for (auto at = map_.lower_bound(prefix); at != map_.end() && at->first.starts_with(prefix);
+         ++at) {
+        if (const Version* version = visible(at->second, sequence_)) {
+            bytes += at->first.size() + version->value->size();
+        }
+    }
+    return bytes;
 }
 
 size_t MemoryStore::memory_bytes() const {

@@ -81,6 +81,7 @@ Result<VectorRecord> decode_vector(const record::VectorRecord& in) {
     out.idf = in.idf();
     out.model = text(in.model());
     out.quantization = text(in.quantization());
+    out.qdrant_settings = text(in.qdrant_settings());
     const bool sparse = out.kind == vector::VectorKind::sparse;
     if (sparse != (out.size == 0) || (out.idf && !sparse)) return malformed("vector");
     out.distance = static_cast<vector::Distance>(in.distance());
@@ -129,10 +130,12 @@ std::string encode(const CollectionRecord& in) {
         if (!each.model.empty()) model = builder.CreateString(each.model);
         const auto quantization =
             each.quantization.empty() ? 0 : bytes_vector(builder, each.quantization);
+        const auto qdrant_settings =
+            each.qdrant_settings.empty() ? 0 : bytes_vector(builder, each.qdrant_settings);
         vectors.push_back(record::CreateVectorRecord(
             builder, each.id, name, each.size, static_cast<uint8_t>(each.distance),
             static_cast<uint8_t>(each.datatype), static_cast<uint8_t>(each.placement),
-            static_cast<uint8_t>(each.kind), each.idf, model, quantization));
+            static_cast<uint8_t>(each.kind), each.idf, model, quantization, qdrant_settings));
     }
     std::vector<flatbuffers::Offset<record::FieldRecord>> fields;
     for (const FieldRecord& each : in.fields) {

@@ -28,9 +28,10 @@ struct VectorRecord {
     vector::Datatype datatype = vector::Datatype::f32;
     Placement placement = Placement::cached;
     vector::VectorKind kind = vector::VectorKind::dense;
-    bool idf = false;          // sparse only: scores are weighted by inverse document frequency
-    std::string model;         // the embedding model that computes the vectors; empty: none
-    std::string quantization;  // quantization_config, an encoded payload; empty: none
+    bool idf = false;             // sparse only: scores are weighted by inverse document frequency
+    std::string model;            // the embedding model that computes the vectors; empty: none
+    std::string quantization;     // quantization_config, an encoded payload; empty: none
+    std::string qdrant_settings;  // kept for Qdrant's REST API, an encoded payload; empty: none
 };
 // A payload index.
 struct FieldRecord {

@@ -67,6 +67,9 @@ class Store {
     virtual std::unique_ptr<Iterator> iterate(std::string_view prefix) const = 0;
     // Returns the last key that has the prefix, or nullopt if there is none.
     virtual base::Result<std::optional<std::string>> last_key(std::string_view prefix) const = 0;
+    // Estimates the size of the entries that have the prefix. On disk, this is their compressed
+    // size, without the most recent writes and with deleted entries that are not compacted yet.
+    virtual base::Result<uint64_t> estimate_bytes(std::string_view prefix) const = 0;
     // After Code::unknown_outcome, the batch may or may not be present when the store is reopened.
     // After Code::nomem, nothing was written.
     virtual base::Status write(const WriteBatch& batch, Sync sync) = 0;

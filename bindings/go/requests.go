@@ -95,9 +95,10 @@ type CreateCollection struct {
 	Metadata any
 	// The sparse vectors that each point can have.
 	SparseVectors map[string]SparseVectorParams
-	// Stored and returned for programs that expect it, without effect.
+	// Stored and returned for programs that expect it; only strict mode uses it.
 	HnswConfig any
-	// Stored and returned for programs that expect it, without effect.
+	// Only indexing_threshold has an effect: a graph is built when the vectors reach this size in
+	// KiB (at least 64 vectors) or number 10,000. With 0, only optimize builds graphs.
 	OptimizersConfig any
 	// Stored and returned for programs that expect it, without effect.
 	WalConfig any
@@ -105,6 +106,8 @@ type CreateCollection struct {
 	QuantizationConfig any
 	// A payload field with dates: each point is deleted when its date has passed. Default: never.
 	TtlField string
+	// Limits for requests and for the size of the collection (strict mode).
+	StrictModeConfig any
 	// Succeed if the collection exists with the same vectors.
 	IfNotExists bool
 	WriteOptions
@@ -121,6 +124,7 @@ func (r CreateCollection) encode(m *message) {
 	m.value("wal_config", r.WalConfig)
 	m.value("quantization_config", r.QuantizationConfig)
 	m.text("ttl_field", r.TtlField)
+	m.value("strict_mode_config", r.StrictModeConfig)
 	m.flag("if_not_exists", r.IfNotExists)
 	m.close()
 }
@@ -145,6 +149,18 @@ func (r VectorDiff) encode(m *message) {
 	m.close()
 }
 
+// SparseVectorDiff contains new settings of a sparse vector.
+type SparseVectorDiff struct {
+	// "idf" or "none". Default: unchanged.
+	Modifier string
+}
+
+func (r SparseVectorDiff) encode(m *message) {
+	m.open()
+	m.text("modifier", r.Modifier)
+	m.close()
+}
+
 // UpdateCollection is the request update_collection. Changes the settings of a collection.
 type UpdateCollection struct {
 	// The name of the collection or an alias. Default: the collection whose method is called.
@@ -153,14 +169,18 @@ type UpdateCollection struct {
 	Vectors map[string]VectorDiff
 	// Merged into the metadata at the top level; null removes a key. Default: unchanged.
 	Metadata any
-	// Merged into the stored settings, without effect. Default: unchanged.
+	// Merged into the stored settings. Default: unchanged.
 	HnswConfig any
-	// Merged into the stored settings, without effect. Default: unchanged.
+	// Merged into the stored settings. Default: unchanged.
 	OptimizersConfig any
 	// Another quantisation; "Disabled": one byte per dimension. Default: unchanged.
 	QuantizationConfig any
 	// Another TtlField; "": points no longer expire. Default: unchanged.
 	TtlField *string
+	// New settings of sparse vectors. Default: unchanged.
+	SparseVectors map[string]SparseVectorDiff
+	// Merged into the stored limits. Default: unchanged.
+	StrictModeConfig any
 	WriteOptions
 }
 
@@ -173,6 +193,8 @@ func (r UpdateCollection) encode(m *message) {
 	m.value("optimizers_config", r.OptimizersConfig)
 	m.value("quantization_config", r.QuantizationConfig)
 	m.optionalText("ttl_field", r.TtlField)
+	named(m, "sparse_vectors", r.SparseVectors)
+	m.value("strict_mode_config", r.StrictModeConfig)
 	m.close()
 }
 
@@ -273,6 +295,8 @@ type UpsertPoints struct {
 	Batch *Columns
 	// Whether to write points that exist, points that do not, or both. Default: [Upsert].
 	UpdateMode UpdateMode
+	// Skip points that exist and do not match. Default: none are skipped.
+	UpdateFilter Filter
 	WriteOptions
 }
 
@@ -282,6 +306,7 @@ func (r UpsertPoints) encode(m *message) {
 	list(m, "points", r.Points)
 	optional(m, "batch", r.Batch)
 	m.text("update_mode", string(r.UpdateMode))
+	m.filter("update_filter", r.UpdateFilter)
 	m.close()
 }
 
@@ -318,6 +343,8 @@ type UpdateVectors struct {
 	CollectionName string
 	// The points with their new vectors, without payloads. Required.
 	Points []PointInput
+	// Skip points that do not match. Default: none are skipped.
+	UpdateFilter Filter
 	WriteOptions
 }
 
@@ -325,6 +352,7 @@ func (r UpdateVectors) encode(m *message) {
 	m.open()
 	m.collectionName(r.CollectionName)
 	list(m, "points", r.Points)
+	m.filter("update_filter", r.UpdateFilter)
 	m.close()
 }
 

@@ -38,6 +38,10 @@ base::Status Database::back_up(const backup::BackupOptions& options) const {
     return impl_->back_up(options);
 }
 
+base::Status Database::restore_collection(Database& source, const RestoreOptions& options) {
+    return impl_->restore_collection(*source.impl_, options);
+}
+
 base::Status Database::close() {
     return impl_->close();
 }

@@ -3,11 +3,12 @@
 // After close(), execute() and back_up() return Code::closed. In a forked child process, they and
 // close() return Code::forked.
 //
-// Threads: execute() and back_up() are thread-safe, and reads do not wait for writes. open() and
-// close() are called by one thread.
+// Threads: execute(), back_up() and restore_collection() are thread-safe, and reads do not wait for
+// writes. open() and close() are called by one thread.
 #pragma once
 
 #include <atomic>
+#include <functional>
 #include <memory>
 #include <string>
 
@@ -37,6 +38,12 @@ struct OpenOptions {
     snapshot::Sizes sizes;          // for tests
 };
 
+struct RestoreOptions {
+    std::string from, to;  // names of collections
+    // Called before each step. An error ends the restore.
+    std::function<base::Status()> check = [] { return base::Status(); };
+};
+
 // Whether the request only reads data: execute() can then end it early.
 bool is_read(const request::Request& request);
 
@@ -61,6 +68,10 @@ class Database {
     base::MemoryHold hold_memory() const;
     // Copies the database, as of one commit, to a new directory. Other requests continue meanwhile.
     base::Status back_up(const backup::BackupOptions& options) const;
+    // Copies a collection of another database, which must not change meanwhile. Replaces an
+    // existing one atomically and keeps its aliases. After an error or a crash, it is unchanged.
+    // Returns Code::busy while another collection is being restored.
+    base::Status restore_collection(Database& source, const RestoreOptions& options);
     // Stops running reads, waits for other requests, flushes, stops the background threads and
     // releases the directory lock. A second call does nothing.
     base::Status close();

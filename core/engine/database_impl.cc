@@ -6,6 +6,7 @@
 #include "core/base/fork.h"
 #include "core/base/nomem.h"
 #include "core/engine/memory_plan.h"
+#include "core/request/validate.h"
 
 namespace grape::engine {
 
@@ -15,6 +16,7 @@ using base::Status;
 DatabaseImpl::DatabaseImpl(const OpenOptions& options)
     : options_(options), opener_(base::process_id()) {
     services_.sizes = options.sizes;
+    services_.is_in_memory = options.path.empty();
     services_.clock = options.clock == nullptr ? &base::Clock::system() : options.clock;
     services_.logger = options.logger;
 }
@@ -29,6 +31,11 @@ Result<std::unique_ptr<DatabaseImpl>> DatabaseImpl::open(const OpenOptions& opti
     std::unique_ptr<DatabaseImpl> impl(new DatabaseImpl(options));
     GRAPE_TRY(impl->open_stores());
     GRAPE_TRY(impl->start());
+    // A failure does not prevent opening: the next restore or open tries again.
+    if (const Status deleted = impl->delete_staging(); !deleted.ok()) {
+        base::log(options.logger, base::LogLevel::warning,
+                  base::cat("cannot delete a partly restored collection: ", deleted.to_string()));
+    }
     return impl;
 }
 
@@ -167,8 +174,10 @@ Result<reply::Reply> DatabaseImpl::execute(const request::Request& request,
     if (!running.admitted()) return Status::make_closed("the database is closed");
     const uint64_t begin_us = services_.clock->monotonic_us();
     transactions_->expire(begin_us);
-    index::StopSource stop({&stops_reads_, cancelled, request.timeout_s}, *services_.clock);
-    GRAPE_ASSIGN(reply::ReplyBody body, dispatch(request, index::StopToken(stop)));
+    const uint64_t timeout_s =
+        request.server_timeout_s != 0 ? request.server_timeout_s : request.timeout_s;
+    index::StopSource stop({&stops_reads_, cancelled, timeout_s}, *services_.clock);
+    GRAPE_ASSIGN(reply::ReplyBody body, run_if_allowed(request, index::StopToken(stop)));
     const uint64_t end_us = services_.clock->monotonic_us();
     return reply::Reply{std::move(body), static_cast<double>(end_us - begin_us) / 1e6};
 }
@@ -178,6 +187,19 @@ Status DatabaseImpl::back_up(const backup::BackupOptions& options) {
     const Running running(*this);
     if (!running.admitted()) return Status::make_closed("the database is closed");
     return backup::write_backup(services_, options_.path, options);
+}
+
+Status DatabaseImpl::restore_collection(DatabaseImpl& source, const RestoreOptions& options) {
+    GRAPE_TRY(check_opener());
+    GRAPE_TRY(request::check_collection_name(options.to, "collection_name"));
+    const Running running(*this);
+    if (!running.admitted()) return Status::make_closed("the database is closed");
+    if (is_restoring_.exchange(true))
+        return Status::make_busy("another collection is being restored; try again");
+    const Status restored = base::catch_nomem([&] { return fill_and_replace(source, options); });
+    const Status deleted = base::catch_nomem([this] { return delete_staging(); });
+    is_restoring_ = false;
+    return restored.ok() ? deleted : restored;
 }
 
 base::MemoryHold DatabaseImpl::hold_memory() const {

@@ -15,6 +15,7 @@
 #include "core/engine/maintenance/expiry.h"
 #include "core/engine/maintenance/graph_worker.h"
 #include "core/engine/recovery/recovery.h"
+#include "core/engine/strict/strict_mode.h"
 #include "core/engine/transaction/transaction_table.h"
 #include "core/engine/write/write_points.h"
 #include "core/index/stop_token.h"
@@ -44,6 +45,7 @@ class DatabaseImpl {
     void stop_reads() { stops_reads_ = true; }
     base::MemoryHold hold_memory() const;
     base::Status back_up(const backup::BackupOptions& options);
+    base::Status restore_collection(DatabaseImpl& source, const RestoreOptions& options);
     base::Status close();
     // Whether this is a child process, forked after the database was opened. Threads and locks
     // belong to the parent then, so the child must not use the database.
@@ -57,6 +59,8 @@ class DatabaseImpl {
     base::Status start();
     base::Status check_opener() const;
 
+    base::Result<reply::ReplyBody> run_if_allowed(const request::Request& request,
+                                                  index::StopToken stop);
     // `stop` ends reads early. Writes ignore it.
     base::Result<reply::ReplyBody> dispatch(const request::Request& request, index::StopToken stop);
     base::Result<reply::ReplyBody> read(const snapshot::Snapshot& snapshot,
@@ -106,6 +110,9 @@ class DatabaseImpl {
     base::Status load(std::optional<uint32_t> only) const;
     base::Status optimize(const std::string& collection);
     base::Status drain(bool everything);
+    base::Status fill_and_replace(DatabaseImpl& source, const RestoreOptions& options);
+    base::Status copy_points(DatabaseImpl& source, const RestoreOptions& options);
+    base::Status delete_staging();
 
     const OpenOptions options_;
     const int opener_;                              // process id
@@ -119,7 +126,9 @@ class DatabaseImpl {
     std::unique_ptr<maintenance::Expiry> expiry_;
     std::unique_ptr<commit::SyncTimer> timer_;
     std::unique_ptr<transaction::TransactionTable> transactions_;
+    strict::RateLimits rate_limits_;
 
+    std::atomic<bool> is_restoring_{false};
     std::atomic<bool> stops_reads_{false};  // set when the database is being closed
     base::Mutex mutex_;
     base::Condition idle_;

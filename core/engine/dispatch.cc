@@ -81,6 +81,13 @@ bool is_read(const request::Request& request) {
     return !writes && !is_maintenance(body) && !controls_transaction(body);
 }
 
+// A write that is repeated with its idempotency key succeeds again, even if it has used up a quota.
+Result<reply::ReplyBody> DatabaseImpl::run_if_allowed(const request::Request& request,
+                                                      index::StopToken stop) {
+    const Status allowed = strict::check_request(services_, rate_limits_, request);
+    return allowed.ok() ? dispatch(request, stop) : wrap(repeat_or_refuse(allowed, request.write));
+}
+
 Result<reply::ReplyBody> DatabaseImpl::dispatch(const request::Request& request,
                                                 index::StopToken stop) {
     if (is_transaction_request(request)) return transact(request, stop);

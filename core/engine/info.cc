@@ -65,10 +65,13 @@ Result<reply::CollectionInfo> collection_info(const snapshot::Services& services
                                   maintenance::kUnindexedPercentIdle)) {
         out.status = "yellow";
     }
-    for (const snapshot::VectorSegments& segments : state.vectors) {
+    for (uint32_t vector = 0; vector < state.vectors.size(); ++vector) {
+        const snapshot::VectorSegments& segments = state.vectors[vector];
+        const uint64_t all = segments.current(), indexed = all - segments.unindexed();
+        out.vector_counts.push_back({found->collection->vector(vector).name, all, indexed});
         out.segments_count += segments.all.size();
-        out.vectors += segments.current();
-        out.indexed_vectors += segments.current() - segments.unindexed();
+        out.vectors += all;
+        out.indexed_vectors += indexed;
         for (const index::SegmentView& segment : segments.all) {
             if (!segment.data->in_file()) out.unflushed_vectors += segment.current();
         }
@@ -76,6 +79,11 @@ Result<reply::CollectionInfo> collection_info(const snapshot::Services& services
     out.graphs = graph_infos(*found->collection, state);
     out.file_bytes = state.file_vector_bytes();
     out.heap_bytes = state.heap_bytes();
+    out.vector_bytes = state.live_vector_bytes();
+    // In memory, the estimate would visit all points.
+    if (!services.is_in_memory) {
+        GRAPE_ASSIGN(out.payload_bytes, services.payload_bytes(*found->collection));
+    }
     out.version = state.version.number;
     out.history_hash = state.version.history_hash;
     return out;
@@ -84,7 +92,7 @@ Result<reply::CollectionInfo> collection_info(const snapshot::Services& services
 reply::CollectionNames collection_names(const snapshot::Snapshot& snapshot) {
     reply::CollectionNames out;
     snapshot.state().names.for_each([&](const snapshot::NameTable::Entry& entry) {
-        if (!entry.alias) out.names.push_back(entry.name);
+        if (!entry.alias && entry.name != snapshot::kStagingName) out.names.push_back(entry.name);
     });
     std::sort(out.names.begin(), out.names.end());
     return out;
@@ -119,9 +127,11 @@ reply::DatabaseInfoReply database_info(const snapshot::Services& services,
     out.version = GRAPE_VERSION;
     out.cpu_target = vector::target_name(vector::best_target());
     out.last_commit = snapshot.commit();
-    out.collections = snapshot.state().collections.size();
+    out.collections = snapshot.state().collections.size() -
+                      (snapshot.state().names.find(snapshot::kStagingName) != nullptr ? 1 : 0);
     snapshot.state().collections.for_each(
         [&](uint32_t, const std::shared_ptr<const snapshot::CollectionState>& collection) {
+            if (collection->collection->name() == snapshot::kStagingName) return;
             // Load the shard if necessary, so that the totals do not depend on earlier requests. A
             // damaged collection is not counted; collection_info() reports it.
             const auto shard = collection->shard->get();

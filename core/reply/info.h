@@ -21,6 +21,13 @@ struct CollectionInfo {
     uint64_t indexed_vectors = 0;    // vectors in graphs; searches scan the others
     uint64_t file_bytes = 0;
     uint64_t heap_bytes = 0;
+    uint64_t vector_bytes = 0;   // of the current vectors, in files and in memory
+    uint64_t payload_bytes = 0;  // on disk; see storage::Store::estimate_bytes()
+    struct VectorCounts {
+        std::string name;
+        uint64_t all = 0, indexed = 0;
+    };
+    std::vector<VectorCounts> vector_counts;
     uint64_t version = 0;       // number of commits that changed points of the collection
     uint64_t history_hash = 0;  // checksum of all changes up to this version
     request::CollectionConfig config;

@@ -82,6 +82,7 @@ void write_config(const request::CollectionConfig& config, JsonWriter& out) {
     write("optimizer_config", config.optimizers_config);
     write("wal_config", config.wal_config);
     write("quantization_config", config.quantization_config);
+    write("strict_mode_config", config.strict_mode_config);
     out.key("metadata").value(config.metadata);
     if (!config.ttl_field.empty()) out.key("ttl_field").value(config.ttl_field);
     out.end_object();

@@ -67,7 +67,7 @@ void write_id(const payload::PointId& id, JsonWriter& out) {
 void write_point(const ReplyPoint& point, const float* score, JsonWriter& out) {
     out.begin_object().key("id");
     write_id(point.id, out);
-    out.key("version").value(point.version);
+    if (point.version != 0 || score != nullptr) out.key("version").value(point.version);
     if (score != nullptr) out.key("score").value(*score);
     if (point.payload) {
         out.key("payload");

@@ -55,7 +55,7 @@ struct ReplyVector {
 };
 struct ReplyPoint {
     payload::PointId id;
-    uint64_t version = 0;
+    uint64_t version = 0;                // 0: not written to JSON, except for a point with a score
     std::optional<std::string> payload;  // in binary form (core/payload/payload.h)
     std::optional<std::vector<ReplyVector>> vectors;
     // Only for scrolls with `order_by`: the value of the field.

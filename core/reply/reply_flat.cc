@@ -68,8 +68,9 @@ Offset<fb::CollectionConfig> encode_config(Builder& builder,
     const auto optimizers = encode_setting(builder, config.optimizers_config);
     const auto quantization = encode_setting(builder, config.quantization_config);
     const auto ttl_field = config.ttl_field.empty() ? 0 : builder.CreateString(config.ttl_field);
+    const auto strict_mode = encode_setting(builder, config.strict_mode_config);
     return fb::CreateCollectionConfig(builder, list, builder.CreateString(metadata), sparse_list,
-                                      hnsw, optimizers, wal, quantization, ttl_field);
+                                      hnsw, optimizers, wal, quantization, ttl_field, strict_mode);
 }
 
 // Encodes the body of a reply; one overload for each type.

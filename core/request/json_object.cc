@@ -45,6 +45,13 @@ bool asks_for_nothing(const JsonValue& value) {
            (value.is(JsonKind::array) && value.items().empty());
 }
 
+bool is_unnamed_vector(const JsonValue& vectors) {
+    const JsonValue* size = vectors.find("size");
+    const JsonValue* distance = vectors.find("distance");
+    return (size != nullptr && !size->is(JsonKind::object)) ||
+           (distance != nullptr && !distance->is(JsonKind::object));
+}
+
 Status check_members(const JsonValue& object, const FieldPath& at, Names allowed,
                      Names not_supported) {
     GRAPE_TRY(expect_kind(object, JsonKind::object, at));

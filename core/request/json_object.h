@@ -27,6 +27,10 @@ base::Result<const base::JsonValue*> require_member(const base::JsonValue& objec
 // Whether a member that Grape does not support can be accepted: null, {} and [] ask for nothing.
 bool asks_for_nothing(const base::JsonValue& value);
 
+// Whether `vectors` of a collection describes one unnamed vector. Otherwise it maps names to
+// descriptions; a vector can have the name "size".
+bool is_unnamed_vector(const base::JsonValue& vectors);
+
 base::Status expect_kind(const base::JsonValue& value, base::JsonKind kind, const FieldPath& at);
 // Returns the error "expected `wanted`, got ...".
 base::Status wrong_kind(const base::JsonValue& value, std::string_view wanted, const FieldPath& at);

@@ -1,6 +1,6 @@
 request_lib = static_library('grape_request',
   'field_path.cc', 'field_schema.cc', 'filter_rules.cc', 'json_object.cc', 'message_rules.cc',
-  'quantization.cc', 'validate.cc',
+  'quantization.cc', 'strict_mode.cc', 'validate.cc',
   'decode/field_rules.cc', 'decode/flat_columns.cc', 'decode/flat_message.cc',
   'decode/flat_values.cc', 'decode/flat_vector.cc', 'decode/json_checks.cc',
   'decode/json_filter.cc', 'decode/json_formula.cc', 'decode/json_message.cc',

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "core/base/limits.h"
+#include "core/request/strict_mode.h"
 #include "core/request/validate.h"
 
 namespace grape::request {
@@ -10,7 +11,24 @@ namespace grape::request {
 using base::Status;
 namespace limits = base::limits;
 
+namespace {
+
+// As in Qdrant, a limit that is null stays unchanged.
+Status finish_strict_mode(std::optional<base::JsonValue>& config) {
+    if (!config) return {};
+    std::erase_if(config->members(),
+                  [](const auto& member) { return member.second.is(base::JsonKind::null); });
+    return read_strict_mode(*config).status();
+}
+
+}  // namespace
+
+Status finish(UpdateCollection& request, const FieldPath&) {
+    return finish_strict_mode(request.strict_mode_config);
+}
+
 Status finish(CollectionConfig& config, const FieldPath&) {
+    GRAPE_TRY(finish_strict_mode(config.strict_mode_config));
     const auto by_name = [](const auto& a, const auto& b) { return a.name < b.name; };
     std::sort(config.vectors.begin(), config.vectors.end(), by_name);
     std::sort(config.sparse_vectors.begin(), config.sparse_vectors.end(), by_name);

@@ -9,6 +9,7 @@
 namespace grape::request {
 
 base::Status finish(CollectionConfig& config, const FieldPath& at);
+base::Status finish(UpdateCollection& request, const FieldPath& at);
 base::Status finish(PointSelection& selection, const FieldPath& at);
 base::Status finish(ScrollPoints& request, const FieldPath& at);
 base::Status finish(QuantizationParams& params, const FieldPath& at);

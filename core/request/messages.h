@@ -27,6 +27,8 @@ struct VectorParams {
     // how much smaller than one byte per dimension the codes in graphs are; missing: that of the
     // collection
     std::optional<base::JsonValue> quantization_config = std::nullopt;
+    // settings that only Qdrant's REST API reads and writes, such as `on_disk`
+    std::optional<base::JsonValue> qdrant_settings = std::nullopt;
 };
 
 struct SparseVectorParams {
@@ -36,6 +38,8 @@ struct SparseVectorParams {
     bool idf = false;
     // the model that computes these vectors from texts; missing: that of the first text
     std::string model;
+    // settings that only Qdrant's REST API reads and writes, such as `on_disk`
+    std::optional<base::JsonValue> qdrant_settings = std::nullopt;
 };
 
 struct CollectionConfig {
@@ -45,9 +49,10 @@ struct CollectionConfig {
     base::JsonValue metadata = base::JsonValue::make_object();
     // the sparse vectors that each point can have
     std::vector<SparseVectorParams> sparse_vectors;
-    // stored and returned for programs that expect it, without effect
+    // stored and returned for programs that expect it; only strict mode uses it
     std::optional<base::JsonValue> hnsw_config = std::nullopt;
-    // stored and returned for programs that expect it, without effect
+    // only `indexing_threshold` has an effect: a graph is built when the vectors reach this size in
+    // KiB (at least 64 vectors) or number 10,000. With 0, only `optimize` builds graphs
     std::optional<base::JsonValue> optimizers_config = std::nullopt;
     // stored and returned for programs that expect it, without effect
     std::optional<base::JsonValue> wal_config = std::nullopt;
@@ -55,6 +60,10 @@ struct CollectionConfig {
     std::optional<base::JsonValue> quantization_config = std::nullopt;
     // a payload field with dates: each point is deleted when its date has passed; missing: never
     std::string ttl_field;
+    // limits for requests and for the size of the collection (strict mode); missing: none
+    std::optional<base::JsonValue> strict_mode_config = std::nullopt;
+    // settings that only Qdrant's REST API reads and writes, such as `on_disk`
+    std::optional<base::JsonValue> qdrant_settings = std::nullopt;
 };
 
 // Creates a collection.
@@ -74,6 +83,16 @@ struct VectorDiff {
     std::optional<std::string> model = std::nullopt;
     // another quantisation; `"Disabled"`: that of the collection; missing: unchanged
     std::optional<base::JsonValue> quantization_config = std::nullopt;
+    // settings that only Qdrant's REST API reads and writes, such as `on_disk`
+    std::optional<base::JsonValue> qdrant_settings = std::nullopt;
+};
+
+struct SparseVectorDiff {
+    std::string name;
+    // `"idf"` or `"none"`; missing: unchanged
+    std::optional<bool> idf = std::nullopt;
+    // settings that only Qdrant's REST API reads and writes, such as `on_disk`
+    std::optional<base::JsonValue> qdrant_settings = std::nullopt;
 };
 
 // Changes the settings of a collection.
@@ -83,14 +102,20 @@ struct UpdateCollection {
     std::vector<VectorDiff> vectors;
     // merged into the metadata at the top level; `null` removes a key; missing: unchanged
     std::optional<base::JsonValue> metadata = std::nullopt;
-    // merged into the stored settings, without effect; missing: unchanged
+    // merged into the stored settings; missing: unchanged
     std::optional<base::JsonValue> hnsw_config = std::nullopt;
-    // merged into the stored settings, without effect; missing: unchanged
+    // merged into the stored settings; missing: unchanged
     std::optional<base::JsonValue> optimizers_config = std::nullopt;
     // another quantisation; `"Disabled"`: one byte per dimension; missing: unchanged
     std::optional<base::JsonValue> quantization_config = std::nullopt;
     // another `ttl_field`; `""`: points no longer expire; missing: unchanged
     std::optional<std::string> ttl_field = std::nullopt;
+    // new settings of sparse vectors; missing: unchanged
+    std::vector<SparseVectorDiff> sparse_vectors;
+    // merged into the stored limits; missing: unchanged
+    std::optional<base::JsonValue> strict_mode_config = std::nullopt;
+    // settings that only Qdrant's REST API reads and writes, such as `on_disk`
+    std::optional<base::JsonValue> qdrant_settings = std::nullopt;
 };
 
 // Deletes a collection with all its points.
@@ -158,6 +183,8 @@ struct UpsertPoints {
     std::vector<PointInput> points;
     // whether to write points that exist, points that do not, or both
     UpdateMode mode = UpdateMode::upsert;
+    // skip points that exist and do not match; missing: none are skipped
+    FilterPtr update_filter = nullptr;
 };
 
 // The points that an operation applies to. An empty filter selects all points.
@@ -181,6 +208,8 @@ struct UpdateVectors {
     std::string collection;
     // the points with their new vectors, without payloads
     std::vector<PointInput> points;
+    // skip points that do not match; missing: none are skipped
+    FilterPtr update_filter = nullptr;
 };
 
 // Deletes vectors of points.

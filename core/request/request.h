@@ -22,6 +22,9 @@ struct Request {
     WriteOptions write;
     uint64_t transaction = 0;  // the transaction that it belongs to; 0: none
     uint64_t timeout_s = 0;    // a read fails after this time; 0: no limit. Writes ignore it
+    // Only a server sets these two. Strict mode does not limit what it chooses itself.
+    uint64_t server_timeout_s = 0;  // if not 0, it is used instead of `timeout_s`
+    bool is_internal = false;       // the request is not that of a client
 };
 
 }  // namespace grape::request

@@ -35,6 +35,9 @@ class FaultStore final : public storage::Store {
     base::Result<std::optional<std::string>> last_key(std::string_view prefix) const override {
         return store_->last_key(prefix);
     }
+    base::Result<uint64_t> estimate_bytes(std::string_view prefix) const override {
+        return store_->estimate_bytes(prefix);
+    }
     base::Status write(const storage::WriteBatch& batch, storage::Sync sync) override {
         ++writes;
         if (sync == storage::Sync::yes) ++synced_writes;

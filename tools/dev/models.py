@@ -52,7 +52,7 @@ class Struct:
 # Types of strings that have rules of their own, such as VectorName and IndexedPath.
 TEXT = re.compile(r"\w*(Name|Path)|Using")
 # Structs that JSON requests contain as objects by name.
-MAPS = {"VectorParams", "SparseVectorParams", "VectorDiff"}
+MAPS = {"VectorParams", "SparseVectorParams", "VectorDiff", "SparseVectorDiff"}
 
 
 def member(tables, schema, each, others):

@@ -36,6 +36,7 @@ PARTS = {
     "VectorParams": "contains the settings of a vector",
     "SparseVectorParams": "contains the settings of a sparse vector",
     "VectorDiff": "contains new settings of a vector",
+    "SparseVectorDiff": "contains new settings of a sparse vector",
     "CreateAlias": "creates an alias, or moves it to another collection",
     "DeleteAlias": "deletes an alias",
     "RenameAlias": "renames an alias",

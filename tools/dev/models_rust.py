@@ -52,6 +52,7 @@ ABOUT = {
     "RenameAlias": "Renames an alias", "SearchParams": "Settings of a search",
     "SetSavepoint": "Marks the state of a transaction",
     "SparseVectorParams": "Settings of sparse vectors", "VectorDiff": "New settings of vectors",
+    "SparseVectorDiff": "New settings of sparse vectors",
     "UpdateMode": "Which points an upsert writes: all, only new ones, or only those that exist",
     "VectorParams": "Settings of vectors",
 }

@@ -27,7 +27,7 @@ TYPES = {
     "SparseVectorParams": "object", "LookupFrom": "object", "WithLookup": "string or object",
     "PointId": "[id](#ids)",
     "IdColumn": "array of [ids](#ids)", "NamedVector": "[vector](#vectors) or object",
-    "VectorParams": "object", "VectorDiff": "object",
+    "VectorParams": "object", "VectorDiff": "object", "SparseVectorDiff": "object",
 }
 WORDS = {
     "Distance": ["Cosine", "Dot", "Euclid", "Manhattan"],

@@ -38,9 +38,12 @@ export interface CollectionConfig {
   metadata?: Record<string, unknown>;
   /** The sparse vectors that each point can have. Default: none. */
   sparse_vectors?: SparseVectorParams | { [name: string]: SparseVectorParams };
-  /** Stored and returned for programs that expect it, without effect. Default: none. */
+  /** Stored and returned for programs that expect it; only strict mode uses it. Default: none. */
   hnsw_config?: Record<string, unknown>;
-  /** Stored and returned for programs that expect it, without effect. Default: none. */
+  /**
+   * Only `indexing_threshold` has an effect: a graph is built when the vectors reach this size in KiB
+   * (at least 64 vectors) or number 10,000. With 0, only `optimize` builds graphs. Default: none.
+   */
   optimizers_config?: Record<string, unknown>;
   /** Stored and returned for programs that expect it, without effect. Default: none. */
   wal_config?: Record<string, unknown>;
@@ -48,6 +51,8 @@ export interface CollectionConfig {
   quantization_config?: Quantization;
   /** A payload field with dates: each point is deleted when its date has passed. Default: never. */
   ttl_field?: string;
+  /** Limits for requests and for the size of the collection (strict mode). Default: none. */
+  strict_mode_config?: Record<string, unknown>;
 }
 
 /** Creates a collection. */
@@ -60,9 +65,12 @@ export interface CreateCollection {
   metadata?: Record<string, unknown>;
   /** The sparse vectors that each point can have. Default: none. */
   sparse_vectors?: SparseVectorParams | { [name: string]: SparseVectorParams };
-  /** Stored and returned for programs that expect it, without effect. Default: none. */
+  /** Stored and returned for programs that expect it; only strict mode uses it. Default: none. */
   hnsw_config?: Record<string, unknown>;
-  /** Stored and returned for programs that expect it, without effect. Default: none. */
+  /**
+   * Only `indexing_threshold` has an effect: a graph is built when the vectors reach this size in KiB
+   * (at least 64 vectors) or number 10,000. With 0, only `optimize` builds graphs. Default: none.
+   */
   optimizers_config?: Record<string, unknown>;
   /** Stored and returned for programs that expect it, without effect. Default: none. */
   wal_config?: Record<string, unknown>;
@@ -70,6 +78,8 @@ export interface CreateCollection {
   quantization_config?: Quantization;
   /** A payload field with dates: each point is deleted when its date has passed. Default: never. */
   ttl_field?: string;
+  /** Limits for requests and for the size of the collection (strict mode). Default: none. */
+  strict_mode_config?: Record<string, unknown>;
   /** Succeed if the collection exists with the same vectors. Default: `false`. */
   if_not_exists?: boolean;
 }
@@ -83,6 +93,11 @@ export interface VectorDiff {
   quantization_config?: Quantization | 'Disabled';
 }
 
+export interface SparseVectorDiff {
+  /** `"idf"` or `"none"`. Default: unchanged. */
+  modifier?: 'none' | 'idf';
+}
+
 /** Changes the settings of a collection. */
 export interface UpdateCollection {
   /** The name of the collection or an alias. */
@@ -91,14 +106,18 @@ export interface UpdateCollection {
   vectors?: VectorDiff | { [name: string]: VectorDiff };
   /** Merged into the metadata at the top level; null removes a key. Default: unchanged. */
   metadata?: Record<string, unknown>;
-  /** Merged into the stored settings, without effect. Default: unchanged. */
+  /** Merged into the stored settings. Default: unchanged. */
   hnsw_config?: Record<string, unknown>;
-  /** Merged into the stored settings, without effect. Default: unchanged. */
+  /** Merged into the stored settings. Default: unchanged. */
   optimizers_config?: Record<string, unknown>;
   /** Another quantisation; `"Disabled"`: one byte per dimension. Default: unchanged. */
   quantization_config?: Quantization | 'Disabled';
   /** Another `ttl_field`; `""`: points no longer expire. Default: unchanged. */
   ttl_field?: string;
+  /** New settings of sparse vectors. Default: unchanged. */
+  sparse_vectors?: SparseVectorDiff | { [name: string]: SparseVectorDiff };
+  /** Merged into the stored limits. Default: unchanged. */
+  strict_mode_config?: Record<string, unknown>;
 }
 
 /** Deletes a collection with all its points. */
@@ -170,6 +189,8 @@ export interface UpsertPoints {
   batch?: Columns;
   /** Whether to write points that exist, points that do not, or both. Default: `"upsert"`. */
   update_mode?: 'upsert' | 'insert_only' | 'update_only';
+  /** Skip points that exist and do not match. Default: none are skipped. */
+  update_filter?: FilterLike;
 }
 
 /** The points that an operation applies to. An empty filter selects all points. */
@@ -200,6 +221,8 @@ export interface UpdateVectors {
   collection_name: string;
   /** The points with their new vectors, without payloads. */
   points: readonly PointVectors[];
+  /** Skip points that do not match. Default: none are skipped. */
+  update_filter?: FilterLike;
 }
 
 /** Deletes vectors of points. */

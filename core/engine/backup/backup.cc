@@ -80,7 +80,8 @@ Status Backup::choose_collections() {
     }
     snapshot_->state().collections.for_each(
         [&](uint32_t, const std::shared_ptr<const snapshot::CollectionState>& state) {
-            if (outcome.ok()) outcome = choose(*state);
+            const bool is_staging = state->collection->name() == snapshot::kStagingName;
+            if (outcome.ok() && !is_staging) outcome = choose(*state);
         });
     return outcome;
 }

@@ -4,6 +4,22 @@
 
 namespace grape::engine::maintenance {
 
+namespace {
+
+// Returns the number of vectors from which a graph is built.
+uint64_t graph_vectors_min(const snapshot::Sizes& sizes, const snapshot::Collection& collection,
+                           uint32_t vector, bool is_optimize) {
+    constexpr uint64_t kFewest = 64;  // twice the neighbours of a node
+    const std::optional<uint64_t> threshold_kib = collection.indexing_threshold_kib();
+    if (!threshold_kib) return sizes.graph_vectors_min;
+    if (*threshold_kib == 0) return is_optimize ? sizes.graph_vectors_min : UINT64_MAX;
+    const uint64_t threshold_bytes = std::min(*threshold_kib, UINT64_MAX >> 10) << 10;
+    const uint64_t vectors = threshold_bytes / collection.vector_shape(vector).dense_bytes();
+    return std::min(sizes.graph_vectors_min, std::max(kFewest, vectors));
+}
+
+}  // namespace
+
 bool needs_rebuild(const snapshot::GraphState& graph) {
     return graph.segment->is_damaged() ||
            uint64_t{graph.deleted.count()} * 5 > graph.segment->count();
@@ -16,12 +32,13 @@ bool is_graph_due(const snapshot::Sizes& sizes, const snapshot::Collection& coll
     const snapshot::VectorSegments& segments = shard.vectors[vector];
     const uint64_t vectors = segments.current();
     if (vectors != 0 && segments.graph && segments.graph->segment->is_damaged()) return true;
-    if (vectors < sizes.graph_vectors_min) return false;
+    const uint64_t vectors_min = graph_vectors_min(sizes, collection, vector, percent == 0);
+    if (vectors < vectors_min) return false;
     if (segments.graph && (needs_rebuild(*segments.graph) ||
                            segments.graph->segment->packing() != collection.packing(vector))) {
         return true;
     }
-    const uint64_t base = std::max(vectors, 5 * sizes.graph_vectors_min);
+    const uint64_t base = std::max(vectors, 5 * vectors_min);
     return segments.unindexed() * 100 > base * percent;
 }
 

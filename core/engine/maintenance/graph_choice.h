@@ -15,6 +15,8 @@ constexpr uint64_t kUnindexedPercentBusy = 10, kUnindexedPercentIdle = 1;
 // graph's nodes are deleted. With fewer than `graph_vectors_min` vectors, no graph is needed. With
 // fewer than five times that number, `percent` is taken of five times `graph_vectors_min`. A graph
 // is also due if the current one is damaged, or its codes are not packed as the collection demands.
+// The collection's `indexing_threshold` can lower `graph_vectors_min`, or leave graphs to
+// `optimize`.
 bool is_graph_due(const snapshot::Sizes& sizes, const snapshot::Collection& collection,
                   const snapshot::ShardState& shard, uint32_t vector, uint64_t percent);
 // Whether a graph is due for at least one named vector of the shard.

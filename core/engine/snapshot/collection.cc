@@ -40,6 +40,13 @@ void for_each_setting(Config& config, const Visit& visit) {
     visit("optimizers_config", config.optimizers_config);
     visit("wal_config", config.wal_config);
     visit("quantization_config", config.quantization_config);
+    visit("strict_mode_config", config.strict_mode_config);
+    visit("qdrant_settings", config.qdrant_settings);
+}
+
+std::optional<base::JsonValue> decode_setting(const std::string& stored) {
+    if (stored.empty()) return std::nullopt;
+    return payload::decode_payload(payload::PayloadView(stored));
 }
 
 void decode_settings(const std::string& stored, request::CollectionConfig& config) {
@@ -53,18 +60,33 @@ void decode_settings(const std::string& stored, request::CollectionConfig& confi
     }
 }
 
-// Returns how the codes of each vector's graph are packed. An unknown setting has no effect.
-std::vector<vector::Packing> packings_of(const request::CollectionConfig& config,
-                                         const Collection& collection) {
-    std::vector<vector::Packing> out(collection.vectors(), vector::Packing::none);
-    for (const request::VectorParams& each : config.vectors) {
-        const std::optional<base::JsonValue>& given =
-            each.quantization_config ? each.quantization_config : config.quantization_config;
-        if (!given) continue;
-        const base::Result<vector::Packing> read = request::read_quantization(*given, {});
-        if (read.ok()) out[*collection.find_vector(each.name)] = *read;
-    }
-    return out;
+// An unknown setting has no effect.
+vector::Packing packing_of(const request::VectorParams& vector,
+                           const request::CollectionConfig& config) {
+    const std::optional<base::JsonValue>& given =
+        vector.quantization_config ? vector.quantization_config : config.quantization_config;
+    if (!given) return vector::Packing::none;
+    const base::Result<vector::Packing> read = request::read_quantization(*given, {});
+    return read.ok() ? *read : vector::Packing::none;
+}
+
+// Only the REST API checks these settings, so anything but a whole number counts as missing.
+std::optional<uint64_t> number_in(const base::JsonValue* settings, std::string_view name) {
+    const base::JsonValue* value = settings == nullptr ? nullptr : settings->find(name);
+    if (value == nullptr || !value->is_integer() || value->as_real() < 0) return std::nullopt;
+    return value->as_unsigned();
+}
+
+Collection::GraphScope graph_scope_of(const request::VectorParams& vector,
+                                      const request::CollectionConfig& config) {
+    const auto setting = [&](std::string_view name) {
+        const std::optional<uint64_t> own = number_in(
+            vector.qdrant_settings ? vector.qdrant_settings->find("hnsw_config") : nullptr, name);
+        return own ? own : number_in(config.hnsw_config ? &*config.hnsw_config : nullptr, name);
+    };
+    using Scope = Collection::GraphScope;
+    if (setting("m") != 0) return Scope::all_points;
+    return setting("payload_m").value_or(0) != 0 ? Scope::tenants : Scope::none;
 }
 
 }  // namespace
@@ -82,12 +104,7 @@ std::string encode_settings(const request::CollectionConfig& config) {
 
 base::Result<std::shared_ptr<const Collection>> Collection::make(storage::CollectionRecord record) {
     std::shared_ptr<Collection> out(new Collection(std::move(record)));
-    if (!out->record_.settings.empty()) {
-        GRAPE_TRY(payload::validate_payload(out->record_.settings));
-    }
-    for (const storage::VectorRecord& each : out->record_.vectors) {
-        if (!each.quantization.empty()) GRAPE_TRY(payload::validate_payload(each.quantization));
-    }
+    GRAPE_TRY(out->read_settings());
     for (const storage::FieldRecord& each : out->record_.fields) {
         base::Result<Field> field = read_field(each);
         if (!field.ok()) {
@@ -96,8 +113,34 @@ base::Result<std::shared_ptr<const Collection>> Collection::make(storage::Collec
         }
         out->fields_.push_back(std::move(field).value());
     }
-    out->packings_ = packings_of(out->config(), *out);
     return std::shared_ptr<const Collection>(std::move(out));
+}
+
+base::Status Collection::read_settings() {
+    const auto check = [](const std::string& stored) {
+        return stored.empty() ? base::Status() : payload::validate_payload(stored);
+    };
+    GRAPE_TRY(check(record_.settings));
+    for (const storage::VectorRecord& each : record_.vectors) {
+        GRAPE_TRY(check(each.quantization));
+        GRAPE_TRY(check(each.qdrant_settings));
+    }
+    const request::CollectionConfig given = config();
+    graphs_.resize(vectors());
+    for (const request::VectorParams& each : given.vectors) {
+        graphs_[*find_vector(each.name)] = {packing_of(each, given), graph_scope_of(each, given)};
+    }
+    if (given.optimizers_config) {
+        indexing_threshold_kib_ = number_in(&*given.optimizers_config, "indexing_threshold");
+    }
+    if (!given.strict_mode_config) return {};
+    const base::Result<request::StrictMode> mode =
+        request::read_strict_mode(*given.strict_mode_config);
+    if (!mode.ok()) {
+        return base::Status::make_corrupt("collection '", name(), "': ", mode.status().message());
+    }
+    if (mode->enabled) strict_mode_ = std::make_unique<const request::StrictMode>(*mode);
+    return {};
 }
 
 const Collection::Field* Collection::field_of_number(uint32_t number) const {
@@ -189,15 +232,13 @@ request::CollectionConfig Collection::config() const {
     request::CollectionConfig out;
     for (const storage::VectorRecord& vector : record_.vectors) {
         if (vector.kind == vector::VectorKind::sparse) {
-            out.sparse_vectors.push_back({vector.name, vector.idf, vector.model});
+            out.sparse_vectors.push_back(
+                {vector.name, vector.idf, vector.model, decode_setting(vector.qdrant_settings)});
         } else {
             out.vectors.push_back({vector.name, vector.size, vector.distance, vector.datatype,
                                    vector.placement, vector.kind == vector::VectorKind::multi,
-                                   false, vector.model});
-            if (!vector.quantization.empty()) {
-                out.vectors.back().quantization_config =
-                    payload::decode_payload(payload::PayloadView(vector.quantization));
-            }
+                                   false, vector.model, decode_setting(vector.quantization),
+                                   decode_setting(vector.qdrant_settings)});
         }
     }
     const auto by_name = [](const auto& a, const auto& b) { return a.name < b.name; };

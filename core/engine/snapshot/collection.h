@@ -12,6 +12,7 @@
 #include "core/index/graph/graph_code.h"
 #include "core/index/vector_file.h"
 #include "core/request/request.h"
+#include "core/request/strict_mode.h"
 #include "core/vector/packing.h"
 #include "storage/record_codec.h"
 
@@ -31,7 +32,11 @@ class Collection {
         index::field::FieldType type;
     };
 
-    // Fails with Code::corrupt if the path or schema of a payload index cannot be parsed.
+    // The searches for which Qdrant has a graph, according to `m` and `payload_m` in `hnsw_config`.
+    // Grape has one for all searches, but strict mode refuses the others as Qdrant does.
+    enum class GraphScope : uint8_t { all_points, tenants, none };
+
+    // Fails with Code::corrupt if the settings or a payload index cannot be parsed.
     static base::Result<std::shared_ptr<const Collection>> make(storage::CollectionRecord record);
 
     const storage::CollectionRecord& record() const { return record_; }
@@ -55,7 +60,12 @@ class Collection {
     index::FlatShape flat_shape(uint32_t vector) const;
     index::graph::GraphShape graph_shape(uint32_t vector) const;
     // How the codes in the vector's next graph are packed.
-    vector::Packing packing(uint32_t vector) const { return packings_[vector]; }
+    vector::Packing packing(uint32_t vector) const { return graphs_[vector].packing; }
+    GraphScope graph_scope(uint32_t vector) const { return graphs_[vector].scope; }
+    // `indexing_threshold` of `optimizers_config`.
+    std::optional<uint64_t> indexing_threshold_kib() const { return indexing_threshold_kib_; }
+    // Returns null unless strict mode is enabled.
+    const request::StrictMode* strict_mode() const { return strict_mode_.get(); }
     request::CollectionConfig config() const;
     // Ordered by field number.
     const std::vector<Field>& fields() const { return fields_; }
@@ -68,11 +78,19 @@ class Collection {
                                               const std::optional<std::string>& stored) const;
 
   private:
+    struct GraphSettings {
+        vector::Packing packing = vector::Packing::none;
+        GraphScope scope = GraphScope::all_points;
+    };
+
     explicit Collection(storage::CollectionRecord record) : record_(std::move(record)) {}
+    base::Status read_settings();
 
     storage::CollectionRecord record_;
     std::vector<Field> fields_;
-    std::vector<vector::Packing> packings_;  // by vector
+    std::vector<GraphSettings> graphs_;  // by vector
+    std::optional<uint64_t> indexing_threshold_kib_;
+    std::unique_ptr<const request::StrictMode> strict_mode_;
 };
 
 }  // namespace grape::engine::snapshot

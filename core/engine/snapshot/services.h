@@ -28,6 +28,7 @@ struct Services {
     // builds; for pinned files and quantised copies of unindexed vectors.
     mutable base::MemoryBudget request_memory, build_memory, pinned_memory;
     uint64_t request_bytes_max = base::MemoryBudget::kUnlimited;  // for one request
+    bool is_in_memory = false;
     base::Clock* clock = nullptr;
     base::Logger logger;
     std::unique_ptr<storage::Store> store;
@@ -48,6 +49,11 @@ struct Services {
     mutable index::field::BitsetCache field_answers{base::limits::field_answers_bytes};
 
     bool memory_is_limited() const { return request_memory.limited(); }
+    // Estimates the size of the payloads of a collection in the store.
+    base::Result<uint64_t> payload_bytes(const Collection& collection) const {
+        return store->estimate_bytes(
+            storage::shard_prefix(storage::Tree::points, collection.shard()));
+    }
     // Allocates a file number. Records it in the store first, so that the next open can delete the
     // file if no other record refers to it.
     base::Result<uint64_t> next_file_number();

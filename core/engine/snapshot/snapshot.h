@@ -22,6 +22,10 @@
 
 namespace grape::engine::snapshot {
 
+// The name of a collection while it is being restored. No request can name it, because of the
+// slash, and lists and backups leave it out.
+inline constexpr std::string_view kStagingName = "/restoring";
+
 struct CollectionState {
     std::shared_ptr<const Collection> collection;
     std::shared_ptr<const LazyShard> shard;

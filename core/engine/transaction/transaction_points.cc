@@ -45,10 +45,10 @@ uint64_t input_bytes(const std::vector<request::PointInput>& points) {
 
 struct Bytes {
     Result<uint64_t> operator()(const request::UpsertPoints* o) const {
-        return input_bytes(o->points);
+        return input_bytes(o->points) + filter_bytes(o->update_filter);
     }
     Result<uint64_t> operator()(const request::UpdateVectors* o) const {
-        return input_bytes(o->points);
+        return input_bytes(o->points) + filter_bytes(o->update_filter);
     }
     Result<uint64_t> operator()(const request::SetPayload* o) const {
         return with_payload(o->selection, o->payload);
@@ -64,9 +64,11 @@ struct Bytes {
         return selected(o->selection);
     }
 
+    static uint64_t filter_bytes(const request::FilterPtr& filter) {
+        return filter == nullptr ? 0 : kIdBytes * filter_values(*filter);
+    }
     static uint64_t selected(const request::PointSelection& selection) {
-        const uint64_t values = selection.filter == nullptr ? 0 : filter_values(*selection.filter);
-        return kIdBytes * (1 + values + selection.ids.size());
+        return kIdBytes * (1 + selection.ids.size()) + filter_bytes(selection.filter);
     }
     static Result<uint64_t> with_payload(const request::PointSelection& selection,
                                          const base::JsonValue& payload) {

@@ -28,6 +28,7 @@ storage::VectorRecord vector_record(const request::VectorParams& vector) {
     record.model = vector.model;
     if (vector.quantization_config)
         record.quantization = encode_setting(*vector.quantization_config);
+    if (vector.qdrant_settings) record.qdrant_settings = encode_setting(*vector.qdrant_settings);
     return record;
 }
 
@@ -38,6 +39,7 @@ storage::VectorRecord vector_record(const request::SparseVectorParams& vector) {
     record.distance = vector::Distance::dot;
     record.idf = vector.idf;
     record.model = vector.model;
+    if (vector.qdrant_settings) record.qdrant_settings = encode_setting(*vector.qdrant_settings);
     return record;
 }
 

@@ -19,12 +19,57 @@ Status check_free(const snapshot::DatabaseState& state, const std::string& name,
         .with_detail(base::Detail::collection);
 }
 
-// Adds the members of `changes` to a setting that has no effect, if there are any.
+// Adds the members of `changes` to a setting, if there are any.
 void merge_setting(std::optional<base::JsonValue>& setting,
                    const std::optional<base::JsonValue>& changes) {
     if (!changes) return;
     if (!setting) setting = base::JsonValue::make_object();
     payload::merge_payload(*setting, *changes);
+}
+
+// Also merges the members that are objects. As in Qdrant, an empty object removes its member.
+Status merge_vector_settings(std::string& stored, const std::optional<base::JsonValue>& changes) {
+    if (!changes) return {};
+    base::JsonValue merged = payload::decode_payload(
+        payload::PayloadView(stored.empty() ? payload::empty_payload() : stored));
+    base::JsonValue rest = *changes;
+    for (auto& [name, value] : rest.members()) {
+        if (!value.is(base::JsonKind::object)) continue;
+        base::JsonValue* old = merged.find(name);
+        if (value.members().empty()) {
+            value = {};
+        } else if (old != nullptr && old->is(base::JsonKind::object)) {
+            payload::merge_payload(*old, value);
+            value = *old;
+        }
+    }
+    payload::merge_payload(merged, rest);
+    GRAPE_ASSIGN(stored, payload::encode_payload(merged, "qdrant_settings"));
+    return {};
+}
+
+Status change_vector_settings(const snapshot::Collection& old,
+                              const request::UpdateCollection& request,
+                              storage::CollectionRecord& record) {
+    for (const request::VectorDiff& each : request.vectors) {
+        GRAPE_ASSIGN(const uint32_t number, old.require_vector(each.name, "vectors"));
+        storage::VectorRecord& vector = record.vectors[number];
+        if (each.memory) vector.placement = *each.memory;
+        if (each.model) vector.model = *each.model;
+        if (each.quantization_config)
+            vector.quantization = encode_setting(*each.quantization_config);
+        GRAPE_TRY(merge_vector_settings(vector.qdrant_settings, each.qdrant_settings));
+    }
+    for (const request::SparseVectorDiff& each : request.sparse_vectors) {
+        GRAPE_ASSIGN(const uint32_t number, old.require_vector(each.name, "sparse_vectors"));
+        storage::VectorRecord& vector = record.vectors[number];
+        if (vector.kind != vector::VectorKind::sparse) {
+            return Status::make_invalid("sparse_vectors: vector '", each.name, "' is not sparse");
+        }
+        if (each.idf) vector.idf = *each.idf;
+        GRAPE_TRY(merge_vector_settings(vector.qdrant_settings, each.qdrant_settings));
+    }
+    return {};
 }
 
 // Each setting has the limits of a payload, but all of them are stored as one.
@@ -35,8 +80,7 @@ Status check_settings(const std::string& stored) {
         return {};
     }
     return Status::make_limit(
-        "hnsw_config and the other settings without effect: too large or "
-        "nested too deeply (maximum ",
+        "hnsw_config and the other settings: too large or nested too deeply (maximum ",
         base::limits::payload_bytes_max, " bytes together and ",
         base::limits::payload_depth_max - 1, " levels)");
 }
@@ -180,16 +224,7 @@ Status apply_create(commit::StagedCommit& staged, const request::CreateCollectio
 Status apply_update(commit::StagedCommit& staged, const request::UpdateCollection& request) {
     GRAPE_ASSIGN(const snapshot::CollectionState* old, staged.find(request.collection));
     storage::CollectionRecord record = old->collection->record();
-    for (size_t i = 0; i < request.vectors.size(); ++i) {
-        GRAPE_ASSIGN(const uint32_t number,
-                     old->collection->require_vector(request.vectors[i].name, "vectors"));
-        if (request.vectors[i].memory)
-            record.vectors[number].placement = *request.vectors[i].memory;
-        if (request.vectors[i].model) record.vectors[number].model = *request.vectors[i].model;
-        if (const auto& given = request.vectors[i].quantization_config) {
-            record.vectors[number].quantization = encode_setting(*given);
-        }
-    }
+    GRAPE_TRY(change_vector_settings(*old->collection, request, record));
     if (request.metadata) {
         base::JsonValue merged = old->collection->config().metadata;
         payload::merge_payload(merged, *request.metadata);
@@ -202,6 +237,8 @@ Status apply_update(commit::StagedCommit& staged, const request::UpdateCollectio
     request::CollectionConfig config = old->collection->config();
     merge_setting(config.hnsw_config, request.hnsw_config);
     merge_setting(config.optimizers_config, request.optimizers_config);
+    merge_setting(config.strict_mode_config, request.strict_mode_config);
+    merge_setting(config.qdrant_settings, request.qdrant_settings);
     if (const auto& given = request.quantization_config) {
         config.quantization_config.reset();
         if (!given->is(base::JsonKind::null)) config.quantization_config = *given;
@@ -234,6 +271,29 @@ Status apply_delete(commit::StagedCommit& staged, const request::DeleteCollectio
     staged.state().names.erase(request.collection, staged.writer());
     staged.state().collections.erase(number, staged.writer());
     staged.drop_collection(number);
+    return {};
+}
+
+Status apply_replace(commit::StagedCommit& staged, const std::string& name,
+                     const std::string& replacement) {
+    GRAPE_ASSIGN(const snapshot::CollectionState* found, staged.find(replacement));
+    const snapshot::CollectionState source = *found;
+    const uint32_t number = source.collection->number();
+    std::vector<std::string> aliases;
+    if (const snapshot::NameTable::Entry* old = staged.state().names.find(name)) {
+        staged.state().names.for_each_alias(
+            old->collection, [&](const auto& each) { aliases.push_back(each.name); });
+    }
+    bool existed = false;
+    GRAPE_TRY(apply_delete(staged, {name}, &existed));
+    storage::CollectionRecord record = source.collection->record();
+    record.name = name;
+    GRAPE_ASSIGN(std::shared_ptr<const snapshot::Collection> renamed,
+                 snapshot::Collection::make(std::move(record)));
+    put_collection(staged, std::move(renamed), source.shard);
+    staged.state().names.erase(replacement, staged.writer());
+    staged.state().names.put({name, number, false}, staged.writer());
+    for (const std::string& alias : aliases) put_alias(staged, alias, number);
     return {};
 }
 

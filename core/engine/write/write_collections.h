@@ -11,6 +11,9 @@ base::Status apply_update(commit::StagedCommit& staged, const request::UpdateCol
 // Sets `existed` to whether the collection existed. Deleting a missing collection is not an error.
 base::Status apply_delete(commit::StagedCommit& staged, const request::DeleteCollection& request,
                           bool* existed);
+// Deletes the collection `name` if it exists, and gives its name and its aliases to `replacement`.
+base::Status apply_replace(commit::StagedCommit& staged, const std::string& name,
+                           const std::string& replacement);
 base::Status apply_aliases(commit::StagedCommit& staged, const request::UpdateAliases& request);
 
 }  // namespace grape::engine::write

@@ -72,13 +72,16 @@ class PointWriter {
 
   private:
     Status check_rewrite(uint32_t row, size_t payload_bytes);
-    Status upsert_one(const request::UpsertPoints& operation, size_t index);
+    Status upsert_one(const request::UpsertPoints& operation, size_t index, bool is_skipped);
     void store_vector(uint32_t number, uint32_t row, const request::VectorInput& input);
     // Returns the rows of the selected points. Missing ids are an error if `must_exist` is true;
     // otherwise they are skipped.
     Result<std::vector<uint32_t>> rows_of(const request::PointSelection& selection,
                                           bool must_exist);
     Result<std::vector<uint32_t>> rows_that_match(const query::Filter& filter);
+    // Returns for each point whether it exists and does not match. `filter` may be null.
+    Result<std::vector<bool>> find_skipped(const std::vector<request::PointInput>& points,
+                                           const request::FilterPtr& filter);
 
     commit::StagedCommit& staged_;
     commit::StagedShard& shard_;
@@ -93,13 +96,14 @@ void PointWriter::store_vector(uint32_t number, uint32_t row, const request::Vec
                            staged_.put_vector(shard_, number, row, size_bytes));
 }
 
-Status PointWriter::upsert_one(const request::UpsertPoints& operation, size_t index) {
+Status PointWriter::upsert_one(const request::UpsertPoints& operation, size_t index,
+                               bool is_skipped) {
     const request::PointInput& point = operation.points[index];
     GRAPE_ASSIGN(std::optional<uint32_t> row, staged_.find_row(shard_, point.id));
     if (point.if_version) {
         GRAPE_TRY(check_version(shard_, row, point.id, point.if_version, point_path(path_, index)));
     }
-    if (row && operation.mode == request::UpdateMode::insert_only) return {};
+    if (is_skipped || (row && operation.mode == request::UpdateMode::insert_only)) return {};
     if (!row && operation.mode == request::UpdateMode::update_only) return {};
     staged_.count_changed(1);
     const bool inserted = !row;
@@ -121,14 +125,35 @@ Status PointWriter::upsert_one(const request::UpsertPoints& operation, size_t in
     return {};
 }
 
+Result<std::vector<bool>> PointWriter::find_skipped(const std::vector<request::PointInput>& points,
+                                                    const request::FilterPtr& filter) {
+    std::vector<bool> skipped(points.size(), false);
+    if (filter == nullptr || points.empty()) return skipped;
+    const snapshot::ShardState state = *shard_.state;  // a copy has no outdated row sets
+    const snapshot::ShardSnapshot source = staged_.source(*shard_.collection, state);
+    GRAPE_ASSIGN(const std::unique_ptr<query::RowFilter> matching,
+                 query::RowFilter::make(*filter, source));
+    for (size_t i = 0; i < points.size(); ++i) {
+        GRAPE_ASSIGN(const std::optional<uint32_t> row, staged_.find_row(shard_, points[i].id));
+        if (!row) continue;
+        GRAPE_ASSIGN(const bool matches, matching->matches(*row));
+        skipped[i] = !matches;
+    }
+    return skipped;
+}
+
 Status PointWriter::upsert(const request::UpsertPoints& operation) {
+    GRAPE_ASSIGN(const std::vector<bool> skipped,
+                 find_skipped(operation.points, operation.update_filter));
     for (const size_t index : last_of_each_id(operation.points)) {
-        GRAPE_TRY(upsert_one(operation, index));
+        GRAPE_TRY(upsert_one(operation, index, skipped[index]));
     }
     return {};
 }
 
 Status PointWriter::update_vectors(const request::UpdateVectors& operation) {
+    GRAPE_ASSIGN(const std::vector<bool> skipped,
+                 find_skipped(operation.points, operation.update_filter));
     for (size_t i = 0; i < operation.points.size(); ++i) {
         const request::PointInput& point = operation.points[i];
         GRAPE_ASSIGN(const std::optional<uint32_t> row, staged_.find_row(shard_, point.id));
@@ -138,11 +163,12 @@ Status PointWriter::update_vectors(const request::UpdateVectors& operation) {
                 .with_detail(base::Detail::point);
         }
         GRAPE_TRY(check_version(shard_, row, point.id, point.if_version, point_path(path_, i)));
+        if (skipped[i]) continue;
         for (const request::NamedVector& each : point.vectors) {
             store_vector(*shard_.collection->find_vector(each.name), *row, each.data);
         }
+        staged_.count_changed(1);
     }
-    staged_.count_changed(operation.points.size());
     return {};
 }
 

@@ -51,6 +51,7 @@ NumberRead read_number(const PayloadNumber& from, PayloadView payload) {
     size_t count = 0;
     PayloadView last;
     payload::for_each_element_at(payload, from.key, [&](PayloadView value) {
+        if (value.kind() == JsonKind::null) return;
         ++count;
         last = value;
     });

@@ -26,15 +26,6 @@ namespace {
 constexpr std::string_view kIdForms =
     "a point id (an integer from 0 to 18446744073709551615, a UUID or a string)";
 
-// Whether `vectors` of a collection describes one unnamed vector. Otherwise it maps names to
-// descriptions; a vector can have the name "size".
-bool is_unnamed(const Json& vectors) {
-    const Json* size = vectors.find("size");
-    const Json* distance = vectors.find("distance");
-    return (size != nullptr && !size->is(JsonKind::object)) ||
-           (distance != nullptr && !distance->is(JsonKind::object));
-}
-
 // Reads an object that maps the names of vectors to structs.
 template <typename Struct>
 Status read_by_name(const Json& value, const Place& place, std::vector<Struct>& out) {
@@ -175,7 +166,7 @@ Status read(const Json& value, const Place& place, std::vector<PointId>& out) {
 }
 
 Status read(const Json& value, const Place& place, std::vector<VectorParams>& out) {
-    if (!is_unnamed(value)) return read_by_name(value, place, out);
+    if (!is_unnamed_vector(value)) return read_by_name(value, place, out);
     return read_message(value, place.at, type_of<VectorParams>(), place.context,
                         &out.emplace_back());
 }
@@ -185,6 +176,10 @@ Status read(const Json& value, const Place& place, std::vector<SparseVectorParam
 }
 
 Status read(const Json& value, const Place& place, std::vector<VectorDiff>& out) {
+    return read_by_name(value, place, out);
+}
+
+Status read(const Json& value, const Place& place, std::vector<SparseVectorDiff>& out) {
     return read_by_name(value, place, out);
 }
 

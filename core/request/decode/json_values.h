@@ -24,6 +24,7 @@ base::Status read(const Json& value, const Place& place, payload::PointId& out);
 base::Status read(const Json& value, const Place& place, std::vector<payload::PointId>& out);
 base::Status read(const Json& value, const Place& place, std::vector<VectorParams>& out);
 base::Status read(const Json& value, const Place& place, std::vector<VectorDiff>& out);
+base::Status read(const Json& value, const Place& place, std::vector<SparseVectorDiff>& out);
 base::Status read(const Json& value, const Place& place, std::vector<NamedVector>& out);
 base::Status read(const Json& value, const Place& place, std::vector<SparseVectorParams>& out);
 base::Status read(const Json& value, const Place& place, std::vector<Prefetch>& out);

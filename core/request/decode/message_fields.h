@@ -25,6 +25,8 @@ const MessageType& type_of<CreateCollection>();
 template <>
 const MessageType& type_of<VectorDiff>();
 template <>
+const MessageType& type_of<SparseVectorDiff>();
+template <>
 const MessageType& type_of<UpdateCollection>();
 template <>
 const MessageType& type_of<DeleteCollection>();

@@ -20,11 +20,13 @@ constexpr Field kVectorParams[] = {
     field<&VectorParams::in_object>("", 6),
     field<&VectorParams::model, as::ModelName>("model", 7),
     field<&VectorParams::quantization_config, as::Quantization>("quantization_config", 8),
+    field<&VectorParams::qdrant_settings, as::Object>("", 9),
 };
 constexpr Field kSparseVectorParams[] = {
     field<&SparseVectorParams::name, as::VectorName>("", 0),
     field<&SparseVectorParams::idf, as::Modifier>("modifier", 1),
     field<&SparseVectorParams::model, as::ModelName>("model", 2),
+    field<&SparseVectorParams::qdrant_settings, as::Object>("", 3),
 };
 constexpr Field kCollectionConfig[] = {
     field<&CollectionConfig::vectors>("vectors", 0),
@@ -35,6 +37,8 @@ constexpr Field kCollectionConfig[] = {
     field<&CollectionConfig::wal_config, as::Object>("wal_config", 5),
     field<&CollectionConfig::quantization_config, as::Quantization>("quantization_config", 6),
     field<&CollectionConfig::ttl_field, as::TtlPath>("ttl_field", 7),
+    field<&CollectionConfig::strict_mode_config, as::Object>("strict_mode_config", 8),
+    field<&CollectionConfig::qdrant_settings, as::Object>("", 9),
 };
 constexpr Field kCreateCollection[] = {
     field<&CreateCollection::collection, as::CollectionName>("collection_name", 0,
@@ -47,6 +51,12 @@ constexpr Field kVectorDiff[] = {
     field<&VectorDiff::memory>("memory", 1, {.alias = "on_disk"}),
     field<&VectorDiff::model, as::ModelName>("model", 2),
     field<&VectorDiff::quantization_config, as::QuantizationDiff>("quantization_config", 3),
+    field<&VectorDiff::qdrant_settings, as::Object>("", 4),
+};
+constexpr Field kSparseVectorDiff[] = {
+    field<&SparseVectorDiff::name, as::VectorName>("", 0),
+    field<&SparseVectorDiff::idf, as::Modifier>("modifier", 1),
+    field<&SparseVectorDiff::qdrant_settings, as::Object>("", 2),
 };
 constexpr Field kUpdateCollection[] = {
     field<&UpdateCollection::collection, as::CollectionName>("collection_name", 0,
@@ -57,6 +67,10 @@ constexpr Field kUpdateCollection[] = {
     field<&UpdateCollection::optimizers_config, as::Object>("optimizers_config", 4),
     field<&UpdateCollection::quantization_config, as::QuantizationDiff>("quantization_config", 5),
     field<&UpdateCollection::ttl_field, as::TtlPath>("ttl_field", 6),
+    field<&UpdateCollection::sparse_vectors>("sparse_vectors", 7,
+                                             {.max = limits::vectors_per_collection_max}),
+    field<&UpdateCollection::strict_mode_config, as::Object>("strict_mode_config", 8),
+    field<&UpdateCollection::qdrant_settings, as::Object>("", 9),
 };
 constexpr Field kDeleteCollection[] = {
     field<&DeleteCollection::collection, as::CollectionName>("collection_name", 0,
@@ -143,7 +157,7 @@ const MessageType& type_of<CreateCollection>() {
         .ignored =
             "timeout shard_number replication_factor write_consistency_factor on_disk_payload "
             "sharding_method",
-        .unsupported = "strict_mode_config payload",
+        .unsupported = "payload",
         .finish = finisher<CreateCollection>()};
     return type;
 }
@@ -156,10 +170,17 @@ const MessageType& type_of<VectorDiff>() {
 }
 
 template <>
+const MessageType& type_of<SparseVectorDiff>() {
+    static constexpr MessageType type{
+        .fields = kSparseVectorDiff, .ignored = "index", .finish = finisher<SparseVectorDiff>()};
+    return type;
+}
+
+template <>
 const MessageType& type_of<UpdateCollection>() {
     static constexpr MessageType type{.fields = kUpdateCollection,
                                       .ignored = "timeout",
-                                      .unsupported = "params sparse_vectors strict_mode_config",
+                                      .unsupported = "params",
                                       .finish = finisher<UpdateCollection>()};
     return type;
 }

@@ -21,6 +21,7 @@ constexpr Field kUpsertPoints[] = {
     field<&UpsertPoints::points, as::Points>("points", 1),
     field<&UpsertPoints::points, as::Columns>("batch", 2),
     field<&UpsertPoints::mode>("update_mode", 3),
+    field<&UpsertPoints::update_filter, as::Filter>("update_filter", 4),
 };
 constexpr Field kPointSelection[] = {
     field<&PointSelection::ids>("points", 0),
@@ -35,6 +36,7 @@ constexpr Field kUpdateVectors[] = {
     field<&UpdateVectors::collection, as::CollectionName>("collection_name", 0,
                                                           {.mandatory = true}),
     field<&UpdateVectors::points, as::PointVectors>("points", 1, {.mandatory = true}),
+    field<&UpdateVectors::update_filter, as::Filter>("update_filter", 2),
 };
 constexpr Field kDeleteVectors[] = {
     field<&DeleteVectors::collection, as::CollectionName>("collection_name", 0,
@@ -83,7 +85,7 @@ const MessageType& type_of<UpsertPoints>() {
     static constexpr MessageType type{.fields = kUpsertPoints,
                                       .one_of = "points batch",
                                       .ignored = "wait ordering timeout",
-                                      .unsupported = "shard_key update_filter",
+                                      .unsupported = "shard_key",
                                       .finish = finisher<UpsertPoints>()};
     return type;
 }
@@ -108,7 +110,7 @@ template <>
 const MessageType& type_of<UpdateVectors>() {
     static constexpr MessageType type{.fields = kUpdateVectors,
                                       .ignored = "wait ordering timeout",
-                                      .unsupported = "shard_key update_filter",
+                                      .unsupported = "shard_key",
                                       .finish = finisher<UpdateVectors>()};
     return type;
 }

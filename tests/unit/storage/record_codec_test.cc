@@ -21,12 +21,12 @@ CollectionRecord collection() {
     out.created_commit = 12;
     out.metadata = std::string("\x18\x00", 2);
     out.vectors.push_back({0, "", 4, vector::Distance::cosine, vector::Datatype::f32,
-                           Placement::cached, VectorKind::dense, false, "mini", ""});
+                           Placement::cached, VectorKind::dense, false, "mini", "", ""});
     out.vectors.push_back({5, "image", base::limits::dim_max, vector::Distance::manhattan,
                            vector::Datatype::u8, Placement::cold, VectorKind::multi, false, "",
-                           std::string("\x18\x00", 2)});
+                           std::string("\x18\x00", 2), ""});
     out.vectors.push_back({2, "words", 0, vector::Distance::dot, vector::Datatype::f32,
-                           Placement::cached, VectorKind::sparse, true, "", ""});
+                           Placement::cached, VectorKind::sparse, true, "", "", ""});
     out.fields.push_back({2, "a.b", 1, "", false});
     out.fields.push_back({5, "c[].d", 8, std::string("\x18\x00", 2), true});
     out.next_field = 6;

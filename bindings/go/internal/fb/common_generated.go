@@ -479,8 +479,18 @@ func (rcv *VectorParams) QuantizationConfig() []byte {
 }
 
 // / how much smaller than one byte per dimension the codes in graphs are; missing: that of the collection
+// / settings that only Qdrant's REST API reads and writes, such as `on_disk`
+func (rcv *VectorParams) QdrantSettings() []byte {
+	o := flatbuffers.UOffsetT(rcv._tab.Offset(22))
+	if o != 0 {
+		return rcv._tab.ByteVector(o + rcv._tab.Pos)
+	}
+	return nil
+}
+
+// / settings that only Qdrant's REST API reads and writes, such as `on_disk`
 func VectorParamsStart(builder *flatbuffers.Builder) {
-	builder.StartObject(9)
+	builder.StartObject(10)
 }
 func VectorParamsAddName(builder *flatbuffers.Builder, name flatbuffers.UOffsetT) {
 	builder.PrependUOffsetTSlot(0, flatbuffers.UOffsetT(name), 0)
@@ -508,6 +518,9 @@ func VectorParamsAddModel(builder *flatbuffers.Builder, model flatbuffers.UOffse
 }
 func VectorParamsAddQuantizationConfig(builder *flatbuffers.Builder, quantizationConfig flatbuffers.UOffsetT) {
 	builder.PrependUOffsetTSlot(8, flatbuffers.UOffsetT(quantizationConfig), 0)
+}
+func VectorParamsAddQdrantSettings(builder *flatbuffers.Builder, qdrantSettings flatbuffers.UOffsetT) {
+	builder.PrependUOffsetTSlot(9, flatbuffers.UOffsetT(qdrantSettings), 0)
 }
 func VectorParamsEnd(builder *flatbuffers.Builder) flatbuffers.UOffsetT {
 	return builder.EndObject()
@@ -582,8 +595,18 @@ func (rcv *SparseVectorParams) Model() []byte {
 }
 
 // / the model that computes these vectors from texts; missing: that of the first text
+// / settings that only Qdrant's REST API reads and writes, such as `on_disk`
+func (rcv *SparseVectorParams) QdrantSettings() []byte {
+	o := flatbuffers.UOffsetT(rcv._tab.Offset(10))
+	if o != 0 {
+		return rcv._tab.ByteVector(o + rcv._tab.Pos)
+	}
+	return nil
+}
+
+// / settings that only Qdrant's REST API reads and writes, such as `on_disk`
 func SparseVectorParamsStart(builder *flatbuffers.Builder) {
-	builder.StartObject(3)
+	builder.StartObject(4)
 }
 func SparseVectorParamsAddName(builder *flatbuffers.Builder, name flatbuffers.UOffsetT) {
 	builder.PrependUOffsetTSlot(0, flatbuffers.UOffsetT(name), 0)
@@ -593,6 +616,9 @@ func SparseVectorParamsAddIdf(builder *flatbuffers.Builder, idf bool) {
 }
 func SparseVectorParamsAddModel(builder *flatbuffers.Builder, model flatbuffers.UOffsetT) {
 	builder.PrependUOffsetTSlot(2, flatbuffers.UOffsetT(model), 0)
+}
+func SparseVectorParamsAddQdrantSettings(builder *flatbuffers.Builder, qdrantSettings flatbuffers.UOffsetT) {
+	builder.PrependUOffsetTSlot(3, flatbuffers.UOffsetT(qdrantSettings), 0)
 }
 func SparseVectorParamsEnd(builder *flatbuffers.Builder) flatbuffers.UOffsetT {
 	return builder.EndObject()
@@ -687,7 +713,7 @@ func (rcv *CollectionConfig) SparseVectorsLength() int {
 }
 
 // / the sparse vectors that each point can have
-// / stored and returned for programs that expect it, without effect
+// / stored and returned for programs that expect it; only strict mode uses it
 func (rcv *CollectionConfig) HnswConfig() []byte {
 	o := flatbuffers.UOffsetT(rcv._tab.Offset(10))
 	if o != 0 {
@@ -696,8 +722,8 @@ func (rcv *CollectionConfig) HnswConfig() []byte {
 	return nil
 }
 
-// / stored and returned for programs that expect it, without effect
-// / stored and returned for programs that expect it, without effect
+// / stored and returned for programs that expect it; only strict mode uses it
+// / only `indexing_threshold` has an effect: a graph is built when the vectors reach this size in KiB (at least 64 vectors) or number 10,000. With 0, only `optimize` builds graphs
 func (rcv *CollectionConfig) OptimizersConfig() []byte {
 	o := flatbuffers.UOffsetT(rcv._tab.Offset(12))
 	if o != 0 {
@@ -706,7 +732,7 @@ func (rcv *CollectionConfig) OptimizersConfig() []byte {
 	return nil
 }
 
-// / stored and returned for programs that expect it, without effect
+// / only `indexing_threshold` has an effect: a graph is built when the vectors reach this size in KiB (at least 64 vectors) or number 10,000. With 0, only `optimize` builds graphs
 // / stored and returned for programs that expect it, without effect
 func (rcv *CollectionConfig) WalConfig() []byte {
 	o := flatbuffers.UOffsetT(rcv._tab.Offset(14))
@@ -737,8 +763,28 @@ func (rcv *CollectionConfig) TtlField() []byte {
 }
 
 // / a payload field with dates: each point is deleted when its date has passed; missing: never
+// / limits for requests and for the size of the collection (strict mode); missing: none
+func (rcv *CollectionConfig) StrictModeConfig() []byte {
+	o := flatbuffers.UOffsetT(rcv._tab.Offset(20))
+	if o != 0 {
+		return rcv._tab.ByteVector(o + rcv._tab.Pos)
+	}
+	return nil
+}
+
+// / limits for requests and for the size of the collection (strict mode); missing: none
+// / settings that only Qdrant's REST API reads and writes, such as `on_disk`
+func (rcv *CollectionConfig) QdrantSettings() []byte {
+	o := flatbuffers.UOffsetT(rcv._tab.Offset(22))
+	if o != 0 {
+		return rcv._tab.ByteVector(o + rcv._tab.Pos)
+	}
+	return nil
+}
+
+// / settings that only Qdrant's REST API reads and writes, such as `on_disk`
 func CollectionConfigStart(builder *flatbuffers.Builder) {
-	builder.StartObject(8)
+	builder.StartObject(10)
 }
 func CollectionConfigAddVectors(builder *flatbuffers.Builder, vectors flatbuffers.UOffsetT) {
 	builder.PrependUOffsetTSlot(0, flatbuffers.UOffsetT(vectors), 0)
@@ -769,6 +815,12 @@ func CollectionConfigAddQuantizationConfig(builder *flatbuffers.Builder, quantiz
 }
 func CollectionConfigAddTtlField(builder *flatbuffers.Builder, ttlField flatbuffers.UOffsetT) {
 	builder.PrependUOffsetTSlot(7, flatbuffers.UOffsetT(ttlField), 0)
+}
+func CollectionConfigAddStrictModeConfig(builder *flatbuffers.Builder, strictModeConfig flatbuffers.UOffsetT) {
+	builder.PrependUOffsetTSlot(8, flatbuffers.UOffsetT(strictModeConfig), 0)
+}
+func CollectionConfigAddQdrantSettings(builder *flatbuffers.Builder, qdrantSettings flatbuffers.UOffsetT) {
+	builder.PrependUOffsetTSlot(9, flatbuffers.UOffsetT(qdrantSettings), 0)
 }
 func CollectionConfigEnd(builder *flatbuffers.Builder) flatbuffers.UOffsetT {
 	return builder.EndObject()

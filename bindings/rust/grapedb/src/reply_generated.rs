@@ -1043,6 +1043,7 @@ impl<'a> VectorParams<'a> {
   pub const VT_IN_OBJECT: flatbuffers::VOffsetT = 16;
   pub const VT_MODEL: flatbuffers::VOffsetT = 18;
   pub const VT_QUANTIZATION_CONFIG: flatbuffers::VOffsetT = 20;
+  pub const VT_QDRANT_SETTINGS: flatbuffers::VOffsetT = 22;
 
   #[inline]
   pub unsafe fn init_from_table(table: flatbuffers::Table<'a>) -> Self {
@@ -1054,6 +1055,7 @@ impl<'a> VectorParams<'a> {
     args: &'args VectorParamsArgs<'args>
   ) -> flatbuffers::WIPOffset<VectorParams<'bldr>> {
     let mut builder = VectorParamsBuilder::new(_fbb);
+    if let Some(x) = args.qdrant_settings { builder.add_qdrant_settings(x); }
     if let Some(x) = args.quantization_config { builder.add_quantization_config(x); }
     if let Some(x) = args.model { builder.add_model(x); }
     builder.add_size_(args.size_);
@@ -1139,6 +1141,14 @@ impl<'a> VectorParams<'a> {
     // which contains a valid value in this slot
     unsafe { self._tab.get::<flatbuffers::ForwardsUOffset<&str>>(VectorParams::VT_QUANTIZATION_CONFIG, None)}
   }
+  /// settings that only Qdrant's REST API reads and writes, such as `on_disk`
+  #[inline]
+  pub fn qdrant_settings(&self) -> Option<&'a str> {
+    // Safety:
+    // Created from valid Table for this object
+    // which contains a valid value in this slot
+    unsafe { self._tab.get::<flatbuffers::ForwardsUOffset<&str>>(VectorParams::VT_QDRANT_SETTINGS, None)}
+  }
 }
 
 impl flatbuffers::Verifiable for VectorParams<'_> {
@@ -1157,6 +1167,7 @@ impl flatbuffers::Verifiable for VectorParams<'_> {
      .visit_field::<bool>("in_object", Self::VT_IN_OBJECT, false)?
      .visit_field::<flatbuffers::ForwardsUOffset<&str>>("model", Self::VT_MODEL, false)?
      .visit_field::<flatbuffers::ForwardsUOffset<&str>>("quantization_config", Self::VT_QUANTIZATION_CONFIG, false)?
+     .visit_field::<flatbuffers::ForwardsUOffset<&str>>("qdrant_settings", Self::VT_QDRANT_SETTINGS, false)?
      .finish();
     Ok(())
   }
@@ -1171,6 +1182,7 @@ pub struct VectorParamsArgs<'a> {
     pub in_object: bool,
     pub model: Option<flatbuffers::WIPOffset<&'a str>>,
     pub quantization_config: Option<flatbuffers::WIPOffset<&'a str>>,
+    pub qdrant_settings: Option<flatbuffers::WIPOffset<&'a str>>,
 }
 impl<'a> Default for VectorParamsArgs<'a> {
   #[inline]
@@ -1185,6 +1197,7 @@ impl<'a> Default for VectorParamsArgs<'a> {
       in_object: false,
       model: None,
       quantization_config: None,
+      qdrant_settings: None,
     }
   }
 }
@@ -1231,6 +1244,10 @@ impl<'a: 'b, 'b> VectorParamsBuilder<'a, 'b> {
     self.fbb_.push_slot_always::<flatbuffers::WIPOffset<_>>(VectorParams::VT_QUANTIZATION_CONFIG, quantization_config);
   }
   #[inline]
+  pub fn add_qdrant_settings(&mut self, qdrant_settings: flatbuffers::WIPOffset<&'b  str>) {
+    self.fbb_.push_slot_always::<flatbuffers::WIPOffset<_>>(VectorParams::VT_QDRANT_SETTINGS, qdrant_settings);
+  }
+  #[inline]
   pub fn new(_fbb: &'b mut flatbuffers::FlatBufferBuilder<'a>) -> VectorParamsBuilder<'a, 'b> {
     let start = _fbb.start_table();
     VectorParamsBuilder {
@@ -1257,6 +1274,7 @@ impl core::fmt::Debug for VectorParams<'_> {
       ds.field("in_object", &self.in_object());
       ds.field("model", &self.model());
       ds.field("quantization_config", &self.quantization_config());
+      ds.field("qdrant_settings", &self.qdrant_settings());
       ds.finish()
   }
 }
@@ -1279,6 +1297,7 @@ impl<'a> SparseVectorParams<'a> {
   pub const VT_NAME: flatbuffers::VOffsetT = 4;
   pub const VT_IDF: flatbuffers::VOffsetT = 6;
   pub const VT_MODEL: flatbuffers::VOffsetT = 8;
+  pub const VT_QDRANT_SETTINGS: flatbuffers::VOffsetT = 10;
 
   #[inline]
   pub unsafe fn init_from_table(table: flatbuffers::Table<'a>) -> Self {
@@ -1290,6 +1309,7 @@ impl<'a> SparseVectorParams<'a> {
     args: &'args SparseVectorParamsArgs<'args>
   ) -> flatbuffers::WIPOffset<SparseVectorParams<'bldr>> {
     let mut builder = SparseVectorParamsBuilder::new(_fbb);
+    if let Some(x) = args.qdrant_settings { builder.add_qdrant_settings(x); }
     if let Some(x) = args.model { builder.add_model(x); }
     if let Some(x) = args.name { builder.add_name(x); }
     builder.add_idf(args.idf);
@@ -1321,6 +1341,14 @@ impl<'a> SparseVectorParams<'a> {
     // which contains a valid value in this slot
     unsafe { self._tab.get::<flatbuffers::ForwardsUOffset<&str>>(SparseVectorParams::VT_MODEL, None)}
   }
+  /// settings that only Qdrant's REST API reads and writes, such as `on_disk`
+  #[inline]
+  pub fn qdrant_settings(&self) -> Option<&'a str> {
+    // Safety:
+    // Created from valid Table for this object
+    // which contains a valid value in this slot
+    unsafe { self._tab.get::<flatbuffers::ForwardsUOffset<&str>>(SparseVectorParams::VT_QDRANT_SETTINGS, None)}
+  }
 }
 
 impl flatbuffers::Verifiable for SparseVectorParams<'_> {
@@ -1333,6 +1361,7 @@ impl flatbuffers::Verifiable for SparseVectorParams<'_> {
      .visit_field::<flatbuffers::ForwardsUOffset<&str>>("name", Self::VT_NAME, false)?
      .visit_field::<bool>("idf", Self::VT_IDF, false)?
      .visit_field::<flatbuffers::ForwardsUOffset<&str>>("model", Self::VT_MODEL, false)?
+     .visit_field::<flatbuffers::ForwardsUOffset<&str>>("qdrant_settings", Self::VT_QDRANT_SETTINGS, false)?
      .finish();
     Ok(())
   }
@@ -1341,6 +1370,7 @@ pub struct SparseVectorParamsArgs<'a> {
     pub name: Option<flatbuffers::WIPOffset<&'a str>>,
     pub idf: bool,
     pub model: Option<flatbuffers::WIPOffset<&'a str>>,
+    pub qdrant_settings: Option<flatbuffers::WIPOffset<&'a str>>,
 }
 impl<'a> Default for SparseVectorParamsArgs<'a> {
   #[inline]
@@ -1349,6 +1379,7 @@ impl<'a> Default for SparseVectorParamsArgs<'a> {
       name: None,
       idf: false,
       model: None,
+      qdrant_settings: None,
     }
   }
 }
@@ -1371,6 +1402,10 @@ impl<'a: 'b, 'b> SparseVectorParamsBuilder<'a, 'b> {
     self.fbb_.push_slot_always::<flatbuffers::WIPOffset<_>>(SparseVectorParams::VT_MODEL, model);
   }
   #[inline]
+  pub fn add_qdrant_settings(&mut self, qdrant_settings: flatbuffers::WIPOffset<&'b  str>) {
+    self.fbb_.push_slot_always::<flatbuffers::WIPOffset<_>>(SparseVectorParams::VT_QDRANT_SETTINGS, qdrant_settings);
+  }
+  #[inline]
   pub fn new(_fbb: &'b mut flatbuffers::FlatBufferBuilder<'a>) -> SparseVectorParamsBuilder<'a, 'b> {
     let start = _fbb.start_table();
     SparseVectorParamsBuilder {
@@ -1391,6 +1426,7 @@ impl core::fmt::Debug for SparseVectorParams<'_> {
       ds.field("name", &self.name());
       ds.field("idf", &self.idf());
       ds.field("model", &self.model());
+      ds.field("qdrant_settings", &self.qdrant_settings());
       ds.finish()
   }
 }
@@ -1418,6 +1454,8 @@ impl<'a> CollectionConfig<'a> {
   pub const VT_WAL_CONFIG: flatbuffers::VOffsetT = 14;
   pub const VT_QUANTIZATION_CONFIG: flatbuffers::VOffsetT = 16;
   pub const VT_TTL_FIELD: flatbuffers::VOffsetT = 18;
+  pub const VT_STRICT_MODE_CONFIG: flatbuffers::VOffsetT = 20;
+  pub const VT_QDRANT_SETTINGS: flatbuffers::VOffsetT = 22;
 
   #[inline]
   pub unsafe fn init_from_table(table: flatbuffers::Table<'a>) -> Self {
@@ -1429,6 +1467,8 @@ impl<'a> CollectionConfig<'a> {
     args: &'args CollectionConfigArgs<'args>
   ) -> flatbuffers::WIPOffset<CollectionConfig<'bldr>> {
     let mut builder = CollectionConfigBuilder::new(_fbb);
+    if let Some(x) = args.qdrant_settings { builder.add_qdrant_settings(x); }
+    if let Some(x) = args.strict_mode_config { builder.add_strict_mode_config(x); }
     if let Some(x) = args.ttl_field { builder.add_ttl_field(x); }
     if let Some(x) = args.quantization_config { builder.add_quantization_config(x); }
     if let Some(x) = args.wal_config { builder.add_wal_config(x); }
@@ -1465,7 +1505,7 @@ impl<'a> CollectionConfig<'a> {
     // which contains a valid value in this slot
     unsafe { self._tab.get::<flatbuffers::ForwardsUOffset<flatbuffers::Vector<'a, flatbuffers::ForwardsUOffset<SparseVectorParams>>>>(CollectionConfig::VT_SPARSE_VECTORS, None)}
   }
-  /// stored and returned for programs that expect it, without effect
+  /// stored and returned for programs that expect it; only strict mode uses it
   #[inline]
   pub fn hnsw_config(&self) -> Option<&'a str> {
     // Safety:
@@ -1473,7 +1513,7 @@ impl<'a> CollectionConfig<'a> {
     // which contains a valid value in this slot
     unsafe { self._tab.get::<flatbuffers::ForwardsUOffset<&str>>(CollectionConfig::VT_HNSW_CONFIG, None)}
   }
-  /// stored and returned for programs that expect it, without effect
+  /// only `indexing_threshold` has an effect: a graph is built when the vectors reach this size in KiB (at least 64 vectors) or number 10,000. With 0, only `optimize` builds graphs
   #[inline]
   pub fn optimizers_config(&self) -> Option<&'a str> {
     // Safety:
@@ -1505,6 +1545,22 @@ impl<'a> CollectionConfig<'a> {
     // which contains a valid value in this slot
     unsafe { self._tab.get::<flatbuffers::ForwardsUOffset<&str>>(CollectionConfig::VT_TTL_FIELD, None)}
   }
+  /// limits for requests and for the size of the collection (strict mode); missing: none
+  #[inline]
+  pub fn strict_mode_config(&self) -> Option<&'a str> {
+    // Safety:
+    // Created from valid Table for this object
+    // which contains a valid value in this slot
+    unsafe { self._tab.get::<flatbuffers::ForwardsUOffset<&str>>(CollectionConfig::VT_STRICT_MODE_CONFIG, None)}
+  }
+  /// settings that only Qdrant's REST API reads and writes, such as `on_disk`
+  #[inline]
+  pub fn qdrant_settings(&self) -> Option<&'a str> {
+    // Safety:
+    // Created from valid Table for this object
+    // which contains a valid value in this slot
+    unsafe { self._tab.get::<flatbuffers::ForwardsUOffset<&str>>(CollectionConfig::VT_QDRANT_SETTINGS, None)}
+  }
 }
 
 impl flatbuffers::Verifiable for CollectionConfig<'_> {
@@ -1522,6 +1578,8 @@ impl flatbuffers::Verifiable for CollectionConfig<'_> {
      .visit_field::<flatbuffers::ForwardsUOffset<&str>>("wal_config", Self::VT_WAL_CONFIG, false)?
      .visit_field::<flatbuffers::ForwardsUOffset<&str>>("quantization_config", Self::VT_QUANTIZATION_CONFIG, false)?
      .visit_field::<flatbuffers::ForwardsUOffset<&str>>("ttl_field", Self::VT_TTL_FIELD, false)?
+     .visit_field::<flatbuffers::ForwardsUOffset<&str>>("strict_mode_config", Self::VT_STRICT_MODE_CONFIG, false)?
+     .visit_field::<flatbuffers::ForwardsUOffset<&str>>("qdrant_settings", Self::VT_QDRANT_SETTINGS, false)?
      .finish();
     Ok(())
   }
@@ -1535,6 +1593,8 @@ pub struct CollectionConfigArgs<'a> {
     pub wal_config: Option<flatbuffers::WIPOffset<&'a str>>,
     pub quantization_config: Option<flatbuffers::WIPOffset<&'a str>>,
     pub ttl_field: Option<flatbuffers::WIPOffset<&'a str>>,
+    pub strict_mode_config: Option<flatbuffers::WIPOffset<&'a str>>,
+    pub qdrant_settings: Option<flatbuffers::WIPOffset<&'a str>>,
 }
 impl<'a> Default for CollectionConfigArgs<'a> {
   #[inline]
@@ -1548,6 +1608,8 @@ impl<'a> Default for CollectionConfigArgs<'a> {
       wal_config: None,
       quantization_config: None,
       ttl_field: None,
+      strict_mode_config: None,
+      qdrant_settings: None,
     }
   }
 }
@@ -1590,6 +1652,14 @@ impl<'a: 'b, 'b> CollectionConfigBuilder<'a, 'b> {
     self.fbb_.push_slot_always::<flatbuffers::WIPOffset<_>>(CollectionConfig::VT_TTL_FIELD, ttl_field);
   }
   #[inline]
+  pub fn add_strict_mode_config(&mut self, strict_mode_config: flatbuffers::WIPOffset<&'b  str>) {
+    self.fbb_.push_slot_always::<flatbuffers::WIPOffset<_>>(CollectionConfig::VT_STRICT_MODE_CONFIG, strict_mode_config);
+  }
+  #[inline]
+  pub fn add_qdrant_settings(&mut self, qdrant_settings: flatbuffers::WIPOffset<&'b  str>) {
+    self.fbb_.push_slot_always::<flatbuffers::WIPOffset<_>>(CollectionConfig::VT_QDRANT_SETTINGS, qdrant_settings);
+  }
+  #[inline]
   pub fn new(_fbb: &'b mut flatbuffers::FlatBufferBuilder<'a>) -> CollectionConfigBuilder<'a, 'b> {
     let start = _fbb.start_table();
     CollectionConfigBuilder {
@@ -1615,6 +1685,8 @@ impl core::fmt::Debug for CollectionConfig<'_> {
       ds.field("wal_config", &self.wal_config());
       ds.field("quantization_config", &self.quantization_config());
       ds.field("ttl_field", &self.ttl_field());
+      ds.field("strict_mode_config", &self.strict_mode_config());
+      ds.field("qdrant_settings", &self.qdrant_settings());
       ds.finish()
   }
 }

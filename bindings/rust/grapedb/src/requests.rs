@@ -209,6 +209,7 @@ pub struct CreateCollection {
     pub(crate) wal_config: Option<Json>,
     pub(crate) quantization_config: Option<Json>,
     pub(crate) ttl_field: Option<String>,
+    pub(crate) strict_mode_config: Option<Json>,
     pub(crate) if_not_exists: Option<bool>,
 }
 
@@ -222,6 +223,7 @@ impl Members for CreateCollection {
         out.member("wal_config", &self.wal_config);
         out.member("quantization_config", &self.quantization_config);
         out.member("ttl_field", &self.ttl_field);
+        out.member("strict_mode_config", &self.strict_mode_config);
         out.member("if_not_exists", &self.if_not_exists);
     }
 }
@@ -245,13 +247,14 @@ impl<T> Call<'_, CreateCollection, T> {
         self
     }
 
-    /// Stored and returned for programs that expect it, without effect.
+    /// Stored and returned for programs that expect it; only strict mode uses it.
     pub fn hnsw_config(mut self, value: impl Into<Json>) -> Self {
         self.request.hnsw_config = Some(value.into());
         self
     }
 
-    /// Stored and returned for programs that expect it, without effect.
+    /// Only `indexing_threshold` has an effect: a graph is built when the vectors reach this size
+    /// in KiB (at least 64 vectors) or number 10,000. With 0, only `optimize` builds graphs.
     pub fn optimizers_config(mut self, value: impl Into<Json>) -> Self {
         self.request.optimizers_config = Some(value.into());
         self
@@ -272,6 +275,12 @@ impl<T> Call<'_, CreateCollection, T> {
     /// A payload field with dates: each point is deleted when its date has passed. Default: never.
     pub fn ttl_field(mut self, value: impl Into<String>) -> Self {
         self.request.ttl_field = Some(value.into());
+        self
+    }
+
+    /// Limits for requests and for the size of the collection (strict mode).
+    pub fn strict_mode_config(mut self, value: impl Into<Json>) -> Self {
+        self.request.strict_mode_config = Some(value.into());
         self
     }
 
@@ -320,6 +329,26 @@ impl VectorDiff {
     }
 }
 
+/// New settings of sparse vectors.
+#[derive(Clone, Debug, Default)]
+pub struct SparseVectorDiff {
+    pub(crate) modifier: Option<Modifier>,
+}
+
+impl Members for SparseVectorDiff {
+    fn members(&self, out: &mut Message) {
+        out.member("modifier", &self.modifier);
+    }
+}
+
+impl SparseVectorDiff {
+    /// `"idf"` or `"none"`. Default: unchanged.
+    pub fn modifier(mut self, value: Modifier) -> Self {
+        self.modifier = Some(value);
+        self
+    }
+}
+
 /// Changes the settings of a collection.
 #[derive(Clone, Debug, Default)]
 pub struct UpdateCollection {
@@ -329,6 +358,8 @@ pub struct UpdateCollection {
     pub(crate) optimizers_config: Option<Json>,
     pub(crate) quantization_config: Option<Json>,
     pub(crate) ttl_field: Option<String>,
+    pub(crate) sparse_vectors: Option<Named<SparseVectorDiff>>,
+    pub(crate) strict_mode_config: Option<Json>,
 }
 
 impl Members for UpdateCollection {
@@ -339,6 +370,8 @@ impl Members for UpdateCollection {
         out.member("optimizers_config", &self.optimizers_config);
         out.member("quantization_config", &self.quantization_config);
         out.member("ttl_field", &self.ttl_field);
+        out.member("sparse_vectors", &self.sparse_vectors);
+        out.member("strict_mode_config", &self.strict_mode_config);
     }
 }
 
@@ -355,13 +388,13 @@ impl<T> Call<'_, UpdateCollection, T> {
         self
     }
 
-    /// Merged into the stored settings, without effect. Default: unchanged.
+    /// Merged into the stored settings. Default: unchanged.
     pub fn hnsw_config(mut self, value: impl Into<Json>) -> Self {
         self.request.hnsw_config = Some(value.into());
         self
     }
 
-    /// Merged into the stored settings, without effect. Default: unchanged.
+    /// Merged into the stored settings. Default: unchanged.
     pub fn optimizers_config(mut self, value: impl Into<Json>) -> Self {
         self.request.optimizers_config = Some(value.into());
         self
@@ -376,6 +409,18 @@ impl<T> Call<'_, UpdateCollection, T> {
     /// Another `ttl_field`; `""`: points no longer expire. Default: unchanged.
     pub fn ttl_field(mut self, value: impl Into<String>) -> Self {
         self.request.ttl_field = Some(value.into());
+        self
+    }
+
+    /// New settings of sparse vectors. Default: unchanged.
+    pub fn sparse_vectors(mut self, value: impl Into<Named<SparseVectorDiff>>) -> Self {
+        self.request.sparse_vectors = Some(value.into());
+        self
+    }
+
+    /// Merged into the stored limits. Default: unchanged.
+    pub fn strict_mode_config(mut self, value: impl Into<Json>) -> Self {
+        self.request.strict_mode_config = Some(value.into());
         self
     }
 }
@@ -489,12 +534,14 @@ impl Writes for UpdateAliases {}
 pub struct UpsertPoints<'a> {
     pub(crate) batch: Option<Columns<'a>>,
     pub(crate) update_mode: Option<UpdateMode>,
+    pub(crate) update_filter: Option<Filter>,
 }
 
 impl Members for UpsertPoints<'_> {
     fn members(&self, out: &mut Message) {
         out.member("batch", &self.batch);
         out.member("update_mode", &self.update_mode);
+        out.member("update_filter", &self.update_filter);
     }
 }
 
@@ -502,6 +549,12 @@ impl<'a, T> Call<'_, UpsertPoints<'a>, T> {
     /// Whether to write points that exist, points that do not, or both. Default: `"upsert"`.
     pub fn update_mode(mut self, value: UpdateMode) -> Self {
         self.request.update_mode = Some(value);
+        self
+    }
+
+    /// Skip points that exist and do not match. Default: none are skipped.
+    pub fn update_filter(mut self, value: impl Into<Filter>) -> Self {
+        self.request.update_filter = Some(value.into());
         self
     }
 }
@@ -538,11 +591,13 @@ impl Writes for DeletePoints<'_> {}
 #[derive(Clone, Debug)]
 pub struct UpdateVectors<'a> {
     pub(crate) points: PointVectors<'a>,
+    pub(crate) update_filter: Option<Filter>,
 }
 
 impl Members for UpdateVectors<'_> {
     fn members(&self, out: &mut Message) {
         out.member("points", &self.points);
+        out.member("update_filter", &self.update_filter);
     }
 }
 
@@ -550,7 +605,16 @@ impl<'a> UpdateVectors<'a> {
     pub(crate) fn new(points: impl Into<PointVectors<'a>>) -> Self {
         Self {
             points: points.into(),
+            update_filter: None,
         }
+    }
+}
+
+impl<'a, T> Call<'_, UpdateVectors<'a>, T> {
+    /// Skip points that do not match. Default: none are skipped.
+    pub fn update_filter(mut self, value: impl Into<Filter>) -> Self {
+        self.request.update_filter = Some(value.into());
+        self
     }
 }
 

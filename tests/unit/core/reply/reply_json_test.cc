@@ -64,8 +64,8 @@ TEST(ReplyJson, points_have_what_was_asked_for) {
     empty.vectors.emplace();
     EXPECT_EQ(result_of(PointsReply{{bare, full, empty}}),
               R"([{"id":18446744073709551615,"version":7},)"
-              R"({"id":"a\"b","version":0,"payload":{"k":[1,0.5,null]},"vector":[0.1,1.0]},)"
-              R"({"id":"6f9619ff-8b86-d011-b42d-00c04fc964ff","version":0,"payload":{},)"
+              R"({"id":"a\"b","payload":{"k":[1,0.5,null]},"vector":[0.1,1.0]},)"
+              R"({"id":"6f9619ff-8b86-d011-b42d-00c04fc964ff","payload":{},)"
               R"("vector":{}}])");
 }
 
@@ -73,10 +73,9 @@ TEST(ReplyJson, named_vectors_are_a_map) {
     ReplyPoint point;
     point.id = payload::PointId::number(1);
     point.vectors = {{"", vector::Datatype::f32, {1}}, {"b", vector::Datatype::u8, {0, 255}}};
-    EXPECT_EQ(result_of(PointsReply{{point}}),
-              R"([{"id":1,"version":0,"vector":{"":[1.0],"b":[0,255]}}])");
+    EXPECT_EQ(result_of(PointsReply{{point}}), R"([{"id":1,"vector":{"":[1.0],"b":[0,255]}}])");
     point.vectors = {{"b", vector::Datatype::f16, {0.5}}};
-    EXPECT_EQ(result_of(PointsReply{{point}}), R"([{"id":1,"version":0,"vector":{"b":[0.5]}}])");
+    EXPECT_EQ(result_of(PointsReply{{point}}), R"([{"id":1,"vector":{"b":[0.5]}}])");
 }
 
 TEST(ReplyJson, scrolls_say_where_the_next_page_begins) {
@@ -113,8 +112,8 @@ TEST(ReplyJson, scrolls_in_the_order_of_a_field_give_its_values) {
     reply.points[0].order_value = int64_t{-5};
     reply.points[1].id = payload::PointId::number(2);
     reply.points[1].order_value = 0.5;
-    EXPECT_EQ(result_of(reply), R"({"points":[{"id":1,"version":0,"order_value":-5},)"
-                                R"({"id":2,"version":0,"order_value":0.5}],)"
+    EXPECT_EQ(result_of(reply), R"({"points":[{"id":1,"order_value":-5},)"
+                                R"({"id":2,"order_value":0.5}],)"
                                 R"("next_page_offset":null})");
 }
 

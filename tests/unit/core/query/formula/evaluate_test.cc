@@ -151,8 +151,10 @@ TEST(Formula, names_the_expression_and_the_point_in_errors) {
               "formula.exp_decay.target.ln: point 100: the result for (0) is not a finite number");
     EXPECT_EQ(error(R"({"max":[0,"a"]})", R"({"a":[1,2]})"),
               "formula.max[1]: point 100: several values at \"a\", but a formula needs one");
-    EXPECT_EQ(error(R"({"neg":"a"})", R"({"a":null})", R"({"a":1})"),
+    EXPECT_EQ(error(R"({"neg":"a"})", R"({"a":"1"})", R"({"a":1})"),
               "formula.neg: point 100: the value at \"a\" is not a number");
+    EXPECT_EQ(error(R"({"neg":"a"})", R"({"a":null})"),
+              "formula.neg: point 100: no value at \"a\" in the payload, and no default");
     EXPECT_EQ(error(R"({"datetime_key":"a"})", R"({"a":"soon"})"),
               "formula: point 100: the value at \"a\" is not a date");
     EXPECT_EQ(error(R"({"geo_distance":{"origin":{"lon":0,"lat":0},"to":"a"}})", R"({"a":5})"),

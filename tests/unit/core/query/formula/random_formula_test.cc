@@ -96,7 +96,8 @@ class PlainEvaluator {
     // An array counts as its elements.
     const JsonValue* only_value(std::string_view key, bool& several) const {
         const JsonValue* found = payload_.find(key);
-        if (found == nullptr || !found->is(JsonKind::array)) return found;
+        if (found == nullptr || found->is(JsonKind::null)) return nullptr;
+        if (!found->is(JsonKind::array)) return found;
         several = found->items().size() > 1;
         return found->items().size() == 1 ? &found->items()[0] : nullptr;
     }

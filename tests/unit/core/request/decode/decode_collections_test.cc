@@ -83,11 +83,9 @@ TEST(DecodeCollections, names_what_later_versions_bring) {
     EXPECT_EQ(vector_error(base::cat(vector, R"("datatype":"turbo4"})")),
               "GRAPE_E_UNSUPPORTED: vectors.a.datatype: turbo4: not supported");
     const std::string_view vectors = R"("vectors":{"size":4,"distance":"Dot"},)";
-    for (const std::string_view member : {"strict_mode_config", "payload"}) {
-        EXPECT_EQ(create_error(base::cat(vectors, '"', member, R"(":{"x":{}})")),
-                  base::cat("GRAPE_E_UNSUPPORTED: ", member, ": not supported"));
-        EXPECT_EQ(create_error(base::cat(vectors, '"', member, R"(":{})")), "ok");
-    }
+    EXPECT_EQ(create_error(base::cat(vectors, R"("payload":{"x":{}})")),
+              "GRAPE_E_UNSUPPORTED: payload: not supported");
+    EXPECT_EQ(create_error(base::cat(vectors, R"("payload":{})")), "ok");
     EXPECT_EQ(create_error(base::cat(vectors, R"("shard_number":2)")),
               "GRAPE_E_UNSUPPORTED: shard_number: values other than 1: not supported");
     EXPECT_EQ(create_error(base::cat(vectors, R"("shard_number":0)")).substr(0, 29),

@@ -144,8 +144,8 @@ TEST(DecodePoints, refuses_wrong_payloads_and_members) {
     EXPECT_EQ(error_of(R"({"upsert_points":{"collection_name":"c","points":{}}})"),
               "GRAPE_E_INVALID: points: expected an array, got an object");
     EXPECT_EQ(error_of(R"({"upsert_points":{"collection_name":"c","points":[],
-                           "update_filter":{"must":[1]}}})"),
-              "GRAPE_E_UNSUPPORTED: update_filter: not supported");
+                           "shard_key":"a"}})"),
+              "GRAPE_E_UNSUPPORTED: shard_key: not supported");
 }
 
 TEST(DecodePoints, a_point_may_come_twice_unless_it_has_a_condition) {

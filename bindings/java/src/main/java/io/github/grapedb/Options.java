@@ -122,25 +122,31 @@ public final class Options {
             return this;
         }
 
-        /** Stored and returned for programs that expect it, without effect. Default: none. */
+        /** Stored and returned for programs that expect it; only strict mode uses it. Default:
+         *  none. */
         public CreateCollection hnswConfig(Map<String, ?> value) {
             set("hnsw_config", value);
             return this;
         }
 
-        /** Stored and returned for programs that expect it, without effect. Default: none. */
+        /** Stored and returned for programs that expect it; only strict mode uses it. Default:
+         *  none. */
         public CreateCollection hnswConfig(String json) {
             set("hnsw_config", Json.parse(json));
             return this;
         }
 
-        /** Stored and returned for programs that expect it, without effect. Default: none. */
+        /** Only {@code indexing_threshold} has an effect: a graph is built when the vectors
+         *  reach this size in KiB (at least 64 vectors) or number 10,000. With 0, only {@code
+         *  optimize} builds graphs. Default: none. */
         public CreateCollection optimizersConfig(Map<String, ?> value) {
             set("optimizers_config", value);
             return this;
         }
 
-        /** Stored and returned for programs that expect it, without effect. Default: none. */
+        /** Only {@code indexing_threshold} has an effect: a graph is built when the vectors
+         *  reach this size in KiB (at least 64 vectors) or number 10,000. With 0, only {@code
+         *  optimize} builds graphs. Default: none. */
         public CreateCollection optimizersConfig(String json) {
             set("optimizers_config", Json.parse(json));
             return this;
@@ -169,6 +175,18 @@ public final class Options {
          *  never. */
         public CreateCollection ttlField(String value) {
             set("ttl_field", value);
+            return this;
+        }
+
+        /** Limits for requests and for the size of the collection (strict mode). Default: none. */
+        public CreateCollection strictModeConfig(Map<String, ?> value) {
+            set("strict_mode_config", value);
+            return this;
+        }
+
+        /** Limits for requests and for the size of the collection (strict mode). Default: none. */
+        public CreateCollection strictModeConfig(String json) {
+            set("strict_mode_config", Json.parse(json));
             return this;
         }
 
@@ -223,6 +241,19 @@ public final class Options {
         }
     }
 
+    /** Options of {@code SparseVectorDiff}. */
+    public static final class SparseVectorDiff extends Message {
+        public SparseVectorDiff() {
+            super();
+        }
+
+        /** {@code "idf"} or {@code "none"}. Default: unchanged. */
+        public SparseVectorDiff modifier(String value) {
+            set("modifier", value);
+            return this;
+        }
+    }
+
     /** Changes the settings of a collection. */
     public static final class UpdateCollection extends Message {
         public UpdateCollection() {
@@ -255,25 +286,25 @@ public final class Options {
             return this;
         }
 
-        /** Merged into the stored settings, without effect. Default: unchanged. */
+        /** Merged into the stored settings. Default: unchanged. */
         public UpdateCollection hnswConfig(Map<String, ?> value) {
             set("hnsw_config", value);
             return this;
         }
 
-        /** Merged into the stored settings, without effect. Default: unchanged. */
+        /** Merged into the stored settings. Default: unchanged. */
         public UpdateCollection hnswConfig(String json) {
             set("hnsw_config", Json.parse(json));
             return this;
         }
 
-        /** Merged into the stored settings, without effect. Default: unchanged. */
+        /** Merged into the stored settings. Default: unchanged. */
         public UpdateCollection optimizersConfig(Map<String, ?> value) {
             set("optimizers_config", value);
             return this;
         }
 
-        /** Merged into the stored settings, without effect. Default: unchanged. */
+        /** Merged into the stored settings. Default: unchanged. */
         public UpdateCollection optimizersConfig(String json) {
             set("optimizers_config", Json.parse(json));
             return this;
@@ -294,6 +325,24 @@ public final class Options {
         /** Another {@code ttl_field}; {@code ""}: points no longer expire. Default: unchanged. */
         public UpdateCollection ttlField(String value) {
             set("ttl_field", value);
+            return this;
+        }
+
+        /** New settings of sparse vectors. Default: unchanged. */
+        public UpdateCollection sparseVectors(String name, Consumer<SparseVectorDiff> options) {
+            put("sparse_vectors", name, new SparseVectorDiff(), options);
+            return this;
+        }
+
+        /** Merged into the stored limits. Default: unchanged. */
+        public UpdateCollection strictModeConfig(Map<String, ?> value) {
+            set("strict_mode_config", value);
+            return this;
+        }
+
+        /** Merged into the stored limits. Default: unchanged. */
+        public UpdateCollection strictModeConfig(String json) {
+            set("strict_mode_config", Json.parse(json));
             return this;
         }
 
@@ -496,6 +545,12 @@ public final class Options {
             return this;
         }
 
+        /** Skip points that exist and do not match. Default: none are skipped. */
+        public UpsertPoints updateFilter(Filter filter) {
+            set("update_filter", filter);
+            return this;
+        }
+
         /** When the write is on disk. Default: as set when the database was opened. */
         public UpsertPoints durability(Durability durability) {
             setOption("durability", durability);
@@ -582,6 +637,12 @@ public final class Options {
         /** The points with their new vectors, without payloads. */
         public UpdateVectors points(List<PointInput> items) {
             set("points", items);
+            return this;
+        }
+
+        /** Skip points that do not match. Default: none are skipped. */
+        public UpdateVectors updateFilter(Filter filter) {
+            set("update_filter", filter);
             return this;
         }
 

@@ -1,0 +1,38 @@
+// RateLimits: a token bucket for the reads, and one for the writes, of each collection that has a
+// rate limit. A bucket holds the tokens of one minute. It starts full, also when its limit changes.
+// Thread-safe.
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <utility>
+
+#include "core/base/mutex.h"
+#include "core/base/status.h"
+
+namespace grape::engine::strict {
+
+class RateLimits {
+  public:
+    struct Demand {
+        uint32_t collection = 0;
+        bool is_write = false;
+        uint64_t tokens = 0;
+        uint64_t tokens_per_minute = 0;
+    };
+    // Takes the tokens. Returns Code::busy if there are not enough yet, and Code::limit if there
+    // never will be.
+    base::Status take(const Demand& demand, uint64_t now_us) GRAPE_EXCLUDES(mutex_);
+
+  private:
+    struct Bucket {
+        uint64_t tokens_per_minute = 0;
+        double tokens = 0;
+        uint64_t filled_us = 0;
+    };
+
+    base::Mutex mutex_;
+    std::map<std::pair<uint32_t, bool>, Bucket> buckets_ GRAPE_GUARDED_BY(mutex_);
+};
+
+}  // namespace grape::engine::strict

@@ -1,0 +1,303 @@
+#include "core/engine/strict/strict_mode.h"
+
+#include <algorithm>
+#include <map>
+
+#include "core/engine/snapshot/vector_input.h"
+#include "core/engine/strict/filter_limits.h"
+#include "core/request/for_each_example.h"
+
+namespace grape::engine::strict {
+
+using base::Status;
+using request::StrictMode;
+
+namespace {
+
+constexpr uint64_t kFilterWriteTokens = 5;  // as in Qdrant
+
+template <typename Number>
+Status check_max(std::string_view name, Number value, Number max) {
+    if (value <= max) return {};
+    return Status::make_limit(name, ": ", value, " is too large for strict mode (maximum ", max,
+                              ")");
+}
+
+Status check_quota(std::string_view setting, uint64_t used, uint64_t max) {
+    if (used < max) return {};
+    return Status::make_limit(
+        setting, ": the collection has reached its limit in strict mode (maximum ", max, ")");
+}
+
+// Checks the parts of one request that concern one collection, and counts their tokens.
+class CollectionCheck {
+  public:
+    CollectionCheck(const snapshot::Services& services, const snapshot::CollectionState& state)
+        : services_(services),
+          shard_(*state.shard),
+          collection_(*state.collection),
+          mode_(*collection_.strict_mode()) {}
+
+    Status check(const request::GetPoints& r) {
+        read_tokens_ += r.ids.size();
+        return check_max<uint64_t>("limit", r.ids.size(), mode_.max_query_limit);
+    }
+    Status check(const request::ScrollPoints& r) { return check_read(r.filter, r.limit); }
+    Status check(const request::CountPoints& r) { return check_read(r.filter, 0); }
+    Status check(const request::FacetPoints& r) {
+        GRAPE_TRY(check_key(r.key, "key"));
+        return check_read(r.filter, r.limit);
+    }
+    Status check(const request::SearchMatrix& r) {
+        read_tokens_ += r.sample - 1;
+        return check_read(r.filter, r.sample * r.limit);
+    }
+    Status check(const request::QueryPoints& r) {
+        GRAPE_TRY(check_max("search batch size", ++searches_,
+                            std::max<uint64_t>(mode_.search_max_batchsize, 1)));
+        return check_search(r, false);
+    }
+    Status check(const request::ExplainQuery& r) { return check_search(r, false); }
+    Status check(const request::QueryGroups& r) {
+        GRAPE_TRY(check_max("limit", r.search.limit * r.group_size, mode_.max_query_limit));
+        GRAPE_TRY(check_key(r.group_by, "group_by"));
+        return check_search(r.search, false);
+    }
+
+    Status check(const request::UpsertPoints& r) {
+        GRAPE_TRY(check_quotas({.points = true, .vectors = true, .payloads = true}));
+        added_points_ += r.points.size();
+        return check_points("points of an upsert", r.points, r.update_filter);
+    }
+    Status check(const request::UpdateVectors& r) {
+        GRAPE_TRY(check_quotas({.vectors = true}));
+        return check_points("points of an update", r.points, r.update_filter);
+    }
+    // The other writes of points.
+    template <typename Write>
+    requires requires(const Write& r) { r.selection; }
+    Status check(const Write& r) {
+        write_tokens_ += r.selection.filter != nullptr
+                             ? kFilterWriteTokens
+                             : std::max<uint64_t>(r.selection.ids.size(), 1);
+        GRAPE_TRY(check_filter(r.selection.filter, mode_.unindexed_filtering_update));
+        if constexpr (requires { r.payload; }) return check_quotas({.payloads = true});
+        return {};
+    }
+    Status check(const request::CreateFieldIndex& r);
+
+    // Call this after all parts have passed.
+    Status finish(uint64_t timeout_s, RateLimits& rates) const;
+
+  private:
+    struct Growing {
+        bool points = false, vectors = false, payloads = false;
+    };
+
+    Status check_key(const payload::JsonPath& key, std::string_view purpose) const {
+        return mode_.unindexed_filtering_retrieve ? Status()
+                                                  : require_match_index(collection_, key, purpose);
+    }
+    Status check_filter(const request::FilterPtr& filter, bool allows_unindexed) const;
+    Status check_read(const request::FilterPtr& filter, uint64_t limit);
+    // `has_tenant`: the filter of an enclosing search names a tenant.
+    template <typename Search>
+    Status check_search(const Search& search, bool has_tenant);
+    Status check_params(const request::SearchParams& params) const;
+    Status check_graph(const std::string& vector, bool has_tenant) const;
+    Status check_points(std::string_view size_name, const std::vector<request::PointInput>& points,
+                        const request::FilterPtr& filter);
+    Status check_quotas(Growing growing);
+
+    const snapshot::Services& services_;
+    const snapshot::LazyShard& shard_;
+    const snapshot::Collection& collection_;
+    const StrictMode& mode_;
+    uint64_t read_tokens_ = 0, write_tokens_ = 0, searches_ = 0;
+    // At most this was added by the earlier operations of a batch.
+    uint64_t added_points_ = 0, added_vector_bytes_ = 0, added_payload_bytes_ = 0;
+    std::optional<uint64_t> payload_bytes_;  // the estimate is too slow for each operation
+};
+
+Status CollectionCheck::check_filter(const request::FilterPtr& filter,
+                                     bool allows_unindexed) const {
+    if (filter == nullptr) return {};
+    const FilterSize size = size_of(*filter);
+    GRAPE_TRY(check_max("conditions of the filter", size.conditions, mode_.filter_max_conditions));
+    GRAPE_TRY(check_max("values of a condition", size.values_max, mode_.condition_max_size));
+    return allows_unindexed ? Status() : require_indexes(collection_, *filter);
+}
+
+Status CollectionCheck::check_read(const request::FilterPtr& filter, uint64_t limit) {
+    read_tokens_ += 1 + (filter == nullptr ? 0 : size_of(*filter).conditions);
+    GRAPE_TRY(check_max("limit", limit, mode_.max_query_limit));
+    return check_filter(filter, mode_.unindexed_filtering_retrieve);
+}
+
+template <typename Search>
+Status CollectionCheck::check_search(const Search& search, bool has_tenant) {
+    GRAPE_TRY(check_read(search.filter, search.limit));
+    GRAPE_TRY(check_params(search.params));
+    uint64_t vectors = 0;
+    const auto count = [&vectors](const request::Example& example) {
+        const auto* data = std::get_if<request::VectorData>(&example);
+        vectors += data == nullptr ? 1 : std::max(data->vectors, 1u);
+    };
+    std::visit(request::ExampleVisitor<decltype(count)>{count}, search.query);
+    read_tokens_ += std::max<uint64_t>(vectors, 1) - 1;
+    const auto* formula = std::get_if<request::FormulaQuery>(&search.query);
+    if (formula != nullptr && !mode_.unindexed_filtering_retrieve) {
+        GRAPE_TRY(require_indexes(collection_, *formula->expression));
+    }
+    has_tenant =
+        has_tenant || (search.filter != nullptr && names_tenant(collection_, *search.filter));
+    for (const request::Prefetch& each : search.prefetch) GRAPE_TRY(check_search(each, has_tenant));
+    return vectors != 0 && search.prefetch.empty() ? check_graph(search.using_vector, has_tenant)
+                                                   : Status();
+}
+
+Status CollectionCheck::check_params(const request::SearchParams& params) const {
+    if (params.exact && !mode_.search_allow_exact) {
+        return Status::make_limit("params.exact: not allowed in strict mode");
+    }
+    GRAPE_TRY(check_max<uint64_t>("hnsw_ef", params.hnsw_ef.value_or(0), mode_.search_max_hnsw_ef));
+    if (params.quantization && params.quantization->oversampling) {
+        // The request has a float, which can be greater than the same number as a double.
+        const double max = std::clamp(mode_.search_max_oversampling, 0.0, 1e30);
+        GRAPE_TRY(
+            check_max("oversampling", *params.quantization->oversampling, static_cast<float>(max)));
+    }
+    return check_filter(params.idf, mode_.unindexed_filtering_retrieve);
+}
+
+Status CollectionCheck::check_graph(const std::string& vector, bool has_tenant) const {
+    using Scope = snapshot::Collection::GraphScope;
+    const std::optional<uint32_t> number = collection_.find_vector(vector);
+    if (mode_.search_allow_exact || !number) return {};
+    const Scope scope = collection_.graph_scope(*number);
+    if (scope == Scope::all_points || (scope == Scope::tenants && has_tenant)) return {};
+    return Status::make_limit("using: vector '", vector,
+                              "' has hnsw_config.m 0, so strict mode requires ",
+                              "payload_m and a filter on a field with is_tenant");
+}
+
+Status check_vector_size(const request::NamedVector& vector, const StrictMode& mode) {
+    const auto* sparse = std::get_if<request::SparseData>(&vector.data);
+    const auto* dense = std::get_if<request::VectorData>(&vector.data);
+    const StrictMode::ByVector& limits = sparse != nullptr ? mode.max_length : mode.max_vectors;
+    const auto limit = limits.find(vector.name);
+    if (limit == limits.end()) return {};
+    const uint64_t size = sparse != nullptr  ? sparse->indices.size()
+                          : dense != nullptr ? dense->vectors
+                                             : 0;
+    return check_max(
+        base::cat(sparse != nullptr ? "indices" : "vectors", " of '", vector.name, "'"), size,
+        limit->second);
+}
+
+Status CollectionCheck::check_points(std::string_view size_name,
+                                     const std::vector<request::PointInput>& points,
+                                     const request::FilterPtr& filter) {
+    write_tokens_ +=
+        std::max<uint64_t>(points.size(), 1) + (filter == nullptr ? 0 : kFilterWriteTokens);
+    GRAPE_TRY(check_max<uint64_t>(size_name, points.size(), mode_.upsert_max_batchsize));
+    for (const request::PointInput& point : points) {
+        added_payload_bytes_ += point.payload.size();
+        for (const request::NamedVector& each : point.vectors) {
+            GRAPE_TRY(check_vector_size(each, mode_));
+            added_vector_bytes_ += snapshot::memory_bytes(each.data);
+        }
+    }
+    return check_filter(filter, mode_.unindexed_filtering_update);
+}
+
+Status CollectionCheck::check_quotas(Growing growing) {
+    GRAPE_ASSIGN(const std::shared_ptr<const snapshot::ShardState> state, shard_.get());
+    if (growing.points)
+        GRAPE_TRY(check_quota("max_points_count", state->rows.live() + added_points_,
+                              mode_.max_points_count));
+    if (growing.vectors) {
+        GRAPE_TRY(check_quota("max_collection_vector_size_bytes",
+                              state->live_vector_bytes() + added_vector_bytes_,
+                              mode_.max_collection_vector_size_bytes));
+    }
+    const uint64_t max = mode_.max_collection_payload_size_bytes;
+    if (!growing.payloads || max == StrictMode::kNoLimit) return {};
+    if (!payload_bytes_) {
+        GRAPE_ASSIGN(payload_bytes_, services_.payload_bytes(collection_));
+    }
+    return check_quota("max_collection_payload_size_bytes", *payload_bytes_ + added_payload_bytes_,
+                       max);
+}
+
+// Automatic indexes do not count, and an index can always be replaced.
+Status CollectionCheck::check(const request::CreateFieldIndex& r) {
+    if (r.schema.automatic) return {};
+    ++write_tokens_;
+    const std::string path = r.field.to_string();
+    uint64_t others = 0;
+    for (const storage::FieldRecord& each : collection_.record().fields) {
+        if (each.automatic) continue;
+        if (each.path == path) return {};
+        ++others;
+    }
+    return check_quota("max_payload_index_count", others, mode_.max_payload_index_count);
+}
+
+Status CollectionCheck::finish(uint64_t timeout_s, RateLimits& rates) const {
+    GRAPE_TRY(check_max("timeout", timeout_s, mode_.max_timeout));
+    const bool is_write = write_tokens_ != 0;
+    const uint64_t rate = is_write ? mode_.write_rate_limit : mode_.read_rate_limit;
+    const uint64_t tokens = is_write ? write_tokens_ : read_tokens_;
+    if (rate == StrictMode::kNoLimit || tokens == 0) return {};
+    return rates.take({collection_.number(), is_write, tokens, rate},
+                      services_.clock->monotonic_us());
+}
+
+// Passes each part of a request to the check of its collection.
+struct RequestCheck {
+    const snapshot::Services& services;
+    const snapshot::Snapshot& snapshot;
+    std::map<uint32_t, CollectionCheck> collections = {};
+
+    template <typename Part>
+    Status operator()(const Part& part) {
+        if constexpr (requires(CollectionCheck & check) { check.check(part); })
+            return check_in(part.collection, part);
+        return {};
+    }
+    Status operator()(const request::QueryGroups& groups) {
+        return check_in(groups.search.collection, groups);
+    }
+    Status operator()(const request::QueryBatch& batch) {
+        for (const request::QueryPoints& each : batch.searches) GRAPE_TRY((*this)(each));
+        return {};
+    }
+    Status operator()(const request::BatchUpdate& batch) {
+        for (const request::PointOperation& each : batch.operations)
+            GRAPE_TRY(std::visit(*this, each));
+        return {};
+    }
+
+    Status check_in(const std::string& name, const auto& part) {
+        const base::Result<const snapshot::CollectionState*> found = snapshot.find(name);
+        if (!found.ok() || (*found)->collection->strict_mode() == nullptr) return {};
+        const uint32_t number = (*found)->collection->number();
+        return collections.try_emplace(number, services, **found).first->second.check(part);
+    }
+};
+
+}  // namespace
+
+Status check_request(const snapshot::Services& services, RateLimits& rates,
+                     const request::Request& request) {
+    if (request.is_internal) return {};
+    const std::shared_ptr<const snapshot::Snapshot> snapshot = services.snapshots.current();
+    RequestCheck check{services, *snapshot};
+    GRAPE_TRY(std::visit(check, request.body));
+    for (const auto& [number, each] : check.collections)
+        GRAPE_TRY(each.finish(request.timeout_s, rates));
+    return {};
+}
+
+}  // namespace grape::engine::strict
