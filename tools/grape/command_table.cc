@@ -56,7 +56,7 @@ const Command kCreate = {
 
 const Command kImport = {
     .name = "import",
-    .summary = "import points from a file",
+    .summary = "import points from a file or from a Qdrant server",
     .text =
         {"Reads vectors (.npy, .fvecs, .bvecs), JSON lines (.jsonl), CSV (.csv), and files written "
          "by `grape export`. All of them can be compressed with gzip (.gz). Existing points with "
@@ -72,14 +72,23 @@ const Command kImport = {
          "A CSV file is read in the same way; its first line contains the names of the columns.",
          "Points are written in requests of 1000, each applied completely or not at all. After an "
          "error or Ctrl-C, the points of completed requests remain in the collection; the message "
-         "says how many points were imported and how to resume."},
+         "says how many points were imported and how to resume.",
+         "With --from-qdrant, there is no FILE. It copies COLLECTION, or all collections, with "
+         "their settings, payload indexes and aliases. This needs the program curl. The variable "
+         "QDRANT_API_KEY contains the key of the server. --replace first deletes collections with "
+         "the same names."},
     .arguments = {kDatabase,
-                  kCollection,
+                  {.name = "COLLECTION", .help = kCollection.help, .required = false},
                   {.name = "FILE",
                    .help = "file to import; - reads stdin and requires --format",
-                   .value = Value::file}},
+                   .value = Value::file,
+                   .required = false}},
     .options =
-        {{.name = "payloads",
+        {{.name = "from-qdrant",
+          .help = "copy from the REST API of a Qdrant server",
+          .value = Value::text,
+          .shown = "URL"},
+         {.name = "payloads",
           .help = "JSON lines or CSV file with one payload for each row of FILE",
           .value = Value::file,
           .shown = "FILE"},
@@ -131,7 +140,9 @@ const Command kImport = {
          {"more vectors for the same collection",
           "grape import my.grape words february.npy --append"},
          {"resume an interrupted import after 45,000 rows",
-          "grape import my.grape words vectors.npy --skip 45000"}},
+          "grape import my.grape words vectors.npy --skip 45000"},
+         {"all collections of a Qdrant server",
+          "grape import my.grape --from-qdrant http://localhost:6333"}},
     .run = run_import};
 
 const Command kExport = {

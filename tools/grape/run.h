@@ -9,6 +9,7 @@ namespace grape::cli {
 
 support::Exit run_create(const Arguments& arguments, support::Output& out);
 support::Exit run_import(const Arguments& arguments, support::Output& out);
+support::Exit run_import_qdrant(const Arguments& arguments, support::Output& out);
 support::Exit run_backup(const Arguments& arguments, support::Output& out);
 support::Exit run_export(const Arguments& arguments, support::Output& out);
 support::Exit run_optimize(const Arguments& arguments, support::Output& out);

@@ -145,6 +145,11 @@ void report(const Import& import, support::Output& out) {
 }  // namespace
 
 support::Exit run_import(const Arguments& arguments, support::Output& out) {
+    if (arguments.has("from-qdrant")) return run_import_qdrant(arguments, out);
+    for (const Argument& argument : arguments.command().arguments) {
+        if (!arguments.has(argument.name))
+            throw arguments.wrong(support::cat(argument.name, ": required (", argument.help, ")"));
+    }
     const std::unique_ptr<PointSource> source = open_source(arguments);
     const bool create = arguments.has("create");
     std::optional<support::Interrupts> interrupts(std::in_place);

@@ -76,6 +76,21 @@ support::Failure Session::request_failure(const Error& error, const std::string&
     return support::Failure(support::exit_of(error.status), message, error.status);
 }
 
+void Session::rest(const char* method, const std::string& path, std::string_view body) {
+    int32_t http_status = 0;
+    Buffer reply;
+    grape_error error = GRAPE_ERROR_INIT;
+    const grape_status status =
+        grape_rest(database_.handle(), method, path.c_str(), "", body.data(), body.size(),
+                   &http_status, reply.out(), &error);
+    if (status != GRAPE_OK) throw support::Failure(support::exit_of(status), error.message, status);
+    if (http_status == 200) return;
+    const base::Result<base::JsonParts> read = base::split_json(reply.view());
+    throw support::Failure(
+        http_status == 500 || http_status == 507 ? support::Exit::io : support::Exit::invalid,
+        read.ok() ? support::Json(read->value)["status"]["error"].text() : path + ": not found");
+}
+
 std::vector<std::string> Session::collection_names() {
     std::vector<std::string> names;
     const support::Json result = request("{\"get_collections\":{}}");

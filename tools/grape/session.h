@@ -30,6 +30,8 @@ class Session {
     // Runs a long request on another thread, and calls `meanwhile` every 100 ms until it has
     // finished.
     void run(std::string_view json, const std::function<void()>& meanwhile);
+    // Sends a request of Qdrant's REST API, and ignores its result.
+    void rest(const char* method, const std::string& path, std::string_view body);
     std::vector<std::string> collection_names();
     // Copies the open database to a new directory. An empty `collection` means all collections.
     // `progress` returns false to cancel the backup.

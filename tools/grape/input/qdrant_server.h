@@ -1,0 +1,33 @@
+// QdrantServer: reads from the REST API of a Qdrant server. It runs the program curl, so that
+// `grape` does not need the libraries for networks. Not thread-safe.
+#pragma once
+
+#include <string>
+#include <string_view>
+
+#include "tools/grape/support/json.h"
+
+namespace grape::cli::input {
+
+// Returns "/collections/NAME", with percent escapes.
+std::string collection_path(std::string_view name);
+
+class QdrantServer {
+  public:
+    // `api_key` may be empty.
+    QdrantServer(std::string url, std::string api_key);
+
+    // Sends a GET request, or a POST request if there is a body. Waits if the server limits the
+    // rate of requests. Returns the `result`, which is valid until the next request.
+    support::Json request(const std::string& path, const std::string& body = "");
+
+  private:
+    // Returns the HTTP status.
+    std::string send(const std::string& path, const std::string& body);
+
+    std::string url_;
+    const std::string api_key_;
+    std::string reply_;
+};
+
+}  // namespace grape::cli::input
