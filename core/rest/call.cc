@@ -4,6 +4,8 @@
 #include <cstdint>
 #include <utility>
 
+#include "core/base/limits.h"
+
 namespace grape::rest {
 
 using base::JsonKind;
@@ -11,18 +13,6 @@ using base::JsonValue;
 using base::Status;
 
 namespace {
-
-// Returns the member, or nullptr if it is missing or null.
-JsonValue* find_value(JsonValue& object, std::string_view name) {
-    JsonValue* value = object.find(name);
-    return value == nullptr || value->is(JsonKind::null) ? nullptr : value;
-}
-
-// Removes and returns a member. A missing member is null.
-JsonValue take(JsonValue& object, std::string_view name) {
-    JsonValue* value = object.find(name);
-    return value == nullptr ? JsonValue() : std::exchange(*value, JsonValue());
-}
 
 void rename(JsonValue& object, std::string_view from, std::string_view to) {
     if (find_value(object, from) != nullptr) set_member(object, to, take(object, from));
@@ -91,14 +81,38 @@ Status convert_each(Call& call, Status (*convert)(JsonValue& search)) {
     return {};
 }
 
+void remove_payloads(JsonValue& update) {
+    JsonValue* points = update.find("points");
+    if (points == nullptr || !points->is(JsonKind::array)) return;
+    for (JsonValue& point : points->items()) take(point, "payload");
+}
+
 }  // namespace
 
-void set_member(JsonValue& object, std::string_view name, JsonValue value) {
-    if (JsonValue* known = object.find(name)) {
-        *known = std::move(value);
-    } else {
-        object.members().emplace_back(name, std::move(value));
+Status convert_vector_update(Call& call) {
+    remove_payloads(call.body);
+    return {};
+}
+
+Status convert_batch(Call& call) {
+    JsonValue* operations = call.body.find("operations");
+    if (operations == nullptr || !operations->is(JsonKind::array)) return {};
+    for (JsonValue& operation : operations->items()) {
+        if (JsonValue* update = operation.find("update_vectors")) remove_payloads(*update);
     }
+    return {};
+}
+
+Status convert_query(Call& call) {
+    constexpr uint64_t kMax = base::limits::result_count_max;
+    JsonValue* limit = call.body.find("limit");
+    const JsonValue* offset = call.body.find("offset");
+    const uint64_t skipped = offset == nullptr ? 0 : offset->as_unsigned();
+    if (limit != nullptr && limit->is_integer() && limit->as_real() > kMax && skipped < kMax) {
+        *limit = JsonValue::of_unsigned(kMax - skipped);
+        call.reduced_limit = kMax - skipped;
+    }
+    return {};
 }
 
 Status convert_point_id(Call& call) {

@@ -8,6 +8,7 @@
 
 #include "core/base/json.h"
 #include "core/base/status.h"
+#include "core/rest/json_tree.h"
 #include "core/rest/result_form.h"
 
 namespace grape::rest {
@@ -16,13 +17,20 @@ struct Call {
     std::string_view operation;  // its name in docs/requests.md
     base::JsonValue body;        // an object
     ResultForm result = ResultForm::unchanged;
+    // For `qdrant_settings` in the request, which JSON cannot set: see qdrant_settings.h.
+    base::JsonValue collection_settings = {};
+    base::JsonValue vector_settings = base::JsonValue::make_object();  // by the name of the vector
+    // Not 0: a reply with this many points may lack some that the request asked for.
+    uint64_t reduced_limit = 0;
 };
-
-// Sets a member of an object, or replaces the one with this name.
-void set_member(base::JsonValue& object, std::string_view name, base::JsonValue value);
 
 // GET /points/{id}: changes {"id": "7"} to the ids of get_points.
 base::Status convert_point_id(Call& call);
+// Removes the payloads of the points in update_vectors, which Qdrant ignores.
+base::Status convert_vector_update(Call& call);
+base::Status convert_batch(Call& call);
+// Reduces a `limit` that means "all points" to the maximum.
+base::Status convert_query(Call& call);
 // The others are for routes of older versions of Qdrant. These name a vector as {"vector":
 // {"name": "image", "vector": [0.1, 0.2]}} and accept `top` for `limit`.
 base::Status convert_search(Call& call);

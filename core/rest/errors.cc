@@ -1,6 +1,9 @@
 #include "core/rest/errors.h"
 
+#include <optional>
+
 #include "core/base/json.h"
+#include "core/rest/wording.h"
 
 namespace grape::rest {
 
@@ -43,6 +46,14 @@ Kind kind_of(Code code) {
     }
 }
 
+std::optional<HttpReply> reworded(const Status& status) {
+    const std::optional<Wording> wording = find_wording(status);
+    if (!wording) return std::nullopt;
+    HttpReply reply = error_reply(wording->status, wording->text);
+    reply.retry_after_s = wording->retry_after_s;
+    return reply;
+}
+
 }  // namespace
 
 HttpReply error_reply(int status, std::string_view text) {
@@ -55,17 +66,21 @@ HttpReply error_reply(int status, std::string_view text) {
     return reply;
 }
 
+HttpReply validation_error(std::string_view text) {
+    return error_reply(422, validation_text(text));
+}
+
 HttpReply decoding_error(const Status& status) {
+    if (std::optional<HttpReply> reply = reworded(status)) return *std::move(reply);
     if (status.code() == Code::invalid) {
         return error_reply(400, cat("Format error in JSON body: ", status.message()));
     }
-    if (status.code() == Code::limit) {
-        return error_reply(422, cat("Validation error in JSON body: [", status.message(), "]"));
-    }
+    if (status.code() == Code::limit) return validation_error(status.message());
     return operation_error(status);
 }
 
 HttpReply operation_error(const Status& status) {
+    if (std::optional<HttpReply> reply = reworded(status)) return *std::move(reply);
     const Kind kind = kind_of(status.code());
     return error_reply(kind.status, cat(kind.prefix, status.message()));
 }

@@ -10,6 +10,8 @@
 namespace grape::rest {
 
 HttpReply error_reply(int status, std::string_view text);
+// A value that is outside of its range.
+HttpReply validation_error(std::string_view text);
 // A request that could not be decoded.
 HttpReply decoding_error(const base::Status& status);
 // An operation that failed.

@@ -6,13 +6,11 @@
 #include <vector>
 
 #include "core/rest/service.h"
+#include "core/rest/telemetry.h"
 
 namespace grape::rest {
 
 namespace {
-
-// With more collections, their metrics are left out: describing a collection loads it.
-constexpr size_t kDescribedCollectionsMax = 1000;
 
 template <typename Source>
 struct Metric {
@@ -50,18 +48,6 @@ constexpr Metric<CollectionFacts> kCollectionMetrics[] = {
     {"grape_collection_file_bytes", "size of the files", &CollectionFacts::file_bytes},
 };
 
-// Leaves out collections that cannot be read, for example because they were just deleted.
-std::vector<std::pair<std::string, CollectionFacts>> describe_collections(const Execute& execute) {
-    std::vector<std::pair<std::string, CollectionFacts>> all;
-    const base::Result<reply::Reply> list = execute({request::GetCollections{}, {}});
-    if (!list.ok()) return all;
-    for (const std::string& name : std::get<reply::CollectionNames>(list->body).names) {
-        base::Result<reply::Reply> info = execute({request::GetCollection{name}, {}});
-        if (info.ok()) all.emplace_back(name, std::get<CollectionFacts>(std::move(info->body)));
-    }
-    return all;
-}
-
 }  // namespace
 
 std::string metric_head(std::string_view name, std::string_view type, std::string_view help) {
@@ -88,7 +74,6 @@ std::string database_metrics(const reply::DatabaseInfoReply& database, const Exe
     for (const auto& metric : kDatabaseMetrics) {
         out += base::cat(metric.head(), metric.name, ' ', database.*metric.value, '\n');
     }
-    if (database.collections > kDescribedCollectionsMax) return out;
     const auto collections = describe_collections(execute);
     for (const auto& metric : kCollectionMetrics) {
         out += metric.head();

@@ -6,7 +6,12 @@
 #include "core/base/utf8.h"
 #include "core/reply/reply_json.h"
 #include "core/request/decode/request_json.h"
+#include "core/rest/collection_form.h"
 #include "core/rest/errors.h"
+#include "core/rest/parameters.h"
+#include "core/rest/qdrant_rules.h"
+#include "core/rest/qdrant_settings.h"
+#include "core/rest/wording.h"
 
 namespace grape::rest {
 
@@ -42,8 +47,9 @@ HttpReply explain(const Status& status, const Match& match, const Execute& execu
         !match.parts.empty() && match.parts.front().first == "collection_name";
     if (!has_collection) return operation_error(status);
     const std::string& name = match.parts.front().second;
-    if (status.code() == Code::not_found && status.detail() == base::Detail::collection) {
-        return operation_error(Status::make_not_found("Collection `", name, "` doesn't exist!"));
+    if (const std::string_view missing = missing_collection(status);
+        !missing.empty() && missing != name) {
+        return error_reply(404, base::cat("Not found: Collection ", missing, " not found"));
     }
     if (status.code() == Code::exists && match.route->operation == "create_collection") {
         if (!is_alias(name, execute)) {
@@ -62,18 +68,34 @@ Result<request::Request> decode(Call& call) {
     return request::decode::decode_request(root, {}, request::decode::UnknownMembers::ignored);
 }
 
+// In Qdrant, only the results of searches have versions.
+void remove_versions(reply::ReplyBody& body) {
+    const auto remove = [](std::vector<reply::ReplyPoint>& points) {
+        for (reply::ReplyPoint& point : points) point.version = 0;
+    };
+    if (auto* points = std::get_if<reply::PointsReply>(&body)) remove(points->points);
+    if (auto* page = std::get_if<reply::ScrollReply>(&body)) remove(page->points);
+}
+
 }  // namespace
 
 std::string Answer::json() const {
+    if (form == ResultForm::collection) {
+        return success_body(collection_result(std::get<reply::CollectionInfo>(reply.body)),
+                            reply.time_s);
+    }
     return change_result(reply::encode_reply_json(reply), form, operations);
 }
 
 Outcome run_route(const Match& match, JsonValue body, const Execute& execute) {
-    if (match.route->service != nullptr) return match.route->service(execute);
+    if (match.route->service != nullptr) return match.route->service(match, execute);
     Result<Call> call = make_call(match, std::move(body));
     if (!call.ok()) return decoding_error(call.status());
     Result<request::Request> request = decode(*call);
     if (!request.ok()) return decoding_error(request.status());
+    if (std::optional<HttpReply> wrong = check_qdrant_rules(request->body))
+        return *std::move(wrong);
+    attach_settings(*call, request->body);
     const auto* batch = std::get_if<request::BatchUpdate>(&request->body);
     const size_t operations = batch == nullptr ? 0 : batch->operations.size();
     Result<reply::Reply> reply = execute(std::move(request).value());
@@ -84,6 +106,13 @@ Outcome run_route(const Match& match, JsonValue body, const Execute& execute) {
         return operation_error(Status::make_not_found("Point with id ", match.parts.back().second,
                                                       " does not exists!"));
     }
+    const auto* found = std::get_if<reply::QueryReply>(&reply->body);
+    if (call->reduced_limit != 0 && found != nullptr &&
+        found->points.size() == call->reduced_limit) {
+        return validation_error(
+            base::cat("limit: too many points match (maximum ", call->reduced_limit, ")"));
+    }
+    if (parameter(match.query, "with_version") != "true") remove_versions(reply->body);
     return Answer{std::move(reply).value(), call->result, operations};
 }
 

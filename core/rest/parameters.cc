@@ -50,9 +50,13 @@ Wrong check_consistency(std::string_view name, std::string_view value) {
 }
 
 Wrong check_parameter(std::string_view name, std::string_view value) {
-    if (name == "wait") return check_word(name, value, {"true", "false"});
+    if (name == "wait" || name == "with_version" || name == "anonymize" ||
+        name == "per_collection") {
+        return check_word(name, value, {"true", "false"});
+    }
+    if (name == "details_level" && value != "0") return check_positive(name, value);
     if (name == "ordering") return check_word(name, value, {"weak", "medium", "strong"});
-    if (name == "timeout") return check_positive(name, value);
+    if (name == "timeout" || name == "batch") return check_positive(name, value);
     if (name == "consistency") return check_consistency(name, value);
     return std::nullopt;
 }
@@ -66,13 +70,20 @@ std::optional<HttpReply> check_parameters(std::string_view query) {
     return std::nullopt;
 }
 
-std::optional<uint64_t> timeout_of(std::string_view query) {
-    std::optional<uint64_t> timeout_s;
-    for (const auto& [name, value] : split_query(query)) {
-        if (name != "timeout") continue;
-        std::from_chars(value.data(), value.data() + value.size(), timeout_s.emplace(0));
+std::string parameter(std::string_view query, std::string_view name) {
+    std::string found;
+    for (auto& [each, value] : split_query(query)) {
+        if (each == name) found = std::move(value);
     }
-    return timeout_s;
+    return found;
+}
+
+std::optional<uint64_t> number_parameter(std::string_view query, std::string_view name) {
+    const std::string value = parameter(query, name);
+    if (value.empty()) return std::nullopt;
+    uint64_t number = 0;
+    std::from_chars(value.data(), value.data() + value.size(), number);
+    return number;
 }
 
 }  // namespace grape::rest

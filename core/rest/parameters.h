@@ -1,4 +1,4 @@
-// Checks the query parameters of Qdrant's routes: wait, ordering, timeout and consistency.
+// Checks and reads the query parameters of Qdrant's routes, such as `wait` and `timeout`.
 // Thread-safe: pure functions.
 #pragma once
 
@@ -10,11 +10,11 @@
 
 namespace grape::rest {
 
-// Returns the error for the first invalid parameter. Valid parameters have no effect, because an
-// embedded database replies when the work is done; only `timeout` limits reads. Unknown ones are
-// ignored.
+// Returns the error for the first invalid parameter. Unknown ones are ignored.
 std::optional<HttpReply> check_parameters(std::string_view query);
-// Returns the valid parameter `timeout`, in seconds, or nothing if there is none.
-std::optional<uint64_t> timeout_of(std::string_view query);
+// Returns the last value of a parameter, or "".
+std::string parameter(std::string_view query, std::string_view name);
+// The same for a parameter that check_parameters() has accepted as a number.
+std::optional<uint64_t> number_parameter(std::string_view query, std::string_view name);
 
 }  // namespace grape::rest

@@ -22,7 +22,8 @@ struct HttpRequest {
 struct HttpReply {
     int status = 200;
     std::string body;  // JSON; plain text for the health checks and /metrics; "" for unknown routes
-    std::string error = {};  // the text of an error, which is also in `body`
+    std::string error = {};      // the text of an error, which is also in `body`
+    uint64_t retry_after_s = 0;  // with status 429; 0: waiting does not help
 };
 
 // Runs a request on a database.
@@ -30,5 +31,8 @@ using Execute = std::function<base::Result<reply::Reply>(request::Request reques
 
 // Invalid requests and failed operations are HTTP errors, with Qdrant's status codes and texts.
 HttpReply respond(const HttpRequest& request, const Execute& execute);
+// The same for a caller that has found the route already (routes.h).
+struct Match;
+HttpReply respond(const Match& match, std::string_view body, const Execute& execute);
 
 }  // namespace grape::rest

@@ -1,6 +1,5 @@
 #include "core/rest/result_form.h"
 
-#include <algorithm>
 #include <unordered_map>
 #include <utility>
 #include <vector>
@@ -13,16 +12,6 @@ using base::JsonParts;
 using base::JsonWriter;
 
 namespace {
-
-// Grape has none of these settings. The values are Qdrant's defaults.
-constexpr std::pair<std::string_view, std::string_view> kSettings[] = {
-    {"hnsw_config",
-     R"({"m":16,"ef_construct":100,"full_scan_threshold":10000,"max_indexing_threads":0})"},
-    {"optimizer_config",
-     R"({"deleted_threshold":0.2,"vacuum_min_vector_number":1000,"default_segment_number":0,)"
-     R"("flush_interval_sec":5})"},
-    {"wal_config", R"({"wal_capacity_mb":32,"wal_segments_ahead":0})"},
-};
 
 // Splits JSON that Grape has written, which is therefore valid.
 JsonParts split(std::string_view json) {
@@ -86,88 +75,6 @@ void write_repeated(std::string_view result, size_t times, JsonWriter& out) {
     out.end_array();
 }
 
-// Clients refuse settings with members that their version does not know: `memory` before 1.19 and
-// `ascii_folding` before 1.16. So this leaves out the defaults, and writes "cold" as the older
-// `on_disk`. The replaced text cannot be part of a string, where quotes are escaped.
-std::string use_old_names(std::string_view settings) {
-    constexpr std::pair<std::string_view, std::string_view> kReplacements[] = {
-        {R"(,"memory":"cached")", ""},
-        {R"(,"memory":"cold")", R"(,"on_disk":true)"},
-        {R"(,"ascii_folding":false)", ""},
-    };
-    std::string text(settings);
-    for (const auto& [from, to] : kReplacements) {
-        for (size_t at = text.find(from); at != text.npos; at = text.find(from, at)) {
-            text.replace(at, from.size(), to);
-        }
-    }
-    return text;
-}
-
-// Removes the models of vectors, which Qdrant does not have. They are the last members of objects.
-std::string without_models(std::string text) {
-    constexpr std::string_view kMember = R"("model":")";
-    for (size_t at = text.find(kMember); at != text.npos; at = text.find(kMember, at)) {
-        size_t end = at + kMember.size();
-        while (text[end] != '"') end += text[end] == '\\' ? 2 : 1;
-        const size_t begin = text[at - 1] == ',' ? at - 1 : at;
-        text.erase(begin, end + 1 - begin);
-        at = begin;
-    }
-    return text;
-}
-
-// Writes Qdrant's default settings, with the changes of the collection.
-void write_changed(std::string_view defaults, std::string_view changes, JsonWriter& out) {
-    const JsonParts changed = split(changes);
-    out.begin_object();
-    for (const JsonParts::Part& part : split(defaults).parts) {
-        if (member(changed, part.name).empty()) out.key(part.name).raw(part.value.text);
-    }
-    for (const JsonParts::Part& part : changed.parts) out.key(part.name).raw(part.value.text);
-    out.end_object();
-}
-
-void write_settings(std::string_view config, JsonWriter& out) {
-    const JsonParts known = split(config);
-    const auto is_default = [](const JsonParts::Part& part) {
-        return std::any_of(std::begin(kSettings), std::end(kSettings),
-                           [&part](const auto& each) { return each.first == part.name; });
-    };
-    out.begin_object();
-    for (const JsonParts::Part& part : known.parts) {
-        if (is_default(part)) continue;
-        const bool params = part.name == "params";
-        out.key(part.name).raw(params ? without_models(use_old_names(part.value.text))
-                                      : part.value.text);
-    }
-    for (const auto& [name, value] : kSettings) {
-        const std::string_view changes = member(known, name);
-        out.key(name);
-        if (changes.empty()) {
-            out.raw(value);
-        } else {
-            write_changed(value, changes, out);
-        }
-    }
-    out.end_object();
-}
-
-void write_collection(std::string_view result, JsonWriter& out) {
-    out.begin_object();
-    for (const JsonParts::Part& part : split(result).parts) {
-        out.key(part.name);
-        if (part.name == "config") {
-            write_settings(part.value.text, out);
-        } else if (part.name == "payload_schema") {
-            out.raw(use_old_names(part.value.text));
-        } else {
-            out.raw(part.value.text);
-        }
-    }
-    out.end_object();
-}
-
 void write_shards(std::string_view collection, JsonWriter& out) {
     out.begin_object().key("peer_id").value(uint64_t{0}).key("shard_count").value(uint64_t{1});
     out.key("local_shards").begin_array().begin_object().key("shard_id").value(uint64_t{0});
@@ -179,6 +86,7 @@ void write_shards(std::string_view collection, JsonWriter& out) {
 void write_result(std::string_view result, ResultForm form, size_t operations, JsonWriter& out) {
     switch (form) {
         case ResultForm::unchanged:
+        case ResultForm::collection:  // written by collection_form.h
             out.raw(result);
             break;
         case ResultForm::first:
@@ -195,9 +103,6 @@ void write_result(std::string_view result, ResultForm form, size_t operations, J
             break;
         case ResultForm::repeated:
             write_repeated(result, operations, out);
-            break;
-        case ResultForm::collection:
-            write_collection(result, out);
             break;
         case ResultForm::shards:
             write_shards(result, out);

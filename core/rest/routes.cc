@@ -4,7 +4,10 @@
 
 #include "core/base/split.h"
 #include "core/request/decode/field_rules.h"
+#include "core/rest/errors.h"
+#include "core/rest/qdrant_settings.h"
 #include "core/rest/service.h"
+#include "core/rest/telemetry.h"
 #include "core/rest/url.h"
 
 namespace grape::rest {
@@ -14,7 +17,7 @@ namespace {
 using Form = ResultForm;
 
 constexpr Route service_route(std::string_view method, std::string_view pattern,
-                              std::string_view name, HttpReply (*service)(const Execute&)) {
+                              std::string_view name, Service service) {
     return {.method = method, .pattern = pattern, .operation = name, .service = service};
 }
 
@@ -43,16 +46,23 @@ constexpr Route kRoutes[] = {
                   no_snapshots),
     service_route("DELETE", "/collections/{collection_name}/snapshots/{snapshot_name}",
                   "delete_snapshot", no_snapshots),
+    service_route("PUT", "/collections/{collection_name}/snapshots/recover",
+                  "recover_from_snapshot", no_snapshots),
+    service_route("POST", "/collections/{collection_name}/snapshots/upload",
+                  "recover_from_uploaded_snapshot", no_snapshots),
 
     // Collections, aliases and payload indexes
     {"GET", "/collections", "get_collections"},
     {"GET", "/collections/{collection_name}", "get_collection", nullptr, Form::collection},
-    {"PUT", "/collections/{collection_name}", "create_collection"},
-    {"PATCH", "/collections/{collection_name}", "update_collection"},
+    {"PUT", "/collections/{collection_name}", "create_collection", convert_new_collection},
+    {"PATCH", "/collections/{collection_name}", "update_collection", convert_collection_update},
     {"DELETE", "/collections/{collection_name}", "delete_collection"},
     {"GET", "/collections/{collection_name}/cluster", "get_collection", nullptr, Form::shards},
     {"GET", "/collections/{collection_name}/exists", "collection_exists"},
-    {"PUT", "/collections/{collection_name}/vectors/{vector_name}", "create_vector_name"},
+    service_route("GET", "/collections/{collection_name}/optimizations", "get_optimizations",
+                  optimizations),
+    {"PUT", "/collections/{collection_name}/vectors/{vector_name}", "create_vector_name",
+     convert_new_vector},
     {"DELETE", "/collections/{collection_name}/vectors/{vector_name}", "delete_vector_name"},
     {"POST", "/collections/aliases", "update_aliases"},
     {"GET", "/collections/{collection_name}/aliases", "get_collection_aliases"},
@@ -65,19 +75,22 @@ constexpr Route kRoutes[] = {
      Form::first},
     {"POST", "/collections/{collection_name}/points", "get_points"},
     {"PUT", "/collections/{collection_name}/points", "upsert_points"},
+    service_route("PUT", "/collections/{collection_name}/points/stream", "stream_points",
+                  no_streams),
     {"POST", "/collections/{collection_name}/points/delete", "delete_points"},
-    {"PUT", "/collections/{collection_name}/points/vectors", "update_vectors"},
+    {"PUT", "/collections/{collection_name}/points/vectors", "update_vectors",
+     convert_vector_update},
     {"POST", "/collections/{collection_name}/points/vectors/delete", "delete_vectors"},
     {"POST", "/collections/{collection_name}/points/payload", "set_payload"},
     {"PUT", "/collections/{collection_name}/points/payload", "overwrite_payload"},
     {"POST", "/collections/{collection_name}/points/payload/delete", "delete_payload"},
     {"POST", "/collections/{collection_name}/points/payload/clear", "clear_payload"},
-    {"POST", "/collections/{collection_name}/points/batch", "batch_update", nullptr,
+    {"POST", "/collections/{collection_name}/points/batch", "batch_update", convert_batch,
      Form::repeated},
     {"POST", "/collections/{collection_name}/points/scroll", "scroll_points"},
     {"POST", "/collections/{collection_name}/points/count", "count_points"},
     {"POST", "/collections/{collection_name}/facet", "facet"},
-    {"POST", "/collections/{collection_name}/points/query", "query_points"},
+    {"POST", "/collections/{collection_name}/points/query", "query_points", convert_query},
     {"POST", "/collections/{collection_name}/points/query/batch", "query_batch_points"},
     {"POST", "/collections/{collection_name}/points/query/groups", "query_points_groups"},
     {"POST", "/collections/{collection_name}/points/search/matrix/pairs", "search_matrix_pairs"},
@@ -107,15 +120,12 @@ struct MissingRoute {
 };
 
 constexpr MissingRoute kMissingRoutes[] = {
-    {"GET", "/collections/{}/optimizations", "optimization reports"},
     {"GET", "/collections/{}/memory", "memory reports"},
-    {"POST", "/collections/{}/snapshots/upload", "recovery from snapshots"},
-    {"PUT", "/collections/{}/snapshots/recover", "recovery from snapshots"},
     {"GET", "/collections/{}/shards/{}/snapshot", "snapshots of shards"},
     {"GET POST", "/collections/{}/shards/{}/snapshots", "snapshots of shards"},
     {"GET DELETE", "/collections/{}/shards/{}/snapshots/{}", "snapshots of shards"},
-    {"POST", "/collections/{}/shards/{}/snapshots/upload", "recovery from snapshots"},
-    {"PUT", "/collections/{}/shards/{}/snapshots/recover", "recovery from snapshots"},
+    {"POST", "/collections/{}/shards/{}/snapshots/upload", "snapshots of shards"},
+    {"PUT", "/collections/{}/shards/{}/snapshots/recover", "snapshots of shards"},
     {"GET PUT", "/collections/{}/shards", "shard keys"},
     {"POST", "/collections/{}/shards/delete", "shard keys"},
     {"POST", "/collections/{}/cluster", "clusters"},
@@ -170,15 +180,16 @@ std::optional<Match> find_route(std::string_view method, std::string_view path) 
     return std::nullopt;
 }
 
-std::string_view missing_feature(std::string_view method, std::string_view path) {
+HttpReply refuse_route(std::string_view method, std::string_view path) {
     const PathParts parts = split_path(path);
     for (const MissingRoute& route : kMissingRoutes) {
         if (request::decode::has_word(route.methods, method) &&
             match_pattern(route.pattern, parts)) {
-            return route.feature;
+            return operation_error(
+                base::Status::make_unsupported(route.feature, ": not supported"));
         }
     }
-    return {};
+    return {404, ""};
 }
 
 }  // namespace grape::rest

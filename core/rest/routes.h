@@ -15,6 +15,8 @@
 
 namespace grape::rest {
 
+using Service = HttpReply (*)(const Match& match, const Execute& execute);
+
 // A route runs an operation, or a function for the routes about the server itself.
 struct Route {
     std::string_view method;
@@ -25,19 +27,20 @@ struct Route {
     // Changes the body of this route to the body of the operation. Null: they are the same.
     base::Status (*convert)(Call& call) = nullptr;
     ResultForm result = ResultForm::unchanged;
-    HttpReply (*service)(const Execute& execute) = nullptr;
+    Service service = nullptr;
 };
 
 struct Match {
     const Route* route;
     std::vector<std::pair<std::string_view, std::string>> parts;  // name in the pattern, value
+    std::string query = {};  // of the URL; the caller of find_route() sets it
 
     // Returns the part of the path in the place of {name}, or "".
     std::string_view part(std::string_view name) const;
 };
 // Returns nothing if Grape has no such route.
 std::optional<Match> find_route(std::string_view method, std::string_view path);
-// If Qdrant has this route for a feature that Grape lacks, returns the name of the feature.
-std::string_view missing_feature(std::string_view method, std::string_view path);
+// Returns the error for a route that Grape lacks: 501 if Qdrant has it, otherwise 404.
+HttpReply refuse_route(std::string_view method, std::string_view path);
 
 }  // namespace grape::rest

@@ -13,23 +13,7 @@ namespace grape::rest {
 using base::JsonWriter;
 using base::Result;
 
-namespace {
-
-struct Info {
-    reply::DatabaseInfoReply database;
-    double time_s = 0;
-};
-
-Result<Info> database_info(const Execute& execute) {
-    request::Request request;
-    request.body = request::DatabaseInfo{};
-    GRAPE_ASSIGN(const reply::Reply reply, execute(request));
-    return Info{std::get<reply::DatabaseInfoReply>(reply.body), reply.time_s};
-}
-
-}  // namespace
-
-HttpReply root(const Execute&) {
+HttpReply root(const Match&, const Execute&) {
     HttpReply reply;
     JsonWriter out(reply.body);
     out.begin_object();
@@ -41,50 +25,40 @@ HttpReply root(const Execute&) {
     return reply;
 }
 
-HttpReply healthz(const Execute&) {
+HttpReply healthz(const Match&, const Execute&) {
     return {200, "healthz check passed"};
 }
 
-HttpReply readyz(const Execute&) {
+HttpReply readyz(const Match&, const Execute&) {
     return {200, "all shards are ready"};
 }
 
-HttpReply telemetry(const Execute& execute) {
-    const Result<Info> info = database_info(execute);
+HttpReply metrics(const Match&, const Execute& execute) {
+    const Result<reply::Reply> info = execute({request::DatabaseInfo{}, {}});
     if (!info.ok()) return operation_error(info.status());
-    HttpReply reply;
-    JsonWriter out(reply.body);
-    out.begin_object().key("result").begin_object();
-    out.key("id").value("grape");
-    out.key("collections").begin_object();
-    out.key("number_of_collections").value(info->database.collections);
-    out.end_object();
-    out.key("cluster").begin_object().key("enabled").value(false).end_object().end_object();
-    out.key("status").value("ok").key("time").value(info->time_s).end_object();
-    return reply;
+    return {200, database_metrics(std::get<reply::DatabaseInfoReply>(info->body), execute)};
 }
 
-HttpReply metrics(const Execute& execute) {
-    const Result<Info> info = database_info(execute);
-    if (!info.ok()) return operation_error(info.status());
-    return {200, database_metrics(info->database, execute)};
-}
-
-HttpReply cluster_status(const Execute&) {
+HttpReply cluster_status(const Match&, const Execute&) {
     return {200, R"({"result":{"status":"disabled"},"status":"ok","time":0.0})"};
 }
 
-HttpReply get_issues(const Execute&) {
+HttpReply get_issues(const Match&, const Execute&) {
     return {200, R"({"result":{"issues":[]},"status":"ok","time":0.0})"};
 }
 
-HttpReply clear_issues(const Execute&) {
+HttpReply clear_issues(const Match&, const Execute&) {
     return {200, R"({"result":true,"status":"ok","time":0.0})"};
 }
 
-HttpReply no_snapshots(const Execute&) {
+HttpReply no_snapshots(const Match&, const Execute&) {
     return operation_error(
         base::Status::make_unsupported("snapshots: not supported without a server; use a backup"));
+}
+
+HttpReply no_streams(const Match&, const Execute&) {
+    return operation_error(
+        base::Status::make_unsupported("streams: not supported without a server"));
 }
 
 }  // namespace grape::rest

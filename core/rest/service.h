@@ -1,4 +1,4 @@
-// Answers the routes about the server itself: version, health, telemetry and metrics.
+// Answers the routes about the server itself: version, health and metrics.
 // Thread-safe: no shared state.
 #pragma once
 
@@ -8,16 +8,16 @@
 
 namespace grape::rest {
 
-HttpReply root(const Execute& execute);
-HttpReply healthz(const Execute& execute);
-HttpReply readyz(const Execute& execute);
-HttpReply telemetry(const Execute& execute);
-HttpReply metrics(const Execute& execute);
-HttpReply cluster_status(const Execute& execute);
+HttpReply root(const Match&, const Execute& execute);
+HttpReply healthz(const Match&, const Execute& execute);
+HttpReply readyz(const Match&, const Execute& execute);
+HttpReply metrics(const Match&, const Execute& execute);
+HttpReply cluster_status(const Match&, const Execute& execute);
 // Qdrant reports missing payload indexes as issues. Grape creates them instead, so it has none.
-HttpReply get_issues(const Execute& execute);
-HttpReply clear_issues(const Execute& execute);
-HttpReply no_snapshots(const Execute& execute);
+HttpReply get_issues(const Match&, const Execute& execute);
+HttpReply clear_issues(const Match&, const Execute& execute);
+HttpReply no_snapshots(const Match&, const Execute& execute);
+HttpReply no_streams(const Match&, const Execute& execute);
 
 // The version of Qdrant's API that Grape reports. Clients compare it with their own.
 inline constexpr std::string_view kApiVersion = "1.19.0";

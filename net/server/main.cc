@@ -1,9 +1,12 @@
 // The program grape-server: reads the command line, runs a Server and handles signals.
 #include <getopt.h>
+#include <sys/socket.h>
+#include <sys/un.h>
 #include <unistd.h>
 
 #include <csignal>
 #include <cstdio>
+#include <cstdlib>
 
 #include "core/base/split.h"
 #include "net/server/server.h"
@@ -91,6 +94,24 @@ Status reload(Server& server, const settings::Sources& sources) {
     return server.reload(loaded.settings);
 }
 
+// Tells systemd that the server accepts requests, if it has started the server: see sd_notify(3).
+void announce_to_systemd() {
+    constexpr std::string_view kMessage = "READY=1";
+    const char* const variable = std::getenv("NOTIFY_SOCKET");
+    const std::string_view path = variable != nullptr ? variable : "";
+    sockaddr_un address = {};
+    if (path.empty() || path.size() > sizeof(address.sun_path)) return;
+    address.sun_family = AF_UNIX;
+    path.copy(address.sun_path, path.size());
+    if (path.front() == '@') address.sun_path[0] = '\0';
+    const int descriptor = ::socket(AF_UNIX, SOCK_DGRAM | SOCK_CLOEXEC, 0);
+    if (descriptor < 0) return;
+    ::sendto(descriptor, kMessage.data(), kMessage.size(), 0,
+             reinterpret_cast<const sockaddr*>(&address),
+             static_cast<socklen_t>(offsetof(sockaddr_un, sun_path) + path.size()));
+    ::close(descriptor);
+}
+
 Status serve(const settings::Loaded& loaded, const settings::Sources& sources) {
     sigset_t signals;
     sigemptyset(&signals);
@@ -105,6 +126,7 @@ Status serve(const settings::Loaded& loaded, const settings::Sources& sources) {
     }
     Server server(loaded.settings);
     GRAPE_TRY(server.start());
+    announce_to_systemd();
     for (int number = 0; ::sigwait(&signals, &number) == 0 && number == SIGHUP;) {
         const Status status = reload(server, sources);
         log.write(status.ok() ? LogLevel::info : LogLevel::error,

@@ -8,14 +8,15 @@ foreach name, file : {'kIndex': 'index.html', 'kStyle': 'style.css', 'kPage': 'p
     command: embed_file + ['grape::net::server::dashboard::' + name, '@INPUT@', '@OUTPUT@'])
 endforeach
 
-call_needs = [http_dep, engine_dep, embed_dep, rest_dep, dependency('libarchive'),
+call_needs = [http_dep, engine_dep, embed_dep, rest_dep, dependency('libarchive'), dependency('libcurl'),
   dependency('yaml-cpp', include_type: 'system')]
 call_lib = static_library('grape_call',
   'access/keys.cc', 'access/rights.cc', 'access/token.cc',
-  'call/call.cc', 'call/own_routes.cc', 'call/workers.cc',
+  'call/call.cc', 'call/own_routes.cc', 'call/snapshot_routes.cc', 'call/workers.cc',
   'dashboard/files.cc', dashboard_sources,
   'report/audit_log.cc', 'report/log.cc', 'report/statistics.cc',
-  'settings/settings.cc', 'snapshots/archive.cc', 'snapshots/store.cc',
+  'settings/settings.cc', 'snapshots/archive.cc', 'snapshots/download.cc', 'snapshots/form.cc',
+  'snapshots/store.cc',
   include_directories: root_inc,
   dependencies: call_needs,
   implicit_include_directories: false,
@@ -45,7 +46,7 @@ grpc_lib = static_library('grape_grpc',
 )
 grpc_dep = declare_dependency(link_with: grpc_lib, dependencies: grpc_needs)
 
-server_lib = static_library('grape_server', 'browsers.cc', 'rest_call.cc', 'server.cc',
+server_lib = static_library('grape_server', 'browsers.cc', 'point_lines.cc', 'rest_call.cc', 'server.cc',
   include_directories: root_inc,
   dependencies: grpc_dep,
   implicit_include_directories: false,

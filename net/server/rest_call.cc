@@ -4,9 +4,12 @@
 #include <utility>
 
 #include "core/rest/errors.h"
+#include "core/rest/parameters.h"
 #include "net/server/browsers.h"
 #include "net/server/call/call.h"
 #include "net/server/call/own_routes.h"
+#include "net/server/call/snapshot_routes.h"
+#include "net/server/point_lines.h"
 
 namespace grape::net::server {
 
@@ -14,6 +17,7 @@ namespace {
 
 constexpr int kClientLeft = 499;  // as in the logs of nginx
 constexpr size_t kDownloadPartBytes = 256u << 10;
+constexpr size_t kStreamBatchBytes = 1u << 20;
 
 // Estimates the memory for parsing a text, by its values, containers and strings. The parser copies
 // the values of an array at its end, so the longest array counts twice.
@@ -42,7 +46,9 @@ class RestCall final : public call::Call {
                match ? report::Endpoint{"rest", match->route->method, match->route->pattern}
                      : report::Endpoint{"rest", "", "other"},
                kClientLeft),
-          match_(std::move(match)) {}
+          match_(std::move(match)) {
+        if (match_) match_->query = head.query;
+    }
 
     void start(const http::Head& head) {
         if (services_.settings.enable_cors) headers_ = cors_headers(head);
@@ -59,16 +65,21 @@ class RestCall final : public call::Call {
         const access::Permission* permission =
             match_ ? access::find_permission(match_->route->operation) : nullptr;
         if (permission != nullptr && permission->scope == access::Permission::Scope::anyone) {
-            return send(match_->route->service(nullptr));
+            return send(match_->route->service(*match_, nullptr));
         }
         if (!authenticate(head)) return;
-        if (permission == nullptr) return refuse_route(head);
+        if (permission == nullptr) return send(rest::refuse_route(head.method, head.path));
         if (!authorize(*permission, match_->part("collection_name"))) return;
-        if (is_download()) return submit(call::Workers::Kind::download);
-        path_ = head.path;
-        query_ = head.query;
+        if (std::optional<rest::HttpReply> wrong = rest::check_parameters(match_->query))
+            return fail(*std::move(wrong));
+        if (is_download()) return submit(call::Workers::Kind::stream);
         encoding_ = head.header("content-encoding");
-        run_after_body(*permission);
+        if (!is_upload() && !is_point_stream()) return run_after_body(*permission);
+        if (!encoding_.empty() && encoding_ != "identity") {
+            return fail(rest::error_reply(415, "content-encoding: not supported for streams"));
+        }
+        content_type_ = head.header("content-type");
+        run_with_stream(*permission);
     }
 
   private:
@@ -77,25 +88,61 @@ class RestCall final : public call::Call {
         return operation == "get_snapshot" || operation == "get_full_snapshot";
     }
 
-    void refuse_route(const http::Head& head) {
-        const std::string_view feature = rest::missing_feature(head.method, head.path);
-        if (feature.empty()) return send({404, ""});
-        fail(rest::operation_error(base::Status::make_unsupported(feature, ": not supported")));
-    }
+    bool is_upload() const { return match_->route->operation == "recover_from_uploaded_snapshot"; }
+
+    bool is_point_stream() const { return match_->route->operation == "stream_points"; }
 
     void run() override {
+        if (is_point_stream()) return upsert_lines();
         if (is_download()) return download();
+        if (is_upload())
+            return send(call::recover_from_upload(services_, *match_, content_type_, *exchange_));
         const std::optional<std::string> body = decompress(encoding_, exchange_->take_body());
         if (!body) return;
-        const uint64_t bytes = tree_bytes(*body);
-        if (bytes > services_.settings.tree_bytes_max()) {
-            return fail(rest::error_reply(400, "Payload has too many values; split the request"));
-        }
-        if (!reserve(2 * (body->size() + bytes))) return;
+        if (!reserve_for(*body)) return;
+        if (call::changes_snapshots(*match_)) return change_snapshots(*body);
         std::optional<rest::HttpReply> reply = call::run_own_route(services_, *match_, executor());
-        if (!reply)
-            reply = rest::respond({match_->route->method, path_, query_, *body}, executor());
+        if (!reply) reply = rest::respond(*match_, *body, executor());
         if (has_room_for(reply->body.size())) send(*std::move(reply));
+    }
+
+    // Reserves the memory for parsing a text. Calls fail() if there is not enough.
+    bool reserve_for(std::string_view json) {
+        const uint64_t bytes = tree_bytes(json);
+        if (bytes <= services_.settings.tree_bytes_max()) return reserve(2 * (json.size() + bytes));
+        fail(rest::error_reply(400, "Payload has too many values; split the request"));
+        return false;
+    }
+
+    void upsert_lines() {
+        lines_.emplace(*match_, executor());
+        std::string input;
+        size_t complete_bytes = 0;  // of whole lines at the beginning of `input`
+        for (std::optional<size_t> added; (added = read_more(input));) {
+            const size_t old_size = input.size() - *added;
+            const size_t last = std::string_view(input).substr(old_size).rfind('\n');
+            if (last != input.npos) complete_bytes = old_size + last + 1;
+            if (*added == 0) complete_bytes = input.size();
+            if (*added != 0 && complete_bytes < kStreamBatchBytes) continue;
+            const std::string_view batch(input.data(), complete_bytes);
+            if (!reserve_for(batch)) return;
+            if (std::optional<rest::HttpReply> error = lines_->upsert(batch))
+                return fail(*std::move(error));
+            if (*added == 0) return send(lines_->result());
+            input.erase(0, std::exchange(complete_bytes, 0));
+        }
+    }
+
+    void change_snapshots(std::string_view body) {
+        if (rest::parameter(match_->query, "wait") != "false") {
+            return send(
+                call::run_snapshot_route(services_, *match_, body, &exchange_->cancelled()));
+        }
+        send({202, R"({"status":"accepted","time":0.0})"});
+        const rest::HttpReply reply = call::run_snapshot_route(services_, *match_, body, nullptr);
+        if (reply.status == 200) return;
+        services_.log.write(base::LogLevel::error, "accepted request failed",
+                            {{"request_id", request_id_}, {"error", reply.error}});
     }
 
     void download() {
@@ -123,11 +170,15 @@ class RestCall final : public call::Call {
         exchange_->finish();
     }
 
-    void fail(rest::HttpReply error) override { send(std::move(error)); }
+    void fail(rest::HttpReply error) override {
+        send(lines_ ? lines_->with_progress(error) : std::move(error));
+    }
 
     void send(rest::HttpReply reply) {
         error_status_ = reply.status;
         error_ = std::move(reply.error);
+        if (reply.retry_after_s != 0)
+            headers_.emplace_back("retry-after", base::cat(reply.retry_after_s));
         if (!reply.body.empty()) {
             headers_.emplace_back("content-type", reply.body.front() == '{'
                                                       ? "application/json"
@@ -136,9 +187,10 @@ class RestCall final : public call::Call {
         finish(reply.status, {reply.status, std::move(headers_), std::move(reply.body)});
     }
 
-    const std::optional<rest::Match> match_;
-    std::string path_, query_, encoding_;
-    http::Headers headers_;  // of the response
+    std::optional<rest::Match> match_;
+    std::string encoding_, content_type_;
+    std::optional<PointLines> lines_;  // only for a stream of points
+    http::Headers headers_;            // of the response
 };
 
 }  // namespace

@@ -85,6 +85,7 @@ Status Server::reload(const settings::Settings& settings) {
 Status Server::stop() {
     for (const auto& loop : loops_) loop->shut_down(services_.settings.shutdown_timeout_s * 1000);
     for (const auto& loop : loops_) loop->join();
+    services_.snapshots.stop();
     services_.workers.close();
     return services_.database->close();
 }

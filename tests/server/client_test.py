@@ -181,6 +181,54 @@ def invalid_requests_change_nothing(folder):
         assert [point.payload for point in client.scroll("c")[0]] == [{"n": 1}, {"n": 2}, {"n": 3}]
 
 
+def an_entry_without_a_value_has_the_default_message(folder):
+    with Server(folder) as server, grpc.insecure_channel(f"127.0.0.1:{server.grpc_port}") as channel:
+        # The collection "c" with the sparse vector "s", as the client for Rust sends it.
+        channel.unary_unary("/qdrant.Collections/Create")(b"\x0a\x01c\x82\x01\x05\x0a\x03\x0a\x01s")
+        assert server.send("GET", "/collections/c").result["config"]["params"]["sparse_vectors"] == {"s": {}}
+
+
+def strict_mode_has_its_status_codes(folder):
+    limits = m.StrictModeConfig(enabled=True, max_timeout=1, max_query_limit=2, read_rate_limit=1,
+                                sparse_config={"s": m.StrictModeSparse(max_length=3)})
+    with Server(folder) as server:
+        server.fill()
+        client = connect(server, prefer_grpc=True)
+        client.update_collection("c", strict_mode_config=limits)
+        reported = [each.get_collection("c").config.strict_mode_config for each in (client, connect(server))]
+        assert reported[0] == reported[1] and reported[0].sparse_config["s"].max_length == 3, reported
+        scroll = client.grpc_points.Scroll
+        assert code_of(scroll, request("ScrollPoints", limit=3)) == "INVALID_ARGUMENT"
+        # Neither the deadline of the call nor the default of the server counts as `timeout`.
+        assert code_of(scroll, request("ScrollPoints", limit=2), timeout=100) == "OK"
+        with grpc.insecure_channel(f"127.0.0.1:{server.grpc_port}") as channel:
+            refused = channel.unary_unary("/qdrant.Points/Scroll").future(
+                request("ScrollPoints", limit=2).SerializeToString())
+            assert refused.code().name == "RESOURCE_EXHAUSTED" and "retry-after" in dict(refused.trailing_metadata())
+        reply = server.send("POST", "/collections/c/points/count", {})
+        assert reply.status == 429 and 0 < int(reply.headers["retry-after"]) <= 60
+
+
+def a_stream_upserts_until_its_first_error(folder):
+    def upserts(ids, **fields):
+        return [request("UpsertPoints", points=[{"id": {"num": i}, "payload": {"a": {"string_value": "b" * 50_000}}}],
+                        **fields).SerializeToString() for i in ids]
+
+    with Server(folder, service__api_key="k", service__read_only_api_key="r", service__max_request_size_mb=1) as server, \
+            grpc.insecure_channel(f"127.0.0.1:{server.grpc_port}") as channel:
+        server.fill("c", 0)
+        call = channel.stream_unary("/grape.Streams/Upsert", None, messages.PointsOperationResponse.FromString)
+        key = [("api-key", "k")]
+        assert code_of(call, iter(upserts([1]))) == "UNAUTHENTICATED"
+        assert code_of(call, iter(upserts([1])), metadata=[("api-key", "r")]) == "PERMISSION_DENIED"
+        assert call(iter(upserts(range(100))), metadata=key).result.operation_id == 100
+        failed = call.future(iter(upserts([100]) + upserts([101], collection_name="x") + upserts([102])), metadata=key)
+        assert failed.code().name == "NOT_FOUND" and failed.details().startswith("after 1 written messages")
+        for wrong in ([], [b"\xff"], [bytes(3 << 20)]):
+            assert code_of(call, iter(wrong), metadata=key) == "INVALID_ARGUMENT"
+        assert server.count() == 101
+
+
 def services():
     pool = descriptor_pool.Default()
     return [pool.FindServiceByName("qdrant." + name) for name in ("Collections", "Points", "Snapshots", "Qdrant")]

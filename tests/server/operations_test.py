@@ -13,6 +13,7 @@ import json
 import os
 import random
 import re
+import socket
 import subprocess
 import sys
 import tarfile
@@ -81,7 +82,16 @@ def the_commands_of_the_documentation_work(folder):
         server.fill("words", 6038)
         done = subprocess.run(["bash", "-ec", script.replace("6333", str(server.port))], cwd=folder, text=True,
                               env={**os.environ, "PATH": path, "no_proxy": "*"}, capture_output=True, check=False)
-    assert done.returncode == 0 and '"id":6037' in done.stdout and '"result":true' in done.stdout, done
+    assert done.returncode == 0 and '"id":6037' in done.stdout and '"points":1000' in done.stdout, done
+    assert done.stdout.count('"result":true') == 3, done
+
+
+def systemd_learns_when_the_server_is_ready(folder):
+    with socket.socket(socket.AF_UNIX, socket.SOCK_DGRAM) as systemd:
+        systemd.bind(folder + "/notify")
+        systemd.settimeout(60)
+        with Server(folder, command=["env", f"NOTIFY_SOCKET={folder}/notify", program()]):
+            assert systemd.recv(100) == b"READY=1"
 
 
 def grape_serve_starts_the_server(folder):

@@ -7,7 +7,7 @@ BUILD_PACKAGES=(g++ ccache meson ninja-build pkg-config python3-minimal python3
     libutf8proc-dev libstemmer-dev
     libflatbuffers-dev flatbuffers-compiler libcli11-dev libbenchmark-dev zlib1g-dev)
 SERVER_PACKAGES=("${BUILD_PACKAGES[@]}" libuv1-dev libnghttp2-dev libboost1.81-dev libssl-dev libprotobuf-dev
-    protobuf-compiler libyaml-cpp-dev libarchive-dev)
+    protobuf-compiler libyaml-cpp-dev libarchive-dev libcurl4-openssl-dev)
 LINT_PACKAGES=(python3 git clang-format-14 flatbuffers-compiler)
 TEST_PACKAGES=("${SERVER_PACKAGES[@]}" "${LINT_PACKAGES[@]}" libgtest-dev libjson-c-dev binutils mandoc abigail-tools
     curl openssl chromium-driver python3-venv python3-dev)

@@ -31,10 +31,12 @@ constexpr std::pair<std::string_view, Permission> kPermissions[] = {
     {"get_collection", kRead},
     {"collection_exists", kRead},
     {"get_collection_aliases", kRead},
+    {"get_optimizations", kRead},
     {"list_snapshots", kRead},
     {"get_snapshot", kRead},
 
     {"upsert_points", kWritePoints},
+    {"stream_points", kWritePoints},
     {"delete_points", kWritePoints},
     {"update_vectors", kWritePoints},
     {"delete_vectors", kWritePoints},
@@ -63,6 +65,8 @@ constexpr std::pair<std::string_view, Permission> kPermissions[] = {
     {"delete_collection", kManage},
     {"update_aliases", kManage},
     {"clear_issues", kManage},
+    {"recover_from_snapshot", kManage},
+    {"recover_from_uploaded_snapshot", kManage},
     {"create_full_snapshot", kManage},
     {"delete_full_snapshot", kManage},
 

@@ -98,6 +98,30 @@ void Call::run_after_body(const access::Permission& permission) {
         });
 }
 
+void Call::run_with_stream(const access::Permission& permission) {
+    const Status allowed = access::check_route_somewhere(rights_, permission);
+    if (!allowed.ok()) return fail(rest::operation_error(allowed));
+    permission_ = permission;
+    exchange_->stream_body();
+    submit(Workers::Kind::stream);
+}
+
+std::optional<size_t> Call::read_more(std::string& input) {
+    stream_memory_ = base::MemoryHold(services_.site.buffers.received);
+    if (input.size() > services_.settings.request_bytes_max()) {
+        fail(body_error(Status::make_limit("a message is too large")));
+        return std::nullopt;
+    }
+    if (!stream_memory_.grow(input.size(), "body").ok()) {
+        fail(body_error(Status::make_busy("too many large requests at the same time; try again")));
+        return std::nullopt;
+    }
+    const std::optional<std::string> part = exchange_->read();
+    if (!part) return std::nullopt;
+    input += *part;
+    return part->size();
+}
+
 void Call::submit(Workers::Kind kind) {
     if (!services_.workers.submit(kind, [self = shared_from_this()] { self->work(); }).ok()) {
         fail(rest::operation_error(Status::make_busy("too many requests are waiting; try again")));
@@ -119,6 +143,7 @@ void Call::work() {
 
 Status Call::check_condition() {
     if (!rights_.condition) return {};
+    rights_.condition->is_internal = true;
     const Result<reply::Reply> reply =
         services_.database->execute(*rights_.condition, &exchange_->cancelled());
     if (reply.ok() && std::get<reply::CountReply>(reply->body).count != 0) return {};
@@ -159,7 +184,14 @@ Result<reply::Reply> Call::execute(request::Request request) {
         GRAPE_ASSIGN(const std::vector<embed::Vector> vectors, documents.embed(services_.models));
         GRAPE_TRY(documents.replace(vectors));
     }
-    if (request.timeout_s == 0) request.timeout_s = services_.settings.search_timeout_s;
+    uint64_t& timeout_s = request.server_timeout_s;
+    timeout_s = request.timeout_s != 0 ? request.timeout_s : services_.settings.search_timeout_s;
+    if (deadline_us_) {
+        const uint64_t now_us = base::Clock::system().monotonic_us();
+        if (now_us >= *deadline_us_) return Status::make_cancelled("the deadline has passed");
+        const uint64_t left_s = (*deadline_us_ - now_us) / 1'000'000 + 1;
+        if (timeout_s == 0 || left_s < timeout_s) timeout_s = left_s;
+    }
     Result<reply::Reply> reply = services_.database->execute(request, &exchange_->cancelled());
     if (reply.ok()) access::hide_collections(rights_, reply->body);
     return reply;
@@ -178,6 +210,7 @@ bool Call::has_room_for(size_t response_bytes) {
 
 void Call::finish(int status, http::Response response) {
     memory_.release();
+    stream_memory_.release();
     if (is_large_) ::malloc_trim(0);
     record(status);
     response.headers.emplace_back("x-request-id", request_id_);
@@ -187,7 +220,7 @@ void Call::finish(int status, http::Response response) {
 void Call::record(int status) {
     if (std::exchange(is_recorded_, true)) return;
     const uint64_t duration_us = base::Clock::system().monotonic_us() - started_us_;
-    services_.statistics.add(endpoint_, status, duration_us);
+    services_.statistics.add(endpoint_, status, duration_us, collection_);
     const double duration_s = static_cast<double>(duration_us) / 1e6;
     const bool has_failed = error_status_ == 500 || error_status_ == 507;
     const bool is_slow = duration_s > services_.settings.slow_query_s;

@@ -36,11 +36,17 @@ class Call : public std::enable_shared_from_this<Call> {
     bool authorize(const access::Permission& permission, std::string_view collection);
     // Calls run() when the body has arrived, or fail() if no body could be allowed.
     void run_after_body(const access::Permission& permission);
+    // Calls run() with a body that it reads as a stream, or fail() if no body could be allowed.
+    void run_with_stream(const access::Permission& permission);
     // Calls run() without waiting for the body, or fail() if the workers are overloaded.
     void submit(Workers::Kind kind);
 
     // For run(). Returns the body if it was not compressed, and otherwise decompresses it.
     std::optional<std::string> decompress(std::string_view encoding, std::string body);
+    // For run(), with a stream. Appends the next part of the body to `input`, which may contain an
+    // incomplete message. Returns the size of the part, which is 0 at the end. Returns nothing if
+    // the client has left or fail() was called.
+    std::optional<size_t> read_more(std::string& input);
     // For run(). Reserves the memory of the parsed body. Calls fail() if there is not enough.
     bool reserve(uint64_t bytes);
     // For run(). Returns the function that runs requests with the rights of the client.
@@ -58,6 +64,8 @@ class Call : public std::enable_shared_from_this<Call> {
     // The status in REST and the text of a failure, for the logs. Set by fail().
     int error_status_ = 0;
     std::string error_;
+    // When the client stops waiting, on the monotonic clock. No request is started after that.
+    std::optional<uint64_t> deadline_us_;
 
   private:
     bool may_write() const { return permission_.level > access::Level::read; }
@@ -73,7 +81,7 @@ class Call : public std::enable_shared_from_this<Call> {
     access::Rights rights_;
     access::Permission permission_ = {access::Permission::Scope::everywhere, access::Level::manage};
     std::string collection_;
-    base::MemoryHold memory_;
+    base::MemoryHold memory_, stream_memory_;
     bool is_large_ = false;
     bool needs_key_ = false, is_authenticated_ = false, is_recorded_ = false;
 };

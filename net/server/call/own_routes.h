@@ -12,7 +12,5 @@ namespace grape::net::server::call {
 // Returns nothing for other routes.
 std::optional<rest::HttpReply> run_own_route(Services& services, const rest::Match& match,
                                              const rest::Execute& execute);
-// Returns whose snapshots a route is about. An alias stands for its collection.
-snapshots::Subject subject_of(const Services& services, const rest::Match& match);
 
 }  // namespace grape::net::server::call

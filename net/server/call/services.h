@@ -29,7 +29,7 @@ struct Services {
     access::Keys keys{settings};
     std::unique_ptr<engine::Database> database;
     const embed::Models models;
-    snapshots::Store snapshots{settings.snapshots_path};
+    snapshots::Store snapshots{settings.snapshots_path, settings.memory_max_mb << 20};
     dashboard::Files dashboard;
     transport::Limits limits;
     http::Site site;

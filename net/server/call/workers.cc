@@ -30,10 +30,10 @@ uint32_t default_reads() {
 }  // namespace
 
 Workers::Workers(uint32_t reads_max)
-    : pools_{base::ThreadPool(
-                 {"grape-read", reads_max != 0 ? reads_max : default_reads(), kWaitingMax}),
+    : reads_max_(reads_max != 0 ? reads_max : default_reads()),
+      pools_{base::ThreadPool({"grape-read", reads_max_, kWaitingMax}),
              base::ThreadPool({"grape-write", kWritesMax, kWaitingMax}),
-             base::ThreadPool({"grape-download", kStreamsMax, kStreamsMax}),
+             base::ThreadPool({"grape-stream", kStreamsMax, kStreamsMax}),
              base::ThreadPool({"grape-reflect", kStreamsMax, kStreamsMax})} {}
 
 base::Status Workers::submit(Kind kind, std::function<void()> work) {

@@ -11,16 +11,18 @@ namespace grape::net::server::call {
 
 class Workers {
   public:
-    enum class Kind : uint8_t { read, write, download, reflection };
+    enum class Kind : uint8_t { read, write, stream, reflection };
 
     // With `reads_max` 0, two reads per core run at the same time.
     explicit Workers(uint32_t reads_max);
     // Returns Code::busy if too much work is waiting. `work` must not throw.
     base::Status submit(Kind kind, std::function<void()> work);
+    uint32_t reads_max() const { return reads_max_; }
     // Waits for the running work and discards the rest.
     void close();
 
   private:
+    const uint32_t reads_max_;
     base::ThreadPool pools_[4];  // by kind
 };
 

@@ -5,7 +5,7 @@
 #include <utility>
 
 #include "core/base/datetime.h"
-#include "core/rest/call.h"
+#include "core/rest/json_tree.h"
 
 namespace grape::net::server::grpc {
 
@@ -13,19 +13,11 @@ using base::JsonKind;
 using base::JsonValue;
 using base::Status;
 using rest::set_member;
+using rest::take;
 
 namespace {
 
 constexpr std::string_view kIndexSuffix = "_index_params";
-
-// Removes and returns a member. A missing member is null.
-JsonValue take(JsonValue& object, std::string_view name) {
-    JsonValue* found = object.find(name);
-    if (found == nullptr) return {};
-    JsonValue value = std::move(*found);
-    std::erase_if(object.members(), [name](const auto& member) { return member.first == name; });
-    return value;
-}
 
 JsonValue object_with(std::string_view name, JsonValue value) {
     JsonValue object = JsonValue::make_object();
@@ -109,6 +101,20 @@ Status recommendation_to_rest(JsonValue& value) {
 // As in Qdrant, only the collection of the batch counts.
 Status searches_to_rest(JsonValue& value) {
     for (JsonValue& search : value.find("searches")->items()) take(search, "collection_name");
+    return {};
+}
+
+// In REST, changes of the unnamed vector have the name "".
+Status vector_changes_to_rest(JsonValue& value) {
+    JsonValue unnamed = take(value, "params");
+    value = unnamed.is(JsonKind::null) ? take(value, "params_map")
+                                       : object_with("", std::move(unnamed));
+    return {};
+}
+
+// Without keys, the selector asks for nothing.
+Status shard_keys_to_rest(JsonValue& value) {
+    if (value.find("shard_keys")->items().empty()) take(value, "shard_keys");
     return {};
 }
 

@@ -10,6 +10,8 @@ base::Status vector_to_rest(base::JsonValue& value);
 base::Status search_to_rest(base::JsonValue& value);
 base::Status recommendation_to_rest(base::JsonValue& value);
 base::Status searches_to_rest(base::JsonValue& value);
+base::Status vector_changes_to_rest(base::JsonValue& value);
+base::Status shard_keys_to_rest(base::JsonValue& value);
 base::Status rrf_to_rest(base::JsonValue& value);
 base::Status idf_to_rest(base::JsonValue& value);
 base::Status text_query_to_rest(base::JsonValue& value);

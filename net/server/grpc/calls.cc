@@ -1,5 +1,6 @@
 #include "net/server/grpc/calls.h"
 
+#include <charconv>
 #include <utility>
 
 #include "core/base/limits.h"
@@ -21,12 +22,13 @@ namespace {
 
 constexpr int kOk = 0, kCancelled = 1, kInternal = 13;
 // The status of gRPC for each error of REST.
-constexpr std::pair<int, int> kStatusOfHttp[] = {{400, 3},  {401, 16}, {403, 7},  {404, 5},
-                                                 {408, 4},  {409, 6},  {415, 12}, {422, 3},
-                                                 {501, 12}, {503, 14}, {507, 8}};
+constexpr std::pair<int, int> kStatusOfHttp[] = {{400, 3}, {401, 16}, {403, 7},  {404, 5},
+                                                 {408, 4}, {409, 6},  {415, 12}, {422, 3},
+                                                 {429, 8}, {501, 12}, {503, 14}, {507, 8}};
 constexpr size_t kErrorBytesMax = 2000;  // clients limit the size of headers
 constexpr size_t kReflectionBytesMax = 64u << 10;
 constexpr std::string_view kHealthPath = "/grpc.health.v1.Health/Check";
+constexpr std::string_view kUpsertStreamPath = "/grape.Streams/Upsert";
 constexpr std::string_view kReflectionPaths[] = {
     "/grpc.reflection.v1.ServerReflection/ServerReflectionInfo",
     "/grpc.reflection.v1alpha.ServerReflection/ServerReflectionInfo"};
@@ -56,6 +58,19 @@ std::string encode_percent(std::string_view text) {
     return out;
 }
 
+// Reads a timeout such as "250m", and returns when it ends. Ignores an invalid one.
+std::optional<uint64_t> deadline_of(std::string_view timeout) {
+    constexpr std::string_view kUnits = "numSMH";
+    constexpr double kUnitUs[] = {1e-3, 1, 1e3, 1e6, 60e6, 3600e6};
+    if (timeout.size() < 2 || timeout.size() > 9) return std::nullopt;
+    uint32_t count = 0;
+    const size_t unit = kUnits.find(timeout.back());
+    if (std::from_chars(timeout.data(), &timeout.back(), count).ptr != &timeout.back() ||
+        unit == kUnits.npos)
+        return std::nullopt;
+    return base::Clock::system().monotonic_us() + static_cast<uint64_t>(count * kUnitUs[unit]);
+}
+
 class GrpcCall : public call::Call {
   public:
     GrpcCall(call::Services& services, const http::Head& head,
@@ -74,19 +89,23 @@ class GrpcCall : public call::Call {
         http::Headers headers = response_headers();
         headers.emplace_back("grpc-status", base::cat(status));
         headers.emplace_back("grpc-message", encode_percent(error_));
+        if (error.retry_after_s != 0)
+            headers.emplace_back("retry-after", base::cat(error.retry_after_s));
         finish(status, {200, std::move(headers)});
     }
 };
 
 // A method with one request and one response, which a route of the REST API answers.
-class RouteCall final : public GrpcCall {
+class RouteCall : public GrpcCall {
   public:
     RouteCall(call::Services& services, const http::Head& head,
-              std::shared_ptr<http::Exchange> exchange, const Method& method)
-        : GrpcCall(services, head, std::move(exchange), method.path),
+              std::shared_ptr<http::Exchange> exchange, const Method& method, std::string_view path)
+        : GrpcCall(services, head, std::move(exchange), path),
           method_(method),
           permission_(*access::find_permission(method.match.route->operation)),
-          encoding_(head.header("grpc-encoding")) {}
+          encoding_(head.header("grpc-encoding")) {
+        deadline_us_ = deadline_of(head.header("grpc-timeout"));
+    }
 
     void start(const http::Head& head) {
         if (permission_.scope == access::Permission::Scope::anyone) {
@@ -95,32 +114,41 @@ class RouteCall final : public GrpcCall {
         if (authenticate(head)) run_after_body(permission_);
     }
 
-  private:
+  protected:
     void run() override {
-        std::optional<JsonValue> body = read_body();
+        std::string bytes = exchange_->take_body();
+        std::string_view rest = bytes;
+        const std::optional<Frame> frame = take_frame(rest);
+        std::optional<JsonValue> body = frame && rest.empty()
+                                            ? read_body(*frame)
+                                            : refuse("expected exactly one complete message");
+        std::string().swap(bytes);
         if (!body) return;
-        rest::Match match = method_.match;
-        for (auto& [name, value] : match.parts) value = body->find(name)->as_string();
-        if (!authorize(permission_, match.part("collection_name"))) return;
-        std::optional<rest::HttpReply> own = call::run_own_route(services_, match, executor());
-        respond(own ? *std::move(own) : rest::run_route(match, *std::move(body), executor()));
+        if (std::optional<rest::Outcome> outcome = run_body(*std::move(body)))
+            respond(*std::move(outcome));
     }
 
-    std::optional<JsonValue> read_body() {
-        std::optional<std::string> bytes = exchange_->take_body();
-        std::string_view rest = *bytes;
-        std::optional<Frame> frame = take_frame(rest);
-        if (!frame || !rest.empty()) return refuse("expected exactly one complete message");
-        if (frame->is_compressed) {
+    // These two return nothing if they have called fail().
+    std::optional<rest::Outcome> run_body(JsonValue body) {
+        rest::Match match = method_.match;
+        for (auto& [name, value] : match.parts) value = body.find(name)->as_string();
+        if (!authorize(permission_, match.part("collection_name"))) return std::nullopt;
+        std::optional<rest::HttpReply> own = call::run_own_route(services_, match, executor());
+        return own ? *std::move(own) : rest::run_route(match, std::move(body), executor());
+    }
+
+    std::optional<JsonValue> read_body(Frame frame) {
+        std::optional<std::string> bytes;
+        if (frame.is_compressed) {
             if (encoding_.empty()) return refuse("a compressed message needs grpc-encoding");
-            bytes = decompress(encoding_, std::string(frame->message));
+            bytes = decompress(encoding_, std::string(frame.message));
             if (!bytes) return std::nullopt;
-            frame->message = *bytes;
+            frame.message = *bytes;
         }
         // A float grows from 4 to 16 bytes in the tree, and is then copied to the request.
-        if (!reserve(6 * frame->message.size())) return std::nullopt;
+        if (!reserve(6 * frame.message.size())) return std::nullopt;
         Result<JsonValue> body =
-            to_json(*method_.request, frame->message, services_.settings.tree_bytes_max());
+            to_json(*method_.request, frame.message, services_.settings.tree_bytes_max());
         if (!body.ok()) return refuse(body.status().message());
         return std::move(body).value();
     }
@@ -150,6 +178,52 @@ class RouteCall final : public GrpcCall {
     const Method& method_;
     const access::Permission& permission_;
     const std::string encoding_;
+};
+
+// A stream of the requests of Points/Upsert. The response is that of the last one.
+class UpsertStream final : public RouteCall {
+  public:
+    using RouteCall::RouteCall;
+
+    void start_stream(const http::Head& head) {
+        if (authenticate(head)) run_with_stream(permission_);
+    }
+
+  private:
+    void run() override {
+        std::string input;
+        std::optional<size_t> added;
+        while ((added = read_more(input)) && *added != 0) {
+            std::string_view rest = input;
+            while (const std::optional<Frame> frame = take_frame(rest)) {
+                if (!upsert(*frame)) return;
+            }
+            input.erase(0, input.size() - rest.size());
+        }
+        if (!added) return;
+        if (last_ && input.empty()) return respond(*std::move(last_));
+        refuse("expected a complete message");
+    }
+
+    bool upsert(const Frame& frame) {
+        std::optional<JsonValue> body = read_body(frame);
+        last_ = body ? run_body(*std::move(body)) : std::nullopt;
+        if (!last_) return false;
+        if (rest::HttpReply* error = std::get_if<rest::HttpReply>(&*last_)) {
+            fail(std::move(*error));
+            return false;
+        }
+        ++written_;
+        return true;
+    }
+
+    void fail(rest::HttpReply error) override {
+        error.error = base::cat("after ", written_, " written messages: ", error.error);
+        RouteCall::fail(std::move(error));
+    }
+
+    std::optional<rest::Outcome> last_;
+    uint64_t written_ = 0;
 };
 
 // Health checks, reflection, and methods that the server does not have.
@@ -203,7 +277,13 @@ void start_call(call::Services& services, const http::Head& head,
                 const std::shared_ptr<http::Exchange>& exchange) {
     const Method* method = find_method(head.path);
     if (method != nullptr && access::find_permission(method->match.route->operation) != nullptr) {
-        return std::make_shared<RouteCall>(services, head, exchange, *method)->start(head);
+        return std::make_shared<RouteCall>(services, head, exchange, *method, method->path)
+            ->start(head);
+    }
+    if (head.path == kUpsertStreamPath) {
+        const Method& upsert = *find_method("/qdrant.Points/Upsert");
+        return std::make_shared<UpsertStream>(services, head, exchange, upsert, kUpsertStreamPath)
+            ->start_stream(head);
     }
     const auto other = [&](std::string_view path) {
         return std::make_shared<OtherCall>(services, head, exchange, path);

@@ -41,11 +41,12 @@ constexpr std::string_view kWrappers[] = {
     "MaxExpression",
     "MinExpression",
     "VectorsConfig",
-    "VectorsConfigDiff",
     "VectorParamsMap",
     "VectorParamsDiffMap",
     "SparseVectorConfig",
     "MaxOptimizationThreads",
+    "StrictModeSparseConfig",
+    "StrictModeMultivectorConfig",
     "BinaryQuantizationQueryEncoding",
 };
 
@@ -129,6 +130,8 @@ constexpr std::pair<std::string_view, Adapters> kAdapters[] = {
     {"SearchBatchPoints", {searches_to_rest}},
     {"RecommendBatchPoints", {searches_to_rest}},
     {"DiscoverBatchPoints", {searches_to_rest}},
+    {"VectorsConfigDiff", {vector_changes_to_rest}},
+    {"ShardKeySelector", {shard_keys_to_rest}},
     {"Rrf", {rrf_to_rest}},
     {"IdfParams", {idf_to_rest}},
     {"TextQuery", {text_query_to_rest}},

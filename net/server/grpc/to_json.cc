@@ -1,5 +1,7 @@
 #include "net/server/grpc/to_json.h"
 
+#include <google/protobuf/descriptor.pb.h>
+
 #include <algorithm>
 #include <bit>
 #include <cmath>
@@ -96,6 +98,7 @@ class MessageReader {
             if (!status.ok())
                 return depth <= kNamedDepthMax ? status.with_context(field->name()) : status;
         }
+        if (form.type->options().map_entry()) GRAPE_TRY(add_default_value(form, slots));
         --depth_;
         GRAPE_ASSIGN(JsonValue value, assemble(form, slots));
         if (form.adapters.to_rest != nullptr) GRAPE_TRY(form.adapters.to_rest(value));
@@ -110,6 +113,14 @@ class MessageReader {
             return Status::make_limit("has too many values; split the request");
         bytes_left_ -= bytes;
         return {};
+    }
+
+    // Some clients leave out the value of an entry if it is an empty message. A payload value
+    // without a kind stays null.
+    Status add_default_value(const MessageForm& entry, Slots& slots) {
+        const MessageForm* value = entry.fields[1].message;
+        if (slots[1] || value == nullptr || value->type->name() == "Value") return {};
+        return read_field(entry, *entry.fields[1].field, {2, WireType::bytes, 0, ""}, slots);
     }
 
     Status read_field(const MessageForm& parent, const Field& field, const WireField& wire,

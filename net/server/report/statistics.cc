@@ -1,5 +1,6 @@
 #include "net/server/report/statistics.h"
 
+#include <malloc.h>
 #include <sys/resource.h>
 #include <unistd.h>
 
@@ -34,27 +35,51 @@ JsonValue& object_at(JsonValue& object, std::string_view name) {
     return object.members().emplace_back(name, JsonValue::make_object()).second;
 }
 
+uint64_t resident_bytes() {
+    uint64_t pages = 0, resident_pages = 0;
+    std::ifstream("/proc/self/statm") >> pages >> resident_pages;
+    return resident_pages * static_cast<uint64_t>(::getpagesize());
+}
+
+// Other routes, such as `exists`, also succeed for names that are not those of collections.
+bool is_success_for_points(const Endpoint& endpoint, int status) {
+    if (endpoint.api == "grpc") return status == 0 && endpoint.path.starts_with("/qdrant.Points/");
+    return status == 200 && (endpoint.path.find("/points") != std::string_view::npos ||
+                             endpoint.path.ends_with("/facet"));
+}
+
 }  // namespace
 
-void Statistics::add(const Endpoint& endpoint, int status, uint64_t duration_us) {
+void Statistics::Durations::add(uint64_t duration_us, uint64_t now_wall_ms) {
+    ++count;
+    total_us += duration_us;
+    min_us = std::min(min_us, duration_us);
+    max_us = std::max(max_us, duration_us);
+    last_wall_ms = now_wall_ms;
+    for (size_t i = 0; i < kBoundsUs.size(); ++i) at_most[i] += duration_us <= kBoundsUs[i];
+}
+
+void Statistics::add(const Endpoint& endpoint, int status, uint64_t duration_us,
+                     std::string_view collection) {
+    constexpr size_t kCollectionRowsMax = 4096;
     const uint64_t now_ms = base::Clock::system().wall_ms();
+    const bool is_for_points = is_success_for_points(endpoint, status);
+    const Key key(endpoint, status, is_for_points ? collection : "");
     const base::MutexLock lock(mutex_);
-    Durations& row = table_[{endpoint, status}];
-    ++row.count;
-    row.total_us += duration_us;
-    row.min_us = std::min(row.min_us, duration_us);
-    row.max_us = std::max(row.max_us, duration_us);
-    row.last_wall_ms = now_ms;
-    for (size_t i = 0; i < kBoundsUs.size(); ++i) row.at_most[i] += duration_us <= kBoundsUs[i];
+    table_[{endpoint, status, ""}].add(duration_us, now_ms);
+    if (is_for_points &&
+        (by_collection_.size() < kCollectionRowsMax || by_collection_.contains(key))) {
+        by_collection_[key].add(duration_us, now_ms);
+    }
 }
 
-Statistics::Table Statistics::copy() const {
+Statistics::Table Statistics::copy(bool per_collection) const {
     const base::MutexLock lock(mutex_);
-    return table_;
+    return per_collection ? by_collection_ : table_;
 }
 
-std::string Statistics::metrics() const {
-    const Table table = copy();
+std::string Statistics::metrics(bool per_collection) const {
+    const Table table = copy(per_collection);
     return metrics_of("rest", table) + metrics_of("grpc", table);
 }
 
@@ -64,11 +89,12 @@ std::string Statistics::metrics_of(std::string_view api, const Table& table) {
     std::string totals = metric_head(total, "counter", "number of responses");
     std::string durations = metric_head(duration, "histogram", "time from request to response");
     for (const auto& [key, row] : table) {
-        const auto& [endpoint, status] = key;
+        const auto& [endpoint, status, collection] = key;
         if (endpoint.api != api) continue;
         const std::string labels =
             cat('{', endpoint.method.empty() ? "" : metric_label("method", endpoint.method) + ',',
-                metric_label("endpoint", endpoint.path), ',', metric_label("status", cat(status)));
+                metric_label("endpoint", endpoint.path), ',', metric_label("status", cat(status)),
+                collection.empty() ? "" : ',' + metric_label("collection", collection));
         totals += cat(total, labels, "} ", row.count, '\n');
         for (size_t i = 0; i < kBoundsUs.size(); ++i) {
             durations += cat(duration, "_bucket", labels, ",le=\"", seconds_of(kBoundsUs[i]),
@@ -84,8 +110,8 @@ std::string Statistics::metrics_of(std::string_view api, const Table& table) {
 JsonValue Statistics::telemetry() const {
     JsonValue out = JsonValue::make_object();
     for (const std::string_view api : {"rest", "grpc"}) object_at(object_at(out, api), "responses");
-    for (const auto& [key, row] : copy()) {
-        const auto& [endpoint, status] = key;
+    for (const auto& [key, row] : copy(false)) {
+        const auto& [endpoint, status, collection] = key;
         const std::string name =
             cat(endpoint.method, endpoint.method.empty() ? "" : " ", endpoint.path);
         JsonValue& responses = object_at(object_at(out, endpoint.api), "responses");
@@ -100,9 +126,20 @@ JsonValue Statistics::telemetry() const {
     return out;
 }
 
+// Qdrant reports the counters of jemalloc. These are the nearest ones of glibc, which does not
+// count its own metadata.
+JsonValue memory_telemetry() {
+    const struct mallinfo2 heap = ::mallinfo2();
+    JsonValue out = JsonValue::make_object();
+    out.members() = {{"active_bytes", JsonValue::of_unsigned(heap.arena + heap.hblkhd)},
+                     {"allocated_bytes", JsonValue::of_unsigned(heap.uordblks + heap.hblkhd)},
+                     {"metadata_bytes", JsonValue::of_unsigned(0)},
+                     {"resident_bytes", JsonValue::of_unsigned(resident_bytes())},
+                     {"retained_bytes", JsonValue::of_unsigned(heap.fordblks)}};
+    return out;
+}
+
 std::string process_metrics(uint64_t connections) {
-    uint64_t pages = 0, resident_pages = 0;
-    std::ifstream("/proc/self/statm") >> pages >> resident_pages;
     rusage usage = {};
     ::getrusage(RUSAGE_SELF, &usage);
     const auto used_us =
@@ -113,7 +150,7 @@ std::string process_metrics(uint64_t connections) {
         return cat(metric_head(name, type, help), name, ' ', value, '\n');
     };
     return line("process_resident_memory_bytes", "gauge", "memory in use, with mapped files",
-                resident_pages * static_cast<uint64_t>(::getpagesize())) +
+                resident_bytes()) +
            line("process_cpu_seconds_total", "counter", "processor time", seconds_of(used_us)) +
            line("grape_connections", "gauge", "open connections", connections);
 }

@@ -1,6 +1,6 @@
 // Statistics: the number and duration of requests, by endpoint and status, for /metrics and
-// /telemetry. Endpoints are patterns, so clients cannot make the table grow without limit.
-// Thread-safe.
+// /telemetry. Endpoints are patterns, and the rows for collections are limited, so clients cannot
+// make the tables grow without limit. Thread-safe.
 #pragma once
 
 #include <array>
@@ -9,6 +9,7 @@
 #include <map>
 #include <string>
 #include <string_view>
+#include <tuple>
 
 #include "core/base/json.h"
 #include "core/base/mutex.h"
@@ -27,9 +28,11 @@ struct Endpoint {
 class Statistics {
   public:
     // `status` is that of HTTP or of gRPC.
-    void add(const Endpoint& endpoint, int status, uint64_t duration_us);
-    // Returns the text for Prometheus.
-    std::string metrics() const;
+    void add(const Endpoint& endpoint, int status, uint64_t duration_us,
+             std::string_view collection);
+    // Returns the text for Prometheus. With `per_collection`, it has only the successful requests
+    // for points, by collection.
+    std::string metrics(bool per_collection) const;
     // Returns the member `requests` of Qdrant's telemetry.
     base::JsonValue telemetry() const;
 
@@ -42,17 +45,23 @@ class Statistics {
         uint64_t count = 0, total_us = 0, min_us = UINT64_MAX, max_us = 0;
         uint64_t last_wall_ms = 0;
         std::array<uint64_t, kBoundsUs.size()> at_most = {};  // counts, for each bound
-    };
-    using Table = std::map<std::pair<Endpoint, int>, Durations>;
 
-    Table copy() const;
+        void add(uint64_t duration_us, uint64_t now_wall_ms);
+    };
+    using Key = std::tuple<Endpoint, int, std::string>;  // with the status and the collection
+    using Table = std::map<Key, Durations>;
+
+    Table copy(bool per_collection) const;
     static std::string metrics_of(std::string_view api, const Table& table);
 
     mutable base::Mutex mutex_;
     Table table_ GRAPE_GUARDED_BY(mutex_);
+    Table by_collection_ GRAPE_GUARDED_BY(mutex_);
 };
 
 // Returns the text for Prometheus about memory, processor time and connections of this process.
 std::string process_metrics(uint64_t connections);
+// Returns the member `memory` of Qdrant's telemetry.
+base::JsonValue memory_telemetry();
 
 }  // namespace grape::net::server::report

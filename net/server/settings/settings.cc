@@ -85,6 +85,8 @@ const Setting kSettings[] = {
      "whether to serve /dashboard"},
     {"service.static_content_dir", Text{&Settings::dashboard_path},
      "a directory whose files replace the dashboard; they need no key"},
+    {"service.enable_snapshot_url_recovery", Switch{&Settings::recover_from_urls},
+     "whether clients can make the server download snapshots from any URL"},
     {"service.api_key", Text{&Settings::api_key, true}, "the key for full access"},
     {"service.alt_api_key", Text{&Settings::alternative_key, true},
      "a second key for full access, for the time of a change of keys"},

@@ -26,6 +26,7 @@ struct Settings {
     uint64_t idle_timeout_s = 120, client_timeout_s = 30, shutdown_timeout_s = 30;
     bool enable_cors = false, enable_dashboard = true;
     std::string dashboard_path;
+    bool recover_from_urls = false;
 
     std::string api_key, alternative_key, read_only_key;
     bool accept_tokens = false;

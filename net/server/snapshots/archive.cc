@@ -5,6 +5,7 @@
 #include <openssl/evp.h>
 
 #include <algorithm>
+#include <cctype>
 #include <filesystem>
 #include <memory>
 #include <new>
@@ -22,6 +23,7 @@ using base::Status;
 namespace {
 
 constexpr size_t kBlockBytes = 256u << 10;
+constexpr std::string_view kFolders[] = {"store", "files"};
 
 class Sha256 {
   public:
@@ -110,13 +112,9 @@ class ArchiveWriter {
         GRAPE_ASSIGN(const File file, File::open(path, File::Mode::read, nullptr));
         GRAPE_ASSIGN(const uint64_t size, file.size());
         GRAPE_TRY(add_header(name, AE_IFREG | 0600, size));
-        std::vector<uint8_t> block;
-        for (uint64_t offset = 0; offset < size; offset += block.size()) {
-            block.resize(static_cast<size_t>(std::min<uint64_t>(kBlockBytes, size - offset)));
-            GRAPE_TRY(file.read_at(offset, block));
-            GRAPE_TRY(check(archive_write_data(archive_.get(), block.data(), block.size())));
-        }
-        return {};
+        return read_parts(file, [this](std::string_view part) {
+            return check(archive_write_data(archive_.get(), part.data(), part.size()));
+        });
     }
 
     File file_;
@@ -128,7 +126,103 @@ class ArchiveWriter {
                                                                archive_write_free};
 };
 
+// Whether the name is that of a file at the top of a database, or in one of its folders.
+bool is_database_file(std::string_view name) {
+    for (const std::string_view folder : kFolders) {
+        if (!name.starts_with(base::cat(folder, '/'))) continue;
+        name.remove_prefix(folder.size() + 1);
+        break;
+    }
+    const auto is_plain = [](unsigned char each) {
+        return std::isalnum(each) != 0 || each == '.' || each == '-';
+    };
+    return !name.empty() && name.size() <= 64 && name.front() != '.' &&
+           std::ranges::all_of(name, is_plain);
+}
+
+class ArchiveReader {
+  public:
+    Status unpack(const File& file, const std::string& directory) {
+        if (archive_ == nullptr) return Status::make_nomem("snapshot: not enough memory");
+        GRAPE_ASSIGN(bytes_left_, file.size());
+        GRAPE_TRY(check(archive_read_support_format_tar(archive_.get())));
+        GRAPE_TRY(check(archive_read_open_fd(archive_.get(), file.descriptor(), kBlockBytes)));
+        GRAPE_TRY(base::make_new_directory(directory, nullptr));
+        for (const std::string_view folder : kFolders) {
+            GRAPE_TRY(base::make_new_directory(base::cat(directory, '/', folder), nullptr));
+        }
+        for (archive_entry* entry = nullptr;;) {
+            const int result = archive_read_next_header(archive_.get(), &entry);
+            if (result == ARCHIVE_EOF) return {};
+            GRAPE_TRY(check(result));
+            if (archive_entry_filetype(entry) != AE_IFDIR) GRAPE_TRY(unpack_file(entry, directory));
+        }
+    }
+
+  private:
+    Status check(la_ssize_t result) const {
+        if (result >= 0) return {};
+        const char* text = archive_error_string(archive_.get());
+        return Status::make_invalid("snapshot: not a complete tar file: ",
+                                    text != nullptr ? text : "damaged");
+    }
+
+    Status unpack_file(archive_entry* entry, const std::string& directory) {
+        const char* const given = archive_entry_pathname(entry);
+        std::string_view name = given != nullptr ? given : "";
+        if (name.starts_with("./")) name.remove_prefix(2);
+        if (archive_entry_filetype(entry) != AE_IFREG || archive_entry_hardlink(entry) != nullptr ||
+            !is_database_file(name)) {
+            return Status::make_invalid("snapshot: '", name.substr(0, 100),
+                                        "' is not a file of a Grape database");
+        }
+        GRAPE_ASSIGN(File file,
+                     File::open(base::cat(directory, '/', name), File::Mode::create, nullptr));
+        for (uint64_t offset = 0;;) {
+            const la_ssize_t result =
+                archive_read_data(archive_.get(), block_.data(), block_.size());
+            if (result <= 0) return check(result);
+            const auto size = static_cast<size_t>(result);
+            // Sparse files could fill the disk.
+            if (size > bytes_left_)
+                return Status::make_invalid("snapshot: the files are larger than their archive");
+            bytes_left_ -= size;
+            GRAPE_TRY(file.write_at(offset, base::Bytes(block_.data(), size)));
+            offset += size;
+        }
+    }
+
+    uint64_t bytes_left_ = 0;
+    std::vector<uint8_t> block_ = std::vector<uint8_t>(kBlockBytes);
+    const std::unique_ptr<archive, int (*)(archive*)> archive_{archive_read_new(),
+                                                               archive_read_free};
+};
+
 }  // namespace
+
+Status unpack_archive(const File& file, const std::string& directory) {
+    return ArchiveReader().unpack(file, directory);
+}
+
+Status read_parts(const File& file, const Sink& sink) {
+    GRAPE_ASSIGN(const uint64_t size, file.size());
+    std::vector<uint8_t> block;
+    for (uint64_t offset = 0; offset < size; offset += block.size()) {
+        block.resize(static_cast<size_t>(std::min<uint64_t>(kBlockBytes, size - offset)));
+        GRAPE_TRY(file.read_at(offset, block));
+        GRAPE_TRY(sink(base::as_text(block)));
+    }
+    return {};
+}
+
+Result<std::string> sha256_of(const File& file) {
+    Sha256 checksum;
+    GRAPE_TRY(read_parts(file, [&checksum](std::string_view part) {
+        checksum.add(base::as_bytes(part));
+        return Status();
+    }));
+    return checksum.finish();
+}
 
 Result<std::string> write_archive(const std::string& directory, const std::string& path) {
     GRAPE_ASSIGN(File file, File::open(path, File::Mode::create, nullptr));

@@ -6,10 +6,10 @@
 #include <cctype>
 #include <filesystem>
 #include <fstream>
+#include <utility>
 
 #include "core/base/clock.h"
 #include "net/server/report/log.h"
-#include "net/server/snapshots/archive.h"
 
 namespace grape::net::server::snapshots {
 
@@ -21,6 +21,7 @@ using base::Status;
 namespace {
 
 constexpr std::string_view kSnapshotSuffix = ".snapshot", kChecksumSuffix = ".checksum";
+constexpr std::string_view kCollectionPrefix = "collection-";
 
 // Returns a name such as "words-2026-12-25-22-43-33-120.snapshot".
 std::string new_name(const Subject& subject) {
@@ -57,14 +58,123 @@ void remove_tree(const std::string& path) {
     std::filesystem::remove_all(path, ignored);
 }
 
+Result<std::string> find_in(const std::string& directory, std::string_view name) {
+    GRAPE_ASSIGN(const std::vector<std::string> names, base::list_directory(directory, nullptr));
+    for (const std::string& each : names) {
+        if (each == name && each.ends_with(kSnapshotSuffix)) return cat(directory, "/", each);
+    }
+    return Status::make_not_found("Snapshot ", name, " not found");
+}
+
+// Counts a call while it runs.
+class Counted {
+  public:
+    explicit Counted(std::atomic<uint32_t>& count) : count_(count), earlier_(count++) {}
+    ~Counted() { --count_; }
+    Counted(const Counted&) = delete;
+    Counted& operator=(const Counted&) = delete;
+    uint32_t earlier() const { return earlier_; }
+
+  private:
+    std::atomic<uint32_t>& count_;
+    const uint32_t earlier_;
+};
+
+Status receive_and_unpack(const Store::Restore& restore, const std::function<Status()>& check,
+                          const std::string& path, const std::string& directory) {
+    const std::string_view checksum = restore.checksum;
+    GRAPE_ASSIGN(File file, File::open(path, File::Mode::create, nullptr));
+    uint64_t size = 0;
+    GRAPE_TRY(restore.source([&](std::string_view part) {
+        GRAPE_TRY(check());
+        return file.write_at(std::exchange(size, size + part.size()), base::as_bytes(part));
+    }));
+    GRAPE_ASSIGN(file, File::open(path, File::Mode::read, nullptr));
+    if (!checksum.empty()) {
+        GRAPE_ASSIGN(const std::string actual, sha256_of(file));
+        const auto is_same = [](unsigned char given, char found) {
+            return std::tolower(given) == found;
+        };
+        if (!std::ranges::equal(checksum, actual, is_same)) {
+            return Status::make_invalid("checksum: does not match; that of the snapshot is ",
+                                        actual);
+        }
+    }
+    GRAPE_TRY(unpack_archive(file, directory));
+    return base::remove_file(path, nullptr);
+}
+
+// Returns the only collection of a snapshot, or otherwise the one with the wanted name.
+Result<std::string> choose_collection(engine::Database& snapshot, const std::string& wanted) {
+    GRAPE_ASSIGN(const reply::Reply list, snapshot.execute({request::GetCollections{}, {}}));
+    const std::vector<std::string>& names = std::get<reply::CollectionNames>(list.body).names;
+    if (names.size() == 1) return names.front();
+    if (std::ranges::count(names, wanted) != 0) return wanted;
+    return Status::make_invalid("snapshot: has ", names.size(), " collections, but none named '",
+                                wanted, "'");
+}
+
+Status restore_from(engine::OpenOptions options, engine::Database& database,
+                    engine::RestoreOptions restore) {
+    constexpr uint64_t kPageBytesMax = 300u << 20;  // enough for the largest point
+    options.sizes.reply_bytes_max = kPageBytesMax;
+    options.create_if_missing = false;
+    options.background = false;
+    const Result<std::unique_ptr<engine::Database>> snapshot = engine::Database::open(options);
+    if (!snapshot.ok()) {
+        return Status::make_invalid("snapshot: damaged, or not made by Grape: ",
+                                    snapshot.status().message());
+    }
+    GRAPE_ASSIGN(restore.from, choose_collection(**snapshot, restore.to));
+    const Status restored = database.restore_collection(**snapshot, restore);
+    if (restored.code() != base::Code::corrupt) return restored;
+    return Status::make_invalid("snapshot: damaged: ", restored.message());
+}
+
 }  // namespace
 
-Result<Description> Store::create(const engine::Database& database, const Subject& subject) {
-    if (is_creating_.exchange(true)) {
-        return Status::make_busy("another snapshot is being created; try again");
+Status Store::restore(engine::Database& database, const Restore& restore) {
+    const Counted turn(restoring_);
+    if (turn.earlier() != 0)
+        return Status::make_busy("another snapshot is being restored; try again");
+    const std::string scratch = cat(directory_, "/incomplete-restore"),
+                      copy = cat(scratch, "/database");
+    remove_tree(scratch);  // a crash may have left it
+    GRAPE_TRY(base::make_directory(directory_, nullptr));
+    GRAPE_TRY(base::make_new_directory(scratch, nullptr));
+    const auto check = [&] {
+        if (is_stopped_) return Status::make_closed("the server is stopping");
+        return restore.cancelled != nullptr && *restore.cancelled
+                   ? Status::make_cancelled("the client has left")
+                   : Status();
+    };
+    engine::OpenOptions options;
+    options.path = copy;
+    options.memory_bytes_max = memory_bytes_max_;
+    Status status = receive_and_unpack(restore, check, cat(scratch, "/archive"), copy);
+    if (status.ok()) status = restore_from(options, database, {"", restore.collection, check});
+    remove_tree(scratch);
+    return status;
+}
+
+Result<File> Store::open_any(std::string_view name) const {
+    GRAPE_ASSIGN(std::vector<std::string> folders, base::list_directory(directory_, nullptr));
+    std::erase_if(folders,
+                  [](const std::string& each) { return !each.starts_with(kCollectionPrefix); });
+    folders.emplace_back(".");
+    for (const std::string& folder : folders) {
+        const Result<std::string> path = find_in(cat(directory_, "/", folder), name);
+        if (path.ok()) return File::open(*path, File::Mode::read, nullptr);
     }
-    const auto end = [](Store* self) { self->is_creating_ = false; };
-    const std::unique_ptr<Store, decltype(end)> turn(this, end);
+    return Status::make_not_found("Snapshot ", name, " not found");
+}
+
+Result<Description> Store::create(const engine::Database& database, const Subject& subject) {
+    constexpr uint32_t kWaitingMax = 4;  // each occupies a thread for writes
+    const Counted turn(creating_);
+    if (turn.earlier() > kWaitingMax)
+        return Status::make_busy("other snapshots are being created; try again");
+    const base::MutexLock lock(create_mutex_);
     const std::string scratch = cat(directory_, "/incomplete-snapshot");
     remove_tree(scratch);  // a crash may have left it
     Result<Description> created = create_in(scratch, database, subject);
@@ -102,27 +212,18 @@ Result<std::vector<Description>> Store::list(const Subject& subject) const {
 }
 
 Result<File> Store::open(const Subject& subject, std::string_view name) const {
-    GRAPE_ASSIGN(const std::string path, find(subject, name));
+    GRAPE_ASSIGN(const std::string path, find_in(directory_of(subject), name));
     return File::open(path, File::Mode::read, nullptr);
 }
 
 Status Store::remove(const Subject& subject, std::string_view name) const {
-    GRAPE_ASSIGN(const std::string path, find(subject, name));
+    GRAPE_ASSIGN(const std::string path, find_in(directory_of(subject), name));
     GRAPE_TRY(base::remove_file(path, nullptr));
     return base::remove_file(cat(path, kChecksumSuffix), nullptr);
 }
 
 std::string Store::directory_of(const Subject& subject) const {
-    return subject ? cat(directory_, "/collection-", sha256_of(*subject)) : directory_;
-}
-
-Result<std::string> Store::find(const Subject& subject, std::string_view name) const {
-    const std::string directory = directory_of(subject);
-    GRAPE_ASSIGN(const std::vector<std::string> names, base::list_directory(directory, nullptr));
-    for (const std::string& each : names) {
-        if (each == name && each.ends_with(kSnapshotSuffix)) return cat(directory, "/", each);
-    }
-    return Status::make_not_found("Snapshot ", name, " not found");
+    return subject ? cat(directory_, "/", kCollectionPrefix, sha256_of(*subject)) : directory_;
 }
 
 }  // namespace grape::net::server::snapshots

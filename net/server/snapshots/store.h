@@ -4,7 +4,7 @@
 // Invariants: no name from a client becomes a path. The directory of a collection is named by a
 // hash, and the name of a snapshot is only compared with those in that directory. A snapshot gets
 // its name when it is complete and durable.
-// Thread-safe. Only one snapshot is created at a time.
+// Thread-safe. One snapshot is created at a time, and one is restored at a time.
 #pragma once
 
 #include <atomic>
@@ -14,7 +14,9 @@
 #include <vector>
 
 #include "core/base/file.h"
+#include "core/base/mutex.h"
 #include "core/engine/database.h"
+#include "net/server/snapshots/archive.h"
 
 namespace grape::net::server::snapshots {
 
@@ -30,24 +32,44 @@ using Subject = std::optional<std::string>;
 
 class Store {
   public:
-    explicit Store(std::string directory) : directory_(std::move(directory)) {}
+    // `memory_bytes_max` limits the database of a snapshot while it is read; 0: no limit.
+    Store(std::string directory, uint64_t memory_bytes_max)
+        : directory_(std::move(directory)), memory_bytes_max_(memory_bytes_max) {}
 
-    // Returns Code::busy while another snapshot is being created.
+    // Waits while another snapshot is being created. Returns Code::busy if too many are waiting.
     base::Result<Description> create(const engine::Database& database, const Subject& subject);
     // Returns them sorted by name.
     base::Result<std::vector<Description>> list(const Subject& subject) const;
     base::Result<base::File> open(const Subject& subject, std::string_view name) const;
     base::Status remove(const Subject& subject, std::string_view name) const;
+    // Opens the snapshot with this name, whatever its subject is.
+    base::Result<base::File> open_any(std::string_view name) const;
+
+    // Passes the bytes of a snapshot to a sink.
+    using Source = std::function<base::Status(const Sink& sink)>;
+    struct Restore {
+        std::string collection;
+        Source source;
+        std::string_view checksum;  // the expected SHA-256, or empty
+        const std::atomic<bool>* cancelled = nullptr;
+    };
+    // Creates or replaces a collection from a snapshot. Returns Code::busy while another one is
+    // being restored.
+    base::Status restore(engine::Database& database, const Restore& restore);
+    // Cancels the running restore and all later ones.
+    void stop() { is_stopped_ = true; }
 
   private:
     std::string directory_of(const Subject& subject) const;
-    base::Result<std::string> find(const Subject& subject, std::string_view name) const;
     base::Result<Description> create_in(const std::string& scratch,
                                         const engine::Database& database,
                                         const Subject& subject) const;
 
     const std::string directory_;
-    std::atomic<bool> is_creating_ = false;
+    const uint64_t memory_bytes_max_;
+    std::atomic<bool> is_stopped_ = false;
+    std::atomic<uint32_t> creating_ = 0, restoring_ = 0;  // with the calls that wait
+    base::Mutex create_mutex_;
 };
 
 }  // namespace grape::net::server::snapshots

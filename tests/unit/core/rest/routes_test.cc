@@ -31,6 +31,7 @@ constexpr Line kSupported[] = {
     {"PATCH", "/collections/c"},
     {"DELETE", "/collections/c"},
     {"GET", "/collections/c/exists"},
+    {"GET", "/collections/c/optimizations"},
     {"PUT", "/collections/c/vectors/x"},
     {"DELETE", "/collections/c/vectors/x"},
     {"POST", "/collections/aliases"},
@@ -65,7 +66,6 @@ constexpr Line kMissing[] = {
     {"POST", "/collections/c/cluster"},
     {"GET", "/quotas"},
     {"PUT", "/quotas"},
-    {"GET", "/collections/c/optimizations"},
     {"POST", "/collections/c/snapshots/upload"},
     {"PUT", "/collections/c/snapshots/recover"},
     {"GET", "/collections/c/snapshots"},
@@ -150,7 +150,7 @@ TEST_F(Rest, settings_have_only_members_that_older_clients_know) {
     result("PUT", "/collections/c/index", R"({"field_name":"t","field_schema":"text"})");
     const std::string info = result("GET", "/collections/c");
     EXPECT_EQ(info.find("ascii_folding"), info.npos) << info;
-    const std::string known = R"({"size":2,"distance":"Dot","datatype":"float32")";
+    const std::string known = R"({"size":2,"distance":"Dot")";
     const std::string vectors =
         base::cat(R"("vectors":{"a":)", known, R"(},"b":)", known, R"(,"on_disk":true},"c":)",
                   known, R"(,"memory":"pinned"}})");
@@ -163,9 +163,12 @@ TEST_F(Rest, a_point_is_found_by_the_id_in_the_path) {
     result("PUT", "/collections/words/points",
            R"({"points":[{"id":"7","vector":[0,7]},{"id":"a b","vector":[0,8]}]})");
     EXPECT_EQ(result("GET", "/collections/words/points/2"),
-              R"({"id":2,"version":1,"payload":{"color":"blue"},"vector":[2.0,0.0]})");
+              R"({"id":2,"payload":{"color":"blue"},"vector":[2.0,0.0]})");
+    EXPECT_NE(send("GET", "/collections/words/points/2", "", "with_version=true")
+                  .body.find(R"("version":1)"),
+              std::string::npos);
     EXPECT_EQ(result("GET", "/collections/words/points/a%20b"),
-              R"({"id":"a b","version":2,"payload":{},"vector":[0.0,8.0]})");
+              R"({"id":"a b","payload":{},"vector":[0.0,8.0]})");
     // Digits are a number, and not the text id "7".
     EXPECT_EQ(error("GET", "/collections/words/points/7"),
               "404 Not found: Point with id 7 does not exists!");
@@ -206,8 +209,10 @@ TEST_F(Rest, queries_without_a_vector_list_points) {
     const std::string ordered = result("POST", path, R"({"query":{"order_by":"n"}})");
     EXPECT_LT(ordered.find(R"("id":3)"), ordered.find(R"("id":1)")) << ordered;
     EXPECT_EQ(ordered.find(R"("id":2)"), std::string::npos) << ordered;
-    for (const std::string_view wrong :
-         {R"({"limit":0})", R"({"limit":"ten"})", R"({"offset":-1})"}) {
+    EXPECT_EQ(result("POST", path, R"({"limit":18446744073709551615,"offset":2})"),
+              R"({"points":[{"id":3,"version":3,"score":1.0}]})");
+    EXPECT_EQ(send("POST", path, R"({"limit":0})").status, 422);
+    for (const std::string_view wrong : {R"({"limit":"ten"})", R"({"offset":-1})"}) {
         EXPECT_EQ(send("POST", path, wrong).status, 400) << wrong;
     }
 }

@@ -1,0 +1,13 @@
+// Refuses requests that Qdrant refuses, although Grape's own interfaces run them. They contain a
+// setting that has no effect, which is probably a mistake. Thread-safe: a pure function.
+#pragma once
+
+#include <optional>
+
+#include "core/rest/rest.h"
+
+namespace grape::rest {
+
+std::optional<HttpReply> check_qdrant_rules(const request::RequestBody& body);
+
+}  // namespace grape::rest

@@ -1,0 +1,193 @@
+#include "core/rest/telemetry.h"
+
+#include <algorithm>
+
+#include "core/base/checksum.h"
+#include "core/request/decode/field_rules.h"
+#include "core/request/validate.h"
+#include "core/rest/collection_form.h"
+#include "core/rest/errors.h"
+#include "core/rest/parameters.h"
+#include "core/rest/routes.h"
+
+namespace grape::rest {
+
+using base::JsonValue;
+using base::Result;
+using reply::CollectionInfo;
+
+namespace {
+
+constexpr size_t kDescribedCollectionsMax = 1000;
+
+JsonValue number_json(uint64_t number) {
+    return JsonValue::of_unsigned(number);
+}
+
+JsonValue text_json(std::string text) {
+    return JsonValue::of_string(std::move(text));
+}
+
+// Returns a UUID that is the same in every report about a collection.
+JsonValue segment_id(const std::string& collection) {
+    uint64_t bits = base::checksum(base::as_bytes(collection));
+    std::string id = "00000000-0000-8000-8000-";
+    for (; id.size() < 36; bits >>= 4) id += "0123456789abcdef"[bits & 15];
+    return text_json(id);
+}
+
+// `result` is collection_result(info).
+JsonValue segment_telemetry(const std::string& name, const CollectionInfo& info,
+                            const JsonValue& result) {
+    JsonValue vectors = JsonValue::make_object();
+    for (const CollectionInfo::VectorCounts& each : info.vector_counts) {
+        set_member(vectors, each.name,
+                   object_of({{"num_vectors", number_json(each.all)},
+                              {"num_indexed_vectors", number_json(each.indexed)},
+                              {"num_deleted_vectors", number_json(0)}}));
+    }
+    const JsonValue about =
+        object_of({{"uuid", segment_id(name)},
+                   {"segment_type", text_json(info.graphs.empty() ? "plain" : "indexed")},
+                   {"num_vectors", number_json(info.vectors)},
+                   {"num_points", number_json(info.points_count)},
+                   {"num_indexed_vectors", number_json(info.indexed_vectors)},
+                   {"num_deleted_vectors", number_json(0)},
+                   {"vectors_size_bytes", number_json(info.vector_bytes)},
+                   {"payloads_size_bytes", number_json(info.payload_bytes)},
+                   {"ram_usage_bytes", number_json(info.heap_bytes)},
+                   {"disk_usage_bytes", number_json(info.file_bytes + info.payload_bytes)},
+                   {"is_appendable", JsonValue::of(true)},
+                   {"index_schema", *result.find("payload_schema")},
+                   {"vector_data", vectors}});
+    return object_of({{"info", about},
+                      {"config", tree_of(R"({"payload_storage_type":{"type":"mmap"}})")},
+                      {"vector_index_searches", array_of({})},
+                      {"payload_field_indices", array_of({})}});
+}
+
+JsonValue shard_telemetry(const std::string& name, const CollectionInfo& info,
+                          const JsonValue& result, uint64_t level) {
+    JsonValue counts = JsonValue::make_object();
+    for (const CollectionInfo::VectorCounts& each : info.vector_counts)
+        set_member(counts, each.name, number_json(each.all));
+    JsonValue local = object_of(
+        {{"variant_name", text_json("local")},
+         {"status", text_json(info.status)},
+         {"total_optimized_points", number_json(info.indexed_vectors)},
+         {"vectors_size_bytes", number_json(info.vector_bytes)},
+         {"payloads_size_bytes", number_json(info.payload_bytes)},
+         {"num_points", number_json(info.points_count)},
+         {"num_vectors", number_json(info.vectors)},
+         {"num_vectors_by_name", counts},
+         {"optimizations", tree_of(R"({"status":"ok","optimizations":{"count":0}})")},
+         {"async_scorer", JsonValue::of(false)},
+         {"update_queue",
+          object_of({{"length", number_json(0)}, {"op_num", number_json(info.version)}})}});
+    if (level >= 4) {
+        set_member(local, "segments", array_of({segment_telemetry(name, info, result)}));
+        set_member(local, "indexed_only_excluded_vectors",
+                   object_of({}));  // Grape searches all vectors
+    }
+    JsonValue shard = tree_of(R"({"id":0,"key":null,"remote":[],"replicate_states":{"0":"Active"},)"
+                              R"("partial_snapshot":{"ongoing_create_snapshot_requests":0,)"
+                              R"("is_recovering":false,"recovery_timestamp":0}})");
+    set_member(shard, "local", std::move(local));
+    return shard;
+}
+
+JsonValue collection_telemetry(const std::string& name, const CollectionInfo& info,
+                               uint64_t level) {
+    JsonValue result = collection_result(info);
+    JsonValue config = take(result, "config");
+    if (level == 1) {
+        return object_of({{"vectors", number_json(info.vectors)},
+                          {"optimizers_status", text_json("ok")},
+                          {"params", take(config, "params")}});
+    }
+    // Collections are loaded at their first use, not when the database is opened.
+    JsonValue out =
+        object_of({{"id", text_json(name)}, {"init_time_ms", number_json(0)}, {"config", config}});
+    if (level == 2) return out;
+    set_member(out, "shards", array_of({shard_telemetry(name, info, result, level)}));
+    set_member(out, "transfers", array_of({}));
+    set_member(out, "resharding", array_of({}));
+    return out;
+}
+
+}  // namespace
+
+std::vector<std::pair<std::string, CollectionInfo>> describe_collections(const Execute& execute) {
+    std::vector<std::pair<std::string, CollectionInfo>> all;
+    const Result<reply::Reply> list = execute({request::GetCollections{}, {}});
+    if (!list.ok()) return all;
+    const std::vector<std::string>& names = std::get<reply::CollectionNames>(list->body).names;
+    if (names.size() > kDescribedCollectionsMax) return all;
+    for (const std::string& name : names) {
+        Result<reply::Reply> info = execute({request::GetCollection{name}, {}});
+        if (info.ok()) all.emplace_back(name, std::get<CollectionInfo>(std::move(info->body)));
+    }
+    return all;
+}
+
+uint64_t details_level(const Match& match) {
+    if (parameter(match.query, "anonymize") == "true") return 0;
+    return number_parameter(match.query, "details_level").value_or(0);
+}
+
+Result<JsonValue> database_telemetry(uint64_t level, const Execute& execute) {
+    GRAPE_ASSIGN(const reply::Reply list, execute({request::GetCollections{}, {}}));
+    JsonValue collections =
+        object_of({{"number_of_collections",
+                    number_json(std::get<reply::CollectionNames>(list.body).names.size())}});
+    if (level != 0) {
+        JsonValue all = JsonValue::make_array();
+        for (const auto& [name, info] : describe_collections(execute))
+            all.items().push_back(collection_telemetry(name, info, level));
+        set_member(collections, "collections", std::move(all));
+        set_member(collections, "snapshots", array_of({}));
+    }
+    return object_of({{"id", text_json("grape")},
+                      {"collections", collections},
+                      {"cluster", object_of({{"enabled", JsonValue::of(false)}})}});
+}
+
+HttpReply telemetry(const Match& match, const Execute& execute) {
+    const Result<JsonValue> result = database_telemetry(details_level(match), execute);
+    return result.ok() ? HttpReply{200, success_body(*result, 0)}
+                       : operation_error(result.status());
+}
+
+// A graph counts as queued until it is finished. Finished work is not recorded.
+HttpReply optimizations(const Match& match, const Execute& execute) {
+    const std::string name(match.part("collection_name"));
+    const base::Status named = request::check_collection_name(name, "collection_name");
+    if (!named.ok()) return decoding_error(named);
+    const Result<reply::Reply> reply = execute({request::GetCollection{name}, {}});
+    if (!reply.ok()) return operation_error(reply.status());
+    const CollectionInfo& info = std::get<CollectionInfo>(reply->body);
+    const bool is_due = info.status == "yellow";
+    const JsonValue none = array_of({});
+    const JsonValue segments = array_of({object_of(
+        {{"uuid", segment_id(name)}, {"points_count", number_json(info.points_count)}})});
+    const JsonValue summary =
+        object_of({{"queued_optimizations", number_json(is_due ? 1 : 0)},
+                   {"queued_segments", number_json(is_due ? 1 : 0)},
+                   {"queued_points", number_json(is_due ? info.points_count : 0)},
+                   {"idle_segments", number_json(is_due ? 0 : 1)}});
+    const JsonValue lists =
+        object_of({{"queued", is_due ? array_of({object_of({{"optimizer", text_json("indexing")},
+                                                            {"segments", segments}})})
+                                     : none},
+                   {"completed", none},
+                   {"idle_segments", is_due ? none : segments}});
+    std::string wanted = parameter(match.query, "with");
+    std::ranges::replace(wanted, ',', ' ');
+    JsonValue result = object_of({{"summary", summary}, {"running", none}});
+    for (const auto& [list, items] : lists.members()) {
+        if (request::decode::has_word(wanted, list)) set_member(result, list, items);
+    }
+    return {200, success_body(result, reply->time_s)};
+}
+
+}  // namespace grape::rest

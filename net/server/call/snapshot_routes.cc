@@ -1,0 +1,217 @@
+#include "net/server/call/snapshot_routes.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "core/request/json_object.h"
+#include "core/request/validate.h"
+#include "core/rest/errors.h"
+#include "core/rest/parameters.h"
+#include "core/rest/url.h"
+#include "net/server/snapshots/download.h"
+#include "net/server/snapshots/form.h"
+
+namespace grape::net::server::call {
+
+using base::JsonValue;
+using base::Result;
+using base::Status;
+using rest::HttpReply;
+
+namespace {
+
+// One call of a route.
+struct SnapshotCall {
+    Services& services;
+    const rest::Match& match;
+    const std::atomic<bool>* const cancelled;  // may be null
+    const snapshots::Subject subject = subject_of(services, match);
+    const uint64_t started_us = base::Clock::system().monotonic_us();
+
+    HttpReply reply(const Result<JsonValue>& result) const {
+        if (!result.ok()) return rest::operation_error(result.status());
+        const uint64_t duration_us = base::Clock::system().monotonic_us() - started_us;
+        return {200, rest::success_body(*result, static_cast<double>(duration_us) / 1e6)};
+    }
+    // Backups accept names that requests cannot contain. To them, "" means all collections.
+    Status check_subject() const {
+        return subject ? request::check_collection_name(*subject, "collection_name") : Status();
+    }
+    HttpReply reply_true(const Status& status) const {
+        return status.ok() ? reply(JsonValue::of(true)) : rest::operation_error(status);
+    }
+    HttpReply restore(const snapshots::Store::Source& source, std::string_view checksum) const {
+        const auto is_digit = [](unsigned char each) { return std::isxdigit(each) != 0; };
+        if (!checksum.empty() &&
+            (checksum.size() != 64 || !std::ranges::all_of(checksum, is_digit))) {
+            return rest::validation_error("checksum: must be a SHA-256 in 64 hexadecimal digits");
+        }
+        return reply_true(services.snapshots.restore(*services.database,
+                                                     {*subject, source, checksum, cancelled}));
+    }
+};
+
+JsonValue snapshot_json(const snapshots::Description& snapshot) {
+    // Qdrant writes the time in UTC, without a zone.
+    const std::string time = report::time_text(snapshot.created_wall_ms);
+    JsonValue out =
+        rest::object_of({{"name", JsonValue::of_string(snapshot.name)},
+                         {"creation_time", JsonValue::of_string(time.substr(0, time.find('.')))},
+                         {"size", JsonValue::of_unsigned(snapshot.size_bytes)}});
+    if (!snapshot.checksum.empty())
+        rest::set_member(out, "checksum", JsonValue::of_string(snapshot.checksum));
+    return out;
+}
+
+HttpReply create_snapshot(const SnapshotCall& call, std::string_view) {
+    const Result<snapshots::Description> snapshot =
+        call.services.snapshots.create(*call.services.database, call.subject);
+    return snapshot.ok() ? call.reply(snapshot_json(*snapshot)) : call.reply(snapshot.status());
+}
+
+HttpReply list_snapshots(const SnapshotCall& call, std::string_view) {
+    const auto all = call.services.snapshots.list(call.subject);
+    if (!all.ok()) return call.reply(all.status());
+    // The snapshots of a deleted collection are still listed.
+    if (call.subject && all->empty()) {
+        const Status exists =
+            call.services.database->execute({request::GetCollection{*call.subject}, {}}).status();
+        if (!exists.ok()) return call.reply(exists);
+    }
+    JsonValue list = JsonValue::make_array();
+    for (const snapshots::Description& each : *all) list.items().push_back(snapshot_json(each));
+    return call.reply(list);
+}
+
+HttpReply delete_snapshot(const SnapshotCall& call, std::string_view) {
+    return call.reply_true(
+        call.services.snapshots.remove(call.subject, call.match.part("snapshot_name")));
+}
+
+// Only the last part of the path counts, and it is compared with the names of the server's
+// snapshots. So a client can neither open other files nor learn whether they exist.
+HttpReply recover_from_file(const SnapshotCall& call, std::string_view location,
+                            std::string_view checksum) {
+    if (location.starts_with("localhost/")) location.remove_prefix(location.find('/'));
+    if (!location.starts_with('/')) {
+        return rest::error_reply(
+            400, "Bad request: Invalid snapshot URI, file path must be absolute or on localhost");
+    }
+    const std::string path = rest::decode_percent(location);
+    if (!path.ends_with(".snapshot")) {
+        return rest::error_reply(403,
+                                 "Forbidden: Snapshot file path must be inside the snapshots "
+                                 "directory, and end with .snapshot");
+    }
+    const Result<base::File> file =
+        call.services.snapshots.open_any(path.substr(path.rfind('/') + 1));
+    if (file.status().code() == base::Code::not_found) {
+        return rest::error_reply(
+            400, base::cat("Bad request: Snapshot file \"", path, "\" does not exist"));
+    }
+    if (!file.ok()) return call.reply(file.status());
+    return call.restore(
+        [&](const snapshots::Sink& sink) { return snapshots::read_parts(*file, sink); }, checksum);
+}
+
+struct Recovery {
+    std::string location, checksum, api_key;
+};
+
+Result<Recovery> read_recovery(std::string_view text) {
+    GRAPE_ASSIGN(const JsonValue body, base::parse_json(text));
+    const request::FieldPath root;
+    GRAPE_TRY(request::require_member(body, "location", root).status());
+    Recovery out;
+    for (const auto& [name, value] : {std::pair{"location", &out.location},
+                                      {"checksum", &out.checksum},
+                                      {"api_key", &out.api_key}}) {
+        const JsonValue* given = request::find_member(body, name);
+        if (given == nullptr) continue;
+        GRAPE_ASSIGN(*value, request::read_string(*given, request::FieldPath(root, name)));
+    }
+    return out;
+}
+
+HttpReply recover_from_location(const SnapshotCall& call, std::string_view body) {
+    constexpr std::string_view kFileScheme = "file://";
+    const Result<Recovery> recovery = read_recovery(body);
+    if (!recovery.ok()) return rest::decoding_error(recovery.status());
+    const std::string& location = recovery->location;
+    if (location.starts_with(kFileScheme))
+        return recover_from_file(call, location.substr(kFileScheme.size()), recovery->checksum);
+    if (!location.starts_with("http://") && !location.starts_with("https://")) {
+        return call.reply(
+            Status::make_invalid("location: must begin with file://, http:// or https://"));
+    }
+    if (!call.services.settings.recover_from_urls) {
+        return call.reply(
+            Status::make_readonly("location: URLs are not allowed; upload the snapshot, or set "
+                                  "service.enable_snapshot_url_recovery"));
+    }
+    return call.restore(
+        [&](const snapshots::Sink& sink) {
+            return snapshots::download(location, recovery->api_key, sink);
+        },
+        recovery->checksum);
+}
+
+using SnapshotHandler = HttpReply (*)(const SnapshotCall& call, std::string_view body);
+constexpr std::pair<std::string_view, SnapshotHandler> kSnapshotRoutes[] = {
+    {"create_snapshot", create_snapshot},
+    {"create_full_snapshot", create_snapshot},
+    {"list_snapshots", list_snapshots},
+    {"list_full_snapshots", list_snapshots},
+    {"delete_snapshot", delete_snapshot},
+    {"delete_full_snapshot", delete_snapshot},
+    {"recover_from_snapshot", recover_from_location},
+};
+
+SnapshotHandler handler_of(const rest::Match& match) {
+    for (const auto& [name, handler] : kSnapshotRoutes) {
+        if (name == match.route->operation) return handler;
+    }
+    return nullptr;
+}
+
+}  // namespace
+
+bool is_snapshot_route(const rest::Match& match) {
+    return handler_of(match) != nullptr;
+}
+
+bool changes_snapshots(const rest::Match& match) {
+    return is_snapshot_route(match) && match.route->method != "GET";
+}
+
+HttpReply run_snapshot_route(Services& services, const rest::Match& match, std::string_view body,
+                             const std::atomic<bool>* cancelled) {
+    const SnapshotCall call{services, match, cancelled};
+    const Status named = call.check_subject();
+    return named.ok() ? handler_of(match)(call, body) : call.reply(named);
+}
+
+HttpReply recover_from_upload(Services& services, const rest::Match& match,
+                              std::string_view content_type, http::Exchange& exchange) {
+    const auto source = [&](const snapshots::Sink& sink) {
+        return snapshots::read_form(
+            content_type, [&exchange] { return exchange.read(); }, sink);
+    };
+    const SnapshotCall call{services, match, &exchange.cancelled()};
+    const Status named = call.check_subject();
+    return named.ok() ? call.restore(source, rest::parameter(match.query, "checksum"))
+                      : call.reply(named);
+}
+
+snapshots::Subject subject_of(const Services& services, const rest::Match& match) {
+    if (!match.route->pattern.starts_with("/collections/")) return std::nullopt;
+    const std::string name(match.part("collection_name"));
+    const Result<reply::Reply> reply = services.database->execute({request::GetAliases{}, {}});
+    if (!reply.ok()) return name;
+    for (const auto& [alias, collection] : std::get<reply::AliasesReply>(reply->body).aliases) {
+        if (alias == name) return collection;
+    }
+    return name;
+}
+
+}  // namespace grape::net::server::call

@@ -1,0 +1,22 @@
+// Answers the routes that create, list, delete and restore snapshots. Thread-safe.
+#pragma once
+
+#include "core/rest/routes.h"
+#include "net/server/call/services.h"
+
+namespace grape::net::server::call {
+
+// Whether run_snapshot_route() answers the route.
+bool is_snapshot_route(const rest::Match& match);
+// Whether it is one of these that can run after its response, with wait=false.
+bool changes_snapshots(const rest::Match& match);
+// A restore ends if `cancelled` is set; it may be null.
+rest::HttpReply run_snapshot_route(Services& services, const rest::Match& match,
+                                   std::string_view body, const std::atomic<bool>* cancelled);
+// Reads the body of the exchange, which must be streamed.
+rest::HttpReply recover_from_upload(Services& services, const rest::Match& match,
+                                    std::string_view content_type, http::Exchange& exchange);
+// Returns whose snapshots a route is about. An alias stands for its collection.
+snapshots::Subject subject_of(const Services& services, const rest::Match& match);
+
+}  // namespace grape::net::server::call
