@@ -33,6 +33,7 @@ def use_package():
 
 use_package()
 import grapedb  # noqa: E402
+from comparison import Comparison  # noqa: E402
 from python_calls import Calls  # noqa: E402
 
 STATUSES = ("OK INVALID NOT_FOUND EXISTS UNSUPPORTED LIMIT CONFLICT IO CORRUPT NOMEM BUSY CLOSED FORKED "
@@ -45,7 +46,6 @@ UNCALLED = {
     "async_qdrant_client": "has the methods of the package qdrant-client",
     "qdrant_client": "has the methods of the package qdrant-client",
 }
-TOLERANCE = 1e-5
 called = set()
 
 
@@ -82,14 +82,14 @@ def record_calls():
     return names
 
 
-# --- comparison ---
+# --- cases ---
 
-class Case:
-    """Runs the steps of a case. `variables` contains the values of names such as "$version"."""
+class Case(Comparison):
+    """Runs the steps of a case."""
 
     def __init__(self, calls):
+        super().__init__()
         self.calls = calls
-        self.variables = {}
 
     def run(self, step):
         """Returns a description of the outcome if it is not the expected one."""
@@ -109,35 +109,6 @@ class Case:
         if wanted or "result" in step and not self.matches(step["result"], result):
             return json.dumps(result)
         return None
-
-    def replace(self, value):
-        """Replaces the names of variables that have a value."""
-        if isinstance(value, dict):
-            return {name: self.replace(each) for name, each in value.items()}
-        if isinstance(value, list):
-            return [self.replace(each) for each in value]
-        return self.variables.get(value, value) if isinstance(value, str) else value
-
-    def matches(self, want, got, exact=False):
-        """With `exact`, objects must not have other members than the expected ones."""
-        if isinstance(want, dict) and "unordered" in want:
-            return len(want["unordered"]) == len(got) and all(
-                any(self.matches(each, other, exact) for other in got) for each in want["unordered"])
-        if isinstance(want, dict):
-            got = {} if got is None else got
-            return (isinstance(got, dict) and not (exact and want.keys() != got.keys())
-                    and all(self.matches(value, got.get(name), exact or name in ("payload", "vector"))
-                            for name, value in want.items()))
-        if isinstance(want, list):
-            return (isinstance(got, list) and len(want) == len(got)
-                    and all(self.matches(*each, exact) for each in zip(want, got)))
-        if isinstance(want, str) and want.startswith("$"):
-            self.variables[want] = got
-            return got is not None
-        if isinstance(want, float) or isinstance(got, float):
-            return (type(got) in (int, float) and type(want) in (int, float)
-                    and abs(want - got) <= TOLERANCE * max(1, abs(want)))
-        return type(want) is type(got) and want == got
 
 
 def run_case(database_class, steps):

@@ -7,11 +7,17 @@ server_tests = {
   'http1': files('http1_test.py'),
   'http2': files('http2_test.py'),
   'operations': files('operations_test.py'),
+  'transfer': files('transfer_test.py'),
 }
 foreach name, script : server_tests
   test('server_' + name, python, args: ['-B', script, grape_server],
     env: {'GRAPE_PROGRAM': grape_program.full_path()}, depends: grape_program,
     suite: name == 'dashboard' ? ['server', 'slow'] : 'server', timeout: 120)
+endforeach
+foreach api : ['rest', 'grpc']
+  test('conformance ' + api, python,
+    args: ['-B', files('../conformance/server_runner.py'), grape_server, api, conformance_cases],
+    suite: 'server', timeout: 120)
 endforeach
 test('differential_grpc', python,
   args: ['-B', files('../differential/queries_test.py'), '--cases', '30', '--server', grape_server],
