@@ -3,6 +3,9 @@
 Each Qdrant client for `:memory:` or a `path` gets an embedded Grape database. Clients for the URL in
 QDRANT_URL share one. A test fails if it constructs the client's own local mode.
 
+If GRAPE_TEST_SERVER is the path of `grape-server`, each database gets a server process instead, and
+GRAPE_TEST_PROTOCOL (`rest` or `grpc`) selects how the clients connect. tests/clients/run.py sets both.
+
 The folder GRAPE_TEST_LISTS has two lists of exceptions: waiting.txt for tests of features that Grape does
 not have yet, and needs-network.txt for tests that download models. Each line is `pattern | reason`, where
 `*` stands for any characters.
@@ -12,13 +15,37 @@ import collections
 import fnmatch
 import functools
 import os
+import tempfile
+import weakref
 
 import pytest
 import qdrant_client
-from grapedb import qdrant_client as open_client
 from qdrant_client.local import async_qdrant_local, qdrant_local
 
 SERVER = os.environ.get("QDRANT_URL")
+PROGRAM = os.environ.get("GRAPE_TEST_SERVER")
+STOP = {}  # for each path, a function that stops its last server
+
+
+def start_server(path):
+    """Returns a client for a new server, which stops when the client is deleted."""
+    if path != ":memory:" and path in STOP:
+        STOP[path]()  # the garbage collector may not have deleted the last client yet
+    folder = tempfile.TemporaryDirectory(prefix="grape-frameworks-")
+    process = Server(folder.name if path == ":memory:" else path, command=[PROGRAM], service__api_key="key")
+    # verify=False saves the time for loading certificates, which HTTP does not need.
+    client = qdrant_client.QdrantClient(url=f"http://127.0.0.1:{process.port}", grpc_port=process.grpc_port,
+                                        prefer_grpc=os.environ["GRAPE_TEST_PROTOCOL"] == "grpc",
+                                        api_key="key", verify=False, check_compatibility=False)
+    STOP[path] = weakref.finalize(client, lambda: (process.stop(), folder.cleanup()))
+    return client
+
+
+if PROGRAM:
+    from server_support import Server
+    open_client = start_server
+else:
+    from grapedb import qdrant_client as open_client
 
 
 @functools.cache

@@ -14,6 +14,8 @@ usage: ./dev COMMAND [OPTION...]
     --quick              leave out slow tests (suite `slow`)
     --without SUITE      leave out a suite, such as `unit`
     --jobs N             run N test programs in parallel (default: number of cores)
+  clients [NAME...]    test the server with Qdrant's clients for other languages, with LangChain,
+                       Haystack and vectordb-bench; tests/clients/README.md lists the names
   cross arm64|armhf    build for 64-bit or 32-bit ARM and run the tests in an emulator; same
                        options as `test`
   bench [NAME] [-- OPTION...]
@@ -73,6 +75,13 @@ verb_test() {
     configure_test
     build test
     run_tests test 4 "$@"
+}
+
+verb_clients() {
+    need_packages "${TEST_PACKAGES[@]}"
+    configure_test
+    build test net/server/grape-server
+    /usr/bin/env python3 tests/clients/run.py "$BUILD/test/net/server/grape-server" "$@"
 }
 
 # run_tests NAME TIMEOUT_FACTOR OPTION...: runs the tests in build/NAME. TIMEOUT_FACTOR multiplies the
