@@ -12,7 +12,7 @@ server_tests = {
 foreach name, script : server_tests
   test('server_' + name, python, args: ['-B', script, grape_server],
     env: {'GRAPE_PROGRAM': grape_program.full_path()}, depends: grape_program,
-    suite: name == 'dashboard' ? ['server', 'slow'] : 'server', timeout: 120)
+    suite: name in ['dashboard', 'transfer'] ? ['server', 'slow'] : 'server', timeout: 120)
 endforeach
 foreach api : ['rest', 'grpc']
   test('conformance ' + api, python,

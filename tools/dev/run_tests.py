@@ -44,7 +44,8 @@ def options():
     parser.add_argument("--sanitizer", action="store_true", help=argparse.SUPPRESS)
     parser.add_argument("--emulator", help=argparse.SUPPRESS)
     parser.add_argument("--print-targets", action="store_true", help=argparse.SUPPRESS)
-    parser.add_argument("--without", metavar="SUITE", help="leave out a suite, such as `unit`")
+    parser.add_argument("--without", metavar="SUITE", action="append", default=[],
+                        help="leave out a suite, such as `unit`; can be repeated")
     parser.add_argument("--filter", default="", help="run only tests or cases whose name contains this text")
     parser.add_argument("--quick", action="store_true", help="leave out slow tests (suite `slow`)")
     parser.add_argument("--jobs", type=int, default=os.cpu_count() or 1)
@@ -61,7 +62,7 @@ def list_tests(args):
     for test in ask_meson("--tests", args):
         # Meson prefixes suites with the project: `grape:unit`.
         test["suites"] = {suite.rpartition(":")[2] for suite in test["suite"]}
-        if (args.quick and "slow" in test["suites"]) or args.without in test["suites"]:
+        if (args.quick and "slow" in test["suites"]) or set(args.without) & set(test["suites"]):
             continue
         if args.sanitizer and TREE_SUITE in test["suites"]:
             continue

@@ -12,7 +12,7 @@ SANITIZER_ENVIRONMENT=(
 
 configure_sanitizer() {
     local -a common=(-Doptimization=1 -Ddebug=false -Db_lundef=false -Ddebug_checks=true
-        -Dtests=true)
+        -Dtests=true -Dserver=true)
     # Reports only need line numbers. Full debug information would take a quarter of the build time.
     local lines=-gline-tables-only hardened=-D_GLIBCXX_ASSERTIONS
     case "$1" in
