@@ -116,6 +116,8 @@ class RestCall final : public call::Call {
 
     void upsert_lines() {
         lines_.emplace(*match_, executor());
+        const uint64_t batch_bytes =
+            std::min<uint64_t>(kStreamBatchBytes, services_.settings.request_bytes_max() / 2);
         std::string input;
         size_t complete_bytes = 0;  // of whole lines at the beginning of `input`
         for (std::optional<size_t> added; (added = read_more(input));) {
@@ -123,7 +125,7 @@ class RestCall final : public call::Call {
             const size_t last = std::string_view(input).substr(old_size).rfind('\n');
             if (last != input.npos) complete_bytes = old_size + last + 1;
             if (*added == 0) complete_bytes = input.size();
-            if (*added != 0 && complete_bytes < kStreamBatchBytes) continue;
+            if (*added != 0 && complete_bytes < batch_bytes) continue;
             const std::string_view batch(input.data(), complete_bytes);
             if (!reserve_for(batch)) return;
             if (std::optional<rest::HttpReply> error = lines_->upsert(batch))

@@ -61,7 +61,8 @@ def a_snapshot_replaces_a_collection_or_creates_one(folder):
         server.fill("c", 3000)
         server.fill("d", 1)
         for i in range(1, 5):
-            server.send("POST", "/collections/c/points/payload", {"points": [i], "payload": {"x": os.urandom(400_000).hex()}})
+            payload = {"x": os.urandom(400_000).hex()}
+            server.send("POST", "/collections/c/points/payload", {"points": [i], "payload": payload})
         points = all_points(server)
         created, data = snapshot_of(server)
         whole = snapshot_of(server, "")[1]
@@ -86,7 +87,8 @@ def urls_are_used_only_if_that_is_allowed(folder):
         with Server(folder, service__enable_snapshot_url_recovery="true") as server:
             assert recover(server, site + "/a.tar", "d").result
             assert all_points(server, "d") == all_points(server)
-            for location, more in [(site + "/none", {}), ("ftp://127.0.0.1/", {}), (site + "/a.tar", {"api_key": "a\r\nb: c"}),
+            for location, more in [(site + "/none", {}), ("ftp://127.0.0.1/", {}),
+                                   (site + "/a.tar", {"api_key": "a\r\nb: c"}),
                                    (site + "/a.tar", {"checksum": "0" * 64})]:
                 assert recover(server, location, "e", **more).status == 400, location
             os.rename(folder + "/a.tar", folder + "/a.snapshot")
@@ -115,7 +117,8 @@ def hostile_snapshots_change_nothing(folder):
         for wrong in [b"", b"no tar file", data[:middle], data[:middle] + bytes(64) + data[middle + 64:],
                       archive_with(folder + "/escaped"), archive_with("../../../escaped"), archive_with("store/../x"),
                       archive_with("link", type=tarfile.SYMTYPE, linkname=folder),
-                      archive_with("link", type=tarfile.LNKTYPE, linkname="GRAPE"), archive_with("pipe", type=tarfile.FIFOTYPE)]:
+                      archive_with("link", type=tarfile.LNKTYPE, linkname="GRAPE"),
+                      archive_with("pipe", type=tarfile.FIFOTYPE)]:
             reply = upload(server, wrong)
             assert reply.status == 400, reply
         for body, headers in [(form(data)[:-12], FORM), (form(data), {}), (b"--edge\r\n" + b"a" * 100_000, FORM)]:
@@ -147,7 +150,7 @@ def lines_of(ids):
 
 def a_stream_of_lines_has_no_limit(folder):
     path = "/collections/c/points/stream"
-    with Server(folder, service__max_request_size_mb=2) as server:
+    with Server(folder, service__max_request_size_mb=1) as server:
         server.fill("c", 0)
         assert server.send("PUT", path, b"\n" + lines_of(range(50_000)).strip()).result["points"] == 50_000
         assert server.count() == 50_000
@@ -182,8 +185,9 @@ def import_copies_a_running_server(folder):
         for method, path, body in [
                 ("PUT", name, {"sparse_vectors": {"s": {"modifier": "idf"}}, "metadata": {"a": 1}, "vectors": {
                     "m": {"size": 2, "distance": "Dot", "on_disk": True, "multivector_config": {"comparator": "max_sim"}}}}),
-                ("PUT", name + "/points", {"points": [{"id": 2**64 - 1}, {"id": 'a"\\', "payload": {"t": "\n", "r": 1.0}, "vector": {
-                    "s": {"indices": [3], "values": [0.1]}, "m": [[1, 2], [3, 4]]}}]}),
+                ("PUT", name + "/points", {"points": [{"id": 2**64 - 1}, {
+                    "id": 'a"\\', "payload": {"t": "\n", "r": 1.0},
+                    "vector": {"s": {"indices": [3], "values": [0.1]}, "m": [[1, 2], [3, 4]]}}]}),
                 ("PUT", name + "/index", {"field_name": "t", "field_schema": {"type": "text", "lowercase": False}}),
                 ("PUT", name + "/index", {"field_name": "r", "field_schema": "float"}),
                 ("POST", "aliases", {"actions": [{"create_alias": {"collection_name": "c", "alias_name": "a"}}]}),
