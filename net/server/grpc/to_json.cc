@@ -56,7 +56,8 @@ Result<JsonValue> finite_number(double value) {
 Result<JsonValue> enum_word(const FieldForm& form, uint64_t number) {
     if (form.field->enum_type()->name() == "NullValue") return JsonValue();
     const auto found = form.words.find(static_cast<int>(number));
-    if (found == form.words.end()) return Status::make_invalid("unknown value ", number);
+    if (found == form.words.end())
+        return Status::make_invalid("unknown value ", std::to_string(number));
     return found->second.empty() ? JsonValue() : JsonValue::of_string(found->second);
 }
 
@@ -91,7 +92,7 @@ class MessageReader {
             if (!wire) return damaged();
             const Field* field = form.type->FindFieldByNumber(wire->number);
             if (field == nullptr && form.selects_points) {
-                return Status::make_invalid("unknown field ", wire->number);
+                return Status::make_invalid("unknown field ", std::to_string(wire->number));
             }
             if (field == nullptr) continue;
             const Status status = read_field(form, *field, *wire, slots);
