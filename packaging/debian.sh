@@ -1,10 +1,11 @@
-# The Debian packages libgrape0, libgrape-dev and grape.
+# The Debian packages libgrape0, libgrape-dev, grape and grape-server.
 
 # Packages an installed release build instead of compiling again. Without a meson.build in its folder,
 # debhelper only packages. With packaging/debian as `debian` in a clone, dpkg-buildpackage compiles, too.
 build_debian() {
     local tree="$STAGE/debian/grape-$VERSION"
-    install_release "$tree" "lib/$(dpkg-architecture -qDEB_HOST_MULTIARCH)" -Dpkgconfig.relocatable=false
+    install_release "$tree" "lib/$(dpkg-architecture -qDEB_HOST_MULTIARCH)" -Dpkgconfig.relocatable=false \
+        -Dserver=true
     cp -r packaging/debian "$tree/debian"
     cp LICENSES.txt NOTICE "$tree"
     (cd "$tree" && DEB_BUILD_OPTIONS=noautodbgsym \
@@ -16,9 +17,19 @@ build_debian() {
 test_debian() {
     cp "$PACKAGES"/debian/*.deb "$STAGE/test"
     copy_c_programs
-    in_debian cmake,g++,make,man-db,pkg-config <<'END'
+    in_debian cmake,curl,g++,make,man-db,pkg-config,systemd <<'END'
 apt-get install --yes ./*.deb
 bash c_programs.sh
 man grape | grep --quiet DATABASE
+
+# systemd does not run here, so this starts the command of the service itself.
+systemd-analyze verify grape-server.service
+test "$(stat --format '%a %G' /etc/grape/server.yaml)" = '640 grape'
+install -d -o grape /var/lib/grape
+read -ra command < <(sed -n 's/^ExecStart=//p' /lib/systemd/system/grape-server.service)
+setpriv --reuid grape --regid grape --clear-groups "${command[@]}" --port 16333 --grpc-port 0 &
+curl --fail --silent --noproxy '*' --retry 20 --retry-connrefused -X PUT 127.0.0.1:16333/collections/a -d '{}'
+kill $! && wait $!
+grape verify /var/lib/grape/database
 END
 }

@@ -1,7 +1,7 @@
 # The library, the headers, the command and the documentation, for any folder.
 
 build_tarball() {
-    install_release "$STAGE/tarball" lib -Dpkgconfig.relocatable=true
+    install_release "$STAGE/tarball" lib -Dpkgconfig.relocatable=true -Dserver=false
     find "$STAGE/tarball" -name 'libgrape.*' -type f -exec strip --strip-unneeded {} +
     strip "$STAGE/tarball/usr/bin/grape"
     tar -cJf "$PACKAGES/tarball/grape-$VERSION-linux-$(uname -m).tar.xz" --owner=0 --group=0 --sort=name \
