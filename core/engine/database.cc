@@ -42,6 +42,22 @@ base::Status Database::restore_collection(Database& source, const RestoreOptions
     return impl_->restore_collection(*source.impl_, options);
 }
 
+base::Result<uint64_t> Database::last_commit() const {
+    return impl_->last_commit();
+}
+
+base::Status Database::commit_nothing() {
+    return impl_->commit_nothing();
+}
+
+base::Status Database::sync() {
+    return impl_->sync();
+}
+
+base::Status Database::check_write(const request::Request& request) {
+    return impl_->check_write(request);
+}
+
 base::Status Database::close() {
     return impl_->close();
 }

@@ -30,6 +30,9 @@ struct OpenOptions {
     bool background = true;  // flush and compact in the background
     // Create payload indexes automatically where filters need them. Requires `background`.
     bool automatic_fields = true;
+    // The database makes no commits of its own: it neither deletes expired points nor creates
+    // payload indexes. Replicas that run the same requests then have the same commits.
+    bool is_replica = false;
     request::Durability durability = request::Durability::full;
     uint32_t group_delay_ms = 10;   // maximum time until a sync, with Durability::group
     uint64_t memory_bytes_max = 0;  // maximum memory of this database; 0: no limit
@@ -72,6 +75,14 @@ class Database {
     // existing one atomically and keeps its aliases. After an error or a crash, it is unchanged.
     // Returns Code::busy while another collection is being restored.
     base::Status restore_collection(Database& source, const RestoreOptions& options);
+    // These four are for replicas (docs/design/0017), and are thread-safe.
+    base::Result<uint64_t> last_commit() const;
+    // Uses up the number of one commit, and changes nothing else.
+    base::Status commit_nothing();
+    // Makes all commits durable.
+    base::Status sync();
+    // Checks a write against strict mode and the vectors of its collection, without running it.
+    base::Status check_write(const request::Request& request);
     // Stops running reads, waits for other requests, flushes, stops the background threads and
     // releases the directory lock. A second call does nothing.
     base::Status close();

@@ -121,6 +121,7 @@ Status DatabaseImpl::start() {
         background_->note(collection);
         note_graphs(collection, shard);
     };
+    if (options_.is_replica) return background_->start();
     if (options_.automatic_fields) {
         automatic_fields_ = std::make_unique<maintenance::AutomaticFields>(
             services_, *background_, [this](const request::CreateFieldIndex& index) {
@@ -200,6 +201,34 @@ Status DatabaseImpl::restore_collection(DatabaseImpl& source, const RestoreOptio
     const Status deleted = base::catch_nomem([this] { return delete_staging(); });
     is_restoring_ = false;
     return restored.ok() ? deleted : restored;
+}
+
+Result<uint64_t> DatabaseImpl::last_commit() {
+    const Running running(*this);
+    if (!running.admitted()) return Status::make_closed("the database is closed");
+    return services_.snapshots.current()->commit();
+}
+
+Status DatabaseImpl::commit_nothing() {
+    const Running running(*this);
+    if (!running.admitted()) return Status::make_closed("the database is closed");
+    commit::Change change;
+    change.apply = [](commit::StagedCommit&) { return Status(); };
+    return commit(change, {}).status();
+}
+
+Status DatabaseImpl::sync() {
+    const Running running(*this);
+    if (!running.admitted()) return Status::make_closed("the database is closed");
+    return services_.store->sync();
+}
+
+Status DatabaseImpl::check_write(const request::Request& request) {
+    const Running running(*this);
+    if (!running.admitted()) return Status::make_closed("the database is closed");
+    GRAPE_TRY(strict::check_request(services_, rate_limits_, request));
+    const bool is_batch = std::holds_alternative<request::BatchUpdate>(request.body);
+    return check_points(point_operations(request.body), is_batch).status();
 }
 
 base::MemoryHold DatabaseImpl::hold_memory() const {

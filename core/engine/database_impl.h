@@ -29,6 +29,8 @@ bool controls_transaction(const request::RequestBody& body);
 // The point write in a request that consists of exactly one; none for other requests, such as
 // batches.
 std::optional<write::OperationRef> single_operation(const request::RequestBody& body);
+// The point writes of a request, whether it is a batch or not.
+std::vector<write::OperationRef> point_operations(const request::RequestBody& body);
 
 // Memory that a commit needs, in bytes: `vectors` for its vectors, `all` for everything it writes.
 struct CommitBytes {
@@ -46,6 +48,10 @@ class DatabaseImpl {
     base::MemoryHold hold_memory() const;
     base::Status back_up(const backup::BackupOptions& options);
     base::Status restore_collection(DatabaseImpl& source, const RestoreOptions& options);
+    base::Result<uint64_t> last_commit();
+    base::Status commit_nothing();
+    base::Status sync();
+    base::Status check_write(const request::Request& request);
     base::Status close();
     // Whether this is a child process, forked after the database was opened. Threads and locks
     // belong to the parent then, so the child must not use the database.

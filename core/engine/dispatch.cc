@@ -73,6 +73,18 @@ std::optional<write::OperationRef> single_operation(const request::RequestBody& 
         body);
 }
 
+std::vector<write::OperationRef> point_operations(const request::RequestBody& body) {
+    std::vector<write::OperationRef> operations;
+    if (const auto* batch = std::get_if<request::BatchUpdate>(&body)) {
+        for (const request::PointOperation& each : batch->operations) {
+            operations.push_back(write::operation_ref(each));
+        }
+    } else if (const auto operation = single_operation(body)) {
+        operations.push_back(*operation);
+    }
+    return operations;
+}
+
 bool is_read(const request::Request& request) {
     const request::RequestBody& body = request.body;
     const bool writes = std::holds_alternative<request::BatchUpdate>(body) ||
@@ -91,15 +103,9 @@ Result<reply::ReplyBody> DatabaseImpl::run_if_allowed(const request::Request& re
 Result<reply::ReplyBody> DatabaseImpl::dispatch(const request::Request& request,
                                                 index::StopToken stop) {
     if (is_transaction_request(request)) return transact(request, stop);
-    if (const auto* batch = std::get_if<request::BatchUpdate>(&request.body)) {
-        std::vector<write::OperationRef> operations;
-        for (const request::PointOperation& each : batch->operations) {
-            operations.push_back(write::operation_ref(each));
-        }
-        return write_points(operations, true, request.write);
-    }
-    if (const auto operation = single_operation(request.body)) {
-        return write_points({*operation}, false, request.write);
+    const bool is_batch = std::holds_alternative<request::BatchUpdate>(request.body);
+    if (is_batch || single_operation(request.body)) {
+        return write_points(point_operations(request.body), is_batch, request.write);
     }
     if (is_catalogue(request.body)) return write_catalogue(request.body, request.write);
     if (is_field_index(request.body)) return write_field_index(request.body, request.write);

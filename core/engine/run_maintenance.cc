@@ -51,7 +51,7 @@ Status DatabaseImpl::optimize(const std::string& collection) {
     }
     GRAPE_TRY(load(only));
     look_for_damaged_fields(*services_.snapshots.current(), only);
-    GRAPE_TRY(expiry_->delete_all(only));
+    if (!options_.is_replica) GRAPE_TRY(expiry_->delete_all(only));
     GRAPE_TRY(background_->drain(true, only));
     return graphs_->optimize(only);
 }
