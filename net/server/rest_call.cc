@@ -10,13 +10,13 @@
 #include "net/server/call/own_routes.h"
 #include "net/server/call/snapshot_routes.h"
 #include "net/server/point_lines.h"
+#include "net/server/snapshots/archive.h"
 
 namespace grape::net::server {
 
 namespace {
 
 constexpr int kClientLeft = 499;  // as in the logs of nginx
-constexpr size_t kDownloadPartBytes = 256u << 10;
 constexpr size_t kStreamBatchBytes = 1u << 20;
 
 // Estimates the memory for parsing a text, by its values, containers and strings. The parser copies
@@ -155,18 +155,15 @@ class RestCall final : public call::Call {
         headers_.emplace_back("content-type", "application/octet-stream");
         headers_.emplace_back("content-disposition", "attachment");
         exchange_->begin_response({200, std::move(headers_), *size});
-        std::vector<uint8_t> part;
-        for (uint64_t offset = 0; offset < *size; offset += part.size()) {
-            part.resize(
-                static_cast<size_t>(std::min<uint64_t>(kDownloadPartBytes, *size - offset)));
-            if (const base::Status status = file->read_at(offset, part); !status.ok()) {
-                error_status_ = 500;
-                error_ = status.message();
-                record(error_status_);
-                return exchange_->abort();
-            }
-            if (!exchange_->write({reinterpret_cast<const char*>(part.data()), part.size()}))
-                return;
+        const base::Status sent = snapshots::read_parts(*file, [this](std::string_view part) {
+            return exchange_->write(part) ? base::Status() : base::Status::make_cancelled();
+        });
+        if (sent.code() == base::Code::cancelled) return;  // the client has left
+        if (!sent.ok()) {
+            error_status_ = 500;
+            error_ = sent.message();
+            record(error_status_);
+            return exchange_->abort();
         }
         record(200);
         exchange_->finish();
