@@ -189,5 +189,19 @@ def damaged_grpc_messages_are_refused(folder):
         server.check_health()
 
 
+def a_write_does_not_start_after_its_grpc_timeout(folder):
+    with Server(folder) as server:
+        server.fill(count=9)
+        late = 'grpc_responses_total{endpoint="/qdrant.Points/Delete",status="4"}'
+        # The server ignores the last four, because they are invalid.
+        for point, timeout in enumerate(["1n", "0H", "9M", "99999999H", "0", "0x", "-1S", "000000000S"], 1):
+            ids = field(1, field(1, bytes([1 << 3, point])))  # PointsSelector.points, PointsIdsList.ids, PointId.num
+            with connect(server) as connection:
+                connection.sendall(post(1, "/qdrant.Points/Delete", message(field(1, b"c") + field(3, ids)),
+                                        content_type="application/grpc", grpc_timeout=timeout))
+                bodies(connection, 1)
+            assert (server.metric(late), server.count()) == (min(point, 2), 9 - max(point - 2, 0)), timeout
+
+
 if __name__ == "__main__":
     run_cases(sys.modules[__name__])
