@@ -121,7 +121,8 @@ class Tables:
         return f" ({low} to {self.limit(high)})" if low else f" (maximum {self.limit(high)})"
 
     def limit(self, name):
-        number = int(re.search(rf"\b{name} = ([\d']+);", self.limits)[1].replace("'", ""))
+        digits = name if name.isdigit() else re.search(rf"\b{name} = ([\d']+);", self.limits)[1]
+        number = int(digits.replace("'", ""))
         return f"{number:,}"
 
 
