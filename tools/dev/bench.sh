@@ -84,3 +84,15 @@ bench_calls() {
     verb_wheel >&2
     bench/calls/run.sh "$BUILD/release" "$BUILD"/wheel/*.whl
 }
+
+# `./dev bench server [--server PROGRAM]`. Without PROGRAM, builds the server and the library.
+bench_server() {
+    need_packages nghttp2-client
+    need_python tests/differential/requirements.txt
+    if [[ " $*" != *" --server"[\ =]* ]]; then
+        configure_server
+        build server
+        set -- --server "$BUILD/server/net/server/grape-server" --library "$BUILD/server/capi/libgrape.so" "$@"
+    fi
+    "$BUILD/python/bin/python" -B bench/server.py "$@"
+}

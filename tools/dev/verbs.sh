@@ -28,6 +28,8 @@ usage: ./dev COMMAND [OPTION...]
   bench calls          measure the time of a search call in each language
   bench python         compare the Python package with those of other embedded databases
   bench relevance      measure how well searches by text and by vectors find relevant texts
+  bench server [--server PROGRAM]
+                       measure what the server adds to a search, its memory, and uploads
   wheel                build the Python package for distribution, in build/wheel
   packages [NAME...]   build all packages for distribution, in build/packages, and test them, or
                        only some of: tarball, debian, python, node, java, rust, go
@@ -52,9 +54,13 @@ verb_demo() {
     "$BUILD/demo/$DEMO_TARGET" "$@"
 }
 
-verb_serve() {
+configure_server() {
     need_packages "${SERVER_PACKAGES[@]}"
     configure server gcc "${RELEASE[@]}" -Dserver=true -Dwerror=false
+}
+
+verb_serve() {
+    configure_server
     build server net/server/grape-server tools/grape/grape
     local grape=$BUILD/server/tools/grape/grape database=$BUILD/words.grape data=examples/demo/data
     if [ ! -e "$database" ]; then
@@ -100,7 +106,7 @@ verb_bench() {
         shift
     fi
     [ "${1:-}" = -- ] && shift
-    if [ "$name" = python ] || [ "$name" = relevance ]; then
+    if [[ $name =~ ^(python|relevance|server)$ ]]; then
         "bench_$name" "$@"
         return
     fi
