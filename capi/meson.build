@@ -1,7 +1,7 @@
 # The C ABI, and the libraries libgrape.so and libgrape.a.
 capi_sources = files(
-  'backup.cc', 'buffer.cc', 'callback_embedder.cc', 'completion_queue.cc', 'database.cc', 'error.cc',
-  'handle.cc', 'make_operation.cc', 'message.cc', 'options.cc', 'register_embedder.cc', 'request.cc',
+  'backup.cc', 'buffer.cc', 'callback_embedder.cc', 'changes.cc', 'completion_queue.cc', 'database.cc',
+  'error.cc', 'handle.cc', 'make_operation.cc', 'message.cc', 'options.cc', 'register_embedder.cc', 'request.cc',
   'rest.cc', 'simple_read.cc', 'simple_write.cc', 'submit.cc', 'texts.cc', 'version.cc',
   'shared/connection.cc', 'shared/operation.cc', 'shared/protocol.cc', 'shared/server.cc',
   'shared/session.cc', 'shared/socket.cc', 'shared/wire.cc',

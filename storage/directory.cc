@@ -144,12 +144,16 @@ Result<Identity> read_identity(const std::string& directory) {
 }
 
 // Overwrites GRAPE in place. Its 64 bytes lie within one disk sector, which is written atomically.
-Status note_store(const std::string& directory, uint64_t database_id) {
+Status write_identity(const std::string& directory, const Identity& identity) {
     const std::string path = base::cat(directory, "/", kName);
     GRAPE_ASSIGN(base::File file, base::File::open(path, base::File::Mode::change, nullptr));
-    const IdentityBytes bytes = encode_identity({database_id, true});
+    const IdentityBytes bytes = encode_identity(identity);
     GRAPE_TRY(file.write_at(0, base::Bytes(bytes)));
     return file.sync();
+}
+
+Status note_store(const std::string& directory, uint64_t database_id) {
+    return write_identity(directory, {database_id, true});
 }
 
 bool is_inside(const std::string& path, const std::string& directory) {
@@ -231,13 +235,13 @@ NewDirectory::~NewDirectory() {
     if (created_) ::rmdir(path_.c_str());
 }
 
-Status NewDirectory::complete(uint64_t database_id) {
+Status NewDirectory::complete(uint64_t database_id, bool has_feeds) {
     for (const std::string_view folder : kFolders) {
         GRAPE_TRY(base::sync_directory(base::cat(path_, "/", folder), faults_));
     }
     const std::string unfinished = base::cat(path_, "/", kUnfinishedName);
     GRAPE_ASSIGN(base::File file, base::File::open(unfinished, base::File::Mode::change, faults_));
-    const IdentityBytes bytes = encode_identity({database_id, true});
+    const IdentityBytes bytes = encode_identity({database_id, true, has_feeds});
     GRAPE_TRY(file.write_at(0, base::Bytes(bytes)));
     GRAPE_TRY(file.sync());
     const std::string name = base::cat(path_, "/", kName);

@@ -17,7 +17,7 @@ constexpr char kMagic[8] = {'G', 'R', 'A', 'P', 'E', '-', 'D', 'B'};
 constexpr uint32_t kFormatVersion = 1;
 constexpr size_t kVersionAt = 8;
 constexpr size_t kFlagsAt = 12;
-constexpr uint32_t kHasStore = 1;
+constexpr uint32_t kHasStore = 1, kHasFeeds = 2;
 constexpr size_t kDatabaseIdAt = 16;
 constexpr size_t kKeyIdAt = 24;
 constexpr size_t kChecksumAt = 56;
@@ -28,7 +28,8 @@ IdentityBytes encode_identity(const Identity& identity) {
     IdentityBytes bytes{};
     std::memcpy(bytes.data(), kMagic, sizeof(kMagic));
     store_le<uint32_t>(bytes.data() + kVersionAt, kFormatVersion);
-    store_le<uint32_t>(bytes.data() + kFlagsAt, identity.has_store ? kHasStore : 0);
+    store_le<uint32_t>(bytes.data() + kFlagsAt,
+                       (identity.has_store ? kHasStore : 0) | (identity.has_feeds ? kHasFeeds : 0));
     store_le<uint64_t>(bytes.data() + kDatabaseIdAt, identity.database_id);
     store_le<uint64_t>(bytes.data() + kChecksumAt,
                        base::checksum(base::Bytes(bytes.data(), kChecksumAt)));
@@ -44,7 +45,7 @@ Result<Identity> decode_identity(const IdentityBytes& bytes, const std::string& 
         return Status::make_corrupt(path, ": wrong checksum");
     }
     const auto flags = load_le<uint32_t>(at + kFlagsAt);
-    if (load_le<uint32_t>(at + kVersionAt) != kFormatVersion || flags > kHasStore) {
+    if (load_le<uint32_t>(at + kVersionAt) != kFormatVersion || flags > (kHasStore | kHasFeeds)) {
         return Status::make_unsupported(path, ": unsupported database format ",
                                         load_le<uint32_t>(at + kVersionAt), " with flags ", flags,
                                         " (this library reads format ", kFormatVersion, ")");
@@ -55,7 +56,7 @@ Result<Identity> decode_identity(const IdentityBytes& bytes, const std::string& 
     }
     const auto database_id = load_le<uint64_t>(at + kDatabaseIdAt);
     if (database_id == 0) return Status::make_corrupt(path, ": invalid database id 0");
-    return Identity{database_id, flags == kHasStore};
+    return Identity{database_id, (flags & kHasStore) != 0, (flags & kHasFeeds) != 0};
 }
 
 }  // namespace grape::storage

@@ -3,7 +3,9 @@
 //
 //    0 magic "GRAPE-DB"         16 u64 database id, random     28 zeros
 //    8 u32 format version       24 u32 key id (0: not          56 u64 checksum of the first 56
-//   12 u32 flags (1: has a store)    encrypted)
+//   12 u32 flags                     encrypted)
+//
+// Flags: 1 has a store, 2 may have change feeds.
 //
 // Thread-safe: pure functions.
 #pragma once
@@ -21,6 +23,7 @@ using IdentityBytes = std::array<uint8_t, 64>;
 struct Identity {
     uint64_t database_id = 0;
     bool has_store = false;  // the store was created; if it is missing now, it was lost
+    bool has_feeds = false;  // a change feed was enabled at some time
 };
 
 IdentityBytes encode_identity(const Identity& identity);

@@ -50,6 +50,8 @@ base::Result<std::optional<LockHolder>> find_lock_holder(const std::string& dire
 
 // Reads the file GRAPE; returns Code::not_found if it is missing. The caller must hold the lock.
 base::Result<Identity> read_identity(const std::string& directory);
+// Replaces the file GRAPE and syncs it. The caller must hold the lock.
+base::Status write_identity(const std::string& directory, const Identity& identity);
 // Records in GRAPE that the store has been created, so that a missing store is later reported as
 // damage. The caller must hold the lock.
 base::Status note_store(const std::string& directory, uint64_t database_id);
@@ -69,7 +71,7 @@ class NewDirectory {
 
     // Makes all names in the directory durable and creates GRAPE. The store must exist and be
     // closed.
-    base::Status complete(uint64_t database_id);
+    base::Status complete(uint64_t database_id, bool has_feeds);
 
   private:
     NewDirectory(std::string path, bool created, base::FileFaults* faults)

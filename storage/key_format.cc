@@ -163,6 +163,22 @@ std::optional<SegmentKey> parse_segment_key(std::string_view key) {
     return out;
 }
 
+std::string feed_key(ShardKey shard, uint64_t version, uint32_t part) {
+    std::string key = shard_prefix(Tree::feed, shard);
+    append_be(key, version);
+    append_be(key, part);
+    return key;
+}
+std::optional<FeedKey> parse_feed_key(std::string_view key) {
+    ByteReader in = reader(key, Tree::feed);
+    in.bytes(8);
+    FeedKey out{};
+    out.version = in.be<uint64_t>();
+    out.part = in.be<uint32_t>();
+    if (!in.done()) return std::nullopt;
+    return out;
+}
+
 std::string shard_key(ShardKey shard) {
     return shard_prefix(Tree::shards, shard);
 }

@@ -26,6 +26,7 @@ IndexKind index_kind(uint32_t index);
 
 enum class Tree : char {
     catalogue = 'c',
+    feed = 'e',
     files = 'f',
     commits = 'h',
     ids = 'i',
@@ -45,8 +46,8 @@ struct ShardKey {
 };
 
 std::string tree_prefix(Tree tree);
-// The common prefix of a shard's keys. `tree` must be ids, points, pending, segments
-// or shards.
+// The common prefix of a shard's keys. `tree` must be feed, ids, points, pending, segments or
+// shards.
 std::string shard_prefix(Tree tree, ShardKey shard);
 
 std::string settings_key();
@@ -91,6 +92,14 @@ struct SegmentKey {
     uint64_t sequence;
 };
 std::optional<SegmentKey> parse_segment_key(std::string_view key);
+
+// The key of one part of a commit in the change feed.
+std::string feed_key(ShardKey shard, uint64_t version, uint32_t part);
+struct FeedKey {
+    uint64_t version;
+    uint32_t part;
+};
+std::optional<FeedKey> parse_feed_key(std::string_view key);
 
 // The key of the shard's current version.
 std::string shard_key(ShardKey shard);

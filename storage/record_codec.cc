@@ -156,7 +156,7 @@ std::string encode(const CollectionRecord& in) {
     return finish(builder, record::CreateCollectionRecord(
                                builder, in.number, name, in.created_commit, list, metadata, 1,
                                field_list, in.next_field, settings, in.next_vector_id,
-                               in.vector_deleted_version, ttl_field));
+                               in.vector_deleted_version, ttl_field, in.change_feed_commits));
 }
 
 Result<CollectionRecord> decode_collection(std::string_view bytes) {
@@ -172,6 +172,7 @@ Result<CollectionRecord> decode_collection(std::string_view bytes) {
     out.next_vector_id = in->next_vector_id();
     out.vector_deleted_version = in->vector_deleted_version();
     out.ttl_field = text(in->ttl_field());
+    out.change_feed_commits = in->change_feed_commits();
     if (out.next_vector_id > kGraphIndexBase) return malformed("collection");
     if (in->vectors() != nullptr) {
         for (const record::VectorRecord* each : *in->vectors()) {
@@ -353,6 +354,38 @@ Result<LogPosition> decode_log_position(uint64_t file_number, std::string_view b
     out.length_bytes = in.le<uint64_t>();
     out.chain = in.le<uint64_t>();
     if (!in.done()) return malformed("vector log");
+    return out;
+}
+
+std::string encode(const FeedPart& part) {
+    std::string out, id;
+    base::append_le(out, part.commit);
+    base::append_le(out,
+                    static_cast<uint8_t>((part.is_last ? 1 : 0) | (part.vector_deleted ? 2 : 0)));
+    for (const FeedPart::Change& change : part.changes) {
+        id.clear();
+        change.id.append_key(id);
+        base::append_varint(out, 2 * id.size() + (change.is_deleted ? 1 : 0));
+        out.append(id);
+    }
+    return out;
+}
+
+Result<FeedPart> decode_feed_part(std::string_view bytes) {
+    base::ByteReader in(bytes);
+    FeedPart out;
+    out.commit = in.le<uint64_t>();
+    const auto flags = in.le<uint8_t>();
+    out.is_last = (flags & 1) != 0;
+    out.vector_deleted = (flags & 2) != 0;
+    while (in.ok() && !in.at_end() && out.changes.size() < FeedPart::kChangesMax) {
+        const uint64_t head = in.varint();
+        Result<payload::PointId> id = payload::PointId::from_key(in.bytes(head / 2));
+        if (!id.ok()) return malformed("change feed");
+        out.changes.push_back({std::move(id).value(), head % 2 != 0});
+    }
+    const bool is_full = out.changes.size() == FeedPart::kChangesMax;
+    if (!in.done() || flags > 3 || !(out.is_last || is_full)) return malformed("change feed");
     return out;
 }
 

@@ -54,6 +54,7 @@ struct CollectionRecord {
     // The version in which a vector was last deleted, which changed all points; 0: never.
     uint64_t vector_deleted_version = 0;
     std::string ttl_field;  // payload field with the time at which a point expires; empty: none
+    uint32_t change_feed_commits = 0;  // number of commits that the change feed keeps; 0: no feed
 };
 struct SegmentRecord {
     BlobIdentity blob;
@@ -134,6 +135,21 @@ base::Result<ShardVersion> decode_shard_version(std::string_view bytes);
 
 std::string encode(const LogPosition& position);
 base::Result<LogPosition> decode_log_position(uint64_t file_number, std::string_view bytes);
+
+// A part of a commit in the change feed. Each part except the last has `kChangesMax` changes.
+struct FeedPart {
+    static constexpr size_t kChangesMax = 1024;
+    struct Change {
+        payload::PointId id;
+        bool is_deleted = false;
+    };
+    uint64_t commit = 0;
+    bool is_last = false;
+    bool vector_deleted = false;  // the commit deleted a named vector from all points
+    std::vector<Change> changes;
+};
+std::string encode(const FeedPart& part);
+base::Result<FeedPart> decode_feed_part(std::string_view bytes);
 
 // Identifies a commit that is too large for one write batch, and the shards it changes. The first
 // of its batches adds this record to the store, and the last one removes it. If the process crashes

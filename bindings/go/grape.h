@@ -15,6 +15,7 @@
  *   11  Backup               grape_backup
  *   12  Qdrant's REST API    grape_rest
  *   13  Texts and models     grape_register_embedder
+ *   14  Change feed          grape_changes
  *
  * 1  Example
  * ----------
@@ -712,6 +713,25 @@ GRAPE_API GRAPE_CHECKED grape_status grape_register_embedder(grape_db* db, const
                                                              grape_embed_fn embed, void* ctx,
                                                              void (*ctx_free)(void* ctx),
                                                              grape_error* error) GRAPE_NOEXCEPT;
+
+/* 14  Change feed
+ * --------------- */
+
+/** Returns the next commits of a collection in order, with the ids of the points that they changed.
+ *  It does not wait for new commits. The collection needs the setting `change_feed_commits`;
+ *  docs/changes.md explains the feed. Added in version 0.2.
+ *
+ *  @param from_version  the version of the first commit to return; 0: that of the next commit
+ *  @param position      NULL, or `position` of an earlier reply, to continue after it; overrides
+ *                       `from_version`
+ *  @param limit         maximum number of ids, at most 10,000; 0: 1,000
+ *  @param reply         receives the JSON reply of the request get_changes. Release it with
+ *                       grape_buffer_release()
+ *  @return GRAPE_E_NOT_FOUND also if the feed does not keep the first wanted commit */
+GRAPE_API GRAPE_CHECKED grape_status grape_changes(grape_db* db, const char* collection,
+                                                   uint64_t from_version, const char* position,
+                                                   uint64_t limit, grape_buffer* reply,
+                                                   grape_error* error) GRAPE_NOEXCEPT;
 
 #ifdef __cplusplus
 }

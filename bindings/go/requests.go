@@ -108,6 +108,8 @@ type CreateCollection struct {
 	TtlField string
 	// Limits for requests and for the size of the collection (strict mode).
 	StrictModeConfig any
+	// How many of the latest commits the change feed keeps; 0: no change feed.
+	ChangeFeedCommits int
 	// Succeed if the collection exists with the same vectors.
 	IfNotExists bool
 	WriteOptions
@@ -125,6 +127,7 @@ func (r CreateCollection) encode(m *message) {
 	m.value("quantization_config", r.QuantizationConfig)
 	m.text("ttl_field", r.TtlField)
 	m.value("strict_mode_config", r.StrictModeConfig)
+	m.integer("change_feed_commits", r.ChangeFeedCommits)
 	m.flag("if_not_exists", r.IfNotExists)
 	m.close()
 }
@@ -181,6 +184,8 @@ type UpdateCollection struct {
 	SparseVectors map[string]SparseVectorDiff
 	// Merged into the stored limits. Default: unchanged.
 	StrictModeConfig any
+	// Another number of commits for the change feed; 0 deletes the feed. Default: unchanged.
+	ChangeFeedCommits *uint64
 	WriteOptions
 }
 
@@ -195,6 +200,7 @@ func (r UpdateCollection) encode(m *message) {
 	m.optionalText("ttl_field", r.TtlField)
 	named(m, "sparse_vectors", r.SparseVectors)
 	m.value("strict_mode_config", r.StrictModeConfig)
+	m.optionalInteger("change_feed_commits", r.ChangeFeedCommits)
 	m.close()
 }
 
@@ -1033,3 +1039,27 @@ func (r DeleteVectorName) encode(m *message) {
 }
 
 func (DeleteVectorName) operation() string { return "delete_vector_name" }
+
+// GetChanges is the request get_changes. Returns the next commits from the change feed of a
+// collection.
+type GetChanges struct {
+	// The name of the collection or an alias. Default: the collection whose method is called.
+	CollectionName string
+	// The version of the first commit to return. Default: that of the next commit.
+	FromVersion int
+	// Position of an earlier reply, to continue after it; overrides FromVersion.
+	Position *string
+	// Maximum number of ids in all commits. Default: 1000.
+	Limit int
+}
+
+func (r GetChanges) encode(m *message) {
+	m.open()
+	m.collectionName(r.CollectionName)
+	m.integer("from_version", r.FromVersion)
+	m.optionalText("position", r.Position)
+	m.integer("limit", r.Limit)
+	m.close()
+}
+
+func (GetChanges) operation() string { return "get_changes" }

@@ -17,6 +17,7 @@ DatabaseImpl::DatabaseImpl(const OpenOptions& options)
     : options_(options), opener_(base::process_id()) {
     services_.sizes = options.sizes;
     services_.is_in_memory = options.path.empty();
+    services_.directory = options.path;
     services_.clock = options.clock == nullptr ? &base::Clock::system() : options.clock;
     services_.logger = options.logger;
 }

@@ -6,6 +6,7 @@
 #include "core/engine/info.h"
 #include "core/engine/read/explain_query.h"
 #include "core/engine/read/query_groups.h"
+#include "core/engine/read/read_changes.h"
 #include "core/engine/read/read_fields.h"
 #include "core/engine/read/read_points.h"
 #include "core/engine/read/search_matrix.h"
@@ -164,6 +165,9 @@ Result<reply::ReplyBody> DatabaseImpl::try_read(const snapshot::Snapshot& snapsh
     }
     if (const auto* r = std::get_if<request::SearchMatrix>(&body)) {
         return wrap(read::search_matrix(services_, view, *r));
+    }
+    if (const auto* r = std::get_if<request::GetChanges>(&body)) {
+        return wrap(read::get_changes(services_, view, *r));
     }
     if (const auto* r = std::get_if<request::GetCollection>(&body))
         return wrap(collection_info(services_, snapshot, *r));

@@ -1,4 +1,5 @@
 // Runs write requests: checks them, waits for memory, and passes them to the commit queue.
+#include "core/engine/commit/change_feed.h"
 #include "core/engine/database_impl.h"
 #include "core/engine/write/write_collections.h"
 #include "core/engine/write/write_fields.h"
@@ -152,6 +153,7 @@ Result<reply::ReplyBody> DatabaseImpl::write_catalogue(const request::RequestBod
     for (const uint64_t file : old_files) services_.files->delete_when_unused(file);
     if (updated != nullptr) {
         note_changed_settings(updated->collection);
+        if (updated->change_feed_commits) commit::trim_whole_feed(services_, updated->collection);
         if (updated->ttl_field) GRAPE_TRY(cover_index(updated->collection));
     }
     reply.existed = existed;

@@ -85,6 +85,8 @@ void write_config(const request::CollectionConfig& config, JsonWriter& out) {
     write("strict_mode_config", config.strict_mode_config);
     out.key("metadata").value(config.metadata);
     if (!config.ttl_field.empty()) out.key("ttl_field").value(config.ttl_field);
+    if (config.change_feed_commits != 0)
+        out.key("change_feed_commits").value(uint64_t{config.change_feed_commits});
     out.end_object();
 }
 

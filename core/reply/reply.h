@@ -121,6 +121,18 @@ struct MatrixReply {
     std::vector<Pair> pairs;
 };
 
+struct ChangesReply {
+    // What a commit changed in the collection, or a part of that.
+    struct Commit {
+        uint64_t version = 0, commit = 0;
+        std::vector<payload::PointId> upserted, deleted;
+        bool vector_deleted = false;  // a named vector was deleted from all points
+        bool complete = false;        // false: the next reply continues this commit
+    };
+    std::vector<Commit> commits;
+    std::string position;  // for the next request
+};
+
 // The plan of a query. According to the indexes, at least `matches_min` and at most `matches_max`
 // points match the filter. If the two differ, payloads must be read.
 struct ExplainReply {
@@ -145,10 +157,11 @@ struct ExplainReply {
     std::optional<Stage> stage;
 };
 
-using ReplyBody = std::variant<WriteReply, PointsReply, ScrollReply, CountReply, QueryReply,
-                               QueryBatchReply, FacetReply, ExplainReply, CollectionInfo,
-                               CollectionNames, ExistsReply, AliasesReply, DatabaseInfoReply,
-                               VerifyReply, TransactionReply, GroupsReply, MatrixReply>;
+using ReplyBody =
+    std::variant<WriteReply, PointsReply, ScrollReply, CountReply, QueryReply, QueryBatchReply,
+                 FacetReply, ExplainReply, CollectionInfo, CollectionNames, ExistsReply,
+                 AliasesReply, DatabaseInfoReply, VerifyReply, TransactionReply, GroupsReply,
+                 MatrixReply, ChangesReply>;
 
 // Returns `payload_reads` of a reply, or nothing if it has none. For a batch, returns the sum.
 std::optional<uint64_t> payload_reads(const ReplyBody& body);

@@ -70,7 +70,8 @@ Offset<fb::CollectionConfig> encode_config(Builder& builder,
     const auto ttl_field = config.ttl_field.empty() ? 0 : builder.CreateString(config.ttl_field);
     const auto strict_mode = encode_setting(builder, config.strict_mode_config);
     return fb::CreateCollectionConfig(builder, list, builder.CreateString(metadata), sparse_list,
-                                      hnsw, optimizers, wal, quantization, ttl_field, strict_mode);
+                                      hnsw, optimizers, wal, quantization, ttl_field, strict_mode,
+                                      0, config.change_feed_commits);
 }
 
 // Encodes the body of a reply; one overload for each type.
@@ -144,6 +145,22 @@ struct Encoder {
     Result<Body> operator()(const FacetReply& in) {
         GRAPE_ASSIGN(const auto facet, encode_facet(builder, bytes_max, in));
         return body(fb::ReplyBody::FacetReply, facet);
+    }
+    Result<Body> operator()(const ChangesReply& in) {
+        const auto encode_list = [this](const std::vector<payload::PointId>& ids) {
+            std::vector<Offset<fb::PointId>> list;
+            for (const payload::PointId& id : ids) list.push_back(encode_id(builder, id));
+            return builder.CreateVector(list);
+        };
+        std::vector<Offset<fb::CommitChanges>> commits;
+        for (const ChangesReply::Commit& each : in.commits) {
+            const auto upserted = encode_list(each.upserted), deleted = encode_list(each.deleted);
+            commits.push_back(fb::CreateCommitChanges(builder, each.version, each.commit, upserted,
+                                                      deleted, each.vector_deleted, each.complete));
+        }
+        const auto list = builder.CreateVector(commits);
+        return body(fb::ReplyBody::ChangesReply,
+                    fb::CreateChangesReply(builder, list, builder.CreateString(in.position)));
     }
     Result<Body> operator()(const ExplainReply& in) {
         std::string json;

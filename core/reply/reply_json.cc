@@ -25,6 +25,12 @@ void write_strings(const std::vector<std::string>& strings, JsonWriter& out) {
     out.end_array();
 }
 
+void write_id_list(const std::vector<payload::PointId>& ids, JsonWriter& out) {
+    out.begin_array();
+    for (const payload::PointId& id : ids) write_id(id, out);
+    out.end_array();
+}
+
 // Writes the value of "result"; one function for each kind of reply.
 struct ResultWriter {
     JsonWriter& out;
@@ -67,6 +73,17 @@ struct ResultWriter {
     void operator()(const GroupsReply& reply) const { write_groups(reply, out); }
     void operator()(const MatrixReply& reply) const { write_matrix(reply, out); }
     void operator()(const FacetReply& reply) const { write_facet(reply, out); }
+    void operator()(const ChangesReply& reply) const {
+        out.begin_object().key("commits").begin_array();
+        for (const ChangesReply::Commit& each : reply.commits) {
+            out.begin_object().key("version").value(each.version).key("commit").value(each.commit);
+            write_id_list(each.upserted, out.key("upserted"));
+            write_id_list(each.deleted, out.key("deleted"));
+            out.key("vector_deleted").value(each.vector_deleted);
+            out.key("complete").value(each.complete).end_object();
+        }
+        out.end_array().key("position").value(std::string_view(reply.position)).end_object();
+    }
     void operator()(const ExplainReply& reply) const { write_explain(reply, out); }
     void operator()(const CollectionInfo& reply) const { write_collection_info(reply, out); }
     void operator()(const CollectionNames& reply) const {

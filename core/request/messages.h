@@ -64,6 +64,8 @@ struct CollectionConfig {
     std::optional<base::JsonValue> strict_mode_config = std::nullopt;
     // settings that only Qdrant's REST API reads and writes, such as `on_disk`
     std::optional<base::JsonValue> qdrant_settings = std::nullopt;
+    // how many of the latest commits the change feed keeps; 0: no change feed
+    uint32_t change_feed_commits = 0;
 };
 
 // Creates a collection.
@@ -116,6 +118,8 @@ struct UpdateCollection {
     std::optional<base::JsonValue> strict_mode_config = std::nullopt;
     // settings that only Qdrant's REST API reads and writes, such as `on_disk`
     std::optional<base::JsonValue> qdrant_settings = std::nullopt;
+    // another number of commits for the change feed; 0 deletes the feed; missing: unchanged
+    std::optional<uint32_t> change_feed_commits = std::nullopt;
 };
 
 // Deletes a collection with all its points.
@@ -528,6 +532,17 @@ struct DeleteVectorName {
     std::string name;
 };
 
+// Returns the next commits from the change feed of a collection.
+struct GetChanges {
+    std::string collection;
+    // the version of the first commit to return; missing: that of the next commit
+    std::optional<uint64_t> from_version = std::nullopt;
+    // `position` of an earlier reply, to continue after it; overrides `from_version`; missing: none
+    std::optional<std::string> position = std::nullopt;
+    // maximum number of ids in all commits
+    uint64_t limit = 1000;
+};
+
 using RequestBody =
     std::variant<CreateCollection, UpdateCollection, DeleteCollection, GetCollection,
                  GetCollections, CollectionExists, UpdateAliases, GetAliases, UpsertPoints,
@@ -537,6 +552,6 @@ using RequestBody =
                  DeleteFieldIndex, DatabaseInfo, Flush, Optimize, PauseBackground, ResumeBackground,
                  VerifyDatabase, BeginTransaction, CommitTransaction, RollbackTransaction,
                  SetSavepoint, RollbackToSavepoint, QueryGroups, SearchMatrix, CreateVectorName,
-                 DeleteVectorName>;
+                 DeleteVectorName, GetChanges>;
 
 }  // namespace grape::request

@@ -38,7 +38,7 @@ DEFINITION = re.compile(r"(?:table|union) (\w+)")
 TAGGED = {
     "CollectionName": "std::string", "VectorName": "std::string", "SavepointName": "std::string",
     "ModelName": "std::string", "NonemptyVectorName": "std::string",
-    "TtlPath": "std::string",
+    "TtlPath": "std::string", "TextTag": "std::string",
     "Path": "payload::JsonPath", "IndexedPath": "payload::JsonPath",
     "Paths": "std::vector<payload::JsonPath>", "VectorNames": "std::vector<std::string>",
     "Filter": "FilterPtr", "IdfCorpus": "FilterPtr", "SelectionFilter": "FilterPtr", "Object": "base::JsonValue",

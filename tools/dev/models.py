@@ -50,7 +50,7 @@ class Struct:
 
 
 # Types of strings that have rules of their own, such as VectorName and IndexedPath.
-TEXT = re.compile(r"\w*(Name|Path)|Using")
+TEXT = re.compile(r"\w*(Name|Path)|Using|TextTag")
 # Structs that JSON requests contain as objects by name.
 MAPS = {"VectorParams", "SparseVectorParams", "VectorDiff", "SparseVectorDiff"}
 

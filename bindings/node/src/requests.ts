@@ -53,6 +53,8 @@ export interface CollectionConfig {
   ttl_field?: string;
   /** Limits for requests and for the size of the collection (strict mode). Default: none. */
   strict_mode_config?: Record<string, unknown>;
+  /** How many of the latest commits the change feed keeps; 0: no change feed. Default: `0`. */
+  change_feed_commits?: number;
 }
 
 /** Creates a collection. */
@@ -80,6 +82,8 @@ export interface CreateCollection {
   ttl_field?: string;
   /** Limits for requests and for the size of the collection (strict mode). Default: none. */
   strict_mode_config?: Record<string, unknown>;
+  /** How many of the latest commits the change feed keeps; 0: no change feed. Default: `0`. */
+  change_feed_commits?: number;
   /** Succeed if the collection exists with the same vectors. Default: `false`. */
   if_not_exists?: boolean;
 }
@@ -118,6 +122,8 @@ export interface UpdateCollection {
   sparse_vectors?: SparseVectorDiff | { [name: string]: SparseVectorDiff };
   /** Merged into the stored limits. Default: unchanged. */
   strict_mode_config?: Record<string, unknown>;
+  /** Another number of commits for the change feed; 0 deletes the feed. Default: unchanged. */
+  change_feed_commits?: number;
 }
 
 /** Deletes a collection with all its points. */
@@ -587,4 +593,16 @@ export interface DeleteVectorName {
   collection_name: string;
   /** The name of the vector. */
   vector_name: string;
+}
+
+/** Returns the next commits from the change feed of a collection. */
+export interface GetChanges {
+  /** The name of the collection or an alias. */
+  collection_name: string;
+  /** The version of the first commit to return. Default: that of the next commit. */
+  from_version?: number;
+  /** `position` of an earlier reply, to continue after it; overrides `from_version`. Default: none. */
+  position?: string;
+  /** Maximum number of ids in all commits. Default: `1000`. */
+  limit?: number;
 }

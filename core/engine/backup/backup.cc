@@ -1,5 +1,7 @@
 #include "core/engine/backup/backup.h"
 
+#include <algorithm>
+#include <functional>
 #include <vector>
 
 #include "core/engine/backup/batch_writer.h"
@@ -29,6 +31,8 @@ class Backup {
     struct Chosen {
         std::shared_ptr<const snapshot::Collection> collection;
         std::shared_ptr<const snapshot::ShardState> shard;
+
+        bool has_feed() const { return collection->record().change_feed_commits != 0; }
     };
     Status choose_collections();
     Status open_copy(uint64_t database_id, snapshot::Services& copy) const;
@@ -36,6 +40,7 @@ class Backup {
     Status fill(snapshot::Services& copy);
     Status write_catalogue(BatchWriter& out) const;
     Status copy_idempotency_keys(BatchWriter& out) const;
+    Status copy_feed(const Chosen& chosen, BatchWriter& out) const;
     Status report(uint64_t points);
 
     const snapshot::Services& source_;
@@ -63,7 +68,8 @@ Status Backup::run() {
     GRAPE_ASSIGN(const std::unique_ptr<storage::NewDirectory> made,
                  storage::NewDirectory::create(options_.path, options_.faults));
     GRAPE_TRY(write(id));
-    return made->complete(id);
+    return made->complete(
+        id, std::any_of(chosen_.begin(), chosen_.end(), std::mem_fn(&Chosen::has_feed)));
 }
 
 Status Backup::choose_collections() {
@@ -133,6 +139,7 @@ Status Backup::fill(snapshot::Services& copy) {
     BatchWriter out(*copy.store);
     GRAPE_TRY(write_catalogue(out));
     GRAPE_TRY(copy_idempotency_keys(out));
+    for (const Chosen& each : chosen_) GRAPE_TRY(copy_feed(each, out));
     GRAPE_TRY(out.flush());
     GRAPE_TRY(copy.store->sync());
     return copy.store->settle();
@@ -173,6 +180,17 @@ Status Backup::copy_idempotency_keys(BatchWriter& out) const {
             GRAPE_ASSIGN(const storage::KeyUse use, storage::decode_key_use(value));
             return use.commit <= snapshot_->commit() ? out.put(key, value) : Status();
         });
+}
+
+// Commits during the backup may have deleted the oldest keys, so the copy can keep fewer commits.
+Status Backup::copy_feed(const Chosen& chosen, BatchWriter& out) const {
+    if (!chosen.has_feed()) return {};
+    const storage::ShardKey shard = chosen.collection->shard();
+    const std::string end = storage::feed_key(shard, chosen.shard->version.number + 1, 0);
+    return storage::scan(*source_.store, storage::shard_prefix(storage::Tree::feed, shard),
+                         [&](std::string_view key, std::string_view value) {
+                             return key < end ? out.put(key, value) : Status();
+                         });
 }
 
 Status Backup::report(uint64_t points) {

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "core/base/checksum.h"
+#include "core/engine/commit/change_feed.h"
 
 namespace grape::engine::commit {
 
@@ -332,6 +333,7 @@ Status StagedCommit::seal() {
             GRAPE_DCHECK(is_commit_);
             create_version(shard, hash);
             record_.changes.push_back(shard.change);
+            GRAPE_TRY(append_to_feed(*this, shard));
         }
         if (state_.collections.find(key.collection) != nullptr) {
             state_.collections.set(
@@ -341,7 +343,8 @@ Status StagedCommit::seal() {
                 writer_);
         }
     }
-    for (const auto& [key, shard] : shards_) {
+    for (auto& [key, shard] : shards_) {
+        GRAPE_TRY(trim_feed(*this, shard));
         if (!shard.has_new_record) continue;
         batch_.put(storage::collection_key(key.collection),
                    storage::encode(shard.collection->record()));
@@ -412,6 +415,7 @@ Status clean_unfinished(storage::Store& store, const storage::UndoRecord& undo) 
         GRAPE_TRY(cleaner.clean_ids(shard));
         GRAPE_TRY(cleaner.clean_tree(storage::Tree::points, shard, storage::parse_point_key));
         GRAPE_TRY(cleaner.clean_tree(storage::Tree::pending, shard, storage::parse_pending_key));
+        GRAPE_TRY(cleaner.clean_tree(storage::Tree::feed, shard, storage::parse_feed_key));
     }
     return cleaner.finish();
 }

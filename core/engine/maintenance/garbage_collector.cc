@@ -222,7 +222,8 @@ Result<bool> GarbageCollector::collect_slice(commit::Garbage& item) {
 Result<bool> GarbageCollector::drop_slice(const commit::Garbage& item) {
     storage::WriteBatch batch;
     std::vector<uint64_t> files;
-    for (const Tree tree : {Tree::ids, Tree::points, Tree::pending, Tree::segments, Tree::shards}) {
+    for (const Tree tree :
+         {Tree::feed, Tree::ids, Tree::points, Tree::pending, Tree::segments, Tree::shards}) {
         const auto iterator = services_.store->iterate(storage::shard_prefix(tree, item.shard));
         for (; iterator->valid() && batch.count() < kKeysPerSlice; iterator->next()) {
             if (tree == Tree::segments) {

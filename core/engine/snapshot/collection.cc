@@ -246,6 +246,7 @@ request::CollectionConfig Collection::config() const {
     std::sort(out.sparse_vectors.begin(), out.sparse_vectors.end(), by_name);
     decode_settings(record_.settings, out);
     out.ttl_field = record_.ttl_field;
+    out.change_feed_commits = record_.change_feed_commits;
     if (!record_.metadata.empty()) {
         out.metadata = payload::decode_payload(payload::PayloadView(record_.metadata));
     }

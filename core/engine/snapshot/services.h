@@ -29,6 +29,7 @@ struct Services {
     mutable base::MemoryBudget request_memory, build_memory, pinned_memory;
     uint64_t request_bytes_max = base::MemoryBudget::kUnlimited;  // for one request
     bool is_in_memory = false;
+    std::string directory;  // of the database; empty if it is in memory
     base::Clock* clock = nullptr;
     base::Logger logger;
     std::unique_ptr<storage::Store> store;

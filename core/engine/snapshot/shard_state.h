@@ -75,6 +75,9 @@ struct ShardState {
     // No id key of the shard is greater than this, so an id with a greater key is new. Absent until
     // it is first needed.
     std::optional<std::string> last_id_key;
+    // The change feed has no keys of earlier versions. Not stored: it only shortens the search for
+    // keys to delete.
+    uint64_t feed_trimmed_version = 0;
     std::vector<LogUse> log_files;      // those with vectors that are in no vector file yet
     std::vector<FieldSegments> fields;  // payload indexes, ordered by field number
     RowSetCache row_sets;               // cached for filters

@@ -36,6 +36,7 @@ class Verifier {
     void verify_logs();
     void list_unnamed_files();
     void verify_collection(const snapshot::CollectionState& collection);
+    Status verify_feed(storage::ShardKey shard, uint64_t version);
     void verify_segments(const snapshot::Collection& collection, const snapshot::ShardState& shard);
     void verify_vectors(const snapshot::Collection& collection, uint32_t vector,
                         const index::SegmentView& segment);
@@ -160,6 +161,7 @@ void Verifier::verify_collection(const snapshot::CollectionState& state) {
     const Result<std::shared_ptr<const snapshot::ShardState>> loaded = state.shard->get();
     if (!loaded.ok()) return check(loaded.status(), where);
     const snapshot::ShardState& shard = **loaded;
+    check(verify_feed(collection.shard(), shard.version.number), where);
     const auto recorded = recorded_.find(collection.shard());
     if (recorded != recorded_.end() && !(recorded->second == shard.version)) {
         problem(base::cat(where, ": version ", shard.version.number,
@@ -227,6 +229,32 @@ void Verifier::verify_segments(const snapshot::Collection& collection,
             out_.pages += file.identity().size_bytes / storage::kBlobPageBytes;
         }
     }
+}
+
+// Checks that no commit up to `version` lacks a part. The oldest one may be partly deleted.
+Status Verifier::verify_feed(storage::ShardKey shard, uint64_t version) {
+    std::optional<storage::FeedKey> expected;  // after a part that is not the last one
+    bool is_first = true;
+    const auto incomplete = [](uint64_t damaged) {
+        return Status::make_corrupt("change feed: version ", damaged, " is incomplete");
+    };
+    const auto visit = [&](std::string_view text, std::string_view value) -> Status {
+        GRAPE_TRY(stop_.check());
+        const std::optional<storage::FeedKey> key = storage::parse_feed_key(text);
+        if (!key) return Status::make_corrupt("change feed: malformed key");
+        if (key->version > version) return {};
+        GRAPE_ASSIGN(const storage::FeedPart part, storage::decode_feed_part(value));
+        const storage::FeedKey wanted =
+            expected.value_or(storage::FeedKey{key->version, is_first ? key->part : 0});
+        if (key->version != wanted.version || key->part != wanted.part)
+            return incomplete(wanted.version);
+        is_first = false;
+        expected.reset();
+        if (!part.is_last) expected = {key->version, key->part + 1};
+        return {};
+    };
+    GRAPE_TRY(storage::scan(store_, storage::shard_prefix(Tree::feed, shard), visit));
+    return expected ? incomplete(expected->version) : Status();
 }
 
 // Checks the vectors that can have any size. For dense vectors, the size of the segment and the

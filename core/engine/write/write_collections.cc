@@ -1,6 +1,7 @@
 #include "core/engine/write/write_collections.h"
 
 #include "core/base/bytes.h"
+#include "core/engine/commit/change_feed.h"
 #include "core/engine/write/vector_records.h"
 
 namespace grape::engine::write {
@@ -96,6 +97,7 @@ storage::CollectionRecord make_record(const request::CreateCollection& request, 
     record.metadata = payload::encode_payload_value(request.config.metadata);
     record.settings = snapshot::encode_settings(request.config);
     record.ttl_field = request.config.ttl_field;
+    record.change_feed_commits = request.config.change_feed_commits;
     return record;
 }
 
@@ -209,6 +211,7 @@ Status apply_create(commit::StagedCommit& staged, const request::CreateCollectio
     const uint32_t number = staged.state().next_collection;
     storage::CollectionRecord record = make_record(request, number, staged.commit());
     GRAPE_TRY(check_settings(record.settings));
+    if (record.change_feed_commits != 0) GRAPE_TRY(commit::allow_feeds(staged));
     ++staged.state().next_collection;
     staged.batch().put(storage::settings_key(),
                        storage::encode(storage::Settings{staged.state().next_collection}));
@@ -234,6 +237,7 @@ Status apply_update(commit::StagedCommit& staged, const request::UpdateCollectio
         GRAPE_ASSIGN(record.metadata, payload::encode_payload(merged, "metadata"));
     }
     if (request.ttl_field) record.ttl_field = *request.ttl_field;
+    if (request.change_feed_commits) record.change_feed_commits = *request.change_feed_commits;
     request::CollectionConfig config = old->collection->config();
     merge_setting(config.hnsw_config, request.hnsw_config);
     merge_setting(config.optimizers_config, request.optimizers_config);
@@ -245,6 +249,7 @@ Status apply_update(commit::StagedCommit& staged, const request::UpdateCollectio
     }
     record.settings = snapshot::encode_settings(config);
     GRAPE_TRY(check_settings(record.settings));
+    if (request.change_feed_commits.value_or(0) != 0) GRAPE_TRY(commit::allow_feeds(staged));
     GRAPE_ASSIGN(std::shared_ptr<const snapshot::Collection> changed,
                  snapshot::Collection::make(std::move(record)));
     put_collection(staged, std::move(changed), old->shard);

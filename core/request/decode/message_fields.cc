@@ -147,6 +147,9 @@ std::span<const Alternative> alternatives_of<RequestBody>() {
          .type = type_of<DeleteVectorName>,
          .emplace = emplace<RequestBody, DeleteVectorName>,
          .writes = true},
+        {.name = "get_changes",
+         .type = type_of<GetChanges>,
+         .emplace = emplace<RequestBody, GetChanges>},
     };
     return list;
 }

@@ -127,6 +127,8 @@ const MessageType& type_of<CreateVectorName>();
 template <>
 const MessageType& type_of<DeleteVectorName>();
 template <>
+const MessageType& type_of<GetChanges>();
+template <>
 std::span<const Alternative> alternatives_of<AliasOperation>();
 template <>
 std::span<const Alternative> alternatives_of<PointOperation>();

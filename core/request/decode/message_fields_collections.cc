@@ -39,6 +39,7 @@ constexpr Field kCollectionConfig[] = {
     field<&CollectionConfig::ttl_field, as::TtlPath>("ttl_field", 7),
     field<&CollectionConfig::strict_mode_config, as::Object>("strict_mode_config", 8),
     field<&CollectionConfig::qdrant_settings, as::Object>("", 9),
+    field<&CollectionConfig::change_feed_commits>("change_feed_commits", 10),
 };
 constexpr Field kCreateCollection[] = {
     field<&CreateCollection::collection, as::CollectionName>("collection_name", 0,
@@ -71,6 +72,7 @@ constexpr Field kUpdateCollection[] = {
                                              {.max = limits::vectors_per_collection_max}),
     field<&UpdateCollection::strict_mode_config, as::Object>("strict_mode_config", 8),
     field<&UpdateCollection::qdrant_settings, as::Object>("", 9),
+    field<&UpdateCollection::change_feed_commits>("change_feed_commits", 10),
 };
 constexpr Field kDeleteCollection[] = {
     field<&DeleteCollection::collection, as::CollectionName>("collection_name", 0,

@@ -110,6 +110,12 @@ constexpr Field kSearchMatrix[] = {
     field<&SearchMatrix::using_vector, as::VectorName>("using", 3),
     field<&SearchMatrix::filter, as::Filter>("filter", 4),
 };
+constexpr Field kGetChanges[] = {
+    field<&GetChanges::collection, as::CollectionName>("collection_name", 0, {.mandatory = true}),
+    field<&GetChanges::from_version>("from_version", 1, {.min = 1}),
+    field<&GetChanges::position, as::TextTag>("position", 2),
+    field<&GetChanges::limit>("limit", 3, {.min = 1, .max = 10000}),
+};
 
 }  // namespace
 
@@ -223,6 +229,12 @@ const MessageType& type_of<SearchMatrix>() {
                                       .ignored = "timeout consistency",
                                       .unsupported = "shard_key",
                                       .finish = finisher<SearchMatrix>()};
+    return type;
+}
+
+template <>
+const MessageType& type_of<GetChanges>() {
+    static constexpr MessageType type{.fields = kGetChanges, .finish = finisher<GetChanges>()};
     return type;
 }
 

@@ -48,6 +48,11 @@ Status from_text(std::string_view text, const FieldPath&, std::string& out, as::
     return {};
 }
 
+Status from_text(std::string_view text, const FieldPath&, std::string& out, as::TextTag) {
+    out = text;
+    return {};
+}
+
 Status from_text(std::string_view text, const FieldPath& at, std::string& out, as::ModelName) {
     GRAPE_TRY(check_count(text.size(), base::limits::name_bytes_max, at));
     if (!base::is_utf8(text)) return Status::make_invalid(at.say("not UTF-8"));

@@ -22,6 +22,8 @@ base::Status from_text(std::string_view text, const FieldPath& at, payload::Json
 base::Status from_text(std::string_view text, const FieldPath& at, payload::JsonPath& out,
                        as::IndexedPath);
 base::Status from_text(std::string_view text, const FieldPath& at, std::string& out, as::TtlPath);
+// Any text, which the operation checks itself.
+base::Status from_text(std::string_view text, const FieldPath& at, std::string& out, as::TextTag);
 
 base::Status from_tree(const base::JsonValue& value, const Place& place, FilterPtr& out,
                        as::Filter);

@@ -70,6 +70,13 @@ TEST(FormatPages, show_keys) {
     expect_dump(page("keys.md"), "file", storage::file_key(5));
 }
 
+TEST(FormatPages, show_the_change_feed) {
+    expect_dump(page("keys.md"), "feed", storage::feed_key(kWords, 5, 0));
+    const storage::FeedPart part{
+        7, true, false, {{payload::PointId::number(7), false}, {text_id("ash tree"), true}}};
+    expect_dump(page("records.md"), "feed part", storage::encode(part));
+}
+
 TEST(FormatPages, list_every_tree) {
     const std::string trees = "chiklprsv";
     std::string seen;

@@ -74,8 +74,8 @@ TEST(KeyFormat, a_shard_is_one_prefix) {
 TEST(KeyFormat, trees_are_apart) {
     std::vector<std::string> prefixes;
     for (const Tree tree :
-         {Tree::catalogue, Tree::commits, Tree::ids, Tree::keys, Tree::logs, Tree::points,
-          Tree::segments, Tree::shards, Tree::pending, Tree::undo}) {
+         {Tree::catalogue, Tree::feed, Tree::commits, Tree::ids, Tree::keys, Tree::logs,
+          Tree::points, Tree::segments, Tree::shards, Tree::pending, Tree::undo}) {
         prefixes.push_back(tree_prefix(tree));
     }
     std::sort(prefixes.begin(), prefixes.end());

@@ -66,6 +66,7 @@ class Inspector {
         const Result<storage::Identity> identity = storage::read_identity(directory_);
         if (identity.ok()) report.database_id = identity->database_id;
         identity_problem_ = identity.status().message();
+        has_feeds_ = identity.ok() && identity->has_feeds;
         for (const char* folder : {"", "store", "files", "files/unnamed"}) {
             GRAPE_TRY(read_folder(folder, report));
         }
@@ -104,6 +105,7 @@ class Inspector {
             if (database_id == 0) return;
             file.add("format", uint64_t{1});
             file.add("database_id", hexadecimal(database_id));
+            if (has_feeds_) file.add("change_feeds", "yes");
         } else if (name.starts_with("GRAPE.tmp.")) {
             file.kind = "leftover";
         }
@@ -111,6 +113,7 @@ class Inspector {
 
     std::string directory_;
     std::string identity_problem_;
+    bool has_feeds_ = false;
 };
 
 }  // namespace

@@ -783,8 +783,22 @@ func (rcv *CollectionConfig) QdrantSettings() []byte {
 }
 
 // / settings that only Qdrant's REST API reads and writes, such as `on_disk`
+// / how many of the latest commits the change feed keeps; 0: no change feed
+func (rcv *CollectionConfig) ChangeFeedCommits() uint32 {
+	o := flatbuffers.UOffsetT(rcv._tab.Offset(24))
+	if o != 0 {
+		return rcv._tab.GetUint32(o + rcv._tab.Pos)
+	}
+	return 0
+}
+
+// / how many of the latest commits the change feed keeps; 0: no change feed
+func (rcv *CollectionConfig) MutateChangeFeedCommits(n uint32) bool {
+	return rcv._tab.MutateUint32Slot(24, n)
+}
+
 func CollectionConfigStart(builder *flatbuffers.Builder) {
-	builder.StartObject(10)
+	builder.StartObject(11)
 }
 func CollectionConfigAddVectors(builder *flatbuffers.Builder, vectors flatbuffers.UOffsetT) {
 	builder.PrependUOffsetTSlot(0, flatbuffers.UOffsetT(vectors), 0)
@@ -821,6 +835,9 @@ func CollectionConfigAddStrictModeConfig(builder *flatbuffers.Builder, strictMod
 }
 func CollectionConfigAddQdrantSettings(builder *flatbuffers.Builder, qdrantSettings flatbuffers.UOffsetT) {
 	builder.PrependUOffsetTSlot(9, flatbuffers.UOffsetT(qdrantSettings), 0)
+}
+func CollectionConfigAddChangeFeedCommits(builder *flatbuffers.Builder, changeFeedCommits uint32) {
+	builder.PrependUint32Slot(10, changeFeedCommits, 0)
 }
 func CollectionConfigEnd(builder *flatbuffers.Builder) flatbuffers.UOffsetT {
 	return builder.EndObject()

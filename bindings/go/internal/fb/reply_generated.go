@@ -28,6 +28,7 @@ const (
 	ReplyBodyExplainReply      ReplyBody = 15
 	ReplyBodyGroupsReply       ReplyBody = 16
 	ReplyBodyMatrixReply       ReplyBody = 17
+	ReplyBodyChangesReply      ReplyBody = 18
 )
 
 var EnumNamesReplyBody = map[ReplyBody]string{
@@ -49,6 +50,7 @@ var EnumNamesReplyBody = map[ReplyBody]string{
 	ReplyBodyExplainReply:      "ExplainReply",
 	ReplyBodyGroupsReply:       "GroupsReply",
 	ReplyBodyMatrixReply:       "MatrixReply",
+	ReplyBodyChangesReply:      "ChangesReply",
 }
 
 var EnumValuesReplyBody = map[string]ReplyBody{
@@ -70,6 +72,7 @@ var EnumValuesReplyBody = map[string]ReplyBody{
 	"ExplainReply":      ReplyBodyExplainReply,
 	"GroupsReply":       ReplyBodyGroupsReply,
 	"MatrixReply":       ReplyBodyMatrixReply,
+	"ChangesReply":      ReplyBodyChangesReply,
 }
 
 func (v ReplyBody) String() string {
@@ -1548,6 +1551,239 @@ func MatrixReplyStartScoresVector(builder *flatbuffers.Builder, numElems int) fl
 	return builder.StartVector(4, numElems, 4)
 }
 func MatrixReplyEnd(builder *flatbuffers.Builder) flatbuffers.UOffsetT {
+	return builder.EndObject()
+}
+
+type CommitChanges struct {
+	_tab flatbuffers.Table
+}
+
+func GetRootAsCommitChanges(buf []byte, offset flatbuffers.UOffsetT) *CommitChanges {
+	n := flatbuffers.GetUOffsetT(buf[offset:])
+	x := &CommitChanges{}
+	x.Init(buf, n+offset)
+	return x
+}
+
+func FinishCommitChangesBuffer(builder *flatbuffers.Builder, offset flatbuffers.UOffsetT) {
+	builder.Finish(offset)
+}
+
+func GetSizePrefixedRootAsCommitChanges(buf []byte, offset flatbuffers.UOffsetT) *CommitChanges {
+	n := flatbuffers.GetUOffsetT(buf[offset+flatbuffers.SizeUint32:])
+	x := &CommitChanges{}
+	x.Init(buf, n+offset+flatbuffers.SizeUint32)
+	return x
+}
+
+func FinishSizePrefixedCommitChangesBuffer(builder *flatbuffers.Builder, offset flatbuffers.UOffsetT) {
+	builder.FinishSizePrefixed(offset)
+}
+
+func (rcv *CommitChanges) Init(buf []byte, i flatbuffers.UOffsetT) {
+	rcv._tab.Bytes = buf
+	rcv._tab.Pos = i
+}
+
+func (rcv *CommitChanges) Table() flatbuffers.Table {
+	return rcv._tab
+}
+
+func (rcv *CommitChanges) Version() uint64 {
+	o := flatbuffers.UOffsetT(rcv._tab.Offset(4))
+	if o != 0 {
+		return rcv._tab.GetUint64(o + rcv._tab.Pos)
+	}
+	return 0
+}
+
+func (rcv *CommitChanges) MutateVersion(n uint64) bool {
+	return rcv._tab.MutateUint64Slot(4, n)
+}
+
+func (rcv *CommitChanges) Commit() uint64 {
+	o := flatbuffers.UOffsetT(rcv._tab.Offset(6))
+	if o != 0 {
+		return rcv._tab.GetUint64(o + rcv._tab.Pos)
+	}
+	return 0
+}
+
+func (rcv *CommitChanges) MutateCommit(n uint64) bool {
+	return rcv._tab.MutateUint64Slot(6, n)
+}
+
+func (rcv *CommitChanges) Upserted(obj *PointId, j int) bool {
+	o := flatbuffers.UOffsetT(rcv._tab.Offset(8))
+	if o != 0 {
+		x := rcv._tab.Vector(o)
+		x += flatbuffers.UOffsetT(j) * 4
+		x = rcv._tab.Indirect(x)
+		obj.Init(rcv._tab.Bytes, x)
+		return true
+	}
+	return false
+}
+
+func (rcv *CommitChanges) UpsertedLength() int {
+	o := flatbuffers.UOffsetT(rcv._tab.Offset(8))
+	if o != 0 {
+		return rcv._tab.VectorLen(o)
+	}
+	return 0
+}
+
+func (rcv *CommitChanges) Deleted(obj *PointId, j int) bool {
+	o := flatbuffers.UOffsetT(rcv._tab.Offset(10))
+	if o != 0 {
+		x := rcv._tab.Vector(o)
+		x += flatbuffers.UOffsetT(j) * 4
+		x = rcv._tab.Indirect(x)
+		obj.Init(rcv._tab.Bytes, x)
+		return true
+	}
+	return false
+}
+
+func (rcv *CommitChanges) DeletedLength() int {
+	o := flatbuffers.UOffsetT(rcv._tab.Offset(10))
+	if o != 0 {
+		return rcv._tab.VectorLen(o)
+	}
+	return 0
+}
+
+func (rcv *CommitChanges) VectorDeleted() bool {
+	o := flatbuffers.UOffsetT(rcv._tab.Offset(12))
+	if o != 0 {
+		return rcv._tab.GetBool(o + rcv._tab.Pos)
+	}
+	return false
+}
+
+func (rcv *CommitChanges) MutateVectorDeleted(n bool) bool {
+	return rcv._tab.MutateBoolSlot(12, n)
+}
+
+func (rcv *CommitChanges) Complete() bool {
+	o := flatbuffers.UOffsetT(rcv._tab.Offset(14))
+	if o != 0 {
+		return rcv._tab.GetBool(o + rcv._tab.Pos)
+	}
+	return false
+}
+
+func (rcv *CommitChanges) MutateComplete(n bool) bool {
+	return rcv._tab.MutateBoolSlot(14, n)
+}
+
+func CommitChangesStart(builder *flatbuffers.Builder) {
+	builder.StartObject(6)
+}
+func CommitChangesAddVersion(builder *flatbuffers.Builder, version uint64) {
+	builder.PrependUint64Slot(0, version, 0)
+}
+func CommitChangesAddCommit(builder *flatbuffers.Builder, commit uint64) {
+	builder.PrependUint64Slot(1, commit, 0)
+}
+func CommitChangesAddUpserted(builder *flatbuffers.Builder, upserted flatbuffers.UOffsetT) {
+	builder.PrependUOffsetTSlot(2, flatbuffers.UOffsetT(upserted), 0)
+}
+func CommitChangesStartUpsertedVector(builder *flatbuffers.Builder, numElems int) flatbuffers.UOffsetT {
+	return builder.StartVector(4, numElems, 4)
+}
+func CommitChangesAddDeleted(builder *flatbuffers.Builder, deleted flatbuffers.UOffsetT) {
+	builder.PrependUOffsetTSlot(3, flatbuffers.UOffsetT(deleted), 0)
+}
+func CommitChangesStartDeletedVector(builder *flatbuffers.Builder, numElems int) flatbuffers.UOffsetT {
+	return builder.StartVector(4, numElems, 4)
+}
+func CommitChangesAddVectorDeleted(builder *flatbuffers.Builder, vectorDeleted bool) {
+	builder.PrependBoolSlot(4, vectorDeleted, false)
+}
+func CommitChangesAddComplete(builder *flatbuffers.Builder, complete bool) {
+	builder.PrependBoolSlot(5, complete, false)
+}
+func CommitChangesEnd(builder *flatbuffers.Builder) flatbuffers.UOffsetT {
+	return builder.EndObject()
+}
+
+type ChangesReply struct {
+	_tab flatbuffers.Table
+}
+
+func GetRootAsChangesReply(buf []byte, offset flatbuffers.UOffsetT) *ChangesReply {
+	n := flatbuffers.GetUOffsetT(buf[offset:])
+	x := &ChangesReply{}
+	x.Init(buf, n+offset)
+	return x
+}
+
+func FinishChangesReplyBuffer(builder *flatbuffers.Builder, offset flatbuffers.UOffsetT) {
+	builder.Finish(offset)
+}
+
+func GetSizePrefixedRootAsChangesReply(buf []byte, offset flatbuffers.UOffsetT) *ChangesReply {
+	n := flatbuffers.GetUOffsetT(buf[offset+flatbuffers.SizeUint32:])
+	x := &ChangesReply{}
+	x.Init(buf, n+offset+flatbuffers.SizeUint32)
+	return x
+}
+
+func FinishSizePrefixedChangesReplyBuffer(builder *flatbuffers.Builder, offset flatbuffers.UOffsetT) {
+	builder.FinishSizePrefixed(offset)
+}
+
+func (rcv *ChangesReply) Init(buf []byte, i flatbuffers.UOffsetT) {
+	rcv._tab.Bytes = buf
+	rcv._tab.Pos = i
+}
+
+func (rcv *ChangesReply) Table() flatbuffers.Table {
+	return rcv._tab
+}
+
+func (rcv *ChangesReply) Commits(obj *CommitChanges, j int) bool {
+	o := flatbuffers.UOffsetT(rcv._tab.Offset(4))
+	if o != 0 {
+		x := rcv._tab.Vector(o)
+		x += flatbuffers.UOffsetT(j) * 4
+		x = rcv._tab.Indirect(x)
+		obj.Init(rcv._tab.Bytes, x)
+		return true
+	}
+	return false
+}
+
+func (rcv *ChangesReply) CommitsLength() int {
+	o := flatbuffers.UOffsetT(rcv._tab.Offset(4))
+	if o != 0 {
+		return rcv._tab.VectorLen(o)
+	}
+	return 0
+}
+
+func (rcv *ChangesReply) Position() []byte {
+	o := flatbuffers.UOffsetT(rcv._tab.Offset(6))
+	if o != 0 {
+		return rcv._tab.ByteVector(o + rcv._tab.Pos)
+	}
+	return nil
+}
+
+func ChangesReplyStart(builder *flatbuffers.Builder) {
+	builder.StartObject(2)
+}
+func ChangesReplyAddCommits(builder *flatbuffers.Builder, commits flatbuffers.UOffsetT) {
+	builder.PrependUOffsetTSlot(0, flatbuffers.UOffsetT(commits), 0)
+}
+func ChangesReplyStartCommitsVector(builder *flatbuffers.Builder, numElems int) flatbuffers.UOffsetT {
+	return builder.StartVector(4, numElems, 4)
+}
+func ChangesReplyAddPosition(builder *flatbuffers.Builder, position flatbuffers.UOffsetT) {
+	builder.PrependUOffsetTSlot(1, flatbuffers.UOffsetT(position), 0)
+}
+func ChangesReplyEnd(builder *flatbuffers.Builder) flatbuffers.UOffsetT {
 	return builder.EndObject()
 }
 

@@ -294,6 +294,15 @@ unsafe extern "C" {
         options: *const grape_backup_options,
         error: *mut grape_error,
     ) -> grape_status;
+    pub fn grape_changes(
+        db: *mut grape_db,
+        collection: *const c_char,
+        from_version: u64,
+        position: *const c_char,
+        limit: u64,
+        reply: *mut grape_buffer,
+        error: *mut grape_error,
+    ) -> grape_status;
     pub fn grape_rest(
         db: *mut grape_db,
         method: *const c_char,

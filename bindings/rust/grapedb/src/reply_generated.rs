@@ -595,10 +595,10 @@ impl flatbuffers::SimpleToVerifyInSlice for ScalarKind {}
 #[deprecated(since = "2.0.0", note = "Use associated constants instead. This will no longer be generated in 2021.")]
 pub const ENUM_MIN_REPLY_BODY: u8 = 0;
 #[deprecated(since = "2.0.0", note = "Use associated constants instead. This will no longer be generated in 2021.")]
-pub const ENUM_MAX_REPLY_BODY: u8 = 17;
+pub const ENUM_MAX_REPLY_BODY: u8 = 18;
 #[deprecated(since = "2.0.0", note = "Use associated constants instead. This will no longer be generated in 2021.")]
 #[allow(non_camel_case_types)]
-pub const ENUM_VALUES_REPLY_BODY: [ReplyBody; 18] = [
+pub const ENUM_VALUES_REPLY_BODY: [ReplyBody; 19] = [
   ReplyBody::NONE,
   ReplyBody::WriteReply,
   ReplyBody::PointsReply,
@@ -617,6 +617,7 @@ pub const ENUM_VALUES_REPLY_BODY: [ReplyBody; 18] = [
   ReplyBody::ExplainReply,
   ReplyBody::GroupsReply,
   ReplyBody::MatrixReply,
+  ReplyBody::ChangesReply,
 ];
 
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Default)]
@@ -642,9 +643,10 @@ impl ReplyBody {
   pub const ExplainReply: Self = Self(15);
   pub const GroupsReply: Self = Self(16);
   pub const MatrixReply: Self = Self(17);
+  pub const ChangesReply: Self = Self(18);
 
   pub const ENUM_MIN: u8 = 0;
-  pub const ENUM_MAX: u8 = 17;
+  pub const ENUM_MAX: u8 = 18;
   pub const ENUM_VALUES: &'static [Self] = &[
     Self::NONE,
     Self::WriteReply,
@@ -664,6 +666,7 @@ impl ReplyBody {
     Self::ExplainReply,
     Self::GroupsReply,
     Self::MatrixReply,
+    Self::ChangesReply,
   ];
   /// Returns the variant's name or "" if unknown.
   pub fn variant_name(self) -> Option<&'static str> {
@@ -686,6 +689,7 @@ impl ReplyBody {
       Self::ExplainReply => Some("ExplainReply"),
       Self::GroupsReply => Some("GroupsReply"),
       Self::MatrixReply => Some("MatrixReply"),
+      Self::ChangesReply => Some("ChangesReply"),
       _ => None,
     }
   }
@@ -1456,6 +1460,7 @@ impl<'a> CollectionConfig<'a> {
   pub const VT_TTL_FIELD: flatbuffers::VOffsetT = 18;
   pub const VT_STRICT_MODE_CONFIG: flatbuffers::VOffsetT = 20;
   pub const VT_QDRANT_SETTINGS: flatbuffers::VOffsetT = 22;
+  pub const VT_CHANGE_FEED_COMMITS: flatbuffers::VOffsetT = 24;
 
   #[inline]
   pub unsafe fn init_from_table(table: flatbuffers::Table<'a>) -> Self {
@@ -1467,6 +1472,7 @@ impl<'a> CollectionConfig<'a> {
     args: &'args CollectionConfigArgs<'args>
   ) -> flatbuffers::WIPOffset<CollectionConfig<'bldr>> {
     let mut builder = CollectionConfigBuilder::new(_fbb);
+    builder.add_change_feed_commits(args.change_feed_commits);
     if let Some(x) = args.qdrant_settings { builder.add_qdrant_settings(x); }
     if let Some(x) = args.strict_mode_config { builder.add_strict_mode_config(x); }
     if let Some(x) = args.ttl_field { builder.add_ttl_field(x); }
@@ -1561,6 +1567,14 @@ impl<'a> CollectionConfig<'a> {
     // which contains a valid value in this slot
     unsafe { self._tab.get::<flatbuffers::ForwardsUOffset<&str>>(CollectionConfig::VT_QDRANT_SETTINGS, None)}
   }
+  /// how many of the latest commits the change feed keeps; 0: no change feed
+  #[inline]
+  pub fn change_feed_commits(&self) -> u32 {
+    // Safety:
+    // Created from valid Table for this object
+    // which contains a valid value in this slot
+    unsafe { self._tab.get::<u32>(CollectionConfig::VT_CHANGE_FEED_COMMITS, Some(0)).unwrap()}
+  }
 }
 
 impl flatbuffers::Verifiable for CollectionConfig<'_> {
@@ -1580,6 +1594,7 @@ impl flatbuffers::Verifiable for CollectionConfig<'_> {
      .visit_field::<flatbuffers::ForwardsUOffset<&str>>("ttl_field", Self::VT_TTL_FIELD, false)?
      .visit_field::<flatbuffers::ForwardsUOffset<&str>>("strict_mode_config", Self::VT_STRICT_MODE_CONFIG, false)?
      .visit_field::<flatbuffers::ForwardsUOffset<&str>>("qdrant_settings", Self::VT_QDRANT_SETTINGS, false)?
+     .visit_field::<u32>("change_feed_commits", Self::VT_CHANGE_FEED_COMMITS, false)?
      .finish();
     Ok(())
   }
@@ -1595,6 +1610,7 @@ pub struct CollectionConfigArgs<'a> {
     pub ttl_field: Option<flatbuffers::WIPOffset<&'a str>>,
     pub strict_mode_config: Option<flatbuffers::WIPOffset<&'a str>>,
     pub qdrant_settings: Option<flatbuffers::WIPOffset<&'a str>>,
+    pub change_feed_commits: u32,
 }
 impl<'a> Default for CollectionConfigArgs<'a> {
   #[inline]
@@ -1610,6 +1626,7 @@ impl<'a> Default for CollectionConfigArgs<'a> {
       ttl_field: None,
       strict_mode_config: None,
       qdrant_settings: None,
+      change_feed_commits: 0,
     }
   }
 }
@@ -1660,6 +1677,10 @@ impl<'a: 'b, 'b> CollectionConfigBuilder<'a, 'b> {
     self.fbb_.push_slot_always::<flatbuffers::WIPOffset<_>>(CollectionConfig::VT_QDRANT_SETTINGS, qdrant_settings);
   }
   #[inline]
+  pub fn add_change_feed_commits(&mut self, change_feed_commits: u32) {
+    self.fbb_.push_slot::<u32>(CollectionConfig::VT_CHANGE_FEED_COMMITS, change_feed_commits, 0);
+  }
+  #[inline]
   pub fn new(_fbb: &'b mut flatbuffers::FlatBufferBuilder<'a>) -> CollectionConfigBuilder<'a, 'b> {
     let start = _fbb.start_table();
     CollectionConfigBuilder {
@@ -1687,6 +1708,7 @@ impl core::fmt::Debug for CollectionConfig<'_> {
       ds.field("ttl_field", &self.ttl_field());
       ds.field("strict_mode_config", &self.strict_mode_config());
       ds.field("qdrant_settings", &self.qdrant_settings());
+      ds.field("change_feed_commits", &self.change_feed_commits());
       ds.finish()
   }
 }
@@ -3753,6 +3775,302 @@ impl core::fmt::Debug for MatrixReply<'_> {
       ds.field("a", &self.a());
       ds.field("b", &self.b());
       ds.field("scores", &self.scores());
+      ds.finish()
+  }
+}
+pub enum CommitChangesOffset {}
+#[derive(Copy, Clone, PartialEq)]
+
+pub struct CommitChanges<'a> {
+  pub _tab: flatbuffers::Table<'a>,
+}
+
+impl<'a> flatbuffers::Follow<'a> for CommitChanges<'a> {
+  type Inner = CommitChanges<'a>;
+  #[inline]
+  unsafe fn follow(buf: &'a [u8], loc: usize) -> Self::Inner {
+    Self { _tab: flatbuffers::Table::new(buf, loc) }
+  }
+}
+
+impl<'a> CommitChanges<'a> {
+  pub const VT_VERSION: flatbuffers::VOffsetT = 4;
+  pub const VT_COMMIT: flatbuffers::VOffsetT = 6;
+  pub const VT_UPSERTED: flatbuffers::VOffsetT = 8;
+  pub const VT_DELETED: flatbuffers::VOffsetT = 10;
+  pub const VT_VECTOR_DELETED: flatbuffers::VOffsetT = 12;
+  pub const VT_COMPLETE: flatbuffers::VOffsetT = 14;
+
+  #[inline]
+  pub unsafe fn init_from_table(table: flatbuffers::Table<'a>) -> Self {
+    CommitChanges { _tab: table }
+  }
+  #[allow(unused_mut)]
+  pub fn create<'bldr: 'args, 'args: 'mut_bldr, 'mut_bldr>(
+    _fbb: &'mut_bldr mut flatbuffers::FlatBufferBuilder<'bldr>,
+    args: &'args CommitChangesArgs<'args>
+  ) -> flatbuffers::WIPOffset<CommitChanges<'bldr>> {
+    let mut builder = CommitChangesBuilder::new(_fbb);
+    builder.add_commit(args.commit);
+    builder.add_version(args.version);
+    if let Some(x) = args.deleted { builder.add_deleted(x); }
+    if let Some(x) = args.upserted { builder.add_upserted(x); }
+    builder.add_complete(args.complete);
+    builder.add_vector_deleted(args.vector_deleted);
+    builder.finish()
+  }
+
+
+  #[inline]
+  pub fn version(&self) -> u64 {
+    // Safety:
+    // Created from valid Table for this object
+    // which contains a valid value in this slot
+    unsafe { self._tab.get::<u64>(CommitChanges::VT_VERSION, Some(0)).unwrap()}
+  }
+  #[inline]
+  pub fn commit(&self) -> u64 {
+    // Safety:
+    // Created from valid Table for this object
+    // which contains a valid value in this slot
+    unsafe { self._tab.get::<u64>(CommitChanges::VT_COMMIT, Some(0)).unwrap()}
+  }
+  #[inline]
+  pub fn upserted(&self) -> Option<flatbuffers::Vector<'a, flatbuffers::ForwardsUOffset<PointId<'a>>>> {
+    // Safety:
+    // Created from valid Table for this object
+    // which contains a valid value in this slot
+    unsafe { self._tab.get::<flatbuffers::ForwardsUOffset<flatbuffers::Vector<'a, flatbuffers::ForwardsUOffset<PointId>>>>(CommitChanges::VT_UPSERTED, None)}
+  }
+  #[inline]
+  pub fn deleted(&self) -> Option<flatbuffers::Vector<'a, flatbuffers::ForwardsUOffset<PointId<'a>>>> {
+    // Safety:
+    // Created from valid Table for this object
+    // which contains a valid value in this slot
+    unsafe { self._tab.get::<flatbuffers::ForwardsUOffset<flatbuffers::Vector<'a, flatbuffers::ForwardsUOffset<PointId>>>>(CommitChanges::VT_DELETED, None)}
+  }
+  #[inline]
+  pub fn vector_deleted(&self) -> bool {
+    // Safety:
+    // Created from valid Table for this object
+    // which contains a valid value in this slot
+    unsafe { self._tab.get::<bool>(CommitChanges::VT_VECTOR_DELETED, Some(false)).unwrap()}
+  }
+  #[inline]
+  pub fn complete(&self) -> bool {
+    // Safety:
+    // Created from valid Table for this object
+    // which contains a valid value in this slot
+    unsafe { self._tab.get::<bool>(CommitChanges::VT_COMPLETE, Some(false)).unwrap()}
+  }
+}
+
+impl flatbuffers::Verifiable for CommitChanges<'_> {
+  #[inline]
+  fn run_verifier(
+    v: &mut flatbuffers::Verifier, pos: usize
+  ) -> Result<(), flatbuffers::InvalidFlatbuffer> {
+    use self::flatbuffers::Verifiable;
+    v.visit_table(pos)?
+     .visit_field::<u64>("version", Self::VT_VERSION, false)?
+     .visit_field::<u64>("commit", Self::VT_COMMIT, false)?
+     .visit_field::<flatbuffers::ForwardsUOffset<flatbuffers::Vector<'_, flatbuffers::ForwardsUOffset<PointId>>>>("upserted", Self::VT_UPSERTED, false)?
+     .visit_field::<flatbuffers::ForwardsUOffset<flatbuffers::Vector<'_, flatbuffers::ForwardsUOffset<PointId>>>>("deleted", Self::VT_DELETED, false)?
+     .visit_field::<bool>("vector_deleted", Self::VT_VECTOR_DELETED, false)?
+     .visit_field::<bool>("complete", Self::VT_COMPLETE, false)?
+     .finish();
+    Ok(())
+  }
+}
+pub struct CommitChangesArgs<'a> {
+    pub version: u64,
+    pub commit: u64,
+    pub upserted: Option<flatbuffers::WIPOffset<flatbuffers::Vector<'a, flatbuffers::ForwardsUOffset<PointId<'a>>>>>,
+    pub deleted: Option<flatbuffers::WIPOffset<flatbuffers::Vector<'a, flatbuffers::ForwardsUOffset<PointId<'a>>>>>,
+    pub vector_deleted: bool,
+    pub complete: bool,
+}
+impl<'a> Default for CommitChangesArgs<'a> {
+  #[inline]
+  fn default() -> Self {
+    CommitChangesArgs {
+      version: 0,
+      commit: 0,
+      upserted: None,
+      deleted: None,
+      vector_deleted: false,
+      complete: false,
+    }
+  }
+}
+
+pub struct CommitChangesBuilder<'a: 'b, 'b> {
+  fbb_: &'b mut flatbuffers::FlatBufferBuilder<'a>,
+  start_: flatbuffers::WIPOffset<flatbuffers::TableUnfinishedWIPOffset>,
+}
+impl<'a: 'b, 'b> CommitChangesBuilder<'a, 'b> {
+  #[inline]
+  pub fn add_version(&mut self, version: u64) {
+    self.fbb_.push_slot::<u64>(CommitChanges::VT_VERSION, version, 0);
+  }
+  #[inline]
+  pub fn add_commit(&mut self, commit: u64) {
+    self.fbb_.push_slot::<u64>(CommitChanges::VT_COMMIT, commit, 0);
+  }
+  #[inline]
+  pub fn add_upserted(&mut self, upserted: flatbuffers::WIPOffset<flatbuffers::Vector<'b , flatbuffers::ForwardsUOffset<PointId<'b >>>>) {
+    self.fbb_.push_slot_always::<flatbuffers::WIPOffset<_>>(CommitChanges::VT_UPSERTED, upserted);
+  }
+  #[inline]
+  pub fn add_deleted(&mut self, deleted: flatbuffers::WIPOffset<flatbuffers::Vector<'b , flatbuffers::ForwardsUOffset<PointId<'b >>>>) {
+    self.fbb_.push_slot_always::<flatbuffers::WIPOffset<_>>(CommitChanges::VT_DELETED, deleted);
+  }
+  #[inline]
+  pub fn add_vector_deleted(&mut self, vector_deleted: bool) {
+    self.fbb_.push_slot::<bool>(CommitChanges::VT_VECTOR_DELETED, vector_deleted, false);
+  }
+  #[inline]
+  pub fn add_complete(&mut self, complete: bool) {
+    self.fbb_.push_slot::<bool>(CommitChanges::VT_COMPLETE, complete, false);
+  }
+  #[inline]
+  pub fn new(_fbb: &'b mut flatbuffers::FlatBufferBuilder<'a>) -> CommitChangesBuilder<'a, 'b> {
+    let start = _fbb.start_table();
+    CommitChangesBuilder {
+      fbb_: _fbb,
+      start_: start,
+    }
+  }
+  #[inline]
+  pub fn finish(self) -> flatbuffers::WIPOffset<CommitChanges<'a>> {
+    let o = self.fbb_.end_table(self.start_);
+    flatbuffers::WIPOffset::new(o.value())
+  }
+}
+
+impl core::fmt::Debug for CommitChanges<'_> {
+  fn fmt(&self, f: &mut core::fmt::Formatter<'_>) -> core::fmt::Result {
+    let mut ds = f.debug_struct("CommitChanges");
+      ds.field("version", &self.version());
+      ds.field("commit", &self.commit());
+      ds.field("upserted", &self.upserted());
+      ds.field("deleted", &self.deleted());
+      ds.field("vector_deleted", &self.vector_deleted());
+      ds.field("complete", &self.complete());
+      ds.finish()
+  }
+}
+pub enum ChangesReplyOffset {}
+#[derive(Copy, Clone, PartialEq)]
+
+pub struct ChangesReply<'a> {
+  pub _tab: flatbuffers::Table<'a>,
+}
+
+impl<'a> flatbuffers::Follow<'a> for ChangesReply<'a> {
+  type Inner = ChangesReply<'a>;
+  #[inline]
+  unsafe fn follow(buf: &'a [u8], loc: usize) -> Self::Inner {
+    Self { _tab: flatbuffers::Table::new(buf, loc) }
+  }
+}
+
+impl<'a> ChangesReply<'a> {
+  pub const VT_COMMITS: flatbuffers::VOffsetT = 4;
+  pub const VT_POSITION: flatbuffers::VOffsetT = 6;
+
+  #[inline]
+  pub unsafe fn init_from_table(table: flatbuffers::Table<'a>) -> Self {
+    ChangesReply { _tab: table }
+  }
+  #[allow(unused_mut)]
+  pub fn create<'bldr: 'args, 'args: 'mut_bldr, 'mut_bldr>(
+    _fbb: &'mut_bldr mut flatbuffers::FlatBufferBuilder<'bldr>,
+    args: &'args ChangesReplyArgs<'args>
+  ) -> flatbuffers::WIPOffset<ChangesReply<'bldr>> {
+    let mut builder = ChangesReplyBuilder::new(_fbb);
+    if let Some(x) = args.position { builder.add_position(x); }
+    if let Some(x) = args.commits { builder.add_commits(x); }
+    builder.finish()
+  }
+
+
+  #[inline]
+  pub fn commits(&self) -> Option<flatbuffers::Vector<'a, flatbuffers::ForwardsUOffset<CommitChanges<'a>>>> {
+    // Safety:
+    // Created from valid Table for this object
+    // which contains a valid value in this slot
+    unsafe { self._tab.get::<flatbuffers::ForwardsUOffset<flatbuffers::Vector<'a, flatbuffers::ForwardsUOffset<CommitChanges>>>>(ChangesReply::VT_COMMITS, None)}
+  }
+  #[inline]
+  pub fn position(&self) -> Option<&'a str> {
+    // Safety:
+    // Created from valid Table for this object
+    // which contains a valid value in this slot
+    unsafe { self._tab.get::<flatbuffers::ForwardsUOffset<&str>>(ChangesReply::VT_POSITION, None)}
+  }
+}
+
+impl flatbuffers::Verifiable for ChangesReply<'_> {
+  #[inline]
+  fn run_verifier(
+    v: &mut flatbuffers::Verifier, pos: usize
+  ) -> Result<(), flatbuffers::InvalidFlatbuffer> {
+    use self::flatbuffers::Verifiable;
+    v.visit_table(pos)?
+     .visit_field::<flatbuffers::ForwardsUOffset<flatbuffers::Vector<'_, flatbuffers::ForwardsUOffset<CommitChanges>>>>("commits", Self::VT_COMMITS, false)?
+     .visit_field::<flatbuffers::ForwardsUOffset<&str>>("position", Self::VT_POSITION, false)?
+     .finish();
+    Ok(())
+  }
+}
+pub struct ChangesReplyArgs<'a> {
+    pub commits: Option<flatbuffers::WIPOffset<flatbuffers::Vector<'a, flatbuffers::ForwardsUOffset<CommitChanges<'a>>>>>,
+    pub position: Option<flatbuffers::WIPOffset<&'a str>>,
+}
+impl<'a> Default for ChangesReplyArgs<'a> {
+  #[inline]
+  fn default() -> Self {
+    ChangesReplyArgs {
+      commits: None,
+      position: None,
+    }
+  }
+}
+
+pub struct ChangesReplyBuilder<'a: 'b, 'b> {
+  fbb_: &'b mut flatbuffers::FlatBufferBuilder<'a>,
+  start_: flatbuffers::WIPOffset<flatbuffers::TableUnfinishedWIPOffset>,
+}
+impl<'a: 'b, 'b> ChangesReplyBuilder<'a, 'b> {
+  #[inline]
+  pub fn add_commits(&mut self, commits: flatbuffers::WIPOffset<flatbuffers::Vector<'b , flatbuffers::ForwardsUOffset<CommitChanges<'b >>>>) {
+    self.fbb_.push_slot_always::<flatbuffers::WIPOffset<_>>(ChangesReply::VT_COMMITS, commits);
+  }
+  #[inline]
+  pub fn add_position(&mut self, position: flatbuffers::WIPOffset<&'b  str>) {
+    self.fbb_.push_slot_always::<flatbuffers::WIPOffset<_>>(ChangesReply::VT_POSITION, position);
+  }
+  #[inline]
+  pub fn new(_fbb: &'b mut flatbuffers::FlatBufferBuilder<'a>) -> ChangesReplyBuilder<'a, 'b> {
+    let start = _fbb.start_table();
+    ChangesReplyBuilder {
+      fbb_: _fbb,
+      start_: start,
+    }
+  }
+  #[inline]
+  pub fn finish(self) -> flatbuffers::WIPOffset<ChangesReply<'a>> {
+    let o = self.fbb_.end_table(self.start_);
+    flatbuffers::WIPOffset::new(o.value())
+  }
+}
+
+impl core::fmt::Debug for ChangesReply<'_> {
+  fn fmt(&self, f: &mut core::fmt::Formatter<'_>) -> core::fmt::Result {
+    let mut ds = f.debug_struct("ChangesReply");
+      ds.field("commits", &self.commits());
+      ds.field("position", &self.position());
       ds.finish()
   }
 }
@@ -5881,6 +6199,21 @@ impl<'a> Reply<'a> {
     }
   }
 
+  #[inline]
+  #[allow(non_snake_case)]
+  pub fn body_as_changes_reply(&self) -> Option<ChangesReply<'a>> {
+    if self.body_type() == ReplyBody::ChangesReply {
+      self.body().map(|t| {
+       // Safety:
+       // Created from a valid Table for this object
+       // Which contains a valid union in this slot
+       unsafe { ChangesReply::init_from_table(t) }
+     })
+    } else {
+      None
+    }
+  }
+
 }
 
 impl flatbuffers::Verifiable for Reply<'_> {
@@ -5909,6 +6242,7 @@ impl flatbuffers::Verifiable for Reply<'_> {
           ReplyBody::ExplainReply => v.verify_union_variant::<flatbuffers::ForwardsUOffset<ExplainReply>>("ReplyBody::ExplainReply", pos),
           ReplyBody::GroupsReply => v.verify_union_variant::<flatbuffers::ForwardsUOffset<GroupsReply>>("ReplyBody::GroupsReply", pos),
           ReplyBody::MatrixReply => v.verify_union_variant::<flatbuffers::ForwardsUOffset<MatrixReply>>("ReplyBody::MatrixReply", pos),
+          ReplyBody::ChangesReply => v.verify_union_variant::<flatbuffers::ForwardsUOffset<ChangesReply>>("ReplyBody::ChangesReply", pos),
           _ => Ok(()),
         }
      })?
@@ -6091,6 +6425,13 @@ impl core::fmt::Debug for Reply<'_> {
         },
         ReplyBody::MatrixReply => {
           if let Some(x) = self.body_as_matrix_reply() {
+            ds.field("body", &x)
+          } else {
+            ds.field("body", &"InvalidFlatbuffer: Union discriminant does not match value.")
+          }
+        },
+        ReplyBody::ChangesReply => {
+          if let Some(x) = self.body_as_changes_reply() {
             ds.field("body", &x)
           } else {
             ds.field("body", &"InvalidFlatbuffer: Union discriminant does not match value.")

@@ -210,6 +210,7 @@ pub struct CreateCollection {
     pub(crate) quantization_config: Option<Json>,
     pub(crate) ttl_field: Option<String>,
     pub(crate) strict_mode_config: Option<Json>,
+    pub(crate) change_feed_commits: Option<u64>,
     pub(crate) if_not_exists: Option<bool>,
 }
 
@@ -224,6 +225,7 @@ impl Members for CreateCollection {
         out.member("quantization_config", &self.quantization_config);
         out.member("ttl_field", &self.ttl_field);
         out.member("strict_mode_config", &self.strict_mode_config);
+        out.member("change_feed_commits", &self.change_feed_commits);
         out.member("if_not_exists", &self.if_not_exists);
     }
 }
@@ -281,6 +283,12 @@ impl<T> Call<'_, CreateCollection, T> {
     /// Limits for requests and for the size of the collection (strict mode).
     pub fn strict_mode_config(mut self, value: impl Into<Json>) -> Self {
         self.request.strict_mode_config = Some(value.into());
+        self
+    }
+
+    /// How many of the latest commits the change feed keeps; 0: no change feed. Default: `0`.
+    pub fn change_feed_commits(mut self, value: u64) -> Self {
+        self.request.change_feed_commits = Some(value);
         self
     }
 
@@ -360,6 +368,7 @@ pub struct UpdateCollection {
     pub(crate) ttl_field: Option<String>,
     pub(crate) sparse_vectors: Option<Named<SparseVectorDiff>>,
     pub(crate) strict_mode_config: Option<Json>,
+    pub(crate) change_feed_commits: Option<u64>,
 }
 
 impl Members for UpdateCollection {
@@ -372,6 +381,7 @@ impl Members for UpdateCollection {
         out.member("ttl_field", &self.ttl_field);
         out.member("sparse_vectors", &self.sparse_vectors);
         out.member("strict_mode_config", &self.strict_mode_config);
+        out.member("change_feed_commits", &self.change_feed_commits);
     }
 }
 
@@ -421,6 +431,12 @@ impl<T> Call<'_, UpdateCollection, T> {
     /// Merged into the stored limits. Default: unchanged.
     pub fn strict_mode_config(mut self, value: impl Into<Json>) -> Self {
         self.request.strict_mode_config = Some(value.into());
+        self
+    }
+
+    /// Another number of commits for the change feed; 0 deletes the feed. Default: unchanged.
+    pub fn change_feed_commits(mut self, value: u64) -> Self {
+        self.request.change_feed_commits = Some(value);
         self
     }
 }
@@ -1832,3 +1848,39 @@ impl DeleteVectorName {
 }
 
 impl Writes for DeleteVectorName {}
+
+/// Returns the next commits from the change feed of a collection.
+#[derive(Clone, Debug, Default)]
+pub struct GetChanges {
+    pub(crate) from_version: Option<u64>,
+    pub(crate) position: Option<String>,
+    pub(crate) limit: Option<u64>,
+}
+
+impl Members for GetChanges {
+    fn members(&self, out: &mut Message) {
+        out.member("from_version", &self.from_version);
+        out.member("position", &self.position);
+        out.member("limit", &self.limit);
+    }
+}
+
+impl<T> Call<'_, GetChanges, T> {
+    /// The version of the first commit to return. Default: that of the next commit.
+    pub fn from_version(mut self, value: u64) -> Self {
+        self.request.from_version = Some(value);
+        self
+    }
+
+    /// `position` of an earlier reply, to continue after it; overrides `from_version`.
+    pub fn position(mut self, value: impl Into<String>) -> Self {
+        self.request.position = Some(value.into());
+        self
+    }
+
+    /// Maximum number of ids in all commits. Default: `1000`.
+    pub fn limit(mut self, value: u64) -> Self {
+        self.request.limit = Some(value);
+        self
+    }
+}

@@ -26,6 +26,14 @@ test_stop_reads = executable('test_stop_reads', 'stop_reads_test.cc',
 )
 test('stop_reads', test_stop_reads, suite: 'unit', timeout: 120)
 
+test_change_feed = executable('test_change_feed', 'change_feed_test.cc',
+  override_options: quick_build,
+  include_directories: root_inc,
+  dependencies: [engine_dep, gtest_dep],
+  implicit_include_directories: false,
+)
+test('change_feed', test_change_feed, suite: 'unit', timeout: 300)
+
 test_transactions = executable('test_transactions',
   'transaction/conflict_ring_test.cc', 'transaction/isolation_test.cc',
   'transaction/transaction_end_test.cc', 'transaction/transaction_graph_test.cc',

@@ -190,6 +190,13 @@ public final class Options {
             return this;
         }
 
+        /** How many of the latest commits the change feed keeps; 0: no change feed. Default:
+         *  {@code 0}. */
+        public CreateCollection changeFeedCommits(long value) {
+            set("change_feed_commits", value);
+            return this;
+        }
+
         /** Succeed if the collection exists with the same vectors. Default: {@code false}. */
         public CreateCollection ifNotExists(boolean value) {
             set("if_not_exists", value);
@@ -343,6 +350,13 @@ public final class Options {
         /** Merged into the stored limits. Default: unchanged. */
         public UpdateCollection strictModeConfig(String json) {
             set("strict_mode_config", Json.parse(json));
+            return this;
+        }
+
+        /** Another number of commits for the change feed; 0 deletes the feed. Default:
+         *  unchanged. */
+        public UpdateCollection changeFeedCommits(long value) {
+            set("change_feed_commits", value);
             return this;
         }
 
@@ -2018,6 +2032,38 @@ public final class Options {
          *  changes nothing. */
         public DeleteVectorName idempotencyKey(String key) {
             setOption("idempotency_key", key);
+            return this;
+        }
+    }
+
+    /** Returns the next commits from the change feed of a collection. */
+    public static final class GetChanges extends Message {
+        public GetChanges() {
+            super("get_changes");
+        }
+
+        /** The name of the collection or an alias. */
+        public GetChanges collectionName(String value) {
+            set("collection_name", value);
+            return this;
+        }
+
+        /** The version of the first commit to return. Default: that of the next commit. */
+        public GetChanges fromVersion(long value) {
+            set("from_version", value);
+            return this;
+        }
+
+        /** {@code position} of an earlier reply, to continue after it; overrides {@code
+         *  from_version}. Default: none. */
+        public GetChanges position(String value) {
+            set("position", value);
+            return this;
+        }
+
+        /** Maximum number of ids in all commits. Default: {@code 1000}. */
+        public GetChanges limit(long value) {
+            set("limit", value);
             return this;
         }
     }
