@@ -56,7 +56,8 @@ Wrong check_parameter(std::string_view name, std::string_view value) {
     }
     if (name == "details_level" && value != "0") return check_positive(name, value);
     if (name == "ordering") return check_word(name, value, {"weak", "medium", "strong"});
-    if (name == "timeout" || name == "batch") return check_positive(name, value);
+    if (name == "timeout" || name == "batch" || name == "from_version")
+        return check_positive(name, value);
     if (name == "consistency") return check_consistency(name, value);
     return std::nullopt;
 }

@@ -7,6 +7,7 @@
 #include "core/rest/parameters.h"
 #include "net/server/browsers.h"
 #include "net/server/call/call.h"
+#include "net/server/call/change_stream.h"
 #include "net/server/call/own_routes.h"
 #include "net/server/call/snapshot_routes.h"
 #include "net/server/point_lines.h"
@@ -36,6 +37,17 @@ uint64_t tree_bytes(std::string_view json) {
         }
     }
     return bytes + kValueBytes * values_max;
+}
+
+// Returns a server-sent event. Clients send its id back in Last-Event-ID when they reconnect.
+std::string event_of(reply::Reply reply) {
+    const std::string position = std::get<reply::ChangesReply>(reply.body).position;
+    return base::cat("id: ", position, "\ndata: ", rest::Answer{std::move(reply)}.json(), "\n\n");
+}
+
+void end_events(http::Exchange& exchange, const rest::HttpReply& error) {
+    if (exchange.is_drained()) exchange.write(base::cat("event: end\ndata: ", error.body, "\n\n"));
+    exchange.finish();
 }
 
 class RestCall final : public call::Call {
@@ -73,6 +85,7 @@ class RestCall final : public call::Call {
         if (std::optional<rest::HttpReply> wrong = rest::check_parameters(match_->query))
             return fail(*std::move(wrong));
         if (is_download()) return submit(call::Workers::Kind::stream);
+        if (match_->route->operation == "stream_changes") feed_head_ = head;
         encoding_ = head.header("content-encoding");
         if (!is_upload() && !is_point_stream()) return run_after_body(*permission);
         if (!encoding_.empty() && encoding_ != "identity") {
@@ -93,6 +106,7 @@ class RestCall final : public call::Call {
     bool is_point_stream() const { return match_->route->operation == "stream_points"; }
 
     void run() override {
+        if (feed_head_) return send_events();
         if (is_point_stream()) return upsert_lines();
         if (is_download()) return download();
         if (is_upload())
@@ -133,6 +147,20 @@ class RestCall final : public call::Call {
             if (*added == 0) return send(lines_->result());
             input.erase(0, std::exchange(complete_bytes, 0));
         }
+    }
+
+    void send_events() {
+        exchange_->take_body();  // releases its memory
+        request::GetChanges request;
+        request.collection = match_->part("collection_name");
+        request.from_version = rest::number_parameter(match_->query, "from_version");
+        std::string position(feed_head_->header("last-event-id"));
+        if (position.empty()) position = rest::parameter(match_->query, "position");
+        if (!position.empty()) request.position = std::move(position);
+        call::ChangeFormat format{200, headers_, event_of, end_events};
+        format.headers.emplace_back("content-type", "text/event-stream");
+        format.headers.emplace_back("cache-control", "no-store");
+        stream_changes(std::move(request), *std::move(feed_head_), std::move(format));
     }
 
     void change_snapshots(std::string_view body) {
@@ -188,8 +216,9 @@ class RestCall final : public call::Call {
 
     std::optional<rest::Match> match_;
     std::string encoding_, content_type_;
-    std::optional<PointLines> lines_;  // only for a stream of points
-    http::Headers headers_;            // of the response
+    std::optional<PointLines> lines_;      // only for a stream of points
+    std::optional<http::Head> feed_head_;  // only for a stream of changes
+    http::Headers headers_;                // of the response
 };
 
 }  // namespace

@@ -49,6 +49,7 @@ Status open_services(call::Services& services) {
 }  // namespace
 
 Server::~Server() {
+    services_.feeds.close();
     for (const auto& loop : loops_) loop->shut_down(0);
     for (const auto& loop : loops_) loop->join();
     services_.workers.close();  // before the loops are destroyed, because workers wake them
@@ -83,6 +84,7 @@ Status Server::reload(const settings::Settings& settings) {
 }
 
 Status Server::stop() {
+    services_.feeds.close();  // first, because these streams never end by themselves
     for (const auto& loop : loops_) loop->shut_down(services_.settings.shutdown_timeout_s * 1000);
     for (const auto& loop : loops_) loop->join();
     services_.snapshots.stop();

@@ -60,7 +60,7 @@ def each_level_allows_its_routes_only(folder):
         if rest == path:
             return 4 if method == "GET" else 5
         if method == "GET" or (method == "POST" and re.match(
-                r"/facet|/points($|/(scroll|count|query|search|recommend|discover))", rest)):
+                r"/changes|/facet|/points($|/(scroll|count|query|search|recommend|discover))", rest)):
             return 1
         return 5 if rest in ("", "/snapshots/recover", "/snapshots/upload") else 2 if rest.startswith("/points") else 3
 

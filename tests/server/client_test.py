@@ -5,6 +5,7 @@ import datetime
 import glob
 import math
 import os
+import re
 import subprocess
 import sys
 import warnings
@@ -18,7 +19,7 @@ if not use_python_with_the_oracle():
     sys.exit(finish(0, [], {"packages": "the Python package qdrant-client is not installed"}))
 
 import grpc  # noqa: E402
-from google.protobuf import descriptor_pb2, descriptor_pool, json_format  # noqa: E402
+from google.protobuf import descriptor_pb2, descriptor_pool, json_format, message_factory  # noqa: E402
 from qdrant_client import QdrantClient, grpc as messages, models as m  # noqa: E402
 
 warnings.simplefilter("ignore")
@@ -227,6 +228,52 @@ def a_stream_upserts_until_its_first_error(folder):
         for wrong in ([], [b"\xff"], [bytes(3 << 20)]):
             assert code_of(call, iter(wrong), metadata=key) == "INVALID_ARGUMENT"
         assert server.count() == 101
+
+
+def changes_messages():
+    """Returns the classes of the request and the response of grape.Streams/Changes, as in docs/changes.md."""
+    kinds = descriptor_pb2.FieldDescriptorProto
+    file = descriptor_pb2.FileDescriptorProto(name="changes.proto", package="grape", syntax="proto3",
+                                              dependency=[messages.PointId.DESCRIPTOR.file.name])
+    with open(os.path.join(ROOT, "docs", "changes.md"), encoding="utf-8") as page:
+        definitions = re.findall(r"^message (\w+) \{(.*?)\}", page.read(), re.M | re.S)
+    for name, body in definitions:
+        message = file.message_type.add(name=name)
+        for repeated, kind, field, number in re.findall(r"(repeated )?([\w.]+) (\w+) = (\d+);", body):
+            scalar = getattr(kinds, "TYPE_" + kind.upper(), None)
+            message.field.add(name=field, number=int(number), type=scalar or kinds.TYPE_MESSAGE,
+                              type_name=None if scalar else kind,
+                              label=kinds.LABEL_REPEATED if repeated else kinds.LABEL_OPTIONAL)
+    types = descriptor_pool.Default().AddSerializedFile(file.SerializeToString()).message_types_by_name
+    return [message_factory.GetMessageClass(types[name]) for name in ("ChangesRequest", "ChangesResponse")]
+
+
+def a_stream_delivers_changes(folder):
+    wanted, response = changes_messages()
+    with Server(folder, service__api_key="k", service__read_only_api_key="r") as server, \
+            grpc.insecure_channel(f"127.0.0.1:{server.grpc_port}") as channel:
+        def follow(key="r", collection_name="c", **fields):
+            return channel.unary_stream("/grape.Streams/Changes", wanted.SerializeToString, response.FromString)(
+                wanted(collection_name=collection_name, **fields), metadata=[("api-key", key)], timeout=100)
+
+        server.fill()
+        assert follow().code().name == "INVALID_ARGUMENT"
+        assert server.send("PATCH", "/collections/c", {"change_feed_commits": 9}).result
+        assert follow("wrong").code().name == "UNAUTHENTICATED"
+        assert follow(from_version=1).code().name == follow(collection_name="x").code().name == "NOT_FOUND"
+        stream = follow()
+        start = next(stream)
+        assert not start.commits
+        assert server.send("POST", "/collections/c/points/batch", {"operations": [
+            {"upsert": {"points": [{"id": i, "vector": [1, 1]} for i in (0, UUID)]}},
+            {"delete": {"points": [2]}}]}).result
+        changes = next(stream)
+        assert [json_format.MessageToDict(each) for each in changes.commits] == [{
+            "version": "2", "commit": "4", "upserted": [{"num": "0"}, {"uuid": UUID}], "deleted": [{"num": "2"}],
+            "complete": True}]
+        assert next(follow(position=start.position)) == next(follow(from_version=2)) == changes
+        server.stop()
+        assert code_of(next, stream) == "UNAVAILABLE"
 
 
 def services():

@@ -2,6 +2,7 @@
 python = find_program('python3')
 server_tests = {
   'access': files('access_test.py'),
+  'changes': files('changes_test.py'),
   'client': files('client_test.py'),
   'dashboard': files('dashboard_test.py'),
   'http1': files('http1_test.py'),

@@ -28,6 +28,8 @@ constexpr std::pair<std::string_view, Permission> kPermissions[] = {
     {"scroll_points", kRead},
     {"count_points", kRead},
     {"facet", kRead},
+    {"get_changes", kRead},
+    {"stream_changes", kRead},
     {"get_collection", kRead},
     {"collection_exists", kRead},
     {"get_collection_aliases", kRead},

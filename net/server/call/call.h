@@ -15,6 +15,8 @@
 
 namespace grape::net::server::call {
 
+struct ChangeFormat;
+
 class Call : public std::enable_shared_from_this<Call> {
   public:
     virtual ~Call();
@@ -51,6 +53,9 @@ class Call : public std::enable_shared_from_this<Call> {
     bool reserve(uint64_t bytes);
     // For run(). Returns the function that runs requests with the rights of the client.
     rest::Execute executor();
+    // For run(). Responds with a stream of changes that continues after run(), or calls fail().
+    // `head` is authenticated again from time to time. Defined in change_stream.cc.
+    void stream_changes(request::GetChanges request, http::Head head, ChangeFormat format);
     // Returns whether the response can wait in memory for its client. Otherwise calls fail().
     bool has_room_for(size_t response_bytes);
     // Records the call and sends the response. `status` is that of HTTP or of gRPC.
@@ -68,6 +73,8 @@ class Call : public std::enable_shared_from_this<Call> {
     std::optional<uint64_t> deadline_us_;
 
   private:
+    class ChangeStream;
+
     bool may_write() const { return permission_.level > access::Level::read; }
     void work();
     base::Status check_condition();

@@ -8,6 +8,7 @@
 #include "core/embed/models.h"
 #include "core/engine/database.h"
 #include "net/server/access/keys.h"
+#include "net/server/call/feeds.h"
 #include "net/server/call/workers.h"
 #include "net/server/dashboard/files.h"
 #include "net/server/http/exchange.h"
@@ -34,6 +35,7 @@ struct Services {
     transport::Limits limits;
     http::Site site;
     std::atomic<uint64_t> calls = 0;  // numbers the request ids
+    Feeds feeds;
     Workers workers{static_cast<uint32_t>(settings.workers_max)};
 };
 

@@ -6,6 +6,7 @@
 #include "core/base/limits.h"
 #include "core/rest/errors.h"
 #include "net/server/call/call.h"
+#include "net/server/call/change_stream.h"
 #include "net/server/call/own_routes.h"
 #include "net/server/grpc/from_json.h"
 #include "net/server/grpc/methods.h"
@@ -29,6 +30,7 @@ constexpr size_t kErrorBytesMax = 2000;  // clients limit the size of headers
 constexpr size_t kReflectionBytesMax = 64u << 10;
 constexpr std::string_view kHealthPath = "/grpc.health.v1.Health/Check";
 constexpr std::string_view kUpsertStreamPath = "/grape.Streams/Upsert";
+constexpr std::string_view kChangesPath = "/grape.Streams/Changes";
 constexpr std::string_view kReflectionPaths[] = {
     "/grpc.reflection.v1.ServerReflection/ServerReflectionInfo",
     "/grpc.reflection.v1alpha.ServerReflection/ServerReflectionInfo"};
@@ -226,6 +228,60 @@ class UpsertStream final : public RouteCall {
     uint64_t written_ = 0;
 };
 
+// The change feed of a collection. docs/changes.md has the messages.
+class ChangesCall final : public GrpcCall {
+  public:
+    ChangesCall(call::Services& services, const http::Head& head,
+                std::shared_ptr<http::Exchange> exchange)
+        : GrpcCall(services, head, std::move(exchange), kChangesPath), head_(head) {
+        deadline_us_ = deadline_of(head.header("grpc-timeout"));
+    }
+
+    void start() {
+        if (authenticate(head_)) run_after_body(permission_);
+    }
+
+  private:
+    void run() override {
+        const std::string bytes = exchange_->take_body();
+        std::string_view rest = bytes;
+        const std::optional<Frame> frame = take_frame(rest);
+        if (!frame || !rest.empty()) return refuse("expected exactly one complete message");
+        const std::optional<std::string> message = decompress(
+            frame->is_compressed ? head_.header("grpc-encoding") : "", std::string(frame->message));
+        if (!message) return;
+        request::GetChanges request;
+        for (rest = *message; !rest.empty();) {
+            const std::optional<WireField> field = take_field(rest);
+            if (!field) return refuse("the message is damaged");
+            if (field->number == 1) request.collection = field->bytes;
+            if (field->number == 2 && field->bits != 0) request.from_version = field->bits;
+            if (field->number == 3 && !field->bytes.empty()) request.position = field->bytes;
+        }
+        if (!authorize(permission_, request.collection)) return;
+        stream_changes(std::move(request), std::move(head_),
+                       {kOk, response_headers(), encode, end});
+    }
+
+    void refuse(std::string_view reason) {
+        fail(rest::error_reply(400, base::cat("Validation error in body: ", reason)));
+    }
+
+    static std::string encode(reply::Reply reply) {
+        WireWriter out;
+        write_changes(std::get<reply::ChangesReply>(reply.body), out);
+        return out.take_frame();
+    }
+
+    static void end(http::Exchange& exchange, const rest::HttpReply& error) {
+        exchange.finish({{"grpc-status", base::cat(status_of(error.status))},
+                         {"grpc-message", encode_percent(error.error.substr(0, kErrorBytesMax))}});
+    }
+
+    const access::Permission& permission_ = *access::find_permission("stream_changes");
+    http::Head head_;
+};
+
 // Health checks, reflection, and methods that the server does not have.
 class OtherCall final : public GrpcCall {
   public:
@@ -285,6 +341,8 @@ void start_call(call::Services& services, const http::Head& head,
         return std::make_shared<UpsertStream>(services, head, exchange, upsert, kUpsertStreamPath)
             ->start_stream(head);
     }
+    if (head.path == kChangesPath)
+        return std::make_shared<ChangesCall>(services, head, exchange)->start();
     const auto other = [&](std::string_view path) {
         return std::make_shared<OtherCall>(services, head, exchange, path);
     };

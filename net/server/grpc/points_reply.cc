@@ -174,4 +174,19 @@ bool write_points_reply(const reply::Reply& reply, WireWriter& out) {
     return true;
 }
 
+// grape.ChangesResponse, in docs/changes.md
+void write_changes(const reply::ChangesReply& changes, WireWriter& out) {
+    for (const reply::ChangesReply::Commit& each : changes.commits) {
+        out.nested(1, [&] {
+            out.varint(1, each.version);
+            out.varint(2, each.commit);
+            for (const auto& id : each.upserted) out.nested(3, [&] { write_id(id, out); });
+            for (const auto& id : each.deleted) out.nested(4, [&] { write_id(id, out); });
+            if (each.vector_deleted) out.varint(5, 1);
+            if (each.complete) out.varint(6, 1);
+        });
+    }
+    out.bytes(2, changes.position);
+}
+
 }  // namespace grape::net::server::grpc

@@ -9,5 +9,6 @@ namespace grape::net::server::grpc {
 
 // Returns false and writes nothing if the reply is of another kind.
 bool write_points_reply(const reply::Reply& reply, WireWriter& out);
+void write_changes(const reply::ChangesReply& changes, WireWriter& out);
 
 }  // namespace grape::net::server::grpc

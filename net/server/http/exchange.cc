@@ -85,6 +85,11 @@ bool Exchange::write(std::string_view bytes) {
     return true;
 }
 
+bool Exchange::is_drained() const {
+    const MutexLock lock(mutex_);
+    return output_.empty();
+}
+
 void Exchange::finish(Headers trailers) {
     {
         const MutexLock lock(mutex_);

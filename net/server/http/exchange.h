@@ -48,6 +48,8 @@ class Exchange {
     void begin_response(ResponseHead head);
     // Returns false if the client has left.
     bool write(std::string_view bytes);
+    // Whether the connection has taken all output. The next write() then does not block.
+    bool is_drained() const;
     void finish(Headers trailers = {});
     // Ends the exchange in a way that the client sees as an error.
     void abort();
