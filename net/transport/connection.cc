@@ -1,5 +1,7 @@
 #include "net/transport/connection.h"
 
+#include <unistd.h>
+
 #include <algorithm>
 #include <new>
 #include <utility>
@@ -27,6 +29,15 @@ Connection::Connection(const Limits& limits, std::span<char> buffer, std::functi
 void Connection::accept(uv_stream_t* listener) {
     uv_tcp_init(listener->loop, &socket_);
     if (uv_accept(listener, stream()) != 0) return close();
+    uv_tcp_nodelay(&socket_, 1);
+}
+
+void Connection::adopt(uv_loop_t* loop, int socket) {
+    uv_tcp_init(loop, &socket_);
+    if (uv_tcp_open(&socket_, socket) != 0) {
+        ::close(socket);
+        return close();
+    }
     uv_tcp_nodelay(&socket_, 1);
 }
 

@@ -25,8 +25,10 @@ class Connection {
     Connection(const Connection&) = delete;
     Connection& operator=(const Connection&) = delete;
 
-    // Takes the next connection of `listener`. Call it exactly once, before all other functions.
+    // Exactly one of these two must be called, before all other functions. They take the next
+    // connection of `listener`, or a connected socket.
     void accept(uv_stream_t* listener);
+    void adopt(uv_loop_t* loop, int socket);
     void start(const MakeProtocol& make_protocol, std::function<void()> wake);
     // Sends the output of the protocol and applies its state.
     void pump();

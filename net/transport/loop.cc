@@ -59,8 +59,16 @@ class UvLoop final : public Loop {
         return thread_.start("grape-io", [this] { uv_run(&loop_, UV_RUN_DEFAULT); });
     }
 
+    void adopt(int socket, MakeProtocol make_protocol) override {
+        const base::MutexLock lock(mutex_);
+        if (is_ending_) return static_cast<void>(::close(socket));
+        dialled_.emplace_back(socket, std::move(make_protocol));
+        uv_async_send(&async_);
+    }
+
     void shut_down(uint64_t grace_ms) override {
         const base::MutexLock lock(mutex_);
+        is_ending_ = true;
         grace_ms_ = grace_ms;
         if (!has_ended_) uv_async_send(&async_);
     }
@@ -91,17 +99,21 @@ class UvLoop final : public Loop {
     }
 
     void accept(uv_stream_t* listener) {
+        add([listener](Connection& connection) { connection.accept(listener); }, make_protocol_);
+    }
+
+    void add(const std::function<void(Connection&)>& open, const MakeProtocol& make_protocol) {
         const uint64_t id = ++last_id_;
         Connection& connection =
             connections_.try_emplace(id, limits_, buffer_, [this, id] { forget(id); })
                 .first->second;
-        connection.accept(listener);
+        open(connection);
         if (connections_.size() == 1) {
             const auto tick = [](uv_timer_t* timer) { of(timer).sweep(); };
             uv_timer_start(&sweep_, tick, kSweepIntervalMs, kSweepIntervalMs);
         }
         if (++limits_.connections > limits_.connections_max) return connection.close();
-        connection.start(make_protocol_, [this, id] { wake(id); });
+        connection.start(make_protocol, [this, id] { wake(id); });
     }
 
     void forget(uint64_t id) {
@@ -122,10 +134,15 @@ class UvLoop final : public Loop {
     void read_messages() {
         std::vector<uint64_t> woken;
         std::optional<uint64_t> grace_ms;
+        std::vector<std::pair<int, MakeProtocol>> dialled;
         {
             const base::MutexLock lock(mutex_);
             woken.swap(woken_);
             grace_ms.swap(grace_ms_);
+            dialled.swap(dialled_);
+        }
+        for (const auto& each : dialled) {
+            add([&](Connection& connection) { connection.adopt(&loop_, each.first); }, each.second);
         }
         for (const uint64_t id : woken) {
             const auto found = connections_.find(id);
@@ -172,6 +189,8 @@ class UvLoop final : public Loop {
     base::Mutex mutex_;
     std::vector<uint64_t> woken_ GRAPE_GUARDED_BY(mutex_);
     std::optional<uint64_t> grace_ms_ GRAPE_GUARDED_BY(mutex_);
+    std::vector<std::pair<int, MakeProtocol>> dialled_ GRAPE_GUARDED_BY(mutex_);
+    bool is_ending_ GRAPE_GUARDED_BY(mutex_) = false;
     bool has_ended_ GRAPE_GUARDED_BY(mutex_) = false;
 };
 

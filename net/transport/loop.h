@@ -1,6 +1,6 @@
 // Loop: a thread that accepts connections and does their I/O. Several loops can share listeners.
-// Threads: one thread calls the functions. Peer::wake may be called on any thread until the loop is
-// destroyed.
+// Threads: one thread calls the functions. adopt() and Peer::wake may be called on any thread until
+// the loop is destroyed.
 #pragma once
 
 #include <cstdint>
@@ -23,6 +23,8 @@ class Loop {
     // Closes all connections at once, and waits for the thread.
     virtual ~Loop() = default;
 
+    // Takes over a socket from dial(). After shut_down(), only closes it.
+    virtual void adopt(int socket, MakeProtocol make_protocol) = 0;
     // Stops accepting connections and requests. Connections close when their requests are finished,
     // or after `grace_ms`.
     virtual void shut_down(uint64_t grace_ms) = 0;

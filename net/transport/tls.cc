@@ -1,6 +1,7 @@
 #include "net/transport/tls.h"
 
 #include <openssl/err.h>
+#include <openssl/evp.h>
 #include <openssl/ssl.h>
 
 #include <cstring>
@@ -17,12 +18,17 @@ namespace {
 
 class TlsProtocol final : public Protocol {
   public:
-    TlsProtocol(SSL_CTX* context, std::unique_ptr<Protocol> inner)
+    TlsProtocol(SSL_CTX* context, std::unique_ptr<Protocol> inner, Tls::End end)
         : session_(SSL_new(context), SSL_free), inner_(std::move(inner)) {
         if (session_ == nullptr) throw std::bad_alloc();
         SSL_set_bio(session_.get(), BIO_new(BIO_s_mem()), BIO_new(BIO_s_mem()));
         if (input() == nullptr || output() == nullptr) throw std::bad_alloc();
-        SSL_set_accept_state(session_.get());
+        if (end == Tls::End::server) {
+            SSL_set_accept_state(session_.get());
+        } else {
+            SSL_set_connect_state(session_.get());
+            SSL_do_handshake(session_.get());  // writes the first message; receive() continues
+        }
     }
 
     void receive(std::string_view bytes) override {
@@ -38,7 +44,9 @@ class TlsProtocol final : public Protocol {
     }
 
     void produce(std::string& out) override {
-        if (!has_ended_) encrypt_output();
+        const bool is_connecting =
+            SSL_is_server(session_.get()) == 0 && SSL_is_init_finished(session_.get()) == 0;
+        if (!has_ended_ && !is_connecting) encrypt_output();
         const size_t before = out.size();
         size_t size = BIO_ctrl_pending(output());
         if (size == 0) return;
@@ -53,6 +61,8 @@ class TlsProtocol final : public Protocol {
         // Some messages of a client make OpenSSL answer by itself.
         state.wants_input &= BIO_ctrl_pending(output()) < kOutputBytes;
         state.is_finished = has_ended_;
+        if (SSL_is_server(session_.get()) == 0 && SSL_is_init_finished(session_.get()) == 0)
+            state.wait = Wait::client;
         return state;
     }
 
@@ -111,16 +121,65 @@ Status use_files(SSL_CTX* context, const Tls::Files& files) {
     return {};
 }
 
-}  // namespace
+using Context = std::shared_ptr<SSL_CTX>;
 
-Status Tls::load(const Files& files) {
-    std::shared_ptr<SSL_CTX> context(SSL_CTX_new(TLS_server_method()), SSL_CTX_free);
+base::Result<Context> make_context(const SSL_METHOD* method) {
+    Context context(SSL_CTX_new(method), SSL_CTX_free);
     if (context == nullptr) return Status::make_nomem("TLS: not enough memory");
     SSL_CTX_set_min_proto_version(context.get(), TLS1_3_VERSION);
     SSL_CTX_set_mode(context.get(), SSL_MODE_RELEASE_BUFFERS);
-    SSL_CTX_set_alpn_select_cb(context.get(), choose_protocol, nullptr);
     // Clients keep their connections open, so resumed sessions would save little.
     SSL_CTX_set_num_tickets(context.get(), 0);
+    return context;
+}
+
+// Every client sees the public key, and can test guesses with it. scrypt makes that slow.
+EVP_PKEY* derive_key(std::string_view secret) {
+    static constexpr unsigned char kSalt[] = "grape cluster";
+    unsigned char seed[32];
+    if (EVP_PBE_scrypt(secret.data(), secret.size(), kSalt, sizeof(kSalt) - 1, 1 << 13, 8, 1, 0,
+                       seed, sizeof(seed)) != 1) {
+        return nullptr;
+    }
+    EVP_PKEY* key = EVP_PKEY_new_raw_private_key(EVP_PKEY_ED25519, nullptr, seed, sizeof(seed));
+    OPENSSL_cleanse(seed, sizeof(seed));
+    return key;
+}
+
+// Only the key matters. The handshake itself proves that the other end has the private key.
+int has_own_key(X509_STORE_CTX* chain, void* context) {
+    const EVP_PKEY* theirs = X509_get0_pubkey(X509_STORE_CTX_get0_cert(chain));
+    const EVP_PKEY* own = SSL_CTX_get0_privatekey(static_cast<SSL_CTX*>(context));
+    if (theirs != nullptr && EVP_PKEY_eq(theirs, own) == 1) return 1;
+    X509_STORE_CTX_set_error(chain, X509_V_ERR_CERT_UNTRUSTED);
+    return 0;
+}
+
+}  // namespace
+
+Status Tls::share_secret(std::string_view secret) {
+    GRAPE_ASSIGN(Context context, make_context(TLS_method()));
+    const std::unique_ptr<EVP_PKEY, void (*)(EVP_PKEY*)> key(derive_key(secret), EVP_PKEY_free);
+    const std::unique_ptr<X509, void (*)(X509*)> certificate(X509_new(), X509_free);
+    X509* const own = certificate.get();
+    if (key == nullptr || own == nullptr || X509_set_pubkey(own, key.get()) != 1 ||
+        X509_gmtime_adj(X509_getm_notBefore(own), 0) == nullptr ||
+        X509_gmtime_adj(X509_getm_notAfter(own), 0) == nullptr ||
+        X509_sign(own, key.get(), nullptr) == 0 ||
+        SSL_CTX_use_certificate(context.get(), own) != 1 ||
+        SSL_CTX_use_PrivateKey(context.get(), key.get()) != 1) {
+        return Status::make_internal("TLS: cannot make a certificate");
+    }
+    SSL_CTX_set_verify(context.get(), SSL_VERIFY_PEER | SSL_VERIFY_FAIL_IF_NO_PEER_CERT, nullptr);
+    SSL_CTX_set_cert_verify_callback(context.get(), has_own_key, context.get());
+    const base::MutexLock lock(mutex_);
+    context_.swap(context);
+    return {};
+}
+
+Status Tls::load(const Files& files) {
+    GRAPE_ASSIGN(Context context, make_context(TLS_server_method()));
+    SSL_CTX_set_alpn_select_cb(context.get(), choose_protocol, nullptr);
     // An encrypted key is an error. By default, OpenSSL would ask for its password.
     SSL_CTX_set_default_passwd_cb(context.get(), [](char*, int, int, void*) { return -1; });
     GRAPE_TRY(use_files(context.get(), files));
@@ -129,9 +188,9 @@ Status Tls::load(const Files& files) {
     return {};
 }
 
-std::unique_ptr<Protocol> Tls::wrap(std::unique_ptr<Protocol> inner) const {
+std::unique_ptr<Protocol> Tls::wrap(std::unique_ptr<Protocol> inner, End end) const {
     const base::MutexLock lock(mutex_);
-    return std::make_unique<TlsProtocol>(context_.get(), std::move(inner));
+    return std::make_unique<TlsProtocol>(context_.get(), std::move(inner), end);
 }
 
 }  // namespace grape::net::transport

@@ -23,8 +23,13 @@ class Tls {
 
     // Reads the files, for all later connections. After an error, the previous ones stay in use.
     base::Status load(const Files& files);
-    // Returns a protocol that speaks `inner` through TLS. Requires a successful load().
-    std::unique_ptr<Protocol> wrap(std::unique_ptr<Protocol> inner) const;
+    // Instead of load(): derives a key and a certificate from a secret. Both ends of a connection
+    // must then prove that they have this key.
+    base::Status share_secret(std::string_view secret);
+
+    enum class End : uint8_t { server, client };
+    // Returns a protocol that speaks `inner` through TLS. End::client requires share_secret().
+    std::unique_ptr<Protocol> wrap(std::unique_ptr<Protocol> inner, End end = End::server) const;
 
   private:
     mutable base::Mutex mutex_;
