@@ -75,7 +75,7 @@ class Database {
     // existing one atomically and keeps its aliases. After an error or a crash, it is unchanged.
     // Returns Code::busy while another collection is being restored.
     base::Status restore_collection(Database& source, const RestoreOptions& options);
-    // These four are for replicas (docs/design/0017), and are thread-safe.
+    // These four are for replicas (docs/design/0016), and are thread-safe.
     base::Result<uint64_t> last_commit() const;
     // Uses up the number of one commit, and changes nothing else.
     base::Status commit_nothing();

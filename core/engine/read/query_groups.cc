@@ -15,35 +15,13 @@ using index::field::FieldKind;
 
 namespace {
 
-// Returns the strings and integers at the path, each once.
-std::vector<query::MatchScalar> group_values(std::string_view payload,
-                                             const payload::JsonPath& path) {
-    std::vector<query::MatchScalar> out;
-    index::field::FieldValues values;
-    index::field::extract_field(payload::PayloadView(payload), path, {FieldKind::integer}, values);
-    for (size_t i = 0; i < values.size(); ++i) {
-        out.emplace_back(index::field::integer_of_key(values[i]));
-    }
-    index::field::extract_field(payload::PayloadView(payload), path, {FieldKind::keyword}, values);
-    for (size_t i = 0; i < values.size(); ++i) out.emplace_back(std::string(values[i]));
-    return out;
-}
-
 // Returns the point of another collection whose id is the value of a group, if there is one.
 Result<std::optional<reply::ReplyPoint>> look_up(const ShardReader& reader,
                                                  const query::MatchScalar& value,
                                                  const request::WithLookup& with) {
-    payload::PointId id;
-    if (const auto* number = std::get_if<int64_t>(&value)) {
-        if (*number < 0) return std::optional<reply::ReplyPoint>();
-        id = payload::PointId::number(static_cast<uint64_t>(*number));
-    } else {
-        const Result<payload::PointId> text =
-            payload::PointId::from_text(std::get<std::string>(value), "");
-        if (!text.ok()) return std::optional<reply::ReplyPoint>();  // no point can have this id
-        id = *text;
-    }
-    GRAPE_ASSIGN(const std::optional<uint32_t> row, reader.shard().find_row(id));
+    const std::optional<payload::PointId> id = id_of_group(value);
+    if (!id) return std::optional<reply::ReplyPoint>();
+    GRAPE_ASSIGN(const std::optional<uint32_t> row, reader.shard().find_row(*id));
     if (!row) return std::optional<reply::ReplyPoint>();
     GRAPE_ASSIGN(reply::ReplyPoint point, reader.read(*row, with.with_payload, with.with_vectors));
     return std::optional(std::move(point));
@@ -173,6 +151,30 @@ Result<reply::GroupsReply> Grouper::reply() const {
 }
 
 }  // namespace
+
+std::vector<query::MatchScalar> group_values(std::string_view payload,
+                                             const payload::JsonPath& path) {
+    std::vector<query::MatchScalar> out;
+    index::field::FieldValues values;
+    index::field::extract_field(payload::PayloadView(payload), path, {FieldKind::integer}, values);
+    for (size_t i = 0; i < values.size(); ++i) {
+        out.emplace_back(index::field::integer_of_key(values[i]));
+    }
+    index::field::extract_field(payload::PayloadView(payload), path, {FieldKind::keyword}, values);
+    for (size_t i = 0; i < values.size(); ++i) out.emplace_back(std::string(values[i]));
+    return out;
+}
+
+std::optional<payload::PointId> id_of_group(const query::MatchScalar& value) {
+    if (const auto* number = std::get_if<int64_t>(&value)) {
+        if (*number < 0) return std::nullopt;
+        return payload::PointId::number(static_cast<uint64_t>(*number));
+    }
+    const auto* text = std::get_if<std::string>(&value);
+    if (text == nullptr) return std::nullopt;
+    const Result<payload::PointId> id = payload::PointId::from_text(*text, "");
+    return id.ok() ? std::optional(*id) : std::nullopt;
+}
 
 Result<reply::GroupsReply> query_groups(const snapshot::Services& services, const ReadView& view,
                                         const request::QueryGroups& request) {
