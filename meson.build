@@ -15,7 +15,7 @@ endif
 # A unity build compiles several sources as one, so names in different files can shadow each other.
 unity_args = cpp.get_supported_arguments('-Wno-shadow', '-Wno-subobject-linkage', '-Wno-maybe-uninitialized')
 if get_option('unity') != 'off'
-  add_project_arguments(unity_args, language: ['c', 'cpp'])
+  add_project_arguments(unity_args, language: 'cpp')
 endif
 is_32_bit = host_machine.cpu_family() in ['arm', 'x86']
 if is_32_bit
@@ -54,6 +54,15 @@ subdir('capi')
 subdir('tools/grape')
 if get_option('server')
   subdir('net/transport')
+  # Older versions of libraft can lose committed entries, and newer ones free memory differently.
+  libraft = dependency('raft', version: ['>=0.22.1', '<0.23'], required: get_option('cluster'),
+    include_type: 'system')
+  if libraft.found()
+    subdir('net/raft')
+    subdir('net/cluster')
+  else
+    warning('grape-server is built without cluster mode, which needs libraft 0.22.1')
+  endif
   subdir('net/server')
 endif
 if get_option('python')

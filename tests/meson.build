@@ -17,6 +17,10 @@ subdir('differential')
 subdir('examples')
 if get_option('server')
   subdir('server')
+  if libraft.found()
+    subdir('cluster')
+    subdir('simulation')
+  endif
 endif
 if get_option('python')
   subdir('frameworks')

@@ -22,6 +22,7 @@ struct Call {
     base::JsonValue vector_settings = base::JsonValue::make_object();  // by the name of the vector
     // Not 0: a reply with this many points may lack some that the request asked for.
     uint64_t reduced_limit = 0;
+    bool is_in_cluster = false;  // see Match
 };
 
 // GET /points/{id}: changes {"id": "7"} to the ids of get_points.

@@ -29,6 +29,7 @@ Result<Call> make_call(const Match& match, JsonValue body) {
         set_member(body, name, JsonValue::of_string(value));
     }
     Call call{route.operation, std::move(body), route.result};
+    call.is_in_cluster = match.is_in_cluster;
     if (route.convert != nullptr) GRAPE_TRY(route.convert(call));
     return call;
 }

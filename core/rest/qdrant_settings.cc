@@ -64,7 +64,13 @@ constexpr SettingRule kCollectionRules[] = {
     {"payload", Is::object, 0, kPayloadRules},
     {"read_fan_out_factor"},
     {"read_fan_out_delay_ms"},
+    {"shard_number", Is::count, 1},
+    {"replication_factor", Is::count, 1},
+    {"write_consistency_factor", Is::count, 1},
 };
+// These are stored only in a cluster.
+constexpr std::string_view kClusterSettings[] = {"shard_number", "replication_factor",
+                                                 "write_consistency_factor"};
 // Grape has its own `memory`, `datatype` and `modifier`. These record only that they were given.
 constexpr SettingRule kVectorRules[] = {
     {"on_disk", Is::flag},
@@ -206,6 +212,9 @@ Status convert_new_collection(Call& call) {
     const FieldPath root;
     GRAPE_TRY(convert_common_settings(call));
     GRAPE_ASSIGN(call.collection_settings, known_settings(call.body, kCollectionRules, root));
+    // The decoder refuses values other than 1.
+    for (const std::string_view name : kClusterSettings)
+        take(call.is_in_cluster ? call.body : call.collection_settings, name);
     take(call.body, "payload");
     JsonValue* vectors = call.body.find("vectors");
     if (vectors != nullptr && request::is_unnamed_vector(*vectors)) {
@@ -217,15 +226,14 @@ Status convert_new_collection(Call& call) {
 Status convert_collection_update(Call& call) {
     GRAPE_TRY(convert_common_settings(call));
     GRAPE_TRY(convert_named_vectors(call, "vectors", kVectorRules));
-    const JsonValue params = take(call.body, "params");
+    JsonValue params = take(call.body, "params");
     if (params.is(JsonKind::null)) return {};
     const FieldPath root, at(root, "params");
+    take(params, "shard_number");  // Qdrant ignores it here
     GRAPE_ASSIGN(call.collection_settings, known_settings(params, kCollectionRules, at));
-    for (const std::string_view name : {"replication_factor", "write_consistency_factor"}) {
-        const JsonValue* given = request::find_member(params, name);
-        if (given == nullptr) continue;
-        GRAPE_ASSIGN(const uint64_t factor, request::read_integer(*given, FieldPath(at, name), 1));
-        if (factor != 1) return request::unsupported(FieldPath(at, name), "values other than 1");
+    for (const std::string_view name : kClusterSettings) {
+        if (call.is_in_cluster || take(call.collection_settings, name).as_unsigned() <= 1) continue;
+        return request::unsupported(FieldPath(at, name), "values other than 1");
     }
     return {};
 }

@@ -56,6 +56,11 @@ HttpReply no_snapshots(const Match&, const Execute&) {
         base::Status::make_unsupported("snapshots: not supported without a server; use a backup"));
 }
 
+HttpReply no_cluster(const Match&, const Execute&) {
+    return operation_error(
+        base::Status::make_unsupported("clusters: not supported without cluster mode"));
+}
+
 HttpReply no_streams(const Match&, const Execute&) {
     return operation_error(
         base::Status::make_unsupported("streams: not supported without a server"));

@@ -17,6 +17,7 @@ HttpReply cluster_status(const Match&, const Execute& execute);
 HttpReply get_issues(const Match&, const Execute& execute);
 HttpReply clear_issues(const Match&, const Execute& execute);
 HttpReply no_snapshots(const Match&, const Execute& execute);
+HttpReply no_cluster(const Match& match, const Execute& execute);
 HttpReply no_streams(const Match&, const Execute& execute);
 
 // The version of Qdrant's API that Grape reports. Clients compare it with their own.

@@ -27,6 +27,9 @@ Serves the database in DIRECTORY with Qdrant's REST and gRPC APIs, and creates i
   --host ADDRESS     listen on this address (default: 127.0.0.1, or 0.0.0.0 if there is a key)
   --port N           the port for REST (default: 6333)
   --grpc-port N      the port for gRPC (default: 6334)
+  --bootstrap LIST   found a cluster with the nodes at these addresses, such as db1,db2,db3:6335
+  --join ADDRESS     join the cluster of the node at this address
+  --peer-port N      the port for other nodes (default: 6335)
   --config FILE      read settings from this YAML file
   --set KEY=VALUE    change a setting, such as service.enable_tls=true; may be repeated
   --print-config     print and explain all settings, then exit
@@ -34,7 +37,8 @@ Serves the database in DIRECTORY with Qdrant's REST and gRPC APIs, and creates i
   --help             print this text
 
 Environment variables such as GRAPE__SERVICE__API_KEY and QDRANT__SERVICE__API_KEY also change
-settings. SIGHUP reloads keys and certificates. SIGTERM and SIGINT stop the server.
+settings. The nodes of a cluster need the same secret in GRAPE__CLUSTER__TOKEN.
+SIGHUP reloads keys and certificates. SIGTERM and SIGINT stop the server.
 )";
 
 enum class Task : uint8_t { serve, print_config, print_version, print_help };
@@ -49,6 +53,9 @@ Status apply_option(int letter, std::string_view value, CommandLine& out) {
     if (letter == 'H') changes.emplace_back("service.host", value);
     if (letter == 'P') changes.emplace_back("service.http_port", value);
     if (letter == 'G') changes.emplace_back("service.grpc_port", value);
+    if (letter == 'B') changes.emplace_back("cluster.bootstrap", value);
+    if (letter == 'J') changes.emplace_back("cluster.join", value);
+    if (letter == 'N') changes.emplace_back("cluster.p2p.port", value);
     if (letter == 'C') out.sources.file = value;
     if (letter == 'p') out.task = Task::print_config;
     if (letter == 'v') out.task = Task::print_version;
@@ -65,6 +72,9 @@ Result<CommandLine> read_command_line(int count, char** words) {
         {"host", required_argument, nullptr, 'H'},
         {"port", required_argument, nullptr, 'P'},
         {"grpc-port", required_argument, nullptr, 'G'},
+        {"bootstrap", required_argument, nullptr, 'B'},
+        {"join", required_argument, nullptr, 'J'},
+        {"peer-port", required_argument, nullptr, 'N'},
         {"config", required_argument, nullptr, 'C'},
         {"config-path", required_argument, nullptr, 'C'},  // Qdrant's name
         {"set", required_argument, nullptr, 'S'},

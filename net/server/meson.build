@@ -47,12 +47,14 @@ grpc_lib = static_library('grape_grpc',
 )
 grpc_dep = declare_dependency(link_with: grpc_lib, dependencies: grpc_needs)
 
+subdir('cluster')
+server_needs = [grpc_dep, node_dep]
 server_lib = static_library('grape_server', 'browsers.cc', 'point_lines.cc', 'rest_call.cc', 'server.cc',
   include_directories: root_inc,
-  dependencies: grpc_dep,
+  dependencies: server_needs,
   implicit_include_directories: false,
 )
-server_dep = declare_dependency(link_with: server_lib, dependencies: grpc_dep)
+server_dep = declare_dependency(link_with: server_lib, dependencies: server_needs)
 grape_server = executable('grape-server', 'main.cc',
   cpp_args: '-DGRAPE_VERSION="@0@"'.format(meson.project_version()),
   link_args: ['-Wl,-z,relro', '-Wl,-z,now'],

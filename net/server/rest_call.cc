@@ -59,7 +59,9 @@ class RestCall final : public call::Call {
                      : report::Endpoint{"rest", "", "other"},
                kClientLeft),
           match_(std::move(match)) {
-        if (match_) match_->query = head.query;
+        if (!match_) return;
+        match_->query = head.query;
+        match_->is_in_cluster = services.cluster != nullptr;
     }
 
     void start(const http::Head& head) {
@@ -84,6 +86,9 @@ class RestCall final : public call::Call {
         if (!authorize(*permission, match_->part("collection_name"))) return;
         if (std::optional<rest::HttpReply> wrong = rest::check_parameters(match_->query))
             return fail(*std::move(wrong));
+        if (match_->is_in_cluster &&
+            (is_download() || is_upload() || call::is_snapshot_route(*match_)))
+            return fail(call::no_cluster_snapshots());
         if (is_download()) return submit(call::Workers::Kind::stream);
         if (match_->route->operation == "stream_changes") feed_head_ = head;
         encoding_ = head.header("content-encoding");
@@ -115,7 +120,8 @@ class RestCall final : public call::Call {
         if (!body) return;
         if (!reserve_for(*body)) return;
         if (call::changes_snapshots(*match_)) return change_snapshots(*body);
-        std::optional<rest::HttpReply> reply = call::run_own_route(services_, *match_, executor());
+        std::optional<rest::HttpReply> reply =
+            call::run_own_route(services_, *match_, *body, executor());
         if (!reply) reply = rest::respond(*match_, *body, executor());
         if (has_room_for(reply->body.size())) send(*std::move(reply));
     }

@@ -6,6 +6,7 @@
 #include <thread>
 #include <utility>
 
+#include "net/server/cluster/open.h"
 #include "net/server/grpc/calls.h"
 #include "net/server/http/protocols.h"
 #include "net/server/rest_call.h"
@@ -31,8 +32,9 @@ uint64_t possible_connections() {
 
 Status open_services(call::Services& services) {
     const settings::Settings& settings = services.settings;
+    GRAPE_ASSIGN(services.cluster, cluster::open(settings, services.log));
     engine::OpenOptions options;
-    options.path = settings.storage_path;
+    if (services.cluster == nullptr) options.path = settings.storage_path;
     options.memory_bytes_max = settings.memory_max_mb << 20;
     options.logger = [&log = services.log](LogLevel level, std::string_view message) {
         log.write(level, "database", {{"message", message}});
@@ -88,7 +90,9 @@ Status Server::stop() {
     for (const auto& loop : loops_) loop->shut_down(services_.settings.shutdown_timeout_s * 1000);
     for (const auto& loop : loops_) loop->join();
     services_.snapshots.stop();
+    const Status left = services_.cluster != nullptr ? services_.cluster->stop() : Status();
     services_.workers.close();
+    GRAPE_TRY(left);
     return services_.database->close();
 }
 

@@ -7,7 +7,8 @@ import collections
 
 from rest_calls import names_in_path
 
-BOTH, REST, GRPC = ("rest", "grpc"), ("rest",), ("grpc",)
+# A cluster is tested over REST.
+BOTH, REST, GRPC = ("rest", "grpc", "cluster"), ("rest", "cluster"), ("grpc",)
 
 
 def has_member(value, *names):
@@ -63,6 +64,18 @@ GAPS = [
 
 def find_gap(api, step):
     return next((gap for gap in GAPS if api in gap.apis and gap.applies(step)), None)
+
+
+def for_cluster(steps):
+    """A batch for several collections needs one node. The case ends there, with the error of a cluster."""
+    for index, step in enumerate(steps):
+        arguments = step["arguments"]
+        names = {each.get("collection_name", arguments.get("collection_name"))
+                 for operation in arguments.get("operations", []) for each in operation.values()}
+        if len(names) > 1 and step.get("error", {}).get("what") != "collection":
+            refused = {name: value for name, value in step.items() if name != "result"}
+            return [*steps[:index], {**refused, "error": {"status": "GRAPE_E_UNSUPPORTED", "message": "cross_shard"}}]
+    return steps
 
 
 # --- answers that differ ---

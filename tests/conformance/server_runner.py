@@ -1,13 +1,15 @@
 #!/usr/bin/env python3
 """Runs the cases against grape-server. README.md describes their format.
 
-usage: server_runner.py GRAPE_SERVER rest|grpc CASES.json...
+usage: server_runner.py GRAPE_SERVER rest|grpc|cluster CASES.json...
 
 rest_calls.py and grpc_calls.py send the calls. server_rules.py lists the steps that an API cannot
-express, and the answers that deliberately differ from those of the library.
+express, and the answers that deliberately differ from those of the library. With `cluster`, each call
+goes over REST to the next of three nodes.
 """
 
 import collections
+import itertools
 import json
 import os
 import sys
@@ -15,10 +17,11 @@ import tempfile
 
 from comparison import Comparison
 from rest_calls import ROUTES, Refused, RestCalls
-from server_rules import DIFFERENCES, GAPS, TRANSLATIONS, find_gap
+from server_rules import DIFFERENCES, GAPS, TRANSLATIONS, find_gap, for_cluster
 
 TESTS = os.path.dirname(os.path.dirname(os.path.abspath(__file__)))
-sys.path += [os.path.join(TESTS, "server"), os.path.join(TESTS, "differential")]
+sys.path += [os.path.join(TESTS, "server"), os.path.join(TESTS, "differential"), os.path.join(TESTS, "cluster")]
+from cluster_support import Cluster  # noqa: E402
 from differential_test import finish, use_python_with_the_oracle  # noqa: E402
 from server_support import Server  # noqa: E402
 
@@ -56,6 +59,7 @@ class Run:
         self.uses = collections.Counter()  # of gaps and differences, by reason
 
     def run_case(self, short_name, name, steps):
+        steps = for_cluster(steps) if self.api == "cluster" else steps
         gaps = [find_gap(self.api, step) for step in steps]
         # A call that fails changes nothing, so the other steps can run without it.
         can_run = all(gap is None or ("error" in step and "transaction" not in step) for step, gap in zip(steps, gaps))
@@ -121,13 +125,24 @@ class Run:
         return finish(self.passed, self.failed, self.skipped)
 
 
+class ClusterCalls:
+    STATUSES = RestCalls.STATUSES
+
+    def __init__(self, cluster):
+        self.nodes = itertools.cycle([RestCalls(each) for each in cluster.nodes.values()])
+
+    def run(self, call, arguments):
+        return next(self.nodes).run(call, arguments)
+
+
 def main():
-    api, calls_class = sys.argv[2], RestCalls
+    api = sys.argv[2]
+    calls_class, server_class = (ClusterCalls, Cluster) if api == "cluster" else (RestCalls, Server)
     if api == "grpc":
         if not use_python_with_the_oracle():
             return finish(0, [], {"packages": "the Python package qdrant-client is not installed"})
         from grpc_calls import GrpcCalls as calls_class
-    with tempfile.TemporaryDirectory(prefix="grape-server-") as folder, Server(folder) as server:
+    with tempfile.TemporaryDirectory(prefix="grape-server-") as folder, server_class(folder) as server:
         run = Run(api, calls_class(server))
         for case in read_cases(sys.argv[3:]):
             run.run_case(*case)

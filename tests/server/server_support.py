@@ -48,11 +48,11 @@ class Server:
 
     At the end of a `with` block, it must still be running, and must stop cleanly."""
 
-    def __init__(self, folder, *options, command=None, context=None, **settings):
-        self.folder, self.context = folder, context
+    def __init__(self, folder, *options, command=None, context=None, host="127.0.0.1", **settings):
+        self.folder, self.context, self.host = folder, context, host
         self.headers = {"api-key": settings["service__api_key"]} if "service__api_key" in settings else {}
         self.log_path = os.path.join(folder, "log")
-        words = [*(command or [program()]), os.path.join(folder, "db"), "--host", "127.0.0.1", "--port", "0",
+        words = [*(command or [program()]), os.path.join(folder, "db"), "--host", host, "--port", "0",
                  "--grpc-port", "0", "--set", "logger.format=json", *options]
         for name, value in settings.items():
             words += ["--set", f"{name.replace('__', '.')}={value}"]
@@ -86,12 +86,12 @@ class Server:
         return [line for line in lines if line["event"] == name]
 
     def connect(self):
-        return socket.create_connection(("127.0.0.1", self.port), timeout=60)
+        return socket.create_connection((self.host, self.port), timeout=60)
 
     def client(self):
         if self.context:
             return http.client.HTTPSConnection("localhost", self.port, timeout=120, context=self.context)
-        return http.client.HTTPConnection("127.0.0.1", self.port, timeout=120)
+        return http.client.HTTPConnection(self.host, self.port, timeout=120)
 
     def send(self, method, path, body=None, headers=None):
         """Sends a request on a new connection. Without `headers`, it has the key of the server."""

@@ -7,16 +7,36 @@ BUILD_PACKAGES=(g++ ccache meson ninja-build pkg-config python3-minimal python3
     libutf8proc-dev libstemmer-dev
     libflatbuffers-dev flatbuffers-compiler libcli11-dev libbenchmark-dev zlib1g-dev)
 SERVER_PACKAGES=("${BUILD_PACKAGES[@]}" libuv1-dev libnghttp2-dev libboost1.81-dev libssl-dev libprotobuf-dev
-    protobuf-compiler libyaml-cpp-dev libarchive-dev libcurl4-openssl-dev)
+    protobuf-compiler libyaml-cpp-dev libarchive-dev libcurl4-openssl-dev libzstd-dev libraft-dev)
 LINT_PACKAGES=(python3 git clang-format-14 flatbuffers-compiler)
 TEST_PACKAGES=("${SERVER_PACKAGES[@]}" "${LINT_PACKAGES[@]}" libgtest-dev libjson-c-dev binutils mandoc abigail-tools
-    curl openssl chromium-driver python3-venv python3-dev)
+    curl openssl iproute2 nftables chromium-driver python3-venv python3-dev)
 # The engines that Grape is compared with are compiled in a Python virtual environment.
 BENCH_PACKAGES=("${BUILD_PACKAGES[@]}" python3-venv python3-dev)
 CLANG_PACKAGES=(clang-14 libclang-rt-14-dev llvm-14)
 FUZZ_PACKAGES=("${SERVER_PACKAGES[@]}" "${CLANG_PACKAGES[@]}" libgtest-dev)
 SANITIZER_PACKAGES=("${TEST_PACKAGES[@]}" "${CLANG_PACKAGES[@]}")
 TSAN_PACKAGES=("${SANITIZER_PACKAGES[@]}" dpkg-dev ca-certificates)
+
+# Debian 12 itself has libraft 0.15, which can lose committed entries.
+has_safe_libraft() {
+    dpkg --compare-versions "$(dpkg-query -W -f '${Version}' libraft-dev 2>/dev/null)" ge 0.22.1~
+}
+
+# Installs libraft from bookworm-backports, and adds that source to apt if necessary. apt takes nothing else
+# from there unless it is asked to.
+install_libraft() {
+    if ! apt-cache policy | grep -q 'n=bookworm-backports'; then
+        local mirror
+        mirror=$(apt-get indextargets --format '$(REPO_URI)' 'Release: bookworm' 'Origin: Debian' | head -n 1)
+        [ -n "$mirror" ] || return 1
+        say "adding bookworm-backports to /etc/apt/sources.list.d/grape-backports.list"
+        echo "deb [signed-by=/usr/share/keyrings/debian-archive-keyring.gpg] $mirror bookworm-backports main" |
+            as_root tee /etc/apt/sources.list.d/grape-backports.list >/dev/null
+        as_root apt-get update -qq
+    fi
+    apt_install -t bookworm-backports libraft-dev
+}
 
 # missing_packages NAME...: prints the packages that are not installed, one per line. NAME:ARCHITECTURE is
 # a package of another architecture.
@@ -27,6 +47,7 @@ missing_packages() {
         name=${name%:all}
         [ "$state" = installed ] && installed+="${name%:"$native"} "
     done < <(dpkg-query -W -f '${db:Status-Status} ${Package}:${Architecture}\n' "$@" 2>/dev/null)
+    has_safe_libraft || installed=${installed/ libraft-dev / }
     for name in "$@"; do
         [[ $installed == *" $name "* ]] || printf '%s\n' "$name"
     done | sort -u
@@ -62,4 +83,7 @@ need_packages() {
     # apt's package lists may be missing or out of date.
     as_root apt-get update -qq || say "apt-get update failed; continuing with the existing package lists"
     apt_install "${missing[@]}" || fail "apt-get could not install: ${missing[*]}"
+    if [[ " ${missing[*]} " == *" libraft-dev "* ]] && ! has_safe_libraft; then
+        install_libraft || say "libraft 0.22.1 is not available, so the server will have no cluster mode"
+    fi
 }

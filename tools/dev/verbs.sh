@@ -9,6 +9,8 @@ usage: ./dev COMMAND [OPTION...]
 
   demo                 build and run the demo on real data
   serve [OPTION...]    build and start the server, with the data of the demo
+  cluster              start three nodes with the data of the demo, kill one, and show that
+                       searches and writes go on
   test                 build and run all tests; the last line is `N passed, N failed, N skipped`
     --filter TEXT        only tests or cases whose name contains TEXT
     --quick              leave out slow tests (suite `slow`)
@@ -72,6 +74,14 @@ verb_serve() {
         mv "$database.new" "$database"
     fi
     exec "$BUILD/server/net/server/grape-server" "$database" "$@"
+}
+
+verb_cluster() {
+    need_packages "${SERVER_PACKAGES[@]}" curl
+    configure server gcc "${RELEASE[@]}" -Dserver=true -Dwerror=false
+    build server net/server/grape-server tools/grape/grape
+    /usr/bin/env python3 examples/cluster/three_nodes.py "$BUILD/server/net/server/grape-server" \
+        "$BUILD/server/tools/grape/grape"
 }
 
 verb_test() {

@@ -312,6 +312,18 @@ const Command kServe = {
                  .help = "port for gRPC (default: 6334)",
                  .value = Value::number,
                  .shown = "N"},
+                {.name = "bootstrap",
+                 .help = "found a cluster with the nodes at these addresses, separated by commas",
+                 .value = Value::text,
+                 .shown = "LIST"},
+                {.name = "join",
+                 .help = "join the cluster of the node at this address",
+                 .value = Value::text,
+                 .shown = "ADDRESS"},
+                {.name = "peer-port",
+                 .help = "port for other nodes (default: 6335)",
+                 .value = Value::number,
+                 .shown = "N"},
                 {.name = "config",
                  .help = "read settings from this YAML file",
                  .value = Value::file,
@@ -323,6 +335,18 @@ const Command kServe = {
                  .repeated = true}},
     .examples = {{"", "grape serve my.grape"}},
     .run = run_serve};
+
+const Command kCluster = {
+    .name = "cluster",
+    .summary = "show the nodes of a running cluster",
+    .text = {"Asks one node, with the program curl. Set QDRANT_API_KEY if the server needs a key."},
+    .arguments =
+        {{.name = "ACTION", .help = "status", .value = Value::choice, .choices = {"status"}},
+         {.name = "URL",
+          .help = "of any node (default: http://localhost:6333)",
+          .required = false}},
+    .examples = {{"", "grape cluster status http://db1:6333"}},
+    .run = run_cluster};
 
 const Command kHelp = {
     .name = "help",
@@ -349,10 +373,11 @@ const Command kCompletions = {.name = "completions",
 
 std::span<const Command> commands() {
     static const std::array kAll = {
-        kCreate,      kImport,      kExport,  kOptimize,   kSearch,  kGet,          kScroll,
-        kCount,       kFacet,       kExplain, kSetPayload, kDelete,  kCreateVector, kDeleteVector,
-        kCreateIndex, kDeleteIndex, kInfo,    kVerify,     kInspect, kBackup,       kRequest,
-        kServe,       kHelp,        kMan,     kCompletions};
+        kCreate,       kImport,       kExport,      kOptimize,    kSearch,     kGet,
+        kScroll,       kCount,        kFacet,       kExplain,     kSetPayload, kDelete,
+        kCreateVector, kDeleteVector, kCreateIndex, kDeleteIndex, kInfo,       kVerify,
+        kInspect,      kBackup,       kRequest,     kServe,       kCluster,    kHelp,
+        kMan,          kCompletions};
     return kAll;
 }
 

@@ -30,6 +30,7 @@ support::Exit run_delete_index(const Arguments& arguments, support::Output& out)
 support::Exit run_verify(const Arguments& arguments, support::Output& out);
 support::Exit run_request(const Arguments& arguments, support::Output& out);
 support::Exit run_serve(const Arguments& arguments, support::Output& out);
+support::Exit run_cluster(const Arguments& arguments, support::Output& out);
 support::Exit run_help(const Arguments& arguments, support::Output& out);
 support::Exit run_man(const Arguments& arguments, support::Output& out);
 support::Exit run_completions(const Arguments& arguments, support::Output& out);

@@ -67,6 +67,8 @@ constexpr std::pair<std::string_view, Permission> kPermissions[] = {
     {"delete_collection", kManage},
     {"update_aliases", kManage},
     {"clear_issues", kManage},
+    {"update_collection_cluster", kManage},
+    {"remove_peer", kManage},
     {"recover_from_snapshot", kManage},
     {"recover_from_uploaded_snapshot", kManage},
     {"create_full_snapshot", kManage},

@@ -55,7 +55,15 @@ Call::Call(Services& services, const http::Head& head, std::shared_ptr<http::Exc
       left_status_(left_status),
       started_us_(base::Clock::system().monotonic_us()),
       peer_(head.peer),
-      trace_id_(trace_id_of(head)) {}
+      trace_id_(trace_id_of(head)) {
+    if (services.cluster == nullptr) return;
+    cluster_headers_ = {std::string(head.header("x-grape-consistency")),
+                        std::string(head.header("x-grape-acknowledge")),
+                        std::string(head.header("x-grape-session"))};
+    // Monitoring must work without a majority.
+    if (endpoint.path == "/metrics" || endpoint.path == "/telemetry")
+        cluster_headers_.consistency = "eventual";
+}
 
 Call::~Call() {
     try {
@@ -91,11 +99,13 @@ void Call::run_after_body(const access::Permission& permission) {
     const Status allowed = access::check_route_somewhere(rights_, permission);
     if (!allowed.ok()) return fail(rest::operation_error(allowed));
     permission_ = permission;
-    exchange_->collect_body(
-        services_.settings.request_bytes_max(), [self = shared_from_this()](const Status& status) {
-            if (!status.ok()) return self->fail(self->body_error(status));
-            self->submit(self->may_write() ? Workers::Kind::write : Workers::Kind::read);
-        });
+    exchange_->collect_body(services_.settings.request_bytes_max(),
+                            [self = shared_from_this()](const Status& status) {
+                                if (!status.ok()) return self->fail(self->body_error(status));
+                                self->submit(self->may_write()         ? Workers::Kind::write
+                                             : self->services_.cluster ? Workers::Kind::cluster_read
+                                                                       : Workers::Kind::read);
+                            });
 }
 
 void Call::run_with_stream(const access::Permission& permission) {
@@ -144,8 +154,7 @@ void Call::work() {
 Status Call::check_condition() {
     if (!rights_.condition) return {};
     rights_.condition->is_internal = true;
-    const Result<reply::Reply> reply =
-        services_.database->execute(*rights_.condition, &exchange_->cancelled());
+    const Result<reply::Reply> reply = execute_as_is(*rights_.condition);
     if (reply.ok() && std::get<reply::CountReply>(reply->body).count != 0) return {};
     return Status::make_invalid("Invalid JWT, stateful validation failed");
 }
@@ -192,9 +201,14 @@ Result<reply::Reply> Call::execute(request::Request request) {
         const uint64_t left_s = (*deadline_us_ - now_us) / 1'000'000 + 1;
         if (timeout_s == 0 || left_s < timeout_s) timeout_s = left_s;
     }
-    Result<reply::Reply> reply = services_.database->execute(request, &exchange_->cancelled());
+    Result<reply::Reply> reply = execute_as_is(request);
     if (reply.ok()) access::hide_collections(rights_, reply->body);
     return reply;
+}
+
+Result<reply::Reply> Call::execute_as_is(const request::Request& request) {
+    if (services_.cluster != nullptr) return services_.cluster->execute(request, cluster_headers_);
+    return services_.database->execute(request, &exchange_->cancelled());
 }
 
 // The response to a write is always sent, because the write has been committed.
@@ -214,6 +228,8 @@ void Call::finish(int status, http::Response response) {
     if (is_large_) ::malloc_trim(0);
     record(status);
     response.headers.emplace_back("x-request-id", request_id_);
+    if (cluster_headers_.consistency == "session" && is_printable(cluster_headers_.session))
+        response.headers.emplace_back("x-grape-session", cluster_headers_.session);
     exchange_->respond(std::move(response));
 }
 

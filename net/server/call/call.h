@@ -79,12 +79,14 @@ class Call : public std::enable_shared_from_this<Call> {
     void work();
     base::Status check_condition();
     base::Result<reply::Reply> execute(request::Request request);
+    base::Result<reply::Reply> execute_as_is(const request::Request& request);
     rest::HttpReply body_error(const base::Status& status) const;
 
     const report::Endpoint endpoint_;
     const int left_status_;
     const uint64_t started_us_;
     const std::string peer_, trace_id_;
+    ClusterHeaders cluster_headers_;
     access::Rights rights_;
     access::Permission permission_ = {access::Permission::Scope::everywhere, access::Level::manage};
     std::string collection_;

@@ -29,6 +29,7 @@ rest::HttpReply server_metrics(const Services& services, const rest::Match& matc
     reply.body +=
         services.statistics.metrics(rest::parameter(match.query, "per_collection") == "true");
     reply.body += report::process_metrics(services.limits.connections);
+    if (services.cluster != nullptr) reply.body += services.cluster->metrics();
     return reply;
 }
 
@@ -59,8 +60,18 @@ rest::HttpReply server_telemetry(const Services& services, const rest::Match& ma
 
 }  // namespace
 
+rest::HttpReply no_cluster_snapshots() {
+    return rest::operation_error(base::Status::make_unsupported(
+        "snapshots: not supported in a cluster; copy the data with `grape import --from-qdrant`"));
+}
+
 std::optional<rest::HttpReply> run_own_route(Services& services, const rest::Match& match,
-                                             const rest::Execute& execute) {
+                                             std::string_view body, const rest::Execute& execute) {
+    if (services.cluster != nullptr) {
+        if (is_snapshot_route(match)) return no_cluster_snapshots();
+        if (std::optional<rest::HttpReply> reply = services.cluster->run_route(match, body))
+            return reply;
+    }
     if (match.route->service == nullptr) return std::nullopt;
     const std::string_view operation = match.route->operation;
     if (operation == "metrics") return server_metrics(services, match, execute);

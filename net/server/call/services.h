@@ -1,5 +1,5 @@
-// Services: what all calls of a server share. Thread-safe: each member is, and `database` and
-// `dashboard` are set before the first call arrives.
+// Services: what all calls of a server share. Thread-safe: each member is, and `database`,
+// `cluster` and `dashboard` are set before the first call arrives.
 #pragma once
 
 #include <memory>
@@ -8,6 +8,7 @@
 #include "core/embed/models.h"
 #include "core/engine/database.h"
 #include "net/server/access/keys.h"
+#include "net/server/call/cluster.h"
 #include "net/server/call/feeds.h"
 #include "net/server/call/workers.h"
 #include "net/server/dashboard/files.h"
@@ -28,7 +29,9 @@ struct Services {
     report::AuditLog audit_log{settings, log};
     report::Statistics statistics;
     access::Keys keys{settings};
+    // In a cluster, this one is empty and only limits the memory of requests.
     std::unique_ptr<engine::Database> database;
+    std::unique_ptr<Cluster> cluster;  // null without cluster mode
     const embed::Models models;
     snapshots::Store snapshots{settings.snapshots_path, settings.memory_max_mb << 20};
     dashboard::Files dashboard;

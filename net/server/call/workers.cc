@@ -11,6 +11,7 @@ namespace {
 // Writes that wait at the same time share one sync, so many threads pay even on few cores.
 constexpr uint32_t kWritesMax = 32;
 constexpr uint32_t kStreamsMax = 16;
+constexpr uint32_t kClusterReadsMax = 256;
 constexpr size_t kWaitingMax = 4096;
 
 class Work final : public base::ThreadPool::Task {
@@ -34,7 +35,8 @@ Workers::Workers(uint32_t reads_max)
       pools_{base::ThreadPool({"grape-read", reads_max_, kWaitingMax}),
              base::ThreadPool({"grape-write", kWritesMax, kWaitingMax}),
              base::ThreadPool({"grape-stream", kStreamsMax, kStreamsMax}),
-             base::ThreadPool({"grape-reflect", kStreamsMax, kStreamsMax})} {}
+             base::ThreadPool({"grape-reflect", kStreamsMax, kStreamsMax}),
+             base::ThreadPool({"grape-gateway", kClusterReadsMax, kWaitingMax})} {}
 
 base::Status Workers::submit(Kind kind, std::function<void()> work) {
     uint64_t ticket = 0;

@@ -11,7 +11,8 @@ namespace grape::net::server::call {
 
 class Workers {
   public:
-    enum class Kind : uint8_t { read, write, stream, reflection };
+    // A read in a cluster mostly waits for shards, which have their own threads.
+    enum class Kind : uint8_t { read, write, stream, reflection, cluster_read };
 
     // With `reads_max` 0, two reads per core run at the same time.
     explicit Workers(uint32_t reads_max);
@@ -23,7 +24,7 @@ class Workers {
 
   private:
     const uint32_t reads_max_;
-    base::ThreadPool pools_[4];  // by kind
+    base::ThreadPool pools_[5];  // by kind
 };
 
 }  // namespace grape::net::server::call

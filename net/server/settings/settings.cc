@@ -100,6 +100,28 @@ const Setting kSettings[] = {
     {"tls.key", Text{&Settings::tls_key}, "the file with its private key"},
     {"tls.ca_cert", Text{&Settings::tls_authorities},
      "the file with the authorities for certificates of clients"},
+    {"cluster.bootstrap", Text{&Settings::bootstrap},
+     "for the first start: the addresses of all founding nodes, with commas between them"},
+    {"cluster.join", Text{&Settings::join},
+     "for the first start: the address of a node of the cluster to join"},
+    {"cluster.token", Text{&Settings::cluster_token, true},
+     "the secret of all nodes, with at least 16 characters"},
+    {"cluster.p2p.host", Text{&Settings::peer_host}, "the address to listen on for other nodes"},
+    {"cluster.p2p.port", Whole{&Settings::peer_port, 1, 65535}, "the port for other nodes"},
+    {"cluster.p2p.address", Text{&Settings::peer_address},
+     "with cluster.join: where others reach this node; default: where it connects from"},
+    {"cluster.shard_number", Whole{&Settings::default_shards, 1, 1024},
+     "shards of a collection that does not set this"},
+    {"cluster.replication_factor", Whole{&Settings::default_replicas, 1, 9},
+     "replicas of each shard of a collection that does not set this"},
+    {"cluster.repair_after_sec", Whole{&Settings::repair_after_s, 5, 365 * kDayS},
+     "the replicas of a node that is silent for this time are replaced"},
+    {"cluster.rebalance", Switch{&Settings::balances},
+     "whether replicas move from full nodes to empty ones"},
+    {"cluster.transfer_mb_per_sec", Whole{&Settings::transfer_mb_per_s, 1, 1u << 20},
+     "how fast this node fetches the data of replicas"},
+    {"cluster.max_log_kb", Whole{&Settings::log_max_kb, 16, 1u << 30},
+     "writes that are kept in memory for replicas that lag; beyond this, they fetch the data"},
     {"audit.enabled", Switch{&Settings::enable_audit}, "whether to write the audit log"},
     {"audit.dir", Text{&Settings::audit_path},
      "its directory; default: that of the database with -audit"},
@@ -224,6 +246,8 @@ Status complete(Settings& out) {
         return Status::make_invalid(
             "service.verify_https_client_certificate: requires service.enable_tls and tls.ca_cert");
     }
+    if (!out.bootstrap.empty() && !out.join.empty())
+        return Status::make_invalid("cluster.join: not allowed with cluster.bootstrap");
     if (out.memory_max_mb != 0 && out.memory_max_mb < 16) {
         return Status::make_invalid("storage.max_memory_mb: must be 0 or at least 16");
     }

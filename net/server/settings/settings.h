@@ -34,6 +34,13 @@ struct Settings {
     std::string tls_certificate = "./tls/cert.pem", tls_key = "./tls/key.pem";
     std::string tls_authorities = "./tls/cacert.pem";
 
+    std::string bootstrap, join, cluster_token;
+    std::string peer_host = "0.0.0.0", peer_address;
+    uint64_t peer_port = 6335;
+    uint64_t default_shards = 1, default_replicas = 3;
+    uint64_t repair_after_s = 300, transfer_mb_per_s = 100, log_max_kb = 256u << 10;
+    bool balances = true;
+
     std::string log_level = "info", log_format = "text";
     double slow_query_s = 1;
     bool enable_audit = false;

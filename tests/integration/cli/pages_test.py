@@ -13,7 +13,7 @@ from cli_support import GRAPE, Skip, grape, rows, run_cases, write, write_lines,
 PAGE = os.path.abspath(sys.argv[2])
 COMMANDS = ["create", "import", "export", "optimize", "search", "get", "scroll", "count", "facet",
             "explain", "set-payload", "delete", "create-index", "delete-index", "info", "verify",
-            "inspect", "backup", "request", "serve", "help"]
+            "inspect", "backup", "request", "serve", "cluster", "help"]
 
 
 def help_explains_each_command(folder):

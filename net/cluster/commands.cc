@@ -1,0 +1,294 @@
+#include "net/cluster/commands.h"
+
+#include <algorithm>
+#include <set>
+
+#include "net/cluster/codec.h"
+
+namespace grape::net::cluster {
+
+using base::Detail;
+using base::Result;
+using base::Status;
+
+namespace {
+
+constexpr uint32_t kShardsMax = 1024;            // of one collection
+constexpr size_t kCatalogueBytesMax = 8u << 20;  // it is stored and sent as a whole
+
+Status check_node(const Catalogue& catalogue, NodeId node) {
+    if (catalogue.nodes.contains(node)) return {};
+    return Status::make_not_found("peer_id: there is no node ", node);
+}
+
+Status check_free(const Catalogue& catalogue, const std::string& name, std::string_view field) {
+    if (!catalogue.resolve(name).ok()) return {};
+    return Status::make_exists(field, ": there is already ",
+                               catalogue.aliases.contains(name) ? "an alias" : "a collection",
+                               " named '", name, "'")
+        .with_detail(Detail::collection);
+}
+
+// Starts a new epoch. A replica is used again as long as it has kept its data.
+void plan(Catalogue& catalogue, GroupId group, const std::vector<NodeId>& voters) {
+    Shard& shard = catalogue.shards[group];
+    const auto replica_for = [&](NodeId node) {
+        const ReplicaId existing = replica_on(shard.hosts, node);
+        return existing != 0 ? existing : shard.hosts.emplace_back(catalogue.new_replica(node));
+    };
+    shard.wanted.clear();
+    shard.standbys.clear();
+    for (const NodeId node : voters) shard.wanted.push_back(replica_for(node));
+    if (group == kMetadataGroup) {
+        for (const auto& [node, record] : catalogue.nodes) {
+            if (replica_on(shard.wanted, node) == 0) shard.standbys.push_back(replica_for(node));
+        }
+    }
+    ++shard.epoch;
+    shard.is_moving = true;
+}
+
+void plan_standbys(Catalogue& catalogue) {
+    plan(catalogue, kMetadataGroup, nodes_of(catalogue.shards[kMetadataGroup].wanted));
+}
+
+Status run(Catalogue& catalogue, const AddNode& command) {
+    if (catalogue.node_with_key(command.node.key) != 0) return {};
+    if (catalogue.last_node + 1 == kNodeIdEnd)
+        return Status::make_limit("too many nodes have joined (maximum ", kNodeIdEnd - 1, ")");
+    for (auto& [id, node] : catalogue.nodes)
+        node.is_leaving |= node.address == command.node.address;
+    catalogue.nodes[++catalogue.last_node] = command.node;
+    plan_standbys(catalogue);
+    return {};
+}
+
+Status run(Catalogue& catalogue, const DrainNode& command) {
+    GRAPE_TRY(check_node(catalogue, command.node));
+    const auto stays = [&](const auto& each) {
+        return each.first != command.node && !each.second.is_leaving;
+    };
+    const auto staying = static_cast<size_t>(std::ranges::count_if(catalogue.nodes, stays));
+    for (const auto& [group, shard] : catalogue.shards) {
+        const size_t needed = group == kMetadataGroup ? 1 : shard.wanted.size();
+        if (staying >= needed) continue;
+        return Status::make_invalid("peer_id: only ", staying, " nodes would remain, but ",
+                                    group == kMetadataGroup ? "the cluster" : shard.collection,
+                                    " needs ", needed, "; add a node first");
+    }
+    catalogue.nodes[command.node].is_leaving = true;
+    return {};
+}
+
+Status run(Catalogue& catalogue, const RemoveNode& command) {
+    GRAPE_TRY(check_node(catalogue, command.node));
+    if (!is_empty_node(catalogue, command.node))
+        return Status::make_conflict("peer_id: node ", command.node, " still has replicas");
+    catalogue.nodes.erase(command.node);
+    Replicas& hosts = catalogue.shards[kMetadataGroup].hosts;
+    std::erase(hosts, replica_on(hosts, command.node));
+    plan_standbys(catalogue);
+    return {};
+}
+
+// Orders the nodes by how much a new replica should go there.
+struct Preference {
+    bool is_avoided = false;
+    size_t replicas = 0, leaders = 0;
+    NodeId node = 0;
+
+    friend auto operator<=>(const Preference&, const Preference&) = default;
+};
+
+std::vector<Preference> preferences(const Catalogue& catalogue,
+                                    const std::vector<NodeId>& avoided) {
+    std::map<NodeId, Preference> all;
+    for (const auto& [group, shard] : catalogue.shards) {
+        if (group == kMetadataGroup) continue;
+        for (const ReplicaId each : shard.wanted) ++all[node_of(each)].replicas;
+        ++all[node_of(shard.wanted.front())].leaders;
+    }
+    std::vector<Preference> out;
+    for (const auto& [id, node] : catalogue.nodes) {
+        if (node.is_leaving) continue;
+        out.push_back(
+            {std::ranges::count(avoided, id) != 0, all[id].replicas, all[id].leaders, id});
+    }
+    return out;
+}
+
+Status run(Catalogue& catalogue, const AddCollection& command) {
+    GRAPE_TRY(check_free(catalogue, command.name, "collection_name"));
+    if (command.shards == 0 || command.shards > kShardsMax) {
+        return Status::make_limit("shard_number: ", command.shards, " is not between 1 and ",
+                                  kShardsMax);
+    }
+    std::vector<Preference> nodes = preferences(catalogue, command.avoided);
+    const size_t count = std::min<size_t>(command.replicas, nodes.size());
+    if (count == 0) return Status::make_invalid("replication_factor: must be at least 1");
+    Collection& collection = catalogue.collections[command.name];
+    collection = {command.seed, {}, command.is_strict};
+    for (uint32_t number = 0; number < command.shards; ++number) {
+        Shard& shard = catalogue.shards[collection.shards.emplace_back(++catalogue.last_serial)];
+        shard.collection = command.name;
+        shard.first_slot = number * kSlots / command.shards;
+        std::ranges::sort(nodes);
+        const std::span chosen(nodes.data(), count);
+        // The first founder starts the first election.
+        std::ranges::stable_sort(chosen, {}, [](const Preference& each) {
+            return std::pair(each.is_avoided, each.leaders);
+        });
+        ++chosen.front().leaders;
+        for (Preference& each : chosen) {
+            ++each.replicas;
+            shard.founders.push_back(catalogue.new_replica(each.node));
+        }
+        shard.wanted = shard.hosts = shard.settled = shard.founders;
+    }
+    return {};
+}
+
+Status run(Catalogue& catalogue, const RemoveCollection& command) {
+    GRAPE_TRY(catalogue.resolve(command.name).status());
+    if (catalogue.aliases.contains(command.name)) {
+        return Status::make_invalid("collection_name: '", command.name,
+                                    "' is an alias; delete the collection by its own name");
+    }
+    for (const GroupId each : catalogue.collections[command.name].shards)
+        catalogue.shards.erase(each);
+    catalogue.collections.erase(command.name);
+    std::erase_if(catalogue.aliases, [&](const auto& each) { return each.second == command.name; });
+    return {};
+}
+
+Status run(Catalogue& catalogue, const MarkStrict& command) {
+    GRAPE_ASSIGN(const std::string name, catalogue.resolve(command.name));
+    catalogue.collections[name].is_strict = true;
+    return {};
+}
+
+Status change_alias(Catalogue& catalogue, const ChangeAliases::Change& change,
+                    const std::string& path) {
+    if (!change.collection.empty()) {
+        GRAPE_ASSIGN(const std::string name, catalogue.resolve(change.collection));
+        catalogue.aliases.erase(change.alias);
+        GRAPE_TRY(check_free(catalogue, change.alias, path + ".create_alias.alias_name"));
+        catalogue.aliases[change.alias] = name;
+        return {};
+    }
+    const bool renames = !change.new_alias.empty();
+    if (!catalogue.aliases.contains(change.alias)) {
+        return Status::make_not_found(
+                   path, renames ? ".rename_alias.old_alias_name" : ".delete_alias.alias_name",
+                   ": there is no alias '", change.alias, "'")
+            .with_detail(Detail::collection);
+    }
+    if (renames) {
+        GRAPE_TRY(check_free(catalogue, change.new_alias, path + ".rename_alias.new_alias_name"));
+        catalogue.aliases[change.new_alias] = catalogue.aliases[change.alias];
+    }
+    catalogue.aliases.erase(change.alias);
+    return {};
+}
+
+Status run(Catalogue& catalogue, const ChangeAliases& command) {
+    for (size_t i = 0; i < command.changes.size(); ++i) {
+        GRAPE_TRY(change_alias(catalogue, command.changes[i], base::cat("actions[", i, "]")));
+    }
+    return {};
+}
+
+Status check_epoch(const Catalogue& catalogue, GroupId group, uint64_t epoch) {
+    const Shard* shard = catalogue.find_shard(group);
+    if (shard != nullptr && shard->epoch == epoch) return {};
+    return Status::make_conflict("shard_id: the shard was changed meanwhile; try again");
+}
+
+Status run(Catalogue& catalogue, const PlaceShard& command) {
+    GRAPE_TRY(check_epoch(catalogue, command.group, command.epoch));
+    for (const NodeId node : command.nodes) GRAPE_TRY(check_node(catalogue, node));
+    if (command.nodes.empty()) return Status::make_invalid("peer_id: has the last replica");
+    if (std::set(command.nodes.begin(), command.nodes.end()).size() != command.nodes.size())
+        return Status::make_invalid("to_peer_id: has a replica of this shard already");
+    plan(catalogue, command.group, command.nodes);
+    return {};
+}
+
+Status run(Catalogue& catalogue, const SettleShard& command) {
+    GRAPE_TRY(check_epoch(catalogue, command.group, command.epoch));
+    Shard& shard = catalogue.shards[command.group];
+    shard.hosts = shard.settled = shard.wanted;
+    shard.hosts.insert(shard.hosts.end(), shard.standbys.begin(), shard.standbys.end());
+    shard.is_moving = false;
+    return {};
+}
+
+}  // namespace
+
+Status apply(Catalogue& catalogue, const Command& command) {
+    Catalogue next = catalogue;
+    GRAPE_TRY(std::visit([&next](const auto& each) { return run(next, each); }, command));
+    const bool grows = std::holds_alternative<AddCollection>(command) ||
+                       std::holds_alternative<ChangeAliases>(command);
+    if (grows && encode(next).size() > kCatalogueBytesMax) {
+        return Status::make_limit("the cluster has too many collections and aliases (maximum ",
+                                  kCatalogueBytesMax, " bytes with their settings)");
+    }
+    catalogue = std::move(next);
+    return {};
+}
+
+bool is_empty_node(const Catalogue& catalogue, NodeId node) {
+    return std::ranges::all_of(catalogue.shards, [node](const auto& each) {
+        const Shard& shard = each.second;
+        if (each.first != kMetadataGroup) return replica_on(shard.hosts, node) == 0;
+        return !shard.is_moving && replica_on(shard.wanted, node) == 0;
+    });
+}
+
+std::vector<NodeId> nodes_of(const Replicas& replicas) {
+    std::vector<NodeId> out;
+    for (const ReplicaId each : replicas) out.push_back(node_of(each));
+    return out;
+}
+
+raft::Data encode_command(const Command& command) {
+    return std::make_shared<const std::string>(encode(command));
+}
+
+Result<Command> decode_command(std::string_view bytes) {
+    return decode<Command>(bytes);
+}
+
+std::string encode_catalogue(const Catalogue& catalogue) {
+    return encode(catalogue);
+}
+
+Result<Catalogue> decode_catalogue(std::string_view bytes) {
+    GRAPE_ASSIGN(Catalogue catalogue, decode<Catalogue>(bytes));
+    bool is_valid = catalogue.shards.contains(kMetadataGroup);
+    for (const auto& [group, shard] : catalogue.shards) {
+        is_valid = is_valid && !shard.wanted.empty() && !shard.hosts.empty() &&
+                   (group == kMetadataGroup || catalogue.collections.contains(shard.collection));
+    }
+    for (const auto& [name, collection] : catalogue.collections) {
+        is_valid = is_valid && !collection.shards.empty();
+        for (const GroupId each : collection.shards) is_valid &= catalogue.shards.contains(each);
+    }
+    for (const auto& [alias, name] : catalogue.aliases)
+        is_valid &= catalogue.collections.contains(name);
+    if (!is_valid) return Status::make_corrupt("cluster: the catalogue contradicts itself");
+    return catalogue;
+}
+
+std::string encode_status(const Status& status) {
+    return encode(status);
+}
+
+Status decode_status(std::string_view bytes) {
+    Reader in(bytes);
+    const Status status = in.take<Status>();
+    return in.bytes.done() ? status : Status::make_corrupt("cluster: a result is damaged");
+}
+
+}  // namespace grape::net::cluster

@@ -1,0 +1,123 @@
+// The events that a Node gets, and the effects that it asks for. The host (host/) and the simulator
+// (tests/simulation/) carry them out. Not thread-safe: plain values.
+#pragma once
+
+#include <optional>
+
+#include "net/cluster/messages.h"
+
+namespace grape::net::cluster {
+
+inline constexpr uint64_t kTickMs = 50;
+
+struct ReplicaKey {
+    GroupId group = 0;
+    ReplicaId id = 0;
+};
+
+// A request of this node to a group. It ends with exactly one Outcome.
+struct Call {
+    CallId id = 0;  // random, and not 0
+    GroupId group = 0;
+    Level level = Level::quorum;
+    raft::Data request = nullptr;
+    uint64_t timeout_ms = 0;
+    uint64_t index = 0;  // for Level::session
+    NodeId node = 0;     // for a read: the only node that may answer; 0: any
+};
+
+struct Outcome {
+    CallId call = 0;
+    // Code::busy or Code::not_found (the group was deleted): the call had no effect.
+    // Code::unknown_outcome: a write may have been applied, or may be applied later.
+    base::Status status;
+    uint64_t index = 0;           // see Answer
+    raft::Data result = nullptr;  // null for Level::async, and without a request
+};
+
+// What a node keeps on disk, besides the data of its shards.
+struct StoredNode {
+    NodeId id = 0;
+    Catalogue catalogue;
+    std::map<ReplicaId, raft::StoredLog> logs;
+    // For replicas of shards: the last index that their data durably includes.
+    std::map<ReplicaId, uint64_t> applied;
+};
+
+// Batches must become durable in their order, and each one completely or not at all. Each is then
+// returned as the event Stored.
+struct Batch {
+    std::shared_ptr<const Catalogue> catalogue;  // null: unchanged
+    std::vector<std::pair<ReplicaKey, raft::LogChange>> changes;
+    std::vector<ReplicaId> dropped;  // their logs are deleted, and afterwards their data
+
+    bool empty() const { return catalogue == nullptr && changes.empty() && dropped.empty(); }
+};
+
+// Work on the data of a replica of a shard.
+struct Job {
+    enum class Kind : uint8_t {
+        // Applies `entries`, except those that the data includes already. The jobs of this kind
+        // run in their order. Ends with Applied.
+        apply,
+        sync,   // makes the applied entries durable; ends with Synced
+        fetch,  // replaces the data by that on `node` if it is newer; ends with Synced in any case
+        read,   // runs `request`; ends with Answered
+    };
+
+    Kind kind = Kind::apply;
+    ReplicaKey replica;
+    uint64_t first_index = 0;
+    std::vector<raft::Entry> entries = {};
+    NodeId node = 0;
+    CallId call = 0;
+    raft::Data request = nullptr;
+};
+
+struct Effects {
+    std::vector<std::pair<NodeId, Message>> messages;  // they may be lost or reordered
+    Batch batch;
+    std::vector<Job> jobs;
+    std::vector<Outcome> outcomes;
+    // The catalogue has a command from a newer version, so the node must stop.
+    base::Status failure;
+};
+
+struct Tick {};  // every kTickMs
+
+struct Received {
+    NodeId from = 0;
+    Message message;
+};
+
+struct Stored {
+    Batch batch;
+};
+
+struct Applied {
+    ReplicaKey replica;
+    uint64_t first_index = 0;
+    std::vector<raft::Data> results;  // null for an entry that was skipped or has no command
+};
+
+struct Synced {
+    ReplicaKey replica;
+    uint64_t index = 0;  // the data durably includes it
+    bool ends_fetch = false;
+};
+
+struct Answered {
+    ReplicaKey replica;
+    CallId call = 0;
+    raft::Data result = nullptr;  // null: this replica cannot answer
+};
+
+// The host sends this whenever it likes.
+struct Measured {
+    ReplicaKey replica;
+    Measurement measurement;
+};
+
+using Event = std::variant<Tick, Received, Call, Stored, Applied, Synced, Answered, Measured>;
+
+}  // namespace grape::net::cluster

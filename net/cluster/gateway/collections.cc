@@ -1,0 +1,181 @@
+#include "net/cluster/gateway/collections.h"
+
+#include <algorithm>
+
+#include "net/cluster/gateway/sharded.h"
+
+namespace grape::net::cluster::gateway {
+
+using base::JsonValue;
+using base::Result;
+using base::Status;
+
+namespace {
+
+reply::ReplyBody boolean_reply(bool value) {
+    return reply::WriteReply{.existed = value, .boolean_result = true};
+}
+
+uint32_t setting(const std::optional<JsonValue>& settings, std::string_view name,
+                 uint32_t otherwise) {
+    const JsonValue* given = settings ? settings->find(name) : nullptr;
+    if (given == nullptr) return otherwise;
+    return static_cast<uint32_t>(std::min<uint64_t>(given->as_unsigned(), UINT32_MAX));
+}
+
+// Every write is stored by a majority.
+Status check_factor(const std::optional<JsonValue>& settings, size_t replicas) {
+    if (setting(settings, "write_consistency_factor", 1) <= replicas / 2 + 1) return {};
+    return Status::make_unsupported(
+        "write_consistency_factor: more than a majority of the replicas; ",
+        "send the header x-grape-acknowledge: all instead");
+}
+
+void add_counts(reply::CollectionInfo& sum, const reply::CollectionInfo& part) {
+    using Info = reply::CollectionInfo;
+    for (const auto count :
+         {&Info::points_count, &Info::segments_count, &Info::unflushed_vectors, &Info::vectors,
+          &Info::indexed_vectors, &Info::file_bytes, &Info::heap_bytes, &Info::vector_bytes,
+          &Info::payload_bytes, &Info::version, &Info::history_hash}) {
+        sum.*count += part.*count;
+    }
+    if (sum.status != "red" && part.status != "green") sum.status = part.status;
+    for (Info::VectorCounts& each : sum.vector_counts) {
+        const auto found =
+            std::ranges::find(part.vector_counts, each.name, &Info::VectorCounts::name);
+        if (found == part.vector_counts.end()) continue;
+        each.all += found->all;
+        each.indexed += found->indexed;
+    }
+    for (Info::FieldInfo& each : sum.fields) {
+        const auto found = std::ranges::find(part.fields, each.path, &Info::FieldInfo::path);
+        if (found != part.fields.end()) each.points += found->points;
+    }
+}
+
+struct AliasChange {
+    ChangeAliases::Change operator()(const request::CreateAlias& action) const {
+        return {action.alias, action.collection, ""};
+    }
+    ChangeAliases::Change operator()(const request::DeleteAlias& action) const {
+        return {action.alias, "", ""};
+    }
+    ChangeAliases::Change operator()(const request::RenameAlias& action) const {
+        return {action.old_alias, "", action.new_alias};
+    }
+};
+
+}  // namespace
+
+Body create_collection(const Context& context, const request::CreateCollection& request,
+                       const Defaults& defaults) {
+    // The shards cannot report an error of their first command.
+    GRAPE_ASSIGN(const Scratch scratch, Scratch::open());
+    GRAPE_TRY(scratch.run<reply::WriteReply>(request).status());
+    const std::optional<JsonValue>& settings = request.config.qdrant_settings;
+    AddCollection add = {request.collection, *host::encode_request({request, {}}),
+                         setting(settings, "shard_number", defaults.shards),
+                         setting(settings, "replication_factor", defaults.replicas),
+                         request.config.strict_mode_config.has_value()};
+    GRAPE_TRY(check_factor(settings, add.replicas));
+    const std::shared_ptr<const View> view = context.host.view();
+    for (const auto& [id, node] : view->catalogue->nodes) {
+        if (!view->is_alive(id)) add.avoided.push_back(id);
+    }
+    const Status added = context.change_catalogue(add);
+    if (added.ok()) return boolean_reply(true);
+    if (added.code() != base::Code::exists || !request.if_not_exists) return added;
+    // The shard compares the vectors.
+    GRAPE_ASSIGN(const Sharded shards, Sharded::open(context, request.collection));
+    const request::CreateCollection same = {shards.name(), request.config, true};
+    GRAPE_TRY(shards.write({{0, same}}, same).status());
+    return boolean_reply(true);
+}
+
+Body run(const Context& context, const request::UpdateCollection& request) {
+    GRAPE_ASSIGN(const Sharded shards, Sharded::open(context, request.collection));
+    const size_t replicas = shards.shard(0).wanted.size();
+    GRAPE_TRY(check_factor(request.qdrant_settings, replicas));
+    if (setting(request.qdrant_settings, "replication_factor", static_cast<uint32_t>(replicas)) !=
+        replicas) {
+        return Status::make_unsupported("params.replication_factor: cannot be changed; use ",
+                                        "replicate_shard or drop_replica for each shard");
+    }
+    if (request.strict_mode_config && !shards.collection().is_strict)
+        GRAPE_TRY(context.change_catalogue(MarkStrict{shards.name()}));
+    request::UpdateCollection named = request;
+    named.collection = shards.name();
+    GRAPE_TRY(shards.write(shards.to_all(named), named).status());
+    return boolean_reply(true);
+}
+
+Body run(const Context& context, const request::DeleteCollection& request) {
+    const Status removed = context.change_catalogue(RemoveCollection{request.collection});
+    if (removed.code() != base::Code::not_found) GRAPE_TRY(removed);
+    return boolean_reply(removed.ok());
+}
+
+Body run(const Context& context, const request::GetCollection& request) {
+    GRAPE_ASSIGN(const Sharded shards, Sharded::open(context, request.collection));
+    GRAPE_ASSIGN(
+        Sharded::Replies replies,
+        shards.read<reply::CollectionInfo>(shards.to_all(request::GetCollection{shards.name()})));
+    reply::CollectionInfo sum = std::move(body_of<reply::CollectionInfo>(replies[0]));
+    for (size_t i = 1; i < replies.size(); ++i)
+        add_counts(sum, body_of<reply::CollectionInfo>(replies[i]));
+    JsonValue layout = JsonValue::make_object();
+    layout.members().emplace_back("shard_number", JsonValue::of_unsigned(shards.count()));
+    layout.members().emplace_back("replication_factor",
+                                  JsonValue::of_unsigned(shards.shard(0).wanted.size()));
+    if (!sum.config.qdrant_settings) sum.config.qdrant_settings = JsonValue::make_object();
+    payload::merge_payload(*sum.config.qdrant_settings, layout);
+    return reply::ReplyBody(std::move(sum));
+}
+
+Body run(const Context& context, const request::GetCollections&) {
+    GRAPE_ASSIGN(const std::shared_ptr<const Catalogue> catalogue, context.catalogue(true));
+    reply::CollectionNames out;
+    for (const auto& [name, collection] : catalogue->collections) out.names.push_back(name);
+    return reply::ReplyBody(std::move(out));
+}
+
+Body run(const Context& context, const request::CollectionExists& request) {
+    GRAPE_ASSIGN(const std::shared_ptr<const Catalogue> catalogue, context.catalogue(true));
+    return reply::ReplyBody(reply::ExistsReply{catalogue->resolve(request.collection).ok()});
+}
+
+Body run(const Context& context, const request::UpdateAliases& request) {
+    ChangeAliases command;
+    for (const request::AliasOperation& each : request.actions)
+        command.changes.push_back(std::visit(AliasChange(), each));
+    GRAPE_TRY(context.change_catalogue(command));
+    return boolean_reply(true);
+}
+
+Body run(const Context& context, const request::GetAliases& request) {
+    GRAPE_ASSIGN(const std::shared_ptr<const Catalogue> catalogue, context.catalogue(true));
+    std::string only;
+    if (request.collection) {
+        GRAPE_ASSIGN(only, catalogue->resolve(*request.collection));
+    }
+    reply::AliasesReply out;
+    for (const auto& each : catalogue->aliases) {
+        if (only.empty() || each.second == only) out.aliases.emplace_back(each);
+    }
+    return reply::ReplyBody(std::move(out));
+}
+
+// The counts are from the reports, so that monitoring works while shards are unavailable.
+Body run(const Context& context, const request::DatabaseInfo& request) {
+    GRAPE_ASSIGN(const Scratch scratch, Scratch::open());
+    GRAPE_ASSIGN(auto info, scratch.run<reply::DatabaseInfoReply>(request));
+    const std::shared_ptr<const View> view = context.host.view();
+    info.collections = view->catalogue->collections.size();
+    for (const auto& [group, shard] : view->catalogue->shards) {
+        if (const ReplicaReport* leader = view->leader_of(group))
+            info.points += leader->measured.points;
+    }
+    return reply::ReplyBody(std::move(info));
+}
+
+}  // namespace grape::net::cluster::gateway

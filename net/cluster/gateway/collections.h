@@ -1,0 +1,27 @@
+// Runs the requests about collections and aliases. Names and shards are in the catalogue; all other
+// settings are in each shard. Not thread-safe: uses the context.
+#pragma once
+
+#include "net/cluster/gateway/context.h"
+
+namespace grape::net::cluster::gateway {
+
+// For collections that do not set `shard_number` and `replication_factor`.
+struct Defaults {
+    uint32_t shards = 1, replicas = 3;
+};
+
+using Body = base::Result<reply::ReplyBody>;
+
+Body create_collection(const Context& context, const request::CreateCollection& request,
+                       const Defaults& defaults);
+Body run(const Context& context, const request::UpdateCollection& request);
+Body run(const Context& context, const request::DeleteCollection& request);
+Body run(const Context& context, const request::GetCollection& request);
+Body run(const Context& context, const request::GetCollections& request);
+Body run(const Context& context, const request::CollectionExists& request);
+Body run(const Context& context, const request::UpdateAliases& request);
+Body run(const Context& context, const request::GetAliases& request);
+Body run(const Context& context, const request::DatabaseInfo& request);
+
+}  // namespace grape::net::cluster::gateway

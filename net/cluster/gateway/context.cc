@@ -1,0 +1,47 @@
+#include "net/cluster/gateway/context.h"
+
+namespace grape::net::cluster::gateway {
+
+using base::Result;
+using base::Status;
+
+namespace {
+
+constexpr uint64_t kUnavailableMs = 15'000;
+
+}  // namespace
+
+Result<std::shared_ptr<const Catalogue>> Context::catalogue(bool is_current) const {
+    if (is_current && consistency.read != Level::eventual) {
+        const Call read = {0, kMetadataGroup,   Level::linearizable, nullptr, kUnavailableMs,
+                           0, host.view()->self};
+        GRAPE_TRY(host.run({read})[0].status);
+    }
+    return host.view()->catalogue;
+}
+
+// A shard ends a slow read by itself, and its error says more.
+uint64_t Context::timeout_ms(bool is_read) const {
+    constexpr uint64_t kDayS = 24 * 3600;
+    const uint64_t seconds = request.server_timeout_s != 0 ? request.server_timeout_s : kDayS;
+    if (is_read) return std::min(seconds, kDayS) * 1000 + 1000;
+    return request.timeout_s != 0 ? std::min(request.timeout_s, kDayS) * 1000 : kUnavailableMs;
+}
+
+Status Context::change_catalogue(const Command& command) const {
+    return host.change_catalogue(command, timeout_ms(false)).status;
+}
+
+Result<Scratch> Scratch::open() {
+    engine::OpenOptions options;
+    options.background = false;
+    Scratch out;
+    GRAPE_ASSIGN(out.database_, engine::Database::open(options));
+    return out;
+}
+
+Status cross_shard_error(std::string_view what) {
+    return Status::make_unsupported("cross_shard: ", what, " must stay within one shard");
+}
+
+}  // namespace grape::net::cluster::gateway

@@ -1,0 +1,51 @@
+// Context: what the parts of the gateway share while they run one request of a client.
+// Not thread-safe: belongs to the thread of the request.
+#pragma once
+
+#include "core/engine/database.h"
+#include "net/cluster/host/host.h"
+#include "net/cluster/host/shard_codec.h"
+
+namespace grape::net::cluster::gateway {
+
+// What a client has asked for (docs/cluster.md#consistency).
+struct Consistency {
+    Level write = Level::quorum, read = Level::linearizable;
+    // The last index of each group that the client has seen. Requests add to it.
+    std::map<GroupId, uint64_t> session;
+};
+
+struct Context {
+    host::Host& host;
+    Consistency& consistency;
+    const request::Request& request;  // its options also apply to the requests for shards
+
+    // Returns the catalogue of this node. With `is_current`, first waits for all earlier changes,
+    // unless the client accepts old data.
+    base::Result<std::shared_ptr<const Catalogue>> catalogue(bool is_current) const;
+    // Returns how long to try, including elections.
+    uint64_t timeout_ms(bool is_read) const;
+    base::Status change_catalogue(const Command& command) const;
+};
+
+// A database in memory, for work that does not belong to one shard.
+class Scratch {
+  public:
+    static base::Result<Scratch> open();
+
+    template <typename Reply>
+    base::Result<Reply> run(request::RequestBody body) const {
+        GRAPE_ASSIGN(
+            reply::Reply reply,
+            database_->execute({.body = std::move(body), .write = {}, .is_internal = true}));
+        return std::get<Reply>(std::move(reply.body));
+    }
+
+  private:
+    std::unique_ptr<engine::Database> database_;
+};
+
+// Returns the error for what only works within one shard.
+base::Status cross_shard_error(std::string_view what);
+
+}  // namespace grape::net::cluster::gateway

@@ -1,0 +1,129 @@
+#include "net/cluster/gateway/gateway.h"
+
+#include "net/cluster/gateway/examples.h"
+#include "net/cluster/gateway/groups.h"
+#include "net/cluster/gateway/reads.h"
+#include "net/cluster/gateway/searches.h"
+#include "net/cluster/gateway/writes.h"
+
+namespace grape::net::cluster::gateway {
+
+using base::Result;
+using base::Status;
+
+namespace {
+
+template <typename Reply>
+Body as_body(Result<Reply> reply) {
+    if (!reply.ok()) return reply.status();
+    return reply::ReplyBody(std::move(reply).value());
+}
+
+Result<reply::QueryReply> query_points(const Context& context, request::QueryPoints request) {
+    GRAPE_ASSIGN(const Sharded shards, Sharded::open(context, request.collection));
+    GRAPE_TRY(resolve_examples(context, shards, request));
+    if (shards.count() == 1) {
+        GRAPE_ASSIGN(Sharded::Replies replies,
+                     shards.read<reply::QueryReply>({{0, std::move(request)}}));
+        return std::move(body_of<reply::QueryReply>(replies[0]));
+    }
+    GRAPE_ASSIGN(Found found, search(shards, std::move(request)));
+    return reply::QueryReply{std::move(found.points)};
+}
+
+// If one shard has everything, it runs all searches on one snapshot.
+Body query_batch(const Context& context, request::QueryBatch batch) {
+    const Result<Sharded> shards = Sharded::open(context, batch.collection);
+    bool is_local = shards.ok() && shards->count() == 1;
+    for (request::QueryPoints& each : batch.searches) {
+        is_local = is_local && each.collection == batch.collection &&
+                   resolve_examples(context, *shards, each).ok();
+    }
+    if (is_local)
+        return shards->pass_on(request::QueryBatch{shards->name(), std::move(batch.searches)});
+    reply::QueryBatchReply out;
+    for (request::QueryPoints& each : batch.searches) {
+        Result<reply::QueryReply> reply = query_points(context, std::move(each));
+        if (!reply.ok())
+            return reply.status().with_context(base::cat("searches[", out.results.size(), "]"));
+        out.results.push_back(std::move(reply).value());
+    }
+    return reply::ReplyBody(std::move(out));
+}
+
+// The positions of all shards look alike, so they get the id of the group as a prefix.
+Body read_changes(const Context& context, request::GetChanges request) {
+    GRAPE_ASSIGN(const Sharded shards, Sharded::open(context, request.collection));
+    if (shards.count() != 1) return cross_shard_error("a change feed");
+    const std::string prefix = base::cat(shards.collection().shards[0], '.');
+    if (std::optional<std::string>& position = request.position;
+        position && position->find('.') != position->npos) {
+        if (!position->starts_with(prefix))
+            return Status::make_not_found("position: belongs to another collection");
+        position->erase(0, prefix.size());
+    }
+    request.collection = shards.name();
+    GRAPE_ASSIGN(Sharded::Replies replies, shards.read<reply::ChangesReply>({{0, request}}));
+    body_of<reply::ChangesReply>(replies[0]).position.insert(0, prefix);
+    return *std::move(replies[0].body);
+}
+
+// For the reads that name one collection.
+template <typename Read>
+Body read_collection(const Context& context, Read request) {
+    GRAPE_ASSIGN(const Sharded shards, Sharded::open(context, request.collection));
+    request.collection = shards.name();
+    if (shards.count() == 1) return shards.pass_on(std::move(request));
+    if constexpr (requires { read(shards, request); }) {
+        return as_body(read(shards, std::move(request)));
+    } else if constexpr (std::is_same_v<Read, request::SearchMatrix>) {
+        return as_body(search_matrix(shards, std::move(request)));
+    } else {
+        return cross_shard_error("this request");
+    }
+}
+
+struct Dispatch {
+    const Context& context;
+    const Defaults& defaults;
+
+    Body operator()(const request::CreateCollection& request) const {
+        return create_collection(context, request, defaults);
+    }
+    Body operator()(const request::QueryPoints& request) const {
+        return as_body(query_points(context, request));
+    }
+    Body operator()(const request::QueryBatch& request) const {
+        return query_batch(context, request);
+    }
+    Body operator()(const request::QueryGroups& request) const {
+        return as_body(search_groups(context, request));
+    }
+    Body operator()(const request::GetChanges& request) const {
+        return read_changes(context, request);
+    }
+    template <typename Other>
+    Body operator()(const Other& request) const {
+        if constexpr (requires { run(context, request); }) {
+            return run(context, request);
+        } else if constexpr (requires { request.collection.size(); }) {
+            return engine::is_read(context.request) ? read_collection(context, request)
+                                                    : write(context, request);
+        } else {
+            return Status::make_unsupported("request: not supported in a cluster");
+        }
+    }
+};
+
+}  // namespace
+
+Result<reply::Reply> execute(host::Host& host, const Defaults& defaults,
+                             const request::Request& request, Consistency& consistency) {
+    const uint64_t begin_us = base::Clock::system().monotonic_us();
+    const Context context = {host, consistency, request};
+    GRAPE_ASSIGN(reply::ReplyBody body, std::visit(Dispatch{context, defaults}, request.body));
+    const uint64_t end_us = base::Clock::system().monotonic_us();
+    return reply::Reply{std::move(body), static_cast<double>(end_us - begin_us) / 1e6};
+}
+
+}  // namespace grape::net::cluster::gateway

@@ -1,0 +1,8 @@
+gateway_lib = static_library('grape_gateway',
+  'collections.cc', 'context.cc', 'examples.cc', 'gateway.cc', 'groups.cc', 'reads.cc', 'searches.cc',
+  'sharded.cc', 'writes.cc',
+  include_directories: root_inc,
+  dependencies: host_dep,
+  implicit_include_directories: false,
+)
+gateway_dep = declare_dependency(link_with: gateway_lib, dependencies: host_dep)

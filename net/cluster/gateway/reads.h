@@ -1,0 +1,19 @@
+// Runs the reads of points that need no ranking, and merges the replies of the shards.
+// Not thread-safe: uses the context of `shards`.
+#pragma once
+
+#include "net/cluster/gateway/sharded.h"
+
+namespace grape::net::cluster::gateway {
+
+// These replace the name of the collection in the request.
+base::Result<reply::PointsReply> read(const Sharded& shards, request::GetPoints request);
+base::Result<reply::ScrollReply> read(const Sharded& shards, request::ScrollPoints request);
+base::Result<reply::CountReply> read(const Sharded& shards, request::CountPoints request);
+base::Result<reply::FacetReply> read(const Sharded& shards, request::FacetPoints request);
+
+// Returns whether `a` comes first: by the values of `order` if it is not null, then by id.
+bool is_ordered_before(const reply::ReplyPoint& a, const reply::ReplyPoint& b,
+                       const request::OrderBy* order);
+
+}  // namespace grape::net::cluster::gateway

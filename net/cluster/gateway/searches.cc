@@ -1,0 +1,223 @@
+#include "net/cluster/gateway/searches.h"
+
+#include <algorithm>
+#include <random>
+
+#include "core/query/fusion.h"
+#include "net/cluster/gateway/examples.h"
+#include "net/cluster/gateway/reads.h"
+
+namespace grape::net::cluster::gateway {
+
+using base::Result;
+using base::Status;
+using reply::ScoredPoint;
+using request::QueryPoints;
+
+namespace {
+
+void cut(std::vector<ScoredPoint>& points, uint64_t offset, uint64_t limit) {
+    points.resize(std::min<uint64_t>(points.size(), offset + limit));
+    points.erase(points.begin(), points.begin() + static_cast<ptrdiff_t>(
+                                                      std::min<uint64_t>(offset, points.size())));
+}
+
+// Returns whether the scores of a query are those of its vector's distance.
+bool has_plain_scores(const request::Query& query) {
+    const auto* recommend = std::get_if<request::Recommend>(&query);
+    return std::holds_alternative<request::Nearest>(query) ||
+           (recommend != nullptr &&
+            recommend->strategy == request::Recommend::Strategy::average_vector);
+}
+
+// Runs the whole search in each shard.
+Result<Found> scatter(const Sharded& shards, QueryPoints request) {
+    const uint64_t offset = std::exchange(request.offset, 0), limit = request.limit;
+    request.limit += offset;
+    GRAPE_ASSIGN(Sharded::Replies replies, shards.read<reply::QueryReply>(shards.to_all(request)));
+    Found out;
+    out.lower_is_better =
+        has_plain_scores(request.query) &&
+        std::ranges::count(replies[0].distance_vectors, request.using_vector) != 0;
+    for (host::ShardReply& each : replies)
+        std::ranges::move(body_of<reply::QueryReply>(each).points, std::back_inserter(out.points));
+    const auto* order = std::get_if<request::OrderBy>(&request.query);
+    const bool has_scores = order == nullptr && request.query.index() != 0;
+    std::ranges::sort(out.points, [&](const ScoredPoint& a, const ScoredPoint& b) {
+        if (!has_scores || a.score == b.score) return is_ordered_before(a.point, b.point, order);
+        return out.lower_is_better ? a.score < b.score : a.score > b.score;
+    });
+    if (std::holds_alternative<request::RandomSample>(request.query))
+        std::ranges::shuffle(out.points, std::mt19937_64(base::Clock::system().monotonic_us()));
+    cut(out.points, offset, limit);
+    return out;
+}
+
+// The results of the prefetches. A row is a position in `ids`, which are sorted.
+struct Inputs final : index::RowOrder {
+    std::vector<payload::PointId> ids;
+    std::vector<query::Ranking> rankings;
+
+    bool before(uint32_t a, uint32_t b) const override { return a < b; }
+};
+
+Result<Inputs> run_prefetches(const Sharded& shards, const QueryPoints& request) {
+    Inputs out;
+    std::vector<Found> all;
+    for (const request::Prefetch& each : request.prefetch) {
+        GRAPE_ASSIGN(all.emplace_back(), search(shards, {request.collection,
+                                                         each.query,
+                                                         each.using_vector,
+                                                         each.limit,
+                                                         0,
+                                                         each.score_threshold,
+                                                         each.params,
+                                                         both(request.filter, each.filter),
+                                                         {},
+                                                         {},
+                                                         each.prefetch}));
+        for (const ScoredPoint& hit : all.back().points) out.ids.push_back(hit.point.id);
+    }
+    std::ranges::sort(out.ids);
+    out.ids.erase(std::unique(out.ids.begin(), out.ids.end()), out.ids.end());
+    for (const Found& found : all) {
+        query::Ranking& ranking =
+            out.rankings.emplace_back(query::Ranking{{}, found.lower_is_better});
+        for (const ScoredPoint& hit : found.points) {
+            const auto row = std::ranges::lower_bound(out.ids, hit.point.id) - out.ids.begin();
+            ranking.hits.push_back({static_cast<uint32_t>(row), hit.score});
+        }
+    }
+    return out;
+}
+
+Result<Found> fuse(const Sharded& shards, const QueryPoints& request,
+                   const request::Fusion& fusion) {
+    GRAPE_ASSIGN(const Inputs inputs, run_prefetches(shards, request));
+    Found out;
+    for (const query::Hit& hit :
+         fusion.kind == request::Fusion::Kind::rrf
+             ? query::fuse_ranks(inputs.rankings, fusion.k, fusion.weights, inputs)
+             : query::fuse_scores(inputs.rankings, inputs)) {
+        if (request.score_threshold && hit.score < *request.score_threshold) break;
+        out.points.emplace_back().point.id = inputs.ids[hit.row];
+        out.points.back().score = hit.score;
+    }
+    cut(out.points, request.offset, request.limit);
+    GRAPE_TRY(fill_in(shards, request, out.points));
+    return out;
+}
+
+// Copies one vector of the results of a search to a collection in memory, for the stages that
+// compare points with each other.
+Result<Scratch> gather(const Sharded& shards, QueryPoints request) {
+    request.with_payload = {};
+    request.with_vectors = {request::WithVectors::Kind::some, {request.using_vector}};
+    GRAPE_ASSIGN(Found found, search(shards, request));
+    GRAPE_ASSIGN(Sharded::Replies infos,
+                 shards.read<reply::CollectionInfo>({{0, request::GetCollection{shards.name()}}}));
+    const request::CollectionConfig& config = body_of<reply::CollectionInfo>(infos[0]).config;
+    request::CreateCollection create = {shards.name(), {}};
+    create.config.vectors = config.vectors;
+    create.config.sparse_vectors = config.sparse_vectors;
+    request::UpsertPoints upsert = {shards.name(), {}};
+    for (ScoredPoint& each : found.points) {
+        if (!each.point.vectors || each.point.vectors->empty()) continue;
+        request::Example example = example_of(std::move(each.point.vectors->front()));
+        auto* dense = std::get_if<request::VectorData>(&example);
+        const request::VectorInput input = dense != nullptr
+                                               ? request::VectorInput(*dense)
+                                               : std::get<request::SparseData>(example);
+        upsert.points.push_back({each.point.id,
+                                 {{request.using_vector, input}},
+                                 std::string(payload::empty_payload())});
+    }
+    GRAPE_ASSIGN(Scratch scratch, Scratch::open());
+    GRAPE_TRY(scratch.run<reply::WriteReply>(std::move(create)).status());
+    GRAPE_TRY(scratch.run<reply::WriteReply>(std::move(upsert)).status());
+    return scratch;
+}
+
+Result<Found> diversify(const Sharded& shards, const QueryPoints& request,
+                        const request::Nearest& nearest) {
+    QueryPoints candidates = request;
+    candidates.query = request::Nearest{nearest.example};
+    candidates.limit = nearest.mmr->candidates_limit.value_or(request.limit);
+    candidates.offset = 0;
+    GRAPE_ASSIGN(const Scratch scratch, gather(shards, std::move(candidates)));
+    QueryPoints among = {request.collection,
+                         request.query,
+                         request.using_vector,
+                         request.limit,
+                         request.offset,
+                         {},
+                         {},
+                         nullptr,
+                         {},
+                         {},
+                         {}};
+    GRAPE_ASSIGN(auto chosen, scratch.run<reply::QueryReply>(std::move(among)));
+    GRAPE_ASSIGN(const auto info,
+                 scratch.run<reply::CollectionInfo>(request::GetCollection{shards.name()}));
+    const auto params =
+        std::ranges::find(info.config.vectors, request.using_vector, &request::VectorParams::name);
+    Found out = {std::move(chosen.points), params != info.config.vectors.end() &&
+                                               !vector::higher_is_better(params->distance)};
+    GRAPE_TRY(fill_in(shards, request, out.points));
+    return out;
+}
+
+}  // namespace
+
+Result<Found> search(const Sharded& shards, QueryPoints request) {
+    const auto* nearest = std::get_if<request::Nearest>(&request.query);
+    if (nearest != nullptr && nearest->mmr) return diversify(shards, request, *nearest);
+    // A formula needs the scores of its prefetches and the payloads together. Without a query, the
+    // shards report the error.
+    if (request.prefetch.empty() || request.query.index() == 0 ||
+        std::holds_alternative<request::FormulaQuery>(request.query)) {
+        return scatter(shards, std::move(request));
+    }
+    if (const auto* fusion = std::get_if<request::Fusion>(&request.query))
+        return fuse(shards, request, *fusion);
+    GRAPE_ASSIGN(Inputs inputs, run_prefetches(shards, request));
+    request.prefetch.clear();
+    request.filter = filter_of_ids(std::move(inputs.ids), false);
+    return scatter(shards, std::move(request));
+}
+
+Result<reply::MatrixReply> search_matrix(const Sharded& shards, request::SearchMatrix request) {
+    auto has_vector = std::make_shared<query::Filter>();
+    has_vector->must.emplace_back(query::HasVector{request.using_vector});
+    request.collection = shards.name();
+    const request::FilterPtr filter = both(std::exchange(request.filter, nullptr), has_vector);
+    GRAPE_ASSIGN(const Scratch scratch, gather(shards, {request.collection,
+                                                        request::RandomSample(),
+                                                        request.using_vector,
+                                                        request.sample,
+                                                        0,
+                                                        {},
+                                                        {},
+                                                        filter,
+                                                        {},
+                                                        {},
+                                                        {}}));
+    return scratch.run<reply::MatrixReply>(std::move(request));
+}
+
+Status fill_in(const Sharded& shards, const QueryPoints& request,
+               std::vector<ScoredPoint>& points) {
+    request::GetPoints get = {"", {}, request.with_payload, request.with_vectors};
+    for (const ScoredPoint& each : points) get.ids.push_back(each.point.id);
+    GRAPE_ASSIGN(reply::PointsReply found, read(shards, std::move(get)));
+    std::vector<ScoredPoint> filled;
+    for (const ScoredPoint& each : points) {
+        if (filled.size() == found.points.size()) break;
+        reply::ReplyPoint& next = found.points[filled.size()];
+        if (next.id == each.point.id) filled.push_back({std::move(next), each.score});
+    }
+    points = std::move(filled);
+    return {};
+}
+
+}  // namespace grape::net::cluster::gateway

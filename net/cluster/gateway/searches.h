@@ -1,0 +1,24 @@
+// Runs searches over the shards of a collection. Each stage of a search is ranked over all shards
+// before the next one uses it, so the results are those of a single database. The exceptions are in
+// docs/cluster.md#shards. Not thread-safe: uses the context.
+#pragma once
+
+#include "net/cluster/gateway/sharded.h"
+
+namespace grape::net::cluster::gateway {
+
+// The points have the best first.
+struct Found {
+    std::vector<reply::ScoredPoint> points;
+    bool lower_is_better = false;
+};
+
+// The examples must be resolved (examples.h).
+base::Result<Found> search(const Sharded& shards, request::QueryPoints request);
+base::Result<reply::MatrixReply> search_matrix(const Sharded& shards,
+                                               request::SearchMatrix request);
+// Gives the points the payloads and vectors that the request asks for. Removes deleted points.
+base::Status fill_in(const Sharded& shards, const request::QueryPoints& request,
+                     std::vector<reply::ScoredPoint>& points);
+
+}  // namespace grape::net::cluster::gateway

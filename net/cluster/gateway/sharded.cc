@@ -1,0 +1,100 @@
+#include "net/cluster/gateway/sharded.h"
+
+#include <algorithm>
+
+#include "core/base/checksum.h"
+
+namespace grape::net::cluster::gateway {
+
+using base::Result;
+using base::Status;
+
+Result<Sharded> Sharded::open(const Context& context, const std::string& name) {
+    GRAPE_ASSIGN(std::shared_ptr<const Catalogue> catalogue, context.catalogue(false));
+    if (!catalogue->resolve(name).ok()) {
+        GRAPE_ASSIGN(catalogue, context.catalogue(true));
+    }
+    GRAPE_ASSIGN(std::string resolved, catalogue->resolve(name));
+    return Sharded(context, std::move(catalogue), std::move(resolved));
+}
+
+// This is part of the format: stored points stay in the shard that it has chosen.
+size_t Sharded::shard_of(const payload::PointId& id) const {
+    if (count() == 1) return 0;
+    std::string key;
+    id.append_key(key);
+    const auto slot = static_cast<uint32_t>(base::checksum(key) % kSlots);
+    const std::vector<GroupId>& groups = collection().shards;
+    const auto first_slot = [this](GroupId each) { return catalogue_->shards.at(each).first_slot; };
+    return static_cast<size_t>(std::ranges::upper_bound(groups, slot, {}, first_slot) -
+                               groups.begin() - 1);
+}
+
+Sharded::Parts Sharded::to_all(const request::RequestBody& body) const {
+    Parts parts;
+    while (parts.size() < count()) parts.emplace(parts.size(), body);
+    return parts;
+}
+
+Result<Sharded::Replies> Sharded::send(const Parts& parts, Level level) const {
+    const request::Request& client = context_.request;
+    std::map<GroupId, uint64_t>& session = context_.consistency.session;
+    std::vector<Call> calls;
+    for (const auto& [number, body] : parts) {
+        const request::Request part = {
+            body, {}, 0, client.timeout_s, client.server_timeout_s, client.is_internal};
+        const GroupId group = collection().shards[number];
+        calls.push_back({0, group, level, host::encode_request(part),
+                         context_.timeout_ms(engine::is_read(client)), session[group]});
+        if (calls.back().request->size() <= host::kCommandBytesMax) continue;
+        return Status::make_limit("the request is too large for a cluster (maximum ",
+                                  host::kCommandBytesMax, " bytes for each shard)");
+    }
+    Replies replies;
+    Status failure;
+    auto part = parts.begin();
+    for (const Outcome& each : context_.host.run(std::move(calls))) {
+        uint64_t& seen = session[collection().shards[(part++)->first]];
+        if (level != Level::async) seen = std::max(seen, each.index);
+        host::ShardReply reply = {each.status, reply::WriteReply{.pending = true}};
+        if (each.status.ok() && each.result != nullptr) reply = host::decode_reply(*each.result);
+        if (each.status.code() == base::Code::not_found)
+            reply.status = Catalogue().resolve(name_).status();
+        if (reply.status.ok() && !reply.body)
+            reply.status = Status::make_internal("a shard has sent no reply");
+        if (failure.ok()) failure = reply.status;
+        replies.push_back(std::move(reply));
+    }
+    GRAPE_TRY(failure);
+    return replies;
+}
+
+Result<reply::ReplyBody> Sharded::pass_on(const request::RequestBody& body) const {
+    GRAPE_ASSIGN(Replies replies, send({{0, body}}, context_.consistency.read));
+    return *std::move(replies[0].body);
+}
+
+Result<reply::WriteReply> Sharded::write(const Parts& parts,
+                                         const request::RequestBody& whole) const {
+    const Level level = context_.consistency.write;
+    // Otherwise, a wrong vector would fail in one shard only, or after the reply.
+    if (parts.size() > 1 || collection().is_strict || level == Level::async)
+        GRAPE_TRY(send({{parts.begin()->first, whole}}, Level::linearizable).status());
+    GRAPE_ASSIGN(Replies replies, send(parts, level));
+    std::optional<reply::WriteReply> sum;
+    for (host::ShardReply& each : replies) {
+        const auto* part = std::get_if<reply::WriteReply>(&*each.body);
+        if (part == nullptr)
+            return Status::make_internal("a shard has sent the wrong kind of reply");
+        if (!sum) {
+            sum = *part;
+            continue;
+        }
+        sum->version = std::max(sum->version, part->version);
+        if (sum->points) *sum->points += part->points.value_or(0);
+    }
+    sum->durability = request::Durability::full;  // in the log
+    return *sum;
+}
+
+}  // namespace grape::net::cluster::gateway

@@ -1,0 +1,12 @@
+// Runs the writes to the shards of a collection. Each shard gets the points whose ids belong to it.
+// Not thread-safe: uses the context.
+#pragma once
+
+#include "net/cluster/gateway/context.h"
+
+namespace grape::net::cluster::gateway {
+
+// Runs a write of points, a batch of them, or a change of payload indexes or named vectors.
+base::Result<reply::ReplyBody> write(const Context& context, request::RequestBody body);
+
+}  // namespace grape::net::cluster::gateway

@@ -1,0 +1,83 @@
+#include "net/cluster/host/founding.h"
+
+#include <algorithm>
+#include <set>
+#include <thread>
+
+#include "net/cluster/commands.h"
+#include "net/cluster/host/questions.h"
+
+namespace grape::net::cluster::host {
+
+using base::Result;
+using base::Status;
+
+namespace {
+
+constexpr uint64_t kIdentityTimeoutMs = 2000, kJoinTimeoutMs = 15'000;
+
+template <typename Reply>
+Result<Reply> ask_once(link::Network& network, const std::string& address, const Question& question,
+                       uint64_t timeout_ms) {
+    GRAPE_ASSIGN(const std::unique_ptr<link::Conversation> conversation, network.converse(address));
+    return ask<Reply>(*conversation, question, timeout_ms);
+}
+
+Result<Catalogue> join(link::Network& network, const std::string& member, const AskToJoin& self) {
+    GRAPE_ASSIGN(const auto bytes, ask_once<std::string>(network, member, self, kJoinTimeoutMs));
+    GRAPE_ASSIGN(Catalogue catalogue, decode_catalogue(bytes));
+    if (catalogue.node_with_key(self.key) != 0) return catalogue;
+    return Status::make_busy(member, ": does not know this node yet");
+}
+
+Result<Catalogue> found(link::Network& network, const std::vector<std::string>& addresses,
+                        uint64_t key) {
+    std::vector<NodeRecord> founders;
+    std::string member;  // of a cluster that exists already
+    Status missing;
+    for (const std::string& address : addresses) {
+        const auto identity =
+            ask_once<Identity>(network, address, AskIdentity(), kIdentityTimeoutMs);
+        if (!identity.ok()) missing = identity.status();
+        if (!identity.ok()) continue;
+        founders.push_back({identity->key, address});
+        if (identity->catalogue.empty()) continue;
+        GRAPE_ASSIGN(Catalogue catalogue, decode_catalogue(identity->catalogue));
+        if (catalogue.node_with_key(key) != 0) return catalogue;
+        member = address;
+    }
+    const auto self = std::ranges::find(founders, key, &NodeRecord::key);
+    if (!member.empty() && self != founders.end())
+        return join(network, member, {key, self->address});
+    GRAPE_TRY(missing);
+    if (self == founders.end())
+        return Status::make_invalid("cluster.bootstrap: none of the addresses is this node");
+    std::set<uint64_t> keys;
+    for (const NodeRecord& each : founders) {
+        if (keys.insert(each.key).second) continue;
+        return Status::make_invalid("cluster.bootstrap: ", each.address, " names a node twice");
+    }
+    return Catalogue::found(founders);
+}
+
+}  // namespace
+
+Result<Catalogue> become_member(link::Network& network, const Options& options, uint64_t key) {
+    std::vector<std::string> founders = options.founders;
+    std::ranges::sort(founders);  // so that the order of the list does not matter
+    std::string last_reason;
+    while (!options.is_stopping()) {
+        Result<Catalogue> catalogue =
+            founders.empty() ? join(network, options.join, {key, options.address, network.port()})
+                             : found(network, founders, key);
+        if (catalogue.ok() || catalogue.status().code() == base::Code::invalid) return catalogue;
+        if (const std::string& reason = catalogue.status().message(); reason != last_reason) {
+            base::log(options.logger, base::LogLevel::info, "waiting for other nodes: " + reason);
+            last_reason = reason;
+        }
+        std::this_thread::sleep_for(std::chrono::milliseconds(200));
+    }
+    return Status::make_cancelled("stopped before this node became a member of a cluster");
+}
+
+}  // namespace grape::net::cluster::host

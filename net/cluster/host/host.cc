@@ -1,0 +1,276 @@
+#include "net/cluster/host/host.h"
+
+#include <algorithm>
+#include <filesystem>
+
+#include "net/cluster/host/founding.h"
+#include "net/cluster/host/transfer.h"
+
+namespace grape::net::cluster::host {
+
+using base::Result;
+using base::Status;
+
+namespace {
+
+constexpr uint64_t kInspectEveryMs = 1000;
+constexpr uint64_t kInspectionsPerExpiry = 15;
+constexpr uint64_t kAnnounceTimeoutMs = 1000, kAddNodeTimeoutMs = 10'000;
+
+uint64_t monotonic_ms() {
+    return base::Clock::system().monotonic_us() / 1000;
+}
+
+}  // namespace
+
+// A thread that waits in run().
+struct Host::Caller {
+    CallId first_call = 0;
+    std::vector<Outcome> outcomes;
+    size_t missing = 0;
+    base::Condition done;
+};
+
+// Answers the questions of one connection.
+class Host::Answerer {
+  public:
+    Answerer(Host& host, std::string address) : host_(host), address_(std::move(address)) {}
+
+    std::string operator()(std::string_view bytes) {
+        const Result<Question> question = decode<Question>(bytes);
+        if (!question.ok()) return "";
+        return std::visit([this](const auto& each) { return encode_answer(answer(each)); },
+                          *question);
+    }
+
+  private:
+    Result<Identity> answer(AskIdentity) const {
+        const std::shared_ptr<const View> view = host_.view();
+        return Identity{host_.log_->key(),
+                        view == nullptr ? "" : encode_catalogue(*view->catalogue)};
+    }
+
+    Result<std::string> answer(const AskToJoin& join) const {
+        if (host_.view() == nullptr) return Status::make_busy("that node is not in a cluster yet");
+        const std::string seen = base::cat(address_.substr(0, address_.rfind(':') + 1), join.port);
+        const AddNode add = {{join.key, join.address.empty() ? seen : join.address}};
+        GRAPE_TRY(host_.change_catalogue(add, kAddNodeTimeoutMs).status);
+        return encode_catalogue(*host_.view()->catalogue);
+    }
+
+    Result<std::vector<CopiedFile>> answer(const AskForCopy& wanted) {
+        const std::shared_ptr<const View> view = host_.view();
+        const Shard* shard = view != nullptr && view->catalogue->cluster_id == wanted.cluster_id
+                                 ? view->catalogue->find_shard(wanted.group)
+                                 : nullptr;
+        const std::shared_ptr<const ShardData> data =
+            shard == nullptr ? nullptr : host_.shards_.find(replica_on(shard->hosts, view->self));
+        if (data == nullptr) return Status::make_not_found("that node has no replica of the shard");
+        copy_ = std::make_shared<OfferedCopy>(host_.shards_.scratch_path());
+        return copy_->make(*data);
+    }
+
+    Result<std::string> answer(const AskForPart& part) const {
+        if (copy_ == nullptr) return Status::make_invalid("there is no copy");
+        return copy_->read(part);
+    }
+
+    Host& host_;
+    std::string address_;
+    std::shared_ptr<OfferedCopy> copy_;
+};
+
+Host::Host(Options options)
+    : options_(std::move(options)),
+      network_({options_.host, options_.token, options_.port,
+                [this](const std::string& address) { return Answerer(*this, address); },
+                [this](NodeId from, std::vector<Message> messages) {
+                    for (Message& each : messages) events_.put(Received{from, std::move(each)});
+                }}),
+      shards_(options_, network_, [this](Event event) {
+          if (Call* call = std::get_if<Call>(&event)) call->id = ++last_call_;
+          events_.put(std::move(event));
+      }) {}
+
+bool Host::is_node_directory(const std::string& directory) {
+    std::error_code ignored;
+    return std::filesystem::exists(directory + "/log/GRAPE", ignored);
+}
+
+Status Host::open_directory() {
+    GRAPE_ASSIGN(auto names, base::list_directory(options_.directory, nullptr));
+    std::erase(names, "lost+found");
+    if (!names.empty() && std::ranges::count(names, "log") == 0) {
+        return Status::make_invalid(options_.directory,
+                                    ": is not empty and not the directory of a ",
+                                    "node; use `grape import` to copy a database into a cluster");
+    }
+    if (!is_node_directory(options_.directory) && std::ranges::count(names, "shards") != 0)
+        return Status::make_corrupt(options_.directory, ": has shards, but no log");
+    GRAPE_TRY(base::make_directory(options_.directory, nullptr));
+    GRAPE_ASSIGN(log_, LogStore::open(options_.directory + "/log", options_.logger));
+    return {};
+}
+
+Status Host::start() {
+    GRAPE_TRY(open_directory());
+    GRAPE_ASSIGN(StoredNode stored, log_->load());
+    if (stored.id == 0) {
+        if (options_.founders.empty() && options_.join.empty())
+            return Status::make_invalid(
+                "this node is not in a cluster yet; use --bootstrap or --join");
+        GRAPE_TRY(network_.start());
+        GRAPE_ASSIGN(stored.catalogue, become_member(network_, options_, log_->key()));
+        stored.id = stored.catalogue.node_with_key(log_->key());
+        GRAPE_TRY(log_->become_member(stored.id, stored.catalogue));
+    }
+    GRAPE_TRY(shards_.open(stored));
+    GRAPE_ASSIGN(const uint64_t seed, storage::new_database_id());
+    GRAPE_ASSIGN(const uint64_t random, storage::new_database_id());
+    last_call_ = random >> 1;
+    network_.set_identity(stored.catalogue.cluster_id, stored.id);
+    node_ = std::make_unique<Node>(std::move(stored), options_.node, seed, monotonic_ms());
+    publish_view();
+    // A member must not answer before it has its view: a new founder would think that there is no
+    // cluster yet.
+    if (network_.port() == 0) GRAPE_TRY(network_.start());
+    GRAPE_TRY(log_thread_.start("grape-log", [this] { run_log(); }));
+    return node_thread_.start("grape-node", [this] { run_node(); });
+}
+
+Status Host::stop() {
+    events_.close();
+    if (node_thread_.running()) node_thread_.join();
+    batches_.close();
+    if (log_thread_.running()) log_thread_.join();
+    {
+        const base::MutexLock lock(mutex_);
+        if (std::exchange(is_stopped_, true)) return {};
+        while (!callers_.empty())
+            end_call(
+                {callers_.begin()->first, Status::make_unknown_outcome("the node is stopping")});
+    }
+    shards_.interrupt();
+    network_.stop();
+    return shards_.stop();
+}
+
+std::vector<Outcome> Host::run(std::vector<Call> calls) {
+    Caller caller;
+    caller.first_call = last_call_.fetch_add(calls.size()) + 1;
+    caller.outcomes.resize(calls.size());
+    const base::MutexLock lock(mutex_);
+    if (is_stopped_)
+        return std::vector<Outcome>(calls.size(), {0, Status::make_closed("the node is stopping")});
+    for (Call& each : calls) {
+        each.id = caller.first_call + caller.missing++;
+        callers_[each.id] = &caller;
+        events_.put(std::move(each));
+    }
+    while (caller.missing != 0) caller.done.wait(mutex_);
+    return std::move(caller.outcomes);
+}
+
+void Host::end_call(Outcome outcome) {
+    const auto found = callers_.extract(outcome.call);
+    if (found.empty()) return;
+    Caller& caller = *found.mapped();
+    caller.outcomes[outcome.call - caller.first_call] = std::move(outcome);
+    if (--caller.missing == 0) caller.done.notify_one();
+}
+
+Outcome Host::change_catalogue(const Command& command, uint64_t timeout_ms) {
+    Outcome outcome =
+        run({{0, kMetadataGroup, Level::quorum, encode_command(command), timeout_ms}})[0];
+    if (outcome.status.ok()) outcome.status = decode_status(outcome.result ? *outcome.result : "");
+    if (!outcome.status.ok()) return outcome;
+    const std::shared_ptr<const View> current = view();
+    const auto* added = std::get_if<AddNode>(&command);
+    std::vector<Call> reads;
+    for (const auto& [id, node] : current->catalogue->nodes) {
+        if (!current->is_alive(id) || (added != nullptr && node.address == added->node.address))
+            continue;
+        reads.push_back(
+            {0, kMetadataGroup, Level::session, nullptr, kAnnounceTimeoutMs, outcome.index, id});
+    }
+    run(std::move(reads));
+    return outcome;
+}
+
+std::shared_ptr<const View> Host::view() const {
+    const base::MutexLock lock(mutex_);
+    return view_;
+}
+
+void Host::publish_view() {
+    auto next = std::make_shared<const View>(node_->view());
+    const base::MutexLock lock(mutex_);
+    view_.swap(next);
+}
+
+void Host::run_node() {
+    std::vector<Event> events;
+    for (uint64_t next_tick_ms = 0;
+         events_.take(next_tick_ms - std::min(next_tick_ms, monotonic_ms()), events);) {
+        const uint64_t now_ms = monotonic_ms();
+        for (Event& each : events) node_->step(now_ms, std::move(each));
+        if (now_ms >= next_tick_ms) {
+            next_tick_ms = now_ms + kTickMs;
+            node_->step(now_ms, Tick{});
+            publish_view();
+            if (now_ms >= next_inspection_ms_) inspect_shards(now_ms);
+        }
+        carry_out(node_->take_effects());
+    }
+}
+
+void Host::carry_out(Effects effects) {
+    if (!effects.failure.ok()) options_.fail(effects.failure);
+    const Catalogue& catalogue = *node_->view().catalogue;
+    if (effects.batch.catalogue != nullptr) {
+        publish_view();  // before any node is told that this one has the catalogue
+        network_.forget_removed(catalogue);
+    }
+    // Jobs come first: a replica must get none after its deletion is stored.
+    for (Job& each : effects.jobs) shards_.start(std::move(each), catalogue);
+    if (!effects.batch.empty()) batches_.put(std::move(effects.batch));
+    for (auto& [to, message] : effects.messages) {
+        const auto node = catalogue.nodes.find(to);
+        if (node != catalogue.nodes.end())
+            network_.send(to, node->second.address, std::move(message));
+    }
+    const base::MutexLock lock(mutex_);
+    for (Outcome& each : effects.outcomes) end_call(std::move(each));
+}
+
+void Host::inspect_shards(uint64_t now_ms) {
+    next_inspection_ms_ = now_ms + kInspectEveryMs;
+    const bool is_time_for_expiry = ++inspections_ % kInspectionsPerExpiry == 0;
+    const View& view = node_->view();
+    for (const auto& [group, shard] : view.catalogue->shards) {
+        const Replica* replica = node_->find_replica(group);
+        if (replica == nullptr || group == kMetadataGroup) continue;
+        const ReplicaReport report = replica->report();
+        const bool looks_for_expired = is_time_for_expiry && report.is_leader;
+        if (looks_for_expired || report.measured.index != report.applied)
+            shards_.inspect({group, report.id}, looks_for_expired);
+        if (view.has_diverged(group) && diverged_.insert(group).second) {
+            base::log(options_.logger, base::LogLevel::error,
+                      base::cat("the replicas of a shard of '", shard.collection, "' differ"));
+        }
+    }
+}
+
+void Host::run_log() {
+    for (std::vector<Batch> batches; batches_.take(60'000, batches);) {
+        if (batches.empty()) continue;
+        // After a failed sync, nothing is known about the disk.
+        if (const Status written = log_->write(batches); !written.ok()) options_.fail(written);
+        for (Batch& batch : batches) {
+            for (const ReplicaId each : batch.dropped) shards_.drop(each);
+            events_.put(Stored{std::move(batch)});
+        }
+    }
+}
+
+}  // namespace grape::net::cluster::host

@@ -1,0 +1,66 @@
+// Host: runs a Node with real time, disks and connections. One thread passes the events to the node
+// and hands its effects on, to the thread of the log, to the network and to the shards.
+// Thread-safe, except that one thread calls start() and stop().
+#pragma once
+
+#include <set>
+
+#include "core/base/thread.h"
+#include "net/cluster/host/log_store.h"
+#include "net/cluster/host/mailbox.h"
+#include "net/cluster/host/shards.h"
+
+namespace grape::net::cluster::host {
+
+class Host {
+  public:
+    explicit Host(Options options);
+    ~Host() { static_cast<void>(stop()); }
+
+    // Returns whether a node has used the directory before.
+    static bool is_node_directory(const std::string& directory);
+    // At the first start, waits until the node is a member of a cluster.
+    base::Status start();
+    base::Status stop();
+
+    // Runs the calls at the same time, and returns their outcomes in the same order. Sets their
+    // ids.
+    std::vector<Outcome> run(std::vector<Call> calls);
+    // Runs a command of the metadata group. The outcome has the status of the command. If it
+    // succeeds, all nodes that can be reached have the new catalogue.
+    Outcome change_catalogue(const Command& command, uint64_t timeout_ms);
+    // Returns null before the node is a member.
+    std::shared_ptr<const View> view() const;
+    uint16_t port() const { return network_.port(); }
+
+  private:
+    struct Caller;
+    class Answerer;
+
+    base::Status open_directory();
+    void run_node();
+    void carry_out(Effects effects);
+    void publish_view();
+    void inspect_shards(uint64_t now_ms);
+    void run_log();
+    void end_call(Outcome outcome) GRAPE_REQUIRES(mutex_);
+
+    const Options options_;
+    std::unique_ptr<LogStore> log_;
+    Mailbox<Event> events_;
+    Mailbox<Batch> batches_;
+    link::Network network_;
+    Shards shards_;
+    std::unique_ptr<Node> node_;  // belongs to its thread, like the next three members
+    uint64_t next_inspection_ms_ = 0, inspections_ = 0;
+    std::set<GroupId> diverged_;
+    std::atomic<CallId> last_call_ = 0;
+    base::Thread node_thread_, log_thread_;
+
+    mutable base::Mutex mutex_;
+    std::shared_ptr<const View> view_ GRAPE_GUARDED_BY(mutex_);
+    std::map<CallId, Caller*> callers_ GRAPE_GUARDED_BY(mutex_);
+    bool is_stopped_ GRAPE_GUARDED_BY(mutex_) = false;
+};
+
+}  // namespace grape::net::cluster::host

@@ -1,0 +1,154 @@
+#include "net/cluster/host/log_store.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "net/cluster/codec.h"
+#include "net/cluster/commands.h"
+
+namespace grape::net::cluster::host {
+
+using base::Result;
+using base::Status;
+
+namespace {
+
+constexpr std::string_view kNodeKey = "N", kCatalogueKey = "C", kHeaderPrefix = "H",
+                           kEntryPrefix = "E";
+// The store limits the sizes of values and batches.
+constexpr size_t kEntryPartBytes = 4u << 20, kStoreBatchBytes = 4u << 20;
+
+std::string replica_key(std::string_view prefix, ReplicaId replica) {
+    std::string key(prefix);
+    base::append_be(key, replica);
+    return key;
+}
+
+std::string entry_key(ReplicaId replica, uint64_t index, uint8_t part) {
+    std::string key = replica_key(kEntryPrefix, replica);
+    base::append_be(key, index);
+    base::append_be(key, part);
+    return key;
+}
+
+ReplicaId replica_of_key(std::string_view key) {
+    return base::ByteReader(key.substr(1)).be<ReplicaId>();
+}
+
+}  // namespace
+
+Result<std::unique_ptr<LogStore>> LogStore::open(const std::string& directory,
+                                                 const base::Logger& logger) {
+    auto out = std::make_unique<LogStore>();
+    GRAPE_TRY(storage::prepare_directory(directory, true));
+    GRAPE_ASSIGN(out->lock_, storage::lock_directory(directory));
+    GRAPE_ASSIGN(const storage::Identity identity, storage::read_identity(directory));
+    storage::StoreOptions options;
+    options.directory = directory + "/store";
+    options.database_id = out->key_ = identity.database_id;
+    options.must_exist = identity.has_store;
+    options.write_buffer_bytes = 64u << 20;  // most entries are deleted before they reach a table
+    options.block_cache_bytes = 1u << 20;
+    options.logger = logger;
+    GRAPE_ASSIGN(storage::OpenedStore opened, storage::open_leveldb_store(options));
+    if (!identity.has_store) GRAPE_TRY(storage::note_store(directory, out->key_));
+    out->store_ = std::move(opened.store);
+    return out;
+}
+
+Result<StoredNode> LogStore::load() {
+    StoredNode out;
+    GRAPE_ASSIGN(const std::optional<std::string> id, store_->get(kNodeKey));
+    if (!id) return out;
+    GRAPE_ASSIGN(out.id, decode<NodeId>(*id));
+    GRAPE_ASSIGN(const std::optional<std::string> catalogue, store_->get(kCatalogueKey));
+    GRAPE_ASSIGN(out.catalogue, decode_catalogue(catalogue.value_or("")));
+    GRAPE_TRY(
+        storage::scan(*store_, kHeaderPrefix, [&](std::string_view key, std::string_view value) {
+            raft::StoredLog& log = out.logs[replica_of_key(key)];
+            GRAPE_ASSIGN(log.header, decode<raft::Header>(value));
+            return load_entries(replica_of_key(key), log);
+        }));
+    // A crash may have left the entries of a deleted replica.
+    GRAPE_TRY(storage::remove_keys(*store_, kEntryPrefix, [&out](std::string_view key) {
+        return !out.logs.contains(replica_of_key(key));
+    }));
+    // After a crash of the process alone, the last writes are visible but may not be durable.
+    GRAPE_TRY(store_->sync());
+    return out;
+}
+
+Status LogStore::load_entries(ReplicaId replica, raft::StoredLog& log) {
+    const auto keys = store_->iterate(replica_key(kEntryPrefix, replica));
+    for (uint64_t index = log.header.snapshot.index + 1; keys->valid(); ++index) {
+        std::string bytes;
+        uint8_t parts = 0;
+        for (; keys->valid() && keys->key() == entry_key(replica, index, parts);
+             keys->next(), ++parts)
+            bytes += keys->value();
+        if (parts == 0)
+            return Status::make_corrupt("the log of replica ", replica, " lacks entry ", index);
+        if (parts > 1) parts_[{replica, index}] = parts;
+        GRAPE_ASSIGN(log.entries.emplace_back(), decode<raft::Entry>(bytes));
+    }
+    return keys->status();
+}
+
+Status LogStore::become_member(NodeId id, const Catalogue& catalogue) {
+    storage::WriteBatch out;
+    out.put(kNodeKey, encode(id));
+    out.put(kCatalogueKey, encode_catalogue(catalogue));
+    return store_->write(out, storage::Sync::yes);
+}
+
+// A large batch takes several writes. A crash between them is harmless, because the catalogue and
+// the deletions come first: a replica that is missing then has not sent any message yet.
+Status LogStore::write(std::span<const Batch> batches) {
+    storage::WriteBatch out;
+    const auto make_room = [&]() -> Status {
+        if (out.size_bytes() < kStoreBatchBytes) return {};
+        return store_->write(std::exchange(out, {}), storage::Sync::no);
+    };
+    for (const Batch& batch : batches) {
+        GRAPE_TRY(make_room());
+        if (batch.catalogue != nullptr) out.put(kCatalogueKey, encode_catalogue(*batch.catalogue));
+        for (const ReplicaId each : batch.dropped) out.remove(replica_key(kHeaderPrefix, each));
+        for (const auto& [replica, change] : batch.changes) {
+            if (std::ranges::count(batch.dropped, replica.id) != 0) continue;
+            GRAPE_TRY(make_room());
+            add(replica.id, change, out);
+        }
+    }
+    GRAPE_TRY(out.empty() ? store_->sync() : store_->write(out, storage::Sync::yes));
+    for (const Batch& batch : batches) {
+        for (const ReplicaId each : batch.dropped) GRAPE_TRY(remove_entries(each));
+    }
+    return {};
+}
+
+void LogStore::add(ReplicaId replica, const raft::LogChange& change, storage::WriteBatch& out) {
+    for (uint64_t index = change.erase_begin; index < change.erase_end; ++index) {
+        const auto large = parts_.extract({replica, index});
+        for (uint8_t part = 0; part < (large.empty() ? 1 : large.mapped()); ++part)
+            out.remove(entry_key(replica, index, part));
+    }
+    if (change.header) out.put(replica_key(kHeaderPrefix, replica), encode(*change.header));
+    uint64_t index = change.first_index;
+    for (const raft::Entry& each : change.entries) {
+        const std::string bytes = encode(each);
+        uint8_t parts = 0;
+        for (size_t at = 0; at < bytes.size(); at += kEntryPartBytes)
+            out.put(entry_key(replica, index, parts++),
+                    std::string_view(bytes).substr(at, kEntryPartBytes));
+        if (parts > 1) parts_[{replica, index}] = parts;
+        ++index;
+    }
+}
+
+Status LogStore::remove_entries(ReplicaId replica) {
+    parts_.erase(parts_.lower_bound({replica, 0}), parts_.lower_bound({replica + 1, 0}));
+    return storage::remove_keys(*store_, replica_key(kEntryPrefix, replica),
+                                [](std::string_view) { return true; });
+}
+
+}  // namespace grape::net::cluster::host

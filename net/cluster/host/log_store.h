@@ -1,0 +1,39 @@
+// LogStore: the logs of all replicas of a node, and its catalogue, in one LevelDB store. So all
+// groups share each sync. docs/formats/cluster.md lists the keys.
+// Not thread-safe: after load(), it belongs to the thread that writes.
+#pragma once
+
+#include <span>
+
+#include "net/cluster/events.h"
+#include "storage/disk.h"
+
+namespace grape::net::cluster::host {
+
+class LogStore {
+  public:
+    // Creates the directory if necessary, and locks it.
+    static base::Result<std::unique_ptr<LogStore>> open(const std::string& directory,
+                                                        const base::Logger& logger);
+
+    // Returns a random number that was made with the directory.
+    uint64_t key() const { return key_; }
+    // The id of the node is 0 if it is not a member of a cluster yet.
+    base::Result<StoredNode> load();
+    base::Status become_member(NodeId id, const Catalogue& catalogue);
+    // Makes the batches durable.
+    base::Status write(std::span<const Batch> batches);
+
+  private:
+    base::Status load_entries(ReplicaId replica, raft::StoredLog& log);
+    void add(ReplicaId replica, const raft::LogChange& change, storage::WriteBatch& out);
+    base::Status remove_entries(ReplicaId replica);
+
+    std::unique_ptr<storage::DirectoryLock> lock_;
+    std::unique_ptr<storage::Store> store_;
+    uint64_t key_ = 0;
+    // The number of parts of each entry that has more than one, by replica and index.
+    std::map<std::pair<ReplicaId, uint64_t>, uint8_t> parts_;
+};
+
+}  // namespace grape::net::cluster::host

@@ -1,0 +1,29 @@
+// The settings of a node. Not thread-safe: plain values.
+#pragma once
+
+#include <functional>
+
+#include "core/base/log.h"
+#include "net/cluster/node.h"
+
+namespace grape::net::cluster::host {
+
+struct Options {
+    std::string directory;
+    std::string token;  // the secret of the cluster
+    std::string host;   // to listen on
+    uint16_t port = 0;
+    // For the first start: the addresses of all founders, or that of a member to join.
+    std::vector<std::string> founders;
+    std::string join;
+    std::string address;  // that a joining node tells others; empty: the one that it connects from
+    uint64_t transfer_bytes_per_s = 0;  // that this node fetches at most
+    NodeOptions node;
+    base::Logger logger;
+    // Asked while the node waits for others at its first start.
+    std::function<bool()> is_stopping;
+    // Called if the node cannot go on, for example after a failed write. It must end the process.
+    std::function<void(const base::Status&)> fail;
+};
+
+}  // namespace grape::net::cluster::host

@@ -1,0 +1,59 @@
+// The questions that a node asks another one outside of any group: to found or join a cluster, and
+// to copy the data of a shard. These structs are sent: see codec.h.
+// Thread-safe: pure functions.
+#pragma once
+
+#include "net/cluster/codec.h"
+#include "net/cluster/link/network.h"
+
+namespace grape::net::cluster::host {
+
+// Reply: Identity.
+struct AskIdentity {};
+
+struct Identity {
+    uint64_t key = 0;
+    std::string catalogue;  // empty if the node is not a member of a cluster yet
+};
+
+// Reply: a catalogue that contains the node.
+struct AskToJoin {
+    uint64_t key = 0;
+    std::string address;  // empty: the one that the connection comes from, with `port`
+    uint16_t port = 0;
+};
+
+// Makes a backup of a replica, which exists until the connection closes. Reply: its files.
+struct AskForCopy {
+    uint64_t cluster_id = 0;
+    GroupId group = 0;
+};
+
+struct CopiedFile {
+    std::string name;  // such as "files/000017.vec"
+    uint64_t size_bytes = 0;
+};
+
+// Reply: the next bytes of a file of the backup.
+struct AskForPart {
+    uint64_t file = 0, offset = 0;
+};
+
+using Question = std::variant<AskIdentity, AskToJoin, AskForCopy, AskForPart>;
+
+template <typename Reply>
+std::string encode_answer(const base::Result<Reply>& reply) {
+    return encode(std::pair(reply.status(), reply.ok() ? *reply : Reply()));
+}
+
+template <typename Reply>
+base::Result<Reply> ask(link::Conversation& conversation, const Question& question,
+                        uint64_t timeout_ms) {
+    using Both = std::pair<base::Status, Reply>;
+    GRAPE_ASSIGN(const raft::Data bytes, conversation.ask(encode(question), timeout_ms));
+    GRAPE_ASSIGN(Both both, decode<Both>(*bytes));
+    GRAPE_TRY(both.first);
+    return std::move(both.second);
+}
+
+}  // namespace grape::net::cluster::host

@@ -1,0 +1,28 @@
+// The requests for shards and their replies, as bytes. Writes are stored in this form in the log.
+// Decoding checks the structure of the bytes. The rules of requests were checked by the node that
+// got the request from its client. Thread-safe: pure functions.
+#pragma once
+
+#include "core/base/result.h"
+#include "core/reply/reply.h"
+#include "net/raft/types.h"
+
+namespace grape::net::cluster::host {
+
+// The largest write for one shard. A batch of the log store must hold it.
+inline constexpr size_t kCommandBytesMax = 48u << 20;
+
+struct ShardReply {
+    base::Status status;
+    std::optional<reply::ReplyBody> body = std::nullopt;  // if it succeeded
+    // With the results of a search: the vectors for which a lower score is better.
+    std::vector<std::string> distance_vectors = {};
+};
+
+// A write that is sent as a read is only checked.
+raft::Data encode_request(const request::Request& request);
+base::Result<request::Request> decode_request(std::string_view bytes);
+raft::Data encode_reply(const ShardReply& reply);
+ShardReply decode_reply(std::string_view bytes);
+
+}  // namespace grape::net::cluster::host

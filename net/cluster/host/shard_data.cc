@@ -1,0 +1,223 @@
+#include "net/cluster/host/shard_data.h"
+
+#include <cerrno>
+#include <cstdio>
+#include <filesystem>
+#include <utility>
+
+#include "net/cluster/host/shard_codec.h"
+#include "net/cluster/link/frames.h"
+
+namespace grape::net::cluster::host {
+
+using base::Code;
+using base::Result;
+using base::Status;
+
+namespace {
+
+engine::OpenOptions replica_options(const std::string& directory) {
+    engine::OpenOptions options;
+    options.path = directory;
+    options.is_replica = true;
+    options.durability = request::Durability::none;  // the log has made the entries durable
+    return options;
+}
+
+// Returns whether every replica refuses the command in the same way.
+bool is_refusal(Code code) {
+    return code == Code::invalid || code == Code::not_found || code == Code::exists ||
+           code == Code::unsupported || code == Code::limit || code == Code::conflict;
+}
+
+template <typename Reply>
+Result<Reply> ask(engine::Database& database, request::RequestBody body) {
+    GRAPE_ASSIGN(reply::Reply reply,
+                 database.execute({.body = std::move(body), .write = {}, .is_internal = true}));
+    return std::get<Reply>(std::move(reply.body));
+}
+
+bool changes_settings(const request::RequestBody& body) {
+    return std::holds_alternative<request::CreateCollection>(body) ||
+           std::holds_alternative<request::UpdateCollection>(body) ||
+           std::holds_alternative<request::CreateVectorName>(body) ||
+           std::holds_alternative<request::DeleteVectorName>(body);
+}
+
+Status move_directory(const std::string& from, const std::string& to) {
+    if (std::rename(from.c_str(), to.c_str()) != 0)
+        return base::errno_status(errno, "rename", from);
+    return base::sync_directory(std::filesystem::path(to).parent_path(), nullptr);
+}
+
+}  // namespace
+
+void remove_tree(const std::string& path) {
+    std::error_code ignored;
+    std::filesystem::remove_all(path, ignored);
+}
+
+std::shared_ptr<const ShardData::Open> ShardData::current() const {
+    const base::MutexLock lock(mutex_);
+    return open_;
+}
+
+Status ShardData::open() {
+    if (current() != nullptr) return {};
+    engine::OpenOptions options = replica_options(directory_);
+    options.logger = logger_;
+    GRAPE_ASSIGN(std::shared_ptr<engine::Database> database, engine::Database::open(options));
+    GRAPE_TRY(database->sync());
+    GRAPE_ASSIGN(applied_, database->last_commit());
+    return publish(std::move(database));
+}
+
+Status ShardData::publish(std::shared_ptr<engine::Database> database) {
+    auto next = std::make_shared<Open>();
+    next->database = database;
+    GRAPE_ASSIGN(const auto list,
+                 ask<reply::CollectionNames>(*database, request::GetCollections{}));
+    for (const std::string& name : list.names) {
+        GRAPE_ASSIGN(const auto info,
+                     ask<reply::CollectionInfo>(*database, request::GetCollection{name}));
+        next->collection = name;
+        next->ttl_field = info.config.ttl_field;
+        for (const request::VectorParams& each : info.config.vectors) {
+            if (!vector::higher_is_better(each.distance))
+                next->distance_vectors.push_back(each.name);
+        }
+    }
+    const base::MutexLock lock(mutex_);
+    open_ = std::move(next);
+    return {};
+}
+
+Status ShardData::close() {
+    std::shared_ptr<const Open> last;
+    {
+        const base::MutexLock lock(mutex_);
+        last.swap(open_);
+    }
+    return last == nullptr ? Status() : last->database->close();
+}
+
+Status ShardData::remove(const std::string& trash) {
+    static_cast<void>(close());  // the data is no longer needed
+    const Status moved = move_directory(directory_, trash);
+    remove_tree(trash);
+    return moved.code() == Code::not_found ? Status() : moved;
+}
+
+Result<std::vector<raft::Data>> ShardData::apply(const Job& job) {
+    GRAPE_TRY(open());
+    std::vector<raft::Data> results(job.entries.size());
+    for (size_t i = 0; i < results.size(); ++i) {
+        const uint64_t index = job.first_index + i;
+        if (index <= applied_) continue;
+        GRAPE_ASSIGN(results[i], run(job.entries[i]));
+        GRAPE_ASSIGN(applied_, current()->database->last_commit());
+        if (applied_ != index)
+            return Status::make_internal("entry ", index, " made commit ", applied_);
+    }
+    return results;
+}
+
+Result<raft::Data> ShardData::run(const raft::Entry& entry) {
+    const std::shared_ptr<engine::Database> database = current()->database;
+    if (entry.command == nullptr) {
+        GRAPE_TRY(database->commit_nothing());
+        return raft::Data();
+    }
+    GRAPE_ASSIGN(request::Request request, decode_request(*entry.command));
+    // Strict mode has been checked, because its rates and estimates differ between replicas.
+    request = {.body = std::move(request.body), .write = {}, .is_internal = true};
+    Result<reply::Reply> reply = database->execute(request);
+    if (!reply.ok() && !is_refusal(reply.status().code())) return reply.status();
+    GRAPE_ASSIGN(const uint64_t commit, database->last_commit());
+    if (commit == applied_) GRAPE_TRY(database->commit_nothing());
+    if (!reply.ok()) return encode_reply({reply.status()});
+    if (changes_settings(request.body)) GRAPE_TRY(publish(database));
+    return encode_reply({{}, std::move(reply->body)});
+}
+
+Status ShardData::sync() {
+    GRAPE_TRY(open());
+    return current()->database->sync();
+}
+
+Result<uint64_t> ShardData::check_copy(const std::string& directory) {
+    engine::OpenOptions options = replica_options(directory);
+    options.create_if_missing = options.background = false;
+    GRAPE_ASSIGN(const std::unique_ptr<engine::Database> copy, engine::Database::open(options));
+    GRAPE_ASSIGN(const auto found, ask<reply::VerifyReply>(*copy, request::VerifyDatabase{}));
+    if (!found.problems.empty()) return Status::make_corrupt(found.problems.front());
+    GRAPE_ASSIGN(const uint64_t index, copy->last_commit());
+    GRAPE_TRY(copy->close());
+    return index;
+}
+
+// After a crash between the two moves, the replica has no data and fetches it again.
+Status ShardData::replace(const std::string& copy, const std::string& trash) {
+    GRAPE_TRY(close());
+    GRAPE_TRY(move_directory(directory_, trash));
+    GRAPE_TRY(move_directory(copy, directory_));
+    GRAPE_TRY(open());
+    remove_tree(trash);
+    return {};
+}
+
+std::optional<Measurement> ShardData::measure() {
+    const std::shared_ptr<const Open> open = current();
+    if (open == nullptr) return std::nullopt;
+    const auto info =
+        ask<reply::CollectionInfo>(*open->database, request::GetCollection{open->collection});
+    if (!info.ok()) return std::nullopt;
+    return Measurement{applied_, info->history_hash, info->points_count,
+                       info->vector_bytes + info->payload_bytes};
+}
+
+// The time is part of the command, so all replicas delete the same points.
+raft::Data ShardData::find_expired() {
+    const std::shared_ptr<const Open> open = current();
+    if (open == nullptr || open->ttl_field.empty()) return nullptr;
+    const Result<payload::JsonPath> key = payload::JsonPath::parse(open->ttl_field, "ttl_field");
+    if (!key.ok()) return nullptr;
+    const auto now_us = static_cast<int64_t>(base::Clock::system().wall_ms()) * 1000;
+    auto filter = std::make_shared<query::Filter>();
+    filter->must.emplace_back(query::FieldCondition{
+        *key, query::DatetimeRange{std::nullopt, std::nullopt, now_us, std::nullopt}});
+    const auto found =
+        ask<reply::CountReply>(*open->database, request::CountPoints{open->collection, filter});
+    if (!found.ok() || found->count == 0) return nullptr;
+    return encode_request({request::DeletePoints{open->collection, {{}, filter}}, {}});
+}
+
+raft::Data ShardData::read(const std::string& bytes) const {
+    const std::shared_ptr<const Open> open = current();
+    if (open == nullptr) return nullptr;
+    const Result<request::Request> request = decode_request(bytes);
+    if (!request.ok()) return encode_reply({request.status()});
+    if (!engine::is_read(*request)) {
+        const Status allowed = open->database->check_write(*request);
+        return allowed.code() == Code::closed ? nullptr
+                                              : encode_reply({allowed, reply::WriteReply()});
+    }
+    Result<reply::Reply> reply = open->database->execute(*request);
+    const Code code = reply.status().code();
+    if (code == Code::corrupt || code == Code::io)
+        base::log(logger_, base::LogLevel::error, reply.status().message());
+    if (code == Code::closed || code == Code::corrupt || code == Code::io) return nullptr;
+    if (!reply.ok()) return encode_reply({reply.status()});
+    const raft::Data result = encode_reply({{}, std::move(reply->body), open->distance_vectors});
+    if (result->size() <= link::kDataBytesMax) return result;
+    return encode_reply({Status::make_limit("the reply of a shard is too large (maximum ",
+                                            link::kDataBytesMax, " bytes)")});
+}
+
+Status ShardData::back_up(const std::string& path) const {
+    const std::shared_ptr<const Open> open = current();
+    if (open == nullptr) return Status::make_closed("the replica has no data");
+    return open->database->back_up({path, "", nullptr, nullptr});
+}
+
+}  // namespace grape::net::cluster::host

@@ -1,0 +1,63 @@
+// ShardData: the data of one replica of a shard. It is an ordinary database with one collection.
+//
+// Invariant: each entry of the log is exactly one commit, also if it has no command or is refused.
+// So the last commit of the database is the last applied index, also after a crash and in a backup.
+// Threads: read() and back_up() are thread-safe. One thread at a time calls the other functions.
+#pragma once
+
+#include "core/base/mutex.h"
+#include "core/engine/database.h"
+#include "net/cluster/events.h"
+
+namespace grape::net::cluster::host {
+
+class ShardData {
+  public:
+    ShardData(std::string directory, base::Logger logger)
+        : directory_(std::move(directory)), logger_(std::move(logger)) {}
+
+    // Opens the database, or creates an empty one, unless it is open.
+    base::Status open();
+    base::Status close();
+    // Closes the database and deletes it. It is first moved to `trash`, which must not exist.
+    base::Status remove(const std::string& trash);
+    uint64_t applied() const { return applied_; }
+    // An error means that this replica cannot go on. A refused command is only a result.
+    base::Result<std::vector<raft::Data>> apply(const Job& job);
+    base::Status sync();
+    // Checks a copy of another replica, which nothing else uses. Returns its last applied index.
+    static base::Result<uint64_t> check_copy(const std::string& directory);
+    // Moves such a copy into the place of the database.
+    base::Status replace(const std::string& copy, const std::string& trash);
+
+    // Returns nothing if the collection does not exist yet.
+    std::optional<Measurement> measure();
+    // Returns a command that deletes expired points, or null if there are none.
+    raft::Data find_expired();
+
+    // Returns null if this replica cannot answer, but another one may.
+    raft::Data read(const std::string& request) const;
+    base::Status back_up(const std::string& path) const;
+
+  private:
+    struct Open {
+        std::shared_ptr<engine::Database> database;
+        std::string collection, ttl_field;
+        std::vector<std::string> distance_vectors;
+    };
+
+    std::shared_ptr<const Open> current() const;
+    base::Status publish(std::shared_ptr<engine::Database> database);
+    base::Result<raft::Data> run(const raft::Entry& entry);
+
+    const std::string directory_;
+    const base::Logger logger_;
+    uint64_t applied_ = 0;
+    mutable base::Mutex mutex_;
+    std::shared_ptr<const Open> open_ GRAPE_GUARDED_BY(mutex_);  // null: closed
+};
+
+// Deletes a directory with everything in it. Errors are ignored: the next start tries again.
+void remove_tree(const std::string& path);
+
+}  // namespace grape::net::cluster::host

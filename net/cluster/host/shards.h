@@ -1,0 +1,66 @@
+// Shards: the data of all replicas of a node, and the threads that run the jobs on it.
+// Thread-safe, except that one thread calls open() and stop().
+#pragma once
+
+#include <deque>
+
+#include "net/cluster/host/options.h"
+#include "net/cluster/host/shard_data.h"
+#include "net/cluster/link/network.h"
+
+namespace grape::net::cluster::host {
+
+class Shards {
+  public:
+    // `report` gets the events with which jobs end. Everything must outlive this object.
+    Shards(const Options& options, link::Network& network, std::function<void(Event)> report);
+
+    // Opens the replicas that have a log, fills in `stored.applied`, and deletes all other data.
+    base::Status open(StoredNode& stored);
+    // Ends the transfers and reads. Must be called before the network stops.
+    void interrupt() { is_stopping_ = true; }
+    // Waits for the running jobs, and closes the databases.
+    base::Status stop();
+
+    void start(Job job, const Catalogue& catalogue);
+    // Deletes the data. No further jobs may follow for this replica.
+    void drop(ReplicaId replica);
+    // Reports the measurement if it may have changed, and the command for expired points.
+    void inspect(ReplicaKey key, bool looks_for_expired);
+    // Returns null if there is no such replica.
+    std::shared_ptr<const ShardData> find(ReplicaId replica) const;
+    // Returns a new path for temporary files.
+    std::string scratch_path();
+
+  private:
+    // Runs the work for one replica in order, and on one thread at a time.
+    struct Lane {
+        Lane(std::string directory, base::Logger logger)
+            : data(std::move(directory), std::move(logger)) {}
+
+        ShardData data;
+        uint64_t measured_index = 0;
+        std::atomic<bool> is_dropped = false;
+        std::deque<std::function<base::Status()>> work;  // under the mutex; the first is running
+    };
+    using LanePointer = std::shared_ptr<Lane>;
+
+    LanePointer lane_of(ReplicaId replica);
+    void enqueue(const LanePointer& lane, std::function<base::Status()> work);
+    void run_next(const LanePointer& lane);
+    void fetch(const LanePointer& lane, ReplicaKey key, uint64_t cluster_id,
+               const std::string& address);
+    base::Status pace(const Lane& lane, size_t bytes);
+
+    const Options& options_;
+    link::Network& network_;
+    const std::function<void(Event)> report_;
+    std::atomic<bool> is_stopping_ = false;
+    std::atomic<uint64_t> scratches_ = 0;
+    mutable base::Mutex mutex_;
+    std::map<ReplicaId, LanePointer> lanes_ GRAPE_GUARDED_BY(mutex_);
+    uint64_t paced_until_us_ GRAPE_GUARDED_BY(mutex_) = 0;
+    base::ThreadPool applying_, reading_, fetching_;
+};
+
+}  // namespace grape::net::cluster::host

@@ -1,0 +1,189 @@
+#include "net/cluster/link/network.h"
+
+#include <charconv>
+#include <utility>
+
+#include "core/base/clock.h"
+#include "net/transport/dial.h"
+
+namespace grape::net::cluster::link {
+
+using base::Result;
+using base::Status;
+
+namespace {
+
+constexpr uint64_t kRedialMs = 100;
+constexpr size_t kSmallMessageBytes = 64u << 10;
+
+class PoolWork final : public base::ThreadPool::Task {
+  public:
+    explicit PoolWork(std::function<void()> work) : work_(std::move(work)) {}
+    void run() noexcept override { work_(); }
+    void cancel() noexcept override {}
+
+  private:
+    const std::function<void()> work_;
+};
+
+uint64_t clock_ms() {
+    return base::Clock::system().monotonic_us() / 1000;
+}
+
+}  // namespace
+
+bool run_on(base::ThreadPool& pool, std::function<void()> work) {
+    uint64_t ticket = 0;
+    return pool.submit(std::make_unique<PoolWork>(std::move(work)), &ticket).ok();
+}
+
+struct Conversation::Replies {
+    base::Mutex mutex;
+    base::Condition arrived;
+    raft::Data reply GRAPE_GUARDED_BY(mutex);
+};
+
+Conversation::Conversation(std::string address)
+    : address_(std::move(address)), replies_(std::make_shared<Replies>()) {}
+
+Result<raft::Data> Conversation::ask(std::string question, uint64_t timeout_ms) {
+    channel_->send(Frame{.question = std::make_shared<const std::string>(std::move(question))});
+    const uint64_t end_ms = clock_ms() + timeout_ms;
+    const base::MutexLock lock(replies_->mutex);
+    while (replies_->reply == nullptr) {
+        if (channel_->is_closed()) {
+            return Status::make_io(address_,
+                                   ": the connection was closed; is cluster.token the same there?");
+        }
+        if (clock_ms() >= end_ms) return Status::make_io(address_, ": no answer");
+        replies_->arrived.wait_for(replies_->mutex, std::chrono::milliseconds(50));
+    }
+    return std::exchange(replies_->reply, nullptr);
+}
+
+// Receives the frames of a connection that another node has opened.
+class Network::Inlet : public std::enable_shared_from_this<Inlet> {
+  public:
+    Inlet(Network& network, std::shared_ptr<Channel> channel, std::string address)
+        : network_(network), channel_(std::move(channel)), address_(std::move(address)) {}
+
+    bool receive(Frame frame) {
+        if (frame.question != nullptr) return answer(std::move(frame.question));
+        if (const std::optional<Hello>& hello = frame.hello) {
+            const NodeId self = network_.self_;
+            // A node with a new directory may have the address of an old one.
+            if (self == 0 || hello->to != self || hello->from == self ||
+                hello->cluster_id != network_.cluster_id_) {
+                return false;
+            }
+            from_ = hello->from;
+        }
+        if (from_ != 0) network_.options_.receive(from_, std::move(frame.messages));
+        return from_ != 0;
+    }
+
+  private:
+    bool answer(raft::Data question) {
+        if (is_answering_.exchange(true)) return false;
+        if (!answerer_) answerer_ = network_.options_.make_answerer(address_);
+        return run_on(network_.answering_, [self = shared_from_this(), question] {
+            auto reply = std::make_shared<const std::string>(self->answerer_(*question));
+            self->is_answering_ = false;
+            self->channel_->send(Frame{.question = std::move(reply)});
+        });
+    }
+
+    Network& network_;
+    const std::shared_ptr<Channel> channel_;
+    const std::string address_;
+    NodeId from_ = 0;
+    Answerer answerer_;
+    std::atomic<bool> is_answering_ = false;
+};
+
+Status Network::start() {
+    GRAPE_TRY(tls_.share_secret(options_.token));
+    GRAPE_ASSIGN(const std::unique_ptr<transport::Listener> listener,
+                 transport::Listener::open(options_.host, options_.port));
+    transport::detect_dead_peer(listener->descriptor());
+    const std::string address = listener->address();
+    std::from_chars(address.data() + address.rfind(':') + 1, address.data() + address.size(),
+                    port_);
+    limits_.connections_max = 8192;
+    limits_.client_timeout_ms = 5000;
+    const auto make_protocol = [this](transport::Peer peer) {
+        const auto channel = std::make_shared<Channel>();
+        const auto inlet = std::make_shared<Inlet>(*this, channel, peer.address);
+        return tls_.wrap(channel->attach(
+            std::move(peer), [inlet](Frame frame) { return inlet->receive(std::move(frame)); },
+            true));
+    };
+    GRAPE_ASSIGN(loop_, transport::Loop::start({&listener, 1}, make_protocol, limits_));
+    return {};
+}
+
+void Network::stop() {
+    if (loop_ == nullptr) return;
+    loop_->shut_down(0);
+    loop_->join();
+    dialling_.close();
+    answering_.close();
+}
+
+void Network::set_identity(uint64_t cluster_id, NodeId self) {
+    cluster_id_ = cluster_id;
+    self_ = self;
+}
+
+Status Network::connect(const std::string& address, std::shared_ptr<Channel> channel,
+                        Channel::Receiver receiver) {
+    GRAPE_ASSIGN(const int socket, transport::dial(address));
+    // The loop does not call the function if it has too many connections, or is ending.
+    const std::shared_ptr<void> closer(nullptr, [channel](void*) { channel->close(); });
+    const auto keeper = [closer, receiver](Frame frame) { return receiver(std::move(frame)); };
+    loop_->adopt(socket, [this, channel, keeper](transport::Peer peer) {
+        return tls_.wrap(channel->attach(std::move(peer), keeper, false),
+                         transport::Tls::End::client);
+    });
+    return {};
+}
+
+void Network::send(NodeId to, const std::string& address, Message message) {
+    const auto* group = std::get_if<GroupMessage>(&message);
+    const bool is_for_log = (group != nullptr && group->message.is_in_log_order) ||
+                            size_of(message) > kSmallMessageBytes;
+    Outlet& outlet = outlets_[{to, is_for_log}];
+    if (outlet.channel == nullptr ||
+        (outlet.channel->is_closed() && clock_ms() >= outlet.dialled_ms + kRedialMs)) {
+        const auto channel = std::make_shared<Channel>();
+        outlet = {channel, clock_ms()};
+        channel->send(Frame{.hello = Hello{cluster_id_, self_, to}});
+        const bool dials = run_on(dialling_, [this, address, channel] {
+            if (!connect(address, channel, [](Frame) { return false; }).ok()) channel->close();
+        });
+        if (!dials) channel->close();
+    }
+    outlet.channel->send(std::move(message));
+}
+
+void Network::forget_removed(const Catalogue& catalogue) {
+    std::erase_if(outlets_, [&catalogue](const auto& each) {
+        if (catalogue.nodes.contains(each.first.first)) return false;
+        each.second.channel->close();
+        return true;
+    });
+}
+
+Result<std::unique_ptr<Conversation>> Network::converse(const std::string& address) {
+    std::unique_ptr<Conversation> conversation(new Conversation(address));
+    GRAPE_TRY(
+        connect(address, conversation->channel_, [replies = conversation->replies_](Frame frame) {
+            const base::MutexLock lock(replies->mutex);
+            replies->reply = std::move(frame.question);
+            replies->arrived.notify_one();
+            return true;
+        }));
+    return conversation;
+}
+
+}  // namespace grape::net::cluster::link

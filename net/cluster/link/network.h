@@ -1,0 +1,82 @@
+// Network: the connections of a node to all others, encrypted with a key that only the members of
+// the cluster have. Messages use two connections to each node, so that large entries do not delay
+// votes and heartbeats. Questions, such as those for the files of a shard, use their own.
+// Thread-safe, except that one thread calls send() and another start() and stop().
+#pragma once
+
+#include <atomic>
+
+#include "core/base/thread_pool.h"
+#include "net/cluster/link/channel.h"
+#include "net/transport/loop.h"
+#include "net/transport/tls.h"
+
+namespace grape::net::cluster::link {
+
+// Runs a function on a pool. Returns false if the pool is closed or full.
+bool run_on(base::ThreadPool& pool, std::function<void()> work);
+
+// A connection on which this node asks questions, one at a time. Not thread-safe.
+class Conversation {
+  public:
+    ~Conversation() { channel_->close(); }
+    // Waits for the reply. Returns an error if the connection has closed, or the time is over.
+    base::Result<raft::Data> ask(std::string question, uint64_t timeout_ms);
+
+  private:
+    friend class Network;
+    struct Replies;
+    explicit Conversation(std::string address);
+
+    const std::string address_;
+    const std::shared_ptr<Channel> channel_ = std::make_shared<Channel>();
+    const std::shared_ptr<Replies> replies_;
+};
+
+class Network {
+  public:
+    // Answers the questions of one connection, one at a time. It may block.
+    using Answerer = std::function<std::string(std::string_view question)>;
+    struct Options {
+        std::string host, token;
+        uint16_t port = 0;
+        std::function<Answerer(const std::string& address)> make_answerer;
+        std::function<void(NodeId from, std::vector<Message> messages)> receive;  // must not block
+    };
+
+    explicit Network(Options options) : options_(std::move(options)) {}
+    ~Network() { stop(); }
+    base::Status start();
+    void stop();
+    uint16_t port() const { return port_; }
+
+    // Before this, messages are refused.
+    void set_identity(uint64_t cluster_id, NodeId self);
+    // The message is lost if the node cannot be reached.
+    void send(NodeId to, const std::string& address, Message message);
+    // Closes the connections to nodes that are no longer in the catalogue. For the sending thread.
+    void forget_removed(const Catalogue& catalogue);
+    base::Result<std::unique_ptr<Conversation>> converse(const std::string& address);
+
+  private:
+    struct Outlet {
+        std::shared_ptr<Channel> channel;
+        uint64_t dialled_ms = 0;
+    };
+    class Inlet;
+
+    base::Status connect(const std::string& address, std::shared_ptr<Channel> channel,
+                         Channel::Receiver receiver);
+
+    const Options options_;
+    uint16_t port_ = 0;
+    std::atomic<uint64_t> cluster_id_ = 0, self_ = 0;
+    transport::Tls tls_;
+    transport::Limits limits_;
+    std::unique_ptr<transport::Loop> loop_;
+    std::map<std::pair<NodeId, bool>, Outlet> outlets_;  // true: the one for the log
+    base::ThreadPool dialling_{{"grape-dial", 64, 1024}};
+    base::ThreadPool answering_{{"grape-answer", 16, 256}};
+};
+
+}  // namespace grape::net::cluster::link

@@ -1,0 +1,84 @@
+// The messages between nodes. host/frames.cc converts them to the tables of schema/peer.fbs.
+// Not thread-safe: plain values.
+#pragma once
+
+#include <variant>
+
+#include "net/cluster/catalogue.h"
+
+namespace grape::net::cluster {
+
+using CallId = uint64_t;
+
+// What a call waits for. docs/cluster.md has the guarantees. The values are part of the protocol.
+enum class Level : uint8_t {
+    async,         // a write is durable at the leader
+    quorum,        // a write is committed, and applied at the leader
+    all,           // the same, and it is durable at all voters
+    eventual,      // a read uses the state of any replica
+    session,       // a read uses a state that includes a given index
+    linearizable,  // a read uses a state that includes all acknowledged writes
+};
+
+inline bool is_write(Level level) {
+    return level <= Level::all;
+}
+
+struct GroupMessage {
+    GroupId group = 0;
+    raft::Message message;
+    raft::Data catalogue = nullptr;  // with `install` in the metadata group
+};
+
+// Asks a replica to run a call. A call may have several attempts, but a write is applied once.
+struct Attempt {
+    GroupId group = 0;
+    CallId call = 0;
+    Level level = Level::quorum;
+    // For a write, an index that was committed before its first attempt. For Level::session, the
+    // index that the state must include.
+    uint64_t index = 0;
+    raft::Data request = nullptr;  // a read without one only waits for its level
+};
+
+struct Answer {
+    // The values are part of the protocol.
+    enum class Kind : uint8_t {
+        done,       // `index` is that of the write, or of the state that was read
+        refused,    // this attempt had no effect
+        too_old,    // the same, because the leader has forgotten the calls after Attempt::index
+        uncertain,  // the write may be applied, but this replica cannot report it
+    };
+
+    GroupId group = 0;
+    CallId call = 0;
+    Kind kind = Kind::refused;
+    NodeId leader = 0;  // 0: not known
+    uint64_t index = 0;
+    raft::Data result = nullptr;
+};
+
+// The size and content of a replica after the entry with `index`.
+struct Measurement {
+    uint64_t index = 0, hash = 0, points = 0, bytes = 0;
+};
+
+struct ReplicaReport {
+    GroupId group = 0;
+    ReplicaId id = 0;
+    uint64_t term = 0, commit = 0, applied = 0;
+    bool is_leader = false, is_voter = false;
+    Measurement measured;
+};
+
+// Each node sends this to all others once per second.
+struct Report {
+    std::vector<ReplicaReport> replicas;  // sorted by group
+
+    // Returns null if the node has no replica of this group.
+    const ReplicaReport* find(GroupId group) const;
+};
+
+using Message = std::variant<GroupMessage, Attempt, Answer, Report>;
+
+}  // namespace grape::net::cluster

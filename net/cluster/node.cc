@@ -1,0 +1,273 @@
+#include "net/cluster/node.h"
+
+#include <algorithm>
+
+#include "net/cluster/membership.h"
+
+namespace grape::net::cluster {
+
+namespace {
+
+constexpr uint64_t kReportEveryMs = 1000;
+constexpr uint64_t kProposalTimeoutMs = 1000;  // what is still needed then is proposed again
+
+// All founders of a group begin with the same log.
+raft::StoredLog first_log(const Shard& shard, const Catalogue& catalogue) {
+    auto configuration = std::make_shared<raft::Configuration>();
+    for (const ReplicaId each : shard.founders) configuration->members.push_back({each, true});
+    raft::StoredLog log = {{.term = 1, .snapshot = {}},
+                           {{.term = 1, .configuration = configuration}}};
+    if (!shard.collection.empty()) {
+        const std::string& seed = catalogue.collections.at(shard.collection).seed;
+        log.entries.push_back({.term = 1, .command = std::make_shared<const std::string>(seed)});
+    }
+    return log;
+}
+
+}  // namespace
+
+Node::Node(StoredNode stored, const NodeOptions& options, uint64_t seed, uint64_t now_ms)
+    : options_(options), random_(seed) {
+    view_.self = stored.id;
+    view_.now_ms = now_ms;
+    view_.catalogue = std::make_shared<const Catalogue>(std::move(stored.catalogue));
+    follow_catalogue(stored);
+    run_own_effects();
+}
+
+void Node::step(uint64_t now_ms, Event event) {
+    view_.now_ms = now_ms;
+    std::visit([this](auto& each) { handle(std::move(each)); }, event);
+    run_own_effects();
+}
+
+Effects Node::take_effects() {
+    seen_messages_ = seen_jobs_ = 0;
+    return std::exchange(out_, {});
+}
+
+const Replica* Node::find_replica(GroupId group) const {
+    const auto found = replicas_.find(group);
+    return found == replicas_.end() ? nullptr : &found->second;
+}
+
+ReplicaKey Node::key_of(GroupId group) const {
+    const Replica* replica = find_replica(group);
+    return {group, replica == nullptr ? 0 : replica->group().id()};
+}
+
+template <typename Action>
+void Node::with_replica(ReplicaKey key, const Action& action) {
+    const auto found = replicas_.find(key.group);
+    if (found == replicas_.end() || found->second.group().id() != key.id) return;
+    Replica& replica = found->second;
+    replica.begin(view_.now_ms);
+    action(replica);
+    replica.finish();
+    router_.note(key.group, node_of(replica.group().leader()), replica.group().commit());
+}
+
+// Delivers the messages to this node itself, and applies the entries of the metadata group.
+void Node::run_own_effects() {
+    while (seen_jobs_ < out_.jobs.size() || seen_messages_ < out_.messages.size()) {
+        if (seen_jobs_ < out_.jobs.size()) {
+            const auto job = out_.jobs.begin() + static_cast<ptrdiff_t>(seen_jobs_++);
+            if (job->replica.group != kMetadataGroup) continue;
+            const Job own = std::move(*job);
+            out_.jobs.erase(job);
+            --seen_jobs_;
+            apply_to_catalogue(own);
+            continue;
+        }
+        const auto next = out_.messages.begin() + static_cast<ptrdiff_t>(seen_messages_++);
+        auto* raft = std::get_if<GroupMessage>(&next->second);
+        if (raft != nullptr && raft->group == kMetadataGroup && raft->message.snapshot)
+            raft->catalogue =
+                std::make_shared<const std::string>(encode_catalogue(*view_.catalogue));
+        if (next->first != view_.self) continue;
+        Received own = {view_.self, std::move(next->second)};
+        out_.messages.erase(next);
+        --seen_messages_;
+        handle(std::move(own));
+    }
+}
+
+void Node::apply_to_catalogue(const Job& job) {
+    Catalogue next = *view_.catalogue;
+    std::vector<raft::Data> results;
+    for (const raft::Entry& entry : job.entries) {
+        raft::Data& result = results.emplace_back();
+        if (job.first_index + results.size() - 1 <= next.index) continue;
+        ++next.index;
+        if (entry.command == nullptr) continue;
+        const base::Result<Command> command = decode_command(*entry.command);
+        if (!command.ok()) {
+            out_.failure = command.status();
+            return;
+        }
+        result = std::make_shared<const std::string>(encode_status(apply(next, *command)));
+    }
+    adopt(std::move(next));
+    handle(Applied{job.replica, job.first_index, std::move(results)});
+}
+
+void Node::adopt(Catalogue catalogue) {
+    if (catalogue.index <= view_.catalogue->index) return;
+    out_.batch.catalogue = view_.catalogue =
+        std::make_shared<const Catalogue>(std::move(catalogue));
+    StoredNode nothing;
+    follow_catalogue(nothing);
+}
+
+void Node::follow_catalogue(StoredNode& stored) {
+    const Catalogue& catalogue = *view_.catalogue;
+    std::erase_if(view_.peers,
+                  [&](const auto& each) { return !catalogue.nodes.contains(each.first); });
+    for (const auto& [id, node] : catalogue.nodes)
+        view_.peers.try_emplace(id, View::Peer{view_.now_ms, nullptr});
+    std::erase_if(replicas_, [&](const auto& each) {
+        const Shard* shard = catalogue.find_shard(each.first);
+        const ReplicaId id = each.second.group().id();
+        if (shard != nullptr && replica_on(shard->hosts, view_.self) == id) return false;
+        out_.batch.dropped.push_back(id);
+        settle_proposed_ms_.erase(each.first);
+        return true;
+    });
+    for (const auto& [group, shard] : catalogue.shards) {
+        if (replica_on(shard.hosts, view_.self) != 0 && !replicas_.contains(group))
+            add_replica(group, shard, stored);
+    }
+}
+
+void Node::add_replica(GroupId group, const Shard& shard, StoredNode& stored) {
+    const ReplicaId id = replica_on(shard.hosts, view_.self);
+    const bool is_new = !stored.logs.contains(id);
+    raft::StoredLog log = std::move(stored.logs[id]);
+    if (is_new && replica_on(shard.founders, view_.self) == id)
+        log = first_log(shard, *view_.catalogue);
+    const uint64_t applied = group == kMetadataGroup ? view_.catalogue->index : stored.applied[id];
+    replicas_.try_emplace(group, group,
+                          raft::Group(id, std::move(log), is_new, random_(), view_.now_ms), applied,
+                          options_.log, out_);
+    with_replica({group, id}, [&](Replica& replica) {
+        if (is_new && shard.founders.front() == id) replica.group().campaign();
+    });
+}
+
+void Node::handle(Tick) {
+    uint64_t log_bytes = 0;
+    const Replica* largest = nullptr;
+    for (const auto& [group, each] : replicas_) {
+        const Shard& shard = view_.catalogue->shards.at(group);
+        bool is_settled = false;
+        with_replica({group, each.group().id()}, [&](Replica& replica) {
+            replica.tick();
+            is_settled = shard.is_moving && follow_plan(replica.group(), shard);
+        });
+        if (is_settled && view_.now_ms >= settle_proposed_ms_[group] + kProposalTimeoutMs) {
+            settle_proposed_ms_[group] = view_.now_ms;
+            propose(SettleShard{group, shard.epoch});
+        }
+        log_bytes += each.log_bytes();
+        if (largest == nullptr || each.log_bytes() > largest->log_bytes()) largest = &each;
+    }
+    if (log_bytes > options_.log.total_bytes) {
+        const ReplicaReport report = largest->report();
+        with_replica({report.group, report.id}, [](Replica& replica) { replica.shrink_log(); });
+    }
+    router_.tick();
+    if (view_.now_ms < next_report_ms_) return;
+    next_report_ms_ = view_.now_ms + kReportEveryMs;
+    send_reports();
+    const Replica* metadata = find_replica(kMetadataGroup);
+    if (metadata == nullptr || !metadata->group().can_change()) return;
+    if (const std::optional<Command> move = next_move(view_, options_.balance)) propose(*move);
+}
+
+void Node::send_reports() {
+    Report report;
+    for (const auto& [group, replica] : replicas_) report.replicas.push_back(replica.report());
+    for (const auto& [id, peer] : view_.peers) {
+        if (id != view_.self) out_.messages.emplace_back(id, report);
+    }
+    if (view_.peers.contains(view_.self)) receive(view_.self, std::move(report));
+}
+
+void Node::propose(const Command& command) {
+    router_.start(
+        {random_() | 1, kMetadataGroup, Level::quorum, encode_command(command), kProposalTimeoutMs},
+        false);
+}
+
+void Node::handle(Received received) {
+    const auto peer = view_.peers.find(received.from);
+    if (peer != view_.peers.end()) peer->second.heard_ms = view_.now_ms;
+    std::visit([&](auto& each) { receive(received.from, std::move(each)); }, received.message);
+}
+
+void Node::receive(NodeId from, GroupMessage message) {
+    if (node_of(message.message.from) != from) return;
+    const ReplicaKey key = {message.group, message.message.to};
+    if (message.catalogue != nullptr && message.group == kMetadataGroup) {
+        base::Result<Catalogue> newer = decode_catalogue(*message.catalogue);
+        if (newer.ok() && newer->cluster_id == view_.catalogue->cluster_id)
+            adopt(std::move(newer).value());
+    }
+    with_replica(key, [&](Replica& replica) { replica.receive(std::move(message.message)); });
+}
+
+void Node::receive(NodeId from, const Attempt& attempt) {
+    // A command that no node can read would stop all of them.
+    const bool is_command = attempt.group == kMetadataGroup && attempt.request != nullptr;
+    if (find_replica(attempt.group) == nullptr || attempt.call == 0 ||
+        (is_command && !decode_command(*attempt.request).ok())) {
+        out_.messages.emplace_back(from, Answer{attempt.group, attempt.call});
+        return;
+    }
+    with_replica(key_of(attempt.group), [&](Replica& replica) { replica.attempt(from, attempt); });
+}
+
+void Node::receive(NodeId from, Report report) {
+    const auto peer = view_.peers.find(from);
+    if (peer == view_.peers.end()) return;
+    for (const ReplicaReport& each : report.replicas) {
+        // A local replica knows its leader sooner.
+        const bool names_leader = each.is_leader && !replicas_.contains(each.group);
+        router_.note(each.group, names_leader ? from : 0, each.commit);
+    }
+    peer->second.report = std::make_shared<const Report>(std::move(report));
+}
+
+void Node::handle(Stored stored) {
+    std::map<GroupId, std::pair<ReplicaKey, uint64_t>> last;  // one step for each replica is enough
+    for (const auto& [key, change] : stored.batch.changes) last[key.group] = {key, change.number};
+    for (const auto& [group, each] : last) {
+        with_replica(each.first,
+                     [number = each.second](Replica& replica) { replica.group().stored(number); });
+    }
+    if (stored.batch.catalogue != nullptr)
+        handle(Synced{key_of(kMetadataGroup), stored.batch.catalogue->index});
+}
+
+void Node::handle(Applied applied) {
+    with_replica(applied.replica,
+                 [&](Replica& replica) { replica.applied(applied.first_index, applied.results); });
+}
+
+void Node::handle(Synced synced) {
+    with_replica(synced.replica,
+                 [&](Replica& replica) { replica.synced(synced.index, synced.ends_fetch); });
+}
+
+void Node::handle(Answered answered) {
+    with_replica(answered.replica, [&](Replica& replica) {
+        replica.answered(answered.call, std::move(answered.result));
+    });
+}
+
+void Node::handle(Measured measured) {
+    with_replica(measured.replica,
+                 [&](Replica& replica) { replica.measured(measured.measurement); });
+}
+
+}  // namespace grape::net::cluster

@@ -1,0 +1,77 @@
+// Node: everything that one member of a cluster decides. It has no threads, clocks or I/O: step()
+// takes an event and adds to effects(). So the simulator runs the same code as the server, and the
+// same events always have the same effects.
+//
+// Invariant: a replica is created or deleted in the same batch as the catalogue that asks for this.
+// An older catalogue could otherwise create a deleted replica again, which would have forgotten its
+// votes.
+// Not thread-safe.
+#pragma once
+
+#include <random>
+
+#include "net/cluster/balancer.h"
+#include "net/cluster/replica.h"
+#include "net/cluster/router.h"
+
+namespace grape::net::cluster {
+
+struct NodeOptions {
+    LogLimits log;
+    BalanceOptions balance;
+};
+
+class Node {
+  public:
+    // `seed` must be random, and differ for each start.
+    Node(StoredNode stored, const NodeOptions& options, uint64_t seed, uint64_t now_ms);
+    Node(const Node&) = delete;
+    Node& operator=(const Node&) = delete;
+
+    // `now_ms` must never decrease.
+    void step(uint64_t now_ms, Event event);
+    // Returns the effects of the steps since the last call.
+    Effects take_effects();
+
+    const View& view() const { return view_; }
+    // Returns null if this node has no replica of the group.
+    const Replica* find_replica(GroupId group) const;
+
+  private:
+    void handle(Tick);
+    void handle(Received received);
+    void handle(Call call) { router_.start(std::move(call), true); }
+    void handle(Stored stored);
+    void handle(Applied applied);
+    void handle(Synced synced);
+    void handle(Answered answered);
+    void handle(Measured measured);
+    void receive(NodeId from, GroupMessage message);
+    void receive(NodeId from, const Attempt& attempt);
+    void receive(NodeId from, const Answer& answer) { router_.receive(from, answer); }
+    void receive(NodeId from, Report report);
+
+    // Runs `action` on the replica, if it still exists.
+    template <typename Action>
+    void with_replica(ReplicaKey key, const Action& action);
+    ReplicaKey key_of(GroupId group) const;
+    void run_own_effects();
+    void apply_to_catalogue(const Job& job);
+    void adopt(Catalogue catalogue);
+    void follow_catalogue(StoredNode& stored);
+    void add_replica(GroupId group, const Shard& shard, StoredNode& stored);
+    void send_reports();
+    void propose(const Command& command);
+
+    const NodeOptions options_;
+    std::mt19937_64 random_;
+    Effects out_;
+    View view_;
+    Router router_{view_, out_};
+    std::map<GroupId, Replica> replicas_;
+    size_t seen_messages_ = 0, seen_jobs_ = 0;  // the effects that run_own_effects() has left
+    uint64_t next_report_ms_ = 0;
+    std::map<GroupId, uint64_t> settle_proposed_ms_;
+};
+
+}  // namespace grape::net::cluster

@@ -1,0 +1,243 @@
+#include "net/cluster/replica.h"
+
+#include <algorithm>
+
+namespace grape::net::cluster {
+
+namespace {
+
+constexpr uint64_t kWriteWaitMs = 10'000;  // the caller repeats its attempt much sooner
+constexpr uint64_t kReadWaitMs = 500;      // after this, the caller should try another replica
+constexpr uint64_t kFetchPauseMs = 500;
+constexpr uint64_t kSeedIndex = 2;  // the entry that creates the collection of a shard
+
+}  // namespace
+
+Replica::Replica(GroupId id, raft::Group group, uint64_t applied, const LogLimits& limits,
+                 Effects& out)
+    : id_(id),
+      group_(std::move(group)),
+      limits_(limits),
+      out_(out),
+      calls_(group_.log().snapshot().index),
+      dispatched_(applied),
+      applied_(applied),
+      synced_(applied) {
+    const raft::Log& log = group_.log();
+    for (uint64_t index = log.snapshot().index + 1; index <= log.last_index(); ++index) {
+        calls_.write(index, std::span(&log.at(index), 1), now_ms());
+    }
+}
+
+void Replica::finish() {
+    take_changes();
+    start_applying();
+    std::erase_if(writes_, [this](const Waiting& each) { return continue_write(each); });
+    for (auto each = reads_.begin(); each != reads_.end();) {
+        each = continue_read(*each) ? reads_.erase(each) : std::next(each);
+    }
+    // A new collection cannot be used before all nodes know about it.
+    if (id_ == kMetadataGroup && group_.is_leader() && announced_ != group_.commit()) {
+        announced_ = group_.commit();
+        group_.announce_commit();
+    }
+    for (raft::Message& each : group_.take_messages()) {
+        const NodeId to = node_of(each.to);
+        out_.messages.emplace_back(to, GroupMessage{id_, std::move(each)});
+    }
+}
+
+void Replica::tick() {
+    group_.tick();
+    calls_.forget(std::min(applied_, group_.commit()), now_ms());
+    if (dispatched_ < group_.log().snapshot().index) fetch(0);  // the data was lost
+    if (log_bytes() <= 2 * limits_.kept_bytes) return;
+    uint64_t needed = group_.log().last_index();
+    for (const raft::Member& each : group_.log().configuration().members) {
+        if (group_.is_leader()) needed = std::min(needed, group_.match_index(each.id));
+    }
+    compact(needed);
+}
+
+void Replica::shrink_log() {
+    compact(group_.log().last_index());
+}
+
+void Replica::compact(uint64_t index_max) {
+    const raft::Log& log = group_.log();
+    const uint64_t first = log.snapshot().index;
+    const uint64_t last = std::min({index_max, applied_, group_.commit(), group_.stored_index()});
+    // Small steps would each need a sync.
+    if (last <= first || log_bytes() - log.bytes_after(last) <= limits_.kept_bytes) return;
+    const uint64_t durable = std::min(last, synced_);
+    uint64_t index = first;
+    while (index < durable && log.bytes_after(index + 1) >= limits_.kept_bytes) ++index;
+    group_.compact(index);
+    // The catalogue is stored with each change.
+    if (index == durable && durable < last && id_ != kMetadataGroup && !is_syncing_) {
+        is_syncing_ = true;
+        out_.jobs.push_back({Job::Kind::sync, key()});
+    }
+}
+
+void Replica::receive(raft::Message message) {
+    if (!raft::is_well_formed(message)) return;
+    const raft::Snapshot* snapshot = message.snapshot.get();
+    if (message.type == raft::Message::Type::install && snapshot->index > synced_ &&
+        !group_.has_entry(snapshot->index, snapshot->term)) {
+        return fetch(node_of(message.from));  // the leader repeats its message
+    }
+    // A follower that applies slowly must not fill its memory. The leader sends them again.
+    const raft::Log& log = group_.log();
+    if (log.bytes_after(applied_) > log.bytes_after(group_.commit()) + 2 * limits_.unapplied_bytes)
+        message.entries.clear();
+    group_.receive(std::move(message));
+}
+
+// Any replica can be the source. Others are tried in turn if the preferred one fails.
+void Replica::fetch(NodeId preferred) {
+    if (id_ == kMetadataGroup || is_fetching_ || now_ms() < next_fetch_ms_) return;
+    const std::vector<raft::Member>& members = group_.log().configuration().members;
+    NodeId node = preferred;
+    if (!members.empty() && (preferred == 0 || fetches_ % 2 == 1))
+        node = node_of(members[fetches_ / 2 % members.size()].id);
+    ++fetches_;
+    if (node == node_of(group_.id())) return;
+    is_fetching_ = true;
+    out_.jobs.push_back({.kind = Job::Kind::fetch, .replica = key(), .node = node});
+}
+
+void Replica::take_changes() {
+    for (raft::LogChange& each : group_.take_changes()) {
+        if (!each.entries.empty()) calls_.write(each.first_index, each.entries, now_ms());
+        out_.batch.changes.emplace_back(key(), std::move(each));
+    }
+    if (group_.is_installing()) calls_ = RecentCalls(group_.log().snapshot().index);
+}
+
+void Replica::start_applying() {
+    const raft::Log& log = group_.log();
+    const uint64_t last = std::min(group_.commit(), group_.stored_index());
+    if (last <= dispatched_ || dispatched_ < log.snapshot().index) return;
+    Job job = {Job::Kind::apply, key(), dispatched_ + 1};
+    while (dispatched_ < last) job.entries.push_back(log.at(++dispatched_));
+    out_.jobs.push_back(std::move(job));
+}
+
+void Replica::applied(uint64_t first_index, const std::vector<raft::Data>& results) {
+    for (size_t i = 0; i < results.size(); ++i) calls_.set_result(first_index + i, results[i]);
+    applied_ = std::max(applied_, first_index + results.size() - 1);
+    dispatched_ = std::max(dispatched_, applied_);
+}
+
+void Replica::synced(uint64_t index, bool ends_fetch) {
+    synced_ = std::max(synced_, index);
+    applied_ = std::max(applied_, index);
+    dispatched_ = std::max(dispatched_, index);
+    (ends_fetch ? is_fetching_ : is_syncing_) = false;
+    if (ends_fetch) next_fetch_ms_ = now_ms() + kFetchPauseMs;
+}
+
+void Replica::attempt(NodeId from, const Attempt& attempt) {
+    is_write(attempt.level) ? start_write(from, attempt) : start_read(from, attempt);
+}
+
+void Replica::start_write(NodeId from, const Attempt& attempt) {
+    uint64_t index = calls_.find(attempt.call);
+    if (index != 0) {
+        std::erase_if(writes_, [&](const Waiting& each) { return each.index == index; });
+    } else if (!group_.can_append() || attempt.request == nullptr ||
+               group_.log().bytes_after(applied_) > limits_.unapplied_bytes) {
+        return answer(from, attempt.call, Answer::Kind::refused);
+    } else if (attempt.index < calls_.forgotten()) {
+        return answer(from, attempt.call, Answer::Kind::too_old, group_.commit());
+    } else {
+        index = group_.append(attempt.call, attempt.request);
+    }
+    writes_.push_back({from, attempt, index, 0, now_ms() + kWriteWaitMs});
+}
+
+bool Replica::continue_write(const Waiting& write) {
+    const CallId call = write.attempt.call;
+    const bool leads = group_.is_leader() && calls_.find(call) == write.index;
+    const raft::Data result =
+        calls_.find(call) == write.index ? calls_.result_at(write.index) : nullptr;
+    bool is_done = result != nullptr;
+    if (write.attempt.level == Level::async) {
+        is_done = is_done || (leads && group_.stored_index() >= write.index);
+    } else if (write.attempt.level == Level::all) {
+        is_done = is_done && leads && is_stored_by_all(write.index);
+    }
+    // After a restart, an entry can be applied without a known result. Other replicas have it.
+    const bool has_lost_result = result == nullptr && applied_ >= write.index;
+    if (is_done) {
+        answer(write.from, call, Answer::Kind::done, write.index, result);
+    } else if (!leads || has_lost_result || now_ms() >= write.end_ms) {
+        answer(write.from, call, Answer::Kind::uncertain);
+    } else {
+        return false;
+    }
+    return true;
+}
+
+bool Replica::is_stored_by_all(uint64_t index) const {
+    return std::ranges::all_of(group_.log().configuration().members, [&](const raft::Member& each) {
+        return !each.is_voter || group_.match_index(each.id) >= index;
+    });
+}
+
+void Replica::start_read(NodeId from, const Attempt& attempt) {
+    if (running_reads_.contains(attempt.call)) return;
+    Waiting read = {from, attempt, 0, 0, now_ms() + kReadWaitMs};
+    const uint64_t needed = std::max({attempt.level == Level::session ? attempt.index : 0,
+                                      group_.log().snapshot().index, kSeedIndex});
+    if (attempt.level == Level::linearizable || applied_ < needed)
+        read.ticket = group_.request_read();
+    reads_.push_back(std::move(read));
+}
+
+bool Replica::continue_read(Waiting& read) {
+    const CallId call = read.attempt.call;
+    if (read.ticket != 0 && read.ticket <= group_.confirmed_ticket()) {
+        read.ticket = 0;
+        read.index = group_.confirmed_index();
+    }
+    if (read.ticket != 0 || applied_ < read.index) {
+        if (now_ms() < read.end_ms) return false;
+        answer(read.from, call, Answer::Kind::refused);
+    } else if (read.attempt.request == nullptr || id_ == kMetadataGroup) {
+        answer(read.from, call, Answer::Kind::done, applied_);
+    } else if (running_reads_.try_emplace(call, read.from, applied_).second) {
+        out_.jobs.push_back({.kind = Job::Kind::read,
+                             .replica = key(),
+                             .call = call,
+                             .request = std::move(read.attempt.request)});
+    }
+    return true;
+}
+
+void Replica::answered(CallId call, raft::Data result) {
+    const auto running = running_reads_.extract(call);
+    if (running.empty()) return;
+    const auto [from, index] = running.mapped();
+    const Answer::Kind kind = result == nullptr ? Answer::Kind::refused : Answer::Kind::done;
+    answer(from, call, kind, index, std::move(result));
+}
+
+void Replica::answer(NodeId to, CallId call, Answer::Kind kind, uint64_t index, raft::Data result) {
+    out_.messages.emplace_back(
+        to, Answer{id_, call, kind, node_of(group_.leader()), index, std::move(result)});
+}
+
+ReplicaReport Replica::report() const {
+    return {.group = id_,
+            .id = group_.id(),
+            .term = group_.term(),
+            .commit = group_.commit(),
+            .applied = applied_,
+            .is_leader = group_.is_leader(),
+            .is_voter = group_.log().configuration().is_voter(group_.id()),
+            .measured = measured_};
+}
+
+}  // namespace grape::net::cluster

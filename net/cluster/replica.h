@@ -1,0 +1,89 @@
+// Replica: one member of a group on this node. It runs the attempts of calls, has committed entries
+// applied, compacts the log, and has the data fetched if the log cannot bring it up to date.
+//
+// The data is independent of the log: it is always the result of committed entries, but may include
+// more of them than the log has.
+// Invariants: the log is compacted only up to an index that the data durably includes. An entry is
+// applied only when it is committed and durable here.
+// Not thread-safe: belongs to its node.
+#pragma once
+
+#include <list>
+
+#include "net/cluster/events.h"
+#include "net/cluster/recent_calls.h"
+#include "net/raft/group.h"
+
+namespace grape::net::cluster {
+
+struct LogLimits {
+    uint64_t kept_bytes = 2u << 20;  // of applied entries in each log, for replicas that lag
+    // Of all logs of a node. Up to this, a leader keeps all entries that a member still needs.
+    uint64_t total_bytes = 256u << 20;
+    uint64_t unapplied_bytes = 64u << 20;  // in one log; beyond this, writes must wait
+};
+
+class Replica {
+  public:
+    // `applied` is the last index that the data durably includes. `out` must outlive this object.
+    Replica(GroupId id, raft::Group group, uint64_t applied, const LogLimits& limits, Effects& out);
+
+    // An event consists of begin(), calls of other functions, and finish().
+    void begin(uint64_t now_ms) { group_.set_time(now_ms); }
+    void finish();
+
+    void tick();
+    void receive(raft::Message message);
+    void attempt(NodeId from, const Attempt& attempt);
+    void applied(uint64_t first_index, const std::vector<raft::Data>& results);
+    void synced(uint64_t index, bool ends_fetch);
+    void answered(CallId call, raft::Data result);
+    void measured(const Measurement& measurement) { measured_ = measurement; }
+    // Compacts the log even if other members still need its entries.
+    void shrink_log();
+
+    raft::Group& group() { return group_; }
+    const raft::Group& group() const { return group_; }
+    uint64_t log_bytes() const { return group_.log().bytes_after(0); }
+    ReplicaReport report() const;
+
+  private:
+    struct Waiting {
+        NodeId from = 0;
+        Attempt attempt;
+        uint64_t index = 0;   // that it waits for
+        uint64_t ticket = 0;  // of a read, until it is confirmed
+        uint64_t end_ms = 0;
+    };
+
+    uint64_t now_ms() const { return group_.now_ms(); }
+    ReplicaKey key() const { return {id_, group_.id()}; }
+    void start_write(NodeId from, const Attempt& attempt);
+    void start_read(NodeId from, const Attempt& attempt);
+    // These two return false if the call must go on waiting.
+    bool continue_write(const Waiting& write);
+    bool continue_read(Waiting& read);
+    void answer(NodeId to, CallId call, Answer::Kind kind, uint64_t index = 0,
+                raft::Data result = nullptr);
+    bool is_stored_by_all(uint64_t index) const;
+    void take_changes();
+    void start_applying();
+    void fetch(NodeId preferred);
+    void compact(uint64_t index_max);
+
+    const GroupId id_;
+    raft::Group group_;
+    const LogLimits limits_;
+    Effects& out_;
+    RecentCalls calls_;
+    // Indexes: the last one that was passed to a job, that was applied, and that is durably so.
+    uint64_t dispatched_, applied_, synced_;
+    bool is_syncing_ = false, is_fetching_ = false;
+    uint64_t fetches_ = 0, next_fetch_ms_ = 0;
+    uint64_t announced_ = 0;  // the last commit index that the members were told at once
+    std::list<Waiting> writes_, reads_;
+    std::map<CallId, std::pair<NodeId, uint64_t>> running_reads_;  // the caller, the index
+    Measurement measured_;
+};
+
+}  // namespace grape::net::cluster

@@ -1,0 +1,157 @@
+#include "net/cluster/router.h"
+
+#include <algorithm>
+
+namespace grape::net::cluster {
+
+using base::Status;
+
+namespace {
+
+// An attempt without an answer is repeated after a delay, which doubles each time.
+constexpr uint64_t kWriteDelayMs = 400, kReadDelayMs = 100, kDelayMsMax = 1000;
+constexpr uint64_t kBytesPerMs = 10'000;  // large requests get more time
+constexpr size_t kReadTargetsMax = 2;
+constexpr uint64_t kRedirectsMax = 4;  // further ones wait for the next tick
+
+}  // namespace
+
+void Router::start(Call call, bool has_caller) {
+    const CallId id = call.id;
+    Running running;
+    running.has_caller = has_caller;
+    running.started_ms = view_.now_ms;
+    running.turn = id;
+    if (view_.catalogue->find_shard(call.group) != nullptr) {
+        const Hint& hint = hints_[call.group];
+        if (is_write(call.level)) call.index = hint.commit;
+        running.delay_ms = is_write(call.level)
+                               ? kWriteDelayMs
+                               : std::clamp(4 * hint.read_ms, kReadDelayMs, kDelayMsMax);
+    }
+    running.call = std::move(call);
+    if (advance(running)) running_.emplace(id, std::move(running));
+}
+
+void Router::note(GroupId group, NodeId leader, uint64_t commit) {
+    if (view_.catalogue->find_shard(group) == nullptr) return;
+    Hint& hint = hints_[group];
+    if (leader != 0) hint.leader = leader;
+    hint.commit = std::max(hint.commit, commit);
+}
+
+void Router::receive(NodeId from, const Answer& answer) {
+    const auto found = running_.find(answer.call);
+    if (found == running_.end() || found->second.call.group != answer.group) return;
+    Running& running = found->second;
+    const Level level = running.call.level;
+    note(answer.group, answer.leader, level == Level::async ? 0 : answer.index);
+    if (answer.kind == Answer::Kind::done) {
+        uint64_t& read_ms = hints_[answer.group].read_ms;
+        if (!is_write(level)) read_ms = (7 * read_ms + view_.now_ms - running.started_ms) / 8;
+        if (running.has_caller)
+            out_.outcomes.push_back({answer.call, {}, answer.index, answer.result});
+        running_.erase(found);
+        return;
+    }
+    if (answer.kind != Answer::Kind::uncertain && running.open_attempts != 0)
+        --running.open_attempts;
+    running.refused_by = from;
+    // The index may change only while no attempt can have had an effect.
+    if (answer.kind == Answer::Kind::too_old && running.open_attempts == 0) {
+        running.call.index = answer.index;
+        running.refused_by = 0;
+    }
+    if (std::erase(running.targets, from) == 0 || !running.targets.empty()) return;
+    running.next_attempt_ms = view_.now_ms;
+    if (++running.redirects <= kRedirectsMax && !advance(running)) running_.erase(found);
+}
+
+void Router::tick() {
+    for (auto each = running_.begin(); each != running_.end();) {
+        each->second.redirects = 0;
+        each = advance(each->second) ? std::next(each) : running_.erase(each);
+    }
+    std::erase_if(hints_, [this](const auto& each) {
+        return view_.catalogue->find_shard(each.first) == nullptr;
+    });
+}
+
+bool Router::advance(Running& running) {
+    const Call& call = running.call;
+    const Shard* shard = view_.catalogue->find_shard(call.group);
+    if (shard == nullptr) {
+        fail(running, Status::make_not_found("the collection was deleted"));
+        return false;
+    }
+    if (view_.now_ms >= running.started_ms + call.timeout_ms) {
+        const std::string what = call.group == kMetadataGroup
+                                     ? "the catalogue of the cluster"
+                                     : base::cat("a shard of '", shard->collection, "'");
+        fail(running, running.open_attempts == 0
+                          ? Status::make_busy(what, " has too few reachable replicas, or is busy")
+                          : Status::make_unknown_outcome(
+                                what, " has not confirmed the write, which may still be applied"));
+        return false;
+    }
+    const NodeId leader = hints_[call.group].leader;
+    const bool has_new_leader = is_write(call.level) && !running.targets.empty() && leader != 0 &&
+                                leader != running.targets.front() && leader != running.refused_by;
+    if (view_.now_ms < running.next_attempt_ms && !has_new_leader) return true;
+    if (!running.targets.empty()) running.delay_ms = std::min(2 * running.delay_ms, kDelayMsMax);
+    const uint64_t bytes = call.request == nullptr ? 0 : call.request->size();
+    running.next_attempt_ms = view_.now_ms + running.delay_ms + bytes / kBytesPerMs;
+    is_write(call.level) ? send_write(running, *shard) : send_read(running, *shard);
+    return true;
+}
+
+void Router::send_write(Running& running, const Shard& shard) {
+    NodeId to = hints_[running.call.group].leader;
+    if (to == 0 || to == running.refused_by || !view_.is_alive(to)) to = next_node(running, shard);
+    running.refused_by = 0;
+    running.targets = {to};
+    ++running.open_attempts;
+    send(running, to);
+}
+
+void Router::send_read(Running& running, const Shard& shard) {
+    std::vector<NodeId>& targets = running.targets;
+    std::erase_if(targets, [this](NodeId each) { return !view_.is_alive(each); });
+    const bool is_first = targets.empty() && running.refused_by == 0;
+    const NodeId to = running.call.node != 0 ? running.call.node
+                      : is_first && replica_on(shard.settled, view_.self) != 0
+                          ? view_.self
+                          : next_node(running, shard);
+    if (targets.size() < kReadTargetsMax && std::ranges::count(targets, to) == 0)
+        targets.push_back(to);
+    // An earlier attempt may be lost. A replica ignores one that is still running.
+    for (const NodeId each : targets) send(running, each);
+}
+
+// Takes the replicas in turn. Skips dead and unsettled ones, unless there is no other choice.
+NodeId Router::next_node(Running& running, const Shard& shard) const {
+    const bool is_read = !is_write(running.call.level);
+    for (size_t tried = 0; tried < shard.hosts.size(); ++tried) {
+        const ReplicaId replica = shard.hosts[++running.turn % shard.hosts.size()];
+        const NodeId node = node_of(replica);
+        const ReplicaReport* report = view_.report_of(running.call.group, replica);
+        const bool is_taken = is_read && std::ranges::count(running.targets, node) != 0;
+        const bool is_voter =
+            replica_on(shard.settled, node) != 0 || (report != nullptr && report->is_voter);
+        if (view_.is_alive(node) && is_voter && !is_taken && node != running.refused_by)
+            return node;
+    }
+    return node_of(shard.hosts[++running.turn % shard.hosts.size()]);
+}
+
+void Router::send(const Running& running, NodeId to) {
+    const Call& call = running.call;
+    out_.messages.emplace_back(to,
+                               Attempt{call.group, call.id, call.level, call.index, call.request});
+}
+
+void Router::fail(const Running& running, Status status) {
+    if (running.has_caller) out_.outcomes.push_back({running.call.id, std::move(status)});
+}
+
+}  // namespace grape::net::cluster

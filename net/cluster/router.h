@@ -1,0 +1,55 @@
+// Router: takes the calls of this node to the replicas that can run them, and repeats attempts
+// until one succeeds or the time is over. A write goes to the leader. A read goes to one replica,
+// if possible the local one, and also to a second one if the first is slow.
+// Not thread-safe: belongs to its node.
+#pragma once
+
+#include "net/cluster/events.h"
+#include "net/cluster/view.h"
+
+namespace grape::net::cluster {
+
+class Router {
+  public:
+    // Both must outlive the router.
+    Router(const View& view, Effects& out) : view_(view), out_(out) {}
+
+    // Without `has_caller`, the call has no Outcome.
+    void start(Call call, bool has_caller);
+    void receive(NodeId from, const Answer& answer);
+    // Records what a replica has said about its group.
+    void note(GroupId group, NodeId leader, uint64_t commit);
+    void tick();
+
+  private:
+    struct Hint {
+        NodeId leader = 0;
+        uint64_t commit = 0;
+        uint64_t read_ms = 0;  // moving average of the time for a read
+    };
+    struct Running {
+        Call call;
+        bool has_caller = true;
+        uint64_t started_ms = 0, next_attempt_ms = 0, delay_ms = 0;
+        uint64_t turn = 0;            // counts through the replicas
+        std::vector<NodeId> targets;  // that have not answered yet
+        NodeId refused_by = 0;        // the last one
+        uint64_t open_attempts = 0;   // of a write: those that may have had an effect
+        uint64_t redirects = 0;       // since the last tick
+    };
+
+    // Returns false if the call has ended.
+    bool advance(Running& running);
+    void send_write(Running& running, const Shard& shard);
+    void send_read(Running& running, const Shard& shard);
+    NodeId next_node(Running& running, const Shard& shard) const;
+    void send(const Running& running, NodeId to);
+    void fail(const Running& running, base::Status status);
+
+    const View& view_;
+    Effects& out_;
+    std::map<CallId, Running> running_;
+    std::map<GroupId, Hint> hints_;
+};
+
+}  // namespace grape::net::cluster

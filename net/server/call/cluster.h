@@ -1,0 +1,32 @@
+// Cluster: what calls need of a node in cluster mode. net/server/cluster/ implements it.
+// Thread-safe, except that one thread calls stop().
+#pragma once
+
+#include <optional>
+#include <string>
+
+#include "core/rest/routes.h"
+
+namespace grape::net::server::call {
+
+// The headers x-grape-consistency, x-grape-acknowledge and x-grape-session of a request.
+struct ClusterHeaders {
+    std::string consistency, acknowledge, session;
+};
+
+class Cluster {
+  public:
+    virtual ~Cluster() = default;
+    // Updates `headers.session`.
+    virtual base::Result<reply::Reply> execute(const request::Request& request,
+                                               ClusterHeaders& headers) = 0;
+    // Returns nothing if this is not a route about the cluster.
+    virtual std::optional<rest::HttpReply> run_route(const rest::Match& match,
+                                                     std::string_view body) = 0;
+    // Returns the metrics in the format of Prometheus.
+    virtual std::string metrics() const = 0;
+    // Ends the running requests.
+    virtual base::Status stop() = 0;
+};
+
+}  // namespace grape::net::server::call

@@ -1,0 +1,145 @@
+// Connects the server with its node: settings, headers, and the end of the process.
+#include <unistd.h>
+
+#include <charconv>
+#include <csignal>
+
+#include "core/base/split.h"
+#include "net/cluster/gateway/gateway.h"
+#include "net/server/cluster/open.h"
+#include "net/server/cluster/routes.h"
+
+namespace grape::net::server::cluster {
+
+using base::Result;
+using base::Status;
+using net::cluster::Level;
+using net::cluster::gateway::Consistency;
+using net::cluster::host::Host;
+
+namespace {
+
+constexpr size_t kTokenBytesMin = 16;
+
+// The signals are blocked, so they are pending until the server has started.
+bool has_stop_signal() {
+    sigset_t pending;
+    return ::sigpending(&pending) == 0 &&
+           (sigismember(&pending, SIGINT) == 1 || sigismember(&pending, SIGTERM) == 1);
+}
+
+std::string with_port(std::string_view address, uint64_t port) {
+    const bool has_port = address.find(':') != address.npos && !address.ends_with(']');
+    return has_port || address.empty() ? std::string(address) : base::cat(address, ':', port);
+}
+
+net::cluster::host::Options options_of(const settings::Settings& settings, const report::Log& log) {
+    net::cluster::host::Options out;
+    out.directory = settings.storage_path;
+    out.token = settings.cluster_token;
+    out.host = settings.peer_host;
+    out.port = static_cast<uint16_t>(settings.peer_port);
+    for (std::string_view rest = settings.bootstrap; !rest.empty();)
+        out.founders.push_back(with_port(base::take_until(',', rest), settings.peer_port));
+    out.join = with_port(settings.join, settings.peer_port);
+    out.address = with_port(settings.peer_address, settings.peer_port);
+    out.transfer_bytes_per_s = settings.transfer_mb_per_s << 20;
+    out.node.log.total_bytes = settings.log_max_kb << 10;
+    out.node.log.kept_bytes = std::min(out.node.log.kept_bytes, out.node.log.total_bytes / 8);
+    out.node.balance = {settings.repair_after_s * 1000, settings.balances};
+    out.logger = [&log](base::LogLevel level, std::string_view message) {
+        log.write(level, "cluster", {{"message", message}});
+    };
+    out.is_stopping = has_stop_signal;
+    out.fail = [&log](const Status& status) {
+        log.write(base::LogLevel::error, "the node cannot go on", {{"error", status.message()}});
+        ::_exit(1);
+    };
+    return out;
+}
+
+bool read_number(std::string_view text, uint64_t& number) {
+    const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), number);
+    return error == std::errc() && end == text.data() + text.size();
+}
+
+Result<Consistency> consistency_of(const call::ClusterHeaders& headers) {
+    Consistency out;
+    if (headers.consistency == "eventual" || headers.consistency == "session") {
+        out.read = headers.consistency == "session" ? Level::session : Level::eventual;
+    } else if (!headers.consistency.empty() && headers.consistency != "linearizable") {
+        return Status::make_invalid(
+            "x-grape-consistency: must be eventual, session or linearizable");
+    }
+    if (headers.acknowledge == "async" || headers.acknowledge == "all") {
+        out.write = headers.acknowledge == "all" ? Level::all : Level::async;
+    } else if (!headers.acknowledge.empty() && headers.acknowledge != "quorum") {
+        return Status::make_invalid("x-grape-acknowledge: must be async, quorum or all");
+    }
+    for (std::string_view rest = headers.session; !rest.empty();) {
+        std::string_view pair = base::take_until('_', rest);
+        uint64_t group = 0;
+        if (!read_number(base::take_until('.', pair), group) ||
+            !read_number(pair, out.session[group]))
+            return Status::make_invalid("x-grape-session: is not from a response of this cluster");
+    }
+    return out;
+}
+
+class ClusterNode final : public call::Cluster {
+  public:
+    ClusterNode(const settings::Settings& settings, const report::Log& log)
+        : host_(options_of(settings, log)),
+          defaults_{static_cast<uint32_t>(settings.default_shards),
+                    static_cast<uint32_t>(settings.default_replicas)} {}
+
+    Host& host() { return host_; }
+
+    Result<reply::Reply> execute(const request::Request& request,
+                                 call::ClusterHeaders& headers) override {
+        GRAPE_ASSIGN(Consistency consistency, consistency_of(headers));
+        Result<reply::Reply> reply =
+            net::cluster::gateway::execute(host_, defaults_, request, consistency);
+        // Only clients that use sessions get the header, because it grows with the number of
+        // shards.
+        if (consistency.read != Level::session) return reply;
+        headers.session.clear();
+        for (const auto& [group, index] : consistency.session)
+            headers.session += base::cat(headers.session.empty() ? "" : "_", group, '.', index);
+        return reply;
+    }
+
+    std::optional<rest::HttpReply> run_route(const rest::Match& match,
+                                             std::string_view body) override {
+        return run_cluster_route(host_, match, body);
+    }
+
+    std::string metrics() const override { return cluster_metrics(*host_.view()); }
+    Status stop() override { return host_.stop(); }
+
+  private:
+    Host host_;
+    const net::cluster::gateway::Defaults defaults_;
+};
+
+}  // namespace
+
+Result<std::unique_ptr<call::Cluster>> open(const settings::Settings& settings,
+                                            const report::Log& log) {
+    if (settings.bootstrap.empty() && settings.join.empty() &&
+        !Host::is_node_directory(settings.storage_path))
+        return std::unique_ptr<call::Cluster>();
+    if (settings.cluster_token.size() < kTokenBytesMin) {
+        return Status::make_invalid(
+            "cluster.token: a node needs the secret of its cluster, with at least ", kTokenBytesMin,
+            " characters; set GRAPE__CLUSTER__TOKEN");
+    }
+    auto node = std::make_unique<ClusterNode>(settings, log);
+    GRAPE_TRY(node->host().start());
+    log.write(base::LogLevel::info, "node started",
+              {{"node", static_cast<int64_t>(node->host().view()->self)},
+               {"port", int64_t{node->host().port()}}});
+    return std::unique_ptr<call::Cluster>(std::move(node));
+}
+
+}  // namespace grape::net::server::cluster

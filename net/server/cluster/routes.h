@@ -1,0 +1,15 @@
+// Qdrant's routes about a cluster, and its metrics. A `shard_id` is the position of a shard in its
+// collection. Thread-safe: no shared state.
+#pragma once
+
+#include "core/rest/routes.h"
+#include "net/cluster/host/host.h"
+
+namespace grape::net::server::cluster {
+
+// Returns nothing for other routes.
+std::optional<rest::HttpReply> run_cluster_route(net::cluster::host::Host& host,
+                                                 const rest::Match& match, std::string_view body);
+std::string cluster_metrics(const net::cluster::View& view);
+
+}  // namespace grape::net::server::cluster

@@ -1,0 +1,15 @@
+# Tests of clusters of real processes. tests/simulation/ tests the same decisions with far more faults.
+cluster_tests = {
+  'faults': files('faults_test.py'),
+  'nodes': files('nodes_test.py'),
+  'shards': files('shards_test.py'),
+}
+foreach name, script : cluster_tests
+  test('cluster_' + name, python, args: ['-B', script, grape_server],
+    suite: name == 'shards' ? 'server' : ['server', 'slow'], timeout: 200)
+endforeach
+test('cluster_example', python,
+  args: ['-B', files('example_test.py'), grape_server, grape_program], suite: ['server', 'slow'], timeout: 120)
+test('conformance cluster', python,
+  args: ['-B', files('../conformance/server_runner.py'), grape_server, 'cluster', conformance_cases],
+  suite: ['server', 'slow'], timeout: 120)

@@ -1,0 +1,155 @@
+#!/usr/bin/env python3
+"""Sends the same random requests to a single server and to a cluster with five shards, and compares the replies."""
+
+import json
+import os
+import random
+import sys
+
+from cluster_support import Cluster
+from server_support import Server, run_cases
+
+SEED = int(os.environ.get("GRAPE_SEED", random.SystemRandom().randrange(1 << 32)))
+RANDOM = random.Random(SEED)
+IDS = [*range(150), *(f"00000000-0000-4000-8000-{i:012}" for i in range(30))]
+CONFIG = {"vectors": {"near": {"size": 4, "distance": "Euclid"}, "dot": {"size": 4, "distance": "Dot"}},
+          "sparse_vectors": {"words": {}}}
+LOCAL = ("version", "operation_id", "commit")  # each shard counts these by itself
+
+
+def dense():
+    return [RANDOM.uniform(-1, 1) for _ in range(4)]
+
+
+def sparse():
+    return {"indices": RANDOM.sample(range(12), 3), "values": [RANDOM.uniform(0.1, 1) for _ in range(3)]}
+
+
+def point(name):
+    return {"id": name, "vector": {"near": dense(), "dot": dense(), "words": sparse()},
+            "payload": {"n": RANDOM.randrange(20), "group": RANDOM.randrange(12), "tag": RANDOM.choice("abcdef")}}
+
+
+def some_filter():
+    return RANDOM.choice([None, None, {"must": [{"key": "n", "range": {"gte": RANDOM.randrange(20)}}]},
+                          {"must_not": [{"key": "tag", "match": {"value": RANDOM.choice("abcdef")}}]}])
+
+
+def some_write():
+    ids = RANDOM.sample(IDS, RANDOM.randrange(1, 30))
+    return RANDOM.choice([
+        ("PUT", "points", {"points": [point(each) for each in ids]}),
+        ("PUT", "points", {"points": [point(each) for each in ids], "update_mode": "insert_only"}),
+        ("PUT", "points", {"points": [*map(point, ids), {"id": 1, "vector": {"near": [1]}}]}),
+        ("POST", "points/delete", {"points": ids[:5]}),
+        ("POST", "points/payload", {"payload": {"n": RANDOM.randrange(20)}, "filter": {"must": [{"has_id": ids}]}}),
+    ])
+
+
+def some_search(depth=0):
+    using = RANDOM.choice(["near", "dot"])
+
+    def example():
+        return RANDOM.choice([dense(), RANDOM.choice(IDS)])
+
+    queries = [
+        {"query": example(), "using": using},
+        {"query": sparse(), "using": "words"},
+        {"query": {"recommend": {"positive": [example()], "negative": [example()],
+                                 "strategy": RANDOM.choice(["average_vector", "sum_scores"])}}, "using": using},
+        {"query": {"discover": {"target": example(), "context": [{"positive": dense(), "negative": example()}]}},
+         "using": using},
+        {"query": {"nearest": dense(), "mmr": {"candidates_limit": 30}}, "using": using},
+        {"query": RANDOM.choice(IDS), "using": using, "lookup_from": {"collection": "other"}},
+    ]
+    search = {**RANDOM.choice(queries), "filter": some_filter(), "limit": RANDOM.randrange(1, 25)}
+    if depth < 2 and RANDOM.random() < 0.4:
+        search["prefetch"] = [some_search(depth + 1) for _ in range(2)]
+        if RANDOM.random() < 0.6:
+            search.update(query={"fusion": RANDOM.choice(["rrf", "dbsf"])}, using=None, lookup_from=None)
+    return search
+
+
+def some_read():
+    shown = {"with_payload": RANDOM.choice([True, False, ["n"]]), "with_vector": RANDOM.choice([False, ["near"]])}
+    page = {"filter": some_filter(), "limit": RANDOM.randrange(1, 40), **shown}
+    order = {"key": "n", "direction": RANDOM.choice(["asc", "desc"])}
+    return "POST", *RANDOM.choice([
+        ("points", {"ids": RANDOM.choices(IDS, k=20), **shown}),
+        ("points/scroll", {**page, "offset": RANDOM.choice([None, *IDS[::9]])}),
+        ("points/scroll", {**page, "order_by": order}),
+        ("points/count", {"filter": some_filter()}),
+        ("facet", {"key": "group", "limit": 4, "filter": some_filter()}),
+        ("points/query", {**page, "query": RANDOM.choice([None, {"order_by": order}]), "offset": RANDOM.randrange(5)}),
+        *[("points/query", {**some_search(), **shown, "offset": RANDOM.randrange(3)})] * 4,
+        ("points/query/batch", {"searches": [some_search(), some_search()]}),
+        ("points/query/groups", {"query": dense(), "using": "near", "group_by": "group", "limit": 4, **shown,
+                                 "group_size": RANDOM.randrange(1, 20), "with_lookup": "other"}),
+        ("points/search/matrix/pairs", {"sample": 500, "limit": 2, "using": "near", "filter": some_filter()}),
+    ])
+
+
+def is_same(first, second):
+    if isinstance(first, dict) and isinstance(second, dict):
+        return all(is_same(first.get(name), second.get(name)) for name in (first.keys() | second.keys()) - {*LOCAL})
+    if isinstance(first, list) and isinstance(second, list):
+        return len(first) == len(second) and all(map(is_same, first, second))
+    if isinstance(first, float) and isinstance(second, float):
+        return abs(first - second) < 1e-4
+    return first == second
+
+
+def five_shards_answer_like_one_database(folder):
+    print(f"GRAPE_SEED={SEED}")
+    with Server(folder) as single, Cluster(folder) as cluster:
+        def compare(method, path, body, name="alias"):
+            expected, got = (each.send(method, f"/collections/{name}/{path}".rstrip("/"), body)
+                             for each in (single, cluster.any()))
+            results = (json.loads(each.body).get("result") for each in (expected, got))
+            assert expected.status == got.status and is_same(*results), (path, body, expected.body, got.body)
+            return got.status == 200
+
+        for name in ("c", "other"):
+            assert single.send("PUT", f"/collections/{name}", CONFIG).result
+            cluster.create(name, shard_number=5, **CONFIG)
+            assert compare("PUT", "points", {"points": [point(each) for each in IDS[3:]]}, name)
+        assert compare("POST", "", {"actions": [{"create_alias": {"collection_name": "c", "alias_name": "alias"}}]},
+                       "aliases")
+        assert compare("PUT", "index", {"field_name": "n", "field_schema": "integer"})
+        succeeded = sum(compare(*(some_write() if RANDOM.random() < 0.2 else some_read())) for _ in range(600))
+        assert succeeded > 400
+        info = cluster.any().send("GET", "/collections/c").result
+        assert info["points_count"] == single.count() == info["payload_schema"]["n"]["points"]
+        assert (info["config"]["params"]["shard_number"], info["config"]["params"]["replication_factor"]) == (5, 3)
+        cluster.check_agreement()
+
+
+def a_batch_must_stay_within_one_shard(folder):
+    with Cluster(folder) as cluster:
+        cluster.create(shard_number=5)
+
+        def batch(ids):
+            operations = [{"upsert": {"points": [{"id": each, "vector": [1, 1]}]}} for each in ids]
+            return cluster.any().send("POST", "/collections/c/points/batch", {"operations": operations})
+
+        refused = batch(range(20))
+        assert refused.status == 501 and b"cross_shard" in refused.body and not cluster.ids(), refused
+        assert batch([7, 7]).result and cluster.ids() == {7}
+
+
+def strict_mode_and_snapshots(folder):
+    with Cluster(folder) as cluster:
+        cluster[1].fill()
+        limits = {"strict_mode_config": {"enabled": True, "upsert_max_batchsize": 1, "max_query_limit": 2}}
+        assert cluster[2].send("PATCH", "/collections/c", limits).result
+        points = [{"id": each, "vector": [1, 1]} for each in (8, 9)]
+        assert cluster[3].send("PUT", "/collections/c/points", {"points": points}).status == 400
+        assert cluster[3].send("POST", "/collections/c/points/query", {"limit": 3}).status == 400
+        assert cluster[1].count() == 3
+        for method, path in (("POST", "/snapshots"), ("GET", "/collections/c/snapshots/x.snapshot")):
+            assert cluster[1].send(method, path).status == 501
+        assert cluster[1].send("GET", "/telemetry?details_level=3").result
+
+
+if __name__ == "__main__":
+    run_cases(sys.modules[__name__])

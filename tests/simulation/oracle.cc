@@ -1,0 +1,94 @@
+#include "tests/simulation/oracle.h"
+
+#include "core/base/checksum.h"
+#include "net/cluster/commands.h"
+
+namespace grape::simulation {
+
+using cluster::Level;
+
+void ShardData::apply(const raft::Entry& entry) {
+    const uint64_t words[] = {entry.term, entry.call};
+    hash = base::checksum({reinterpret_cast<const char*>(words), sizeof(words)}, hash);
+    ++index;
+}
+
+raft::Data ShardData::encode() const {
+    std::string out;
+    base::append_le(out, index);
+    base::append_le(out, hash);
+    return std::make_shared<const std::string>(std::move(out));
+}
+
+void Oracle::note_sent(const cluster::GroupMessage& sent) {
+    const raft::Message& message = sent.message;
+    if (message.type == raft::Message::Type::append) {
+        const auto [leader, is_new] =
+            groups_[sent.group].leaders.try_emplace(message.term, message.from);
+        counts_.elections += is_new ? 1 : 0;
+        require(leader->second == message.from, "two leaders in term ", message.term, " of group ",
+                sent.group);
+    } else if (message.is_granted && !message.is_pre_vote) {
+        auto& votes = groups_[sent.group].votes;
+        const auto vote = votes.try_emplace({message.term, message.from}, message.to).first;
+        require(vote->second == message.to, "replica ", message.from, " voted twice in a term");
+    }
+}
+
+void Oracle::note_applied(cluster::GroupId group, const raft::Entry& entry,
+                          const ShardData& after) {
+    std::vector<uint64_t>& hashes = groups_[group].hashes;
+    if (after.index < hashes.size()) {
+        return require(hashes[after.index] == after.hash, "replicas of group ", group,
+                       " applied different entries at index ", after.index);
+    }
+    hashes.push_back(after.hash);
+    if (entry.call == 0) return;
+    require(applied_.emplace(entry.call, after.index).second, "a write was applied twice");
+    require(!refused_.contains(entry.call), "a refused write was applied");
+}
+
+void Oracle::note_catalogue(const cluster::Catalogue& catalogue) {
+    const uint64_t hash = base::checksum(cluster::encode_catalogue(catalogue));
+    require(catalogues_.try_emplace(catalogue.index, hash).first->second == hash,
+            "different catalogues at index ", catalogue.index);
+}
+
+void Oracle::note_call(const cluster::Call& call, uint64_t now_ms) {
+    const uint64_t index_min = call.level == Level::eventual  ? 0
+                               : call.level == Level::session ? call.index
+                                                              : acknowledged(call.group);
+    calls_[call.id] = {call, now_ms, index_min};
+}
+
+void Oracle::note_outcome(const cluster::Outcome& outcome, uint64_t now_ms) {
+    const auto node = calls_.extract(outcome.call);
+    require(!node.empty(), "a call ended twice");
+    const auto& [call, started_ms, index_min] = node.mapped();
+    const bool is_write = cluster::is_write(call.level);
+    if (!outcome.status.ok()) {
+        ++counts_.failed_calls;
+        const bool is_busy = outcome.status.code() == base::Code::busy;
+        require(!is_busy || now_ms >= started_ms + call.timeout_ms, "a call gave up early");
+        if (!is_write || !is_busy) return;
+        require(!applied_.contains(call.id), "an applied write was reported as refused");
+        refused_.insert(call.id);
+        return;
+    }
+    if (call.level == Level::async) return;
+    ++(is_write ? counts_.writes : counts_.reads);
+    History& history = groups_[call.group];
+    uint64_t index = outcome.index;
+    if (call.group != cluster::kMetadataGroup) {
+        index = base::load_le<uint64_t>(outcome.result->data());
+        require(*outcome.result == *ShardData{index, history.hashes.at(index)}.encode(),
+                "a result matches no state of group ", call.group);
+        require(!is_write || (applied_[call.id] == index && outcome.index == index),
+                "an acknowledged write is not in the log of group ", call.group);
+    }
+    require(index >= index_min, is_write ? "a write" : "a read", " of group ", call.group,
+            " saw index ", index, " after ", index_min, " was acknowledged");
+    history.acknowledged = std::max(history.acknowledged, index);
+}
+
+}  // namespace grape::simulation

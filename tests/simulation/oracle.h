@@ -1,0 +1,76 @@
+// Oracle: sees everything in a simulated cluster, and ends the run if a guarantee is broken.
+//
+// The data of a simulated shard is a hash of all commands that were applied to it. So two replicas
+// have the same data only if they have applied the same commands in the same order.
+#pragma once
+
+#include <set>
+#include <stdexcept>
+#include <unordered_map>
+
+#include "net/cluster/events.h"
+
+namespace grape::simulation {
+
+namespace cluster = net::cluster;
+namespace raft = net::raft;
+
+struct Violation : std::runtime_error {
+    using runtime_error::runtime_error;
+};
+
+void require(bool holds, const auto&... reason) {
+    if (!holds) throw Violation(base::cat(reason...));
+}
+
+struct ShardData {
+    uint64_t index = 0, hash = 0;
+
+    void apply(const raft::Entry& entry);
+    // The result of a write or a read.
+    raft::Data encode() const;
+};
+
+struct Counts {
+    uint64_t events = 0, writes = 0, reads = 0, failed_calls = 0, elections = 0, crashes = 0;
+    uint64_t fetches = 0, moves = 0;
+};
+
+class Oracle {
+  public:
+    explicit Oracle(Counts& counts) : counts_(counts) {}
+
+    void note_sent(const cluster::GroupMessage& sent);
+    void note_applied(cluster::GroupId group, const raft::Entry& entry, const ShardData& after);
+    void note_catalogue(const cluster::Catalogue& catalogue);
+    void note_call(const cluster::Call& call, uint64_t now_ms);
+    void note_outcome(const cluster::Outcome& outcome, uint64_t now_ms);
+    // The caller has crashed.
+    void forget_call(cluster::CallId call) { calls_.erase(call); }
+
+    // Returns the last index that a client has seen.
+    uint64_t acknowledged(cluster::GroupId group) { return groups_[group].acknowledged; }
+    size_t running_calls() const { return calls_.size(); }
+
+  private:
+    struct History {
+        std::vector<uint64_t> hashes = {0};  // by index
+        uint64_t acknowledged = 0;
+        std::map<uint64_t, cluster::ReplicaId> leaders;                               // by term
+        std::map<std::pair<uint64_t, cluster::ReplicaId>, cluster::ReplicaId> votes;  // term, voter
+    };
+    struct Running {
+        cluster::Call call;
+        uint64_t started_ms = 0;
+        uint64_t index_min = 0;  // that the result must include
+    };
+
+    Counts& counts_;
+    std::map<cluster::GroupId, History> groups_;
+    std::map<uint64_t, uint64_t> catalogues_;  // their checksums, by index
+    std::unordered_map<cluster::CallId, Running> calls_;
+    std::unordered_map<cluster::CallId, uint64_t> applied_;  // the index
+    std::set<cluster::CallId> refused_;
+};
+
+}  // namespace grape::simulation

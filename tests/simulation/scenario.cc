@@ -1,0 +1,322 @@
+#include "tests/simulation/scenario.h"
+
+#include <algorithm>
+
+#include "tests/simulation/world.h"
+
+namespace grape::simulation {
+
+using cluster::Catalogue;
+using cluster::GroupId;
+using cluster::kMetadataGroup;
+using cluster::Level;
+using cluster::Outcome;
+
+namespace {
+
+constexpr uint64_t kCallTimeoutMs = 10'000, kRepairAfterMs = 20'000, kRecoveryMs = 180'000;
+constexpr size_t kMachinesMax = 7;
+
+cluster::NodeOptions options_for(uint64_t seed) {
+    cluster::NodeOptions options;
+    options.log.kept_bytes = 300u << seed % 7;  // so that logs are compacted all the time
+    options.log.total_bytes = 8 * options.log.kept_bytes;
+    options.log.unapplied_bytes = 20'000;
+    options.balance.repair_after_ms = kRepairAfterMs;
+    return options;
+}
+
+class Scenario {
+  public:
+    Scenario(uint64_t seed, Counts& counts);
+    void run_with_faults(uint64_t duration_ms);
+    void recover();
+
+  private:
+    using Action = void (Scenario::*)();
+
+    template <typename Items>
+    auto any_of(const Items& items) {
+        return *std::next(items.begin(),
+                          static_cast<ptrdiff_t>(world_.between(0, items.size() - 1)));
+    }
+    NodeId any_machine() { return any_of(world_.machines()); }
+    NodeId any_victim();
+    void command(const cluster::Command& command);
+    void call_any_group();
+
+    void crash();
+    void crash_all();
+    void pause();
+    void partition();
+    void spoil_network();
+    void slow_disk();
+    void damage_data();
+    void lose_machine();
+    void heal();
+    void move_shard();
+    void abort_move();
+    void add_node();
+    void drain_node();
+    void change_collections();
+
+    void start_joined_machines();
+    std::string unfinished();
+
+    World world_;
+    Counts& counts_;
+    std::vector<Action> actions_ = {&Scenario::heal};
+    // With this, every group has at least three voters, and one machine may be lost permanently.
+    const bool is_redundant_;
+    NodeId lost_ = 0;
+    bool has_damaged_ = false;
+    uint64_t last_key_ = 0;
+};
+
+Scenario::Scenario(uint64_t seed, Counts& counts)
+    : world_(seed, options_for(seed), counts), counts_(counts), is_redundant_(seed % 4 != 0) {
+    std::vector<cluster::NodeRecord> founders;
+    for (uint64_t left = is_redundant_ ? world_.between(3, 5) : world_.between(1, 3); left != 0;
+         --left)
+        founders.push_back({++last_key_, base::cat("node", left)});
+    const Catalogue catalogue = Catalogue::found(founders);
+    for (const auto& [id, node] : catalogue.nodes) world_.add_machine(id, catalogue);
+    command(cluster::AddCollection{"first", "seed", 2, 3});
+    for (const Action each :
+         {&Scenario::crash, &Scenario::crash, &Scenario::crash_all, &Scenario::pause,
+          &Scenario::partition, &Scenario::partition, &Scenario::spoil_network,
+          &Scenario::slow_disk, &Scenario::damage_data, &Scenario::lose_machine, &Scenario::heal,
+          &Scenario::move_shard, &Scenario::move_shard, &Scenario::abort_move, &Scenario::add_node,
+          &Scenario::drain_node, &Scenario::change_collections}) {
+        if (world_.chance(700)) actions_.push_back(each);
+    }
+}
+
+// Faults are most dangerous for leaders.
+NodeId Scenario::any_victim() {
+    const GroupId group = any_of(world_.catalogue()->shards).first;
+    for (const NodeId id : world_.machines()) {
+        const cluster::Replica* replica =
+            world_.node(id) ? world_.node(id)->find_replica(group) : nullptr;
+        if (replica != nullptr && replica->group().is_leader() && world_.chance(600)) return id;
+    }
+    return any_machine();
+}
+
+void Scenario::command(const cluster::Command& command) {
+    const bool moves = std::holds_alternative<cluster::PlaceShard>(command);
+    world_.call(
+        any_machine(),
+        {0, kMetadataGroup, Level::quorum, cluster::encode_command(command), kCallTimeoutMs},
+        [this, moves](const Outcome& outcome) {
+            if (moves && outcome.status.ok() && cluster::decode_status(*outcome.result).ok())
+                ++counts_.moves;
+        });
+}
+
+void Scenario::call_any_group() {
+    static constexpr Level kLevels[] = {Level::quorum,   Level::quorum,       Level::quorum,
+                                        Level::async,    Level::all,          Level::session,
+                                        Level::eventual, Level::linearizable, Level::linearizable};
+    static const raft::Data kRequest = std::make_shared<const std::string>("request");
+    const GroupId group = any_of(world_.catalogue()->shards).first;
+    const Level level = group == kMetadataGroup ? Level::linearizable : any_of(std::span(kLevels));
+    world_.call(any_machine(),
+                {0, group, level, group == kMetadataGroup ? nullptr : kRequest,
+                 world_.between(500, kCallTimeoutMs), world_.oracle.acknowledged(group)});
+}
+
+void Scenario::crash() {
+    const NodeId id = any_victim();
+    world_.crash(id);
+    if (id != lost_ && world_.chance(500)) world_.start(id);
+}
+
+void Scenario::crash_all() {
+    if (!world_.chance(200)) return;
+    for (const NodeId id : world_.machines()) world_.crash(id);
+    heal();
+}
+
+void Scenario::pause() {
+    world_.pause(any_victim(), world_.between(100, 6000));
+}
+
+void Scenario::partition() {
+    std::set<NodeId> side = {any_victim()};
+    while (world_.chance(400)) side.insert(any_machine());
+    const uint64_t kind = world_.between(0, 4);  // one way, the other, some links, or all
+    world_.weather.cut_links.clear();
+    for (const NodeId inside : side) {
+        for (const NodeId outside : world_.machines()) {
+            if (side.contains(outside) || (kind == 2 && world_.chance(500))) continue;
+            if (kind != 0) world_.weather.cut_links.emplace(inside, outside);
+            if (kind != 1) world_.weather.cut_links.emplace(outside, inside);
+        }
+    }
+}
+
+void Scenario::spoil_network() {
+    world_.weather.lost_per_mille = world_.between(0, 250);
+    world_.weather.repeated_per_mille = world_.between(0, 100);
+    world_.weather.late_per_mille = world_.between(0, 250);
+}
+
+void Scenario::slow_disk() {
+    world_.weather.disk_ms_max[any_victim()] = world_.between(20, 2500);
+}
+
+// Once in a run, while two other replicas have the data.
+void Scenario::damage_data() {
+    const auto [group, shard] = any_of(world_.catalogue()->shards);
+    if (has_damaged_ || group == kMetadataGroup || shard.is_moving || !is_redundant_) return;
+    const cluster::ReplicaId victim = any_of(shard.wanted);
+    const cluster::Node* node = world_.node(cluster::node_of(victim));
+    if (node == nullptr || node->find_replica(group) == nullptr) return;
+    const uint64_t needed = node->find_replica(group)->group().log().snapshot().index;
+    const auto has_copy = [&](cluster::ReplicaId each) {
+        return each != victim && world_.data_of(each, true).index >= needed;
+    };
+    if (std::ranges::count_if(shard.wanted, has_copy) < 2) return;
+    has_damaged_ = true;
+    world_.crash(cluster::node_of(victim));
+    world_.damage(victim);
+    world_.start(cluster::node_of(victim));
+}
+
+void Scenario::lose_machine() {
+    if (lost_ != 0 || !is_redundant_ || !world_.chance(100)) return;
+    world_.crash(lost_ = any_victim());
+}
+
+void Scenario::heal() {
+    world_.weather = {};
+    for (const NodeId id : world_.machines()) {
+        if (id != lost_) world_.start(id);
+    }
+}
+
+void Scenario::move_shard() {
+    const std::shared_ptr<const Catalogue> catalogue = world_.catalogue();
+    const auto [group, shard] = any_of(catalogue->shards);
+    std::set<NodeId> nodes;
+    const size_t count =
+        std::min<size_t>(catalogue->nodes.size(), world_.between(is_redundant_ ? 3 : 1, 4));
+    while (nodes.size() < count) nodes.insert(any_of(catalogue->nodes).first);
+    command(cluster::PlaceShard{group, shard.epoch, {nodes.begin(), nodes.end()}});
+}
+
+void Scenario::abort_move() {
+    const auto [group, shard] = any_of(world_.catalogue()->shards);
+    if (shard.is_moving)
+        command(cluster::PlaceShard{group, shard.epoch, cluster::nodes_of(shard.settled)});
+}
+
+void Scenario::add_node() {
+    if (world_.catalogue()->last_node >= kMachinesMax) return;
+    ++last_key_;
+    command(cluster::AddNode{{last_key_, base::cat("joined", last_key_)}});
+}
+
+void Scenario::drain_node() {
+    if (world_.catalogue()->collections.contains("first") && world_.chance(200))
+        command(cluster::DrainNode{any_of(world_.catalogue()->nodes).first});
+}
+
+void Scenario::change_collections() {
+    if (world_.chance(500)) return command(cluster::RemoveCollection{"second"});
+    command(cluster::AddCollection{"second", "seed", 1, is_redundant_ ? 3u : 2u});
+}
+
+// A joining node gets a catalogue that contains it.
+void Scenario::start_joined_machines() {
+    const std::shared_ptr<const Catalogue> catalogue = world_.catalogue();
+    const std::vector<NodeId> machines = world_.machines();
+    for (const auto& [id, node] : catalogue->nodes) {
+        if (std::ranges::count(machines, id) == 0) world_.add_machine(id, *catalogue);
+    }
+}
+
+void Scenario::run_with_faults(uint64_t duration_ms) {
+    const uint64_t end_ms = world_.now_ms() + duration_ms;
+    const uint64_t calm_ms_max = world_.between(500, 6000);
+    while (world_.now_ms() < end_ms) {
+        const uint64_t next_ms = world_.now_ms() + world_.between(0, calm_ms_max);
+        while (world_.now_ms() < next_ms) {
+            world_.run_for(world_.chance(600) ? world_.between(0, 5) : world_.between(0, 700));
+            call_any_group();
+        }
+        world_.run_for(world_.between(0, 10));  // so that the fault hits calls at every stage
+        (this->*any_of(actions_))();
+        start_joined_machines();
+    }
+}
+
+// Returns what is not in order yet, or nothing.
+std::string Scenario::unfinished() {
+    const std::shared_ptr<const Catalogue> catalogue = world_.catalogue();
+    for (const auto& [id, node] : catalogue->nodes) {
+        if (id != lost_ && world_.node(id)->view().catalogue->index != catalogue->index)
+            return base::cat("node ", id, " has an old catalogue");
+    }
+    for (const auto& [group, shard] : catalogue->shards) {
+        if (shard.is_moving) return base::cat("group ", group, " is still moving");
+        if (cluster::replica_on(shard.wanted, lost_) != 0)
+            return base::cat("group ", group, " was not repaired");
+        for (const cluster::ReplicaId each : shard.wanted) {
+            if (group != kMetadataGroup &&
+                world_.data_of(each, false).index < world_.oracle.acknowledged(group)) {
+                return base::cat("replica ", each, " lacks acknowledged writes");
+            }
+        }
+    }
+    return world_.oracle.running_calls() == 0 ? "" : "a call has not ended";
+}
+
+void Scenario::recover() {
+    heal();
+    world_.run_for(2 * kCallTimeoutMs);
+    // A repair needs spare machines.
+    for (int left = lost_ == 0 ? 0 : 2; left != 0; --left) {
+        const cluster::AddNode add = {{++last_key_, base::cat("spare", left)}};
+        for (int tries = 0; tries < 20 && world_.catalogue()->node_with_key(last_key_) == 0;
+             ++tries) {
+            command(add);
+            world_.run_for(1000);
+        }
+    }
+    const uint64_t end_ms = world_.now_ms() + kRecoveryMs;
+    for (start_joined_machines(); !unfinished().empty(); start_joined_machines()) {
+        require(world_.now_ms() < end_ms, "no recovery: ", unfinished());
+        world_.run_for(1000);
+    }
+
+    const raft::Data request = std::make_shared<const std::string>("last");
+    const auto check = [](const Outcome& outcome) {
+        require(outcome.status.ok(), "after the recovery: ", outcome.status.message());
+    };
+    const std::shared_ptr<const Catalogue> catalogue = world_.catalogue();
+    for (const auto& [id, node] : catalogue->nodes) {
+        for (const auto& [group, shard] : catalogue->shards) {
+            if (node.is_leaving) continue;
+            world_.call(
+                id,
+                {0, group, Level::linearizable, group == kMetadataGroup ? nullptr : request, 5000},
+                check);
+            if (group != kMetadataGroup)
+                world_.call(id, {0, group, Level::all, request, 5000}, check);
+        }
+    }
+    world_.run_for(5100);
+    require(world_.oracle.running_calls() == 0, "a call has not ended");
+}
+
+}  // namespace
+
+void run_scenario(uint64_t seed, uint64_t duration_ms, Counts& counts) {
+    Scenario scenario(seed, counts);
+    scenario.run_with_faults(duration_ms);
+    scenario.recover();
+}
+
+}  // namespace grape::simulation

@@ -1,0 +1,248 @@
+#include "tests/simulation/world.h"
+
+#include <algorithm>
+
+namespace grape::simulation {
+
+using cluster::Job;
+
+World::World(uint64_t seed, const cluster::NodeOptions& options, Counts& counts)
+    : oracle(counts), random_(seed), options_(options), counts_(counts) {}
+
+void World::at(uint64_t time_ms, std::function<void()> action) {
+    if (free_actions_.empty()) {
+        free_actions_.push_back(actions_.size());
+        actions_.emplace_back();
+    }
+    actions_[free_actions_.back()] = std::move(action);
+    timers_.push_back({time_ms, ++last_order_, free_actions_.back()});
+    free_actions_.pop_back();
+    std::push_heap(timers_.begin(), timers_.end());
+}
+
+void World::run_for(uint64_t duration_ms) {
+    const uint64_t end_ms = now_ms_ + duration_ms;
+    while (!timers_.empty() && timers_.front().time_ms <= end_ms) {
+        std::pop_heap(timers_.begin(), timers_.end());
+        const Timer timer = timers_.back();
+        timers_.pop_back();
+        now_ms_ = timer.time_ms;
+        free_actions_.push_back(timer.action);
+        std::exchange(actions_[timer.action], nullptr)();
+    }
+    now_ms_ = end_ms;
+}
+
+void World::on(Machine& machine, uint64_t time_ms, std::function<void()> action) {
+    at(time_ms, [this, &machine, start = machine.start, action = std::move(action)]() mutable {
+        if (machine.start != start) return;
+        if (now_ms_ > machine.paused_until_ms) return action();
+        on(machine, machine.paused_until_ms + 1, std::move(action));
+    });
+}
+
+void World::add_machine(NodeId id, const cluster::Catalogue& catalogue) {
+    machines_[id].disk = {id, catalogue, {}, {}};
+    if (catalogue_ == nullptr) catalogue_ = std::make_shared<const cluster::Catalogue>(catalogue);
+    start(id);
+}
+
+void World::start(NodeId id) {
+    Machine& machine = machines_.at(id);
+    if (machine.node != nullptr) return;
+    cluster::StoredNode stored = machine.disk;
+    std::erase_if(machine.data,
+                  [&](const auto& each) { return !stored.logs.contains(each.first); });
+    for (const auto& [replica, data] : machine.data) stored.applied[replica] = data.durable.index;
+    machine.node = std::make_unique<cluster::Node>(std::move(stored), options_, random_(), now_ms_);
+    carry_out(machine);
+    on(machine, now_ms_ + between(1, cluster::kTickMs), [this, &machine] { tick(machine); });
+}
+
+void World::crash(NodeId id) {
+    Machine& machine = machines_.at(id);
+    if (machine.node == nullptr) return;
+    ++counts_.crashes;
+    ++machine.start;
+    machine.node.reset();
+    machine.unstored.resize(between(0, machine.unstored.size()));
+    for (const cluster::Batch& each : machine.unstored) store(machine, each);
+    machine.unstored.clear();
+    for (auto& [replica, data] : machine.data) {
+        data.current = data.durable = chance(500) ? data.current : data.durable;
+    }
+    for (const auto& [call, done] : machine.calls) oracle.forget_call(call);
+    machine.calls.clear();
+    machine.disk_free_ms = machine.applier_free_ms = machine.paused_until_ms = 0;
+}
+
+void World::pause(NodeId id, uint64_t duration_ms) {
+    Machine& machine = machines_.at(id);
+    machine.paused_until_ms = std::max(machine.paused_until_ms, now_ms_ + duration_ms);
+}
+
+void World::damage(cluster::ReplicaId replica) {
+    machines_.at(cluster::node_of(replica)).data.erase(replica);
+}
+
+void World::call(NodeId id, cluster::Call call, std::function<void(const cluster::Outcome&)> done) {
+    Machine& machine = machines_.at(id);
+    if (machine.node == nullptr) return;
+    call.id = random_() | 1;
+    machine.calls[call.id] = std::move(done);
+    oracle.note_call(call, now_ms_);
+    on(machine, now_ms_, [this, &machine, call] { step(machine, call); });
+}
+
+std::vector<NodeId> World::machines() const {
+    std::vector<NodeId> out;
+    for (const auto& [id, machine] : machines_) out.push_back(id);
+    return out;
+}
+
+const cluster::Node* World::node(NodeId id) const {
+    const auto found = machines_.find(id);
+    return found == machines_.end() ? nullptr : found->second.node.get();
+}
+
+ShardData World::data_of(cluster::ReplicaId replica, bool durable) {
+    const auto machine = machines_.find(cluster::node_of(replica));
+    if (machine == machines_.end() || !machine->second.data.contains(replica)) return {};
+    const Data& data = machine->second.data[replica];
+    return durable ? data.durable : data.current;
+}
+
+void World::tick(Machine& machine) {
+    step(machine, cluster::Tick{});
+    on(machine, now_ms_ + cluster::kTickMs, [this, &machine] { tick(machine); });
+}
+
+void World::step(Machine& machine, cluster::Event event) {
+    ++counts_.events;
+    machine.node->step(now_ms_, std::move(event));
+    carry_out(machine);
+}
+
+void World::carry_out(Machine& machine) {
+    cluster::Effects effects = machine.node->take_effects();
+    require(effects.failure.ok(), effects.failure.message());
+    for (auto& [to, message] : effects.messages) send(machine.disk.id, to, std::move(message));
+    if (const auto& catalogue = effects.batch.catalogue) {
+        oracle.note_catalogue(*catalogue);
+        if (catalogue->index > catalogue_->index) catalogue_ = catalogue;
+    }
+    if (!effects.batch.empty()) {
+        machine.unstored.push_back(std::move(effects.batch));
+        machine.disk_free_ms = std::max(machine.disk_free_ms, now_ms_ + disk_ms(machine));
+        on(machine, machine.disk_free_ms, [this, &machine] {
+            cluster::Batch batch = std::move(machine.unstored.front());
+            machine.unstored.pop_front();
+            store(machine, batch);
+            step(machine, cluster::Stored{std::move(batch)});
+        });
+    }
+    for (Job& job : effects.jobs) start_job(machine, std::move(job));
+    for (const cluster::Outcome& each : effects.outcomes) {
+        oracle.note_outcome(each, now_ms_);
+        const auto done = std::move(machine.calls.extract(each.call).mapped());
+        if (done) at(now_ms_, [done, each] { done(each); });
+    }
+}
+
+void World::send(NodeId from, NodeId to, cluster::Message message) {
+    const auto* raft = std::get_if<cluster::GroupMessage>(&message);
+    if (raft != nullptr) oracle.note_sent(*raft);
+    const auto target = machines_.find(to);
+    if (target == machines_.end() || target->second.node == nullptr ||
+        weather.cut_links.contains({from, to}) || chance(weather.lost_per_mille)) {
+        return;
+    }
+    Machine& machine = target->second;
+    const auto deliver = [&](uint64_t time_ms, cluster::Message copy) {
+        on(machine, time_ms, [this, &machine, from, copy = std::move(copy)]() mutable {
+            step(machine, cluster::Received{from, std::move(copy)});
+        });
+    };
+    // A real link repeats nothing. Raft must not depend on that, but the attempts of calls may.
+    if (raft != nullptr && chance(weather.repeated_per_mille))
+        deliver(now_ms_ + between(1, 5000), message);
+    if (chance(weather.late_per_mille))
+        return deliver(now_ms_ + between(1, 3000), std::move(message));
+    uint64_t& free_ms = link_free_ms_[{from, to}];
+    free_ms = std::max(free_ms, now_ms_ + between(0, 3));
+    deliver(free_ms, std::move(message));
+}
+
+uint64_t World::disk_ms(const Machine& machine) {
+    const auto slow = weather.disk_ms_max.find(machine.disk.id);
+    return between(0, slow == weather.disk_ms_max.end() ? 5 : slow->second);
+}
+
+void World::store(Machine& machine, const cluster::Batch& batch) {
+    if (batch.catalogue != nullptr) machine.disk.catalogue = *batch.catalogue;
+    for (const auto& [key, change] : batch.changes) {
+        raft::StoredLog& log = machine.disk.logs[key.id];
+        std::vector<raft::Entry>& entries = log.entries;
+        const uint64_t first = log.header.snapshot.index + 1, end = first + entries.size();
+        if (change.erase_begin < change.erase_end) {
+            require(change.erase_begin == first || change.erase_end == end, "a gap in a log");
+            entries.erase(entries.begin() + static_cast<ptrdiff_t>(change.erase_begin - first),
+                          entries.begin() + static_cast<ptrdiff_t>(change.erase_end - first));
+        }
+        if (change.header) log.header = *change.header;
+        if (change.entries.empty()) continue;
+        require(change.first_index == first + entries.size(), "a gap in a log");
+        entries.insert(entries.end(), change.entries.begin(), change.entries.end());
+    }
+    for (const cluster::ReplicaId each : batch.dropped) {
+        machine.disk.logs.erase(each);
+        machine.data.erase(each);
+    }
+}
+
+void World::start_job(Machine& machine, Job job) {
+    uint64_t time_ms = now_ms_ + disk_ms(machine);
+    if (job.kind == Job::Kind::fetch) time_ms += between(10, 2000);
+    if (job.kind == Job::Kind::apply)
+        time_ms = machine.applier_free_ms = std::max(machine.applier_free_ms, time_ms);
+    on(machine, time_ms, [this, &machine, job = std::move(job)] {
+        const cluster::Replica* replica = machine.node->find_replica(job.replica.group);
+        if (replica == nullptr || replica->group().id() != job.replica.id) return;
+        Data& data = machine.data[job.replica.id];
+        if (job.kind == Job::Kind::apply) return apply(machine, job);
+        if (job.kind == Job::Kind::fetch) return fetch(machine, job);
+        if (job.kind == Job::Kind::read)
+            return step(machine, cluster::Answered{job.replica, job.call, data.current.encode()});
+        data.durable = data.current;
+        step(machine, cluster::Synced{job.replica, data.durable.index});
+    });
+}
+
+void World::apply(Machine& machine, const Job& job) {
+    ShardData& data = machine.data[job.replica.id].current;
+    require(job.first_index <= data.index + 1, "an entry was left out");
+    std::vector<raft::Data> results;
+    for (const raft::Entry& entry : job.entries) {
+        raft::Data& result = results.emplace_back();
+        if (job.first_index + results.size() - 1 <= data.index) continue;
+        data.apply(entry);
+        oracle.note_applied(job.replica.group, entry, data);
+        if (entry.command != nullptr) result = data.encode();
+    }
+    step(machine, cluster::Applied{job.replica, job.first_index, std::move(results)});
+}
+
+void World::fetch(Machine& machine, const Job& job) {
+    Data& data = machine.data[job.replica.id];
+    const cluster::Node* source = node(job.node);
+    const cluster::Replica* replica = source ? source->find_replica(job.replica.group) : nullptr;
+    if (replica != nullptr && !weather.cut_links.contains({job.node, machine.disk.id})) {
+        const ShardData copy = data_of(replica->group().id(), false);
+        if (copy.index > data.current.index) data.current = copy;
+        data.durable = data.current;
+        ++counts_.fetches;
+    }
+    step(machine, cluster::Synced{job.replica, data.durable.index, true});
+}
+
+}  // namespace grape::simulation

@@ -1,0 +1,104 @@
+// World: nodes with their disks, and the network between them, in virtual time. It carries out the
+// effects of cluster::Node as the real host does, but with delays and faults. All randomness comes
+// from one seed.
+#pragma once
+
+#include <deque>
+#include <functional>
+
+#include "net/cluster/node.h"
+#include "tests/simulation/oracle.h"
+
+namespace grape::simulation {
+
+using cluster::NodeId;
+
+// The faults that last for a while. A scenario changes them at any time.
+struct Weather {
+    uint64_t lost_per_mille = 0, repeated_per_mille = 0, late_per_mille = 0;
+    std::set<std::pair<NodeId, NodeId>> cut_links;  // from, to
+    std::map<NodeId, uint64_t> disk_ms_max;         // of slow disks
+};
+
+class World {
+  public:
+    World(uint64_t seed, const cluster::NodeOptions& options, Counts& counts);
+
+    // Returns a number from `min` to `max`, including both.
+    uint64_t between(uint64_t min, uint64_t max) { return min + random_() % (max - min + 1); }
+    bool chance(uint64_t per_mille) { return per_mille != 0 && random_() % 1000 < per_mille; }
+    uint64_t now_ms() const { return now_ms_; }
+    void run_for(uint64_t duration_ms);
+
+    // Creates the directory of a node, and starts it.
+    void add_machine(NodeId id, const cluster::Catalogue& catalogue);
+    void start(NodeId id);
+    // Like a loss of power: what was not synced may be lost.
+    void crash(NodeId id);
+    // Like SIGSTOP.
+    void pause(NodeId id, uint64_t duration_ms);
+    // Deletes the data of a replica on a stopped node, but not its log.
+    void damage(cluster::ReplicaId replica);
+    // Does nothing if the node is not running.
+    void call(NodeId id, cluster::Call call,
+              std::function<void(const cluster::Outcome&)> done = {});
+
+    std::vector<NodeId> machines() const;
+    // Returns null if the node is not running.
+    const cluster::Node* node(NodeId id) const;
+    // Returns the data of a replica, or its durable part.
+    ShardData data_of(cluster::ReplicaId replica, bool durable);
+    // Returns the newest catalogue that a node has had.
+    std::shared_ptr<const cluster::Catalogue> catalogue() const { return catalogue_; }
+
+    Weather weather;
+    Oracle oracle;
+
+  private:
+    struct Data {
+        ShardData current, durable;
+    };
+    struct Machine {
+        cluster::StoredNode disk;
+        std::map<cluster::ReplicaId, Data> data;
+        std::unique_ptr<cluster::Node> node;
+        uint64_t start = 0;  // counts crashes
+        std::deque<cluster::Batch> unstored;
+        uint64_t disk_free_ms = 0, applier_free_ms = 0, paused_until_ms = 0;
+        std::map<cluster::CallId, std::function<void(const cluster::Outcome&)>> calls;
+    };
+    struct Timer {
+        uint64_t time_ms, order;
+        size_t action;
+
+        friend bool operator<(const Timer& a, const Timer& b) {
+            return std::pair(a.time_ms, a.order) > std::pair(b.time_ms, b.order);
+        }
+    };
+
+    void at(uint64_t time_ms, std::function<void()> action);
+    // The action is left out if the machine crashes before, and is delayed while it is paused.
+    void on(Machine& machine, uint64_t time_ms, std::function<void()> action);
+    void tick(Machine& machine);
+    void step(Machine& machine, cluster::Event event);
+    void carry_out(Machine& machine);
+    void send(NodeId from, NodeId to, cluster::Message message);
+    uint64_t disk_ms(const Machine& machine);
+    void store(Machine& machine, const cluster::Batch& batch);
+    void start_job(Machine& machine, cluster::Job job);
+    void apply(Machine& machine, const cluster::Job& job);
+    void fetch(Machine& machine, const cluster::Job& job);
+
+    std::mt19937_64 random_;
+    const cluster::NodeOptions options_;
+    Counts& counts_;
+    uint64_t now_ms_ = 1'000'000, last_order_ = 0;
+    std::vector<Timer> timers_;  // a heap
+    std::vector<std::function<void()>> actions_;
+    std::vector<size_t> free_actions_;
+    std::map<NodeId, Machine> machines_;
+    std::map<std::pair<NodeId, NodeId>, uint64_t> link_free_ms_;
+    std::shared_ptr<const cluster::Catalogue> catalogue_;
+};
+
+}  // namespace grape::simulation
