@@ -70,9 +70,9 @@ void remove_one(raft::Group& group, const Configuration& next, const Shard& plan
         if (has_responsive_majority(group, smaller)) return group.change(std::move(smaller));
     }
     if (has(plan.wanted, group.id())) return;
-    for (const ReplicaId id : plan.wanted) {
-        if (has_caught_up(group, id)) return group.hand_over(id);
-    }
+    Replicas successors = plan.wanted;
+    std::erase_if(successors, [&group](ReplicaId id) { return !has_caught_up(group, id); });
+    group.hand_over(successors);
 }
 
 }  // namespace

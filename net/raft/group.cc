@@ -12,6 +12,10 @@ namespace {
 constexpr uint64_t kMessageBytesMax = 8u << 20;
 // How long the leader refuses commands while its successor catches up.
 constexpr uint64_t kHandOverMs = 500;
+// After that, libraft may refuse commands for one election timeout. The rest of this is for writes.
+constexpr uint64_t kHandOverPauseMs = 2 * kElectionMs;
+constexpr uint64_t kDiskStallMs = 2000;
+constexpr size_t kHeldMessagesMax = 1000;  // that wait for a vote to become durable
 
 }  // namespace
 
@@ -26,6 +30,9 @@ Group::Group(ReplicaId id, StoredLog stored, bool is_new, uint64_t seed, uint64_
       confirmed_round_(round_) {
     log_.write(commit_ + 1, stored.entries);
     stored_index_ = log_.last_index();
+    // G2: every configuration but the last one is committed.
+    if (const uint64_t last = log_.configuration_index(); last > commit_)
+        commit_ = std::max(commit_, log_.snapshot_at(last - 1).configuration_index);
     state_.term = stored.header.term;
     state_.voted_for = stored.header.voted_for;
     // G7: libraft makes the only voter the leader of its old term. It may have sent entries in that
@@ -53,11 +60,13 @@ void Group::set_time(uint64_t now_ms) {
 
 void Group::tick() {
     if (now_ms_ >= state_.timeout_ms) take(shim_timeout(shim_.get()));
+    watch_disk();
     settle();
 }
 
 void Group::stored(uint64_t number) {
     stored_change_ = number;
+    disk_ok_ms_ = now_ms_;
     if (is_installing() && number >= install_change_) {
         install_change_ = 0;
         stored_index_ = log_.snapshot().index;
@@ -83,7 +92,8 @@ void Group::campaign() {
 
 void Group::compact(uint64_t index) {
     const uint64_t first = log_.snapshot().index + 1;
-    if (index < first) return;
+    // G11: if the snapshot ends with entry 1, libraft sends neither of them to an empty replica.
+    if (index < first || index == 1) return;
     log_.compact(index);
     store({.erase_begin = first, .erase_end = index + 1}, true);
     ShimViews views;
@@ -107,9 +117,13 @@ void Group::change(Configuration configuration) {
             .configuration = std::make_shared<const Configuration>(std::move(configuration))});
 }
 
-void Group::hand_over(ReplicaId successor) {
-    if (!can_append() || successor == id_ || !log_.configuration().is_voter(successor)) return;
-    successor_ = successor;
+void Group::hand_over(std::span<const ReplicaId> successors) {
+    if (!can_append() || now_ms_ < hand_over_end_ms_ + kHandOverPauseMs) return;
+    for (const ReplicaId each : successors) {
+        if (each == id_ || !log_.configuration().is_voter(each) || !is_responsive(each)) continue;
+        if (successor_ == 0 || match_index(each) > match_index(successor_)) successor_ = each;
+    }
+    if (successor_ == 0) return;
     hand_over_end_ms_ = now_ms_ + kHandOverMs;
     settle();
 }
@@ -129,8 +143,9 @@ ReplicaId Group::leader() const {
 }
 
 std::vector<Message> Group::take_messages() {
-    if (vote_change_ > stored_change_) return {};
-    return std::exchange(messages_, {});
+    if (vote_change_ <= stored_change_) return std::exchange(messages_, {});
+    if (messages_.size() > kHeldMessagesMax) messages_.clear();
+    return {};
 }
 
 // Carries out the result of a step, to which `entries` or `snapshot` were passed.
@@ -255,8 +270,20 @@ void Group::commit_configuration() {
         shim_commit_members(shim_.get(), committed_configuration_, views.of(log_.configuration())));
 }
 
+// A leader with a stalled disk still sends heartbeats, but applies nothing. If entries are
+// committed without it, the other voters can also elect a leader without it.
+void Group::watch_disk() {
+    if (!is_leader() || commit_ <= stored_index_) disk_ok_ms_ = now_ms_;
+    if (now_ms_ < disk_ok_ms_ + kDiskStallMs) return;
+    std::vector<ReplicaId> members;
+    for (const Member& each : log_.configuration().members) members.push_back(each.id);
+    hand_over(members);
+}
+
 // Makes the steps that follow from the state after an event.
 void Group::settle() {
+    // All founders have the first entry, and libraft would stop if it were overwritten.
+    if (commit_ == 0 && log_.last_index() != 0) commit_ = 1;
     if (log_.configuration_index() <= commit_) commit_configuration();
     // G1: libraft omits the first entry of a term if all earlier ones are committed.
     if (is_leader() && log_.term_at(log_.last_index()) != state_.term) submit({state_.term});

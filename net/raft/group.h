@@ -1,5 +1,5 @@
 // Group: one replica's part in the consensus of its group. libraft makes the decisions of Raft.
-// This class keeps the log, guards against the library's defects (G1 to G9 in docs/design/0016),
+// This class keeps the log, guards against the library's defects (G1 to G11 in docs/design/0016),
 // and confirms commit indexes for linearizable reads. It does no I/O and reads no clock: the owner
 // passes events in, and takes messages and changes of the log out.
 //
@@ -45,8 +45,9 @@ class Group {
     // change() requires can_change(). It may add, remove or promote one other member.
     bool can_change() const;
     void change(Configuration configuration);
-    // Tries to make another voter the leader. Nothing can be appended meanwhile.
-    void hand_over(ReplicaId successor);
+    // Tries to make one of these voters the leader. Nothing can be appended meanwhile, so it does
+    // nothing soon after an earlier try.
+    void hand_over(std::span<const ReplicaId> successors);
     // Sends the commit index to all members now, and not with the next heartbeat.
     void announce_commit();
     uint64_t match_index(ReplicaId id) const { return shim_match_index(shim_.get(), id); }
@@ -93,6 +94,7 @@ class Group {
     void send(Message message);
     void submit(Entry entry);
     void commit_configuration();
+    void watch_disk();
     void settle();
     // group_receive.cc
     void step(const Message& message);
@@ -119,6 +121,7 @@ class Group {
     std::map<ReplicaId, Follower> followers_;  // only while this replica leads
     ReplicaId successor_ = 0;
     uint64_t hand_over_end_ms_ = 0;
+    uint64_t disk_ok_ms_ = 0;  // when the disk last made progress, or delayed no committed entry
 
     // Numbers of changes: the last one, the last durable one, and those that something waits for.
     uint64_t last_change_ = 0, stored_change_ = 0, vote_change_ = 0, install_change_ = 0;

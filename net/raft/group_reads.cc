@@ -30,6 +30,7 @@ void Group::announce_commit() {
 void Group::receive_for_reads(const Message& message) {
     using Type = Message::Type;
     if (message.term != state_.term) return;
+    if (is_leader() && log_.configuration().find(message.from) == nullptr) return;
     if (message.type == Type::probe) {
         send({.type = Type::probe_result,
               .to = message.from,

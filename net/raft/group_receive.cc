@@ -30,6 +30,11 @@ void Group::receive(Message message) {
             }
             break;
         case Type::install:
+            // No correct leader contradicts committed entries.
+            if (message.snapshot->index <= commit_ &&
+                !has_entry(message.snapshot->index, message.snapshot->term)) {
+                break;
+            }
             // G6: libraft leaks a snapshot that arrives while another one is being installed.
             if (follow(message) && !is_installing()) step(message);
             break;
@@ -110,6 +115,7 @@ void Group::receive_part(const Message& part) {
     const bool changes = !part.entries.empty() && part.entries.front().configuration;
     if (changes && log_.term_at(part.index) == part.log_term &&
         log_.configuration_index() <= part.index) {
+        commit_ = std::max(commit_, log_.configuration_index());
         commit_configuration();
     }
     step(part);
@@ -117,6 +123,7 @@ void Group::receive_part(const Message& part) {
 
 void Group::receive_append_result(Message message) {
     if (is_leader() && message.term == state_.term) {
+        if (log_.configuration().find(message.from) == nullptr) return;
         Follower& follower = followers_[message.from];
         follower.responsive_until_ms = now_ms_ + kElectionMs;
         // G9: an assertion in libraft fails if a late rejection contradicts a newer success.

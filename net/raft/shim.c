@@ -204,7 +204,13 @@ struct shim_update shim_receive(struct shim* shim, const struct shim_message* in
     return receive(shim, &message);
 }
 
+// Guard G10. libraft repeats a failed election in a new term, without a pre-vote, and forced if the
+// first one was. A candidate that gets no answers would then depose one leader after another.
 struct shim_update shim_timeout(struct shim* shim) {
+    if (raft_state(&shim->raft) == RAFT_CANDIDATE) {
+        shim->raft.candidate_state.in_pre_vote = true;
+        shim->raft.candidate_state.disrupt_leader = false;
+    }
     return step(shim, (struct raft_event){.type = RAFT_TIMEOUT});
 }
 

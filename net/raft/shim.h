@@ -89,6 +89,7 @@ void shim_set_time(struct shim* shim, uint64_t now_ms);
 
 struct shim_update shim_start(struct shim* shim, const struct shim_log* start);
 struct shim_update shim_receive(struct shim* shim, const struct shim_message* message);
+// Requires that `timeout_ms` of the state is reached.
 struct shim_update shim_timeout(struct shim* shim);
 // Starts an election without waiting for the timeout.
 struct shim_update shim_campaign(struct shim* shim);

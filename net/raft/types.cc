@@ -7,7 +7,9 @@ namespace grape::net::raft {
 namespace {
 
 constexpr size_t kMembersMax = 4096;
-constexpr uint64_t kNumberMax = uint64_t{1} << 62;  // terms and indexes never overflow
+// At each start, libraft prints two terms and two indexes into a buffer of 64 bytes. These limits
+// allow one election, or 100,000 entries, per second for three years.
+constexpr uint64_t kTermEnd = 100'000'000, kIndexEnd = 10'000'000'000'000;
 
 bool is_valid(const Configuration& configuration) {
     if (configuration.members.size() > kMembersMax || configuration.voters() == 0) return false;
@@ -28,7 +30,7 @@ bool has_valid_entries(const Message& message) {
 
 bool has_valid_snapshot(const Message& message) {
     const Snapshot* snapshot = message.snapshot.get();
-    return snapshot != nullptr && snapshot->index < kNumberMax && snapshot->term != 0 &&
+    return snapshot != nullptr && snapshot->index < kIndexEnd && snapshot->term != 0 &&
            snapshot->term <= message.term && snapshot->configuration_index != 0 &&
            snapshot->configuration_index <= snapshot->index && is_valid(snapshot->configuration);
 }
@@ -53,7 +55,7 @@ bool is_well_formed(const Message& message) {
     using Type = Message::Type;
     if (message.type < Type::append || message.type > Type::commit) return false;
     if (message.from == 0 || message.from == message.to || message.term == 0) return false;
-    if (std::max(message.term, message.index) >= kNumberMax || message.log_term > message.term)
+    if (message.term >= kTermEnd || message.index >= kIndexEnd || message.log_term > message.term)
         return false;
     if (message.type == Type::install) return has_valid_snapshot(message);
     if (message.type != Type::append) return message.entries.empty();
