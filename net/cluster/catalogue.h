@@ -68,6 +68,8 @@ struct Catalogue {
     // Returns the first state of a cluster. Its nodes are numbered in this order.
     static Catalogue found(const std::vector<NodeRecord>& founders);
 
+    // Returns whether the ids and names refer to each other as the commands leave them.
+    bool is_consistent() const;
     // Returns the name of the collection with this name or alias.
     base::Result<std::string> resolve(const std::string& name) const;
     // Returns null if there is no such group.

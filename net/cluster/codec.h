@@ -37,7 +37,7 @@ class Writer {
             base::append_varint(bytes, static_cast<uint64_t>(value));
         } else {
             put(boost::pfr::tuple_size_v<T>);
-            boost::pfr::for_each_field(value, [this](const auto& each) { put(each); });
+            boost::pfr::for_each_field(value, [this](const auto& each) { this->put(each); });
         }
     }
     void put(std::string_view text) {

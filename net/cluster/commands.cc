@@ -266,18 +266,8 @@ std::string encode_catalogue(const Catalogue& catalogue) {
 
 Result<Catalogue> decode_catalogue(std::string_view bytes) {
     GRAPE_ASSIGN(Catalogue catalogue, decode<Catalogue>(bytes));
-    bool is_valid = catalogue.shards.contains(kMetadataGroup);
-    for (const auto& [group, shard] : catalogue.shards) {
-        is_valid = is_valid && !shard.wanted.empty() && !shard.hosts.empty() &&
-                   (group == kMetadataGroup || catalogue.collections.contains(shard.collection));
-    }
-    for (const auto& [name, collection] : catalogue.collections) {
-        is_valid = is_valid && !collection.shards.empty();
-        for (const GroupId each : collection.shards) is_valid &= catalogue.shards.contains(each);
-    }
-    for (const auto& [alias, name] : catalogue.aliases)
-        is_valid &= catalogue.collections.contains(name);
-    if (!is_valid) return Status::make_corrupt("cluster: the catalogue contradicts itself");
+    if (!catalogue.is_consistent())
+        return Status::make_corrupt("cluster: the catalogue contradicts itself");
     return catalogue;
 }
 

@@ -35,8 +35,8 @@ struct Attempt {
     GroupId group = 0;
     CallId call = 0;
     Level level = Level::quorum;
-    // For a write, an index that was committed before its first attempt. For Level::session, the
-    // index that the state must include.
+    // For a write, a committed index up to which the log does not contain the call. For
+    // Level::session, the index that the state must include.
     uint64_t index = 0;
     raft::Data request = nullptr;  // a read without one only waits for its level
 };
@@ -45,7 +45,7 @@ struct Answer {
     // The values are part of the protocol.
     enum class Kind : uint8_t {
         done,       // `index` is that of the write, or of the state that was read
-        refused,    // this attempt had no effect
+        refused,    // this attempt had no effect; `index` is 0, or a newer Attempt::index
         too_old,    // the same, because the leader has forgotten the calls after Attempt::index
         uncertain,  // the write may be applied, but this replica cannot report it
     };

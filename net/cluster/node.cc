@@ -93,6 +93,7 @@ void Node::run_own_effects() {
 }
 
 void Node::apply_to_catalogue(const Job& job) {
+    if (job.first_index > view_.catalogue->index + 1) return;  // an earlier job has failed
     Catalogue next = *view_.catalogue;
     std::vector<raft::Data> results;
     for (const raft::Entry& entry : job.entries) {
@@ -168,7 +169,7 @@ void Node::handle(Tick) {
             settle_proposed_ms_[group] = view_.now_ms;
             propose(SettleShard{group, shard.epoch});
         }
-        log_bytes += each.log_bytes();
+        log_bytes += each.log_bytes() - std::min(each.log_bytes(), 2 * options_.log.kept_bytes);
         if (largest == nullptr || each.log_bytes() > largest->log_bytes()) largest = &each;
     }
     if (log_bytes > options_.log.total_bytes) {

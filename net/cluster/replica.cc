@@ -148,7 +148,8 @@ void Replica::start_write(NodeId from, const Attempt& attempt) {
         std::erase_if(writes_, [&](const Waiting& each) { return each.index == index; });
     } else if (!group_.can_append() || attempt.request == nullptr ||
                group_.log().bytes_after(applied_) > limits_.unapplied_bytes) {
-        return answer(from, attempt.call, Answer::Kind::refused);
+        const bool knows_calls = attempt.index >= calls_.forgotten();
+        return answer(from, attempt.call, Answer::Kind::refused, knows_calls ? group_.commit() : 0);
     } else if (attempt.index < calls_.forgotten()) {
         return answer(from, attempt.call, Answer::Kind::too_old, group_.commit());
     } else {

@@ -18,7 +18,8 @@ namespace grape::net::cluster {
 
 struct LogLimits {
     uint64_t kept_bytes = 2u << 20;  // of applied entries in each log, for replicas that lag
-    // Of all logs of a node. Up to this, a leader keeps all entries that a member still needs.
+    // Of all logs of a node, beyond the 2 * `kept_bytes` that each one may always have. Up to this,
+    // a leader keeps all entries that a member still needs.
     uint64_t total_bytes = 256u << 20;
     uint64_t unapplied_bytes = 64u << 20;  // in one log; beyond this, writes must wait
 };

@@ -57,7 +57,10 @@ void Router::receive(NodeId from, const Answer& answer) {
     if (answer.kind != Answer::Kind::uncertain && running.open_attempts != 0)
         --running.open_attempts;
     running.refused_by = from;
-    // The index may change only while no attempt can have had an effect.
+    // A new leader may remember fewer calls than this replica, for example after a restart.
+    if (answer.kind == Answer::Kind::refused && is_write(level))
+        running.call.index = std::max(running.call.index, answer.index);
+    // Otherwise the index may change only while no attempt can have had an effect.
     if (answer.kind == Answer::Kind::too_old && running.open_attempts == 0) {
         running.call.index = answer.index;
         running.refused_by = 0;
@@ -106,9 +109,20 @@ bool Router::advance(Running& running) {
 }
 
 void Router::send_write(Running& running, const Shard& shard) {
-    NodeId to = hints_[running.call.group].leader;
+    const Hint& hint = hints_[running.call.group];
+    NodeId to = hint.leader;
     if (to == 0 || to == running.refused_by || !view_.is_alive(to)) to = next_node(running, shard);
     running.refused_by = 0;
+    if (running.open_attempts == 0) running.call.index = std::max(running.call.index, hint.commit);
+    // After a start, the index may be too old. It could not be corrected if this attempt were lost,
+    // so the call waits for a node that is known to run.
+    const auto peer = view_.peers.find(to);
+    if (to != hint.leader && to != view_.self && peer != view_.peers.end() &&
+        peer->second.report == nullptr) {
+        running.targets.clear();
+        running.next_attempt_ms = view_.now_ms;
+        return;
+    }
     running.targets = {to};
     ++running.open_attempts;
     send(running, to);
