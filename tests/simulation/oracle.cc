@@ -1,5 +1,7 @@
 #include "tests/simulation/oracle.h"
 
+#include <utility>
+
 #include "core/base/checksum.h"
 #include "net/cluster/commands.h"
 
@@ -20,7 +22,7 @@ raft::Data ShardData::encode() const {
     return std::make_shared<const std::string>(std::move(out));
 }
 
-void Oracle::note_sent(const cluster::GroupMessage& sent) {
+void Oracle::note_sent(const cluster::GroupMessage& sent, const cluster::StoredNode& disk) {
     const raft::Message& message = sent.message;
     if (message.type == raft::Message::Type::append) {
         const auto [leader, is_new] =
@@ -32,6 +34,12 @@ void Oracle::note_sent(const cluster::GroupMessage& sent) {
         auto& votes = groups_[sent.group].votes;
         const auto vote = votes.try_emplace({message.term, message.from}, message.to).first;
         require(vote->second == message.to, "replica ", message.from, " voted twice in a term");
+        // A second vote would need a crash and two candidates within a few milliseconds.
+        const auto log = disk.logs.find(message.from);
+        const raft::Header stored = log == disk.logs.end() ? raft::Header{} : log->second.header;
+        require(stored.term > message.term ||
+                    (stored.term == message.term && stored.voted_for == message.to),
+                "replica ", message.from, " sent a vote that is not durable");
     }
 }
 
@@ -43,12 +51,19 @@ void Oracle::note_applied(cluster::GroupId group, const raft::Entry& entry,
                        " applied different entries at index ", after.index);
     }
     hashes.push_back(after.hash);
+    if (entry.configuration != nullptr) {
+        // The replicas of an older plan may have been deleted.
+        const uint64_t epoch = entry.configuration->epoch;
+        require(std::exchange(groups_[group].epoch, epoch) <= epoch, "group ", group,
+                " returned to an older plan");
+    }
     if (entry.call == 0) return;
     require(applied_.emplace(entry.call, after.index).second, "a write was applied twice");
     require(!refused_.contains(entry.call), "a refused write was applied");
 }
 
 void Oracle::note_catalogue(const cluster::Catalogue& catalogue) {
+    require(catalogue.is_consistent(), "inconsistent catalogue at index ", catalogue.index);
     const uint64_t hash = base::checksum(cluster::encode_catalogue(catalogue));
     require(catalogues_.try_emplace(catalogue.index, hash).first->second == hash,
             "different catalogues at index ", catalogue.index);

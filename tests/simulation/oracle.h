@@ -40,7 +40,8 @@ class Oracle {
   public:
     explicit Oracle(Counts& counts) : counts_(counts) {}
 
-    void note_sent(const cluster::GroupMessage& sent);
+    // `disk` is that of the sender.
+    void note_sent(const cluster::GroupMessage& sent, const cluster::StoredNode& disk);
     void note_applied(cluster::GroupId group, const raft::Entry& entry, const ShardData& after);
     void note_catalogue(const cluster::Catalogue& catalogue);
     void note_call(const cluster::Call& call, uint64_t now_ms);
@@ -56,7 +57,8 @@ class Oracle {
     struct History {
         std::vector<uint64_t> hashes = {0};  // by index
         uint64_t acknowledged = 0;
-        std::map<uint64_t, cluster::ReplicaId> leaders;                               // by term
+        uint64_t epoch = 0;                              // of the last applied configuration
+        std::map<uint64_t, cluster::ReplicaId> leaders;  // by term
         std::map<std::pair<uint64_t, cluster::ReplicaId>, cluster::ReplicaId> votes;  // term, voter
     };
     struct Running {

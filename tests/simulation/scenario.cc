@@ -44,17 +44,21 @@ class Scenario {
     NodeId any_victim();
     void command(const cluster::Command& command);
     void call_any_group();
+    void run_calls(uint64_t duration_ms);
 
     void crash();
     void crash_all();
     void pause();
     void partition();
+    void long_partition();
     void spoil_network();
     void slow_disk();
     void damage_data();
     void lose_machine();
     void heal();
-    void move_shard();
+    void place(GroupId group);
+    void move_shard() { place(any_of(world_.catalogue()->shards).first); }
+    void hide_plan();
     void abort_move();
     void add_node();
     void drain_node();
@@ -69,7 +73,7 @@ class Scenario {
     // With this, every group has at least three voters, and one machine may be lost permanently.
     const bool is_redundant_;
     NodeId lost_ = 0;
-    bool has_damaged_ = false;
+    bool has_damaged_ = false, has_had_long_partition_ = false;
     uint64_t last_key_ = 0;
 };
 
@@ -87,7 +91,8 @@ Scenario::Scenario(uint64_t seed, Counts& counts)
           &Scenario::partition, &Scenario::partition, &Scenario::spoil_network,
           &Scenario::slow_disk, &Scenario::damage_data, &Scenario::lose_machine, &Scenario::heal,
           &Scenario::move_shard, &Scenario::move_shard, &Scenario::abort_move, &Scenario::add_node,
-          &Scenario::drain_node, &Scenario::change_collections}) {
+          &Scenario::drain_node, &Scenario::change_collections, &Scenario::long_partition,
+          &Scenario::hide_plan}) {
         if (world_.chance(700)) actions_.push_back(each);
     }
 }
@@ -126,6 +131,14 @@ void Scenario::call_any_group() {
                  world_.between(500, kCallTimeoutMs), world_.oracle.acknowledged(group)});
 }
 
+void Scenario::run_calls(uint64_t duration_ms) {
+    const uint64_t end_ms = world_.now_ms() + duration_ms;
+    while (world_.now_ms() < end_ms) {
+        world_.run_for(world_.chance(600) ? world_.between(0, 5) : world_.between(0, 700));
+        call_any_group();
+    }
+}
+
 void Scenario::crash() {
     const NodeId id = any_victim();
     world_.crash(id);
@@ -154,6 +167,23 @@ void Scenario::partition() {
             if (kind != 1) world_.weather.cut_links.emplace(outside, inside);
         }
     }
+}
+
+// Once in a run, a node is cut off during its writes, until the replicas have forgotten them.
+void Scenario::long_partition() {
+    if (!world_.chance(200) || std::exchange(has_had_long_partition_, true)) return;
+    const NodeId id = any_machine();
+    const raft::Data request = std::make_shared<const std::string>("patient");
+    for (const auto& [group, shard] : world_.catalogue()->shards) {
+        if (group != kMetadataGroup) world_.call(id, {0, group, Level::quorum, request, 80'000});
+    }
+    world_.run_for(world_.between(0, 10));
+    for (const NodeId other : world_.machines()) {
+        world_.weather.cut_links.emplace(id, other);
+        world_.weather.cut_links.emplace(other, id);
+    }
+    run_calls(65'000);
+    heal();
 }
 
 void Scenario::spoil_network() {
@@ -196,14 +226,26 @@ void Scenario::heal() {
     }
 }
 
-void Scenario::move_shard() {
+void Scenario::place(GroupId group) {
     const std::shared_ptr<const Catalogue> catalogue = world_.catalogue();
-    const auto [group, shard] = any_of(catalogue->shards);
+    if (catalogue->find_shard(group) == nullptr) return;
     std::set<NodeId> nodes;
     const size_t count =
         std::min<size_t>(catalogue->nodes.size(), world_.between(is_redundant_ ? 3 : 1, 4));
     while (nodes.size() < count) nodes.insert(any_of(catalogue->nodes).first);
-    command(cluster::PlaceShard{group, shard.epoch, {nodes.begin(), nodes.end()}});
+    command(cluster::PlaceShard{
+        group, catalogue->shards.at(group).epoch, {nodes.begin(), nodes.end()}});
+}
+
+// A replica learns only the first of two plans, and may then become the leader.
+void Scenario::hide_plan() {
+    const auto [group, shard] = any_of(world_.catalogue()->shards);
+    place(group);
+    world_.run_for(world_.between(10, 100));
+    world_.weather.uninformed = {cluster::node_of(any_of(shard.wanted))};
+    place(group);
+    run_calls(world_.between(0, 2000));
+    crash();
 }
 
 void Scenario::abort_move() {
@@ -241,11 +283,7 @@ void Scenario::run_with_faults(uint64_t duration_ms) {
     const uint64_t end_ms = world_.now_ms() + duration_ms;
     const uint64_t calm_ms_max = world_.between(500, 6000);
     while (world_.now_ms() < end_ms) {
-        const uint64_t next_ms = world_.now_ms() + world_.between(0, calm_ms_max);
-        while (world_.now_ms() < next_ms) {
-            world_.run_for(world_.chance(600) ? world_.between(0, 5) : world_.between(0, 700));
-            call_any_group();
-        }
+        run_calls(world_.between(0, calm_ms_max));
         world_.run_for(world_.between(0, 10));  // so that the fault hits calls at every stage
         (this->*any_of(actions_))();
         start_joined_machines();

@@ -6,6 +6,20 @@ namespace grape::simulation {
 
 using cluster::Job;
 
+void change_log(raft::StoredLog& log, const raft::LogChange& change) {
+    std::vector<raft::Entry>& entries = log.entries;
+    const uint64_t first = log.header.snapshot.index + 1, end = first + entries.size();
+    if (change.erase_begin < change.erase_end) {
+        require(change.erase_begin == first || change.erase_end == end, "a gap in a log");
+        entries.erase(entries.begin() + static_cast<ptrdiff_t>(change.erase_begin - first),
+                      entries.begin() + static_cast<ptrdiff_t>(change.erase_end - first));
+    }
+    if (change.header) log.header = *change.header;
+    if (change.entries.empty()) return;
+    require(change.first_index == first + entries.size(), "a gap in a log");
+    entries.insert(entries.end(), change.entries.begin(), change.entries.end());
+}
+
 World::World(uint64_t seed, const cluster::NodeOptions& options, Counts& counts)
     : oracle(counts), random_(seed), options_(options), counts_(counts) {}
 
@@ -151,7 +165,10 @@ void World::carry_out(Machine& machine) {
 
 void World::send(NodeId from, NodeId to, cluster::Message message) {
     const auto* raft = std::get_if<cluster::GroupMessage>(&message);
-    if (raft != nullptr) oracle.note_sent(*raft);
+    if (raft != nullptr) oracle.note_sent(*raft, machines_.at(from).disk);
+    if (raft != nullptr && raft->group == cluster::kMetadataGroup &&
+        weather.uninformed.contains(to))
+        return;
     const auto target = machines_.find(to);
     if (target == machines_.end() || target->second.node == nullptr ||
         weather.cut_links.contains({from, to}) || chance(weather.lost_per_mille)) {
@@ -180,20 +197,7 @@ uint64_t World::disk_ms(const Machine& machine) {
 
 void World::store(Machine& machine, const cluster::Batch& batch) {
     if (batch.catalogue != nullptr) machine.disk.catalogue = *batch.catalogue;
-    for (const auto& [key, change] : batch.changes) {
-        raft::StoredLog& log = machine.disk.logs[key.id];
-        std::vector<raft::Entry>& entries = log.entries;
-        const uint64_t first = log.header.snapshot.index + 1, end = first + entries.size();
-        if (change.erase_begin < change.erase_end) {
-            require(change.erase_begin == first || change.erase_end == end, "a gap in a log");
-            entries.erase(entries.begin() + static_cast<ptrdiff_t>(change.erase_begin - first),
-                          entries.begin() + static_cast<ptrdiff_t>(change.erase_end - first));
-        }
-        if (change.header) log.header = *change.header;
-        if (change.entries.empty()) continue;
-        require(change.first_index == first + entries.size(), "a gap in a log");
-        entries.insert(entries.end(), change.entries.begin(), change.entries.end());
-    }
+    for (const auto& [key, change] : batch.changes) change_log(machine.disk.logs[key.id], change);
     for (const cluster::ReplicaId each : batch.dropped) {
         machine.disk.logs.erase(each);
         machine.data.erase(each);

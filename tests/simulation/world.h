@@ -17,8 +17,12 @@ using cluster::NodeId;
 struct Weather {
     uint64_t lost_per_mille = 0, repeated_per_mille = 0, late_per_mille = 0;
     std::set<std::pair<NodeId, NodeId>> cut_links;  // from, to
+    std::set<NodeId> uninformed;                    // they get no messages of the metadata group
     std::map<NodeId, uint64_t> disk_ms_max;         // of slow disks
 };
+
+// Does to a log what the disk of a node does.
+void change_log(raft::StoredLog& log, const raft::LogChange& change);
 
 class World {
   public:

@@ -1,0 +1,130 @@
+#!/usr/bin/env python3
+"""Shows that the simulator finds bugs. For each fault below, this script changes a copy of net/,
+compiles the simulator, and prints the first seed that fails.
+
+  planted_faults.py [--seeds N] [NAME...]   takes about a minute per fault
+  planted_faults.py --check                 only checks that each text to replace exists once
+"""
+
+import argparse
+import os
+import shutil
+import subprocess
+import sys
+import tempfile
+from pathlib import Path
+
+ROOT = Path(__file__).resolve().parents[2]
+COPIED = ["net/raft", "net/cluster", "tests/simulation"]
+
+# The name, the file, the correct text, and the faulty one.
+FAULTS = [
+    ("vote_before_sync", "net/raft/group.cc",
+     "if (vote_change_ <= stored_change_) return", "if (true) return"),
+    ("read_without_majority", "net/raft/group_reads.cc",
+     "return rounds[rounds.size() / 2];", "return rounds[0];"),
+    ("read_before_own_entry", "net/raft/group_reads.cc",
+     "is_leader() ? !is_ready() : leader() == 0", "!is_leader() && leader() == 0"),
+    ("repeated_write", "net/cluster/replica.cc",
+     "uint64_t index = calls_.find(attempt.call);", "uint64_t index = 0;"),
+    ("forgotten_write", "net/cluster/replica.cc",
+     "attempt.index < calls_.forgotten()", "false"),
+    ("compaction_before_sync", "net/cluster/replica.cc",
+     "durable = std::min(last, synced_);", "durable = last;"),
+    ("entries_reported_before_sync", "net/raft/group.cc",
+     "!unstored_.empty() && unstored_.front().first <= number;", "!unstored_.empty();"),
+    ("no_guard_g2", "net/raft/group_receive.cc",
+     "if (each.configuration && !message.entries.empty()) {", "if (false) {"),
+    ("stale_plan", "net/cluster/membership.cc",
+     "if (plan.epoch < next.epoch) return false;", ""),
+]
+
+
+def check():
+    missing = [name for name, path, correct, _ in FAULTS
+               if (ROOT / path).read_text().count(correct) != 1]
+    for name in missing:
+        print(f"{name}: the text to replace must occur once; update {Path(__file__).name}")
+    print(f"{len(FAULTS) - len(missing)} passed, {len(missing)} failed, 0 skipped")
+    return not missing
+
+
+def libraft(option):
+    return subprocess.check_output(["pkg-config", option, "raft"], text=True).split()
+
+
+def compile_source(folder, source):
+    """Returns the object file. Headers are taken from the copy if it has them."""
+    output = folder / (source.name + ".o")
+    command = [os.environ.get("CC", "cc")] if source.suffix == ".c" else [
+        os.environ.get("CXX", "c++"), "-std=c++20"]
+    subprocess.run([*command, "-O1", "-w", f"-I{folder}", f"-I{ROOT}", *libraft("--cflags"),
+                    "-c", source, "-o", output], check=True)
+    return output
+
+
+def compile_together(folder, name, sources):
+    unity = folder / f"{name}.cc"
+    unity.write_text("".join(f'#include "{each}"\n' for each in sources))
+    return compile_source(folder, unity)
+
+
+def compile_unchanged(folder):
+    """Returns the object files by the path of their source, or by their folder."""
+    changed = {folder / path for _, path, _, _ in FAULTS}
+    objects = {str(each.relative_to(folder)): compile_source(folder, each) for each in changed}
+    for name in COPIED:
+        others = sorted(set((folder / name).glob("*.cc")) - changed)
+        objects[name] = compile_together(folder, name.replace("/", "_"), others)
+    objects["shim"] = compile_source(folder, folder / "net/raft/shim.c")
+    objects["base"] = compile_together(folder, "base", [
+        ROOT / "core/base" / each for each in ["bytes.cc", "check.cc", "checksum.cc", "status.cc"]])
+    return objects
+
+
+def first_failure(program, seeds):
+    for seed in range(1, seeds + 1):
+        run = subprocess.run([program, str(seed), "1"], capture_output=True, text=True)
+        if run.returncode != 0:
+            return " / ".join((run.stderr or run.stdout.splitlines()[0]).splitlines()[::-1])
+    return None
+
+
+def find_faults(folder, faults, seeds):
+    for name in COPIED:
+        shutil.copytree(ROOT / name, folder / name)
+    objects = compile_unchanged(folder)
+    has_found_all = True
+    for name, path, correct, faulty in faults:
+        source = folder / f"{name}.cc"
+        source.write_text((folder / path).read_text().replace(correct, faulty))
+        linked = {**objects, path: compile_source(folder, source)}
+        program = folder / "simulate"
+        subprocess.run([os.environ.get("CXX", "c++"), *linked.values(), *libraft("--libs"),
+                        "-o", program], check=True)
+        failure = first_failure(program, seeds)
+        print(f"{name}: {failure or f'NOT FOUND with {seeds} seeds'}", flush=True)
+        has_found_all = has_found_all and failure is not None
+    return has_found_all
+
+
+def main():
+    parser = argparse.ArgumentParser(description=__doc__,
+                                     formatter_class=argparse.RawDescriptionHelpFormatter)
+    parser.add_argument("--check", action="store_true")
+    parser.add_argument("--seeds", type=int, default=300)
+    parser.add_argument("names", nargs="*", metavar="NAME")
+    options = parser.parse_args()
+    for name in set(options.names) - {each[0] for each in FAULTS}:
+        parser.error(f"there is no fault '{name}'")
+    if not check():
+        return 1
+    if options.check:
+        return 0
+    faults = [each for each in FAULTS if not options.names or each[0] in options.names]
+    with tempfile.TemporaryDirectory() as folder:
+        return 0 if find_faults(Path(folder), faults, options.seeds) else 1
+
+
+if __name__ == "__main__":
+    sys.exit(main())
