@@ -20,6 +20,7 @@ if get_option('server')
   if libraft.found()
     subdir('cluster')
     subdir('simulation')
+    subdir('unit/net')
   endif
 endif
 if get_option('python')
