@@ -9,6 +9,27 @@ namespace grape::simulation {
 
 using cluster::Level;
 
+namespace {
+
+// Votes and stored entries must be durable when they are reported. Otherwise the damage would show
+// only after a crash within a few milliseconds, and further faults.
+void check_promise(const raft::Message& message, const cluster::StoredNode& disk) {
+    const bool is_vote = message.is_granted && !message.is_pre_vote;
+    const bool reports_entries = message.type == raft::Message::Type::append_result &&
+                                 message.rejected == 0 && message.index != 0;
+    if (!is_vote && !reports_entries) return;
+    const auto found = disk.logs.find(message.from);
+    require(found != disk.logs.end(), "replica ", message.from, " answered without a durable log");
+    const auto& [header, entries] = found->second;
+    if (header.term > message.term) return;
+    const bool is_durable = is_vote ? header.voted_for == message.to
+                                    : header.snapshot.index + entries.size() >= message.index;
+    require(header.term == message.term && is_durable, "replica ", message.from, " reported ",
+            is_vote ? "a vote" : "an entry", " that is not durable");
+}
+
+}  // namespace
+
 void ShardData::apply(const raft::Entry& entry) {
     const uint64_t words[] = {entry.term, entry.call};
     hash = base::checksum({reinterpret_cast<const char*>(words), sizeof(words)}, hash);
@@ -24,6 +45,7 @@ raft::Data ShardData::encode() const {
 
 void Oracle::note_sent(const cluster::GroupMessage& sent, const cluster::StoredNode& disk) {
     const raft::Message& message = sent.message;
+    check_promise(message, disk);
     if (message.type == raft::Message::Type::append) {
         const auto [leader, is_new] =
             groups_[sent.group].leaders.try_emplace(message.term, message.from);
@@ -34,12 +56,6 @@ void Oracle::note_sent(const cluster::GroupMessage& sent, const cluster::StoredN
         auto& votes = groups_[sent.group].votes;
         const auto vote = votes.try_emplace({message.term, message.from}, message.to).first;
         require(vote->second == message.to, "replica ", message.from, " voted twice in a term");
-        // A second vote would need a crash and two candidates within a few milliseconds.
-        const auto log = disk.logs.find(message.from);
-        const raft::Header stored = log == disk.logs.end() ? raft::Header{} : log->second.header;
-        require(stored.term > message.term ||
-                    (stored.term == message.term && stored.voted_for == message.to),
-                "replica ", message.from, " sent a vote that is not durable");
     }
 }
 

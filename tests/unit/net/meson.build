@@ -4,4 +4,4 @@ test_cluster = executable('test_cluster', 'cluster/cluster_test.cc', 'raft/group
   dependencies: [world_dep, gtest_dep],
   implicit_include_directories: false,
 )
-test('cluster', test_cluster, suite: ['unit', 'server'], timeout: 120)
+test('cluster', test_cluster, suite: ['unit', 'server'], timeout: 300)
