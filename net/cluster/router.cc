@@ -11,6 +11,8 @@ namespace {
 // An attempt without an answer is repeated after a delay, which doubles each time.
 constexpr uint64_t kWriteDelayMs = 400, kReadDelayMs = 100, kDelayMsMax = 1000;
 constexpr uint64_t kBytesPerMs = 10'000;  // large requests get more time
+// A read may run for long, but does not wait that long for a replica that accepts it.
+constexpr uint64_t kUnacceptedReadMs = 15'000;
 constexpr size_t kReadTargetsMax = 2;
 constexpr uint64_t kRedirectsMax = 4;  // further ones wait for the next tick
 
@@ -87,7 +89,12 @@ bool Router::advance(Running& running) {
         fail(running, Status::make_not_found("the collection was deleted"));
         return false;
     }
-    if (view_.now_ms >= running.started_ms + call.timeout_ms) {
+    const auto is_alive = [this](NodeId each) { return view_.is_alive(each); };
+    const bool may_be_running =
+        is_write(call.level) || std::ranges::any_of(running.targets, is_alive);
+    const uint64_t timeout_ms =
+        may_be_running ? call.timeout_ms : std::min(call.timeout_ms, kUnacceptedReadMs);
+    if (view_.now_ms >= running.started_ms + timeout_ms) {
         const std::string what = call.group == kMetadataGroup
                                      ? "the catalogue of the cluster"
                                      : base::cat("a shard of '", shard->collection, "'");

@@ -1,9 +1,9 @@
 // The part of libraft that Grape uses, as plain C. Its own header does not compile as C++, so
 // shim.c is the only file that includes it. Each function below is one call of raft_step().
 //
-// libraft stores the terms of entries and the members of the group, but no commands. It ends the
-// process if a call is not allowed in its state; group.cc checks these conditions first. The
-// functions also end the process if there is no memory.
+// libraft stores the terms of entries and the members of the group, but no commands. Debian builds
+// it without assertions, so Group must check that each call is allowed in the current state. The
+// functions end the process if libraft reports an error, such as a lack of memory.
 // Not thread-safe.
 #pragma once
 
