@@ -47,9 +47,9 @@ grpc_lib = static_library('grape_grpc',
 )
 grpc_dep = declare_dependency(link_with: grpc_lib, dependencies: grpc_needs)
 
-subdir('cluster')
-server_needs = [grpc_dep, node_dep]
+server_needs = libraft.found() ? [grpc_dep, gateway_dep] : [grpc_dep]
 server_lib = static_library('grape_server', 'browsers.cc', 'point_lines.cc', 'rest_call.cc', 'server.cc',
+  libraft.found() ? ['cluster/node.cc', 'cluster/routes.cc'] : ['cluster/without_raft.cc'],
   include_directories: root_inc,
   dependencies: server_needs,
   implicit_include_directories: false,
