@@ -5,7 +5,7 @@
 build_debian() {
     local tree="$STAGE/debian/grape-$VERSION"
     install_release "$tree" "lib/$(dpkg-architecture -qDEB_HOST_MULTIARCH)" -Dpkgconfig.relocatable=false \
-        -Dserver=true
+        -Dserver=true -Dcluster=disabled
     cp -r packaging/debian "$tree/debian"
     cp LICENSES.txt NOTICE "$tree"
     (cd "$tree" && DEB_BUILD_OPTIONS=noautodbgsym \
