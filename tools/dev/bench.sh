@@ -96,3 +96,9 @@ bench_server() {
     fi
     "$BUILD/python/bin/python" -B bench/server.py "$@"
 }
+
+bench_cluster() {
+    configure_server
+    build server net/server/grape-server
+    /usr/bin/env python3 -B bench/cluster.py "$BUILD/server/net/server/grape-server" "$@"
+}

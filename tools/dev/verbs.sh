@@ -30,6 +30,7 @@ usage: ./dev COMMAND [OPTION...]
   bench calls          measure the time of a search call in each language
   bench python         compare the Python package with those of other embedded databases
   bench relevance      measure how well searches by text and by vectors find relevant texts
+  bench cluster        measure requests, failover and idle shards in a cluster of three processes
   bench server [--server PROGRAM]
                        measure what the server adds to a search, its memory, and uploads
   wheel                build the Python package for distribution, in build/wheel
@@ -77,8 +78,8 @@ verb_serve() {
 }
 
 verb_cluster() {
-    need_packages "${SERVER_PACKAGES[@]}" curl
-    configure server gcc "${RELEASE[@]}" -Dserver=true -Dwerror=false
+    need_packages curl
+    configure_server
     build server net/server/grape-server tools/grape/grape
     /usr/bin/env python3 examples/cluster/three_nodes.py "$BUILD/server/net/server/grape-server" \
         "$BUILD/server/tools/grape/grape"
@@ -116,7 +117,7 @@ verb_bench() {
         shift
     fi
     [ "${1:-}" = -- ] && shift
-    if [[ $name =~ ^(python|relevance|server)$ ]]; then
+    if [[ $name =~ ^(cluster|python|relevance|server)$ ]]; then
         "bench_$name" "$@"
         return
     fi
