@@ -9,5 +9,5 @@ simulate = executable('simulate', 'simulate.cc',
   dependencies: world_dep,
   implicit_include_directories: false,
 )
-test('simulation', simulate, args: ['0', '20', '5'], suite: 'server', timeout: 300)
+test('simulation', simulate, args: ['0', '20', '5'], suite: ['server', 'slow'], timeout: 300)
 test('planted_faults', find_program('python3'), args: [files('planted_faults.py'), '--check'], suite: 'tree')
