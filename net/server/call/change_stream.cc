@@ -65,7 +65,10 @@ class Call::ChangeStream {
         const http::Buffers& buffers = call_->services_.site.buffers;
         const bool has_room = buffers.unsent_bytes < buffers.received.bytes_max();
         request_.limit = has_room ? kIdsPerMessageMax : kIdsWithoutRoomMax;
-        base::Result<reply::Reply> reply = call_->execute({request_, {}});
+        // All streams wait while a shard of a cluster is unavailable, so that must end this one
+        // soon.
+        const uint64_t timeout_s = call_->services_.cluster != nullptr ? 1 : 0;
+        base::Result<reply::Reply> reply = call_->execute({request_, {}, 0, timeout_s});
         if (!reply.ok()) return rest::operation_error(reply.status());
         const auto& changes = std::get<reply::ChangesReply>(reply->body);
         if (changes.commits.empty() && now_us < next_heartbeat_us_) return std::nullopt;

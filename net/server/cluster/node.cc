@@ -127,8 +127,13 @@ class ClusterNode final : public call::Cluster {
 Result<std::unique_ptr<call::Cluster>> open(const settings::Settings& settings,
                                             const report::Log& log) {
     if (settings.bootstrap.empty() && settings.join.empty() &&
-        !Host::is_node_directory(settings.storage_path))
-        return std::unique_ptr<call::Cluster>();
+        !Host::is_node_directory(settings.storage_path)) {
+        if (settings.cluster_token.empty()) return std::unique_ptr<call::Cluster>();
+        // A node that has lost its directory must not serve an empty database.
+        return Status::make_invalid(
+            "cluster.token: is set, but this is not the directory of a node; use --join or "
+            "--bootstrap");
+    }
     if (settings.cluster_token.size() < kTokenBytesMin) {
         return Status::make_invalid(
             "cluster.token: a node needs the secret of its cluster, with at least ", kTokenBytesMin,

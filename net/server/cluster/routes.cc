@@ -153,6 +153,7 @@ Result<JsonValue> describe_shards(const View& view, const std::string& name) {
                     object_of({{"shard_id", number(id)},
                                {"peer_id", number(node_of(each))},
                                {"state", text(state_of(view, groups[id], each))},
+                               {"replica_id", number(each)},
                                {"is_leader", JsonValue::of(leads)},
                                {"points_count", number(report ? report->measured.points : 0)},
                                {"applied_index", number(report ? report->applied : 0)}}));
