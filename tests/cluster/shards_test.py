@@ -151,5 +151,64 @@ def strict_mode_and_snapshots(folder):
         assert cluster[1].send("GET", "/telemetry?details_level=3").result
 
 
+def strict_mode_applies_to_the_request_and_not_to_its_parts(folder):
+    limits = {"enabled": True, "max_query_limit": 6, "condition_max_size": 1, "search_max_batchsize": 2}
+    near = {"query": dense(), "using": "near", "limit": 5}
+    fusion = {"prefetch": [near, near], "query": {"fusion": "rrf"}}
+    groups = {**near, "group_by": "group", "limit": 2}
+    reads = [(200, "facet", {"key": "group", "limit": 6}), (400, "facet", {"key": "group", "limit": 7}),
+             (200, "points/query", {**near, "offset": 5}), (200, "points/query", {**near, "prefetch": near}),
+             (200, "points/query", {**fusion, "limit": 6}), (400, "points/query", {**fusion, "limit": 7}),
+             (200, "points/query/groups", {**groups, "group_size": 3}),
+             (400, "points/query/groups", {**groups, "group_size": 4}),
+             (200, "points/query/batch", {"searches": [near] * 2}),
+             (400, "points/query/batch", {"searches": [near] * 3}),
+             (400, "points/search/matrix/pairs", {"sample": 4, "limit": 2, "using": "near"}),
+             (400, "points", {"ids": IDS[:7]})]
+    with Cluster(folder, 1) as cluster:
+        cluster.create(shard_number=5, strict_mode_config=limits, **CONFIG)
+        node = cluster[1]
+        assert node.send("PUT", "/collections/c/points", {"points": [point(each) for each in IDS]}).result
+        alias = {"create_alias": {"collection_name": "c", "alias_name": "alias"}}
+        assert node.send("POST", "/collections/aliases", {"actions": [alias]}).result
+        replies = [(*each, node.send("POST", f"/collections/alias/{each[1]}", each[2])) for each in reads]
+        wrong = [each for each in replies if each[0] != each[3].status]
+        assert not wrong, wrong
+
+
+def nested(depth, wrap, value):
+    return value if depth == 0 else wrap(nested(depth - 1, wrap, value))
+
+
+def unusual_writes_have_the_same_effect_through_the_log(folder):
+    config = {"vectors": {"half": {"size": 2, "distance": "Dot", "datatype": "float16"},
+                          "many": {"size": 2, "distance": "Dot", "multivector_config": {"comparator": "max_sim"}}},
+              "sparse_vectors": {"words": {}}}
+    vectors = [{"half": [0.1, 6e4]}, {"half": []}, {"half": [1e9, 1]}, {"half": [[1, 2]]}, {"many": []}, {"many": [[]]},
+               {"many": [[], []]}, {"many": [[1, 2], [3, 4]]}, {"words": {"indices": [], "values": []}},
+               {"words": {"text": "a b", "model": "qdrant/bm25"}}, {}, []]
+    values = [1.0, -0.0, 1e300, 5e-324, 2**64 - 1, -2**63, "\0\U0001f347", {"": None},
+              *(nested(depth, lambda inner: [inner], 1) for depth in (55, 56))]
+    keys = ['""', '"a.b"."[]"', "a[]", "a[18446744073709551615]", "\u00e4", ".".join("a" * 55), ".".join("a" * 56)]
+    is_one = {"must": [{"has_id": [1]}]}
+    filters = [{}, {"should": []}, {"min_should": {"conditions": [], "min_count": 1}},
+               nested(29, lambda inner: {"must": inner}, is_one), {"must": {"nested": {"key": "a", "filter": {}}}}]
+    writes = [("PUT", "points", {"points": [{"id": i, "vector": each}]}) for i, each in enumerate([{}, {}, *vectors])]
+    writes += [("POST", "points/payload", {"points": [1], "payload": {f"v{i}": each}}) for i, each in enumerate(values)]
+    writes += [("POST", "points/payload", {"points": [0], "payload": {"k": 1}, "key": each}) for each in keys]
+    writes += [("POST", "points/payload", {"filter": each, "payload": {f"f{i}": 1}}) for i, each in enumerate(filters)]
+    writes += [("PUT", "index", {"field_name": each, "field_schema": "integer"}) for each in keys]
+    with Server(folder) as single, Cluster(folder, 1) as cluster:
+        both = (single, cluster[1])
+        for method, path, body in [("PUT", "", config), *writes]:
+            expected, got = (each.send(method, f"/collections/c/{path}".rstrip("/"), body) for each in both)
+            assert expected.status == got.status, (body, expected, got)
+        everything = {"limit": 100, "with_vector": True}
+        expected, got = (each.send("POST", "/collections/c/points/scroll", everything).result for each in both)
+        assert len(got["points"]) > 6
+        for name in ("id", "vector", "payload"):  # as text, because 1 == 1.0
+            assert repr([each[name] for each in expected["points"]]) == repr([each[name] for each in got["points"]])
+
+
 if __name__ == "__main__":
     run_cases(sys.modules[__name__])

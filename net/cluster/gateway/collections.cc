@@ -77,6 +77,7 @@ Body create_collection(const Context& context, const request::CreateCollection& 
                          setting(settings, "shard_number", defaults.shards),
                          setting(settings, "replication_factor", defaults.replicas),
                          request.config.strict_mode_config.has_value()};
+    GRAPE_TRY(host::check_command(add.seed));
     GRAPE_TRY(check_factor(settings, add.replicas));
     const std::shared_ptr<const View> view = context.host.view();
     for (const auto& [id, node] : view->catalogue->nodes) {

@@ -19,8 +19,11 @@ Body as_body(Result<Reply> reply) {
     return reply::ReplyBody(std::move(reply).value());
 }
 
-Result<reply::QueryReply> query_points(const Context& context, request::QueryPoints request) {
+Result<reply::QueryReply> query_points(const Context& context, request::QueryPoints request,
+                                       bool is_checked) {
     GRAPE_ASSIGN(const Sharded shards, Sharded::open(context, request.collection));
+    request.collection = shards.name();
+    if (!is_checked) GRAPE_TRY(shards.check_read(request));
     GRAPE_TRY(resolve_examples(context, shards, request));
     if (shards.count() == 1) {
         GRAPE_ASSIGN(Sharded::Replies replies,
@@ -41,9 +44,17 @@ Body query_batch(const Context& context, request::QueryBatch batch) {
     }
     if (is_local)
         return shards->pass_on(request::QueryBatch{shards->name(), std::move(batch.searches)});
+    if (shards.ok()) {
+        for (request::QueryPoints& each : batch.searches) {
+            if (each.collection == batch.collection) each.collection = shards->name();
+        }
+        batch.collection = shards->name();
+        GRAPE_TRY(shards->check_read(batch));
+    }
     reply::QueryBatchReply out;
     for (request::QueryPoints& each : batch.searches) {
-        Result<reply::QueryReply> reply = query_points(context, std::move(each));
+        const bool is_checked = shards.ok() && each.collection == batch.collection;
+        Result<reply::QueryReply> reply = query_points(context, std::move(each), is_checked);
         if (!reply.ok())
             return reply.status().with_context(base::cat("searches[", out.results.size(), "]"));
         out.results.push_back(std::move(reply).value());
@@ -55,6 +66,7 @@ Body query_batch(const Context& context, request::QueryBatch batch) {
 Body read_changes(const Context& context, request::GetChanges request) {
     GRAPE_ASSIGN(const Sharded shards, Sharded::open(context, request.collection));
     if (shards.count() != 1) return cross_shard_error("a change feed");
+    context.consistency.read = Level::linearizable;  // a replica that lags would lack the position
     const std::string prefix = base::cat(shards.collection().shards[0], '.');
     if (std::optional<std::string>& position = request.position;
         position && position->find('.') != position->npos) {
@@ -74,6 +86,7 @@ Body read_collection(const Context& context, Read request) {
     GRAPE_ASSIGN(const Sharded shards, Sharded::open(context, request.collection));
     request.collection = shards.name();
     if (shards.count() == 1) return shards.pass_on(std::move(request));
+    GRAPE_TRY(shards.check_read(request));
     if constexpr (requires { read(shards, request); }) {
         return as_body(read(shards, std::move(request)));
     } else if constexpr (std::is_same_v<Read, request::SearchMatrix>) {
@@ -91,7 +104,7 @@ struct Dispatch {
         return create_collection(context, request, defaults);
     }
     Body operator()(const request::QueryPoints& request) const {
-        return as_body(query_points(context, request));
+        return as_body(query_points(context, request, false));
     }
     Body operator()(const request::QueryBatch& request) const {
         return query_batch(context, request);

@@ -1,6 +1,7 @@
 #include "net/cluster/gateway/groups.h"
 
 #include <algorithm>
+#include <set>
 
 #include "core/base/limits.h"
 #include "core/engine/read/query_groups.h"
@@ -16,36 +17,54 @@ using Groups = std::vector<reply::GroupsReply::Group>;
 
 namespace {
 
+uint64_t within_limit(uint64_t results) {
+    return std::min(results, base::limits::result_count_max);
+}
+
+// Returns the search without its limit. Its results have only the field that contains the groups.
+Result<request::QueryPoints> ranking_of(const request::QueryGroups& request) {
+    const std::string& key = request.group_by.steps().front().key;
+    GRAPE_ASSIGN(const payload::JsonPath field,
+                 payload::JsonPath::parse(base::cat('"', key, '"'), "group_by"));
+    request::QueryPoints ranking = request.search;
+    ranking.with_payload = {request::WithPayload::Kind::include, {field}};
+    ranking.with_vectors = {};
+    for (request::Prefetch& each : ranking.prefetch)
+        each.limit = within_limit(each.limit * request.group_size);
+    return ranking;
+}
+
 // Reads more and more of the ranking, and adds its points to the groups, until `is_done` returns
 // true or no points are left. New groups are added while there are fewer than `groups_max`.
 Status fill_groups(const Sharded& shards, const request::QueryGroups& request, size_t groups_max,
                    const std::function<bool()>& is_done, Groups& groups) {
-    request::QueryPoints ranking = request.search;
-    ranking.with_payload = {request::WithPayload::Kind::all, {}};
-    ranking.with_vectors = {};
-    for (request::Prefetch& each : ranking.prefetch) each.limit *= request.group_size;
-    for (ranking.limit = std::max<uint64_t>(100, ranking.limit * request.group_size);;
-         ranking.limit *= 8) {
-        GRAPE_ASSIGN(const Found found, search(shards, ranking));
-        for (const reply::ScoredPoint& hit : found.points) {
-            const std::string payload =
-                hit.point.payload.value_or(std::string(payload::empty_payload()));
-            for (query::MatchScalar& value :
-                 engine::read::group_values(payload, request.group_by)) {
-                auto group = std::ranges::find(groups, value, &reply::GroupsReply::Group::value);
-                if (group == groups.end() && groups.size() == groups_max) continue;
-                if (group == groups.end()) group = groups.insert(group, {std::move(value), {}, {}});
-                const auto is_same = [&hit](const auto& each) {
-                    return each.point.id == hit.point.id;
-                };
-                if (group->points.size() < request.group_size &&
-                    std::ranges::none_of(group->points, is_same))
-                    group->points.push_back(hit);
-            }
+    GRAPE_ASSIGN(request::QueryPoints ranking, ranking_of(request));
+    std::map<query::MatchScalar, size_t> numbers;  // of the groups
+    std::set<std::pair<size_t, payload::PointId>> members;
+    for (size_t number = 0; number < groups.size(); ++number) {
+        numbers[groups[number].value] = number;
+        for (const auto& each : groups[number].points) members.emplace(number, each.point.id);
+    }
+    const auto add = [&](const reply::ScoredPoint& hit, const query::MatchScalar& value) {
+        if (groups.size() == groups_max && !numbers.contains(value)) return;
+        const size_t number = numbers.try_emplace(value, groups.size()).first->second;
+        if (number == groups.size()) groups.push_back({value, {}, {}});
+        std::vector<reply::ScoredPoint>& points = groups[number].points;
+        if (points.size() < request.group_size && members.emplace(number, hit.point.id).second)
+            points.push_back(hit);
+    };
+    for (uint64_t limit = std::max<uint64_t>(100, ranking.limit * request.group_size);;
+         limit *= 8) {
+        ranking.limit = within_limit(limit);
+        GRAPE_ASSIGN(Found found, search(shards, ranking));
+        for (reply::ScoredPoint& hit : found.points) {
+            // A point can be in many groups, so it must not keep its payload.
+            const std::string payload = std::exchange(hit.point.payload, std::nullopt)
+                                            .value_or(std::string(payload::empty_payload()));
+            for (const auto& value : engine::read::group_values(payload, request.group_by))
+                add(hit, value);
         }
-        if (is_done() || found.points.size() < ranking.limit ||
-            ranking.limit >= base::limits::result_count_max)
-            return {};
+        if (is_done() || found.points.size() < limit) return {};
     }
 }
 
@@ -95,6 +114,8 @@ Status look_up_groups(const Context& context, const request::WithLookup& with, G
 
 Result<reply::GroupsReply> search_groups(const Context& context, request::QueryGroups request) {
     GRAPE_ASSIGN(const Sharded shards, Sharded::open(context, request.search.collection));
+    request.search.collection = shards.name();
+    GRAPE_TRY(shards.check_read(request));
     GRAPE_TRY(resolve_examples(context, shards, request.search));
     const std::optional<request::WithLookup> lookup =
         std::exchange(request.with_lookup, std::nullopt);

@@ -36,19 +36,23 @@ Sharded::Parts Sharded::to_all(const request::RequestBody& body) const {
     return parts;
 }
 
-Result<Sharded::Replies> Sharded::send(const Parts& parts, Level level) const {
+Result<Sharded::Replies> Sharded::send(const Parts& parts, Level level, bool is_check) const {
     const request::Request& client = context_.request;
     std::map<GroupId, uint64_t>& session = context_.consistency.session;
+    const bool is_internal = client.is_internal || (!is_check && checks_whole_reads());
     std::vector<Call> calls;
     for (const auto& [number, body] : parts) {
-        const request::Request part = {
-            body, {}, 0, client.timeout_s, client.server_timeout_s, client.is_internal};
+        raft::Data bytes = host::encode_request(
+            {body, {}, 0, client.timeout_s, client.server_timeout_s, is_internal});
+        if (bytes->size() > host::kCommandBytesMax) {
+            return Status::make_limit("the request is too large for a cluster (maximum ",
+                                      host::kCommandBytesMax, " bytes for each shard)");
+        }
+        if (is_write(level)) GRAPE_TRY(host::check_command(*bytes));
+        if (is_check) bytes = std::make_shared<const std::string>(host::kCheckMark + *bytes);
         const GroupId group = collection().shards[number];
-        calls.push_back({0, group, level, host::encode_request(part),
+        calls.push_back({0, group, level, std::move(bytes),
                          context_.timeout_ms(engine::is_read(client)), session[group]});
-        if (calls.back().request->size() <= host::kCommandBytesMax) continue;
-        return Status::make_limit("the request is too large for a cluster (maximum ",
-                                  host::kCommandBytesMax, " bytes for each shard)");
     }
     Replies replies;
     Status failure;
@@ -62,11 +66,17 @@ Result<Sharded::Replies> Sharded::send(const Parts& parts, Level level) const {
             reply.status = Catalogue().resolve(name_).status();
         if (reply.status.ok() && !reply.body)
             reply.status = Status::make_internal("a shard has sent no reply");
-        if (failure.ok()) failure = reply.status;
+        if (failure.ok() || reply.status.code() == base::Code::unknown_outcome)
+            failure = reply.status;
         replies.push_back(std::move(reply));
     }
     GRAPE_TRY(failure);
     return replies;
+}
+
+Status Sharded::check_read(const request::RequestBody& whole) const {
+    if (!checks_whole_reads() || context_.request.is_internal) return {};
+    return send({{0, whole}}, context_.consistency.read, true).status();
 }
 
 Result<reply::ReplyBody> Sharded::pass_on(const request::RequestBody& body) const {
@@ -79,7 +89,7 @@ Result<reply::WriteReply> Sharded::write(const Parts& parts,
     const Level level = context_.consistency.write;
     // Otherwise, a wrong vector would fail in one shard only, or after the reply.
     if (parts.size() > 1 || collection().is_strict || level == Level::async)
-        GRAPE_TRY(send({{parts.begin()->first, whole}}, Level::linearizable).status());
+        GRAPE_TRY(send({{parts.begin()->first, whole}}, Level::linearizable, true).status());
     GRAPE_ASSIGN(Replies replies, send(parts, level));
     std::optional<reply::WriteReply> sum;
     for (host::ShardReply& each : replies) {

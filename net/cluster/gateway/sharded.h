@@ -35,6 +35,9 @@ class Sharded {
         }
         return replies;
     }
+    // Applies strict mode to the read of a client, which must use name(). With several shards,
+    // the parts have other limits and filters than the client has sent, so they are not checked.
+    base::Status check_read(const request::RequestBody& whole) const;
     // For a collection with one shard.
     base::Result<reply::ReplyBody> pass_on(const request::RequestBody& body) const;
     // Each part is atomic. `whole` is what they were made from; it is checked first if necessary.
@@ -44,7 +47,8 @@ class Sharded {
   private:
     Sharded(const Context& context, std::shared_ptr<const Catalogue> catalogue, std::string name)
         : context_(context), catalogue_(std::move(catalogue)), name_(std::move(name)) {}
-    base::Result<Replies> send(const Parts& parts, Level level) const;
+    bool checks_whole_reads() const { return collection().is_strict && count() > 1; }
+    base::Result<Replies> send(const Parts& parts, Level level, bool is_check = false) const;
 
     const Context& context_;
     std::shared_ptr<const Catalogue> catalogue_;

@@ -3,7 +3,9 @@
 #include <algorithm>
 #include <filesystem>
 
+#include "core/base/nomem.h"
 #include "net/cluster/host/founding.h"
+#include "net/cluster/host/shard_codec.h"
 #include "net/cluster/host/transfer.h"
 
 namespace grape::net::cluster::host {
@@ -19,6 +21,15 @@ constexpr uint64_t kAnnounceTimeoutMs = 1000, kAddNodeTimeoutMs = 10'000;
 
 uint64_t monotonic_ms() {
     return base::Clock::system().monotonic_us() / 1000;
+}
+
+// The node checks the commands of the metadata group itself, but cannot decode those of shards.
+bool is_malformed_write(const Message& message) {
+    const auto* attempt = std::get_if<Attempt>(&message);
+    if (attempt == nullptr || !is_write(attempt->level) || attempt->request == nullptr)
+        return false;
+    return attempt->group == kMetadataGroup ? attempt->request->size() > kCommandBytesMax
+                                            : !check_command(*attempt->request).ok();
 }
 
 }  // namespace
@@ -39,8 +50,10 @@ class Host::Answerer {
     std::string operator()(std::string_view bytes) {
         const Result<Question> question = decode<Question>(bytes);
         if (!question.ok()) return "";
-        return std::visit([this](const auto& each) { return encode_answer(answer(each)); },
-                          *question);
+        const auto reply_to = [this](const auto& each) {
+            return encode_answer(base::catch_nomem([&] { return answer(each); }));
+        };
+        return std::visit(reply_to, *question);
     }
 
   private:
@@ -85,6 +98,7 @@ Host::Host(Options options)
       network_({options_.host, options_.token, options_.port,
                 [this](const std::string& address) { return Answerer(*this, address); },
                 [this](NodeId from, std::vector<Message> messages) {
+                    std::erase_if(messages, is_malformed_write);
                     for (Message& each : messages) events_.put(Received{from, std::move(each)});
                 }}),
       shards_(options_, network_, [this](Event event) {
@@ -102,8 +116,7 @@ Status Host::open_directory() {
     std::erase(names, "lost+found");
     if (!names.empty() && std::ranges::count(names, "log") == 0) {
         return Status::make_invalid(options_.directory,
-                                    ": is not empty and not the directory of a ",
-                                    "node; use `grape import` to copy a database into a cluster");
+                                    ": is not empty and not the directory of a node");
     }
     if (!is_node_directory(options_.directory) && std::ranges::count(names, "shards") != 0)
         return Status::make_corrupt(options_.directory, ": has shards, but no log");
@@ -180,8 +193,12 @@ void Host::end_call(Outcome outcome) {
 }
 
 Outcome Host::change_catalogue(const Command& command, uint64_t timeout_ms) {
-    Outcome outcome =
-        run({{0, kMetadataGroup, Level::quorum, encode_command(command), timeout_ms}})[0];
+    const raft::Data bytes = encode_command(command);
+    if (bytes->size() > kCommandBytesMax) {
+        return {0, Status::make_limit("the request is too large for a cluster (maximum ",
+                                      kCommandBytesMax, " bytes)")};
+    }
+    Outcome outcome = run({{0, kMetadataGroup, Level::quorum, bytes, timeout_ms}})[0];
     if (outcome.status.ok()) outcome.status = decode_status(outcome.result ? *outcome.result : "");
     if (!outcome.status.ok()) return outcome;
     const std::shared_ptr<const View> current = view();

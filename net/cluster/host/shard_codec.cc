@@ -116,6 +116,11 @@ base::Result<request::Request> decode_request(std::string_view bytes) {
     return decode<request::Request>(bytes);
 }
 
+base::Status check_command(std::string_view bytes) {
+    if (bytes.size() <= kCommandBytesMax && decode_request(bytes).ok()) return {};
+    return base::Status::make_invalid("request: cannot be stored in the log of a shard");
+}
+
 raft::Data encode_reply(const ShardReply& reply) {
     return std::make_shared<const std::string>(encode(reply));
 }

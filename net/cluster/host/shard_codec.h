@@ -19,9 +19,15 @@ struct ShardReply {
     std::vector<std::string> distance_vectors = {};
 };
 
-// A write that is sent as a read is only checked.
+// Precedes a request that the shard only checks, against strict mode and its vectors. No request
+// begins with it.
+inline constexpr char kCheckMark = '\0';
+
 raft::Data encode_request(const request::Request& request);
 base::Result<request::Request> decode_request(std::string_view bytes);
+// Must succeed before a write is appended to a log: an entry that the replicas cannot store or
+// decode would stop all of them, also after a restart.
+base::Status check_command(std::string_view bytes);
 raft::Data encode_reply(const ShardReply& reply);
 ShardReply decode_reply(std::string_view bytes);
 

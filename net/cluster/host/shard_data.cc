@@ -192,12 +192,13 @@ raft::Data ShardData::find_expired() {
     return encode_request({request::DeletePoints{open->collection, {{}, filter}}, {}});
 }
 
-raft::Data ShardData::read(const std::string& bytes) const {
+raft::Data ShardData::read(std::string_view bytes) const {
     const std::shared_ptr<const Open> open = current();
     if (open == nullptr) return nullptr;
-    const Result<request::Request> request = decode_request(bytes);
+    const bool is_check = bytes.starts_with(kCheckMark);
+    const Result<request::Request> request = decode_request(bytes.substr(is_check ? 1 : 0));
     if (!request.ok()) return encode_reply({request.status()});
-    if (!engine::is_read(*request)) {
+    if (is_check || !engine::is_read(*request)) {
         const Status allowed = open->database->check_write(*request);
         return allowed.code() == Code::closed ? nullptr
                                               : encode_reply({allowed, reply::WriteReply()});

@@ -35,8 +35,8 @@ class ShardData {
     // Returns a command that deletes expired points, or null if there are none.
     raft::Data find_expired();
 
-    // Returns null if this replica cannot answer, but another one may.
-    raft::Data read(const std::string& request) const;
+    // Runs a read or a check. Returns null if this replica cannot answer, but another one may.
+    raft::Data read(std::string_view request) const;
     base::Status back_up(const std::string& path) const;
 
   private:

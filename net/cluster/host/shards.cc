@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <thread>
 
+#include "core/base/nomem.h"
+#include "net/cluster/host/shard_codec.h"
 #include "net/cluster/host/transfer.h"
 
 namespace grape::net::cluster::host {
@@ -98,7 +100,7 @@ void Shards::run_next(const LanePointer& lane) {
         const base::MutexLock lock(mutex_);
         work.swap(lane->work.front());
     }
-    if (const Status done = work(); !done.ok()) options_.fail(done);
+    if (const Status done = base::catch_nomem(work); !done.ok()) options_.fail(done);
     const base::MutexLock lock(mutex_);
     lane->work.pop_front();
     if (!lane->work.empty()) link::run_on(applying_, [this, lane] { run_next(lane); });
@@ -124,7 +126,10 @@ void Shards::start(Job job, const Catalogue& catalogue) {
         });
     } else if (job.kind == Job::Kind::read) {
         const bool runs = link::run_on(reading_, [this, lane, job] {
-            report_(Answered{job.replica, job.call, lane->data.read(*job.request)});
+            const Result<raft::Data> result = base::catch_nomem(
+                [&]() -> Result<raft::Data> { return lane->data.read(*job.request); });
+            report_(Answered{job.replica, job.call,
+                             result.ok() ? *result : encode_reply({result.status()})});
         });
         if (!runs) report_(Answered{key, job.call});
     } else if (const auto source = catalogue.nodes.find(job.node);
@@ -146,7 +151,7 @@ void Shards::fetch(const LanePointer& lane, ReplicaKey key, uint64_t cluster_id,
                              [&](size_t bytes) { return pace(*lane, bytes); }));
         return ShardData::check_copy(copy);
     };
-    const Result<uint64_t> index = download();
+    const Result<uint64_t> index = base::catch_nomem(download);
     base::log(options_.logger, index.ok() ? base::LogLevel::info : base::LogLevel::warning,
               index.ok()
                   ? cat("replica ", key.id, ": fetched the data from ", address)
