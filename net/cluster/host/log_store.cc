@@ -65,14 +65,16 @@ Result<StoredNode> LogStore::load() {
     GRAPE_ASSIGN(out.catalogue, decode_catalogue(catalogue.value_or("")));
     GRAPE_TRY(
         storage::scan(*store_, kHeaderPrefix, [&](std::string_view key, std::string_view value) {
-            raft::StoredLog& log = out.logs[replica_of_key(key)];
-            GRAPE_ASSIGN(log.header, decode<raft::Header>(value));
-            return load_entries(replica_of_key(key), log);
+            GRAPE_ASSIGN(out.logs[replica_of_key(key)].header, decode<raft::Header>(value));
+            return Status();
         }));
-    // A crash may have left the entries of a deleted replica.
+    // A crash may have left the entries of a deleted replica, or some before a snapshot.
     GRAPE_TRY(storage::remove_keys(*store_, kEntryPrefix, [&out](std::string_view key) {
-        return !out.logs.contains(replica_of_key(key));
+        const auto log = out.logs.find(replica_of_key(key));
+        return log == out.logs.end() ||
+               key < entry_key(log->first, log->second.header.snapshot.index + 1, 0);
     }));
+    for (auto& [replica, log] : out.logs) GRAPE_TRY(load_entries(replica, log));
     // After a crash of the process alone, the last writes are visible but may not be durable.
     GRAPE_TRY(store_->sync());
     return out;
@@ -105,18 +107,14 @@ Status LogStore::become_member(NodeId id, const Catalogue& catalogue) {
 // the deletions come first: a replica that is missing then has not sent any message yet.
 Status LogStore::write(std::span<const Batch> batches) {
     storage::WriteBatch out;
-    const auto make_room = [&]() -> Status {
-        if (out.size_bytes() < kStoreBatchBytes) return {};
-        return store_->write(std::exchange(out, {}), storage::Sync::no);
-    };
     for (const Batch& batch : batches) {
-        GRAPE_TRY(make_room());
+        GRAPE_TRY(make_room(out));
         if (batch.catalogue != nullptr) out.put(kCatalogueKey, encode_catalogue(*batch.catalogue));
         for (const ReplicaId each : batch.dropped) out.remove(replica_key(kHeaderPrefix, each));
         for (const auto& [replica, change] : batch.changes) {
             if (std::ranges::count(batch.dropped, replica.id) != 0) continue;
-            GRAPE_TRY(make_room());
-            add(replica.id, change, out);
+            GRAPE_TRY(make_room(out));
+            GRAPE_TRY(add(replica.id, change, out));
         }
     }
     GRAPE_TRY(out.empty() ? store_->sync() : store_->write(out, storage::Sync::yes));
@@ -126,12 +124,23 @@ Status LogStore::write(std::span<const Batch> batches) {
     return {};
 }
 
-void LogStore::add(ReplicaId replica, const raft::LogChange& change, storage::WriteBatch& out) {
-    for (uint64_t index = change.erase_begin; index < change.erase_end; ++index) {
-        const auto large = parts_.extract({replica, index});
-        for (uint8_t part = 0; part < (large.empty() ? 1 : large.mapped()); ++part)
-            out.remove(entry_key(replica, index, part));
-    }
+Status LogStore::make_room(storage::WriteBatch& out) {
+    if (out.size_bytes() < kStoreBatchBytes) return {};
+    return store_->write(std::exchange(out, {}), storage::Sync::no);
+}
+
+void LogStore::erase(ReplicaId replica, uint64_t index, storage::WriteBatch& out) {
+    const auto large = parts_.extract({replica, index});
+    for (uint8_t part = 0; part < (large.empty() ? 1 : large.mapped()); ++part)
+        out.remove(entry_key(replica, index, part));
+}
+
+// A snapshot may replace more entries than one write can delete. So these are deleted after its
+// header, and load() finishes that after a crash. The rest of the change is atomic.
+Status LogStore::add(ReplicaId replica, const raft::LogChange& change, storage::WriteBatch& out) {
+    const uint64_t kept_begin = change.header ? change.header->snapshot.index + 1 : 0;
+    for (uint64_t each = std::max(change.erase_begin, kept_begin); each < change.erase_end; ++each)
+        erase(replica, each, out);
     if (change.header) out.put(replica_key(kHeaderPrefix, replica), encode(*change.header));
     uint64_t index = change.first_index;
     for (const raft::Entry& each : change.entries) {
@@ -143,6 +152,11 @@ void LogStore::add(ReplicaId replica, const raft::LogChange& change, storage::Wr
         if (parts > 1) parts_[{replica, index}] = parts;
         ++index;
     }
+    for (index = change.erase_begin; index < std::min(kept_begin, change.erase_end); ++index) {
+        GRAPE_TRY(make_room(out));
+        erase(replica, index, out);
+    }
+    return {};
 }
 
 Status LogStore::remove_entries(ReplicaId replica) {

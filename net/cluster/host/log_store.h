@@ -26,7 +26,10 @@ class LogStore {
 
   private:
     base::Status load_entries(ReplicaId replica, raft::StoredLog& log);
-    void add(ReplicaId replica, const raft::LogChange& change, storage::WriteBatch& out);
+    base::Status add(ReplicaId replica, const raft::LogChange& change, storage::WriteBatch& out);
+    void erase(ReplicaId replica, uint64_t index, storage::WriteBatch& out);
+    // Writes the batch without a sync if it is large.
+    base::Status make_room(storage::WriteBatch& out);
     base::Status remove_entries(ReplicaId replica);
 
     std::unique_ptr<storage::DirectoryLock> lock_;
