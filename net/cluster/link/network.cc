@@ -66,6 +66,10 @@ class Network::Inlet : public std::enable_shared_from_this<Inlet> {
   public:
     Inlet(Network& network, std::shared_ptr<Channel> channel, std::string address)
         : network_(network), channel_(std::move(channel)), address_(std::move(address)) {}
+    // The answerer may own a backup. Deleting that here would delay the heartbeats of all groups.
+    ~Inlet() {
+        if (answerer_) run_on(network_.answering_, [last = std::move(answerer_)] {});
+    }
 
     bool receive(Frame frame) {
         if (frame.question != nullptr) return answer(std::move(frame.question));
