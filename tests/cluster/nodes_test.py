@@ -12,6 +12,7 @@ import sys
 import time
 
 from cluster_support import TOKEN, Cluster, Load
+from access_test import KEYS, token
 from server_support import Server, program, run_cases, wait_until
 
 SMALL_LOG = {"cluster__max_log_kb": 64}
@@ -74,6 +75,16 @@ def a_minority_refuses_writes_but_can_read_old_data(folder):
         assert cluster[1].send("POST", "/collections/c/points/count?timeout=1", {}).status == 503
         assert cluster.ids(headers={"x-grape-consistency": "eventual"}) == {1}
         assert cluster[1].metric("cluster_peers_total") == 3
+
+
+def a_minority_does_not_accept_a_token_that_may_be_revoked(folder):
+    headers = {**token({"value_exists": {"collection": "c", "matches": [{"key": "n", "value": 2}]}}),
+               "x-grape-consistency": "eventual"}
+    with Cluster(folder, 2, **KEYS) as cluster:
+        cluster[1].fill()
+        wait_until(lambda: cluster[1].send("POST", "/collections/c/points/count", {}, headers).status == 200)
+        cluster.kill(2)
+        assert cluster[1].send("POST", "/collections/c/points/count", {}, headers).status == 401
 
 
 def a_session_reads_its_own_writes(folder):
@@ -226,6 +237,7 @@ def wrong_starts_are_refused(folder):
         assert server.send("DELETE", "/cluster/peer/1").status == 501
     assert "not the directory of a node" in error_of("db", "--bootstrap", "127.0.0.1")
     assert "cluster.token" in error_of("new", "--join", "127.0.0.1", token="short")
+    assert "use --join" in error_of("empty")
     assert "not allowed with" in error_of("new", "--join", "a", "--bootstrap", "b")
 
     address = Cluster(folder).address(1)

@@ -154,7 +154,9 @@ void Call::work() {
 Status Call::check_condition() {
     if (!rights_.condition) return {};
     rights_.condition->is_internal = true;
-    const Result<reply::Reply> reply = execute_as_is(*rights_.condition);
+    // The client must not choose the consistency: an old replica would accept a revoked token.
+    ClusterHeaders linearizable;
+    const Result<reply::Reply> reply = execute_as_is(*rights_.condition, linearizable);
     if (reply.ok() && std::get<reply::CountReply>(reply->body).count != 0) return {};
     return Status::make_invalid("Invalid JWT, stateful validation failed");
 }
@@ -201,13 +203,13 @@ Result<reply::Reply> Call::execute(request::Request request) {
         const uint64_t left_s = (*deadline_us_ - now_us) / 1'000'000 + 1;
         if (timeout_s == 0 || left_s < timeout_s) timeout_s = left_s;
     }
-    Result<reply::Reply> reply = execute_as_is(request);
+    Result<reply::Reply> reply = execute_as_is(request, cluster_headers_);
     if (reply.ok()) access::hide_collections(rights_, reply->body);
     return reply;
 }
 
-Result<reply::Reply> Call::execute_as_is(const request::Request& request) {
-    if (services_.cluster != nullptr) return services_.cluster->execute(request, cluster_headers_);
+Result<reply::Reply> Call::execute_as_is(const request::Request& request, ClusterHeaders& headers) {
+    if (services_.cluster != nullptr) return services_.cluster->execute(request, headers);
     return services_.database->execute(request, &exchange_->cancelled());
 }
 

@@ -79,7 +79,8 @@ class Call : public std::enable_shared_from_this<Call> {
     void work();
     base::Status check_condition();
     base::Result<reply::Reply> execute(request::Request request);
-    base::Result<reply::Reply> execute_as_is(const request::Request& request);
+    base::Result<reply::Reply> execute_as_is(const request::Request& request,
+                                             ClusterHeaders& headers);
     rest::HttpReply body_error(const base::Status& status) const;
 
     const report::Endpoint endpoint_;
