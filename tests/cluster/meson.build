@@ -2,11 +2,12 @@
 cluster_tests = {
   'faults': files('faults_test.py'),
   'nodes': files('nodes_test.py'),
+  'peers': files('peers_test.py'),
   'shards': files('shards_test.py'),
 }
 foreach name, script : cluster_tests
   test('cluster_' + name, python, args: ['-B', script, grape_server],
-    suite: name == 'shards' ? 'server' : ['server', 'slow'], timeout: 200)
+    suite: name in ['peers', 'shards'] ? 'server' : ['server', 'slow'], timeout: 200)
 endforeach
 test('cluster_example', python,
   args: ['-B', files('example_test.py'), grape_server, grape_program], suite: ['server', 'slow'], timeout: 120)
