@@ -13,6 +13,9 @@ fuzz_targets = {
 }
 if get_option('server')
   fuzz_targets += {'fuzz_grpc': grpc_dep, 'fuzz_http1': http_dep, 'fuzz_http2': http_dep}
+  if libraft.found()
+    fuzz_targets += {'fuzz_peer': host_dep}
+  endif
 endif
 foreach name, needs : fuzz_targets
   sources = [name + '.cc']
