@@ -47,11 +47,12 @@ int main(int count, char** words) {
             std::puts(cat("seed ", seed, ": ", violation.what()).c_str());
         }
     }
-    std::puts(cat(seeds, " seeds from ", first, " on, ", minutes, " minutes each: ", failures,
-                  " failed\n", counts.events, " events, ", counts.writes, " acknowledged writes, ",
-                  counts.reads, " reads, ", counts.failed_calls, " failed calls, ",
-                  counts.elections, " elections, ", counts.crashes, " crashes, ", counts.fetches,
-                  " fetches, ", counts.moves, " requested moves")
+    std::puts(cat(seeds, " seeds from ", first, " on, ", minutes, " minutes each\n", counts.events,
+                  " events, ", counts.writes, " acknowledged writes, ", counts.reads, " reads, ",
+                  counts.failed_calls, " failed calls, ", counts.elections, " elections, ",
+                  counts.crashes, " crashes, ", counts.fetches, " fetches, ", counts.moves,
+                  " requested moves\n", seeds - failures, " passed, ", failures,
+                  " failed, 0 skipped")
                   .c_str());
     return failures == 0 ? 0 : 1;
 }
