@@ -62,7 +62,9 @@ def each_level_allows_its_routes_only(folder):
         if method == "GET" or (method == "POST" and re.match(
                 r"/changes|/facet|/points($|/(scroll|count|query|search|recommend|discover))", rest)):
             return 1
-        return 5 if rest in ("", "/snapshots/recover", "/snapshots/upload") else 2 if rest.startswith("/points") else 3
+        if rest in ("", "/cluster", "/snapshots/recover", "/snapshots/upload"):
+            return 5
+        return 2 if rest.startswith("/points") else 3
 
     other = token({"access": [{"collection": "d", "access": "rw"}]})
     with Server(folder, **KEYS) as server:
