@@ -124,7 +124,7 @@ def the_largest_request_survives_a_restart(folder):
     with Cluster(folder) as cluster:
         cluster.create()
         points = [{"id": i, "vector": [1, 1], "payload": {"text": random.randbytes(15000).hex()}} for i in range(1000)]
-        assert cluster[1].send("PUT", "/collections/c/points", {"points": points}).result
+        assert cluster[1].send("PUT", "/collections/c/points?timeout=100", {"points": points}).result
         for number in (1, 2, 3):
             cluster.kill(number)
         cluster.start_all((1, 2, 3))
