@@ -290,7 +290,7 @@ void Scenario::run_with_faults(uint64_t duration_ms) {
     }
 }
 
-// Returns what is not in order yet, or nothing.
+// Returns the reason why the cluster has not recovered yet, or an empty string.
 std::string Scenario::unfinished() {
     const std::shared_ptr<const Catalogue> catalogue = world_.catalogue();
     for (const auto& [id, node] : catalogue->nodes) {

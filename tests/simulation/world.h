@@ -37,7 +37,7 @@ class World {
     // Creates the directory of a node, and starts it.
     void add_machine(NodeId id, const cluster::Catalogue& catalogue);
     void start(NodeId id);
-    // Like a loss of power: what was not synced may be lost.
+    // Simulates a power failure: unsynced writes may be lost.
     void crash(NodeId id);
     // Like SIGSTOP.
     void pause(NodeId id, uint64_t duration_ms);

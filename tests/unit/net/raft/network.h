@@ -36,7 +36,7 @@ class Network {
         restart(id);
     }
 
-    // Loses what is not durable.
+    // Discards unsynced writes.
     void restart(ReplicaId id) {
         Server& server = servers_.at(id);
         server.unstored.clear();
