@@ -82,6 +82,7 @@ void World::crash(NodeId id) {
     machine.unstored.resize(between(0, machine.unstored.size()));
     for (const cluster::Batch& each : machine.unstored) store(machine, each);
     machine.unstored.clear();
+    machine.unapplied.clear();
     for (auto& [replica, data] : machine.data) {
         data.current = data.durable = chance(500) ? data.current : data.durable;
     }
@@ -207,19 +208,28 @@ void World::store(Machine& machine, const cluster::Batch& batch) {
 void World::start_job(Machine& machine, Job job) {
     uint64_t time_ms = now_ms_ + disk_ms(machine);
     if (job.kind == Job::Kind::fetch) time_ms += between(10, 2000);
-    if (job.kind == Job::Kind::apply)
-        time_ms = machine.applier_free_ms = std::max(machine.applier_free_ms, time_ms);
-    on(machine, time_ms, [this, &machine, job = std::move(job)] {
-        const cluster::Replica* replica = machine.node->find_replica(job.replica.group);
-        if (replica == nullptr || replica->group().id() != job.replica.id) return;
-        Data& data = machine.data[job.replica.id];
-        if (job.kind == Job::Kind::apply) return apply(machine, job);
-        if (job.kind == Job::Kind::fetch) return fetch(machine, job);
-        if (job.kind == Job::Kind::read)
-            return step(machine, cluster::Answered{job.replica, job.call, data.current.encode()});
-        data.durable = data.current;
-        step(machine, cluster::Synced{job.replica, data.durable.index});
+    if (job.kind != Job::Kind::apply)
+        return on(machine, time_ms,
+                  [this, &machine, job = std::move(job)] { run_job(machine, job); });
+    machine.unapplied.push_back(std::move(job));
+    machine.applier_free_ms = std::max(machine.applier_free_ms, time_ms);
+    on(machine, machine.applier_free_ms, [this, &machine] {
+        const Job oldest = std::move(machine.unapplied.front());
+        machine.unapplied.pop_front();
+        run_job(machine, oldest);
     });
+}
+
+void World::run_job(Machine& machine, const Job& job) {
+    const cluster::Replica* replica = machine.node->find_replica(job.replica.group);
+    if (replica == nullptr || replica->group().id() != job.replica.id) return;
+    Data& data = machine.data[job.replica.id];
+    if (job.kind == Job::Kind::apply) return apply(machine, job);
+    if (job.kind == Job::Kind::fetch) return fetch(machine, job);
+    if (job.kind == Job::Kind::read)
+        return step(machine, cluster::Answered{job.replica, job.call, data.current.encode()});
+    data.durable = data.current;
+    step(machine, cluster::Synced{job.replica, data.durable.index});
 }
 
 void World::apply(Machine& machine, const Job& job) {

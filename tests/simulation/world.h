@@ -68,6 +68,7 @@ class World {
         std::unique_ptr<cluster::Node> node;
         uint64_t start = 0;  // counts crashes
         std::deque<cluster::Batch> unstored;
+        std::deque<cluster::Job> unapplied;
         uint64_t disk_free_ms = 0, applier_free_ms = 0, paused_until_ms = 0;
         std::map<cluster::CallId, std::function<void(const cluster::Outcome&)>> calls;
     };
@@ -82,6 +83,7 @@ class World {
 
     void at(uint64_t time_ms, std::function<void()> action);
     // The action is left out if the machine crashes before, and is delayed while it is paused.
+    // A pause can reorder actions, so work that must stay in order needs a queue in Machine.
     void on(Machine& machine, uint64_t time_ms, std::function<void()> action);
     void tick(Machine& machine);
     void step(Machine& machine, cluster::Event event);
@@ -90,6 +92,7 @@ class World {
     uint64_t disk_ms(const Machine& machine);
     void store(Machine& machine, const cluster::Batch& batch);
     void start_job(Machine& machine, cluster::Job job);
+    void run_job(Machine& machine, const cluster::Job& job);
     void apply(Machine& machine, const cluster::Job& job);
     void fetch(Machine& machine, const cluster::Job& job);
 

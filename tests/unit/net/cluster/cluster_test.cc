@@ -440,5 +440,22 @@ TEST(Node, AppliesNothingAfterACommandThatItCannotRead) {
     EXPECT_EQ(node.view().catalogue->index, 1u);
 }
 
+// A test of the simulator itself. Extending a pause changes the order of the delayed actions.
+TEST(World, AppliesEntriesInOrderAfterAnExtendedPause) {
+    for (uint64_t seed = 1; seed <= 10; ++seed) {
+        Cluster cluster(seed, 3, 1, {});
+        const NodeId leader = node_of(cluster.leader()->id()), slow = leader % 3 + 1;
+        cluster.weather.disk_ms_max[slow] = 500;
+        for (int step = 0; step < 70; ++step) {
+            if (step < 50) cluster.use(leader);
+            if (step >= 50) cluster.pause(slow, 100);
+            cluster.run_for(20);
+        }
+        cluster.run_for(5000);
+        EXPECT_EQ(cluster.data_of(cluster.replica_on_node(slow)->id(), false).index,
+                  cluster.leader()->commit());
+    }
+}
+
 }  // namespace
 }  // namespace grape::net::cluster
