@@ -9,7 +9,7 @@ import sys
 from server_support import Server, read_to_end, run_cases, wait_until
 
 DATA, HEADERS, RESET, SETTINGS, PING, GOAWAY, CONTINUATION = 0, 1, 3, 4, 6, 7, 9
-END_STREAM, END_HEADERS = 1, 4
+END_STREAM, ACKNOWLEDGE, END_HEADERS = 1, 1, 4
 COUNT = "/collections/c/points/count"
 
 
@@ -34,8 +34,10 @@ def post(stream, path, body, **headers):
 
 
 def connect(server, settings=b""):
+    """Also acknowledges the server's settings. Otherwise a stream could have only 64 KiB in flight."""
     connection = server.connect()
-    connection.sendall(b"PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n" + frame(SETTINGS, 0, 0, settings))
+    connection.sendall(b"PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n" + frame(SETTINGS, 0, 0, settings)
+                       + frame(SETTINGS, ACKNOWLEDGE, 0))
     return connection
 
 
