@@ -18,6 +18,7 @@ Status BackUp::run(shared::Runner& runner) const {
             return Status::make_invalid("options.collection: must not be empty");
         }
     }
+    GRAPE_ASSIGN(options.key, read_key(key));
     if (with_progress) options.progress = runner.progress();
     return runner.database().back_up(options);
 }
@@ -33,7 +34,9 @@ Status back_up(const grape_db* db, const char* path, const grape_backup_options*
                                         " is not supported by this version");
     }
     GRAPE_ASSIGN(const std::string absolute, absolute_path(path));
-    OperationOf<BackUp> operation(absolute.c_str(), known.collection, known.progress != nullptr,
+    GRAPE_ASSIGN(const std::string key, read_key(known.key));
+    OperationOf<BackUp> operation(absolute.c_str(), known.collection,
+                                  key.empty() ? nullptr : key.c_str(), known.progress != nullptr,
                                   known.progress, known.progress_ctx);
     return perform(db, operation);
 }

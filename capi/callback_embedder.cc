@@ -24,7 +24,7 @@ namespace {
 
 // The status that the caller's function has returned, with its message.
 Status failure(grape_status status, const grape_error& error) {
-    const bool is_known = status <= GRAPE_E_INVALID && status >= GRAPE_E_RETRY;
+    const bool is_known = status <= GRAPE_E_INVALID && status >= GRAPE_E_KEY;
     const std::string_view message(error.message, strnlen(error.message, sizeof(error.message)));
     return Status(is_known ? static_cast<base::Code>(status) : base::Code::io,
                   message.empty() ? "failed" : std::string(message));

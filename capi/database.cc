@@ -49,6 +49,12 @@ Result<engine::OpenOptions> engine_options(const char* path, const grape_open_op
     }
     options.memory_bytes_max = given.memory_bytes_max;
     if (given.group_delay_ms != 0) options.group_delay_ms = given.group_delay_ms;
+    GRAPE_ASSIGN(options.key, read_key(given.key));
+    options.warm_up = (given.flags & GRAPE_OPEN_WARM_UP) != 0;
+    if (given.on_state == nullptr) return options;
+    options.on_state = [on_state = given.on_state, ctx = given.log_ctx](engine::State state) {
+        on_state(ctx, static_cast<int32_t>(state));
+    };
     return options;
 }
 
@@ -76,6 +82,7 @@ Status open(const char* path, const grape_open_options* given, const grape_open_
     auto opened = std::make_unique<OpenDatabase>();
     opened->log = std::move(log);
     opened->process = getpid();
+    opened->close_timeout_ms = copy.close_timeout_ms;
     opened->completions = std::make_unique<CompletionQueue>(submit_waiting_max(copy));
     opened->pool = make_pool(copy);
     GRAPE_ASSIGN(opened->session, shared::Session::open(std::move(options), make_operation));

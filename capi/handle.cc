@@ -205,6 +205,10 @@ Status Call::close() {
     if (pool().is_own_thread()) {
         return Status::make_invalid("db: a completion callback must not close its own database");
     }
+    if (slot.open->close_timeout_ms != 0 && session().database() != nullptr) {
+        session().stop_reads();
+        GRAPE_TRY(session().database()->wait_for_requests(slot.open->close_timeout_ms));
+    }
     if (!start_closing(slot)) return closed();
     completions().close();
     // Requests that run in the pool use the database but are not counted as calls, so wait for

@@ -21,7 +21,7 @@ std::unique_ptr<shared::Operation> make_one_of(uint32_t number) {
 
 std::unique_ptr<shared::Operation> make_operation(uint32_t number) {
     return make_one_of<CreateCollection, DeleteCollection, Upsert, DeletePoints, Search, Get, Count,
-                       Flush, SendRequest, CallRest, BackUp>(number);
+                       Flush, SendRequest, CallRest, BackUp, CheckHealth>(number);
 }
 
 }  // namespace grape::capi

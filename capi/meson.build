@@ -1,7 +1,8 @@
 # The C ABI, and the libraries libgrape.so and libgrape.a.
 capi_sources = files(
-  'backup.cc', 'buffer.cc', 'callback_embedder.cc', 'changes.cc', 'completion_queue.cc', 'database.cc',
-  'error.cc', 'handle.cc', 'make_operation.cc', 'message.cc', 'options.cc', 'register_embedder.cc', 'request.cc',
+  'backup.cc', 'buffer.cc', 'callback_embedder.cc', 'changes.cc', 'closed_database.cc', 'completion_queue.cc',
+  'database.cc', 'error.cc', 'handle.cc', 'health.cc',
+  'make_operation.cc', 'message.cc', 'options.cc', 'register_embedder.cc', 'request.cc',
   'rest.cc', 'simple_read.cc', 'simple_write.cc', 'submit.cc', 'texts.cc', 'version.cc',
   'shared/connection.cc', 'shared/operation.cc', 'shared/protocol.cc', 'shared/server.cc',
   'shared/session.cc', 'shared/socket.cc', 'shared/wire.cc',
@@ -64,7 +65,7 @@ install_headers('include/grape/grape.h', '../bindings/cpp/grape.hpp', subdir: 'g
 import('pkgconfig').generate(
   name: 'grape', filebase: 'grape', description: 'An embedded vector database',
   version: meson.project_version(),
-  libraries: ['-L${libdir}', '-lgrape'], libraries_private: ['-lstdc++', '-lm', '-pthread'],
+  libraries: ['-L${libdir}', '-lgrape'], libraries_private: ['-lstdc++', '-lm', '-ldl', '-pthread'],
 )
 
 # For find_package(grape) in CMake.

@@ -40,6 +40,7 @@ enum class CallNumber : uint32_t {
     request,
     rest,
     backup,
+    health,
 };
 
 inline void pass_buffer(shared::Writer& out, Buffer& buffer) {

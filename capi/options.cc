@@ -18,7 +18,7 @@ using base::Status;
 
 constexpr uint64_t kFlags = GRAPE_OPEN_MUST_EXIST | GRAPE_OPEN_IN_MEMORY |
                             GRAPE_OPEN_NO_BACKGROUND | GRAPE_OPEN_NO_AUTOMATIC_INDEXES |
-                            GRAPE_OPEN_SHARED;
+                            GRAPE_OPEN_SHARED | GRAPE_OPEN_WARM_UP;
 
 Status check_limit(uint32_t value, uint64_t max, std::string_view field) {
     if (value <= max) return {};
@@ -38,6 +38,16 @@ base::Result<std::string> absolute_path(const char* path) {
     const std::unique_ptr<char, decltype(&std::free)> current(::getcwd(nullptr, 0), std::free);
     if (current == nullptr) return base::errno_status(errno, "working directory", path);
     return base::cat(current.get(), "/", path);
+}
+
+base::Result<std::string> read_key(const char* key) {
+    constexpr std::string_view kFile = "file:";
+    if (key == nullptr) return std::string();
+    if (*key == '\0') return Status::make_invalid("key: must not be empty");
+    if (!std::string_view(key).starts_with(kFile)) return std::string(key);
+    GRAPE_TRY(check_path(key + kFile.size()).with_context("key"));
+    GRAPE_ASSIGN(const std::string path, absolute_path(key + kFile.size()));
+    return base::cat(kFile, path);
 }
 
 Status check_options(const grape_open_options* given, const grape_open_options& copy) {

@@ -63,6 +63,10 @@ base::Status check_path(const char* path);
 // Puts the working directory before a relative path.
 base::Result<std::string> absolute_path(const char* path);
 
+// Returns an empty string for NULL. Makes the path of a key file absolute, because it may be read
+// later, or by another process.
+base::Result<std::string> read_key(const char* key);
+
 // Returns an error if a value is invalid or too large, or if the caller uses an option that this
 // library does not know: another api_version, unknown flags, or non-zero fields beyond the end of
 // this library's grape_open_options. `copy` is the result of copy_options(given).

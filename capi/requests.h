@@ -1,5 +1,5 @@
-// grape_request(), grape_rest() and grape_backup(). See operation_of.h for the members of these
-// structs. Not thread-safe: each belongs to one call.
+// grape_request(), grape_rest(), grape_backup() and grape_health(). See operation_of.h for the
+// members of these structs. Not thread-safe: each belongs to one call.
 #pragma once
 
 #include <vector>
@@ -75,6 +75,7 @@ struct BackUp {
     static constexpr CallNumber kNumber = CallNumber::backup;
     const char* path = nullptr;  // absolute: another process may have another working directory
     const char* collection = nullptr;
+    const char* key = nullptr;
     bool with_progress = false;
     grape_backup_fn report = nullptr;
     void* report_ctx = nullptr;
@@ -87,7 +88,21 @@ struct BackUp {
     void arguments(auto& wire) {
         wire.text(path);
         wire.text(collection);
+        wire.text(key);
         wire.number(with_progress);
+    }
+};
+
+struct CheckHealth {
+    static constexpr CallNumber kNumber = CallNumber::health;
+    int32_t level = 0;
+    Buffer report = {};
+
+    base::Status run(shared::Runner& runner);
+    void arguments(auto&) {}
+    void results(auto& wire) {
+        wire.number(level);
+        pass_buffer(wire, report);
     }
 };
 

@@ -93,8 +93,11 @@ class BlobWriter {
 class BlobStore {
   public:
     virtual ~BlobStore() = default;
-    virtual base::Result<std::unique_ptr<BlobWriter>> create(uint64_t file_number,
-                                                             BlobKind kind) = 0;
+    // In an encrypted database, the file is encrypted with the key of `collection`.
+    virtual base::Result<std::unique_ptr<BlobWriter>> create(uint64_t file_number, BlobKind kind,
+                                                             uint32_t collection = 0) = 0;
+    // Whether blobs can be `cached`. Encrypted ones cannot; open() treats that placement as `cold`.
+    virtual bool can_map() const { return true; }
     virtual base::Result<std::shared_ptr<Blob>> open(const BlobIdentity& identity, BlobKind kind,
                                                      Placement placement) = 0;
     virtual base::Status remove(uint64_t file_number) = 0;
@@ -109,7 +112,8 @@ class BlobStore {
     virtual base::Status set_aside(uint64_t file_number) = 0;
     // The names of the files in the folder `unnamed`.
     virtual base::Result<std::vector<std::string>> unnamed() const = 0;
-    // Creates temporary memory backed by a file. Returns Code::nomem for blobs in memory.
+    // Creates temporary memory backed by a file, or in an encrypted database by no file. Returns
+    // Code::nomem for blobs in memory.
     virtual base::Result<std::unique_ptr<ScratchMemory>> scratch(size_t size_bytes) = 0;
 };
 

@@ -19,6 +19,7 @@
 #include "core/base/result.h"
 #include "storage/blob.h"
 #include "storage/blob_format.h"
+#include "storage/crypto/keyring.h"
 
 namespace grape::storage {
 
@@ -28,6 +29,7 @@ inline constexpr uint64_t kMappedBytesMax = sizeof(void*) == 8 ? UINT64_MAX : ui
 struct DiskBlobOptions {
     std::string directory;  // the database's folder `files`
     uint64_t database_id = 0;
+    std::shared_ptr<const crypto::Keyring> keys;  // null: not encrypted
     // When one of these limits is reached, further cached blobs are treated as cold.
     size_t maps_max = 4096;
     uint64_t mapped_bytes_max = kMappedBytesMax;
@@ -83,8 +85,12 @@ struct BlobDirectory {
 class BlobFile {
   public:
     // Reads and checks the header, index and footer of `file`.
-    static base::Result<BlobFile> check(const base::File& file, const BlobName& name,
-                                        const BlobIdentity& identity);
+    static base::Result<BlobFile> check(const base::File& file, BlobName name,
+                                        const BlobIdentity& identity, const crypto::Keyring* keys);
+    // Reads none of them, and later ignores damage in the page table. Each content page must still
+    // match its own checksum.
+    static base::Result<BlobFile> assume(std::string path, const BlobName& name,
+                                         const BlobIdentity& identity, const crypto::Keyring* keys);
 
     const std::string& path() const { return path_; }
     const BlobName& name() const { return name_; }
@@ -95,19 +101,22 @@ class BlobFile {
     base::Status check_table_page(uint64_t table_page, base::Bytes bytes) const;
     // `table_page` must be the verified table page that covers `page`.
     base::Status check_content_page(uint64_t page, base::Bytes bytes, base::Bytes table_page) const;
-    // Fills `out` with verified content pages, starting with content page `first`. The size of
-    // `out` must be a multiple of the page size.
+    // Fills `out` with verified and decrypted content pages, starting with content page `first`.
+    // The size of `out` must be a multiple of the page size.
     base::Status read_pages(const base::File& file, uint64_t first, base::MutableBytes out) const;
     // Reads and verifies every content page, at most 85 pages at a time.
     base::Status read_all(const base::File& file) const;
     base::Status damaged(const base::Status& why) const { return why.with_context(path_); }
 
   private:
+    base::Status find_key(const crypto::Keyring* keys);
+
     std::string path_;
     BlobName name_;
     BlobIdentity identity_;
     BlobLayout layout_;
-    std::vector<uint64_t> index_;  // one checksum per table page
+    std::vector<uint64_t> index_;  // one checksum per table page; empty after assume()
+    std::optional<crypto::Key> key_;
 };
 
 // Returns Code::invalid if [offset, offset + size) is not within the content. `path` is used in the
@@ -133,6 +142,11 @@ base::Result<std::shared_ptr<Blob>> open_cold_blob(std::shared_ptr<BlobDirectory
 base::Result<std::shared_ptr<Blob>> open_cached_blob(std::shared_ptr<BlobDirectory> directory,
                                                      OpenedBlobFile& opened);
 base::Result<std::unique_ptr<BlobWriter>> create_blob_writer(
-    std::shared_ptr<BlobDirectory> directory, uint64_t file_number, BlobKind kind);
+    std::shared_ptr<BlobDirectory> directory, uint64_t file_number, BlobKind kind,
+    uint32_t collection);
+// Opens a cold blob of the collection with BlobFile::assume().
+base::Result<std::shared_ptr<Blob>> open_damaged_blob(std::shared_ptr<BlobDirectory> directory,
+                                                      const BlobIdentity& identity, BlobKind kind,
+                                                      uint32_t collection);
 
 }  // namespace grape::storage

@@ -63,11 +63,29 @@ size_t DescriptorCache::size() const {
     return entries_.size();
 }
 
-Result<BlobFile> BlobFile::check(const base::File& file, const BlobName& name,
-                                 const BlobIdentity& identity) {
+Status BlobFile::find_key(const crypto::Keyring* keys) {
+    if (keys == nullptr) return {};
+    const Result<crypto::Key> key = keys->file_key(name_.key_id, name_.file_number);
+    if (!key.ok()) return damaged(key.status());
+    key_ = *key;
+    return {};
+}
+
+Result<BlobFile> BlobFile::assume(std::string path, const BlobName& name,
+                                  const BlobIdentity& identity, const crypto::Keyring* keys) {
+    BlobFile blob;
+    blob.path_ = std::move(path);
+    blob.name_ = name;
+    blob.identity_ = identity;
+    blob.layout_ = BlobLayout::of_file(std::min(identity.size_bytes, kBlobContentBytesMax));
+    GRAPE_TRY(blob.find_key(keys));
+    return blob;
+}
+
+Result<BlobFile> BlobFile::check(const base::File& file, BlobName name,
+                                 const BlobIdentity& identity, const crypto::Keyring* keys) {
     BlobFile blob;
     blob.path_ = file.path();
-    blob.name_ = name;
     blob.identity_ = identity;
     GRAPE_ASSIGN(const uint64_t size, file.size());
     if (size != identity.size_bytes || size < kFrameBytes) {
@@ -76,6 +94,8 @@ Result<BlobFile> BlobFile::check(const base::File& file, const BlobName& name,
     }
     BlobPage header;
     GRAPE_TRY(file.read_at(0, header));
+    if (keys != nullptr) name.key_id = blob_key_id(header);
+    blob.name_ = name;
     if (Status checked = check_blob_header(name, header); !checked.ok())
         return blob.damaged(checked);
     BlobFooter footer;
@@ -96,6 +116,7 @@ Result<BlobFile> BlobFile::check(const base::File& file, const BlobName& name,
         return Status::make_corrupt(file.path(),
                                     ": not the file that the store refers to (different checksum)");
     }
+    GRAPE_TRY(blob.find_key(keys));
     return blob;
 }
 
@@ -107,16 +128,16 @@ Status check_blob_range(const std::string& path, uint64_t content_bytes, uint64_
 }
 
 Status BlobFile::check_table_page(uint64_t table_page, Bytes bytes) const {
+    if (index_.empty()) return {};
     if (table_page_checksum(name_, table_page, bytes) == index_[static_cast<size_t>(table_page)])
         return {};
     return Status::make_corrupt(path_, ": page ", table_page, " of the page table is damaged");
 }
 
 Status BlobFile::check_content_page(uint64_t page, Bytes bytes, Bytes table_page) const {
-    const auto expected =
+    const uint64_t expected =
         checksum_in_table_page(table_page, static_cast<size_t>(page % kHeadersPerTablePage));
-    if (!expected.ok()) return damaged(expected.status());
-    if (content_page_checksum(name_, page, bytes) == *expected) return {};
+    if (content_page_checksum(name_, page, bytes) == expected) return {};
     return Status::make_corrupt(path_, ": page ", page, " is damaged");
 }
 
@@ -133,6 +154,10 @@ Status BlobFile::read_pages(const base::File& file, uint64_t first, MutableBytes
         out = out.subspan(part.size());
         for (; !part.empty(); part = part.subspan(kBlobPageBytes), ++page) {
             GRAPE_TRY(check_content_page(page, part.first(kBlobPageBytes), table));
+            if (!key_) continue;
+            const Status status =
+                decrypt_content_page(*key_, page, part.first(kBlobPageBytes), table);
+            if (!status.ok()) return status.with_context(base::cat(path_, ": page ", page));
         }
     }
     return {};
@@ -160,7 +185,8 @@ Result<OpenedBlobFile> open_blob_file(const BlobDirectory& directory, const Blob
         if (file.status().code() != base::Code::not_found) return file.status();
         return Status::make_corrupt(path, ": the file is missing");
     }
-    GRAPE_ASSIGN(BlobFile checked, BlobFile::check(*file, name, identity));
+    GRAPE_ASSIGN(BlobFile checked,
+                 BlobFile::check(*file, name, identity, directory.options.keys.get()));
     return OpenedBlobFile{std::move(file).value(), std::move(checked)};
 }
 

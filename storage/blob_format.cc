@@ -25,11 +25,13 @@ constexpr size_t kHeaderDatabase = 16;
 constexpr size_t kHeaderNumber = 24;
 constexpr size_t kHeaderPageBytes = 32;
 constexpr size_t kHeaderPageHeaderBytes = 36;
+constexpr size_t kHeaderKey = 40;
 constexpr size_t kHeaderChecksum = kBlobPageBytes - 8;
 
 // Offsets in a page header, which is an entry of a table page.
 constexpr size_t kPageChecksum = 0;
-constexpr size_t kPageKey = 8;  // followed by nonce (12), tag (16), reserved (8)
+constexpr size_t kPageKey = 8;
+constexpr size_t kPageSeal = 12;
 
 // Offsets in the footer.
 constexpr size_t kFooterContent = 8;
@@ -65,6 +67,33 @@ BlobLayout::BlobLayout(uint64_t content)
       footer_offset(index_offset + sizeof(uint64_t) * table_page_count),
       file_bytes(footer_offset + kBlobFooterBytes) {}
 
+BlobLayout BlobLayout::of_file(uint64_t file_bytes) {
+    constexpr uint64_t kGroupBytes = kBlobPageBytes * (kHeadersPerTablePage + 1) + sizeof(uint64_t);
+    uint64_t pages = (file_bytes / kGroupBytes + 1) * kHeadersPerTablePage;
+    while (pages > 0 && BlobLayout(pages * kBlobPageBytes).file_bytes > file_bytes) --pages;
+    return BlobLayout(pages * kBlobPageBytes);
+}
+
+Result<crypto::Seal> encrypt_content_page(const crypto::Key& key, uint64_t page,
+                                          base::MutableBytes bytes) {
+    uint8_t context[sizeof(page)];
+    store_le(context, page);
+    return key.encrypt(context, bytes);
+}
+
+Status decrypt_content_page(const crypto::Key& key, uint64_t page, base::MutableBytes bytes,
+                            Bytes table_page) {
+    uint8_t context[sizeof(page)];
+    store_le(context, page);
+    const auto slot = static_cast<size_t>(page % kHeadersPerTablePage);
+    return key.decrypt(context, bytes,
+                       crypto::Seal::load(table_page.data() + kPageHeaderBytes * slot + kPageSeal));
+}
+
+uint32_t blob_key_id(const BlobPage& header) {
+    return load_le<uint32_t>(header.data() + kHeaderKey);
+}
+
 uint64_t content_page_checksum(const BlobName& name, uint64_t page, Bytes bytes) {
     return base::checksum(bytes, seed_of(name, Part::content, page));
 }
@@ -82,17 +111,19 @@ BlobPage encode_blob_header(const BlobName& name) {
     store_le(page.data() + kHeaderNumber, name.file_number);
     store_le(page.data() + kHeaderPageBytes, static_cast<uint32_t>(kBlobPageBytes));
     store_le(page.data() + kHeaderPageHeaderBytes, static_cast<uint32_t>(kPageHeaderBytes));
+    store_le(page.data() + kHeaderKey, name.key_id);
     store_le(page.data() + kHeaderChecksum, base::checksum(Bytes(page).first(kHeaderChecksum)));
     return page;
 }
 
-BlobPage encode_table_page(std::span<const uint64_t> checksums) {
+BlobPage encode_table_page(const BlobName& name, std::span<const uint64_t> checksums,
+                           std::span<const crypto::Seal> seals) {
     BlobPage page{};
-    uint8_t* to = page.data();
-    for (const uint64_t checksum :
-         checksums.first(std::min(checksums.size(), kHeadersPerTablePage))) {
-        store_le(to + kPageChecksum, checksum);
-        to += kPageHeaderBytes;
+    for (size_t i = 0; i < std::min(checksums.size(), kHeadersPerTablePage); ++i) {
+        uint8_t* const to = page.data() + kPageHeaderBytes * i;
+        store_le(to + kPageChecksum, checksums[i]);
+        store_le(to + kPageKey, name.key_id);
+        if (!seals.empty()) seals[i].store(to + kPageSeal);
     }
     return page;
 }
@@ -188,12 +219,8 @@ Result<std::vector<uint64_t>> decode_blob_index(const BlobName& name, Bytes inde
     return checksums;
 }
 
-Result<uint64_t> checksum_in_table_page(Bytes table_page, size_t slot) {
-    const uint8_t* from = table_page.data() + kPageHeaderBytes * slot;
-    if (const auto key = load_le<uint32_t>(from + kPageKey); key != 0) {
-        return Status::make_unsupported("a page is encrypted, which this version does not support");
-    }
-    return load_le<uint64_t>(from + kPageChecksum);
+uint64_t checksum_in_table_page(Bytes table_page, size_t slot) {
+    return load_le<uint64_t>(table_page.data() + kPageHeaderBytes * slot + kPageChecksum);
 }
 
 }  // namespace grape::storage

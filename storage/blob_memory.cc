@@ -126,7 +126,8 @@ Result<BlobIdentity> MemoryBlobWriter::finish() {
 
 class MemoryBlobStore final : public BlobStore {
   public:
-    Result<std::unique_ptr<BlobWriter>> create(uint64_t file_number, BlobKind kind) override;
+    Result<std::unique_ptr<BlobWriter>> create(uint64_t file_number, BlobKind kind,
+                                               uint32_t) override;
     Result<std::shared_ptr<Blob>> open(const BlobIdentity& identity, BlobKind kind,
                                        Placement placement) override;
     Status remove(uint64_t file_number) override {
@@ -148,7 +149,8 @@ class MemoryBlobStore final : public BlobStore {
     const std::shared_ptr<MemoryFiles> files_ = std::make_shared<MemoryFiles>();
 };
 
-Result<std::unique_ptr<BlobWriter>> MemoryBlobStore::create(uint64_t file_number, BlobKind kind) {
+Result<std::unique_ptr<BlobWriter>> MemoryBlobStore::create(uint64_t file_number, BlobKind kind,
+                                                            uint32_t) {
     if (file_number == 0) return Status::make_invalid("file number: must be at least 1");
     auto writer = std::make_unique<MemoryBlobWriter>(files_, file_number, kind);
     GRAPE_TRY(writer->list());

@@ -111,4 +111,15 @@ Result<std::shared_ptr<Blob>> open_cold_blob(std::shared_ptr<BlobDirectory> dire
         std::make_shared<ColdBlob>(std::move(directory), std::move(opened.file)));
 }
 
+Result<std::shared_ptr<Blob>> open_damaged_blob(std::shared_ptr<BlobDirectory> directory,
+                                                const BlobIdentity& identity, BlobKind kind,
+                                                uint32_t collection) {
+    const DiskBlobOptions& options = directory->options;
+    GRAPE_ASSIGN(BlobFile file,
+                 BlobFile::assume(directory->path_of(identity.file_number, kind),
+                                  {options.database_id, identity.file_number, kind, collection},
+                                  identity, options.keys.get()));
+    return std::shared_ptr<Blob>(std::make_shared<ColdBlob>(std::move(directory), std::move(file)));
+}
+
 }  // namespace grape::storage

@@ -15,9 +15,11 @@ class DiskBlobStore final : public BlobStore {
     explicit DiskBlobStore(const DiskBlobOptions& options)
         : directory_(std::make_shared<BlobDirectory>(options)) {}
 
-    Result<std::unique_ptr<BlobWriter>> create(uint64_t file_number, BlobKind kind) override {
-        return create_blob_writer(directory_, file_number, kind);
+    Result<std::unique_ptr<BlobWriter>> create(uint64_t file_number, BlobKind kind,
+                                               uint32_t collection) override {
+        return create_blob_writer(directory_, file_number, kind, collection);
     }
+    bool can_map() const override { return !is_encrypted(); }
     Result<std::shared_ptr<Blob>> open(const BlobIdentity& identity, BlobKind kind,
                                        Placement placement) override;
     Status remove(uint64_t file_number) override;
@@ -30,10 +32,12 @@ class DiskBlobStore final : public BlobStore {
         return base::list_directory(unnamed_folder(), directory_->options.faults);
     }
     Result<std::unique_ptr<ScratchMemory>> scratch(size_t size_bytes) override {
+        if (is_encrypted()) return ScratchMemory::create_without_file(size_bytes);
         return ScratchMemory::create(directory_->options.directory, size_bytes);
     }
 
   private:
+    bool is_encrypted() const { return directory_->options.keys != nullptr; }
     std::string unnamed_folder() const { return directory_->options.directory + "/unnamed"; }
 
     const std::shared_ptr<BlobDirectory> directory_;  // shared with the blobs
@@ -43,7 +47,7 @@ Result<std::shared_ptr<Blob>> DiskBlobStore::open(const BlobIdentity& identity, 
                                                   Placement placement) {
     GRAPE_ASSIGN(OpenedBlobFile opened, open_blob_file(*directory_, identity, kind));
     if (placement == Placement::pinned) return open_pinned_blob(directory_, std::move(opened));
-    if (placement == Placement::cached) {
+    if (placement == Placement::cached && can_map()) {
         auto cached = open_cached_blob(directory_, opened);
         if (!cached.ok() || *cached != nullptr) return cached;
     }
@@ -103,9 +107,10 @@ Status link_blob_file(const std::string& from, const std::string& to, uint64_t f
     return base::link_file(from + name, to + name, faults);
 }
 
-std::unique_ptr<BlobStore> make_disk_blob_store(const std::string& directory,
-                                                uint64_t database_id) {
+std::unique_ptr<BlobStore> make_disk_blob_store(const std::string& directory, uint64_t database_id,
+                                                std::shared_ptr<const crypto::Keyring> keys) {
     DiskBlobOptions options;
+    options.keys = std::move(keys);
     options.directory = directory;
     options.database_id = database_id;
     return make_disk_blob_store(options);

@@ -1,6 +1,7 @@
 // Writes blob files. A writer buffers 256 KiB of content, and keeps the 8-byte checksum of each
 // page in memory until finish() writes the page table. If append() has 256 KiB or more left to
-// write while the buffer is empty, it writes directly from the caller's memory.
+// write while the buffer is empty, it writes directly from the caller's memory, unless it has to
+// encrypt the bytes.
 #include <algorithm>
 #include <utility>
 
@@ -39,9 +40,11 @@ static_assert(kOnItsWayBytes % kBlobPageBytes == 0);
 
 class DiskBlobWriter final : public BlobWriter {
   public:
-    DiskBlobWriter(std::shared_ptr<BlobDirectory> directory, const BlobName& name, base::File file)
+    DiskBlobWriter(std::shared_ptr<BlobDirectory> directory, const BlobName& name,
+                   const std::optional<crypto::Key>& key, base::File file)
         : directory_(std::move(directory)),
           name_(name),
+          key_(key),
           file_(std::move(file)),
           sends_on_(file_.can_begin_writing()) {
         buffer_.reserve(kBufferBytes);
@@ -64,10 +67,12 @@ class DiskBlobWriter final : public BlobWriter {
 
     const std::shared_ptr<BlobDirectory> directory_;
     const BlobName name_;
+    const std::optional<crypto::Key> key_;
     base::File file_;
     const bool sends_on_;
     std::vector<uint8_t> buffer_;
     std::vector<uint64_t> checksums_;  // of the pages already written
+    std::vector<crypto::Seal> seals_;  // of the same pages, if they are encrypted
     // File offsets: everything before `arrived_` was written to the disk, and the kernel is now
     // writing the bytes from there to `sent_`.
     uint64_t arrived_ = 0, sent_ = 0;
@@ -116,6 +121,11 @@ Status DiskBlobWriter::send_on(uint64_t end) {
 
 Status DiskBlobWriter::flush() {
     buffer_.resize((buffer_.size() + kBlobPageBytes - 1) / kBlobPageBytes * kBlobPageBytes);
+    for (size_t at = 0; key_ && at < buffer_.size(); at += kBlobPageBytes) {
+        const base::MutableBytes page(&buffer_[at], kBlobPageBytes);
+        GRAPE_ASSIGN(const crypto::Seal seal, encrypt_content_page(*key_, seals_.size(), page));
+        seals_.push_back(seal);
+    }
     GRAPE_TRY(write_pages(buffer_));
     buffer_.clear();
     return {};
@@ -123,7 +133,7 @@ Status DiskBlobWriter::flush() {
 
 Status DiskBlobWriter::append_checked(Bytes bytes) {
     while (!bytes.empty()) {
-        if (buffer_.empty() && bytes.size() >= kBufferBytes) {
+        if (!key_ && buffer_.empty() && bytes.size() >= kBufferBytes) {
             const Bytes whole = bytes.first(bytes.size() / kBlobPageBytes * kBlobPageBytes);
             GRAPE_TRY(write_pages(whole));
             bytes = bytes.subspan(whole.size());
@@ -157,7 +167,8 @@ Result<std::vector<uint64_t>> DiskBlobWriter::write_table(const BlobLayout& layo
     for (std::span<const uint64_t> rest = checksums_; !rest.empty();) {
         const auto part = rest.first(std::min(rest.size(), kHeadersPerTablePage));
         rest = rest.subspan(part.size());
-        const BlobPage page = encode_table_page(part);
+        const BlobPage page = encode_table_page(
+            name_, part, std::span(seals_).subspan(key_ ? index.size() * kHeadersPerTablePage : 0));
         index.push_back(table_page_checksum(name_, index.size(), page));
         buffer_.insert(buffer_.end(), page.begin(), page.end());
         if (buffer_.size() < kBufferBytes && !rest.empty()) continue;
@@ -203,15 +214,20 @@ Result<BlobIdentity> DiskBlobWriter::finish() {
 }  // namespace
 
 Result<std::unique_ptr<BlobWriter>> create_blob_writer(std::shared_ptr<BlobDirectory> directory,
-                                                       uint64_t file_number, BlobKind kind) {
+                                                       uint64_t file_number, BlobKind kind,
+                                                       uint32_t collection) {
     if (file_number == 0) return Status::make_invalid("file number: must be at least 1");
     const DiskBlobOptions& options = directory->options;
+    std::optional<crypto::Key> key;
+    if (options.keys != nullptr) {
+        GRAPE_ASSIGN(key, options.keys->file_key(collection, file_number));
+    }
     GRAPE_ASSIGN(
         base::File file,
         base::create_in(options.directory, blob_file_name(file_number, kind), options.faults));
-    const BlobName name{options.database_id, file_number, kind};
+    const BlobName name{options.database_id, file_number, kind, key ? collection : 0};
     return std::unique_ptr<BlobWriter>(
-        std::make_unique<DiskBlobWriter>(std::move(directory), name, std::move(file)));
+        std::make_unique<DiskBlobWriter>(std::move(directory), name, key, std::move(file)));
 }
 
 }  // namespace grape::storage

@@ -1,11 +1,9 @@
 // Creates database directories, and reads and updates their file GRAPE (see directory_format.h).
 //
-// Invariants: GRAPE is created last and atomically, so a directory that has it is complete. It
-// changes only once, when the store has been created.
+// Invariants: GRAPE is created last and atomically, so a directory that has it is complete.
 //
 // Thread-safe. If two processes create the same database at once, both end up with the same id.
 #include <errno.h>
-#include <sys/random.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
@@ -35,10 +33,7 @@ bool has_identity(const std::string& directory) {
 Result<uint64_t> random_number() {
     uint64_t number = 0;
     while (number == 0) {
-        const ssize_t size = ::getrandom(&number, sizeof(number), 0);
-        if (size < 0 && errno != EINTR)
-            return base::errno_status(errno, "random number", "getrandom");
-        if (size != static_cast<ssize_t>(sizeof(number))) number = 0;
+        GRAPE_TRY(crypto::fill_randomly({reinterpret_cast<uint8_t*>(&number), sizeof(number)}));
     }
     return number;
 }
@@ -152,10 +147,6 @@ Status write_identity(const std::string& directory, const Identity& identity) {
     return file.sync();
 }
 
-Status note_store(const std::string& directory, uint64_t database_id) {
-    return write_identity(directory, {database_id, true});
-}
-
 bool is_inside(const std::string& path, const std::string& directory) {
     struct stat wanted, found;
     if (::stat(directory.c_str(), &wanted) != 0) return false;
@@ -231,17 +222,22 @@ Result<std::unique_ptr<NewDirectory>> NewDirectory::create(const std::string& pa
 NewDirectory::~NewDirectory() {
     if (complete_) return;
     for (size_t i = 0; i < folders_; ++i) remove_folder(base::cat(path_, "/", kFolders[i]));
+    if (folders_ == kFolders.size()) {
+        for (const char* name : {"/KEYS", "/KEYS.tmp"}) {
+            static_cast<void>(base::remove_file(path_ + name, nullptr));
+        }
+    }
     static_cast<void>(base::remove_file(base::cat(path_, "/", kUnfinishedName), nullptr));
     if (created_) ::rmdir(path_.c_str());
 }
 
-Status NewDirectory::complete(uint64_t database_id, bool has_feeds) {
+Status NewDirectory::complete(const Identity& identity) {
     for (const std::string_view folder : kFolders) {
         GRAPE_TRY(base::sync_directory(base::cat(path_, "/", folder), faults_));
     }
     const std::string unfinished = base::cat(path_, "/", kUnfinishedName);
     GRAPE_ASSIGN(base::File file, base::File::open(unfinished, base::File::Mode::change, faults_));
-    const IdentityBytes bytes = encode_identity({database_id, true, has_feeds});
+    const IdentityBytes bytes = encode_identity(identity);
     GRAPE_TRY(file.write_at(0, base::Bytes(bytes)));
     GRAPE_TRY(file.sync());
     const std::string name = base::cat(path_, "/", kName);

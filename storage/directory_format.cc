@@ -31,6 +31,7 @@ IdentityBytes encode_identity(const Identity& identity) {
     store_le<uint32_t>(bytes.data() + kFlagsAt,
                        (identity.has_store ? kHasStore : 0) | (identity.has_feeds ? kHasFeeds : 0));
     store_le<uint64_t>(bytes.data() + kDatabaseIdAt, identity.database_id);
+    store_le<uint32_t>(bytes.data() + kKeyIdAt, identity.is_encrypted ? 1 : 0);
     store_le<uint64_t>(bytes.data() + kChecksumAt,
                        base::checksum(base::Bytes(bytes.data(), kChecksumAt)));
     return bytes;
@@ -50,13 +51,14 @@ Result<Identity> decode_identity(const IdentityBytes& bytes, const std::string& 
                                         load_le<uint32_t>(at + kVersionAt), " with flags ", flags,
                                         " (this library reads format ", kFormatVersion, ")");
     }
-    if (load_le<uint32_t>(at + kKeyIdAt) != 0) {
-        return Status::make_unsupported(
-            path, ": the database is encrypted, which this version does not support");
+    const auto key_id = load_le<uint32_t>(at + kKeyIdAt);
+    if (key_id > 1) {
+        return Status::make_unsupported(path,
+                                        ": encrypted in a way that this version does not know");
     }
     const auto database_id = load_le<uint64_t>(at + kDatabaseIdAt);
     if (database_id == 0) return Status::make_corrupt(path, ": invalid database id 0");
-    return Identity{database_id, (flags & kHasStore) != 0, (flags & kHasFeeds) != 0};
+    return Identity{database_id, (flags & kHasStore) != 0, (flags & kHasFeeds) != 0, key_id == 1};
 }
 
 }  // namespace grape::storage

@@ -24,11 +24,12 @@ struct Identity {
     uint64_t database_id = 0;
     bool has_store = false;  // the store was created; if it is missing now, it was lost
     bool has_feeds = false;  // a change feed was enabled at some time
+    bool is_encrypted = false;
 };
 
 IdentityBytes encode_identity(const Identity& identity);
-// Returns Code::corrupt if the file is damaged, Code::unsupported if it has a newer format or is
-// encrypted. `path` appears in the error message.
+// Returns Code::corrupt if the file is damaged, Code::unsupported if it has a newer format.
+// `path` appears in the error message.
 base::Result<Identity> decode_identity(const IdentityBytes& bytes, const std::string& path);
 
 }  // namespace grape::storage

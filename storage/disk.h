@@ -2,6 +2,7 @@
 //
 //   GRAPE      format version and database id; locked while the database is open
 //              (docs/formats/directory.md)
+//   KEYS       only in an encrypted database (storage/crypto/keyring.h)
 //   store/     LevelDB, which accesses its files through storage/env/
 //   files/     blob files (000017.vec, .row, .fld, .graph) and the vector log (.vlog)
 //
@@ -18,6 +19,7 @@
 #include "core/base/log.h"
 #include "core/base/result.h"
 #include "storage/blob.h"
+#include "storage/crypto/keyring.h"
 #include "storage/directory_format.h"
 #include "storage/store.h"
 
@@ -52,9 +54,20 @@ base::Result<std::optional<LockHolder>> find_lock_holder(const std::string& dire
 base::Result<Identity> read_identity(const std::string& directory);
 // Replaces the file GRAPE and syncs it. The caller must hold the lock.
 base::Status write_identity(const std::string& directory, const Identity& identity);
-// Records in GRAPE that the store has been created, so that a missing store is later reported as
-// damage. The caller must hold the lock.
-base::Status note_store(const std::string& directory, uint64_t database_id);
+
+// These three are in directory_keys.cc. An empty `user_key` means no encryption. They return
+// Code::key if it does not fit the database.
+//
+// Returns the keys of the database, or null if it is not encrypted. Encrypts a database that has no
+// store yet, and updates `identity` then. The caller must hold the lock.
+base::Result<std::shared_ptr<crypto::Keyring>> open_keys(const std::string& directory,
+                                                         Identity& identity,
+                                                         std::string_view user_key);
+// For a database that another process has open.
+base::Status check_key(const std::string& directory, std::string_view user_key);
+// Encrypts the keys of a closed database with another key.
+base::Status change_key(const std::string& directory, std::string_view user_key,
+                        std::string_view new_user_key);
 
 // A database directory that is being filled. It becomes a database only when complete() creates its
 // file GRAPE. Until then, opening it fails. Not thread-safe.
@@ -71,7 +84,7 @@ class NewDirectory {
 
     // Makes all names in the directory durable and creates GRAPE. The store must exist and be
     // closed.
-    base::Status complete(uint64_t database_id, bool has_feeds);
+    base::Status complete(const Identity& identity);
 
   private:
     NewDirectory(std::string path, bool created, base::FileFaults* faults)
@@ -91,6 +104,7 @@ base::Result<uint64_t> new_database_id();
 struct StoreOptions {
     std::string directory;  // the folder `store` of the database
     uint64_t database_id = 0;
+    std::shared_ptr<const crypto::Keyring> keys;  // null: not encrypted
     bool must_exist = false;  // if the store is missing, fail with Code::corrupt
     size_t write_buffer_bytes = 8u << 20;
     size_t block_cache_bytes = 8u << 20;
@@ -106,7 +120,9 @@ std::unique_ptr<Store> make_memory_store();
 
 // `directory` is the database's folder `files`; it is created if missing. Remove a file only when
 // no blob of it is open.
-std::unique_ptr<BlobStore> make_disk_blob_store(const std::string& directory, uint64_t database_id);
+std::unique_ptr<BlobStore> make_disk_blob_store(
+    const std::string& directory, uint64_t database_id,
+    std::shared_ptr<const crypto::Keyring> keys = nullptr);
 std::unique_ptr<BlobStore> make_memory_blob_store();
 // Adds a blob file from the folder `files` of one database to that of another with the same id, as
 // a hard link. Fails if the file system does not allow this; the caller then copies the file.

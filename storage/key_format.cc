@@ -1,5 +1,7 @@
 #include "storage/key_format.h"
 
+#include <algorithm>
+
 #include "core/base/bytes.h"
 
 namespace grape::storage {
@@ -44,6 +46,12 @@ IndexKind index_kind(uint32_t index) {
     return index >= kGraphIndexBase ? IndexKind::graph : IndexKind::vectors;
 }
 
+BlobKind blob_kind(uint32_t index) {
+    constexpr BlobKind kKinds[] = {BlobKind::vectors, BlobKind::graph, BlobKind::fields,
+                                   BlobKind::rows};
+    return kKinds[static_cast<size_t>(index_kind(index))];
+}
+
 std::string tree_prefix(Tree tree) {
     return std::string(1, static_cast<char>(tree));
 }
@@ -53,6 +61,14 @@ std::string shard_prefix(Tree tree, ShardKey shard) {
     append_be(key, shard.collection);
     append_be(key, shard.shard);
     return key;
+}
+
+std::optional<uint32_t> parse_data_collection(std::string_view key) {
+    ByteReader in(key);
+    const auto tree = static_cast<Tree>(in.le<char>());
+    const auto collection = in.be<uint32_t>();
+    if (!in.ok() || std::ranges::count(kDataTrees, tree) == 0) return std::nullopt;
+    return collection;
 }
 
 std::string settings_key() {

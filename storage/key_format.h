@@ -12,6 +12,7 @@
 #include <string_view>
 
 #include "core/payload/point_id.h"
+#include "storage/blob.h"
 
 namespace grape::storage {
 
@@ -23,6 +24,7 @@ inline constexpr uint32_t kFieldIndexBase = 0x8000'0000;  // plus the field's nu
 inline constexpr uint32_t kRowTableIndex = 0xFFFF'FFFF;
 enum class IndexKind : uint8_t { vectors, graph, field, rows };
 IndexKind index_kind(uint32_t index);
+BlobKind blob_kind(uint32_t index);
 
 enum class Tree : char {
     catalogue = 'c',
@@ -49,6 +51,10 @@ std::string tree_prefix(Tree tree);
 // The common prefix of a shard's keys. `tree` must be feed, ids, points, pending, segments or
 // shards.
 std::string shard_prefix(Tree tree, ShardKey shard);
+
+// Returns the collection of a key in one of the large trees: feed, ids, points and pending.
+std::optional<uint32_t> parse_data_collection(std::string_view key);
+inline constexpr Tree kDataTrees[] = {Tree::feed, Tree::ids, Tree::points, Tree::pending};
 
 std::string settings_key();
 std::string collection_prefix();

@@ -6,7 +6,8 @@
 //     runs while a snapshot is held. Iterators are safe: they pin files, not a sequence number that
 //     compactions depend on.
 //  2. Every read verifies checksums, and an iterator stops at the first damaged block. LevelDB's
-//     own iterator would skip the block and continue.
+//     own iterator would skip the block and continue. After each read, the store checks that it has
+//     not touched a range of lost keys (storage/env/lost_ranges.h).
 //  3. After a failed write, nothing more is written.
 //  4. A forked child writes nothing, and destroying the store there leaves the parent's files and
 //     threads alone.
@@ -32,8 +33,10 @@
 #include "core/base/check.h"
 #include "core/base/mutex.h"
 #include "core/base/nomem.h"
+#include "storage/encrypted_store.h"
 #include "storage/env/env_status.h"
 #include "storage/env/store_env.h"
+#include "storage/key_format.h"
 #include "storage/store_limits.h"
 
 namespace grape::storage {
@@ -81,6 +84,25 @@ Status call_leveldb(StoreEnv& env, const Call& call) {
     }
 }
 
+// Opening a database reads the small trees completely, so none of their keys may be lost.
+bool is_within_data_tree(std::string_view first, std::string_view last) {
+    return parse_data_collection(first) && parse_data_collection(last) && first[0] == last[0];
+}
+
+StoreEnv::Options env_options(const StoreOptions& options, base::FileFaults* faults) {
+    StoreEnv::Options out{options.directory,   options.database_id, {},
+                          is_within_data_tree, options.logger,      faults};
+    if (options.keys != nullptr) out.key = options.keys->store_key();
+    return out;
+}
+
+// Checks the keys from `first` to `last`, or without `last` to the end of the prefix.
+Status check_not_lost(const StoreEnv& env, std::string_view first,
+                      std::optional<std::string_view> last, std::string_view prefix = {}) {
+    if (env.lost().is_empty()) return {};
+    return env.lost().check(first, last ? std::string(*last) + '\0' : end_of_prefix(prefix));
+}
+
 struct IteratorDeleter {
     StoreEnv* env;
     void operator()(leveldb::Iterator* iterator) const {
@@ -91,8 +113,8 @@ using OwnedIterator = std::unique_ptr<leveldb::Iterator, IteratorDeleter>;
 
 class LevelDbIterator final : public Iterator {
   public:
-    LevelDbIterator(StoreEnv& env, leveldb::DB& db, std::string_view prefix)
-        : env_(env), iterator_(nullptr, {&env}), prefix_(prefix) {
+    LevelDbIterator(StoreEnv& env, leveldb::DB& db, std::string_view prefix, bool skips_lost)
+        : env_(env), iterator_(nullptr, {&env}), prefix_(prefix), skips_lost_(skips_lost) {
         move([&] {
             iterator_.reset(db.NewIterator(read_options()));
             iterator_->Seek(prefix_);
@@ -105,7 +127,8 @@ class LevelDbIterator final : public Iterator {
         move([&] { iterator_->Next(); });
     }
     void seek(std::string_view key) override {
-        move([&] { iterator_->Seek(to_slice(key < prefix_ ? std::string_view(prefix_) : key)); });
+        start_ = key < prefix_ ? std::string_view(prefix_) : key;
+        move([&] { iterator_->Seek(start_); });
     }
     std::string_view key() const override { return to_view(iterator_->key()); }
     std::string_view value() const override { return to_view(iterator_->value()); }
@@ -125,11 +148,17 @@ class LevelDbIterator final : public Iterator {
         });
         if (status_.ok()) status_ = called.ok() ? from_leveldb(status) : called;
         valid_ = valid_ && status_.ok() && key().starts_with(prefix_);
+        if (skips_lost_ || !status_.ok()) return;
+        status_ =
+            check_not_lost(env_, start_, valid_ ? std::optional(key()) : std::nullopt, prefix_);
+        valid_ = valid_ && status_.ok();
     }
 
     StoreEnv& env_;
     OwnedIterator iterator_;
     const std::string prefix_;
+    const bool skips_lost_;
+    std::string start_ = prefix_;  // of the last seek
     Status status_;
     bool valid_ = false;
 };
@@ -144,17 +173,24 @@ class LevelDbStore final : public Store {
 
     Result<std::optional<std::string>> get(std::string_view key) const override;
     std::unique_ptr<Iterator> iterate(std::string_view prefix) const override;
+    std::unique_ptr<Iterator> iterate_remains(std::string_view prefix) const override;
     Result<std::optional<std::string>> last_key(std::string_view prefix) const override;
     Result<uint64_t> estimate_bytes(std::string_view prefix) const override;
     Status write(const WriteBatch& batch, Sync sync) override;
     Status sync() override;
     Status settle() override;
     Status health() const override { return env_->failure(); }
+    Status check_intact(std::string_view prefix) const override {
+        return check_not_lost(*env_, prefix, std::nullopt, prefix);
+    }
+    void forget_lost(std::string_view prefix) override { env_->lost().remove_within(prefix); }
+    Status verify_files(const std::function<Status(const Status&)>& report) const override;
     size_t memory_bytes() const override;
 
   private:
     bool inherited() const { return ::getpid() != pid_; }
     Status check_writable() const;
+    Result<std::vector<uint64_t>> live_tables() const;
     Status write_batch(leveldb::WriteBatch* batch, Sync sync) GRAPE_EXCLUDES(write_mutex_);
 
     const pid_t pid_ = ::getpid();
@@ -171,8 +207,7 @@ class LevelDbStore final : public Store {
 
 LevelDbStore::LevelDbStore(const StoreOptions& options, base::FileFaults* faults)
     : settle_timeout_(options.settle_timeout),
-      env_(std::make_unique<StoreEnv>(options.directory, options.database_id, options.logger,
-                                      faults)),
+      env_(std::make_unique<StoreEnv>(env_options(options, faults))),
       filter_(leveldb::NewBloomFilterPolicy(kBloomBitsPerKey)),
       cache_(leveldb::NewLRUCache(options.block_cache_bytes)) {}
 
@@ -218,6 +253,7 @@ Result<uint64_t> LevelDbStore::open(const StoreOptions& options) {
         call_leveldb(*env_, [&] { opened = leveldb::DB::Open(settings, options.directory, &db); }));
     db_.reset(db);
     if (!opened.ok()) return from_leveldb(opened).with_context("open the store");
+    env_->forget_repaired_tables();
     return cut;
 }
 
@@ -226,13 +262,18 @@ Result<std::optional<std::string>> LevelDbStore::get(std::string_view key) const
     leveldb::Status status;
     GRAPE_TRY(
         call_leveldb(*env_, [&] { status = db_->Get(read_options(), to_slice(key), &value); }));
+    GRAPE_TRY(check_not_lost(*env_, key, key));
     if (status.IsNotFound()) return std::optional<std::string>();
     if (!status.ok()) return from_leveldb(status).with_context("read the store");
     return std::optional<std::string>(std::move(value));
 }
 
 std::unique_ptr<Iterator> LevelDbStore::iterate(std::string_view prefix) const {
-    return std::make_unique<LevelDbIterator>(*env_, *db_, prefix);
+    return std::make_unique<LevelDbIterator>(*env_, *db_, prefix, false);
+}
+
+std::unique_ptr<Iterator> LevelDbStore::iterate_remains(std::string_view prefix) const {
+    return std::make_unique<LevelDbIterator>(*env_, *db_, prefix, true);
 }
 
 Result<std::optional<std::string>> LevelDbStore::last_key(std::string_view prefix) const {
@@ -254,7 +295,32 @@ Result<std::optional<std::string>> LevelDbStore::last_key(std::string_view prefi
         if (key.starts_with(prefix)) last = std::string(key);
     }));
     if (!status.ok()) return from_leveldb(status);
+    GRAPE_TRY(check_not_lost(*env_, last ? *last : prefix, std::nullopt, prefix));
     return last;
+}
+
+// LevelDB describes each table in a line that starts with a space and its number.
+Result<std::vector<uint64_t>> LevelDbStore::live_tables() const {
+    std::string text;
+    GRAPE_TRY(call_leveldb(*env_, [&] { db_->GetProperty("leveldb.sstables", &text); }));
+    std::vector<uint64_t> numbers;
+    for (size_t at = text.find("\n "); at != std::string::npos; at = text.find("\n ", at + 1)) {
+        std::from_chars(text.data() + at + 2, text.data() + text.size(), numbers.emplace_back());
+    }
+    return numbers;
+}
+
+Status LevelDbStore::verify_files(const std::function<Status(const Status&)>& report) const {
+    GRAPE_ASSIGN(const std::vector<uint64_t> tables, live_tables());
+    for (const uint64_t table : tables) {
+        const Status verified = env_->verify_table(table);
+        if (verified.code() == base::Code::not_found) {  // a compaction may have replaced it
+            GRAPE_ASSIGN(const std::vector<uint64_t> remaining, live_tables());
+            if (std::ranges::count(remaining, table) == 0) continue;
+        }
+        GRAPE_TRY(report(verified));
+    }
+    return {};
 }
 
 Status LevelDbStore::check_writable() const {
@@ -343,6 +409,9 @@ Result<OpenedStore> open_leveldb_store(const StoreOptions& options, base::FileFa
     OpenedStore opened;
     GRAPE_ASSIGN(opened.discarded_log_bytes, store->open(options));
     opened.store = std::move(store);
+    if (options.keys != nullptr) {
+        opened.store = make_encrypted_store(std::move(opened.store), options.keys);
+    }
     return opened;
 }
 

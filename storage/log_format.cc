@@ -43,7 +43,9 @@ constexpr size_t kFrameRowBytes = 60;
 constexpr size_t kFrameRowCount = 64;
 constexpr size_t kFrameBodyBytes = 72;
 constexpr size_t kFrameBodyChecksum = 80;
-constexpr size_t kFrameReserved = 88;  // key id (4), nonce (12), tag (16), zeros
+constexpr size_t kFrameKey = 88;
+constexpr size_t kFrameSeal = 92;
+constexpr size_t kFrameReserved = kFrameSeal + crypto::Seal::kBytes;
 constexpr size_t kFrameChecksum = kFrameHeaderBytes - 8;
 
 constexpr uint8_t kZeros[kLogPageBytes] = {};
@@ -89,7 +91,8 @@ bool all_zero(Bytes bytes) {
     return true;
 }
 
-void store_frame_header(const LogName& name, FrameHeader& header, uint8_t* to) {
+// Stores the fields that describe the body. Encryption authenticates them.
+void store_description(const LogName& name, const FrameHeader& header, uint8_t* to) {
     std::memcpy(to, kFrameMagic, kMagicBytes);
     store_le(to + kFrameVersion, kFormatVersion);
     store_le(to + kFrameHeaderSize, static_cast<uint32_t>(kFrameHeaderBytes));
@@ -103,7 +106,15 @@ void store_frame_header(const LogName& name, FrameHeader& header, uint8_t* to) {
     store_le(to + kFrameRowBytes, header.row_bytes);
     store_le(to + kFrameRowCount, header.row_count);
     store_le(to + kFrameBodyBytes, header.content_bytes() - kFrameHeaderBytes);
+}
+
+// Stores the other fields, and sets `header.chain`.
+void store_checksums(const LogName& name, FrameHeader& header, uint8_t* to) {
     store_le(to + kFrameBodyChecksum, header.body_checksum);
+    if (header.seal) {
+        store_le(to + kFrameKey, header.collection);
+        header.seal->store(to + kFrameSeal);
+    }
     header.chain =
         base::checksum(Bytes(to, kFrameChecksum), seed_of(name, Part::frame_header, header.offset));
     store_le(to + kFrameChecksum, header.chain);
@@ -121,8 +132,22 @@ FrameHeader header_of(const LogFrame& frame) {
     return header;
 }
 
-// Also sets body_checksum and chain in `header`.
-EncodedFrame encode_frame(const LogName& name, const LogFrame& frame, FrameHeader& header) {
+// Copies all pieces into `encoded.head`, because the caller's vectors must not change.
+Result<crypto::Seal> encrypt_body(const LogName& name, const FrameHeader& header,
+                                  EncodedFrame& encoded) {
+    GRAPE_ASSIGN(const crypto::Key key, name.keys->file_key(header.collection, name.file_number));
+    std::vector<uint8_t>& all = encoded.head;
+    all.reserve(static_cast<size_t>(header.frame_bytes()));
+    for (const Bytes piece : std::span(encoded.pieces).subspan(1)) {
+        all.insert(all.end(), piece.begin(), piece.end());
+    }
+    encoded.pieces.assign(1, all);
+    return key.encrypt(Bytes(all).first(kFrameBodyChecksum),
+                       base::MutableBytes(all).subspan(kFrameHeaderBytes));
+}
+
+// Also sets body_checksum, seal and chain in `header`.
+Result<EncodedFrame> encode_frame(const LogName& name, const LogFrame& frame, FrameHeader& header) {
     EncodedFrame encoded;
     encoded.head.resize(static_cast<size_t>(header.vectors_offset()));
     uint8_t* to = encoded.head.data() + kFrameHeaderBytes;
@@ -137,12 +162,16 @@ EncodedFrame encode_frame(const LogName& name, const LogFrame& frame, FrameHeade
     encoded.pieces.insert(encoded.pieces.end(), frame.pieces.begin(), frame.pieces.end());
     const size_t padding = static_cast<size_t>(header.frame_bytes() - header.content_bytes());
     encoded.pieces.push_back(Bytes(kZeros, padding));
+    store_description(name, header, encoded.head.data());
+    if (name.keys != nullptr) {
+        GRAPE_ASSIGN(header.seal, encrypt_body(name, header, encoded));
+    }
 
     ChecksumStream body(seed_of(name, Part::frame_body, header.offset));
     body.add(Bytes(encoded.head).subspan(kFrameHeaderBytes));
     for (size_t i = 1; i < encoded.pieces.size(); ++i) body.add(encoded.pieces[i]);
     header.body_checksum = body.value();
-    store_frame_header(name, header, encoded.head.data());
+    store_checksums(name, header, encoded.head.data());
     return encoded;
 }
 
@@ -201,7 +230,7 @@ Status check_frames(std::span<const LogFrame> frames) {
     return {};
 }
 
-EncodedFrames encode_frames(LogTail& tail, std::span<const LogFrame> frames) {
+Result<EncodedFrames> encode_frames(LogTail& tail, std::span<const LogFrame> frames) {
     EncodedFrames encoded;
     encoded.headers.reserve(frames.size());
     encoded.frames.reserve(frames.size());
@@ -210,7 +239,7 @@ EncodedFrames encode_frames(LogTail& tail, std::span<const LogFrame> frames) {
         header.offset = tail.length_bytes;
         header.frame_number = tail.frame_number++;
         header.previous_chain = tail.chain;
-        encoded.frames.push_back(encode_frame(tail.name, frame, header));
+        GRAPE_ASSIGN(encoded.frames.emplace_back(), encode_frame(tail.name, frame, header));
         encoded.headers.push_back(header);
         tail.chain = header.chain;
         tail.length_bytes = header.end();
@@ -254,19 +283,33 @@ Result<FrameHeader> decode_frame_header(const LogName& name, uint64_t offset, By
     }
     if (!all_zero(bytes.subspan(kFrameReserved, kFrameChecksum - kFrameReserved))) {
         return Status::make_unsupported("the frame at offset ", offset,
-                                        " is encrypted, which this version does not support");
+                                        " has fields that this version does not know");
     }
+    if (load_le<uint32_t>(from + kFrameKey) != 0)
+        header.seal = crypto::Seal::load(from + kFrameSeal);
     return header;
 }
 
-Result<LogFrame> decode_frame(const LogName& name, const FrameHeader& header, Bytes bytes,
-                              std::vector<uint32_t>& numbers) {
-    const Bytes body = bytes.subspan(kFrameHeaderBytes);
+Result<bool> check_frame(const LogName& name, const FrameHeader& header, base::MutableBytes bytes) {
+    const base::MutableBytes body = bytes.subspan(kFrameHeaderBytes);
     if (base::checksum(body, seed_of(name, Part::frame_body, header.offset)) !=
-        header.body_checksum) {
+            header.body_checksum ||
+        (name.keys != nullptr) != header.seal.has_value()) {
         return Status::make_corrupt("the body of the frame at offset ", header.offset,
                                     " is damaged");
     }
+    if (!header.seal) return true;
+    const Result<crypto::Key> key = name.keys->file_key(header.collection, name.file_number);
+    if (key.status().code() == base::Code::corrupt) return false;
+    GRAPE_TRY(key.status());
+    const Status decrypted = key->decrypt(bytes.first(kFrameBodyChecksum), body, *header.seal);
+    if (decrypted.ok()) return true;
+    return decrypted.with_context(base::cat("the frame at offset ", header.offset));
+}
+
+Result<LogFrame> decode_frame(const FrameHeader& header, Bytes bytes,
+                              std::vector<uint32_t>& numbers) {
+    const Bytes body = bytes.subspan(kFrameHeaderBytes);
     const auto count = static_cast<size_t>(header.row_count);
     numbers.resize(header.row_bytes == 0 ? 2 * count : count);
     for (size_t i = 0; i < numbers.size(); ++i) {

@@ -9,9 +9,9 @@
 // header page. That page depends only on the database id and the file number, so the start of the
 // chain is known even if the page is damaged.
 //
-// Invariants: the same frames at the same place in the same file always give the same bytes;
-// checksums cover every byte of a frame, including padding; a frame header is valid only in its own
-// database, file and position.
+// Invariants: the same frames at the same place in the same file always give the same bytes, unless
+// they are encrypted; checksums cover every byte of a frame, including padding; a frame header is
+// valid only in its own database, file and position.
 //
 // Thread-safe: pure functions and plain values.
 #pragma once
@@ -36,6 +36,7 @@ using LogHeaderPage = std::array<uint8_t, kLogPageBytes>;
 struct LogName {
     uint64_t database_id = 0;
     uint64_t file_number = 0;
+    const crypto::Keyring* keys = nullptr;  // if set, each frame is encrypted for its collection
 };
 
 // The decoded header of a frame.
@@ -51,7 +52,8 @@ struct FrameHeader {
     uint64_t row_count = 0;
     uint64_t vector_bytes = 0;  // size of all vectors; stored as a part of the size of the body
     uint64_t body_checksum = 0;
-    uint64_t chain = 0;  // checksum of this header
+    uint64_t chain = 0;                // checksum of this header
+    std::optional<crypto::Seal> seal;  // if the body is encrypted
 
     uint64_t vectors_offset() const;  // relative to the frame's start
     uint64_t content_bytes() const { return vectors_offset() + vector_bytes; }
@@ -69,7 +71,7 @@ uint64_t first_chain(const LogName& name);
 // An encoded frame as a list of pieces to write. The pieces point into `head` and the caller's
 // vectors.
 struct EncodedFrame {
-    std::vector<uint8_t> head;        // header, row numbers, zeros
+    std::vector<uint8_t> head;        // header, row numbers, zeros; all of an encrypted frame
     std::vector<base::Bytes> pieces;  // the whole frame, in order
 };
 // The end of a log file, where the next frame goes.
@@ -92,15 +94,18 @@ struct EncodedFrames {
     std::vector<FrameHeader> headers;
     std::vector<EncodedFrame> frames;
 };
-EncodedFrames encode_frames(LogTail& tail, std::span<const LogFrame> frames);
+base::Result<EncodedFrames> encode_frames(LogTail& tail, std::span<const LogFrame> frames);
 
 // Decodes the frame header at `offset` from its kFrameHeaderBytes bytes. Returns Code::corrupt if
 // they are not a valid header for this position of this file.
 base::Result<FrameHeader> decode_frame_header(const LogName& name, uint64_t offset,
                                               base::Bytes bytes);
-// Verifies and decodes a whole frame. Stores the row numbers and sizes in `numbers`. The result
-// refers to `numbers` and `bytes`.
-base::Result<LogFrame> decode_frame(const LogName& name, const FrameHeader& header,
-                                    base::Bytes bytes, std::vector<uint32_t>& numbers);
+// Verifies a whole frame, and decrypts it in place. Returns false if its collection has no key.
+base::Result<bool> check_frame(const LogName& name, const FrameHeader& header,
+                               base::MutableBytes bytes);
+// Decodes a checked frame. Stores the row numbers and sizes in `numbers`. The result refers to
+// `numbers` and `bytes`.
+base::Result<LogFrame> decode_frame(const FrameHeader& header, base::Bytes bytes,
+                                    std::vector<uint32_t>& numbers);
 
 }  // namespace grape::storage

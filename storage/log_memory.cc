@@ -55,7 +55,7 @@ Result<LogPosition> MemoryVectorLog::append(std::span<const LogFrame> frames) {
         if (number == 0) return Status::make_internal("vector log: invalid file number 0");
         tail = LogTail::of_new_file({0, number});
     }
-    const EncodedFrames encoded = encode_frames(tail, frames);
+    GRAPE_ASSIGN(const EncodedFrames encoded, encode_frames(tail, frames));
     MemoryFrames added;
     for (size_t i = 0; i < frames.size(); ++i) {
         auto frame = std::make_shared<MemoryFrame>();
@@ -87,8 +87,7 @@ Status MemoryVectorLog::scan(const LogPosition& committed, const LogScan& scan) 
     uint64_t chain = first_chain(name);
     for (const auto& frame : frames_of(committed.file_number)) {
         if (frame->header.end() > committed.length_bytes) break;
-        GRAPE_ASSIGN(const LogFrame decoded,
-                     decode_frame(name, frame->header, frame->bytes, numbers));
+        GRAPE_ASSIGN(const LogFrame decoded, decode_frame(frame->header, frame->bytes, numbers));
         GRAPE_TRY(scan.frame(decoded));
         chain = frame->header.chain;
     }

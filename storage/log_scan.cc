@@ -167,7 +167,11 @@ Status LogScanner::deliver(const Segment& segment, const LogScan& scan) {
     if (const Status read = file_.read_at(header.offset, bytes); !read.ok()) {
         return scan.damage(header.frame(), read);
     }
-    const Result<LogFrame> frame = decode_frame(name_, header, bytes, numbers_);
+    const Result<bool> is_readable = check_frame(name_, header, bytes);
+    if (is_readable.status().code() == base::Code::nomem) return is_readable.status();
+    if (is_readable.ok() && !*is_readable) return {};
+    const Result<LogFrame> frame =
+        is_readable.ok() ? decode_frame(header, bytes, numbers_) : is_readable.status();
     if (frame.ok()) return scan.frame(*frame);
     return scan.damage(header.frame(), frame.status().with_context(file_.path()));
 }

@@ -5,16 +5,20 @@ leveldb_dep = [cpp.find_library('leveldb', static: true, has_headers: 'leveldb/d
                cpp.find_library('snappy', static: true),
                dependency('threads')]
 
+subdir('crypto')
 subdir('env')
 
 storage_lib = static_library('grape_storage',
   # LevelDB, the database directory and its lock.
-  'directory.cc', 'directory_format.cc', 'directory_lock.cc', 'leveldb_store.cc',
+  'directory.cc', 'directory_format.cc', 'directory_keys.cc', 'directory_lock.cc', 'encrypted_store.cc',
+  'leveldb_store.cc',
   'key_format.cc', 'memory_store.cc', 'record_codec.cc', 'store.cc',
   # Blobs and the vector log.
   'blob_cached.cc', 'blob_file.cc', 'blob_format.cc', 'blob_memory.cc', 'blob_placements.cc',
   'blob_store.cc', 'blob_writer.cc', 'checksum_stream.cc', 'direct_writer.cc', 'log_format.cc',
   'log_memory.cc', 'log_scan.cc', 'memory_block.cc', 'scratch.cc', 'vector_log.cc',
+  # Reading a damaged store.
+  'salvage/leveldb_records.cc', 'salvage/store_remains.cc',
   include_directories: root_inc,
   dependencies: [payload_dep, schema_dep, storage_env_dep, xxhash_dep],
   implicit_include_directories: false,

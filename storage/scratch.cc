@@ -52,6 +52,14 @@ Result<std::unique_ptr<ScratchMemory>> ScratchMemory::create(const std::string& 
         new ScratchMemory(static_cast<uint8_t*>(data), size_bytes));
 }
 
+Result<std::unique_ptr<ScratchMemory>> ScratchMemory::create_without_file(size_t size_bytes) {
+    void* const data =
+        ::mmap(nullptr, size_bytes, PROT_READ | PROT_WRITE, MAP_PRIVATE | MAP_ANONYMOUS, -1, 0);
+    if (data == MAP_FAILED) return Status::make_nomem("cannot allocate ", size_bytes, " bytes");
+    return std::unique_ptr<ScratchMemory>(
+        new ScratchMemory(static_cast<uint8_t*>(data), size_bytes));
+}
+
 ScratchMemory::~ScratchMemory() {
     ::munmap(data_, size_);
 }

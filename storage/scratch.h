@@ -20,6 +20,8 @@ class ScratchMemory {
     // Creates the file in `directory`; its bytes are zero. Returns Code::io if the disk is full.
     static base::Result<std::unique_ptr<ScratchMemory>> create(const std::string& directory,
                                                                size_t size_bytes);
+    // Uses ordinary memory instead, for data that must not reach the disk.
+    static base::Result<std::unique_ptr<ScratchMemory>> create_without_file(size_t size_bytes);
     ~ScratchMemory();
     ScratchMemory(const ScratchMemory&) = delete;
     ScratchMemory& operator=(const ScratchMemory&) = delete;

@@ -92,13 +92,26 @@ Status check_batch_limits(const WriteBatch& batch) {
     return {};
 }
 
-Status scan(const Store& store, std::string_view prefix,
-            const std::function<Status(std::string_view, std::string_view)>& visit) {
-    const std::unique_ptr<Iterator> iterator = store.iterate(prefix);
+namespace {
+
+Status visit_all(const std::unique_ptr<Iterator>& iterator,
+                 const std::function<Status(std::string_view, std::string_view)>& visit) {
     for (; iterator->valid(); iterator->next()) {
         GRAPE_TRY(visit(iterator->key(), iterator->value()));
     }
     return iterator->status();
+}
+
+}  // namespace
+
+Status scan(const Store& store, std::string_view prefix,
+            const std::function<Status(std::string_view, std::string_view)>& visit) {
+    return visit_all(store.iterate(prefix), visit);
+}
+
+Status scan_remains(const Store& store, std::string_view prefix,
+                    const std::function<Status(std::string_view, std::string_view)>& visit) {
+    return visit_all(store.iterate_remains(prefix), visit);
 }
 
 Status remove_keys(Store& store, std::string_view prefix,

@@ -10,6 +10,8 @@
 //     (docs/design/0001).
 //  3. After a write fails with Code::unknown_outcome, every later write fails too, and health()
 //     returns the first failure. Reads continue to work, unless memory ran out inside LevelDB.
+//  4. If a block with points of collections is damaged, its range of keys is lost: reads that touch
+//     the range return Code::corrupt. Other reads and all writes continue to work.
 //
 // Thread-safe, except that an iterator may be used by only one thread at a time.
 #pragma once
@@ -65,6 +67,10 @@ class Store {
     virtual base::Result<std::optional<std::string>> get(std::string_view key) const = 0;
     // The iterator starts at the first key that has the prefix.
     virtual std::unique_ptr<Iterator> iterate(std::string_view prefix) const = 0;
+    // The same, but skips keys that are lost instead of failing. Values may then be outdated.
+    virtual std::unique_ptr<Iterator> iterate_remains(std::string_view prefix) const {
+        return iterate(prefix);
+    }
     // Returns the last key that has the prefix, or nullopt if there is none.
     virtual base::Result<std::optional<std::string>> last_key(std::string_view prefix) const = 0;
     // Estimates the size of the entries that have the prefix. On disk, this is their compressed
@@ -81,6 +87,16 @@ class Store {
     virtual base::Status settle() = 0;
     // Returns ok, or the failure that stopped all writes.
     virtual base::Status health() const = 0;
+    // Returns Code::corrupt if keys with the prefix are known to be lost. Reads nothing.
+    virtual base::Status check_intact(std::string_view) const { return {}; }
+    // Call this when all keys with the prefix were removed, and none will be read again.
+    virtual void forget_lost(std::string_view) {}
+    // Reads all files, and passes the result for each one to `report`, which can stop this with an
+    // error.
+    virtual base::Status verify_files(
+        const std::function<base::Status(const base::Status&)>&) const {
+        return {};
+    }
     // Estimated heap memory of the store: memtables, caches and table indexes.
     virtual size_t memory_bytes() const = 0;
 };
@@ -93,6 +109,11 @@ std::string end_of_prefix(std::string_view prefix);
 // returns it.
 base::Status scan(const Store& store, std::string_view prefix,
                   const std::function<base::Status(std::string_view, std::string_view)>& visit);
+
+// The same with Store::iterate_remains().
+base::Status scan_remains(
+    const Store& store, std::string_view prefix,
+    const std::function<base::Status(std::string_view, std::string_view)>& visit);
 
 // Removes the keys that have the prefix and for which `chosen` returns true, in batches of limited
 // size and without a sync. So after a crash, some of them may still exist.

@@ -22,18 +22,19 @@ class DiskVectorLog final : public VectorLog {
   public:
     DiskVectorLog(std::string directory, uint64_t database_id, uint64_t file_bytes_max,
                   std::function<base::Result<uint64_t>()> next_file_number,
-                  base::FileFaults* faults)
+                  base::FileFaults* faults, std::shared_ptr<const crypto::Keyring> keys)
         : directory_(std::move(directory)),
           database_id_(database_id),
           file_bytes_max_(file_bytes_max),
           next_file_number_(std::move(next_file_number)),
-          faults_(faults) {}
+          faults_(faults),
+          keys_(std::move(keys)) {}
 
     Result<LogPosition> append(std::span<const LogFrame> frames) override;
     void roll() override { file_.close(); }
     uint64_t current_file() const override { return can_extend() ? tail_.name.file_number : 0; }
     Status scan(const LogPosition& committed, const LogScan& scan) const override {
-        const LogName name{database_id_, committed.file_number};
+        const LogName name{database_id_, committed.file_number, keys_.get()};
         return scan_log_file(path_of(committed.file_number), name, committed, scan, faults_);
     }
     Status remove(uint64_t file_number) override;
@@ -58,6 +59,7 @@ class DiskVectorLog final : public VectorLog {
     const uint64_t file_bytes_max_;
     const std::function<base::Result<uint64_t>()> next_file_number_;
     base::FileFaults* const faults_;
+    const std::shared_ptr<const crypto::Keyring> keys_;  // null: not encrypted
     // No mutex protects the members below: only append(), roll(), remove() and current_file() use
     // them, and the callers run these on one thread at a time.
     base::File file_;  // closed if the next append must start a new file
@@ -71,7 +73,7 @@ Status DiskVectorLog::open_new_file() {
     if (number == 0) return Status::make_internal("vector log: invalid file number 0");
     GRAPE_ASSIGN(file_, base::create_in(directory_, base::numbered_name(number, kSuffix), faults_));
     file_.bypass_cache();
-    tail_ = LogTail::of_new_file({database_id_, number});
+    tail_ = LogTail::of_new_file({database_id_, number, keys_.get()});
     return {};
 }
 
@@ -80,7 +82,7 @@ Status DiskVectorLog::write(bool to_new_file, std::span<const LogFrame> frames, 
     const LogHeaderPage header_page = encode_log_header(tail.name);
     std::vector<Bytes> pieces;
     if (to_new_file) pieces.push_back(header_page);
-    const EncodedFrames encoded = encode_frames(tail, frames);
+    GRAPE_ASSIGN(const EncodedFrames encoded, encode_frames(tail, frames));
     for (const EncodedFrame& frame : encoded.frames) {
         pieces.insert(pieces.end(), frame.pieces.begin(), frame.pieces.end());
     }
@@ -128,9 +130,10 @@ Status DiskVectorLog::remove(uint64_t file_number) {
 std::unique_ptr<VectorLog> make_vector_log(const std::string& directory, uint64_t database_id,
                                            uint64_t file_bytes_max,
                                            std::function<base::Result<uint64_t>()> next_file_number,
-                                           base::FileFaults* faults) {
+                                           base::FileFaults* faults,
+                                           std::shared_ptr<const crypto::Keyring> keys) {
     return std::make_unique<DiskVectorLog>(directory, database_id, file_bytes_max,
-                                           std::move(next_file_number), faults);
+                                           std::move(next_file_number), faults, std::move(keys));
 }
 
 }  // namespace grape::storage

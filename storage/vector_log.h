@@ -19,6 +19,7 @@
 #include "core/base/bytes.h"
 #include "core/base/file.h"
 #include "core/base/result.h"
+#include "storage/crypto/keyring.h"
 
 namespace grape::storage {
 
@@ -67,7 +68,7 @@ class VectorLog {
     virtual uint64_t current_file() const = 0;
     // Reads the file up to `committed`. Passes a frame to `scan.frame` if its checksums are correct
     // and the chain links it to the last committed frame or to the start of the file. Reports
-    // everything else to `scan.damage`.
+    // everything else to `scan.damage`. Skips encrypted frames of collections without a key.
     virtual base::Status scan(const LogPosition& committed, const LogScan& scan) const = 0;
     virtual base::Status remove(uint64_t file_number) = 0;
     virtual base::Result<std::vector<uint64_t>> list() const = 0;
@@ -79,7 +80,8 @@ class VectorLog {
 std::unique_ptr<VectorLog> make_vector_log(const std::string& directory, uint64_t database_id,
                                            uint64_t file_bytes_max,
                                            std::function<base::Result<uint64_t>()> next_file_number,
-                                           base::FileFaults* faults = nullptr);
+                                           base::FileFaults* faults = nullptr,
+                                           std::shared_ptr<const crypto::Keyring> keys = nullptr);
 // The same log in memory, for tests and for databases without a directory.
 std::unique_ptr<VectorLog> make_memory_vector_log(
     uint64_t file_bytes_max, std::function<base::Result<uint64_t>()> next_file_number);

@@ -385,6 +385,14 @@ struct OpenOptions {
     // Receives log messages, possibly from several threads at the same time. It must not throw and
     // must not use the database.
     std::function<void(std::int32_t level, const char* message)> log;
+    std::string key = {};  // encrypts the database (docs/encryption.md); empty: no encryption
+    bool warm_up = false;  // read all collections while opening
+};
+
+// The result of Database::health(); docs/reliability.md describes the report.
+struct Health {
+    std::int32_t level = 0;  // GRAPE_HEALTHY, GRAPE_HEALTH_WARNING or GRAPE_HEALTH_CRITICAL
+    Buffer report;           // JSON
 };
 
 // grape_backup() in grape.h describes backups.
@@ -393,6 +401,7 @@ struct BackupOptions {
     // Receives the number of copied points and of all points. Returns false to cancel the backup,
     // which then fails with GRAPE_E_CANCELLED. It must not throw.
     std::function<bool(std::uint64_t points_done, std::uint64_t points_total)> progress = {};
+    std::string key = {};  // encrypts the copy; empty: it is encrypted like the database
 };
 
 // The texts of a request that a model turns into vectors.
@@ -412,7 +421,10 @@ class Database {
   public:
     static Result<Database> open(const std::string& path, const OpenOptions& options = {}) {
         if (has_zero(path)) return zero_byte("path");
+        if (has_zero(options.key)) return zero_byte("key");
         grape_open_options raw = GRAPE_OPEN_OPTIONS_INIT;
+        if (!options.key.empty()) raw.key = options.key.c_str();
+        if (options.warm_up) raw.flags |= GRAPE_OPEN_WARM_UP;
         if (!options.create_if_missing) raw.flags |= GRAPE_OPEN_MUST_EXIST;
         if (options.in_memory) raw.flags |= GRAPE_OPEN_IN_MEMORY;
         if (!options.background) raw.flags |= GRAPE_OPEN_NO_BACKGROUND;
@@ -447,11 +459,43 @@ class Database {
         Failure failure;
         return failure.status(grape_flush(db_, failure.out()));
     }
+    Result<Health> health() const {
+        Failure failure;
+        Health out;
+        if (grape_health(db_, &out.level, out.report.out(), failure.out()) < 0)
+            return failure.error();
+        return out;
+    }
+    // Copies everything that is intact in a closed database to a new one, and returns a report in
+    // JSON. With an empty `new_path`, only lists the damage.
+    static Result<Buffer> salvage(const std::string& path, const std::string& new_path,
+                                  const std::string& key = {}) {
+        if (has_zero(path) || has_zero(new_path)) return zero_byte("path");
+        if (has_zero(key)) return zero_byte("key");
+        Failure failure;
+        Buffer report;
+        const grape_status status =
+            grape_salvage(path.c_str(), new_path.empty() ? nullptr : new_path.c_str(),
+                          key.empty() ? nullptr : key.c_str(), report.out(), failure.out());
+        if (status < 0) return failure.error();
+        return report;
+    }
+    // Replaces the key of a closed database.
+    static Status change_key(const std::string& path, const std::string& key,
+                             const std::string& new_key) {
+        if (has_zero(path)) return zero_byte("path");
+        if (has_zero(key) || has_zero(new_key)) return zero_byte("key");
+        Failure failure;
+        return failure.status(grape_change_key(path.c_str(), key.empty() ? nullptr : key.c_str(),
+                                               new_key.c_str(), failure.out()));
+    }
     // Copies the open database to a new directory (docs/backup.md).
     Status backup(const std::string& path, const BackupOptions& options = {}) const {
         if (has_zero(path)) return zero_byte("path");
         if (has_zero(options.collection)) return zero_byte("collection");
+        if (has_zero(options.key)) return zero_byte("key");
         grape_backup_options raw = GRAPE_BACKUP_OPTIONS_INIT;
+        if (!options.key.empty()) raw.key = options.key.c_str();
         if (!options.collection.empty()) raw.collection = options.collection.c_str();
         if (options.progress) {
             raw.progress = &report_progress;

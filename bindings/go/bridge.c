@@ -45,9 +45,10 @@ static int32_t report_progress(void* ctx, uint64_t points_done, uint64_t points_
 }
 
 grape_status grape_go_backup(grape_db* db, const char* path, const char* collection,
-                             uintptr_t progress, grape_error* error) {
+                             const char* key, uintptr_t progress, grape_error* error) {
     grape_backup_options options = GRAPE_BACKUP_OPTIONS_INIT;
     options.collection = collection;
+    options.key = key;
     options.progress = report_progress;
     options.progress_ctx = (void*)progress;
     return grape_backup(db, path, &options, error);

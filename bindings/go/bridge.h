@@ -13,7 +13,7 @@ grape_status grape_go_submit(grape_db* db, uint32_t encoding, const void* reques
                              size_t request_bytes, const grape_blob* blobs, size_t blob_count,
                              uintptr_t message, uint64_t* ticket, grape_error* error);
 grape_status grape_go_backup(grape_db* db, const char* path, const char* collection,
-                             uintptr_t progress, grape_error* error);
+                             const char* key, uintptr_t progress, grape_error* error);
 grape_status grape_go_register_embedder(grape_db* db, const char* model, uintptr_t embedder,
                                         grape_error* error);
 

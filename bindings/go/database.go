@@ -39,6 +39,10 @@ type Options struct {
 	WaitingMax int
 	// Receives messages of the library. It must not use the database. Default: none.
 	Logger *slog.Logger
+	// Encrypts a new database, or opens an encrypted one. A missing or wrong key gives [ErrKey].
+	Key Key
+	// Read all collections before Open returns, so that the first searches are fast.
+	WarmUp bool
 }
 
 // Database is an open database. It is closed by Close, or by the garbage collector when the program no
@@ -56,12 +60,18 @@ func Open(path string, options ...Options) (*Database, error) {
 		return nil, err
 	}
 	o := first(options)
+	key, err := o.Key.native()
+	if err != nil {
+		return nil, err
+	}
+	defer C.free(unsafe.Pointer(key))
 	var native C.grape_open_options
 	C.grape_open_options_init(&native, C.uint32_t(unsafe.Sizeof(native)))
 	native.api_version = C.GRAPE_API_VERSION
+	native.key = key
 	flags := map[C.uint64_t]bool{C.GRAPE_OPEN_MUST_EXIST: o.MustExist, C.GRAPE_OPEN_NO_BACKGROUND: o.NoBackground,
 		C.GRAPE_OPEN_NO_AUTOMATIC_INDEXES: o.NoAutomaticIndexes, C.GRAPE_OPEN_IN_MEMORY: path == ":memory:",
-		C.GRAPE_OPEN_SHARED: path != ":memory:" && !o.Exclusive}
+		C.GRAPE_OPEN_SHARED: path != ":memory:" && !o.Exclusive, C.GRAPE_OPEN_WARM_UP: o.WarmUp}
 	for flag, isSet := range flags {
 		if isSet {
 			native.flags |= flag
@@ -235,6 +245,8 @@ type BackupOptions struct {
 	Collection string
 	// Called with the number of copied points and of all points.
 	Progress func(done, total uint64)
+	// Encrypts the copy with this key. Default: the key of the database, if it has one.
+	Key Key
 }
 
 // A backup is the state that the progress function of a running backup needs.
@@ -253,6 +265,11 @@ func (db *Database) Backup(ctx context.Context, path string, options ...BackupOp
 	if err := checkText(path, first(options).Collection); err != nil {
 		return err
 	}
+	key, err := first(options).Key.native()
+	if err != nil {
+		return err
+	}
+	defer C.free(unsafe.Pointer(key))
 	state := &backup{ctx: ctx, progress: first(options).Progress}
 	handle := cgo.NewHandle(state)
 	defer handle.Delete()
@@ -264,7 +281,7 @@ func (db *Database) Backup(ctx context.Context, path string, options ...BackupOp
 		defer C.free(unsafe.Pointer(collection))
 	}
 	var failure C.grape_error
-	status := C.grape_go_backup(db.handle, name, collection, C.uintptr_t(handle), &failure)
+	status := C.grape_go_backup(db.handle, name, collection, key, C.uintptr_t(handle), &failure)
 	runtime.KeepAlive(db)
 	if state.panicked != nil {
 		panic(state.panicked)

@@ -54,6 +54,10 @@ const (
 	ErrInternal Status = C.GRAPE_E_INTERNAL
 	// ErrRetry: the transaction timed out or is too old. Repeat the whole transaction.
 	ErrRetry Status = C.GRAPE_E_RETRY
+	// ErrCrossShard: only in a cluster: an atomic operation would affect several shards.
+	ErrCrossShard Status = C.GRAPE_E_CROSS_SHARD
+	// ErrKey: the encryption key is missing, wrong or not available, or the database is not encrypted.
+	ErrKey Status = C.GRAPE_E_KEY
 )
 
 // Error returns a short description, such as "not found".

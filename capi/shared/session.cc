@@ -53,6 +53,7 @@ Result<std::unique_ptr<Session>> Session::open(engine::OpenOptions options,
     if (session->options_.shared) {
         GRAPE_ASSIGN(session->key_prefix_, storage::new_database_id());
         GRAPE_ASSIGN(std::optional<Connection> owner, session->find_owner());
+        if (owner) GRAPE_TRY(storage::check_key(session->options_.path, session->options_.key));
         if (owner) session->keep_connection(*std::move(owner));
         // If the directory disappears later, do not create an empty database in its place.
         session->options_.create_if_missing = false;

@@ -19,6 +19,9 @@ using MutableBytes = std::span<uint8_t>;
 inline Bytes as_bytes(std::string_view text) {
     return {reinterpret_cast<const uint8_t*>(text.data()), text.size()};
 }
+inline MutableBytes as_mutable_bytes(std::string& text) {
+    return {reinterpret_cast<uint8_t*>(text.data()), text.size()};
+}
 inline std::string_view as_text(Bytes bytes) {
     return {reinterpret_cast<const char*>(bytes.data()), bytes.size()};
 }

@@ -3,6 +3,7 @@
 #include <dirent.h>
 #include <errno.h>
 #include <fcntl.h>
+#include <ftw.h>
 #include <stdio.h>
 #include <string.h>
 #include <sys/stat.h>
@@ -313,6 +314,19 @@ Status rename_to_new(const std::string& from, const std::string& to) {
         return {};
     }
     return errno == EEXIST ? Status::make_exists(to) : errno_status(errno, "rename", to);
+}
+
+Status rename_directory(const std::string& from, const std::string& to) {
+    return ::rename(from.c_str(), to.c_str()) == 0 ? Status() : errno_status(errno, "rename", to);
+}
+
+void remove_tree(const std::string& path) noexcept {
+    constexpr int kDescriptorsMax = 8;
+    const auto remove_one = [](const char* name, const struct stat*, int, FTW*) {
+        ::remove(name);
+        return 0;
+    };
+    ::nftw(path.c_str(), remove_one, kDescriptorsMax, FTW_DEPTH | FTW_PHYS);
 }
 
 Status sync_directory(const std::string& path, FileFaults* faults) {

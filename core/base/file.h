@@ -107,6 +107,10 @@ Status link_file(const std::string& from, const std::string& to, FileFaults* fau
 // Renames a file, but never replaces another: returns Code::exists if the new name is taken. On
 // file systems without RENAME_NOREPLACE and hard links, the check and the rename are two steps.
 Status rename_to_new(const std::string& from, const std::string& to);
+// Renames a directory. The new name must be free, or that of an empty directory.
+Status rename_directory(const std::string& from, const std::string& to);
+// Deletes a directory with all that it contains, as far as possible. Follows no symbolic links.
+void remove_tree(const std::string& path) noexcept;
 // Makes created, renamed and deleted names in a directory durable.
 Status sync_directory(const std::string& path, FileFaults* faults);
 // Creates a directory if it does not exist, and makes its name durable.

@@ -54,6 +54,10 @@ std::string_view code_name(int32_t code) {
             return "GRAPE_E_INTERNAL";
         case Code::retry:
             return "GRAPE_E_RETRY";
+        case Code::cross_shard:
+            return "GRAPE_E_CROSS_SHARD";
+        case Code::key:
+            return "GRAPE_E_KEY";
     }
     return "unknown status";
 }

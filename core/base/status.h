@@ -34,7 +34,9 @@ namespace grape::base {
     X(unknown_outcome, -15, "write outcome is unknown until the database is reopened", false) \
     X(cancelled, -16, "cancelled", true)                                                      \
     X(internal, -17, "internal error", false)                                                 \
-    X(retry, -18, "transaction has ended; run it again", false)
+    X(retry, -18, "transaction has ended; run it again", false)                               \
+    X(cross_shard, -19, "operation spans several shards", false)                              \
+    X(key, -20, "missing or wrong encryption key", false)
 
 enum class Code : int32_t {
 #define GRAPE_STATUS_ENUM(name, value, text, retry) name = value,

@@ -30,6 +30,14 @@ void Database::stop_reads() {
     impl_->stop_reads();
 }
 
+base::Status Database::wait_for_requests(uint64_t timeout_ms) {
+    return impl_->wait_for_requests(timeout_ms);
+}
+
+base::Result<Health> Database::health() const {
+    return impl_->health();
+}
+
 base::MemoryHold Database::hold_memory() const {
     return impl_->hold_memory();
 }

@@ -17,6 +17,7 @@
 #include "core/base/memory_budget.h"
 #include "core/base/result.h"
 #include "core/engine/backup/backup.h"
+#include "core/engine/health.h"
 #include "core/engine/snapshot/sizes.h"
 #include "core/reply/reply.h"
 #include "core/request/request.h"
@@ -34,11 +35,14 @@ struct OpenOptions {
     // payload indexes. Replicas that run the same requests then have the same commits.
     bool is_replica = false;
     request::Durability durability = request::Durability::full;
-    uint32_t group_delay_ms = 10;   // maximum time until a sync, with Durability::group
-    uint64_t memory_bytes_max = 0;  // maximum memory of this database; 0: no limit
-    base::Clock* clock = nullptr;   // null: the system clock
-    base::Logger logger;            // empty: nothing is logged
-    snapshot::Sizes sizes;          // for tests
+    uint32_t group_delay_ms = 10;         // maximum time until a sync, with Durability::group
+    uint64_t memory_bytes_max = 0;        // maximum memory of this database; 0: no limit
+    base::Clock* clock = nullptr;         // null: the system clock
+    base::Logger logger;                  // empty: nothing is logged
+    snapshot::Sizes sizes;                // for tests
+    std::string key;                      // empty: not encrypted (storage/crypto/master_key.h)
+    bool warm_up = false;                 // load all collections and mapped files while opening
+    std::function<void(State)> on_state;  // may be empty
 };
 
 struct RestoreOptions {
@@ -49,6 +53,11 @@ struct RestoreOptions {
 
 // Whether the request only reads data: execute() can then end it early.
 bool is_read(const request::Request& request);
+
+// Copies what is intact in a closed database to a new one, and returns a report in JSON. If `to` is
+// empty, only lists the damage.
+base::Result<std::string> salvage_database(const std::string& from, const std::string& to,
+                                           const std::string& key);
 
 class DatabaseImpl;
 
@@ -66,6 +75,10 @@ class Database {
     // Ends all running reads, and later ones, with Code::closed. The only call that can follow is
     // close().
     void stop_reads();
+    // Also refuses new requests, and waits for running ones. After `timeout_ms`, returns Code::busy
+    // with a list of them. Only health(), close() and this function can follow.
+    base::Status wait_for_requests(uint64_t timeout_ms);
+    base::Result<Health> health() const;
     // Returns an empty memory reservation, which the caller grows to the size of one request and
     // its reply. The reserved memory counts towards `memory_bytes_max`.
     base::MemoryHold hold_memory() const;

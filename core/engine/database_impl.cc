@@ -14,7 +14,9 @@ using base::Result;
 using base::Status;
 
 DatabaseImpl::DatabaseImpl(const OpenOptions& options)
-    : options_(options), opener_(base::process_id()) {
+    : options_(options),
+      opener_(base::process_id()),
+      calls_(options.clock == nullptr ? base::Clock::system() : *options.clock) {
     services_.sizes = options.sizes;
     services_.is_in_memory = options.path.empty();
     services_.directory = options.path;
@@ -22,7 +24,19 @@ DatabaseImpl::DatabaseImpl(const OpenOptions& options)
     services_.logger = options.logger;
 }
 
-DatabaseImpl::~DatabaseImpl() = default;
+// If opening has failed, threads may be running.
+DatabaseImpl::~DatabaseImpl() {
+    if (graphs_ != nullptr) graphs_->stop();
+    if (background_ != nullptr) background_->stop();
+    enter(State::closed);
+}
+
+void DatabaseImpl::enter(State state) {
+    const bool has_begun = state_ != State{} || state == State::opening;
+    if (!has_begun || state <= state_) return;
+    state_ = state;
+    if (options_.on_state) options_.on_state(state);
+}
 
 bool DatabaseImpl::forked() const {
     return base::process_id() != opener_;
@@ -32,11 +46,17 @@ Result<std::unique_ptr<DatabaseImpl>> DatabaseImpl::open(const OpenOptions& opti
     std::unique_ptr<DatabaseImpl> impl(new DatabaseImpl(options));
     GRAPE_TRY(impl->open_stores());
     GRAPE_TRY(impl->start());
+    impl->destroy_deleted_keys();
     // A failure does not prevent opening: the next restore or open tries again.
     if (const Status deleted = impl->delete_staging(); !deleted.ok()) {
         base::log(options.logger, base::LogLevel::warning,
                   base::cat("cannot delete a partly restored collection: ", deleted.to_string()));
     }
+    if (options.warm_up) {
+        impl->enter(State::warming_up);
+        GRAPE_TRY(impl->warm_up());
+    }
+    impl->enter(State::ready);
     return impl;
 }
 
@@ -51,32 +71,47 @@ Status DatabaseImpl::plan_memory(storage::StoreOptions& store) {
     return {};
 }
 
+// The first state is entered only with the lock, because a shared handle may try to open many
+// times.
+Status DatabaseImpl::open_directory(storage::StoreOptions& store) {
+    const std::string& path = options_.path;
+    GRAPE_TRY(storage::prepare_directory(path, options_.create_if_missing)
+                  .with_detail(base::Detail::database));
+    GRAPE_ASSIGN(lock_, storage::lock_directory(path, options_.shared));
+    enter(State::opening);
+    GRAPE_ASSIGN(storage::Identity identity, storage::read_identity(path));
+    GRAPE_ASSIGN(services_.keys, storage::open_keys(path, identity, options_.key));
+    store.directory = path + "/store";
+    store.database_id = identity.database_id;
+    store.keys = services_.keys;
+    store.must_exist = identity.has_store;
+    store.logger = options_.logger;
+    GRAPE_ASSIGN(storage::OpenedStore opened, storage::open_leveldb_store(store));
+    if (!std::exchange(identity.has_store, true))
+        GRAPE_TRY(storage::write_identity(path, identity));
+    services_.store = std::move(opened.store);
+    services_.discarded_log_bytes = opened.discarded_log_bytes;
+    return {};
+}
+
 Status DatabaseImpl::open_stores() {
     storage::StoreOptions store;
     GRAPE_TRY(plan_memory(store));
     const auto next_file = [this] { return services_.next_file_number(); };
     if (options_.path.empty()) {
+        if (!options_.key.empty())
+            return Status::make_invalid("key: not allowed for a database in memory");
+        enter(State::opening);
         services_.store = storage::make_memory_store();
         services_.blobs = storage::make_memory_blob_store();
         services_.log = storage::make_memory_vector_log(services_.sizes.log_file_bytes, next_file);
     } else {
-        GRAPE_TRY(storage::prepare_directory(options_.path, options_.create_if_missing)
-                      .with_detail(base::Detail::database));
-        GRAPE_ASSIGN(lock_, storage::lock_directory(options_.path, options_.shared));
-        GRAPE_ASSIGN(const storage::Identity identity, storage::read_identity(options_.path));
-        const uint64_t id = identity.database_id;
-        store.directory = options_.path + "/store";
-        store.database_id = id;
-        store.must_exist = identity.has_store;
-        store.logger = options_.logger;
-        GRAPE_ASSIGN(storage::OpenedStore opened, storage::open_leveldb_store(store));
-        if (!identity.has_store) GRAPE_TRY(storage::note_store(options_.path, id));
-        services_.store = std::move(opened.store);
-        services_.discarded_log_bytes = opened.discarded_log_bytes;
+        GRAPE_TRY(open_directory(store));
         const std::string files = options_.path + "/files";
-        services_.blobs = storage::make_disk_blob_store(files, id);
+        services_.blobs = storage::make_disk_blob_store(files, store.database_id, store.keys);
         services_.log =
-            storage::make_vector_log(files, id, services_.sizes.log_file_bytes, next_file);
+            storage::make_vector_log(files, store.database_id, services_.sizes.log_file_bytes,
+                                     next_file, nullptr, store.keys);
     }
     services_.files =
         std::make_unique<snapshot::FileTable>(services_.blobs, services_.pinned_memory);
@@ -92,6 +127,16 @@ Result<uint64_t> last_transaction_id(bool shared) {
     if (!shared) return 0;
     GRAPE_ASSIGN(const uint64_t random, storage::new_database_id());
     return (random >> 32 | 1) << 20;
+}
+
+// Returns an empty name if the request is not for one collection.
+std::string_view collection_of(const request::RequestBody& body) {
+    return std::visit(
+        [](const auto& each) -> std::string_view {
+            if constexpr (requires { std::string_view(each.collection); }) return each.collection;
+            return {};
+        },
+        body);
 }
 
 }  // namespace
@@ -143,26 +188,21 @@ void DatabaseImpl::note_graphs(uint32_t collection, const snapshot::ShardState& 
     if (found != nullptr) graphs_->note(*found->collection, shard);
 }
 
-// Registers a running request for its lifetime, so that close() can wait for it.
-class DatabaseImpl::Running {
-  public:
-    explicit Running(DatabaseImpl& database) : database_(database) {
-        const base::MutexLock lock(database_.mutex_);
-        admitted_ = !database_.closed_;
-        if (admitted_) ++database_.active_;
-    }
-    ~Running() {
-        const base::MutexLock lock(database_.mutex_);
-        if (admitted_ && --database_.active_ == 0) database_.idle_.notify_all();
-    }
-    Running(const Running&) = delete;
-    Running& operator=(const Running&) = delete;
-    bool admitted() const { return admitted_; }
-
-  private:
-    DatabaseImpl& database_;
-    bool admitted_ = false;
-};
+// The deletion must be durable first. After a failure, garbage collection tries again.
+void DatabaseImpl::destroy_deleted_keys() {
+    if (services_.keys == nullptr) return;
+    const Status destroyed = base::catch_nomem([this]() -> Status {
+        const std::shared_ptr<const snapshot::Snapshot> snapshot = services_.snapshots.current();
+        const snapshot::DatabaseState& state = snapshot->state();
+        GRAPE_TRY(services_.store->sync());
+        return services_.keys->destroy([&](uint32_t number) {
+            return number < state.next_collection && state.collections.find(number) == nullptr;
+        });
+    });
+    if (destroyed.ok()) return;
+    base::log_failure(options_.logger, base::LogLevel::error, destroyed,
+                      "cannot destroy the key of a deleted collection yet");
+}
 
 Status DatabaseImpl::check_opener() const {
     if (!forked()) return {};
@@ -172,30 +212,28 @@ Status DatabaseImpl::check_opener() const {
 Result<reply::Reply> DatabaseImpl::execute(const request::Request& request,
                                            const std::atomic<bool>* cancelled) {
     GRAPE_TRY(check_opener());
-    const Running running(*this);
-    if (!running.admitted()) return Status::make_closed("the database is closed");
-    const uint64_t begin_us = services_.clock->monotonic_us();
-    transactions_->expire(begin_us);
+    const RunningCalls::Call call(calls_, call_kind(request), collection_of(request.body));
+    GRAPE_TRY(call.status());
+    transactions_->expire(call.begin_us());
     const uint64_t timeout_s =
         request.server_timeout_s != 0 ? request.server_timeout_s : request.timeout_s;
     index::StopSource stop({&stops_reads_, cancelled, timeout_s}, *services_.clock);
     GRAPE_ASSIGN(reply::ReplyBody body, run_if_allowed(request, index::StopToken(stop)));
-    const uint64_t end_us = services_.clock->monotonic_us();
-    return reply::Reply{std::move(body), static_cast<double>(end_us - begin_us) / 1e6};
+    return reply::Reply{std::move(body), static_cast<double>(call.elapsed_us()) / 1e6};
 }
 
 Status DatabaseImpl::back_up(const backup::BackupOptions& options) {
     GRAPE_TRY(check_opener());
-    const Running running(*this);
-    if (!running.admitted()) return Status::make_closed("the database is closed");
+    const RunningCalls::Call call(calls_, CallKind::backup, options.collection);
+    GRAPE_TRY(call.status());
     return backup::write_backup(services_, options_.path, options);
 }
 
 Status DatabaseImpl::restore_collection(DatabaseImpl& source, const RestoreOptions& options) {
     GRAPE_TRY(check_opener());
     GRAPE_TRY(request::check_collection_name(options.to, "collection_name"));
-    const Running running(*this);
-    if (!running.admitted()) return Status::make_closed("the database is closed");
+    const RunningCalls::Call call(calls_, CallKind::restore, options.to);
+    GRAPE_TRY(call.status());
     if (is_restoring_.exchange(true))
         return Status::make_busy("another collection is being restored; try again");
     const Status restored = base::catch_nomem([&] { return fill_and_replace(source, options); });
@@ -205,28 +243,28 @@ Status DatabaseImpl::restore_collection(DatabaseImpl& source, const RestoreOptio
 }
 
 Result<uint64_t> DatabaseImpl::last_commit() {
-    const Running running(*this);
-    if (!running.admitted()) return Status::make_closed("the database is closed");
+    const RunningCalls::Call call(calls_, CallKind::other);
+    GRAPE_TRY(call.status());
     return services_.snapshots.current()->commit();
 }
 
 Status DatabaseImpl::commit_nothing() {
-    const Running running(*this);
-    if (!running.admitted()) return Status::make_closed("the database is closed");
+    const RunningCalls::Call call(calls_, CallKind::other);
+    GRAPE_TRY(call.status());
     commit::Change change;
     change.apply = [](commit::StagedCommit&) { return Status(); };
     return commit(change, {}).status();
 }
 
 Status DatabaseImpl::sync() {
-    const Running running(*this);
-    if (!running.admitted()) return Status::make_closed("the database is closed");
+    const RunningCalls::Call call(calls_, CallKind::other);
+    GRAPE_TRY(call.status());
     return services_.store->sync();
 }
 
 Status DatabaseImpl::check_write(const request::Request& request) {
-    const Running running(*this);
-    if (!running.admitted()) return Status::make_closed("the database is closed");
+    const RunningCalls::Call call(calls_, CallKind::other);
+    GRAPE_TRY(call.status());
     GRAPE_TRY(strict::check_request(services_, rate_limits_, request));
     const bool is_batch = std::holds_alternative<request::BatchUpdate>(request.body);
     return check_points(point_operations(request.body), is_batch).status();
@@ -240,18 +278,20 @@ Status DatabaseImpl::drain(bool everything) {
     return background_->drain(everything);
 }
 
+Status DatabaseImpl::wait_for_requests(uint64_t timeout_ms) {
+    GRAPE_TRY(check_opener());
+    enter(State::closing);
+    stop_reads();
+    return calls_.drain(timeout_ms);
+}
+
 // Flushes to files and empties LevelDB's log, so that the next open has nothing to replay. After a
 // failed write the database is read-only and is closed without a flush; the next open recovers it.
 Status DatabaseImpl::close() {
     GRAPE_TRY(check_opener());
+    enter(State::closing);
     stop_reads();
-    {
-        const base::MutexLock lock(mutex_);
-        if (closed_) return {};
-        closed_ = true;
-        while (active_ != 0) idle_.wait(mutex_);
-    }
-    if (commit_queue_ == nullptr) return {};
+    if (!calls_.close()) return {};
     graphs_->stop();
     // Stop it first: it deletes expired points in commits that the transactions observe.
     background_->stop();
@@ -275,7 +315,9 @@ Status DatabaseImpl::close() {
     services_.log.reset();
     services_.blobs.reset();
     services_.store.reset();
+    services_.keys.reset();
     lock_.reset();
+    enter(State::closed);
     return outcome;
 }
 

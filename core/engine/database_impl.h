@@ -22,8 +22,13 @@
 
 namespace grape::engine {
 
+namespace salvage {
+class Salvage;
+}
+
 // Whether the request begins, uses or ends a transaction.
 bool is_transaction_request(const request::Request& request);
+CallKind call_kind(const request::Request& request);
 // Whether the request begins or ends a transaction, or sets a savepoint.
 bool controls_transaction(const request::RequestBody& body);
 // The point write in a request that consists of exactly one; none for other requests, such as
@@ -40,11 +45,15 @@ struct CommitBytes {
 class DatabaseImpl {
   public:
     static base::Result<std::unique_ptr<DatabaseImpl>> open(const OpenOptions& options);
+    // Creates and closes a database with what `source` can read.
+    static base::Status fill_from(salvage::Salvage& source, const OpenOptions& options);
     ~DatabaseImpl();
 
     base::Result<reply::Reply> execute(const request::Request& request,
                                        const std::atomic<bool>* cancelled = nullptr);
     void stop_reads() { stops_reads_ = true; }
+    base::Status wait_for_requests(uint64_t timeout_ms);
+    base::Result<Health> health();
     base::MemoryHold hold_memory() const;
     base::Status back_up(const backup::BackupOptions& options);
     base::Status restore_collection(DatabaseImpl& source, const RestoreOptions& options);
@@ -58,11 +67,14 @@ class DatabaseImpl {
     bool forked() const;
 
   private:
-    class Running;
     explicit DatabaseImpl(const OpenOptions& options);
     base::Status plan_memory(storage::StoreOptions& store);
     base::Status open_stores();
+    base::Status open_directory(storage::StoreOptions& store);
     base::Status start();
+    base::Status warm_up() const;
+    void enter(State state);
+    void destroy_deleted_keys();
     base::Status check_opener() const;
 
     base::Result<reply::ReplyBody> run_if_allowed(const request::Request& request,
@@ -136,10 +148,8 @@ class DatabaseImpl {
 
     std::atomic<bool> is_restoring_{false};
     std::atomic<bool> stops_reads_{false};  // set when the database is being closed
-    base::Mutex mutex_;
-    base::Condition idle_;
-    uint64_t active_ GRAPE_GUARDED_BY(mutex_) = 0;  // running requests
-    bool closed_ GRAPE_GUARDED_BY(mutex_) = false;
+    std::atomic<State> state_{};
+    RunningCalls calls_;
 };
 
 }  // namespace grape::engine

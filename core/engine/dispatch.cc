@@ -94,6 +94,19 @@ bool is_read(const request::Request& request) {
     return !writes && !is_maintenance(body) && !controls_transaction(body);
 }
 
+CallKind call_kind(const request::Request& request) {
+    const request::RequestBody& body = request.body;
+    if (is_maintenance(body) || std::holds_alternative<request::VerifyDatabase>(body)) {
+        return CallKind::maintenance;
+    }
+    const bool is_search = std::holds_alternative<request::QueryPoints>(body) ||
+                           std::holds_alternative<request::QueryBatch>(body) ||
+                           std::holds_alternative<request::QueryGroups>(body) ||
+                           std::holds_alternative<request::SearchMatrix>(body);
+    if (is_search) return CallKind::search;
+    return is_read(request) ? CallKind::read : CallKind::write;
+}
+
 // A write that is repeated with its idempotency key succeeds again, even if it has used up a quota.
 Result<reply::ReplyBody> DatabaseImpl::run_if_allowed(const request::Request& request,
                                                       index::StopToken stop) {

@@ -4,6 +4,7 @@
 #include <algorithm>
 
 #include "core/engine/database_impl.h"
+#include "core/engine/read/stored_vector.h"
 #include "core/engine/write/write_collections.h"
 #include "core/request/message_rules.h"
 
@@ -17,20 +18,6 @@ namespace {
 constexpr uint64_t kPageBytes = 8u << 20;
 constexpr uint64_t kPagePointsMax = 1024;
 
-request::VectorInput input_of(reply::ReplyVector vector) {
-    if (vector.kind == vector::VectorKind::sparse) {
-        return request::SparseData{std::move(vector.indices), std::move(vector.values)};
-    }
-    const auto size = static_cast<uint32_t>(vector.values.size());
-    const bool is_multi = vector.kind == vector::VectorKind::multi;
-    request::VectorData data;
-    data.owned = std::make_shared<const std::vector<float>>(std::move(vector.values));
-    data.data = data.owned->data();
-    data.dim = is_multi ? vector.dim : size;
-    data.vectors = is_multi ? size / vector.dim : 0;
-    return data;
-}
-
 // Returns the size of the points.
 uint64_t move_points(std::vector<reply::ReplyPoint>& points, request::UpsertPoints& upsert) {
     uint64_t bytes = 0;
@@ -42,7 +29,7 @@ uint64_t move_points(std::vector<reply::ReplyPoint>& points, request::UpsertPoin
         for (reply::ReplyVector& each : *point.vectors) {
             bytes += (each.values.size() + each.indices.size()) * sizeof(float);
             std::string name = std::move(each.name);
-            input.vectors.push_back({std::move(name), input_of(std::move(each))});
+            input.vectors.push_back({std::move(name), read::input_of(std::move(each))});
         }
     }
     return bytes;
@@ -69,7 +56,9 @@ Status DatabaseImpl::fill_and_replace(DatabaseImpl& source, const RestoreOptions
     change.apply = [&](commit::StagedCommit& staged) {
         return write::apply_replace(staged, options.to, staging);
     };
-    return commit(change, {}).status();
+    GRAPE_TRY(commit(change, {}).status());
+    destroy_deleted_keys();
+    return {};
 }
 
 // Calls dispatch(), because strict mode must not limit the copy.

@@ -1,4 +1,5 @@
-// Runs the requests `flush` and `optimize`, and pauses background work.
+// Runs the requests `flush` and `optimize`, pauses background work, and warms a database up.
+#include <algorithm>
 #include <set>
 
 #include "core/engine/database_impl.h"
@@ -27,7 +28,30 @@ void look_for_damaged_fields(const snapshot::Snapshot& snapshot, std::optional<u
         });
 }
 
+// Reading a mapped file loads and verifies its pages. Damage is left for requests to report.
+void load_mapped_pages(const snapshot::VectorSegments& segments) {
+    const auto load = [](const storage::Blob& blob) {
+        if (blob.placement() != storage::Placement::cached) return;
+        static_cast<void>(blob.read(0, blob.content_bytes()));
+    };
+    for (const index::SegmentView& segment : segments.all) {
+        if (segment.data->in_file())
+            load(static_cast<const index::VectorFile&>(*segment.data).blob());
+    }
+    if (segments.graph) load(segments.graph->segment->blob());
+}
+
 }  // namespace
+
+Status DatabaseImpl::warm_up() const {
+    GRAPE_TRY(load({}));
+    services_.snapshots.current()->state().collections.for_each(
+        [](uint32_t, const std::shared_ptr<const snapshot::CollectionState>& collection) {
+            const auto shard = collection->shard->loaded();
+            if (shard != nullptr) std::ranges::for_each(shard->vectors, load_mapped_pages);
+        });
+    return {};
+}
 
 // Loads collections that were not used since the database was opened, so that flushing and indexing
 // include them. Skips damaged collections.

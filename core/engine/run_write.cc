@@ -1,4 +1,5 @@
 // Runs write requests: checks them, waits for memory, and passes them to the commit queue.
+#include "core/base/nomem.h"
 #include "core/engine/commit/change_feed.h"
 #include "core/engine/database_impl.h"
 #include "core/engine/write/write_collections.h"
@@ -151,6 +152,7 @@ Result<reply::ReplyBody> DatabaseImpl::write_catalogue(const request::RequestBod
     };
     GRAPE_ASSIGN(reply::WriteReply reply, commit(change, options));
     for (const uint64_t file : old_files) services_.files->delete_when_unused(file);
+    if (std::holds_alternative<request::DeleteCollection>(body)) destroy_deleted_keys();
     if (updated != nullptr) {
         note_changed_settings(updated->collection);
         if (updated->change_feed_commits) commit::trim_whole_feed(services_, updated->collection);
@@ -186,8 +188,13 @@ Result<reply::ReplyBody> DatabaseImpl::write_field_index(const request::RequestB
     };
     GRAPE_ASSIGN(reply::WriteReply reply, commit(change, options));
     for (const uint64_t file : old_files) services_.files->delete_when_unused(file);
-    if (const auto* r = std::get_if<request::CreateFieldIndex>(&body)) {
-        GRAPE_TRY(cover_index(r->collection));
+    // The index exists now, so the request must not fail. Filters read the payloads of the points
+    // that it lacks, until a later flush adds them.
+    const auto cover = [&] { return cover_index(created->collection); };
+    if (created != nullptr && !base::catch_nomem(cover).ok()) {
+        base::log(
+            services_.logger, base::LogLevel::warning,
+            "cannot add the existing points to a new payload index; the next flush tries again");
     }
     reply.existed = existed;
     return reply::ReplyBody(reply);

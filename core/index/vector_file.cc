@@ -155,6 +155,17 @@ Result<SectionLocation> write_section(storage::BlobWriter& out, const VectorShap
     return location;
 }
 
+std::optional<VectorShape> read_shape(const storage::Blob& blob, SectionLocation location) {
+    const auto footer = blob.read(location.offset + location.length - kFooterBytes, kFooterBytes);
+    if (!footer.ok()) return std::nullopt;
+    base::ByteReader in(base::as_text(footer->bytes()));
+    if (in.le<uint32_t>() != kMagic || in.le<uint32_t>() != kVersion) return std::nullopt;
+    const auto id = in.le<uint32_t>(), kind = in.le<uint32_t>(), datatype = in.le<uint32_t>();
+    if (kind > 2 || datatype < 1 || datatype > 3) return std::nullopt;
+    return VectorShape{id, static_cast<vector::VectorKind>(kind),
+                       static_cast<vector::Datatype>(datatype), in.le<uint32_t>()};
+}
+
 Result<std::shared_ptr<VectorFile>> VectorFile::open(std::shared_ptr<storage::Blob> blob,
                                                      SectionLocation location,
                                                      const VectorShape& shape, uint32_t id) {

@@ -13,6 +13,7 @@
 #pragma once
 
 #include <functional>
+#include <optional>
 
 #include "core/index/vector_segment.h"
 
@@ -32,6 +33,9 @@ base::Result<SectionLocation> write_section(storage::BlobWriter& out, const Vect
                                             std::span<const VectorEntry> tombstones,
                                             const NextVector& next,
                                             const WriteIndex& write_index = {});
+
+// Returns the shape that the footer of a section states, or nothing if it cannot be read.
+std::optional<VectorShape> read_shape(const storage::Blob& blob, SectionLocation location);
 
 class VectorFile final : public VectorSegment {
   public:

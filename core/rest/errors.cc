@@ -31,6 +31,10 @@ Kind kind_of(Code code) {
             return {409, "Conflict: "};
         case Code::unsupported:
             return {501, ""};
+        case Code::cross_shard:
+            return {412, "Cross-shard operation: "};
+        case Code::key:
+            return {400, "Wrong input: "};
         case Code::readonly:
             return {403, "Forbidden: "};
         case Code::nomem:

@@ -27,6 +27,7 @@ constexpr Route kRoutes[] = {
     service_route("GET", "/healthz", "healthz", healthz),
     service_route("GET", "/livez", "livez", healthz),
     service_route("GET", "/readyz", "readyz", readyz),
+    service_route("GET", "/health", "health", no_health),
     service_route("GET", "/telemetry", "telemetry", telemetry),
     service_route("GET", "/metrics", "metrics", metrics),
     service_route("GET", "/cluster", "cluster_status", cluster_status),

@@ -51,6 +51,11 @@ HttpReply clear_issues(const Match&, const Execute&) {
     return {200, R"({"result":true,"status":"ok","time":0.0})"};
 }
 
+HttpReply no_health(const Match&, const Execute&) {
+    return operation_error(base::Status::make_unsupported(
+        "health: not supported without a server; use grape_health()"));
+}
+
 HttpReply no_snapshots(const Match&, const Execute&) {
     return operation_error(
         base::Status::make_unsupported("snapshots: not supported without a server; use a backup"));

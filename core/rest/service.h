@@ -10,6 +10,7 @@ namespace grape::rest {
 
 HttpReply root(const Match&, const Execute& execute);
 HttpReply healthz(const Match&, const Execute& execute);
+HttpReply no_health(const Match&, const Execute& execute);
 HttpReply readyz(const Match&, const Execute& execute);
 HttpReply metrics(const Match&, const Execute& execute);
 HttpReply cluster_status(const Match&, const Execute& execute);

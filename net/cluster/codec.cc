@@ -4,7 +4,7 @@ namespace grape::net::cluster {
 
 template <>
 struct Form<base::Code> {
-    static constexpr base::Code first = base::Code::retry, last = base::Code::ok;
+    static constexpr base::Code first = base::Code::key, last = base::Code::ok;
 };
 
 template <>

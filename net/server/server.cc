@@ -35,6 +35,7 @@ Status open_services(call::Services& services) {
     GRAPE_ASSIGN(services.cluster, cluster::open(settings, services.log));
     engine::OpenOptions options;
     if (services.cluster == nullptr) options.path = settings.storage_path;
+    options.key = settings.encryption_key;
     options.memory_bytes_max = settings.memory_max_mb << 20;
     options.logger = [&log = services.log](LogLevel level, std::string_view message) {
         log.write(level, "database", {{"message", message}});

@@ -14,7 +14,6 @@ using base::Result;
 using base::Status;
 
 constexpr std::string_view kManifestPrefix = "MANIFEST-";
-constexpr size_t kNameBytesMax = 64;
 constexpr uint64_t kClosed = 1;
 
 Status rename_over(EnvContext& context, const std::string& from, const std::string& to) {
@@ -30,15 +29,14 @@ Status rename_over(EnvContext& context, const std::string& from, const std::stri
 Status write_page(EnvContext& context, const StoreRoot& root) {
     uint8_t page[page_bytes] = {};
     std::string text = manifest_name(root.manifest) + "\n";
-    const size_t name_bytes = text.size();
-    text.resize(name_bytes + current_tail_bytes);
-    auto* tail = reinterpret_cast<uint8_t*>(text.data() + name_bytes);
-    base::store_le<uint64_t>(tail, root.manifest_bytes);
-    base::store_le<uint64_t>(tail + 8, root.first_log);
-    base::store_le<uint64_t>(tail + 16, root.closed ? kClosed : 0);
+    base::append_le(text, root.manifest_bytes);
+    base::append_le(text, root.first_log);
+    base::append_le<uint64_t>(text, root.closed ? kClosed : 0);
+    text += root.lost;
     std::memcpy(page + page_header_bytes, text.data(), text.size());
-    seal_page(page, context.identity({FileKind::current, 0}),
-              {0, static_cast<uint32_t>(text.size()), true});
+    GRAPE_ASSIGN(const FileIdentity identity, context.identity({FileKind::current, 0}));
+    seal_page(page, identity, {0, static_cast<uint32_t>(text.size()), true});
+    GRAPE_TRY(encrypt_page(page, identity));
     // LevelDB may just have written its own version of CURRENT to a temporary file with this name.
     // Delete that version, because it lacks Grape's data.
     const std::string temporary = context.path_of(base::numbered_name(root.manifest, ".dbtmp"));
@@ -50,10 +48,11 @@ Status write_page(EnvContext& context, const StoreRoot& root) {
     return rename_over(context, temporary, context.path_of("CURRENT"));
 }
 
-Status replace(EnvContext& context, const StoreRoot& root) {
+Status replace(EnvContext& context, StoreRoot root) {
     GRAPE_TRY(context.latch.status());
+    root.lost = context.lost.encode();
     GRAPE_TRY(context.latch.keep(write_page(context, root)));
-    context.root = root;
+    context.root = std::move(root);
     return {};
 }
 
@@ -65,23 +64,22 @@ std::string manifest_name(uint64_t number) {
 
 Result<StoreRoot> read_current(const EnvContext& context) {
     const std::string path = context.path_of("CURRENT");
-    GRAPE_ASSIGN(const std::unique_ptr<PageReader> reader,
-                 PageReader::open(path, context.identity({FileKind::current, 0}), context.faults));
-    char bytes[kNameBytesMax + current_tail_bytes];
+    GRAPE_ASSIGN(const std::unique_ptr<PageReader> reader, open_page_reader(context, path));
+    char bytes[page_payload_bytes];
     GRAPE_ASSIGN(const size_t size, reader->read(0, sizeof(bytes), bytes));
-    const size_t name_end = size < current_tail_bytes ? 0 : size - current_tail_bytes;
-    const std::string_view name(bytes, name_end == 0 ? 0 : name_end - 1);
+    const std::string_view text(bytes, size), name = text.substr(0, text.find('\n'));
+    base::ByteReader in(text);
+    in.bytes(name.size() + 1);
     const FileName manifest = parse_file_name(name);
-    if (manifest.kind != FileKind::manifest || name != manifest_name(manifest.number) ||
-        bytes[name_end - 1] != '\n') {
-        return Status::make_corrupt(path, ": does not name a manifest");
-    }
-    const auto* tail = reinterpret_cast<const uint8_t*>(bytes + name_end);
     StoreRoot root;
     root.manifest = manifest.number;
-    root.manifest_bytes = base::load_le<uint64_t>(tail);
-    root.first_log = base::load_le<uint64_t>(tail + 8);
-    root.closed = base::load_le<uint64_t>(tail + 16) == kClosed;
+    root.manifest_bytes = in.le<uint64_t>();
+    root.first_log = in.le<uint64_t>();
+    root.closed = in.le<uint64_t>() == kClosed;
+    root.lost = in.rest();
+    if (!in.ok() || manifest.kind != FileKind::manifest || name != manifest_name(manifest.number)) {
+        return Status::make_corrupt(path, ": does not name a manifest");
+    }
     return root;
 }
 
@@ -100,6 +98,11 @@ Status allow_removal(EnvContext& context, const FileName& file) {
     if (end.bytes == root.manifest_bytes && !first_log) return {};
     const uint64_t gone = file.kind == FileKind::log ? file.number : 0;
     return replace(context, {end.number, end.bytes, context.logs.first_after(gone), false});
+}
+
+Status save_lost_ranges(EnvContext& context) {
+    const bool is_saved = context.root.manifest == 0 || context.root.lost == context.lost.encode();
+    return is_saved ? Status() : replace(context, context.root);
 }
 
 Status mark_closed(EnvContext& context) {

@@ -14,9 +14,6 @@
 
 namespace grape::storage::env {
 
-// Size of Grape's data after the manifest's name. LevelDB does not see it.
-inline constexpr size_t current_tail_bytes = 24;
-
 std::string manifest_name(uint64_t number);
 
 // Returns Code::corrupt if CURRENT is damaged or does not name a manifest.
@@ -26,6 +23,9 @@ base::Result<StoreRoot> read_current(const EnvContext& context);
 base::Status switch_manifest(EnvContext& context);
 // Call this before removing `file`. Replaces CURRENT if it may still depend on that file.
 base::Status allow_removal(EnvContext& context, const FileName& file);
+// Call this before the manifest grows. Replaces CURRENT if more keys were lost since it was
+// written.
+base::Status save_lost_ranges(EnvContext& context);
 // Records that the store was closed cleanly. All files must be closed.
 base::Status mark_closed(EnvContext& context);
 

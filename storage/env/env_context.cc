@@ -43,4 +43,11 @@ bool LogTracker::wait_until_gone(uint64_t number, std::chrono::milliseconds time
     return true;
 }
 
+base::Result<FileIdentity> EnvContext::identity(const FileName& name) const {
+    FileIdentity file{database_id, name.number, name.kind};
+    if (!key) return file;
+    GRAPE_ASSIGN(file.key, key->derive("store", {static_cast<uint64_t>(name.kind), name.number}));
+    return file;
+}
+
 }  // namespace grape::storage::env

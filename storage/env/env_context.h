@@ -16,6 +16,7 @@
 #include "core/base/nomem.h"
 #include "storage/env/failure_latch.h"
 #include "storage/env/file_kind.h"
+#include "storage/env/lost_ranges.h"
 
 namespace grape::storage::env {
 
@@ -54,11 +55,16 @@ struct StoreRoot {
     uint64_t manifest_bytes = 0;  // minimum size of the manifest
     uint64_t first_log = 0;       // the oldest log still needed, or 0
     bool closed = false;          // closed cleanly: the last log ends with a seal
+    std::string lost = {};        // encoded LostRanges
 };
 
 struct EnvContext {
     std::string directory;
     uint64_t database_id = 0;
+    std::optional<crypto::Key> key;  // of an encrypted store
+    // Whether the store can go on without the keys from `first` to `last`. Empty: it never can.
+    std::function<bool(std::string_view first, std::string_view last)> may_lose;
+    LostRanges lost;
     base::FileFaults* faults = nullptr;
     base::Logger logger;
     FailureLatch latch;
@@ -81,9 +87,7 @@ struct EnvContext {
     }
 
     std::string path_of(const std::string& name) const { return directory + "/" + name; }
-    FileIdentity identity(const FileName& name) const {
-        return {database_id, name.number, name.kind};
-    }
+    base::Result<FileIdentity> identity(const FileName& name) const;
 };
 
 }  // namespace grape::storage::env

@@ -5,8 +5,11 @@
 #pragma once
 
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <string_view>
+
+#include "storage/crypto/key.h"
 
 namespace grape::storage::env {
 
@@ -26,6 +29,7 @@ struct FileIdentity {
     uint64_t database_id = 0;
     uint64_t number = 0;
     FileKind kind = FileKind::other;
+    std::optional<crypto::Key> key = {};  // of this file, if it is encrypted
 };
 
 }  // namespace grape::storage::env

@@ -1,5 +1,6 @@
 #include "storage/env/frame_codec.h"
 
+#include <algorithm>
 #include <cstring>
 
 #include "core/base/check.h"
@@ -31,6 +32,8 @@ constexpr size_t kFrameNumberAt = 16;
 constexpr size_t kDurableAt = 20;
 constexpr size_t kFileNumberAt = 24;
 constexpr size_t kPreviousAt = 32;
+constexpr size_t kNonceAt = 40;
+constexpr size_t kTagAt = 56;
 constexpr size_t kChecksumAt = 72;
 
 // Checksum of header, payload and padding. The database id is the seed for the header's checksum,
@@ -94,6 +97,28 @@ uint64_t encode_frame(uint8_t* frame, const FileIdentity& file, const FrameHeade
     return sum;
 }
 
+Result<uint64_t> encrypt_frame(uint8_t* frame, const FileIdentity& file) {
+    const auto payload_bytes = load_le<uint32_t>(frame + kPayloadBytesAt);
+    store_le<uint32_t>(frame + kKeyIdAt, 1);
+    GRAPE_ASSIGN(const crypto::Seal seal,
+                 file.key->encrypt({frame, kNonceAt}, {frame + frame_header_bytes, payload_bytes}));
+    std::ranges::copy(seal.nonce, frame + kNonceAt);
+    std::ranges::copy(seal.tag, frame + kTagAt);
+    const uint64_t sum = frame_checksum(frame, payload_bytes, file.database_id);
+    store_le<uint64_t>(frame + kChecksumAt, sum);
+    return sum;
+}
+
+Status decrypt_frame(Bytes frame, const FileIdentity& file, std::vector<uint8_t>& out) {
+    const Bytes payload =
+        frame.subspan(frame_header_bytes, load_le<uint32_t>(frame.data() + kPayloadBytesAt));
+    out.assign(payload.begin(), payload.end());
+    crypto::Seal seal;
+    std::copy_n(frame.begin() + kNonceAt, seal.nonce.size(), seal.nonce.begin());
+    std::copy_n(frame.begin() + kTagAt, seal.tag.size(), seal.tag.begin());
+    return file.key->decrypt(frame.first(kNonceAt), out, seal);
+}
+
 std::optional<FrameHeader> peek_frame(Bytes bytes, const FileIdentity& file) {
     if (bytes.size() < frame_header_bytes) return std::nullopt;
     const uint8_t* at = bytes.data();
@@ -107,7 +132,7 @@ std::optional<FrameHeader> peek_frame(Bytes bytes, const FileIdentity& file) {
     const bool fits =
         load_le<uint32_t>(at) == kFrameMagic && at[kKindAt] == static_cast<uint8_t>(file.kind) &&
         load_le<uint64_t>(at + kFileNumberAt) == file.number &&
-        load_le<uint32_t>(at + kKeyIdAt) == 0 && header.payload_bytes <= frame_payload_bytes_max;
+        load_le<uint32_t>(at + kKeyIdAt) <= 1 && header.payload_bytes <= frame_payload_bytes_max;
     if (!fits) return std::nullopt;
     return header;
 }

@@ -7,9 +7,9 @@
 // Offsets of the file header:                Offsets of a frame header:
 //    0 magic "GRAPELOG"                         0 u32 magic         24 u64 file number
 //    8 u16 format version, 10 u8 file kind      4 u8  file kind     32 u64 previous checksum
-//   16 u64 database id                          5 u8  flags         40 nonce, 12 bytes of zeros
+//   16 u64 database id                          5 u8  flags         40 nonce, 12 bytes
 //   24 u64 file number                          8 u32 payload bytes 52 u32 zero
-//   32 zeros                                   12 u32 key id        56 tag, 16 bytes of zeros
+//   32 zeros                                   12 u32 key id        56 tag, 16 bytes
 //   56 u64 checksum                            16 u32 frame number  72 u64 checksum
 //                                              20 u32 durable frames
 //
@@ -22,6 +22,7 @@
 
 #include <cstdint>
 #include <optional>
+#include <vector>
 
 #include "core/base/bytes.h"
 #include "core/base/result.h"
@@ -62,6 +63,11 @@ base::Result<uint64_t> decode_append_header(base::Bytes bytes, const FileIdentit
 // Writes the header of a frame and returns its checksum. `frame` must have frame_bytes() bytes,
 // with payload and padding already in place.
 uint64_t encode_frame(uint8_t* frame, const FileIdentity& file, const FrameHeader& header);
+// Encrypts the payload after encode_frame(), and returns the new checksum. The file must have a
+// key.
+base::Result<uint64_t> encrypt_frame(uint8_t* frame, const FileIdentity& file);
+// Decrypts the payload of a sound frame into `out`. The file must have a key.
+base::Status decrypt_frame(base::Bytes frame, const FileIdentity& file, std::vector<uint8_t>& out);
 // Decodes the frame header at the start of `bytes`, or returns nullopt if it cannot belong to this
 // file. Checks only the fixed fields, not the checksum. The frame may extend beyond `bytes`.
 std::optional<FrameHeader> peek_frame(base::Bytes bytes, const FileIdentity& file);

@@ -4,6 +4,7 @@
 #include <cstring>
 
 #include "core/base/nomem.h"
+#include "storage/env/current_file.h"
 #include "storage/env/env_status.h"
 #include "storage/env/new_file.h"
 
@@ -34,7 +35,7 @@ FrameWriter::FrameWriter(EnvContext& context, base::File file, const FileIdentit
 
 Result<std::unique_ptr<leveldb::WritableFile>> FrameWriter::create(EnvContext& context,
                                                                    const std::string& path) {
-    const FileIdentity identity = context.identity(parse_file_name(path));
+    GRAPE_ASSIGN(const FileIdentity identity, context.identity(parse_file_name(path)));
     uint8_t head[append_header_bytes];
     const uint64_t checksum = encode_append_header(head, identity);
     GRAPE_ASSIGN(base::File file, create_file(context, path, head));
@@ -138,6 +139,7 @@ Status FrameWriter::write_frame(uint8_t flags) {
 }
 
 Status FrameWriter::try_write_frame(uint8_t flags) {
+    if (identity_.kind == FileKind::manifest) GRAPE_TRY(save_lost_ranges(context_));
     const auto payload = static_cast<uint32_t>(frame_.size() - frame_header_bytes);
     frame_.resize(frame_bytes(payload));
     FrameHeader header;
@@ -147,6 +149,9 @@ Status FrameWriter::try_write_frame(uint8_t flags) {
     header.durable_frames = durable_frames_;
     header.previous_checksum = previous_;
     previous_ = encode_frame(frame_.data(), identity_, header);
+    if (identity_.key) {
+        GRAPE_ASSIGN(previous_, encrypt_frame(frame_.data(), identity_));
+    }
     GRAPE_TRY(file_.write_at(offset_, Bytes(frame_)));
     offset_ += frame_.size();
     frame_.resize(frame_header_bytes);
@@ -229,7 +234,7 @@ class FrameSequentialFile final : public leveldb::SequentialFile {
 Result<std::unique_ptr<leveldb::SequentialFile>> open_frame_sequence(EnvContext& context,
                                                                      const std::string& path) {
     GRAPE_ASSIGN(base::File file, base::File::open(path, base::File::Mode::read, context.faults));
-    const FileIdentity identity = context.identity(parse_file_name(path));
+    GRAPE_ASSIGN(const FileIdentity identity, context.identity(parse_file_name(path)));
     auto sequence = std::make_unique<FrameSequentialFile>(std::move(file), identity);
     GRAPE_TRY(sequence->open());
     return std::unique_ptr<leveldb::SequentialFile>(std::move(sequence));

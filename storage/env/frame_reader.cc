@@ -109,11 +109,17 @@ Result<std::optional<Frame>> FrameReader::next() {
         return bad("malformed end-of-file frame");
     GRAPE_ASSIGN(const Bytes all, window_.at(offset_, frame_bytes(header->payload_bytes)));
     if (!frame_is_sound(all, identity_, *header)) return bad("wrong checksum");
+    Bytes payload = all.subspan(frame_header_bytes, header->payload_bytes);
+    if (identity_.key) {
+        const Status decrypted = decrypt_frame(all, identity_, decrypted_);
+        if (decrypted.code() == Code::corrupt) return bad(decrypted.message());
+        GRAPE_TRY(decrypted);
+        payload = decrypted_;
+    }
     offset_ += all.size();
     previous_ = header->checksum;
     ++frame_number_;
-    return std::optional<Frame>(
-        Frame{*header, all.subspan(frame_header_bytes, header->payload_bytes)});
+    return std::optional<Frame>(Frame{*header, payload});
 }
 
 Result<FrameScan> scan_frames(const std::string& path, const FileIdentity& identity,

@@ -66,6 +66,7 @@ class FrameReader {
     base::File file_;
     FileIdentity identity_;
     FileWindow window_;
+    std::vector<uint8_t> decrypted_;  // the payload of the last frame
     uint64_t offset_ = 0;
     uint64_t previous_ = 0;
     uint32_t frame_number_ = 0;  // number of the next frame

@@ -25,6 +25,7 @@ constexpr size_t kPageFileNumberAt = 8;
 constexpr size_t kPageNumberAt = 16;
 constexpr size_t kPagePayloadBytesAt = 20;
 constexpr size_t kPageKeyIdAt = 24;
+constexpr size_t kPageSealAt = 28;
 constexpr size_t kPageChecksumAt = 56;
 
 uint64_t page_checksum(const uint8_t* page, uint64_t database_id) {
@@ -54,6 +55,30 @@ void seal_page(uint8_t* page, const FileIdentity& file, const PageHeader& header
     store_le<uint64_t>(page + kPageChecksumAt, page_checksum(page, file.database_id));
 }
 
+Status encrypt_page(uint8_t* page, const FileIdentity& file) {
+    if (!file.key) return {};
+    store_le<uint32_t>(page + kPageKeyIdAt, 1);
+    GRAPE_ASSIGN(
+        const crypto::Seal seal,
+        file.key->encrypt({page, kPageSealAt}, {page + page_header_bytes, page_payload_bytes}));
+    seal.store(page + kPageSealAt);
+    store_le<uint64_t>(page + kPageChecksumAt, page_checksum(page, file.database_id));
+    return {};
+}
+
+Status decrypt_page(uint8_t* page, const FileIdentity& file, const std::string& path) {
+    const auto page_number = load_le<uint32_t>(page + kPageNumberAt);
+    if (!file.key) {
+        const bool is_plain = load_le<uint32_t>(page + kPageKeyIdAt) == 0;
+        return is_plain ? Status()
+                        : damaged(path, page_number, "is encrypted, but the database is not");
+    }
+    const Status status =
+        file.key->decrypt({page, kPageSealAt}, {page + page_header_bytes, page_payload_bytes},
+                          crypto::Seal::load(page + kPageSealAt));
+    return status.ok() ? status : status.with_context(base::cat(path, ": page ", page_number));
+}
+
 Result<PageHeader> check_page(const uint8_t* page, const FileIdentity& file, uint64_t page_number,
                               const std::string& path) {
     if (load_le<uint64_t>(page + kPageChecksumAt) != page_checksum(page, file.database_id)) {
@@ -67,10 +92,6 @@ Result<PageHeader> check_page(const uint8_t* page, const FileIdentity& file, uin
                                         load_le<uint16_t>(page + kPageVersionAt),
                                         " (this library reads format ", kPageVersion, ")");
     }
-    if (load_le<uint32_t>(page + kPageKeyIdAt) != 0) {
-        return Status::make_unsupported(
-            path, ": the file is encrypted, which this version does not support");
-    }
     if (page[kPageKindAt] != static_cast<uint8_t>(file.kind) ||
         load_le<uint64_t>(page + kPageFileNumberAt) != file.number) {
         return damaged(path, page_number, "belongs to another file");
@@ -79,6 +100,7 @@ Result<PageHeader> check_page(const uint8_t* page, const FileIdentity& file, uin
     header.page_number = load_le<uint32_t>(page + kPageNumberAt);
     header.payload_bytes = load_le<uint32_t>(page + kPagePayloadBytesAt);
     header.last = (page[kPageFlagsAt] & kFlagLast) != 0;
+    header.is_encrypted = load_le<uint32_t>(page + kPageKeyIdAt) != 0;
     if (header.page_number != page_number) return damaged(path, page_number, "wrong page number");
     if (header.payload_bytes > page_payload_bytes ||
         (!header.last && header.payload_bytes != page_payload_bytes)) {

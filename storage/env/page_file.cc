@@ -5,9 +5,9 @@
 #include <vector>
 
 #include "core/base/check.h"
-#include "storage/env/current_file.h"
 #include "storage/env/env_status.h"
 #include "storage/env/new_file.h"
+#include "storage/env/table_blocks.h"
 
 namespace grape::storage::env {
 namespace {
@@ -83,6 +83,7 @@ Status PageWriter::write_pages(bool last) {
         seal_page(pages_.data() + i * page_bytes, identity_,
                   {first_page_number_ + static_cast<uint32_t>(i), static_cast<uint32_t>(payload),
                    last && end});
+        GRAPE_TRY(context_.latch.keep(encrypt_page(pages_.data() + i * page_bytes, identity_)));
     }
     const uint64_t offset = uint64_t{first_page_number_} * page_bytes;
     GRAPE_TRY(context_.latch.keep(file_.write_at(offset, Bytes(pages_))));
@@ -115,13 +116,33 @@ class PageRandomFile final : public leveldb::RandomAccessFile {
                          char* scratch) const override {
         *result = leveldb::Slice(scratch, 0);
         return guard([&] {
-            const Result<size_t> size = reader_->read(offset, n, scratch);
+            Result<size_t> size = reader_->read(offset, n, scratch);
+            if (size.status().code() == base::Code::corrupt && give_up_block(offset, n)) {
+                context_.log(base::LogLevel::error, size.status().message());
+                make_empty_block({reinterpret_cast<uint8_t*>(scratch), n});
+                size = n;
+            }
             if (size.ok()) *result = leveldb::Slice(scratch, size.value());
             return size.status();
         });
     }
 
   private:
+    // Records the keys of a damaged data block as lost (see lost_ranges.h), if that is possible.
+    // The index does not say where the keys of the first block start.
+    bool give_up_block(uint64_t offset, size_t size) const {
+        if (!context_.may_lose) return false;
+        const Result<std::vector<TableBlock>> index = read_table_index(*reader_);
+        for (size_t i = 1; index.ok() && i < index->size(); ++i) {
+            const TableBlock &before = (*index)[i - 1], &block = (*index)[i];
+            if (block.offset != offset || block.size_bytes + block_trailer_bytes != size) continue;
+            return size >= 2 * block_trailer_bytes &&
+                   context_.may_lose(before.last_key, block.last_key) &&
+                   context_.lost.add(reader_->file_number(), before.last_key, block.last_key);
+        }
+        return false;
+    }
+
     EnvContext& context_;
     const std::unique_ptr<PageReader> reader_;
 };
@@ -169,9 +190,27 @@ Result<std::unique_ptr<PageReader>> PageReader::open(const std::string& path,
     GRAPE_TRY(file.read_at(last * page_bytes, page));
     GRAPE_ASSIGN(const PageHeader header, check_page(page, identity, last, path));
     if (!header.last) return Status::make_corrupt(path, ": the last pages are missing");
+    GRAPE_TRY(decrypt_page(page, identity, path));
     std::unique_ptr<PageReader> reader(new PageReader(std::move(file), identity));
     reader->size_bytes_ = last * page_payload_bytes + header.payload_bytes;
     return reader;
+}
+
+Result<std::unique_ptr<PageReader>> PageReader::open_damaged(const std::string& path,
+                                                             const FileIdentity& identity) {
+    GRAPE_ASSIGN(base::File file, base::File::open(path, base::File::Mode::read, nullptr));
+    GRAPE_ASSIGN(const uint64_t file_bytes, file.size());
+    std::unique_ptr<PageReader> reader(new PageReader(std::move(file), identity));
+    reader->size_bytes_ = file_bytes / page_bytes * page_payload_bytes;
+    return reader;
+}
+
+Status PageReader::verify() const {
+    char payloads[kPagesPerRead * page_payload_bytes];
+    for (uint64_t offset = 0; offset < size_bytes_; offset += sizeof(payloads)) {
+        GRAPE_TRY(read(offset, sizeof(payloads), payloads).status());
+    }
+    return {};
 }
 
 Result<size_t> PageReader::read(uint64_t offset, size_t size, char* out) const {
@@ -185,9 +224,10 @@ Result<size_t> PageReader::read(uint64_t offset, size_t size, char* out) const {
         const auto count = static_cast<size_t>(std::min<uint64_t>(kPagesPerRead, end - first));
         GRAPE_TRY(file_.read_at(first * page_bytes, {buffer, count * page_bytes}));
         for (size_t i = 0; i < count; ++i) {
-            const uint8_t* page = buffer + i * page_bytes;
+            uint8_t* const page = buffer + i * page_bytes;
             GRAPE_ASSIGN(const PageHeader header,
                          check_page(page, identity_, first + i, file_.path()));
+            GRAPE_TRY(decrypt_page(page, identity_, file_.path()));
             const auto from = static_cast<size_t>((offset + done) % page_payload_bytes);
             const size_t part = std::min(size - done, page_payload_bytes - from);
             if (from + part > header.payload_bytes) {
@@ -200,19 +240,23 @@ Result<size_t> PageReader::read(uint64_t offset, size_t size, char* out) const {
     return size;
 }
 
+Result<std::unique_ptr<PageReader>> open_page_reader(const EnvContext& context,
+                                                     const std::string& path) {
+    GRAPE_ASSIGN(const FileIdentity identity, context.identity(parse_file_name(path)));
+    return PageReader::open(path, identity, context.faults);
+}
+
 Result<std::unique_ptr<leveldb::WritableFile>> make_page_writer(EnvContext& context,
                                                                 const std::string& path) {
+    GRAPE_ASSIGN(const FileIdentity identity, context.identity(parse_file_name(path)));
     GRAPE_ASSIGN(base::File file, create_file(context, path));
-    const FileIdentity identity = context.identity(parse_file_name(path));
     return std::unique_ptr<leveldb::WritableFile>(
         new PageWriter(context, std::move(file), identity));
 }
 
 Result<std::unique_ptr<leveldb::RandomAccessFile>> open_page_file(EnvContext& context,
                                                                   const std::string& path) {
-    const FileIdentity identity = context.identity(parse_file_name(path));
-    GRAPE_ASSIGN(std::unique_ptr<PageReader> reader,
-                 PageReader::open(path, identity, context.faults));
+    GRAPE_ASSIGN(std::unique_ptr<PageReader> reader, open_page_reader(context, path));
     GRAPE_TRY(check_table_footer(*reader, path));
     return std::unique_ptr<leveldb::RandomAccessFile>(
         new PageRandomFile(context, std::move(reader)));
@@ -220,19 +264,19 @@ Result<std::unique_ptr<leveldb::RandomAccessFile>> open_page_file(EnvContext& co
 
 Result<std::unique_ptr<leveldb::SequentialFile>> open_page_sequence(EnvContext& context,
                                                                     const std::string& path) {
-    const FileIdentity identity = context.identity(parse_file_name(path));
-    GRAPE_ASSIGN(std::unique_ptr<PageReader> reader,
-                 PageReader::open(path, identity, context.faults));
-    const uint64_t hidden = identity.kind == FileKind::current ? current_tail_bytes : 0;
-    if (reader->size_bytes() < hidden) return Status::make_corrupt(path, ": the file is too short");
-    const uint64_t size = reader->size_bytes() - hidden;
+    GRAPE_ASSIGN(std::unique_ptr<PageReader> reader, open_page_reader(context, path));
+    uint64_t size = reader->size_bytes();
+    if (parse_file_name(path).kind == FileKind::current) {  // LevelDB sees only its first line
+        char text[page_payload_bytes];
+        GRAPE_ASSIGN(const size_t read, reader->read(0, sizeof(text), text));
+        size = std::string_view(text, read).find('\n') + 1;
+    }
     return std::unique_ptr<leveldb::SequentialFile>(
         new PageSequentialFile(std::move(reader), size));
 }
 
 Status check_table_footer(const PageReader& reader, const std::string& path) {
     constexpr size_t kFooterBytes = 48;  // two block handles, padding, magic
-    constexpr uint64_t kBlockTrailerBytes = 5;
     char footer[kFooterBytes];
     if (reader.size_bytes() < kFooterBytes)
         return Status::make_corrupt(path, ": the file is too short for a table");
@@ -243,7 +287,7 @@ Status check_table_footer(const PageReader& reader, const std::string& path) {
         const uint64_t offset = handles.varint();
         const uint64_t size = handles.varint();
         const bool fits = handles.ok() && offset <= end && size <= end - offset &&
-                          kBlockTrailerBytes <= end - offset - size;
+                          block_trailer_bytes <= end - offset - size;
         if (!fits) return Status::make_corrupt(path, ": the footer points outside the table");
     }
     return {};

@@ -21,7 +21,14 @@ class PageReader {
     static base::Result<std::unique_ptr<PageReader>> open(const std::string& path,
                                                           const FileIdentity& identity,
                                                           base::FileFaults* faults);
+    // Does not check that. The size is then that of full pages.
+    static base::Result<std::unique_ptr<PageReader>> open_damaged(const std::string& path,
+                                                                  const FileIdentity& identity);
+    const std::string& path() const { return file_.path(); }
+    uint64_t file_number() const { return identity_.number; }
     uint64_t size_bytes() const { return size_bytes_; }
+    // Reads and verifies every page.
+    base::Status verify() const;
     // Reads up to `size` bytes, fewer at the end of the file. Returns the number of bytes read.
     base::Result<size_t> read(uint64_t offset, size_t size, char* out) const;
 
@@ -34,6 +41,8 @@ class PageReader {
     uint64_t size_bytes_ = 0;
 };
 
+base::Result<std::unique_ptr<PageReader>> open_page_reader(const EnvContext& context,
+                                                           const std::string& path);
 base::Result<std::unique_ptr<leveldb::WritableFile>> make_page_writer(EnvContext& context,
                                                                       const std::string& path);
 base::Result<std::unique_ptr<leveldb::RandomAccessFile>> open_page_file(EnvContext& context,

@@ -40,7 +40,7 @@ Result<Listing> list_files(const EnvContext& context) {
 Result<Scanned> scan_one(const EnvContext& context, const std::string& name) {
     Scanned file;
     file.path = context.path_of(name);
-    const FileIdentity identity = context.identity(parse_file_name(name));
+    GRAPE_ASSIGN(const FileIdentity identity, context.identity(parse_file_name(name)));
     GRAPE_ASSIGN(file.scan, scan_frames(file.path, identity, context.faults));
     return file;
 }
@@ -111,6 +111,7 @@ Result<uint64_t> recover_append_files(EnvContext& context, bool must_exist) {
         return Status::make_corrupt(context.path_of("CURRENT"), ": the file is missing");
     }
     GRAPE_ASSIGN(const StoreRoot root, read_current(context));
+    GRAPE_TRY(context.lost.decode(root.lost));
     GRAPE_ASSIGN(const Scanned manifest, scan_manifest(context, root));
     Logs logs;
     for (const uint64_t number : listing.logs) {

@@ -98,8 +98,16 @@ class StoreEnv::Impl final : public leveldb::Env {
                                 std::vector<std::string>* result) override {
         return guard([&] {
             Result<std::vector<std::string>> names =
-                base::list_directory(directory, context.faults);
-            if (names.ok()) *result = std::move(names).value();
+                base::catch_nomem([&] { return base::list_directory(directory, context.faults); });
+            if (names.ok()) {
+                *result = std::move(names).value();
+                return Status();
+            }
+            // When LevelDB looks for obsolete files, it ignores the error. It must still find the
+            // old logs, because settle() waits for their removal.
+            for (uint64_t log = 0; (log = context.logs.first_after(log)) != 0;) {
+                result->push_back(base::numbered_name(log, ".log"));
+            }
             return names.status();
         });
     }
@@ -133,7 +141,7 @@ class StoreEnv::Impl final : public leveldb::Env {
             if (name.kind != FileKind::table && name.kind != FileKind::current) {
                 return not_ours(path);
             }
-            const auto reader = PageReader::open(path, context.identity(name), context.faults);
+            const auto reader = open_page_reader(context, path);
             if (reader.ok()) *size = reader.value()->size_bytes();
             return reader.status();
         });
@@ -192,13 +200,13 @@ class StoreEnv::Impl final : public leveldb::Env {
     }
 };
 
-StoreEnv::StoreEnv(const std::string& directory, uint64_t database_id, const base::Logger& logger,
-                   base::FileFaults* faults)
-    : impl_(std::make_unique<Impl>()) {
-    impl_->context.directory = directory;
-    impl_->context.database_id = database_id;
-    impl_->context.logger = logger;
-    impl_->context.faults = faults;
+StoreEnv::StoreEnv(Options options) : impl_(std::make_unique<Impl>()) {
+    impl_->context.directory = std::move(options.directory);
+    impl_->context.database_id = options.database_id;
+    impl_->context.key = options.key;
+    impl_->context.may_lose = std::move(options.may_lose);
+    impl_->context.logger = std::move(options.logger);
+    impl_->context.faults = options.faults;
     impl_->info_log = std::make_unique<EnvLogger>(impl_->context);
 }
 
@@ -209,6 +217,19 @@ Result<uint64_t> StoreEnv::recover(bool must_exist) {
 }
 void StoreEnv::mark_closed() {
     static_cast<void>(env::mark_closed(impl_->context));
+}
+LostRanges& StoreEnv::lost() const {
+    return impl_->context.lost;
+}
+void StoreEnv::forget_repaired_tables() {
+    for (const LostRange& range : lost().all()) {
+        if (verify_table(range.table).ok()) lost().remove_table(range.table);
+    }
+}
+Status StoreEnv::verify_table(uint64_t number) const {
+    const std::string path = impl_->context.path_of(base::numbered_name(number, ".ldb"));
+    GRAPE_ASSIGN(const std::unique_ptr<PageReader> reader, open_page_reader(impl_->context, path));
+    return reader->verify();
 }
 leveldb::Env* StoreEnv::env() {
     return impl_.get();

@@ -16,6 +16,8 @@
 #include "core/base/file.h"
 #include "core/base/log.h"
 #include "core/base/result.h"
+#include "storage/crypto/key.h"
+#include "storage/env/lost_ranges.h"
 
 namespace leveldb {
 class Env;
@@ -26,8 +28,16 @@ namespace grape::storage::env {
 
 class StoreEnv {
   public:
-    StoreEnv(const std::string& directory, uint64_t database_id, const base::Logger& logger,
-             base::FileFaults* faults);
+    // See EnvContext for these.
+    struct Options {
+        std::string directory;
+        uint64_t database_id = 0;
+        std::optional<crypto::Key> key;
+        std::function<bool(std::string_view first, std::string_view last)> may_lose;
+        base::Logger logger;
+        base::FileFaults* faults = nullptr;
+    };
+    explicit StoreEnv(Options options);
     ~StoreEnv();
 
     // Checks the files and removes torn tails (see recovery.h). Call this before DB::Open().
@@ -37,6 +47,13 @@ class StoreEnv {
     // last log is missing, it reports damage. Without this record, it assumes an interrupted write.
     // Call this after the DB is destroyed.
     void mark_closed();
+
+    LostRanges& lost() const;
+    // Forgets the lost ranges of tables that still exist and are intact again, for example because
+    // they were restored from a copy. Call this after DB::Open(), which removes obsolete tables.
+    void forget_repaired_tables();
+    // Reads and verifies every page of a table.
+    base::Status verify_table(uint64_t number) const;
 
     leveldb::Env* env();
     leveldb::Logger* logger();

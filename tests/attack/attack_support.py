@@ -22,8 +22,8 @@ STATUS_NAMES = {
     0: "OK", -1: "INVALID", -2: "NOT_FOUND", -3: "EXISTS", -4: "UNSUPPORTED", -5: "LIMIT",
     -6: "CONFLICT", -7: "IO", -8: "CORRUPT", -9: "NOMEM", -10: "BUSY", -11: "CLOSED",
     -12: "FORKED", -13: "READONLY", -14: "FULL", -15: "UNKNOWN_OUTCOME", -16: "CANCELLED",
-    -17: "INTERNAL", -18: "RETRY"}
-IN_MEMORY, NO_BACKGROUND = 2, 4
+    -17: "INTERNAL", -18: "RETRY", -19: "CROSS_SHARD", -20: "KEY"}
+IN_MEMORY, NO_BACKGROUND, SHARED = 2, 4, 16
 DURABILITY_FULL, DURABILITY_GROUP, DURABILITY_NONE = 1, 2, 3
 JSON = 1
 F32, U64 = 1, 4
@@ -50,7 +50,12 @@ class Options(c.Structure):
                 ("durability", c.c_int32), ("group_delay_ms", c.c_uint32), ("log", c.c_void_p),
                 ("log_ctx", c.c_void_p), ("log_ctx_free", c.c_void_p),
                 ("submit_threads_max", c.c_uint32), ("submit_waiting_max", c.c_uint32),
-                ("memory_bytes_max", c.c_uint64)]
+                ("memory_bytes_max", c.c_uint64), ("close_timeout_ms", c.c_uint64), ("key", c.c_char_p)]
+
+
+class BackupOptions(c.Structure):
+    _fields_ = [("struct_size", c.c_uint32), ("flags", c.c_uint32), ("collection", c.c_char_p),
+                ("progress", c.c_void_p), ("progress_ctx", c.c_void_p), ("key", c.c_char_p)]
 
 
 class Blob(c.Structure):
@@ -123,9 +128,14 @@ class Database:
                                   c.byref(status), c.byref(reply), c.byref(error)), error)
         return status.value, reply.take()
 
-    def backup(self, path):
-        error = Error()
-        self.check(lib.grape_backup(self.handle, os.fsencode(path), None, c.byref(error)), error)
+    def backup(self, path, key=None):
+        options, error = BackupOptions(c.sizeof(BackupOptions), key=key), Error()
+        self.check(lib.grape_backup(self.handle, os.fsencode(path), c.byref(options), c.byref(error)), error)
+
+    def health(self):
+        report, error = Buffer(), Error()
+        self.check(lib.grape_health(self.handle, None, c.byref(report), c.byref(error)), error)
+        return json.loads(report.take())
 
     def ask(self, operation, body=None, **envelope):
         """Runs a request and returns its result: ask("count_points", {...})."""
@@ -151,6 +161,18 @@ class Database:
     def close(self):
         error = Error()
         self.check(lib.grape_close(self.handle, c.byref(error)), error)
+
+
+def salvage(path, new_path, key=None):
+    report, error = Buffer(), Error()
+    Database.check(lib.grape_salvage(os.fsencode(path), new_path and os.fsencode(new_path), key,
+                                     c.byref(report), c.byref(error)), error)
+    return json.loads(report.take())
+
+
+def change_key(path, key, new_key):
+    error = Error()
+    Database.check(lib.grape_change_key(os.fsencode(path), key, new_key, c.byref(error)), error)
 
 
 def status_of(call):

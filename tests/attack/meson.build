@@ -25,6 +25,7 @@ if not (sanitizers.contains('address') or sanitizers.contains('thread') or sanit
   python = find_program('python3')
   attacks = {
     'calls': [files('calls.py')],
+    'encryption': [files('encryption.py')],
     'environment': [files('environment.py')],
     'files': [files('files.py')],
     'flip': [files('flip.py'), '--cases', '20'],
@@ -32,6 +33,7 @@ if not (sanitizers.contains('address') or sanitizers.contains('thread') or sanit
     'kill': [files('kill.py'), '--cycles', '6'],
     'mutate': [files('mutate.py'), '--rounds', '4'],
     'queries': [files('queries.py')],
+    'repair': [files('repair.py')],
     'twins': [files('twins.py'), '--rounds', '1'],
     'values': [files('values.py')],
   }

@@ -27,7 +27,7 @@ static void statuses_have_names_and_texts(void) {
     CHECK(strcmp(grape_status_name(GRAPE_OK), "GRAPE_OK") == 0);
     CHECK(strcmp(grape_status_name(GRAPE_E_NOT_FOUND), "GRAPE_E_NOT_FOUND") == 0);
     CHECK(strcmp(grape_status_text(GRAPE_E_NOT_FOUND), "not found") == 0);
-    for (status = GRAPE_E_RETRY; status < 0; status++) {
+    for (status = GRAPE_E_KEY; status < 0; status++) {
         CHECK(strncmp(grape_status_name(status), "GRAPE_E_", 8) == 0);
         CHECK(strcmp(grape_status_text(status), "unknown status") != 0);
     }

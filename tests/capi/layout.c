@@ -32,7 +32,9 @@ HOLDS(offsetof(grape_open_options, log_ctx_free) == 24 + 2 * sizeof(void*));
 HOLDS(offsetof(grape_open_options, submit_threads_max) == 24 + 3 * sizeof(void*));
 HOLDS(offsetof(grape_open_options, submit_waiting_max) == 28 + 3 * sizeof(void*));
 HOLDS(sizeof(void*) != 8 || offsetof(grape_open_options, memory_bytes_max) == 56);
-HOLDS(sizeof(void*) != 8 || sizeof(grape_open_options) == 64);
+HOLDS(sizeof(void*) != 8 || offsetof(grape_open_options, close_timeout_ms) == 64);
+HOLDS(sizeof(void*) != 8 || offsetof(grape_open_options, key) == 72);
+HOLDS(sizeof(void*) != 8 || sizeof(grape_open_options) == 88);
 
 HOLDS(offsetof(grape_completion, ticket) == 0);
 HOLDS(offsetof(grape_completion, ctx) == 8);
@@ -42,7 +44,7 @@ HOLDS(sizeof(grape_completion) == 264 + 4 * sizeof(void*));
 
 HOLDS(offsetof(grape_backup_options, flags) == 4);
 HOLDS(offsetof(grape_backup_options, collection) == 8);
-HOLDS(sizeof(grape_backup_options) == 8 + 3 * sizeof(void*));
+HOLDS(sizeof(grape_backup_options) == 8 + 4 * sizeof(void*));
 
 HOLDS(offsetof(grape_blob, data) == 0);
 HOLDS(offsetof(grape_blob, rows) == 8);
@@ -70,6 +72,8 @@ HOLDS(GRAPE_E_UNKNOWN_OUTCOME == -15);
 HOLDS(GRAPE_E_CANCELLED == -16);
 HOLDS(GRAPE_E_INTERNAL == -17);
 HOLDS(GRAPE_E_RETRY == -18);
+HOLDS(GRAPE_E_CROSS_SHARD == -19);
+HOLDS(GRAPE_E_KEY == -20);
 
 HOLDS(GRAPE_DETAIL_NONE == 0 && GRAPE_DETAIL_DATABASE == 1 && GRAPE_DETAIL_COLLECTION == 2);
 HOLDS(GRAPE_DETAIL_VECTOR == 3 && GRAPE_DETAIL_POINT == 4 && GRAPE_DETAIL_TRANSACTION == 5);
@@ -77,7 +81,9 @@ HOLDS(GRAPE_DETAIL_SAVEPOINT == 6 && GRAPE_DETAIL_REQUEST == 7);
 
 HOLDS(GRAPE_DURABILITY_FULL == 1 && GRAPE_DURABILITY_GROUP == 2 && GRAPE_DURABILITY_NONE == 3);
 HOLDS(GRAPE_OPEN_MUST_EXIST == 1 && GRAPE_OPEN_IN_MEMORY == 2 && GRAPE_OPEN_NO_BACKGROUND == 4);
-HOLDS(GRAPE_OPEN_NO_AUTOMATIC_INDEXES == 8 && GRAPE_OPEN_SHARED == 16);
+HOLDS(GRAPE_OPEN_NO_AUTOMATIC_INDEXES == 8 && GRAPE_OPEN_SHARED == 16 && GRAPE_OPEN_WARM_UP == 32);
+HOLDS(GRAPE_STATE_OPENING == 1 && GRAPE_STATE_READY == 3 && GRAPE_STATE_CLOSED == 5);
+HOLDS(GRAPE_HEALTHY == 1 && GRAPE_HEALTH_WARNING == 2 && GRAPE_HEALTH_CRITICAL == 3);
 HOLDS(GRAPE_IF_NOT_EXISTS == 1);
 HOLDS(GRAPE_LOG_ERROR == 1 && GRAPE_LOG_WARNING == 2 && GRAPE_LOG_INFO == 3);
 HOLDS(GRAPE_LOG_DEBUG == 4);

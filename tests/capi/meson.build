@@ -7,6 +7,7 @@ capi_tests = {
   'backup': {'sources': ['backup.c']},
   'details': {'sources': ['details.c']},
   'handles': {'sources': ['handles.c'], 'needs': dependency('threads')},
+  'lifecycle': {'sources': ['lifecycle.c']},
   'process': {'sources': ['process.c', 'jobs.c'], 'needs': dependency('threads')},
   'submit': {'sources': ['submit.c', 'jobs.c'], 'needs': dependency('threads')},
   'poll': {'sources': ['poll.c', 'jobs.c'], 'needs': dependency('threads')},

@@ -133,7 +133,7 @@ def a_batch_must_stay_within_one_shard(folder):
             return cluster.any().send("POST", "/collections/c/points/batch", {"operations": operations})
 
         refused = batch(range(20))
-        assert refused.status == 501 and b"cross_shard" in refused.body and not cluster.ids(), refused
+        assert refused.status == 412 and b"Cross-shard" in refused.body and not cluster.ids(), refused
         assert batch([7, 7]).result and cluster.ids() == {7}
 
 

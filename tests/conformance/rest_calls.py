@@ -66,7 +66,7 @@ def only_result(results):
 class RestCalls:
     # The statuses of the responses for each status of the library.
     STATUSES = {"INVALID": (400, 422), "LIMIT": (400, 422), "NOT_FOUND": (404,), "EXISTS": (409,),
-                "CONFLICT": (409,), "UNSUPPORTED": (501,)}
+                "CONFLICT": (409,), "UNSUPPORTED": (501,), "CROSS_SHARD": (412,)}
 
     def __init__(self, server):
         self.server = server

@@ -18,6 +18,7 @@ const { parse, stringify } = load(resolve(folder, 'dist/json.js'));
 
 // Public functions that no case calls.
 const UNCALLED = {
+  'Database.health': 'is not a request; bindings/node/test tests it',
   'Database.registerEmbedder': 'takes a function; bindings/node/test tests it',
   'Database.rest': 'is part of qdrantUrl()',
   'Database.transaction': 'takes a function; bindings/node/test tests it',

@@ -40,7 +40,9 @@ STATUSES = ("OK INVALID NOT_FOUND EXISTS UNSUPPORTED LIMIT CONFLICT IO CORRUPT N
             "READONLY FULL UNKNOWN_OUTCOME CANCELLED INTERNAL RETRY").split()
 # Public functions that no case calls.
 UNCALLED = {
+    "AsyncDatabase.health": "is not a request; tests/python/database_test.py tests it",
     "AsyncDatabase.register_embedder": "is the same as Database.register_embedder()",
+    "Database.health": "is not a request; tests/python/database_test.py tests it",
     "Database.register_embedder": "takes a function; tests/python/embedders_test.py tests it",
     "Filter.__eq__": "compares filters without a database",
     "async_qdrant_client": "has the methods of the package qdrant-client",

@@ -67,15 +67,15 @@ def find_gap(api, step):
 
 
 def for_cluster(steps):
-    """A batch for several collections needs one node. The case ends there, with the error of a cluster."""
+    """Ends a case that is marked `one_node` at its first batch for several collections, which a cluster refuses."""
     for index, step in enumerate(steps):
         arguments = step["arguments"]
         names = {each.get("collection_name", arguments.get("collection_name"))
                  for operation in arguments.get("operations", []) for each in operation.values()}
-        if len(names) > 1 and step.get("error", {}).get("what") != "collection":
+        if len(names) > 1:
             refused = {name: value for name, value in step.items() if name != "result"}
-            return [*steps[:index], {**refused, "error": {"status": "GRAPE_E_UNSUPPORTED", "message": "cross_shard"}}]
-    return steps
+            return [*steps[:index], {**refused, "error": {"status": "GRAPE_E_CROSS_SHARD"}}]
+    raise AssertionError("the case does not need one node")
 
 
 # --- answers that differ ---

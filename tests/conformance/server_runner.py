@@ -47,7 +47,7 @@ def read_cases(paths):
             content = json.load(file)
         for number, case in enumerate(content["cases"], 1):
             steps = [normalize(step) for step in content.get("setup", []) + case["steps"]]
-            yield f"{os.path.basename(path).removesuffix('.json')}-{number}", case["name"], steps
+            yield f"{os.path.basename(path).removesuffix('.json')}-{number}", case["name"], steps, "one_node" in case
 
 
 class Run:
@@ -58,8 +58,8 @@ class Run:
         self.passed, self.failed, self.skipped = 0, [], {}
         self.uses = collections.Counter()  # of gaps and differences, by reason
 
-    def run_case(self, short_name, name, steps):
-        steps = for_cluster(steps) if self.api == "cluster" else steps
+    def run_case(self, short_name, name, steps, needs_one_node):
+        steps = for_cluster(steps) if self.api == "cluster" and needs_one_node else steps
         gaps = [find_gap(self.api, step) for step in steps]
         # A call that fails changes nothing, so the other steps can run without it.
         can_run = all(gap is None or ("error" in step and "transaction" not in step) for step, gap in zip(steps, gaps))

@@ -1,5 +1,6 @@
 """Tests databases, aliases, transactions, backups and errors."""
 
+import asyncio
 import logging
 import os
 import pickle
@@ -146,6 +147,30 @@ def test_backups():
         fails(grapedb.ExistsError, lambda: db.backup("copy"))
     with grapedb.open("copy") as copy, grapedb.open("part") as part:
         assert copy.collection("words").count() == 100 and part.collections() == ["other"]
+
+
+def test_encryption_and_health():
+    for name in "ab":
+        with open(name + ".key", "w", encoding="ascii") as file:
+            file.write(name * 64)
+    with grapedb.open("a.grape", key="file:a.key") as db:
+        db.create_collection("words", dim=2).upsert([1], [[1, 0]])
+        for wrong in (None, "file:b.key"):  # The database is shared.
+            fails(grapedb.EncryptionKeyError, lambda key=wrong: grapedb.open("a.grape", key=key))
+        db.backup("copy", key="file:b.key")
+        health = db.health()
+        assert health["checks"]["store"]["level"] == "healthy" and health["latencies"]["write"]["calls"] > 0
+    fails(grapedb.ClosedError, db.health)
+    for wrong in (None, "file:a.key"):
+        fails(grapedb.EncryptionKeyError, lambda key=wrong: grapedb.open("copy", key=key))
+    for invalid in ("", "secret", "passphrase:secret\0", "passphrase:secret\ud800"):
+        assert "secret" not in repr(fails(ValueError, lambda key=invalid: grapedb.open("b.grape", key=key)))
+
+    async def read_copy():
+        async with grapedb.open_async("copy", key="file:b.key", warm_up=True) as copy:
+            return await copy.collection("words").count(), (await copy.health())["state"]
+
+    assert asyncio.run(read_copy()) == (1, "ready")
 
 
 def test_errors_can_be_pickled():

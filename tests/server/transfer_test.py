@@ -77,6 +77,24 @@ def a_snapshot_replaces_a_collection_or_creates_one(folder):
         assert upload(server, whole, "g").status == 400
 
 
+def snapshots_of_an_encrypted_server_are_encrypted(folder):
+    servers = []
+    for name in ("plain", "first", "second"):
+        os.mkdir(f"{folder}/{name}")
+        key = {} if name == "plain" else {"storage__encryption_key": f"passphrase:{name}"}
+        servers.append(Server(f"{folder}/{name}", **key))
+    with servers[0] as plain, servers[1] as first, servers[2] as second:
+        for server in (plain, first):
+            server.fill("canary")
+        open_data, secret_data = (snapshot_of(server, "/collections/canary")[1] for server in (plain, first))
+        assert b"canary" in open_data and b"canary" not in secret_data
+        assert upload(first, open_data, "a").result and upload(first, secret_data, "b").result
+        assert first.count("a") == first.count("b") == 3
+        for server in (plain, second):
+            assert b"encrypted with a key" in upload(server, secret_data, "a").body
+        assert first.send("GET", "/health").result["checks"]["store"]["level"] == "healthy"
+
+
 def urls_are_used_only_if_that_is_allowed(folder):
     with web_site(folder) as site:
         with Server(folder) as server:

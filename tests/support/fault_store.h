@@ -99,10 +99,11 @@ class FaultBlobs final : public storage::BlobStore {
     bool fail_sync = false;  // makes sync_removals() fail
 
     base::Result<std::unique_ptr<storage::BlobWriter>> create(uint64_t file_number,
-                                                              storage::BlobKind kind) override {
+                                                              storage::BlobKind kind,
+                                                              uint32_t collection) override {
         const base::Status failure = before_create ? before_create(kind) : base::Status();
         if (!failure.ok()) return failure;
-        return blobs_->create(file_number, kind);
+        return blobs_->create(file_number, kind, collection);
     }
     base::Result<std::shared_ptr<storage::Blob>> open(const storage::BlobIdentity& identity,
                                                       storage::BlobKind kind,

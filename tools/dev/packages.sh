@@ -10,7 +10,7 @@ SERVER_PACKAGES=("${BUILD_PACKAGES[@]}" libuv1-dev libnghttp2-dev libboost1.81-d
     protobuf-compiler libyaml-cpp-dev libarchive-dev libcurl4-openssl-dev libzstd-dev libraft-dev)
 LINT_PACKAGES=(python3 git clang-format-14 flatbuffers-compiler)
 TEST_PACKAGES=("${SERVER_PACKAGES[@]}" "${LINT_PACKAGES[@]}" libgtest-dev libjson-c-dev binutils mandoc abigail-tools
-    curl openssl iproute2 nftables chromium-driver python3-venv python3-dev)
+    curl openssl softhsm2 iproute2 nftables chromium-driver python3-venv python3-dev)
 # The engines that Grape is compared with are compiled in a Python virtual environment.
 BENCH_PACKAGES=("${BUILD_PACKAGES[@]}" python3-venv python3-dev)
 CLANG_PACKAGES=(clang-14 libclang-rt-14-dev llvm-14)

@@ -273,9 +273,44 @@ const Command kBackup = {
                  .help = "copy only this collection",
                  .value = Value::text,
                  .shown = "NAME"},
+                {.name = "encrypt", .help = "encrypt the copy with the key in GRAPE_NEW_KEY"},
                 kQuiet},
     .examples = {{"", "grape backup my.grape /backup/monday.grape"}},
     .run = run_backup};
+
+const Command kHealth = {
+    .name = "health",
+    .summary = "check the store, background work, memory and the disk",
+    .text = {"Asks the process that shares the database, if there is one. It reads no data; for "
+             "that, see `grape verify`. The exit code is 8 if a check is critical."},
+    .arguments = {kDatabase},
+    .examples = {{"", "grape health my.grape"}},
+    .run = run_health};
+
+const Command kSalvage = {
+    .name = "salvage",
+    .summary = "copy everything that is intact from a damaged database",
+    .text = {"Works even if the database no longer opens, and does not change it. No program may "
+             "have it open.",
+             "Points that may be incomplete or outdated, or may have been deleted, go to a second "
+             "collection whose name ends with .suspect."},
+    .arguments = {kDatabase,
+                  {.name = "COPY",
+                   .help = "directory of the new database; must not exist",
+                   .value = Value::directory}},
+    .examples = {{"", "grape salvage my.grape saved.grape"}},
+    .run = run_salvage};
+
+const Command kRekey = {
+    .name = "rekey",
+    .summary = "change the key of an encrypted database",
+    .text = {"All commands take the key of a database from the variable GRAPE_KEY, and encrypt new "
+             "databases with it. A key is passphrase:TEXT, file:PATH or pkcs11:ATTRIBUTES.",
+             "This command replaces that key by the one in GRAPE_NEW_KEY. It rewrites only one "
+             "small file. No program may have the database open."},
+    .arguments = {kDatabase},
+    .examples = {{"", "grape rekey my.grape"}},
+    .run = run_rekey};
 
 const Command kRequest = {
     .name = "request",
@@ -376,8 +411,8 @@ std::span<const Command> commands() {
         kCreate,       kImport,       kExport,      kOptimize,    kSearch,     kGet,
         kScroll,       kCount,        kFacet,       kExplain,     kSetPayload, kDelete,
         kCreateVector, kDeleteVector, kCreateIndex, kDeleteIndex, kInfo,       kVerify,
-        kInspect,      kBackup,       kRequest,     kServe,       kCluster,    kHelp,
-        kMan,          kCompletions};
+        kHealth,       kInspect,      kBackup,      kSalvage,     kRekey,      kRequest,
+        kServe,        kCluster,      kHelp,        kMan,         kCompletions};
     return kAll;
 }
 

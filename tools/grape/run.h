@@ -28,6 +28,9 @@ support::Exit run_delete_vector(const Arguments& arguments, support::Output& out
 support::Exit run_create_index(const Arguments& arguments, support::Output& out);
 support::Exit run_delete_index(const Arguments& arguments, support::Output& out);
 support::Exit run_verify(const Arguments& arguments, support::Output& out);
+support::Exit run_health(const Arguments& arguments, support::Output& out);
+support::Exit run_salvage(const Arguments& arguments, support::Output& out);
+support::Exit run_rekey(const Arguments& arguments, support::Output& out);
 support::Exit run_request(const Arguments& arguments, support::Output& out);
 support::Exit run_serve(const Arguments& arguments, support::Output& out);
 support::Exit run_cluster(const Arguments& arguments, support::Output& out);

@@ -18,15 +18,18 @@ support::Exit run_backup(const Arguments& arguments, support::Output& out) {
     const auto began = std::chrono::steady_clock::now();
     std::optional<support::Progress> progress;
     uint64_t points = 0;
-    session.back_up(
-        arguments.text("COPY"), arguments.text("collection"), [&](uint64_t done, uint64_t total) {
-            if (!progress) progress.emplace("backup", total, shown);
-            if (total != 0) {
-                progress->update(done, static_cast<double>(done) / static_cast<double>(total));
-            }
-            points = done;
-            return !support::interrupted();
-        });
+    BackupOptions options;
+    options.collection = arguments.text("collection");
+    if (arguments.has("encrypt")) options.key = new_key();
+    options.progress = [&](uint64_t done, uint64_t total) {
+        if (!progress) progress.emplace("backup", total, shown);
+        if (total != 0) {
+            progress->update(done, static_cast<double>(done) / static_cast<double>(total));
+        }
+        points = done;
+        return !support::interrupted();
+    };
+    session.back_up(arguments.text("COPY"), options);
     progress.reset();
     session.close();
     const std::chrono::duration<double> seconds = std::chrono::steady_clock::now() - began;

@@ -1,4 +1,4 @@
-// The commands `grape info` and `grape verify`.
+// The command `grape info`.
 #include "tools/grape/run.h"
 #include "tools/grape/session.h"
 #include "tools/grape/support/text.h"
@@ -148,25 +148,6 @@ support::Exit run_info(const Arguments& arguments, support::Output& out) {
         print_collection(name, info, out);
     }
     return support::Exit::ok;
-}
-
-support::Exit run_verify(const Arguments& arguments, support::Output& out) {
-    Session session(arguments, Access::read);
-    const support::Json result = session.request("{\"verify\":{}}");
-    const std::vector<support::Json> problems = result["problems"].elements();
-    if (out.json()) {
-        out.line(result.raw());
-    } else {
-        for (const support::Json& problem : problems) out.line("problem: " + problem.text());
-        out.line(
-            "checked " + support::points_text(result["points"].number()) + ", " +
-            support::grouped(result["keys"].number()) + " keys, " +
-            support::grouped(result["commits"].number()) + " commits, " +
-            support::grouped(result["pages"].number()) + " pages in " +
-            support::grouped(result["files"].number()) + " files: " +
-            (problems.empty() ? "no problems" : std::to_string(problems.size()) + " problems"));
-    }
-    return problems.empty() ? support::Exit::ok : support::Exit::damaged;
 }
 
 }  // namespace grape::cli

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <charconv>
 #include <chrono>
+#include <cstdlib>
 #include <future>
 #include <memory>
 
@@ -12,10 +13,6 @@
 
 namespace grape::cli {
 namespace {
-
-support::Failure failure_of(const Error& error) {
-    return support::Failure(support::exit_of(error.status), error.message, error.status);
-}
 
 Durability durability_of(const std::string& name) {
     if (name == "none") return Durability::none;
@@ -27,6 +24,7 @@ Database open(const Arguments& arguments, Access access) {
     options.create_if_missing = access == Access::create;
     options.background = access != Access::read;
     options.shared = true;
+    options.key = database_key();
     options.durability = durability_of(arguments.text("durability"));
     Result<Database> opened = Database::open(arguments.text("DATABASE"), options);
     if (opened) return std::move(opened).value();
@@ -38,6 +36,26 @@ Database open(const Arguments& arguments, Access access) {
 }
 
 }  // namespace
+
+support::Failure failure_of(const Error& error) {
+    const bool lacks_key =
+        error.status == GRAPE_E_KEY && error.message.starts_with("key: required");
+    return support::Failure(support::exit_of(error.status),
+                            error.message + (lacks_key ? "; set GRAPE_KEY" : ""), error.status);
+}
+
+// An empty variable is probably a mistake, and must not create a database without encryption.
+std::string database_key() {
+    const char* const key = std::getenv("GRAPE_KEY");
+    if (key == nullptr || *key != '\0') return key == nullptr ? "" : key;
+    throw support::Failure(support::Exit::usage, "GRAPE_KEY: must not be empty");
+}
+
+std::string new_key() {
+    const char* const key = std::getenv("GRAPE_NEW_KEY");
+    if (key != nullptr && *key != '\0') return key;
+    throw support::Failure(support::Exit::usage, "GRAPE_NEW_KEY: set it to the new key");
+}
 
 Session::Session(const Arguments& arguments, Access access)
     : database_(open(arguments, access)), collection_(arguments.text("COLLECTION")) {}
@@ -100,17 +118,9 @@ std::vector<std::string> Session::collection_names() {
     return names;
 }
 
-void Session::back_up(const std::string& path, const std::string& collection,
-                      std::function<bool(uint64_t done, uint64_t total)> progress) {
-    grape_backup_options options = GRAPE_BACKUP_OPTIONS_INIT;
-    if (!collection.empty()) options.collection = collection.c_str();
-    options.progress_ctx = &progress;
-    options.progress = [](void* ctx, uint64_t done, uint64_t total) {
-        return (*static_cast<decltype(progress)*>(ctx))(done, total) ? 0 : 1;
-    };
-    grape_error error = GRAPE_ERROR_INIT;
-    const grape_status status = grape_backup(database_.handle(), path.c_str(), &options, &error);
-    if (status < 0) throw request_failure({status, error.message, error.detail}, collection);
+void Session::back_up(const std::string& path, const BackupOptions& options) {
+    const Status copied = database_.backup(path, options);
+    if (!copied) throw request_failure(copied.error(), options.collection);
 }
 
 void Session::close() {

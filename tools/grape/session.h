@@ -13,6 +13,17 @@
 
 namespace grape::cli {
 
+support::Failure failure_of(const Error& error);
+template <typename T>
+T must(Result<T> result) {
+    if (!result) throw failure_of(result.error());
+    return std::move(result).value();
+}
+
+// Keys come from the environment, because other users can see the arguments of a process.
+std::string database_key();  // GRAPE_KEY; empty if it is not set
+std::string new_key();       // GRAPE_NEW_KEY; throws a Failure if it is not set
+
 enum class Access {
     read,    // existing database; no background work
     write,   // existing database
@@ -33,10 +44,9 @@ class Session {
     // Sends a request of Qdrant's REST API, and ignores its result.
     void rest(const char* method, const std::string& path, std::string_view body);
     std::vector<std::string> collection_names();
-    // Copies the open database to a new directory. An empty `collection` means all collections.
-    // `progress` returns false to cancel the backup.
-    void back_up(const std::string& path, const std::string& collection,
-                 std::function<bool(uint64_t done, uint64_t total)> progress);
+    // Copies the open database to a new directory.
+    void back_up(const std::string& path, const BackupOptions& options);
+    Database& database() { return database_; }
     // Closes the database and throws a Failure on errors. The destructor closes it too, but ignores
     // errors.
     void close();

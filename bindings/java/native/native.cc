@@ -1,6 +1,7 @@
 // The native methods of Native.java: grape.h with Java's types.
 #include <cstring>
 #include <memory>
+#include <optional>
 #include <string>
 
 #include "bindings/java/native/callbacks.h"
@@ -21,6 +22,18 @@ std::string as_string(JNIEnv* env, jbyteArray text) {
     env->GetByteArrayRegion(text, 0, size, reinterpret_cast<jbyte*>(out.data()));
     return out;
 }
+
+// A text that may be null.
+class OptionalText {
+  public:
+    OptionalText(JNIEnv* env, jbyteArray text) {
+        if (text != nullptr) text_ = as_string(env, text);
+    }
+    const char* c_str() const { return text_ ? text_->c_str() : nullptr; }
+
+  private:
+    std::optional<std::string> text_;
+};
 
 // Runs the body of a native method. Exceptions of C++ become exceptions of Java.
 template <typename Body>
@@ -114,8 +127,10 @@ JNIEXPORT jbyteArray JNICALL Java_io_github_grapedb_Native_version(JNIEnv* env, 
 JNIEXPORT jlong JNICALL Java_io_github_grapedb_Native_open(JNIEnv* env, jclass, jbyteArray path,
                                                            jlong flags, jint durability,
                                                            jint delay_ms, jint threads_max,
-                                                           jint waiting_max, jlong memory_max) {
+                                                           jint waiting_max, jlong memory_max,
+                                                           jbyteArray key) {
     return run(env, [&]() -> jlong {
+        const OptionalText key_text(env, key);
         grape_open_options options = GRAPE_OPEN_OPTIONS_INIT;
         options.flags = static_cast<uint64_t>(flags);
         options.durability = durability;
@@ -124,6 +139,7 @@ JNIEXPORT jlong JNICALL Java_io_github_grapedb_Native_open(JNIEnv* env, jclass, 
         options.submit_threads_max = static_cast<uint32_t>(threads_max);
         options.submit_waiting_max = static_cast<uint32_t>(waiting_max);
         options.memory_bytes_max = static_cast<uint64_t>(memory_max);
+        options.key = key_text.c_str();
         grape_db* db = nullptr;
         grape_error error;
         check(env, grape_open(as_string(env, path).c_str(), &options, &db, &error), error);
@@ -185,15 +201,25 @@ JNIEXPORT void JNICALL Java_io_github_grapedb_Native_cancel(JNIEnv*, jclass, jlo
 
 JNIEXPORT void JNICALL Java_io_github_grapedb_Native_backup(JNIEnv* env, jclass, jlong db,
                                                             jbyteArray path, jbyteArray collection,
-                                                            jobject progress) {
+                                                            jbyteArray key, jobject progress) {
     run(env, [&] {
-        const std::string name = collection == nullptr ? "" : as_string(env, collection);
+        const OptionalText name(env, collection), key_text(env, key);
         grape_backup_options options = GRAPE_BACKUP_OPTIONS_INIT;
-        if (collection != nullptr) options.collection = name.c_str();
+        options.collection = name.c_str();
+        options.key = key_text.c_str();
         options.progress = report;
         options.progress_ctx = progress;
         grape_error error;
         check(env, grape_backup(as_db(db), as_string(env, path).c_str(), &options, &error), error);
+    });
+}
+
+JNIEXPORT jbyteArray JNICALL Java_io_github_grapedb_Native_health(JNIEnv* env, jclass, jlong db) {
+    return run(env, [&] {
+        Reply reply;
+        grape_error error;
+        check(env, grape_health(as_db(db), nullptr, &reply, &error), error);
+        return make_bytes(env, {reply.data, reply.size});
     });
 }
 

@@ -27,10 +27,11 @@ std::string Arguments::text(size_t i) {
     return text;
 }
 
-std::string Arguments::text_or_empty(size_t i) {
+std::optional<std::string> Arguments::optional_text(size_t i) {
     napi_valuetype type = napi_undefined;
     napi_typeof(env_, values_[i], &type);
-    return type == napi_undefined ? std::string() : text(i);
+    if (type == napi_undefined) return std::nullopt;
+    return text(i);
 }
 
 double Arguments::number(size_t i) {

@@ -4,6 +4,7 @@
 #include <node_api.h>
 
 #include <cstdint>
+#include <optional>
 #include <string>
 
 #include "grape/grape.h"
@@ -20,14 +21,14 @@ class Arguments {
     napi_value operator[](size_t i) const { return values_[i]; }
 
     std::string text(size_t i);
-    std::string text_or_empty(size_t i);  // also accepts undefined
+    std::optional<std::string> optional_text(size_t i);  // also accepts undefined
     double number(size_t i);
     uint32_t u32(size_t i) { return static_cast<uint32_t>(number(i)); }
     uint64_t u64(size_t i) { return static_cast<uint64_t>(number(i)); }
     grape_db* db(size_t i);
 
   private:
-    static constexpr size_t max_count = 8;
+    static constexpr size_t max_count = 9;
 
     void check(napi_status status);
 

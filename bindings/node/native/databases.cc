@@ -3,6 +3,7 @@
 #include <cstring>
 #include <functional>
 #include <memory>
+#include <optional>
 #include <string>
 #include <utility>
 
@@ -115,6 +116,7 @@ napi_value open(napi_env env, napi_callback_info info) {
     options.submit_threads_max = arguments.u32(5);
     options.submit_waiting_max = arguments.u32(6);
     options.memory_bytes_max = arguments.u64(7);
+    const std::optional<std::string> key = arguments.optional_text(8);
     if (!arguments.is_valid()) return nullptr;
     MainThread* const main = &MainThread::of(env);
     options.log = log;
@@ -123,7 +125,8 @@ napi_value open(napi_env env, napi_callback_info info) {
     const auto db = std::make_shared<grape_db*>(nullptr);
     return start(
         env, job,
-        [=](grape_error* error) {
+        [=](grape_error* error) mutable {
+            if (key) options.key = key->c_str();
             if (grape_open(path.c_str(), &options, db.get(), error) == GRAPE_OK) main->add(*db);
         },
         [=](napi_env own_env) {
@@ -150,17 +153,36 @@ napi_value backup(napi_env env, napi_callback_info info) {
     const double job = arguments.number(0);
     grape_db* const db = arguments.db(1);
     const std::string path = arguments.text(2);
-    const std::string collection = arguments.text_or_empty(3);
+    const std::string collection = arguments.optional_text(3).value_or("");
+    const std::optional<std::string> key = arguments.optional_text(4);
     if (!arguments.is_valid()) return nullptr;
     MainThread* const main = &MainThread::of(env);
     return start(env, job, [=](grape_error* error) {
         Backup self{main, job};
         grape_backup_options options = GRAPE_BACKUP_OPTIONS_INIT;
         options.collection = collection.empty() ? nullptr : collection.c_str();
+        if (key) options.key = key->c_str();
         options.progress = report_progress;
         options.progress_ctx = &self;
         (void)!grape_backup(db, path.c_str(), &options, error);
     });
+}
+
+napi_value health(napi_env env, napi_callback_info info) {
+    Arguments arguments(env, info);
+    const double job = arguments.number(0);
+    grape_db* const db = arguments.db(1);
+    if (!arguments.is_valid()) return nullptr;
+    const auto json = std::make_shared<std::string>();
+    return start(
+        env, job,
+        [=](grape_error* error) {
+            grape_buffer report = GRAPE_BUFFER_INIT;
+            const grape_status status = grape_health(db, nullptr, &report, error);
+            if (status == GRAPE_OK) json->assign(report.data, report.size);
+            grape_buffer_release(&report);
+        },
+        [=](napi_env own_env) { return make_text(own_env, json->data(), json->size()); });
 }
 
 napi_value rest(napi_env env, napi_callback_info info) {

@@ -109,6 +109,7 @@ export interface NativeOptions {
   threadsMax: number;
   waitingMax: number;
   memoryBytesMax: number;
+  key?: string | undefined;
   log?: Log | undefined;
 }
 
@@ -129,7 +130,7 @@ export class Connection {
       self.#number = job;
       connections.set(job, new WeakRef(self));
       native.open(job, options.path, options.flags, options.durability, options.groupDelayMs,
-                  options.threadsMax, options.waitingMax, options.memoryBytesMax);
+                  options.threadsMax, options.waitingMax, options.memoryBytesMax, options.key);
     };
     try {
       self.#handle = await start<Handle>(begin, { connection: self });
@@ -212,9 +213,13 @@ export class Connection {
     });
   }
 
-  backup(path: string, collection?: string, report?: Job['progress']): Promise<void> {
-    return start((job) => native.backup(job, this.#open, path, collection),
+  backup(path: string, collection?: string, key?: string, report?: Job['progress']): Promise<void> {
+    return start((job) => native.backup(job, this.#open, path, collection, key),
                  { connection: this, progress: report });
+  }
+
+  async health<T>(): Promise<T> {
+    return parse(await start<string>((job) => native.health(job, this.#open), { connection: this })) as T;
   }
 
   rest(method: string, path: string, query: string, body: string

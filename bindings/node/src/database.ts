@@ -33,6 +33,29 @@ export interface OpenOptions {
   waitingMax?: number;
   /** Receives messages of the library. */
   log?: Log;
+  /**
+   * Encrypts a new database, or opens an encrypted one: `'passphrase:TEXT'`, `'file:PATH'` or
+   * `'pkcs11:...'`; see docs/encryption.md. With a missing or wrong key, opening fails with `GRAPE_E_KEY`.
+   */
+  key?: string;
+  /** True: read all collections while opening, so that the first searches are fast. */
+  warmUp?: boolean;
+}
+
+export type HealthLevel = 'healthy' | 'warning' | 'critical';
+
+/** The result of `Database.health()`. docs/reliability.md describes it. */
+export interface Health {
+  /** The worst level of the checks. */
+  level: HealthLevel;
+  /** For example `'ready'`. */
+  state: string;
+  checks: Record<'store' | 'background' | 'memory' | 'disk', { level: HealthLevel; message: string }>;
+  /** The upper bounds of the buckets in `counts`, in microseconds. The last bucket has no bound. */
+  latency_bounds_us: number[];
+  /** Histograms of the durations of requests. */
+  latencies: Record<'search' | 'read' | 'write' | 'maintenance' | 'backup' | 'restore',
+                    { calls: number; total_us: number; counts: number[] }>;
 }
 
 const MUST_EXIST = 1;
@@ -40,6 +63,7 @@ const IN_MEMORY = 2;
 const NO_BACKGROUND = 4;
 const NO_AUTOMATIC_INDEXES = 8;
 const SHARED = 16;
+const WARM_UP = 32;
 
 /** Returns the value of an option, or 0 for its default. */
 function integerOption(name: string, value: number | undefined, max = 2 ** 32 - 1): number {
@@ -70,8 +94,9 @@ export async function open(path: string, options: OpenOptions = {}): Promise<Dat
   if (options.create === false) flags |= MUST_EXIST;
   if (options.background === false) flags |= NO_BACKGROUND;
   if (options.automaticIndexes === false) flags |= NO_AUTOMATIC_INDEXES;
+  if (options.warmUp === true) flags |= WARM_UP;
   const connection = await Connection.open({
-    path: isInMemory ? '' : path, flags, durability, groupDelayMs, log: options.log,
+    path: isInMemory ? '' : path, flags, durability, groupDelayMs, log: options.log, key: options.key,
     threadsMax: integerOption('threadsMax', options.threadsMax),
     waitingMax: integerOption('waitingMax', options.waitingMax),
     memoryBytesMax: integerOption('memoryBytesMax', options.memoryBytesMax, Number.MAX_SAFE_INTEGER),
@@ -269,6 +294,11 @@ export class Database {
     return this.#send('database_info');
   }
 
+  /** Checks the store, background work, memory and the disk. It reads no data, so it can be called often. */
+  health(): Promise<Health> {
+    return this.#connection.health();
+  }
+
   /** Makes all commits durable, and moves vectors from memory to files. */
   async flush(): Promise<void> {
     await this.#send('flush');
@@ -301,13 +331,14 @@ export class Database {
    * Copies the database to a new directory. Other calls can read and write meanwhile.
    *
    * @param options.collection copy only this collection
+   * @param options.key encrypts the copy with this key. Default: the key of the database, if it has one
    * @param options.progress called with the number of copied points and of all points. If it throws, the
    *   backup is cancelled and nothing is left at `path`
    */
   backup(path: string,
-         options: { collection?: string; progress?: (done: number, total: number) => unknown } = {}
+         options: { collection?: string; key?: string; progress?: (done: number, total: number) => unknown } = {}
   ): Promise<void> {
-    return this.#connection.backup(path, options.collection, options.progress);
+    return this.#connection.backup(path, options.collection, options.key, options.progress);
   }
 
   /**

@@ -5,6 +5,7 @@ const CODES = [
   'GRAPE_E_LIMIT', 'GRAPE_E_CONFLICT', 'GRAPE_E_IO', 'GRAPE_E_CORRUPT', 'GRAPE_E_NOMEM',
   'GRAPE_E_BUSY', 'GRAPE_E_CLOSED', 'GRAPE_E_FORKED', 'GRAPE_E_READONLY', 'GRAPE_E_FULL',
   'GRAPE_E_UNKNOWN_OUTCOME', 'GRAPE_E_CANCELLED', 'GRAPE_E_INTERNAL', 'GRAPE_E_RETRY',
+  'GRAPE_E_CROSS_SHARD', 'GRAPE_E_KEY',
 ] as const;
 const DETAILS = [undefined, 'database', 'collection', 'vector', 'point', 'transaction', 'savepoint',
                  'request'] as const;

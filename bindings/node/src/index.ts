@@ -6,7 +6,7 @@
 export { Collection } from './collection.js';
 export type { Selection } from './collection.js';
 export { Database, open } from './database.js';
-export type { OpenOptions } from './database.js';
+export type { Health, HealthLevel, OpenOptions } from './database.js';
 export type { EmbedContext, Embedder } from './embedders.js';
 export { GrapeError } from './errors.js';
 export type { ErrorCode } from './errors.js';

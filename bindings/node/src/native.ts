@@ -30,13 +30,16 @@ export interface Native {
   stop(): void;
   /** Returns a Handle. The job is also the number of the connection for `embed` and `log`. */
   open(job: number, path: string, flags: number, durability: number, groupDelayMs: number,
-       threadsMax: number, waitingMax: number, memoryBytesMax: number): void;
+       threadsMax: number, waitingMax: number, memoryBytesMax: number, key: string | undefined): void;
   close(job: number, db: Handle): void;
   /** Returns a ticket for cancel(), or a failure. The arrays must stay unchanged until then. */
   submit(db: Handle, encoding: number, message: string, arrays: readonly BlobArray[],
          dims: readonly number[], job: number): number | Failure;
   cancel(db: Handle, ticket: number): void;
-  backup(job: number, db: Handle, path: string, collection: string | undefined): void;
+  backup(job: number, db: Handle, path: string, collection: string | undefined,
+         key: string | undefined): void;
+  /** Returns JSON. */
+  health(job: number, db: Handle): void;
   /** Returns the HTTP status and the body. */
   rest(job: number, db: Handle, method: string, path: string, query: string, body: string): void;
   registerEmbedder(db: Handle, model: string, connection: number): Failure | undefined;

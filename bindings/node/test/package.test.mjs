@@ -1,7 +1,7 @@
 // Tests what the conformance cases cannot express.
 import assert from 'node:assert/strict';
 import { execFileSync, spawnSync } from 'node:child_process';
-import { existsSync, mkdtempSync, rmSync } from 'node:fs';
+import { existsSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -313,6 +313,29 @@ test('a backup reports its progress and can be cancelled', async () => {
   await assert.rejects(db.backup(join(folder, 'none'), { progress: cancel }), /enough/);
   assert.ok(!existsSync(join(folder, 'none')));
   await db.close();
+});
+
+test('an encrypted database needs its key, and reports its health', async () => {
+  const [key, other] = ['a', 'b'].map((name) => {
+    writeFileSync(join(folder, `${name}.key`), name.repeat(64));
+    return `file:${join(folder, `${name}.key`)}`;
+  });
+  const [path, copyPath] = [join(folder, 'encrypted'), join(folder, 'encrypted-copy')];
+  const db = await open(path, { key });
+  await (await db.createCollection('words', { vectors })).upsert([{ id: 1, vector: [1, 0] }]);
+  await assert.rejects(open(path), hasCode('GRAPE_E_KEY'));
+  await assert.rejects(open(path, { key: other }), hasCode('GRAPE_E_KEY'));
+  await db.backup(copyPath, { key: other });
+  const { state, checks, latencies } = await db.health();
+  assert.deepEqual([state, checks.store.level, latencies.backup.calls], ['ready', 'healthy', 1]);
+  await db.close();
+  await assert.rejects(db.health(), hasCode('GRAPE_E_CLOSED'));
+  await assert.rejects(open(copyPath), hasCode('GRAPE_E_KEY'));
+  await assert.rejects(open(copyPath, { key }), hasCode('GRAPE_E_KEY'));
+  await assert.rejects(open(copyPath, { key: '' }), hasCode('GRAPE_E_INVALID'));
+  const copy = await open(copyPath, { key: other, warmUp: true });
+  assert.equal(await copy.collection('words').count(), 1);
+  await copy.close();
 });
 
 test('an AbortSignal cancels calls that are waiting', async () => {

@@ -26,7 +26,8 @@ from .collection import Collection
 from .database import Database, Transaction
 from .errors import (BusyError as BusyError, CancelledError as CancelledError,
                      ClosedError as ClosedError, ConflictError as ConflictError,
-                     CorruptError as CorruptError, Error as Error, ExistsError as ExistsError,
+                     CorruptError as CorruptError, CrossShardError as CrossShardError,
+                     EncryptionKeyError as EncryptionKeyError, Error as Error, ExistsError as ExistsError,
                      ForkedError as ForkedError, FullError as FullError,
                      InternalError as InternalError, InvalidError as InvalidError, IoError as IoError,
                      LimitError as LimitError, NoMemoryError as NoMemoryError,

@@ -26,7 +26,7 @@ _logger = logging.getLogger("grapedb")
 
 def open_native(path: str, *, create: bool, durability: Durability, background: bool,
                 automatic_indexes: bool, shared: bool, memory_bytes_max: int, threads_max: int,
-                waiting_max: int) -> _native.Database:
+                waiting_max: int, key: str | None, warm_up: bool) -> _native.Database:
     """Opens a database. All databases of the package are opened here."""
     flags = 0
     if path == ":memory:":
@@ -40,9 +40,18 @@ def open_native(path: str, *, create: bool, durability: Durability, background: 
         flags |= _native.OPEN_NO_BACKGROUND
     if not automatic_indexes:
         flags |= _native.OPEN_NO_AUTOMATIC_INDEXES
+    if warm_up:
+        flags |= _native.OPEN_WARM_UP
     level, delay_ms = _durability(durability)
     return _native.Database(os.fsencode(path), flags, level, delay_ms, threads_max, waiting_max,
-                            memory_bytes_max, _log)
+                            memory_bytes_max, checked_key(key), _log)
+
+
+def checked_key(key: str | None) -> str | None:
+    """Refuses a key that cannot be encoded, because a UnicodeEncodeError would contain it."""
+    if isinstance(key, str) and any("\ud800" <= each <= "\udfff" for each in key):
+        raise InvalidError("key: contains an unpaired surrogate")
+    return key
 
 
 def _durability(value: Durability) -> tuple[int, int]:

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import contextlib
+import json
 import os
 from collections.abc import Callable, Iterable, Mapping
 from types import TracebackType
@@ -11,7 +12,7 @@ from typing import Any, Self
 from . import _replies as replies
 from . import _requests as requests
 from ._arguments import as_list
-from ._connection import Connection, open_native
+from ._connection import Connection, checked_key, open_native
 from ._types import Distance, Durability, VectorParams
 from .collection import Collection
 from .embedders import Embedder, as_function
@@ -43,18 +44,22 @@ class Database:
         threads_max: Threads for the requests of an AsyncDatabase. Default: one for each core.
         waiting_max: How many requests of an AsyncDatabase can wait before BusyError is raised.
             Default: 4096.
+        key: Encrypts a new database, or opens an encrypted one: "passphrase:TEXT", "file:PATH" or
+            "pkcs11:..."; see docs/encryption.md. A missing or wrong key raises EncryptionKeyError.
+        warm_up: True: read all collections now, so that the first searches are fast.
     """
 
     def __init__(self, path: str | os.PathLike[str], *, create: bool = True,
                  durability: Durability = "full", background: bool = True,
                  automatic_indexes: bool = True, shared: bool = True, memory_bytes_max: int = 0,
-                 threads_max: int = 0, waiting_max: int = 0) -> None:
+                 threads_max: int = 0, waiting_max: int = 0, key: str | None = None,
+                 warm_up: bool = False) -> None:
         #: The directory, or ":memory:".
         self.path = os.fspath(path)
         self._connection = Connection(open_native(
             self.path, create=create, durability=durability, background=background,
             automatic_indexes=automatic_indexes, shared=shared, memory_bytes_max=memory_bytes_max,
-            threads_max=threads_max, waiting_max=waiting_max))
+            threads_max=threads_max, waiting_max=waiting_max, key=key, warm_up=warm_up))
 
     def __repr__(self) -> str:
         return f"<grapedb.{type(self).__name__} {self.path!r}>"
@@ -248,6 +253,19 @@ class Database:
         info: dict[str, Any] = self._send("database_info")
         return info
 
+    def health(self) -> dict[str, Any]:
+        """Checks the store, background work, memory and the disk. It reads no data, so it can be
+        called often.
+
+        >>> db.health()["level"]
+        'healthy'
+
+        `level` is the worst level of the `checks`: "healthy", "warning" or "critical". `latencies` has
+        histograms of the durations of requests. docs/reliability.md describes the report.
+        """
+        report: dict[str, Any] = json.loads(bytes(self._connection.call(self._connection.native.health)))
+        return report
+
     def flush(self) -> None:
         """Makes all commits durable, and moves vectors from memory to files."""
         self._send("flush")
@@ -270,16 +288,18 @@ class Database:
         report: dict[str, Any] = self._send("verify")
         return report
 
-    def backup(self, path: str | os.PathLike[str], *, collection: str | None = None,
+    def backup(self, path: str | os.PathLike[str], *, collection: str | None = None, key: str | None = None,
                progress: Callable[[int, int], object] | None = None) -> None:
         """Copies the database to a new directory. Other threads can read and write meanwhile.
 
         Args:
             collection: Copy only this collection.
+            key: Encrypts the copy with this key. Default: the key of the database, if it has one.
             progress: Called with the number of copied points and of all points. If it raises an
                 exception, the backup is cancelled and nothing is left at `path`.
         """
-        self._connection.call(self._connection.native.backup, os.fsencode(path), collection, progress)
+        self._connection.call(self._connection.native.backup, os.fsencode(path), collection,
+                              checked_key(key), progress)
 
 
 class Transaction:

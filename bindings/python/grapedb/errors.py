@@ -141,6 +141,18 @@ class RetryError(Error):
     status = -18
 
 
+class CrossShardError(Error):
+    """Only in a cluster: an atomic operation would affect several shards."""
+
+    status = -19
+
+
+class EncryptionKeyError(Error):
+    """The encryption key is missing, wrong or not available, or the database is not encrypted."""
+
+    status = -20
+
+
 _CLASSES = {each.status: each for each in Error.__subclasses__()}
 _DETAILS = (None, "database", "collection", "vector", "point", "transaction", "savepoint", "request")
 

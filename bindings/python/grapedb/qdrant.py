@@ -24,7 +24,7 @@ def qdrant_client(database: str | os.PathLike[str] | Database) -> QdrantClient:
 
     Args:
         database: A directory, which is created if necessary; closing the client closes the database.
-            Or an open Database, which stays open.
+            Or an open Database, which stays open. Use this form for options such as `key`.
     """
     _check_installed()
     from qdrant_client import QdrantClient

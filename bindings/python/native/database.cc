@@ -164,10 +164,10 @@ PyObject* create(PyTypeObject* type, PyObject* arguments, PyObject*) {
     const char* path = nullptr;
     PyObject* logger = nullptr;
     grape_open_options options = GRAPE_OPEN_OPTIONS_INIT;
-    if (!PyArg_ParseTuple(arguments, "yO&iO&O&O&O&O", &path, read_u64, &options.flags,
+    if (!PyArg_ParseTuple(arguments, "yO&iO&O&O&O&zO", &path, read_u64, &options.flags,
                           &options.durability, read_u32, &options.group_delay_ms, read_u32,
                           &options.submit_threads_max, read_u32, &options.submit_waiting_max,
-                          read_u64, &options.memory_bytes_max, &logger)) {
+                          read_u64, &options.memory_bytes_max, &options.key, &logger)) {
         return nullptr;
     }
     const auto allocate = reinterpret_cast<allocfunc>(PyType_GetSlot(type, Py_tp_alloc));
@@ -274,7 +274,8 @@ PyObject* cancel(PyObject* self, PyObject* argument) {
 PyObject* backup(PyObject* self, PyObject* arguments) {
     const char* path = nullptr;
     grape_backup_options options = GRAPE_BACKUP_OPTIONS_INIT;
-    if (!PyArg_ParseTuple(arguments, "yzO", &path, &options.collection, &options.progress_ctx)) {
+    if (!PyArg_ParseTuple(arguments, "yzzO", &path, &options.collection, &options.key,
+                          &options.progress_ctx)) {
         return nullptr;
     }
     options.progress = report_progress;
@@ -284,6 +285,13 @@ PyObject* backup(PyObject* self, PyObject* arguments) {
     if (PyErr_Occurred() != nullptr) return nullptr;  // from report_progress()
     if (status < 0) return raise(error);
     Py_RETURN_NONE;
+}
+
+PyObject* health(PyObject* self, PyObject*) {
+    grape_buffer report = GRAPE_BUFFER_INIT;
+    grape_error error;
+    const auto call = [&] { return grape_health(as_database(self)->db, nullptr, &report, &error); };
+    return without_gil(call) < 0 ? raise(error) : make_buffer(report).release();
 }
 
 PyObject* register_embedder(PyObject* self, PyObject* arguments) {
@@ -340,6 +348,7 @@ PyMethodDef methods[] = {
     {"submit", guard<submit>, METH_VARARGS, nullptr},
     {"cancel", cancel, METH_O, nullptr},
     {"backup", backup, METH_VARARGS, nullptr},
+    {"health", health, METH_NOARGS, nullptr},
     {"register_embedder", register_embedder, METH_VARARGS, nullptr},
     {"rest", rest, METH_VARARGS, nullptr},
     {nullptr, nullptr, 0, nullptr},

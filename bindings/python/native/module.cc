@@ -35,6 +35,7 @@ constexpr Constant kConstants[] = {
     {"OPEN_NO_BACKGROUND", GRAPE_OPEN_NO_BACKGROUND},
     {"OPEN_NO_AUTOMATIC_INDEXES", GRAPE_OPEN_NO_AUTOMATIC_INDEXES},
     {"OPEN_SHARED", GRAPE_OPEN_SHARED},
+    {"OPEN_WARM_UP", GRAPE_OPEN_WARM_UP},
 };
 
 PyMethodDef functions[] = {

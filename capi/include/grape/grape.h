@@ -16,6 +16,7 @@
  *   12  Qdrant's REST API    grape_rest
  *   13  Texts and models     grape_register_embedder
  *   14  Change feed          grape_changes
+ *   15  Health and repair    grape_health, grape_salvage, grape_change_key
  *
  * 1  Example
  * ----------
@@ -183,7 +184,11 @@ enum {
     GRAPE_E_CANCELLED = -16, /* the request was cancelled or has reached its timeout */
     GRAPE_E_INTERNAL = -17,  /* a bug in Grape; please report it */
     /* The transaction timed out, is too old, or its process has ended; run all of it again. */
-    GRAPE_E_RETRY = -18
+    GRAPE_E_RETRY = -18,
+    /* Only in a cluster: an atomic operation would affect several shards. */
+    GRAPE_E_CROSS_SHARD = -19,
+    /* The encryption key is missing, wrong or not available, or the database is not encrypted. */
+    GRAPE_E_KEY = -20
 };
 
 /** Returns the name of a status, for example "GRAPE_E_NOT_FOUND", or "unknown status". */
@@ -265,8 +270,23 @@ enum {
     GRAPE_OPEN_IN_MEMORY = 2,     /* no files; the path must be NULL or "" */
     GRAPE_OPEN_NO_BACKGROUND = 4, /* flush and compact only on request */
     GRAPE_OPEN_NO_AUTOMATIC_INDEXES = 8, /* do not create payload indexes for frequent filters */
-    GRAPE_OPEN_SHARED = 16 /* several processes use the directory at the same time; see below */
+    GRAPE_OPEN_SHARED = 16, /* several processes use the directory at the same time; see below */
+    /* Read all collections before grape_open() returns, so that the first searches are fast. */
+    GRAPE_OPEN_WARM_UP = 32
 };
+
+/* The states of a database, in their order. */
+enum {
+    GRAPE_STATE_OPENING = 1,
+    GRAPE_STATE_WARMING_UP = 2, /* only with GRAPE_OPEN_WARM_UP */
+    GRAPE_STATE_READY = 3,
+    GRAPE_STATE_CLOSING = 4,
+    GRAPE_STATE_CLOSED = 5 /* also if opening fails after GRAPE_STATE_OPENING */
+};
+
+/** Is called when the database enters a state, by the thread that opens or closes it. The function
+ *  must not use that database, and must not throw. */
+typedef void (*grape_state_fn)(void* ctx, int32_t state);
 
 /* Levels of log messages. */
 enum { GRAPE_LOG_ERROR = 1, GRAPE_LOG_WARNING = 2, GRAPE_LOG_INFO = 3, GRAPE_LOG_DEBUG = 4 };
@@ -304,7 +324,14 @@ typedef void (*grape_log_fn)(void* ctx, int32_t level, const char* message);
  *
  *  With `memory_bytes_max`, the database limits its own memory: vectors that are not flushed
  *  yet, caches, requests and replies, pinned vectors and graph builds. Writes wait until there
- *  is room. A request that cannot fit returns GRAPE_E_NOMEM. Memory-mapped files do not count. */
+ *  is room. A request that cannot fit returns GRAPE_E_NOMEM. Memory-mapped files do not count.
+ *
+ *  With `key`, a new database is encrypted, and an existing one must have been encrypted with this
+ *  key. This needs OpenSSL 3 at run time. docs/encryption.md explains the three forms:
+ *
+ *      passphrase:TEXT
+ *      file:PATH            a file with 32 random bytes, or with 64 hexadecimal digits
+ *      pkcs11:token=LABEL;object=LABEL?module-path=PATH&pin-source=PATH */
 typedef struct grape_open_options {
     uint32_t struct_size;    /* sizeof(grape_open_options) */
     uint32_t api_version;    /* GRAPE_API_VERSION */
@@ -318,10 +345,17 @@ typedef struct grape_open_options {
     uint32_t submit_threads_max; /* of grape_submit(): up to 1,024; default: one per core */
     uint32_t submit_waiting_max; /* waiting requests: up to 1,000,000; default 4,096 */
     uint64_t memory_bytes_max;   /* at least 16 MiB; default: no limit */
+    uint64_t close_timeout_ms;   /* see grape_close(); default: no limit */
+    const char* key;             /* NULL: no encryption */
+    /* Called with log_ctx; may be NULL. With GRAPE_OPEN_SHARED, only the owner has states. */
+    grape_state_fn on_state;
 } grape_open_options;
 
-#define GRAPE_OPEN_OPTIONS_INIT \
-    { (uint32_t)sizeof(grape_open_options), GRAPE_API_VERSION, 0, 0, 0, NULL, NULL, NULL, 0, 0, 0 }
+#define GRAPE_OPEN_OPTIONS_INIT                                                                   \
+    {                                                                                             \
+        (uint32_t)sizeof(grape_open_options), GRAPE_API_VERSION, 0, 0, 0, NULL, NULL, NULL, 0, 0, \
+            0, 0, NULL, NULL                                                                      \
+    }
 
 /** Sets all options to their defaults, like GRAPE_OPEN_OPTIONS_INIT, for languages without C
  *  macros. `struct_size` is the size of the caller's struct; nothing beyond it is written. */
@@ -348,6 +382,11 @@ GRAPE_API GRAPE_CHECKED grape_status grape_open(const char* path, const grape_op
  *
  *  Ends reads that other threads are running (GRAPE_E_CLOSED). Cancels submitted requests, except
  *  running writes (GRAPE_E_CANCELLED). Waits for all other running calls.
+ *
+ *  There is one exception. If requests or backups are still running after `close_timeout_ms`, it
+ *  returns GRAPE_E_BUSY, and the message names them. The handle then works only for grape_health()
+ *  and for another grape_close(); processes that share the database wait until then. The timeout
+ *  does not cover embedders, the final flush, or calls that run in another process.
  *
  *  Do not call it from any callback: it would fail without closing, or never return. */
 GRAPE_API grape_status grape_close(grape_db* db, grape_error* error) GRAPE_NOEXCEPT;
@@ -593,10 +632,13 @@ typedef struct grape_backup_options {
     const char* collection;   /* copy only the collection with this name or alias; NULL: all */
     grape_backup_fn progress; /* called on the thread of grape_backup(); may be NULL */
     void* progress_ctx;       /* passed to `progress` */
+    /* Encrypts the copy with this key (see grape_open_options). NULL: the copy is encrypted if the
+     * database is, and has the same key. */
+    const char* key;
 } grape_backup_options;
 
 #define GRAPE_BACKUP_OPTIONS_INIT \
-    { (uint32_t)sizeof(grape_backup_options), 0, NULL, NULL, NULL }
+    { (uint32_t)sizeof(grape_backup_options), 0, NULL, NULL, NULL, NULL }
 
 /** Sets all options to their defaults, like grape_open_options_init(). */
 GRAPE_API void grape_backup_options_init(grape_backup_options* options,
@@ -732,6 +774,44 @@ GRAPE_API GRAPE_CHECKED grape_status grape_changes(grape_db* db, const char* col
                                                    uint64_t from_version, const char* position,
                                                    uint64_t limit, grape_buffer* reply,
                                                    grape_error* error) GRAPE_NOEXCEPT;
+
+/* 15  Health and repair
+ * ---------------------
+ * docs/reliability.md describes the reports. */
+
+enum {
+    GRAPE_HEALTHY = 1,
+    GRAPE_HEALTH_WARNING = 2, /* the database works, but needs attention */
+    GRAPE_HEALTH_CRITICAL = 3 /* writes fail, or will fail soon */
+};
+
+/** Checks the store, background work, memory and the disk. It reads no data and does not wait for
+ *  other calls, so it can be called often.
+ *
+ *  @param level   NULL, or receives the worst level of these checks
+ *  @param report  NULL, or receives JSON with a level and a message for each check, and histograms
+ *                 of the durations of requests */
+GRAPE_API GRAPE_CHECKED grape_status grape_health(grape_db* db, int32_t* level,
+                                                  grape_buffer* report,
+                                                  grape_error* error) GRAPE_NOEXCEPT;
+
+/** Copies everything that is intact in a damaged database to a new one. The database must not be
+ *  open, and is not changed. Points that may be incomplete or outdated go to collections whose
+ *  names end with ".suspect". If the log of the latest writes is damaged, the copy has the state
+ *  before the damaged write. Damage is not an error of this call; the report lists it.
+ *
+ *  @param new_path  must not exist. NULL: only list the damage
+ *  @param key       NULL, or the key of the database, which also encrypts the new one
+ *  @param report    receives JSON with the damaged files and the numbers of copied points */
+GRAPE_API GRAPE_CHECKED grape_status grape_salvage(const char* path, const char* new_path,
+                                                   const char* key, grape_buffer* report,
+                                                   grape_error* error) GRAPE_NOEXCEPT;
+
+/** Replaces the key of an encrypted database, which must not be open. It rewrites only one small
+ *  file. After GRAPE_E_UNKNOWN_OUTCOME or a crash, one of the two keys opens the database. */
+GRAPE_API GRAPE_CHECKED grape_status grape_change_key(const char* path, const char* key,
+                                                      const char* new_key,
+                                                      grape_error* error) GRAPE_NOEXCEPT;
 
 #ifdef __cplusplus
 }

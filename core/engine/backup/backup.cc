@@ -34,7 +34,9 @@ class Backup {
 
         bool has_feed() const { return collection->record().change_feed_commits != 0; }
     };
+    bool can_link() const { return !directory_.empty() && options_.key.empty(); }
     Status choose_collections();
+    Status write_keys();
     Status open_copy(uint64_t database_id, snapshot::Services& copy) const;
     Status write(uint64_t database_id);
     Status fill(snapshot::Services& copy);
@@ -49,6 +51,7 @@ class Backup {
     // While it is in use, nothing that the copy needs is deleted.
     const std::shared_ptr<const snapshot::Snapshot> snapshot_;
     std::vector<Chosen> chosen_;
+    std::shared_ptr<storage::crypto::Keyring> keys_;  // of the copy
     uint64_t points_done_ = 0, points_ = 0;
 };
 
@@ -58,7 +61,7 @@ Status Backup::run() {
     }
     GRAPE_TRY(choose_collections());
     uint64_t id = 0;
-    if (directory_.empty()) {
+    if (!can_link()) {
         GRAPE_ASSIGN(id, storage::new_database_id());
     } else {
         // The checksums of linked files contain the id of the source, so the copy must keep it.
@@ -67,9 +70,22 @@ Status Backup::run() {
     }
     GRAPE_ASSIGN(const std::unique_ptr<storage::NewDirectory> made,
                  storage::NewDirectory::create(options_.path, options_.faults));
+    GRAPE_TRY(write_keys());
     GRAPE_TRY(write(id));
-    return made->complete(
-        id, std::any_of(chosen_.begin(), chosen_.end(), std::mem_fn(&Chosen::has_feed)));
+    const bool has_feeds = std::ranges::any_of(chosen_, std::mem_fn(&Chosen::has_feed));
+    return made->complete({id, true, has_feeds, keys_ != nullptr});
+}
+
+Status Backup::write_keys() {
+    std::set<uint32_t> numbers;
+    for (const Chosen& each : chosen_) numbers.insert(each.collection->number());
+    if (!options_.key.empty()) {
+        GRAPE_ASSIGN(keys_, storage::crypto::Keyring::create(options_.path, options_.key));
+    } else if (source_.keys != nullptr) {
+        GRAPE_ASSIGN(keys_, source_.keys->copy(options_.path, numbers));
+    }
+    const Status saved = keys_ == nullptr ? Status() : keys_->add(numbers);
+    return saved.code() == base::Code::unknown_outcome ? Status::make_io(saved.message()) : saved;
 }
 
 Status Backup::choose_collections() {
@@ -100,12 +116,14 @@ Status Backup::open_copy(uint64_t database_id, snapshot::Services& copy) const {
     storage::StoreOptions store;
     store.directory = options_.path + "/store";
     store.database_id = database_id;
+    store.keys = keys_;
     store.logger = source_.logger;
     GRAPE_ASSIGN(storage::OpenedStore opened, storage::open_leveldb_store(store, options_.faults));
     copy.store = std::move(opened.store);
     storage::DiskBlobOptions blobs;
     blobs.directory = options_.path + "/files";
     blobs.database_id = database_id;
+    blobs.keys = keys_;
     blobs.faults = options_.faults;
     copy.blobs = storage::make_disk_blob_store(blobs);
     copy.files = std::make_unique<snapshot::FileTable>(copy.blobs, copy.pinned_memory);
@@ -127,7 +145,7 @@ Status Backup::write(uint64_t database_id) {
 
 Status Backup::fill(snapshot::Services& copy) {
     const ShardCopy shard_copy{source_,
-                               directory_.empty() ? "" : directory_ + "/files",
+                               can_link() ? directory_ + "/files" : "",
                                copy,
                                options_.path + "/files",
                                snapshot_->commit(),

@@ -22,6 +22,8 @@ struct BackupOptions {
     // backup. May be empty.
     std::function<bool(uint64_t done, uint64_t total)> progress;
     base::FileFaults* faults = nullptr;  // for tests: errors while the copy is written
+    // Encrypts the copy with new keys under this one. Empty: the copy is encrypted like the source.
+    std::string key = {};
 };
 
 // `directory` is that of the source, which must be locked; empty if the source is in memory. After

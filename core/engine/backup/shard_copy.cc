@@ -127,7 +127,7 @@ Result<storage::BlobIdentity> Copier::copy_file(const storage::Blob& blob, BlobK
     }
     constexpr uint64_t kPieceBytes = 1u << 20;
     GRAPE_ASSIGN(const std::unique_ptr<storage::BlobWriter> writer,
-                 copy_.to.blobs->create(number, kind));
+                 copy_.to.blobs->create(number, kind, collection_->number()));
     for (uint64_t offset = 0; offset < blob.content_bytes(); offset += kPieceBytes) {
         const uint64_t size = std::min(kPieceBytes, blob.content_bytes() - offset);
         GRAPE_ASSIGN(const storage::BlobView piece, blob.read(offset, size));

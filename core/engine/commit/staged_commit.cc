@@ -354,13 +354,14 @@ Status StagedCommit::seal() {
 
 namespace {
 
-// Deletes the keys of an unfinished commit, in batches of limited size.
+// Deletes the keys of an unfinished commit, in batches of limited size. Lost keys must not stop it,
+// because the database could then not be opened.
 class Cleaner {
   public:
     explicit Cleaner(storage::Store& store) : store_(store) {}
 
     Status clean_ids(const storage::UndoRecord::Shard& of) {
-        return storage::scan(
+        return storage::scan_remains(
             store_, storage::shard_prefix(storage::Tree::ids, of.shard),
             [&](std::string_view key, std::string_view value) -> Status {
                 GRAPE_ASSIGN(std::vector<IdEntry> entries, storage::decode_id_entries(value));
@@ -381,12 +382,13 @@ class Cleaner {
     // `parse` decodes a key.
     template <typename Parse>
     Status clean_tree(storage::Tree tree, const storage::UndoRecord::Shard& of, Parse parse) {
-        return storage::scan(store_, storage::shard_prefix(tree, of.shard),
-                             [&](std::string_view key, std::string_view) -> Status {
-                                 const auto parsed = parse(key);
-                                 if (parsed && parsed->version >= of.version) batch_.remove(key);
-                                 return write_when_large();
-                             });
+        return storage::scan_remains(store_, storage::shard_prefix(tree, of.shard),
+                                     [&](std::string_view key, std::string_view) -> Status {
+                                         const auto parsed = parse(key);
+                                         if (parsed && parsed->version >= of.version)
+                                             batch_.remove(key);
+                                         return write_when_large();
+                                     });
     }
 
     Status finish() {

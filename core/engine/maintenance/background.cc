@@ -90,7 +90,13 @@ std::string Background::last_error() const {
     return last_failure_.ok() ? std::string() : last_failure_.to_string();
 }
 
+bool Background::is_failing() const {
+    return services_.clock->monotonic_us() < failing_until_us_;
+}
+
+// Failed work is retried before `failing_until_us_`.
 void Background::note_failure(const Status& failure) {
+    failing_until_us_ = services_.clock->monotonic_us() + 2 * kRestUs + 1'000'000;
     ++counts_.failures;
     base::log_failure(services_.logger, base::LogLevel::error, failure, "background work failed");
     const base::MutexLock lock(mutex_);

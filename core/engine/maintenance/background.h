@@ -65,6 +65,8 @@ class Background final : public commit::CommitObserver {
     void set_extra_work(std::function<bool()> work) { extra_work_ = std::move(work); }
     const BackgroundCounts& counts() const { return counts_; }
     std::string last_error() const GRAPE_EXCLUDES(mutex_);
+    // Whether background work has failed in the last two minutes.
+    bool is_failing() const;
 
   private:
     void loop();
@@ -102,6 +104,7 @@ class Background final : public commit::CommitObserver {
     base::Mutex work_mutex_;         // locked before mutex_
     std::atomic<uint64_t> rows_{0};  // in loaded shards; updated while there is much garbage
     std::atomic<bool> garbage_is_needed_{false};  // old snapshots still use the garbage
+    std::atomic<uint64_t> failing_until_us_{0};
     std::string sweep_cursor_ GRAPE_GUARDED_BY(work_mutex_);
     uint64_t next_sweep_ GRAPE_GUARDED_BY(work_mutex_) = 0;
 

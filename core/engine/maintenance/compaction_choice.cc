@@ -55,6 +55,8 @@ bool wants_flush(const snapshot::Sizes& sizes, const snapshot::ShardState& state
     if (state.unflushed_bytes >= sizes.flush_vector_bytes) return true;
     if (row_bytes >= sizes.flush_row_bytes) return true;
     if (is_mostly_dead(sizes, state)) return true;
+    // Each flush writes a row file, so the row files of this shard were damaged.
+    if (state.row_files == nullptr && state.file_vector_bytes() != 0) return true;
     // Flush if a payload index lacks older points, because it is new or was damaged. The flush adds
     // them.
     for (const snapshot::FieldSegments& field : state.fields) {

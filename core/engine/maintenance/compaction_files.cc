@@ -125,7 +125,7 @@ Status CompactionFiles::write_vectors() {
     if (!any) return {};
     GRAPE_ASSIGN(const uint64_t number, services_.next_file_number());
     GRAPE_ASSIGN(const std::unique_ptr<storage::BlobWriter> out,
-                 services_.blobs->create(number, storage::BlobKind::vectors));
+                 services_.blobs->create(number, storage::BlobKind::vectors, collection_.number()));
     for (uint32_t vector = 0; vector < outputs_.size(); ++vector) {
         GRAPE_TRY(write_section(*out, vector));
     }
@@ -206,7 +206,7 @@ Status CompactionFiles::write_rows() {
     const std::vector<uint32_t> chunks = choose_chunks(rows);
     GRAPE_ASSIGN(const uint64_t number, services_.next_file_number());
     GRAPE_ASSIGN(const std::unique_ptr<storage::BlobWriter> out,
-                 services_.blobs->create(number, storage::BlobKind::rows));
+                 services_.blobs->create(number, storage::BlobKind::rows, collection_.number()));
     GRAPE_TRY(snapshot::write_row_file(*out, rows, collection_.vector_ids(), chunks));
     GRAPE_ASSIGN(rows_blob_, out->finish());
     new_files_.push_back(number);

@@ -161,8 +161,9 @@ Status FieldCompaction::try_write() {
     }
     if (outputs_.empty()) return {};
     GRAPE_ASSIGN(const uint64_t number, services_.next_file_number());
-    GRAPE_ASSIGN(const std::unique_ptr<storage::BlobWriter> out,
-                 services_.blobs->create(number, storage::BlobKind::fields));
+    GRAPE_ASSIGN(
+        const std::unique_ptr<storage::BlobWriter> out,
+        services_.blobs->create(number, storage::BlobKind::fields, sealed_.collection->number()));
     for (Output& output : outputs_) GRAPE_TRY(write_one(*out, output));
     GRAPE_ASSIGN(blob_, out->finish());
     file_ = number;

@@ -92,7 +92,12 @@ Result<bool> GarbageCollector::step(uint64_t commit) {
         failed_.splice(failed_.end(), queue_, queue_.begin());
         return finished.status();
     }
-    if (*finished) queue_.pop_front();
+    if (!*finished) return true;
+    if (item->dropped) {
+        failed_.remove_if(
+            [item](const commit::Garbage& each) { return each.shard == item->shard; });
+    }
+    queue_.pop_front();
     return true;
 }
 
@@ -224,7 +229,8 @@ Result<bool> GarbageCollector::drop_slice(const commit::Garbage& item) {
     std::vector<uint64_t> files;
     for (const Tree tree :
          {Tree::feed, Tree::ids, Tree::points, Tree::pending, Tree::segments, Tree::shards}) {
-        const auto iterator = services_.store->iterate(storage::shard_prefix(tree, item.shard));
+        const auto iterator =
+            services_.store->iterate_remains(storage::shard_prefix(tree, item.shard));
         for (; iterator->valid() && batch.count() < kKeysPerSlice; iterator->next()) {
             if (tree == Tree::segments) {
                 GRAPE_ASSIGN(const storage::SegmentRecord segment,
@@ -242,8 +248,13 @@ Result<bool> GarbageCollector::drop_slice(const commit::Garbage& item) {
     const bool sync = finished || !files.empty();
     GRAPE_TRY(services_.store->write(batch, sync ? storage::Sync::yes : storage::Sync::no));
     for (const uint64_t file : files) services_.files->delete_when_unused(file);
-    if (finished) GRAPE_TRY(drop_logs(item));
-    return finished;
+    if (!finished) return false;
+    GRAPE_TRY(drop_logs(item));
+    for (const Tree tree : storage::kDataTrees) {
+        services_.store->forget_lost(storage::shard_prefix(tree, item.shard));
+    }
+    if (services_.keys != nullptr) GRAPE_TRY(services_.keys->forget(item.shard.collection));
+    return true;
 }
 
 // Releases the log files that the deleted collection used.

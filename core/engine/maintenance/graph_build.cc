@@ -253,7 +253,7 @@ Status GraphBuild::write() {
     builder_.reset();
     GRAPE_ASSIGN(const uint64_t number, services_.next_file_number());
     GRAPE_ASSIGN(const std::unique_ptr<storage::BlobWriter> out,
-                 services_.blobs->create(number, storage::BlobKind::graph));
+                 services_.blobs->create(number, storage::BlobKind::graph, collection_->number()));
     GRAPE_ASSIGN(location_, index::graph::write_graph_section(*out, graph));
     GRAPE_ASSIGN(blob_, out->finish());
     file_ = number;

@@ -2,8 +2,8 @@
 
 #include <algorithm>
 
+#include "core/engine/read/stored_vector.h"
 #include "core/vector/convert.h"
-#include "core/vector/sparse.h"
 
 namespace grape::engine::read {
 
@@ -24,26 +24,6 @@ uint64_t bytes_of(const reply::ReplyPoint& point) {
             sizeof(reply::ReplyVector) + (each.values.size() + each.indices.size()) * kFloatBytes;
     }
     return bytes;
-}
-
-// Returns nothing if the stored vector is malformed.
-std::optional<reply::ReplyVector> decode_vector(const storage::VectorRecord& record,
-                                                base::Bytes stored) {
-    reply::ReplyVector out;
-    out.name = record.name;
-    out.datatype = record.datatype;
-    out.kind = record.kind;
-    if (record.kind == vector::VectorKind::sparse) {
-        const std::optional<vector::SparseView> view = vector::decode_sparse(stored);
-        if (!view) return std::nullopt;
-        out.indices.assign(view->indices.begin(), view->indices.end());
-        out.values.assign(view->values.begin(), view->values.end());
-        return out;
-    }
-    if (record.kind == vector::VectorKind::multi) out.dim = record.size;
-    out.values.resize(stored.size() / vector::element_bytes(record.datatype));
-    vector::decode(stored.data(), record.datatype, out.values);
-    return out;
 }
 
 snapshot::ShardSnapshot open_shard(const snapshot::Services& services, const ReadView& view,

@@ -34,6 +34,9 @@ class Recovery {
     Status read_dropped();
     Status read_versions();
     Status read_commits();
+    bool lacks_key(ShardKey shard) const {
+        return services_.keys != nullptr && services_.keys->find(shard.collection) == nullptr;
+    }
     void check_versions();
     void note_change(uint64_t commit, storage::ShardChange change);
     Status read_segments();
@@ -199,6 +202,12 @@ Status Recovery::read_commits() {
 // use the same version twice. Loading the shard compares the version with its keys.
 void Recovery::check_versions() {
     for (auto& [key, shard] : shards_) {
+        // Without its key, the values of the collection would be empty.
+        if (lacks_key(key)) {
+            shard.inputs->damage = Status::make_corrupt("collection '", shard.collection->name(),
+                                                        "': its key is missing in the file KEYS");
+            continue;
+        }
         const storage::ShardVersion& version = shard.inputs->version;
         const bool fits = shard.recorded.number == 0 || shard.recorded == version;
         if (fits && shard.last_checkpoint <= version.number) continue;
@@ -245,6 +254,10 @@ Status Recovery::read_logs() {
     for (const auto& [number, position] : committed) {
         named_files_.insert(number);
         GRAPE_TRY(read_log(position));
+        // Any log may have vectors of a collection without a key. The key may still be restored.
+        for (const auto& [key, shard] : shards_) {
+            if (lacks_key(key)) out_.log_uses.emplace_back(number, key);
+        }
     }
     find_losses();
     for (const auto& [number, position] : committed) {

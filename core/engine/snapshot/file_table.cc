@@ -80,6 +80,9 @@ std::shared_ptr<FileTable::Handle> FileTable::find(const Key& key) const {
 base::Result<std::shared_ptr<storage::Blob>> FileTable::open(const storage::BlobIdentity& identity,
                                                              storage::BlobKind kind,
                                                              storage::Placement placement) {
+    // Files that cannot be mapped are kept in memory as far as the budget allows.
+    const bool can_map = blobs_->can_map();
+    if (placement == storage::Placement::cached && !can_map) placement = storage::Placement::pinned;
     const Key key{identity.file_number, placement};
     std::shared_ptr<Handle> handle;
     {
@@ -92,7 +95,8 @@ base::Result<std::shared_ptr<storage::Blob>> FileTable::open(const storage::Blob
         if (placement == storage::Placement::pinned) {
             made->memory = base::MemoryHold(memory_);
             if (!made->memory.grow(identity.size_bytes, "pinned file").ok()) {
-                return open(identity, kind, storage::Placement::cached);
+                return open(identity, kind,
+                            can_map ? storage::Placement::cached : storage::Placement::cold);
             }
         }
         GRAPE_ASSIGN(made->blob, blobs_->open(identity, kind, placement));

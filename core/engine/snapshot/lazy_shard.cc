@@ -1,5 +1,7 @@
 #include "core/engine/snapshot/lazy_shard.h"
 
+#include "core/base/nomem.h"
+
 #include <algorithm>
 
 namespace grape::engine::snapshot {
@@ -13,6 +15,13 @@ uint64_t recovery_floor(const ShardState& state) {
     // files, all rows are rebuilt from their keys in the store, which needs no commit records.
     const bool behind = state.row_files != nullptr && state.version.number > state.checkpoint;
     return behind ? std::min(floor, state.unflushed_since) : floor;
+}
+
+base::Status LazyShard::known_damage() const {
+    if (!load_mutex_.try_lock()) return {};
+    base::Status damage = base::copy_or_shorten(damage_);
+    load_mutex_.unlock();
+    return damage;
 }
 
 uint64_t LazyShard::floor() const {

@@ -27,6 +27,8 @@ class LazyShard {
     base::Result<std::shared_ptr<const ShardState>> get() const;
     // Returns null if the shard is not loaded yet.
     std::shared_ptr<const ShardState> loaded() const;
+    // Returns the error of get() if loading has found damage. Does not wait for a running load.
+    base::Status known_damage() const GRAPE_THREAD_ATTRIBUTE(no_thread_safety_analysis);
     // Returns recovery_floor() of the shard without loading it.
     uint64_t floor() const;
 

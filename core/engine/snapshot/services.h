@@ -32,6 +32,7 @@ struct Services {
     std::string directory;  // of the database; empty if it is in memory
     base::Clock* clock = nullptr;
     base::Logger logger;
+    std::shared_ptr<storage::crypto::Keyring> keys;  // null: not encrypted
     std::unique_ptr<storage::Store> store;
     std::shared_ptr<storage::BlobStore> blobs;
     std::unique_ptr<storage::VectorLog> log;

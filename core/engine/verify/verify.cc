@@ -5,6 +5,7 @@
 #include <set>
 
 #include "core/base/checksum.h"
+#include "core/base/nomem.h"
 #include "core/engine/verify/verify_fields.h"
 #include "core/engine/verify/verify_graphs.h"
 #include "storage/blob_format.h"
@@ -25,12 +26,13 @@ class Verifier {
              index::StopToken stop)
         : services_(services), store_(*services.store), snapshot_(snapshot), stop_(stop) {}
     // The reply is incomplete if `stop` has asked to stop.
-    reply::VerifyReply run();
+    Result<reply::VerifyReply> run();
 
   private:
     void problem(const std::string& text);
     void check(const Status& status, std::string_view where);
-    void verify_keys();
+    void verify_store();
+    Status verify_files(storage::ShardKey shard, bool only_rows, std::string_view where);
     void verify_commits();
     void verify_change(uint64_t commit, const storage::ShardChange& change);
     void verify_logs();
@@ -50,18 +52,25 @@ class Verifier {
     // The last version of each shard in the commit records that the snapshot includes.
     std::map<storage::ShardKey, storage::ShardVersion> recorded_;
     reply::VerifyReply out_;
+    bool lacks_memory_ = false;  // must not be reported as damage
 };
 
+// The checks of payload indexes and graphs pass their errors as text.
 void Verifier::problem(const std::string& text) {
-    if (out_.problems.size() < kProblemsMax) out_.problems.push_back(text);
+    const std::string_view nomem = base::code_name(static_cast<int32_t>(base::Code::nomem));
+    lacks_memory_ |= text.find(base::cat(": ", nomem, ": ")) != std::string::npos;
+    if (out_.problems.size() == kProblemsMax || std::ranges::count(out_.problems, text) != 0)
+        return;
+    out_.problems.push_back(text);
 }
 
 void Verifier::check(const Status& status, std::string_view where) {
     if (!status.ok()) problem(base::cat(where, ": ", status.to_string()));
 }
 
-reply::VerifyReply Verifier::run() {
-    verify_keys();
+Result<reply::VerifyReply> Verifier::run() {
+    if (services_.keys != nullptr) check(services_.keys->verify(), "keys");
+    verify_store();
     verify_commits();
     verify_logs();
     list_unnamed_files();
@@ -69,17 +78,41 @@ reply::VerifyReply Verifier::run() {
         [&](uint32_t, const std::shared_ptr<const snapshot::CollectionState>& collection) {
             verify_collection(*collection);
         });
+    if (lacks_memory_) return base::out_of_memory();
     return std::move(out_);
 }
 
-// Reads every key, which also verifies the checksums of all blocks of the store.
-void Verifier::verify_keys() {
-    check(storage::scan(store_, "",
-                        [&](std::string_view, std::string_view) {
-                            ++out_.keys;
-                            return stop_.check();
-                        }),
+void Verifier::verify_store() {
+    check(store_.verify_files([this](const Status& file) {
+        check(file, "store");
+        return stop_.check();
+    }),
           "store");
+    const auto count = [this](std::string_view, std::string_view) {
+        ++out_.keys;
+        return stop_.check();
+    };
+    check(storage::scan_remains(store_, "", count), "store");
+}
+
+// Reads the files that the segment records name. The checks of a loaded shard read all others.
+Status Verifier::verify_files(storage::ShardKey shard, bool only_rows, std::string_view where) {
+    std::set<uint64_t> verified;
+    const auto visit = [&](std::string_view raw_key, std::string_view value) -> Status {
+        const std::optional<storage::SegmentKey> key = storage::parse_segment_key(raw_key);
+        if (!key || (only_rows && key->index != storage::kRowTableIndex)) return {};
+        GRAPE_ASSIGN(const storage::SegmentRecord segment, storage::decode_segment(value));
+        if (!verified.insert(segment.blob.file_number).second) return {};
+        const auto blob = services_.blobs->open(segment.blob, storage::blob_kind(key->index),
+                                                storage::Placement::cold);
+        const Status damage = blob.ok() ? (*blob)->verify() : blob.status();
+        if (damage.ok()) return stop_.check();
+        // A compaction may have replaced the file meanwhile.
+        GRAPE_ASSIGN(const std::optional<std::string> still, store_.get(raw_key));
+        if (still == value) check(damage, where);
+        return stop_.check();
+    };
+    return storage::scan(store_, storage::shard_prefix(Tree::segments, shard), visit);
 }
 
 void Verifier::verify_commits() {
@@ -159,7 +192,11 @@ void Verifier::verify_collection(const snapshot::CollectionState& state) {
     const snapshot::Collection& collection = *state.collection;
     const std::string where = base::cat("collection '", collection.name(), "'");
     const Result<std::shared_ptr<const snapshot::ShardState>> loaded = state.shard->get();
+    check(verify_files(collection.shard(), loaded.ok(), where), where);
     if (!loaded.ok()) return check(loaded.status(), where);
+    for (const Tree tree : storage::kDataTrees) {
+        check(store_.check_intact(storage::shard_prefix(tree, collection.shard())), where);
+    }
     const snapshot::ShardState& shard = **loaded;
     check(verify_feed(collection.shard(), shard.version.number), where);
     const auto recorded = recorded_.find(collection.shard());
@@ -286,7 +323,11 @@ void Verifier::verify_row(const snapshot::Collection& collection, const snapshot
         base::cat("collection '", collection.name(), "', point ", id.to_string());
     const auto stored =
         store_.get(storage::point_key(collection.shard(), row, shard.rows.payload_version(row)));
-    if (!stored.ok()) return check(stored.status(), where);
+    // One damaged block affects many points, so it is reported without them.
+    const auto unreadable = [&](const Status& status) {
+        check(status, base::cat("collection '", collection.name(), "'"));
+    };
+    if (!stored.ok()) return unreadable(stored.status());
     if (!*stored) return problem(where + ": not found in the store");
     const auto value = storage::decode_point(**stored);
     if (!value.ok()) return check(value.status(), where);
@@ -295,7 +336,7 @@ void Verifier::verify_row(const snapshot::Collection& collection, const snapshot
     if (value->id != key) problem(where + ": the stored point has a different id");
     check(payload::validate_payload(value->payload), where);
     const auto entries = store_.get(storage::id_key(collection.shard(), id));
-    if (!entries.ok()) return check(entries.status(), where);
+    if (!entries.ok()) return unreadable(entries.status());
     const auto decoded =
         storage::decode_id_entries(*entries ? std::string_view(**entries) : std::string_view());
     const bool leads_back =
@@ -308,7 +349,7 @@ void Verifier::verify_row(const snapshot::Collection& collection, const snapshot
 
 Result<reply::VerifyReply> verify(const snapshot::Services& services,
                                   const snapshot::Snapshot& snapshot, index::StopToken stop) {
-    reply::VerifyReply reply = Verifier(services, snapshot, stop).run();
+    Result<reply::VerifyReply> reply = Verifier(services, snapshot, stop).run();
     GRAPE_TRY(stop.check());
     return reply;
 }

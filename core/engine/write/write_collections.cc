@@ -212,6 +212,12 @@ Status apply_create(commit::StagedCommit& staged, const request::CreateCollectio
     storage::CollectionRecord record = make_record(request, number, staged.commit());
     GRAPE_TRY(check_settings(record.settings));
     if (record.change_feed_commits != 0) GRAPE_TRY(commit::allow_feeds(staged));
+    if (const auto& keys = staged.services().keys; keys != nullptr) {
+        const Status added = keys->add({number});
+        // Whether or not the key is on disk, the collection is certainly not created.
+        if (added.code() == base::Code::unknown_outcome) return Status::make_io(added.message());
+        GRAPE_TRY(added);
+    }
     ++staged.state().next_collection;
     staged.batch().put(storage::settings_key(),
                        storage::encode(storage::Settings{staged.state().next_collection}));

@@ -151,9 +151,10 @@ Status UnindexedVectors::encode(std::span<const SegmentView> segments) {
 std::shared_ptr<SegmentCodes> UnindexedVectors::codes_of(const SegmentView& segment) {
     const base::MutexLock lock(mutex_);
     std::erase_if(codes_, [](const auto& each) { return each.first.expired(); });
-    std::shared_ptr<SegmentCodes>& codes = codes_[segment.data];
-    if (codes == nullptr) codes = std::make_shared<SegmentCodes>(*graph_, memory_);
-    return codes;
+    if (const auto found = codes_.find(segment.data); found != codes_.end()) return found->second;
+    // Allocate first, so that a failure leaves no null entry.
+    auto codes = std::make_shared<SegmentCodes>(*graph_, memory_);
+    return codes_[segment.data] = std::move(codes);
 }
 
 size_t UnindexedVectors::heap_bytes() const {

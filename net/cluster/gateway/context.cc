@@ -41,7 +41,7 @@ Result<Scratch> Scratch::open() {
 }
 
 Status cross_shard_error(std::string_view what) {
-    return Status::make_unsupported("cross_shard: ", what, " must stay within one shard");
+    return Status::make_cross_shard(what, " must stay within one shard");
 }
 
 }  // namespace grape::net::cluster::gateway

@@ -51,7 +51,7 @@ Result<std::unique_ptr<LogStore>> LogStore::open(const std::string& directory,
     options.block_cache_bytes = 1u << 20;
     options.logger = logger;
     GRAPE_ASSIGN(storage::OpenedStore opened, storage::open_leveldb_store(options));
-    if (!identity.has_store) GRAPE_TRY(storage::note_store(directory, out->key_));
+    if (!identity.has_store) GRAPE_TRY(storage::write_identity(directory, {out->key_, true}));
     out->store_ = std::move(opened.store);
     return out;
 }

@@ -52,11 +52,6 @@ Status move_directory(const std::string& from, const std::string& to) {
 
 }  // namespace
 
-void remove_tree(const std::string& path) {
-    std::error_code ignored;
-    std::filesystem::remove_all(path, ignored);
-}
-
 std::shared_ptr<const ShardData::Open> ShardData::current() const {
     const base::MutexLock lock(mutex_);
     return open_;
@@ -104,7 +99,7 @@ Status ShardData::close() {
 Status ShardData::remove(const std::string& trash) {
     static_cast<void>(close());  // the data is no longer needed
     const Status moved = move_directory(directory_, trash);
-    remove_tree(trash);
+    base::remove_tree(trash);
     return moved.code() == Code::not_found ? Status() : moved;
 }
 
@@ -162,7 +157,7 @@ Status ShardData::replace(const std::string& copy, const std::string& trash) {
     GRAPE_TRY(move_directory(directory_, trash));
     GRAPE_TRY(move_directory(copy, directory_));
     GRAPE_TRY(open());
-    remove_tree(trash);
+    base::remove_tree(trash);
     return {};
 }
 

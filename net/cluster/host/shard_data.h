@@ -57,7 +57,4 @@ class ShardData {
     std::shared_ptr<const Open> open_ GRAPE_GUARDED_BY(mutex_);  // null: closed
 };
 
-// Deletes a directory with everything in it. Errors are ignored: the next start tries again.
-void remove_tree(const std::string& path);
-
 }  // namespace grape::net::cluster::host

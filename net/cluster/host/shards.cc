@@ -36,7 +36,7 @@ Shards::Shards(const Options& options, link::Network& network, std::function<voi
 
 Status Shards::open(StoredNode& stored) {
     const std::string folder = cat(options_.directory, "/shards");
-    remove_tree(cat(options_.directory, "/scratch"));
+    base::remove_tree(cat(options_.directory, "/scratch"));
     GRAPE_TRY(base::make_directory(cat(options_.directory, "/scratch"), nullptr));
     GRAPE_TRY(base::make_directory(folder, nullptr));
     GRAPE_ASSIGN(const std::vector<uint64_t> replicas, base::list_numbered(folder, "", nullptr));
@@ -163,7 +163,7 @@ void Shards::fetch(const LanePointer& lane, ReplicaKey key, uint64_t cluster_id,
                 GRAPE_TRY(lane.data.replace(copy, scratch_path()));
             report_(Synced{key, lane.data.applied(), true});
         }
-        remove_tree(copy);
+        base::remove_tree(copy);
         return {};
     });
 }

@@ -11,7 +11,7 @@ namespace grape::net::cluster::host {
 class OfferedCopy {
   public:
     explicit OfferedCopy(std::string directory) : directory_(std::move(directory)) {}
-    ~OfferedCopy() { remove_tree(directory_); }
+    ~OfferedCopy() { base::remove_tree(directory_); }
     OfferedCopy(const OfferedCopy&) = delete;
     OfferedCopy& operator=(const OfferedCopy&) = delete;
 

@@ -57,6 +57,7 @@ constexpr std::pair<std::string_view, Permission> kPermissions[] = {
 
     {"telemetry", kReadAll},
     {"metrics", kReadAll},
+    {"health", kReadAll},
     {"cluster_status", kReadAll},
     {"get_issues", kReadAll},
     {"list_full_snapshots", kReadAll},

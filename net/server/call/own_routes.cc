@@ -58,6 +58,17 @@ rest::HttpReply server_telemetry(const Services& services, const rest::Match& ma
     return {200, rest::success_body(*result, 0)};
 }
 
+rest::HttpReply server_health(const Services& services) {
+    if (services.cluster != nullptr) {
+        return rest::operation_error(
+            base::Status::make_unsupported("health: not supported in a cluster; use /cluster"));
+    }
+    const base::Result<engine::Health> health = services.database->health();
+    if (!health.ok()) return rest::operation_error(health.status());
+    return {health->level() == engine::HealthLevel::critical ? 503 : 200,
+            rest::success_body(rest::tree_of(health->to_json()), 0)};
+}
+
 }  // namespace
 
 rest::HttpReply no_cluster_snapshots() {
@@ -74,6 +85,7 @@ std::optional<rest::HttpReply> run_own_route(Services& services, const rest::Mat
     }
     if (match.route->service == nullptr) return std::nullopt;
     const std::string_view operation = match.route->operation;
+    if (operation == "health") return server_health(services);
     if (operation == "metrics") return server_metrics(services, match, execute);
     if (operation == "telemetry") return server_telemetry(services, match, execute);
     if (is_snapshot_route(match)) return run_snapshot_route(services, match, "", nullptr);

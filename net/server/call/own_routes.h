@@ -1,5 +1,5 @@
 // The routes that the server answers itself, because they need more than a database: snapshots,
-// metrics and telemetry. Thread-safe.
+// health, metrics and telemetry. Thread-safe.
 #pragma once
 
 #include <optional>

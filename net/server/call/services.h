@@ -33,7 +33,8 @@ struct Services {
     std::unique_ptr<engine::Database> database;
     std::unique_ptr<Cluster> cluster;  // null without cluster mode
     const embed::Models models;
-    snapshots::Store snapshots{settings.snapshots_path, settings.memory_max_mb << 20};
+    snapshots::Store snapshots{settings.snapshots_path, settings.memory_max_mb << 20,
+                               settings.encryption_key};
     dashboard::Files dashboard;
     transport::Limits limits;
     http::Site site;

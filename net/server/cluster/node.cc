@@ -134,6 +134,10 @@ Result<std::unique_ptr<call::Cluster>> open(const settings::Settings& settings,
             "cluster.token: is set, but this is not the directory of a node; use --join or "
             "--bootstrap");
     }
+    if (!settings.encryption_key.empty()) {
+        return Status::make_unsupported(
+            "storage.encryption_key: not supported in a cluster; use an encrypted file system");
+    }
     if (settings.cluster_token.size() < kTokenBytesMin) {
         return Status::make_invalid(
             "cluster.token: a node needs the secret of its cluster, with at least ", kTokenBytesMin,

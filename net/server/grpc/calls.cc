@@ -23,9 +23,9 @@ namespace {
 
 constexpr int kOk = 0, kCancelled = 1, kInternal = 13;
 // The status of gRPC for each error of REST.
-constexpr std::pair<int, int> kStatusOfHttp[] = {{400, 3}, {401, 16}, {403, 7},  {404, 5},
-                                                 {408, 4}, {409, 6},  {415, 12}, {422, 3},
-                                                 {429, 8}, {501, 12}, {503, 14}, {507, 8}};
+constexpr std::pair<int, int> kStatusOfHttp[] = {
+    {400, 3},  {401, 16}, {403, 7}, {404, 5},  {408, 4},  {409, 6}, {412, 9},
+    {415, 12}, {422, 3},  {429, 8}, {501, 12}, {503, 14}, {507, 8}};
 constexpr size_t kErrorBytesMax = 2000;  // clients limit the size of headers
 constexpr size_t kReflectionBytesMax = 64u << 10;
 constexpr std::string_view kHealthPath = "/grpc.health.v1.Health/Check";

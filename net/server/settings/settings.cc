@@ -52,6 +52,8 @@ const Setting kSettings[] = {
     {"storage.storage_path", Text{&Settings::storage_path}, "the directory of the database"},
     {"storage.snapshots_path", Text{&Settings::snapshots_path},
      "the directory for snapshots; default: that of the database with -snapshots"},
+    {"storage.encryption_key", Text{&Settings::encryption_key, true},
+     "encrypts the database and its snapshots: passphrase:TEXT, file:PATH or pkcs11:..."},
     {"storage.max_memory_mb", Whole{&Settings::memory_max_mb, 0, 1u << 30},
      "memory of the database and of running requests, at least 16; 0: no limit"},
     {"storage.performance.search_timeout_sec", Whole{&Settings::search_timeout_s, 0, kDayS},

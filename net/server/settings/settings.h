@@ -28,6 +28,7 @@ struct Settings {
     std::string dashboard_path;
     bool recover_from_urls = false;
 
+    std::string encryption_key;
     std::string api_key, alternative_key, read_only_key;
     bool accept_tokens = false;
     bool enable_tls = false, verify_client_certificate = false;

@@ -4,7 +4,6 @@
 
 #include <algorithm>
 #include <cctype>
-#include <filesystem>
 #include <fstream>
 #include <utility>
 
@@ -51,11 +50,6 @@ Status write_text(const std::string& path, std::string_view text) {
     GRAPE_ASSIGN(File file, File::open(path, File::Mode::create, nullptr));
     GRAPE_TRY(file.write_at(0, base::as_bytes(text)));
     return file.sync();
-}
-
-void remove_tree(const std::string& path) {
-    std::error_code ignored;  // the next snapshot tries again
-    std::filesystem::remove_all(path, ignored);
 }
 
 Result<std::string> find_in(const std::string& directory, std::string_view name) {
@@ -121,6 +115,9 @@ Status restore_from(engine::OpenOptions options, engine::Database& database,
     options.create_if_missing = false;
     options.background = false;
     const Result<std::unique_ptr<engine::Database>> snapshot = engine::Database::open(options);
+    if (snapshot.status().code() == base::Code::key) {
+        return Status::make_key("snapshot: encrypted with a key that this server does not have");
+    }
     if (!snapshot.ok()) {
         return Status::make_invalid("snapshot: damaged, or not made by Grape: ",
                                     snapshot.status().message());
@@ -139,7 +136,7 @@ Status Store::restore(engine::Database& database, const Restore& restore) {
         return Status::make_busy("another snapshot is being restored; try again");
     const std::string scratch = cat(directory_, "/incomplete-restore"),
                       copy = cat(scratch, "/database");
-    remove_tree(scratch);  // a crash may have left it
+    base::remove_tree(scratch);  // a crash may have left it
     GRAPE_TRY(base::make_directory(directory_, nullptr));
     GRAPE_TRY(base::make_new_directory(scratch, nullptr));
     const auto check = [&] {
@@ -152,8 +149,9 @@ Status Store::restore(engine::Database& database, const Restore& restore) {
     options.path = copy;
     options.memory_bytes_max = memory_bytes_max_;
     Status status = receive_and_unpack(restore, check, cat(scratch, "/archive"), copy);
+    if (::access(cat(copy, "/KEYS").c_str(), F_OK) == 0) options.key = key_;
     if (status.ok()) status = restore_from(options, database, {"", restore.collection, check});
-    remove_tree(scratch);
+    base::remove_tree(scratch);
     return status;
 }
 
@@ -176,9 +174,9 @@ Result<Description> Store::create(const engine::Database& database, const Subjec
         return Status::make_busy("other snapshots are being created; try again");
     const base::MutexLock lock(create_mutex_);
     const std::string scratch = cat(directory_, "/incomplete-snapshot");
-    remove_tree(scratch);  // a crash may have left it
+    base::remove_tree(scratch);  // a crash may have left it
     Result<Description> created = create_in(scratch, database, subject);
-    remove_tree(scratch);
+    base::remove_tree(scratch);
     return created;
 }
 

@@ -32,9 +32,12 @@ using Subject = std::optional<std::string>;
 
 class Store {
   public:
-    // `memory_bytes_max` limits the database of a snapshot while it is read; 0: no limit.
-    Store(std::string directory, uint64_t memory_bytes_max)
-        : directory_(std::move(directory)), memory_bytes_max_(memory_bytes_max) {}
+    // `memory_bytes_max` limits the database of a snapshot while it is read; 0: no limit. `key`
+    // opens encrypted snapshots.
+    Store(std::string directory, uint64_t memory_bytes_max, std::string key)
+        : directory_(std::move(directory)),
+          memory_bytes_max_(memory_bytes_max),
+          key_(std::move(key)) {}
 
     // Waits while another snapshot is being created. Returns Code::busy if too many are waiting.
     base::Result<Description> create(const engine::Database& database, const Subject& subject);
@@ -67,6 +70,7 @@ class Store {
 
     const std::string directory_;
     const uint64_t memory_bytes_max_;
+    const std::string key_;
     std::atomic<bool> is_stopped_ = false;
     std::atomic<uint32_t> creating_ = 0, restoring_ = 0;  // with the calls that wait
     base::Mutex create_mutex_;

@@ -145,7 +145,7 @@ TEST_F(HostileClients, that_do_not_answer_to_progress_are_disconnected) {
     shared::Greeting greeting;
     ASSERT_TRUE(socket.receive(&greeting, sizeof(greeting), give_up).ok());
     const std::string copy = directory.path() + "/copy";
-    capi::OperationOf<capi::BackUp> backup(copy.c_str(), nullptr, true);
+    capi::OperationOf<capi::BackUp> backup(copy.c_str(), nullptr, nullptr, true);
     capi::OperationOf<capi::Count> count_words("words", nullptr);
     const std::string message = bytes_of(backup), next = bytes_of(count_words);
     ASSERT_TRUE(socket.send(message.data(), message.size(), give_up).ok());

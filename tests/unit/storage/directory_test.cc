@@ -45,7 +45,7 @@ TEST(PrepareDirectory, remembers_that_there_is_a_store) {
     ASSERT_TRUE(prepare_directory(path, true).ok());
     EXPECT_FALSE(read_identity(path)->has_store);
     const uint64_t id = id_of(path);
-    ASSERT_TRUE(note_store(path, id).ok());
+    ASSERT_TRUE(write_identity(path, {id, true}).ok());
     EXPECT_TRUE(read_identity(path)->has_store);
     EXPECT_EQ(id_of(path), id);
 }

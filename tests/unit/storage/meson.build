@@ -1,5 +1,5 @@
 test_storage = executable('test_storage',
-  'directory_lock_test.cc', 'directory_test.cc', 'env/format_page_test.cc',
+  'directory_lock_test.cc', 'directory_test.cc', 'env/cache_test.cc', 'env/format_page_test.cc',
   'env/format_test.cc', 'fault_test.cc',
   'key_format_test.cc', 'leveldb_snapshot_test.cc', 'leveldb_store_test.cc',
   'record_codec_test.cc', 'recovery_test.cc', 'store_test.cc',
@@ -12,8 +12,8 @@ test('storage', test_storage, suite: 'unit', timeout: 300)
 
 # Tests of files, blobs and the vector log.
 test_storage_files = executable('test_storage_files',
-  'blob_damage_test.cc', 'blob_test.cc', 'direct_writer_test.cc', 'file_test.cc', 'scratch_test.cc',
-  'vector_log_damage_test.cc',
+  'blob_damage_test.cc', 'blob_test.cc', 'direct_writer_test.cc', 'encryption_test.cc', 'file_test.cc',
+  'scratch_test.cc', 'vector_log_damage_test.cc',
   'vector_log_test.cc',
   dependencies: [storage_dep, gtest_dep],
   override_options: quick_build,

@@ -126,7 +126,7 @@ TEST_F(VectorLogDamage, never_makes_a_frame_of_the_bytes_of_a_vector) {
     hidden.resize(3, 16);
     LogTail tail{{kLogDatabase, 1}, committed_.length_bytes + kLogPageBytes, 0, 2};
     const std::vector<OwnedFrame> inner{hidden};
-    const auto encoded = encode_frames(tail, storage::views_of(inner));
+    const auto encoded = encode_frames(tail, storage::views_of(inner)).value();
     OwnedFrame outer;
     outer.collection = 2;
     outer.resize(1, 3 * kLogPageBytes);

@@ -15,7 +15,7 @@ using base::File;
 using base::Result;
 using base::Status;
 
-Status read_blob(const storage::BlobName& name, const std::string& path, FileReport& report) {
+Status read_blob(storage::BlobName name, const std::string& path, FileReport& report) {
     GRAPE_ASSIGN(const File file, File::open(path, File::Mode::read, nullptr));
     if (report.size_bytes < storage::kBlobPageBytes + storage::kBlobFooterBytes) {
         return Status::make_corrupt(path, ": file size is ", report.size_bytes,
@@ -23,6 +23,7 @@ Status read_blob(const storage::BlobName& name, const std::string& path, FileRep
     }
     storage::BlobPage header;
     GRAPE_TRY(file.read_at(0, header));
+    name.key_id = storage::blob_key_id(header);
     if (Status status = check_blob_header(name, header); !status.ok()) {
         return status.with_context(path);
     }

@@ -9,6 +9,7 @@
 #include <cstdio>
 
 #include "core/base/file.h"
+#include "storage/crypto/keys_file.h"
 #include "storage/disk.h"
 #include "tools/grape/inspect/file_readers.h"
 
@@ -66,7 +67,7 @@ class Inspector {
         const Result<storage::Identity> identity = storage::read_identity(directory_);
         if (identity.ok()) report.database_id = identity->database_id;
         identity_problem_ = identity.status().message();
-        has_feeds_ = identity.ok() && identity->has_feeds;
+        if (identity.ok()) identity_ = *identity;
         for (const char* folder : {"", "store", "files", "files/unnamed"}) {
             GRAPE_TRY(read_folder(folder, report));
         }
@@ -105,15 +106,19 @@ class Inspector {
             if (database_id == 0) return;
             file.add("format", uint64_t{1});
             file.add("database_id", hexadecimal(database_id));
-            if (has_feeds_) file.add("change_feeds", "yes");
-        } else if (name.starts_with("GRAPE.tmp.")) {
+            if (identity_.has_feeds) file.add("change_feeds", "yes");
+            if (identity_.is_encrypted) file.add("encrypted", "yes");
+        } else if (name == "KEYS") {
+            file.kind = "keys";
+            file.problem = storage::crypto::verify_keys_file(directory_).message();
+        } else if (name.starts_with("GRAPE.tmp.") || name == "KEYS.tmp") {
             file.kind = "leftover";
         }
     }
 
     std::string directory_;
     std::string identity_problem_;
-    bool has_feeds_ = false;
+    storage::Identity identity_;
 };
 
 }  // namespace

@@ -60,7 +60,7 @@ Status read_pages(const env::FileIdentity& identity, const std::string& path, Fi
     Page page;
     GRAPE_ASSIGN(const env::PageHeader first, read_page(file, identity, 0, page));
     report.add("format", uint64_t{1});
-    if (identity.kind == env::FileKind::current) {
+    if (identity.kind == env::FileKind::current && !first.is_encrypted) {
         const auto* text = reinterpret_cast<const char*>(page.data() + env::page_header_bytes);
         std::string manifest(text, first.payload_bytes);
         manifest.resize(std::min(manifest.size(), manifest.find('\n')));

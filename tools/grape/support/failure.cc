@@ -45,6 +45,7 @@ Exit exit_of(grape_status status) {
         case GRAPE_E_INVALID:
         case GRAPE_E_LIMIT:
         case GRAPE_E_UNSUPPORTED:
+        case GRAPE_E_KEY:
             return Exit::invalid;
         case GRAPE_E_EXISTS:
         case GRAPE_E_CONFLICT:

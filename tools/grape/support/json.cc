@@ -27,6 +27,12 @@ Parts parts_of(const base::JsonText& value, base::JsonKind kind) {
 
 }  // namespace
 
+Json Json::of(std::string_view text) {
+    const base::Result<base::JsonParts> split = base::split_json(text);
+    if (!split.ok()) throw Failure(Exit::internal, "reply: " + split.status().message());
+    return Json(split->value);
+}
+
 Json Json::result_of(std::string_view reply) {
     const base::Result<base::JsonParts> split = base::split_json(reply);
     if (!split.ok()) throw Failure(Exit::internal, "reply: " + split.status().message());

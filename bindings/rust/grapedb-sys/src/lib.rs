@@ -27,6 +27,8 @@ pub const GRAPE_E_UNKNOWN_OUTCOME: grape_status = -15;
 pub const GRAPE_E_CANCELLED: grape_status = -16;
 pub const GRAPE_E_INTERNAL: grape_status = -17;
 pub const GRAPE_E_RETRY: grape_status = -18;
+pub const GRAPE_E_CROSS_SHARD: grape_status = -19;
+pub const GRAPE_E_KEY: grape_status = -20;
 
 pub const GRAPE_DETAIL_NONE: i32 = 0;
 pub const GRAPE_DETAIL_DATABASE: i32 = 1;
@@ -46,6 +48,13 @@ pub const GRAPE_OPEN_IN_MEMORY: u64 = 2;
 pub const GRAPE_OPEN_NO_BACKGROUND: u64 = 4;
 pub const GRAPE_OPEN_NO_AUTOMATIC_INDEXES: u64 = 8;
 pub const GRAPE_OPEN_SHARED: u64 = 16;
+pub const GRAPE_OPEN_WARM_UP: u64 = 32;
+
+pub const GRAPE_STATE_OPENING: i32 = 1;
+pub const GRAPE_STATE_WARMING_UP: i32 = 2;
+pub const GRAPE_STATE_READY: i32 = 3;
+pub const GRAPE_STATE_CLOSING: i32 = 4;
+pub const GRAPE_STATE_CLOSED: i32 = 5;
 
 pub const GRAPE_LOG_ERROR: i32 = 1;
 pub const GRAPE_LOG_WARNING: i32 = 2;
@@ -69,6 +78,10 @@ pub const GRAPE_U64: u32 = 4;
 
 pub const GRAPE_TEXT_DOCUMENT: i32 = 1;
 pub const GRAPE_TEXT_QUERY: i32 = 2;
+
+pub const GRAPE_HEALTHY: i32 = 1;
+pub const GRAPE_HEALTH_WARNING: i32 = 2;
+pub const GRAPE_HEALTH_CRITICAL: i32 = 3;
 
 #[repr(C)]
 pub struct grape_db {
@@ -96,6 +109,7 @@ pub struct grape_buffer {
 }
 
 pub type grape_free_fn = Option<unsafe extern "C" fn(ctx: *mut c_void)>;
+pub type grape_state_fn = Option<unsafe extern "C" fn(ctx: *mut c_void, state: i32)>;
 pub type grape_log_fn =
     Option<unsafe extern "C" fn(ctx: *mut c_void, level: i32, message: *const c_char)>;
 
@@ -112,6 +126,9 @@ pub struct grape_open_options {
     pub submit_threads_max: u32,
     pub submit_waiting_max: u32,
     pub memory_bytes_max: u64,
+    pub close_timeout_ms: u64,
+    pub key: *const c_char,
+    pub on_state: grape_state_fn,
 }
 
 #[repr(C)]
@@ -151,6 +168,7 @@ pub struct grape_backup_options {
     pub collection: *const c_char,
     pub progress: grape_backup_fn,
     pub progress_ctx: *mut c_void,
+    pub key: *const c_char,
 }
 
 #[repr(C)]
@@ -322,6 +340,26 @@ unsafe extern "C" {
         embed: grape_embed_fn,
         ctx: *mut c_void,
         ctx_free: grape_free_fn,
+        error: *mut grape_error,
+    ) -> grape_status;
+
+    pub fn grape_health(
+        db: *mut grape_db,
+        level: *mut i32,
+        report: *mut grape_buffer,
+        error: *mut grape_error,
+    ) -> grape_status;
+    pub fn grape_salvage(
+        path: *const c_char,
+        new_path: *const c_char,
+        key: *const c_char,
+        report: *mut grape_buffer,
+        error: *mut grape_error,
+    ) -> grape_status;
+    pub fn grape_change_key(
+        path: *const c_char,
+        key: *const c_char,
+        new_key: *const c_char,
         error: *mut grape_error,
     ) -> grape_status;
 }

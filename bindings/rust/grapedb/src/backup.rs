@@ -17,6 +17,7 @@ pub struct Backup<'a> {
     db: &'a Database,
     path: PathBuf,
     collection: Option<String>,
+    key: Option<String>,
     progress: Box<Progress<'a>>,
 }
 
@@ -25,12 +26,19 @@ type Progress<'a> = dyn FnMut(u64, u64) -> ControlFlow<()> + 'a;
 impl<'a> Backup<'a> {
     pub(crate) fn new(db: &'a Database, path: &Path) -> Self {
         let progress = Box::new(|_, _| ControlFlow::Continue(()));
-        Self { db, path: path.into(), collection: None, progress }
+        Self { db, path: path.into(), collection: None, key: None, progress }
     }
 
     /// Copy only this collection.
     pub fn collection(mut self, name: impl Into<String>) -> Self {
         self.collection = Some(name.into());
+        self
+    }
+
+    /// Encrypts the copy with this key; see [`Options::key`](crate::Options::key). Default: the key of
+    /// the database, if it has one.
+    pub fn key(mut self, key: impl Into<String>) -> Self {
+        self.key = Some(key.into());
         self
     }
 
@@ -45,6 +53,7 @@ impl<'a> Backup<'a> {
     pub fn run(mut self) -> Result<()> {
         let path = path_text(&self.path)?;
         let collection = self.collection.map(|name| text(name, "collection")).transpose()?;
+        let key = self.key.map(|key| text(key, "key")).transpose()?;
         let mut observer = Observer { progress: &mut *self.progress, panic: None };
         // SAFETY: zero bytes are valid in all fields, and the library replaces them.
         let mut options: sys::grape_backup_options = unsafe { std::mem::zeroed() };
@@ -52,6 +61,7 @@ impl<'a> Backup<'a> {
         // SAFETY: the struct has this size.
         unsafe { sys::grape_backup_options_init(&mut options, size) };
         options.collection = collection.as_ref().map_or(std::ptr::null(), |name| name.as_ptr());
+        options.key = key.as_ref().map_or(std::ptr::null(), |key| key.as_ptr());
         options.progress = Some(report);
         options.progress_ctx = (&mut observer as *mut Observer).cast();
         let mut error = NO_ERROR;

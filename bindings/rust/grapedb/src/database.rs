@@ -55,6 +55,12 @@ pub struct Options {
     /// Receives the messages of the library, possibly from several threads at the same time. It must
     /// not use the database.
     pub log: Option<LogFunction>,
+    /// Encrypts a new database, or opens an encrypted one: `passphrase:TEXT`, `file:PATH` or
+    /// `pkcs11:...`; see docs/encryption.md. A missing or wrong key gives [`ErrorKind::Key`].
+    /// Default: no encryption.
+    pub key: Option<String>,
+    /// True: read all collections while opening, so that the first searches are fast. Default: false.
+    pub warm_up: bool,
 }
 
 /// Receives a message of the library with its level.
@@ -85,6 +91,8 @@ impl Default for Options {
             threads_max: 0,
             waiting_max: 0,
             log: None,
+            key: None,
+            warm_up: false,
         }
     }
 }
@@ -102,6 +110,7 @@ impl Options {
     }
 
     fn open_with(self, path: &CStr, flags: u64) -> Result<Database> {
+        let key = self.key.map(|key| text(key, "key")).transpose()?;
         // SAFETY: zero bytes are valid in all fields, and the library replaces them.
         let mut options: sys::grape_open_options = unsafe { std::mem::zeroed() };
         let size = std::mem::size_of_val(&options) as u32;
@@ -112,6 +121,7 @@ impl Options {
             (!self.create, sys::GRAPE_OPEN_MUST_EXIST),
             (!self.background, sys::GRAPE_OPEN_NO_BACKGROUND),
             (!self.automatic_indexes, sys::GRAPE_OPEN_NO_AUTOMATIC_INDEXES),
+            (self.warm_up, sys::GRAPE_OPEN_WARM_UP),
         ]
         .iter()
         .fold(flags, |all, (is_set, flag)| if *is_set { all | flag } else { all });
@@ -123,6 +133,7 @@ impl Options {
         options.memory_bytes_max = self.memory_bytes_max;
         options.submit_threads_max = self.threads_max;
         options.submit_waiting_max = self.waiting_max;
+        options.key = key.as_ref().map_or(std::ptr::null(), |key| key.as_ptr());
         if let Some(log) = self.log {
             options.log = Some(log_message);
             options.log_ctx = Box::into_raw(Box::new(log)).cast();
@@ -427,6 +438,19 @@ impl Database {
     /// Returns the version, the health and the counters of the database.
     pub fn info(&self) -> Call<'_, (), Value> {
         self.call("database_info", (), |_, result| result)
+    }
+
+    /// Checks the store, background work, memory and the disk. `level` is the worst level of the
+    /// `checks`: "healthy", "warning" or "critical". docs/reliability.md describes the report.
+    ///
+    /// It reads no data and does not wait for other calls, so it has no asynchronous form.
+    pub fn health(&self) -> Result<Value> {
+        let (mut report, mut error) = (Buffer::new(), NO_ERROR);
+        // SAFETY: the arguments are valid during the call.
+        unsafe { sys::grape_health(self.0, std::ptr::null_mut(), report.out(), &mut error) };
+        Error::check(&error)?;
+        serde_json::from_slice(&report)
+            .map_err(|error| Error::new(ErrorKind::Internal, format!("health: {error}")))
     }
 
     /// Makes all commits durable, and moves vectors from memory to files.

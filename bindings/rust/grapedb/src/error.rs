@@ -52,9 +52,13 @@ pub enum ErrorKind {
     Internal = sys::GRAPE_E_INTERNAL,
     /// The transaction timed out or is too old. Repeat the whole transaction.
     Retry = sys::GRAPE_E_RETRY,
+    /// Only in a cluster: an atomic operation would affect several shards.
+    CrossShard = sys::GRAPE_E_CROSS_SHARD,
+    /// The encryption key is missing, wrong or not available, or the database is not encrypted.
+    Key = sys::GRAPE_E_KEY,
 }
 
-const KINDS: [ErrorKind; 18] = {
+const KINDS: [ErrorKind; 20] = {
     use ErrorKind::*;
     [
         Invalid,
@@ -75,6 +79,8 @@ const KINDS: [ErrorKind; 18] = {
         Cancelled,
         Internal,
         Retry,
+        CrossShard,
+        Key,
     ]
 };
 

@@ -333,6 +333,29 @@ fn backups_can_be_cancelled() {
 }
 
 #[test]
+fn encrypted_databases_need_their_key() {
+    let folder = Folder::new("encrypted");
+    let [key, other] = ["a", "b"].map(|name| {
+        let path = folder.0.join(name);
+        std::fs::write(&path, name.repeat(64)).unwrap();
+        format!("file:{}", path.display())
+    });
+    let open = |name, key: Option<&String>| {
+        Options { key: key.cloned(), warm_up: true, ..Options::default() }.open(folder.0.join(name))
+    };
+    let db = open("words", Some(&key)).unwrap();
+    words(&db);
+    db.backup(folder.0.join("copy")).key(&other).run().unwrap();
+    for (name, wrong) in [("words", &other), ("copy", &key)] {
+        assert_eq!(open(name, None).unwrap_err().kind(), ErrorKind::Key);
+        assert_eq!(open(name, Some(wrong)).unwrap_err().kind(), ErrorKind::Key);
+    }
+    let copy = open("copy", Some(&other)).unwrap();
+    assert_eq!(copy.collection("words").count().run().unwrap(), 2);
+    assert_eq!(copy.health().unwrap()["checks"]["store"]["level"], "healthy");
+}
+
+#[test]
 fn the_rest_api_answers() {
     let db = Database::open_in_memory().unwrap();
     words(&db);

@@ -121,6 +121,13 @@ public final class AsyncDatabase {
         return session.sendAsync(new Options.DatabaseInfo(), Replies::map);
     }
 
+    /** Checks the store, background work, memory and the disk. It reads no data, so it can be called often.
+     *  {@code level} is the worst level of the {@code checks}: "healthy", "warning" or "critical".
+     *  docs/reliability.md describes the report. */
+    public CompletableFuture<Map<String, Object>> health() {
+        return session.readAsync(Connection::health);
+    }
+
     /** Makes all commits durable, and moves vectors from memory to files. */
     public CompletableFuture<Void> flush() {
         return session.sendAsync(new Options.Flush(), Replies::nothing);

@@ -3,6 +3,7 @@ package io.github.grapedb;
 import java.lang.ref.Cleaner;
 import java.lang.ref.Reference;
 import java.nio.charset.StandardCharsets;
+import java.util.Map;
 import java.util.function.Function;
 
 /** An open database. It is closed when neither the database nor its collections are in use any more. */
@@ -55,10 +56,16 @@ final class Connection {
         Reference.reachabilityFence(this);
     }
 
-    void backup(String path, String collection, Progress progress) {
-        byte[] name = collection == null ? null : Native.argument(collection);
-        Native.backup(db, Native.argument(path), name, progress);
+    void backup(String path, String collection, String key, Progress progress) {
+        Native.backup(db, Native.argument(path), Native.optionalArgument(collection), Native.optionalArgument(key),
+                progress);
         Reference.reachabilityFence(this);
+    }
+
+    Map<String, Object> health() {
+        byte[] report = Native.health(db);
+        Reference.reachabilityFence(this);
+        return Replies.map(Json.parse(new String(report, StandardCharsets.UTF_8)));
     }
 
     HttpResponse rest(String method, String path, String query, String body) {

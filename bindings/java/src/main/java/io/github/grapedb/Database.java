@@ -132,6 +132,13 @@ public final class Database implements AutoCloseable {
         return session.send(new Options.DatabaseInfo(), Replies::map);
     }
 
+    /** Checks the store, background work, memory and the disk. It reads no data, so it can be called often.
+     *  {@code level} is the worst level of the {@code checks}: "healthy", "warning" or "critical".
+     *  docs/reliability.md describes the report. */
+    public Map<String, Object> health() {
+        return session.read(Connection::health);
+    }
+
     /** Makes all commits durable, and moves vectors from memory to files. */
     public void flush() {
         session.send(new Options.Flush(), Replies::nothing);
@@ -214,7 +221,14 @@ public final class Database implements AutoCloseable {
      *  @param progress    if it throws an exception, the backup is cancelled and nothing is left at
      *                     {@code path} */
     public void backup(String path, String collection, Progress progress) {
-        session.connection().backup(path, collection, progress);
+        backup(path, collection, null, progress);
+    }
+
+    /** Like {@link #backup(String, String, Progress)}, and encrypts the copy.
+     *
+     *  @param key  see {@link OpenOptions#key}; null: the key of the database, if it has one */
+    public void backup(String path, String collection, String key, Progress progress) {
+        session.connection().backup(path, collection, key, progress);
     }
 
     /** Answers a request of Qdrant's REST API, without a server. docs/rest.md describes the routes.

@@ -48,7 +48,11 @@ public final class GrapeException extends RuntimeException {
         /** A bug in Grape; please report it. */
         INTERNAL,
         /** The transaction timed out, or its process has ended. Repeat the whole transaction. */
-        RETRY
+        RETRY,
+        /** Only in a cluster: an atomic operation would affect several shards. */
+        CROSS_SHARD,
+        /** The encryption key is missing, wrong or not available, or the database is not encrypted. */
+        KEY
     }
 
     private final Status status;

@@ -27,7 +27,7 @@ final class Native {
     static native byte[] version();
 
     static native long open(byte[] path, long flags, int durability, int delayMs, int threadsMax,
-                            int waitingMax, long memoryBytesMax);
+                            int waitingMax, long memoryBytesMax, byte[] key);
 
     static native void close(long db);
 
@@ -38,7 +38,10 @@ final class Native {
 
     static native void cancel(long db, long ticket);
 
-    static native void backup(long db, byte[] path, byte[] collection, Progress progress);
+    static native void backup(long db, byte[] path, byte[] collection, byte[] key, Progress progress);
+
+    /** Returns JSON. */
+    static native byte[] health(long db);
 
     /** Returns the body of the response. {@code httpStatus} has one element, which receives the status. */
     static native byte[] rest(long db, byte[] method, byte[] path, byte[] query, byte[] body, int[] httpStatus);
@@ -96,6 +99,11 @@ final class Native {
             throw GrapeException.invalid("a text contains an unpaired surrogate");
         }
         return bytes(text);
+    }
+
+    /** Like {@link #argument}, but returns null for null. */
+    static byte[] optionalArgument(String text) {
+        return text == null ? null : argument(text);
     }
 
     private static byte[] bytes(String text) {

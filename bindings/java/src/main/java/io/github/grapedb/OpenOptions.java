@@ -3,13 +3,14 @@ package io.github.grapedb;
 /** Options of {@link Database#open}. */
 public final class OpenOptions {
     private static final int MUST_EXIST = 1, IN_MEMORY = 2, NO_BACKGROUND = 4, NO_AUTOMATIC_INDEXES = 8,
-            SHARED = 16;
+            SHARED = 16, WARM_UP = 32;
 
     private long flags = SHARED;
     private Durability durability = Durability.FULL;
     private long memoryBytesMax;
     private int threadsMax;
     private int waitingMax;
+    private String key;
 
     OpenOptions() {}
 
@@ -63,13 +64,26 @@ public final class OpenOptions {
         return this;
     }
 
+    /** Encrypts a new database, or opens an encrypted one: {@code "passphrase:TEXT"}, {@code "file:PATH"} or
+     *  {@code "pkcs11:..."}; see docs/encryption.md. With a missing or wrong key, opening fails with
+     *  {@code KEY}. Default: null, no encryption. */
+    public OpenOptions key(String value) {
+        key = value;
+        return this;
+    }
+
+    /** With {@code true}, opening reads all collections, so that the first searches are fast. */
+    public OpenOptions warmUp(boolean value) {
+        return flag(WARM_UP, value);
+    }
+
     /** @param path  null: in memory */
     Session open(String path) {
         if (path == null) {
             flag(IN_MEMORY, true).flag(SHARED, false);
         }
         long db = Native.open(Native.argument(path == null ? "" : path), flags, durability.level, durability.delayMs,
-                threadsMax, waitingMax, memoryBytesMax);
+                threadsMax, waitingMax, memoryBytesMax, Native.optionalArgument(key));
         return new Session(new Connection(db), 0);
     }
 }

@@ -20,6 +20,11 @@ record Session(Connection connection, long transaction) {
         return convert.apply((Object[]) connection.request(true, request, transaction));
     }
 
+    /** Calls a function of the library that is not a request. */
+    <T> T read(Function<Connection, T> call) {
+        return call.apply(connection);
+    }
+
     /** Sends any other request. */
     <T> T send(Message request, Function<Object, T> convert) {
         return convert.apply(result(connection.request(false, request, transaction)));
@@ -27,6 +32,11 @@ record Session(Connection connection, long transaction) {
 
     <T> CompletableFuture<T> readAsync(Message request, Function<Object[], T> convert) {
         return connection.submit(true, request, transaction, reply -> convert.apply((Object[]) reply));
+    }
+
+    /** Uses a thread of Java, because the threads of the library only execute requests. */
+    <T> CompletableFuture<T> readAsync(Function<Connection, T> call) {
+        return CompletableFuture.supplyAsync(() -> read(call));
     }
 
     <T> CompletableFuture<T> sendAsync(Message request, Function<Object, T> convert) {

@@ -35,6 +35,8 @@ final class Conformance {
             Map.entry("delete_vector_name", "deleteVector"));
     /** Public methods that no case calls. */
     private static final Map<String, String> UNCALLED = new TreeMap<>(Map.of(
+            "AsyncDatabase.health", "is not a request; DatabaseTest calls it",
+            "Database.health", "is not a request; DatabaseTest calls it",
             "Database.registerEmbedder", "takes a function; DatabaseTest calls it",
             "Database.rest", "answers HTTP requests; DatabaseTest calls it",
             "Embedder", "is implemented by programs; DatabaseTest does",

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.github.grapedb.GrapeException.Status;
+import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
@@ -258,6 +259,28 @@ class DatabaseTest {
             try (Database other = Database.open(copy.toString(), o -> o.create(false))) {
                 assertEquals(1, other.collection("words").count());
             }
+        }
+    }
+
+    @Test
+    void encryptedDatabasesNeedTheirKey(@TempDir Path folder) throws IOException {
+        String key = "file:" + Files.writeString(folder.resolve("a.key"), "a".repeat(64));
+        String other = "file:" + Files.writeString(folder.resolve("b.key"), "b".repeat(64));
+        String path = folder.resolve("words").toString();
+        String copy = folder.resolve("copy").toString();
+        try (Database db = Database.open(path, o -> o.key(key))) {
+            db.createCollection("words", 2).upsert(new long[] {1}, new float[][] {{1, 0}}, null);
+            assertFails(Status.KEY, () -> Database.open(path));
+            assertFails(Status.KEY, () -> Database.open(path, o -> o.key(other)));
+            db.backup(copy, null, other, (done, total) -> {});
+        }
+        assertFails(Status.KEY, () -> Database.open(copy));
+        assertFails(Status.KEY, () -> Database.open(copy, o -> o.key(key)));
+        assertFails(Status.INVALID, () -> Database.open(copy, o -> o.key("")));
+        try (Database db = Database.open(copy, o -> o.key(other).warmUp(true))) {
+            assertEquals(1, db.collection("words").count());
+            assertEquals("healthy", Replies.map(Replies.map(db.health().get("checks")).get("store")).get("level"));
+            assertEquals("ready", db.async().health().join().get("state"));
         }
     }
 

@@ -1,0 +1,139 @@
+#include "core/engine/health.h"
+
+#include <errno.h>
+#include <sys/statvfs.h>
+
+#include <algorithm>
+#include <numeric>
+
+#include "core/base/json.h"
+#include "core/engine/database_impl.h"
+
+namespace grape::engine {
+
+using base::cat;
+using base::Result;
+using base::Status;
+
+namespace {
+
+constexpr std::string_view kStateNames[] = {"",      "opening", "warming_up",
+                                            "ready", "closing", "closed"};
+constexpr std::string_view kLevelNames[] = {"", "healthy", "warning", "critical"};
+
+Status known_damage(const snapshot::Services& services, const snapshot::CollectionState& state) {
+    GRAPE_TRY(state.shard->known_damage());
+    for (const storage::Tree tree : storage::kDataTrees) {
+        GRAPE_TRY(
+            services.store->check_intact(storage::shard_prefix(tree, state.collection->shard())));
+    }
+    return {};
+}
+
+Health::Check check_store(const snapshot::Services& services, const Status& writable) {
+    if (!writable.ok()) {
+        return {HealthLevel::critical, cat("read-only until it is reopened: ", writable.message())};
+    }
+    Health::Check check{HealthLevel::healthy, "writable, and no damage is known"};
+    services.snapshots.current()->state().collections.for_each(
+        [&](uint32_t, const std::shared_ptr<const snapshot::CollectionState>& state) {
+            const Status damage = known_damage(services, *state);
+            if (damage.ok() || check.level != HealthLevel::healthy) return;
+            check = {HealthLevel::warning,
+                     cat("collection '", state->collection->name(),
+                         "' is damaged; salvage or delete it: ", damage.message())};
+        });
+    return check;
+}
+
+Health::Check check_background(const maintenance::Background& background) {
+    if (background.is_failing()) return {HealthLevel::warning, background.last_error()};
+    if (background.paused()) return {HealthLevel::warning, "paused"};
+    return {HealthLevel::healthy, "no recent failure"};
+}
+
+Health::Check check_memory_use(const snapshot::Services& services) {
+    const base::MemoryBudget& requests = services.request_memory;
+    if (requests.limited() && requests.used() >= requests.bytes_max() / 10 * 9) {
+        return {HealthLevel::warning, "requests use over 90 % of their share of the memory limit"};
+    }
+    const uint64_t unflushed = services.unflushed_bytes;
+    if (!services.is_in_memory && unflushed >= services.sizes.unflushed_bytes_max) {
+        return {HealthLevel::warning, cat("writers wait for a flush of ", unflushed >> 20, " MiB")};
+    }
+    return {HealthLevel::healthy, cat(unflushed >> 20, " MiB of vectors wait for a flush")};
+}
+
+// A flush needs up to 128 MiB, and a compaction as much as the files that it replaces.
+Health::Check check_disk(const snapshot::Services& services) {
+    constexpr uint64_t kCriticalBytes = 128u << 20, kWarningBytes = 1u << 30;
+    if (services.is_in_memory) return {HealthLevel::healthy, "the database is in memory"};
+    struct statvfs disk;
+    if (::statvfs(services.directory.c_str(), &disk) != 0) {
+        return {HealthLevel::critical,
+                base::errno_status(errno, "stat", services.directory).message()};
+    }
+    const uint64_t free_bytes = uint64_t{disk.f_bavail} * disk.f_frsize;
+    Health::Check check{HealthLevel::healthy, cat(free_bytes >> 20, " MiB free")};
+    if (free_bytes < std::max(kWarningBytes, services.files->totals().file_bytes / 4)) {
+        check.level = free_bytes < kCriticalBytes ? HealthLevel::critical : HealthLevel::warning;
+    }
+    return check;
+}
+
+void write_check(base::JsonWriter& out, std::string_view name, const Health::Check& check) {
+    out.key(name).begin_object();
+    out.key("level").value(kLevelNames[static_cast<size_t>(check.level)]);
+    out.key("message").value(std::string_view(check.message)).end_object();
+}
+
+void write_latencies(base::JsonWriter& out, const LatenciesByKind& all) {
+    out.key("latency_bounds_us").begin_array();
+    for (const uint64_t bound : Latencies::kBoundsUs) out.value(bound);
+    out.end_array().key("latencies").begin_object();
+    for (size_t kind = 0; kind < static_cast<size_t>(CallKind::other); ++kind) {
+        const Latencies& each = all[kind];
+        out.key(kCallKindNames[kind]).begin_object();
+        out.key("calls").value(
+            std::accumulate(each.counts.begin(), each.counts.end(), uint64_t{0}));
+        out.key("total_us").value(each.total_us).key("counts").begin_array();
+        for (const uint64_t count : each.counts) out.value(count);
+        out.end_array().end_object();
+    }
+    out.end_object();
+}
+
+}  // namespace
+
+HealthLevel Health::level() const {
+    return std::max({store.level, background.level, memory.level, disk.level});
+}
+
+std::string Health::to_json() const {
+    std::string json;
+    base::JsonWriter out(json);
+    out.begin_object().key("level").value(kLevelNames[static_cast<size_t>(level())]);
+    out.key("state").value(kStateNames[static_cast<size_t>(state)]).key("checks").begin_object();
+    write_check(out, "store", store);
+    write_check(out, "background", background);
+    write_check(out, "memory", memory);
+    write_check(out, "disk", disk);
+    out.end_object();
+    write_latencies(out, latencies);
+    out.end_object();
+    return json;
+}
+
+Result<Health> DatabaseImpl::health() {
+    GRAPE_TRY(check_opener());
+    const RunningCalls::Call call(calls_, CallKind::other);
+    GRAPE_TRY(call.status());
+    return Health{state_,
+                  check_store(services_, commit_queue_->health()),
+                  check_background(*background_),
+                  check_memory_use(services_),
+                  check_disk(services_),
+                  calls_.latencies()};
+}
+
+}  // namespace grape::engine

@@ -1,0 +1,59 @@
+// Reads what is intact in a closed database that may be damaged in any way (docs/reliability.md).
+// It does not use recovery, which stops at damage, and changes no file.
+//
+// Invariant: a point keeps its collection only if the damage cannot have changed it. Other points
+// go to a second collection, with what remains of them.
+//
+// Not thread-safe: a Salvage belongs to one call.
+#pragma once
+
+#include <functional>
+#include <map>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "core/engine/salvage/collection_remains.h"
+
+namespace grape::engine::salvage {
+
+struct Report {
+    struct Collection {
+        std::string name, suspect_name;
+        uint64_t points = 0, suspect_points = 0;
+    };
+    std::vector<std::string> problems;
+    std::vector<Collection> collections;
+
+    std::string to_json() const;
+};
+
+// Runs a request in the new database.
+using Write = std::function<base::Status(request::RequestBody body)>;
+
+class Salvage {
+  public:
+    // Reads and checks all files. Returns Code::busy if the database is open.
+    static base::Result<std::unique_ptr<Salvage>> open(const std::string& directory,
+                                                       std::string_view user_key);
+    base::Status copy_to(const Write& write);
+    const Report& report() const { return report_; }
+
+  private:
+    Salvage() = default;
+    base::Status read_identity(const std::string& directory, std::string_view user_key);
+    base::Status read_catalogue();
+    base::Status read_commits();
+    base::Status read_segments();
+    base::Status read_logs();
+    void note(const base::Status& damage);
+    std::string unused_name(const std::string& wanted, uint32_t number);
+
+    Sources sources_;
+    std::map<uint32_t, CollectionInputs> collections_;
+    std::set<std::string> names_;
+    std::vector<std::pair<std::string, uint32_t>> aliases_;
+    Report report_;
+};
+
+}  // namespace grape::engine::salvage

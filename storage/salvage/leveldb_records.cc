@@ -1,0 +1,134 @@
+#include "storage/salvage/leveldb_records.h"
+
+#include "storage/env/frame_reader.h"
+
+namespace grape::storage::salvage {
+namespace {
+
+using base::ByteReader;
+using base::Result;
+using base::Status;
+
+// A record is split into fragments, so that no fragment crosses the end of a block of 32 KiB.
+std::vector<std::string> join_fragments(std::string_view bytes) {
+    constexpr size_t kBlockBytes = 32768, kFragmentHeaderBytes = 7;
+    constexpr uint8_t kWhole = 1, kLast = 4;
+    std::vector<std::string> records;
+    std::string record;
+    ByteReader in(bytes);
+    while (in.ok() && !in.at_end()) {
+        const size_t left = kBlockBytes - in.position() % kBlockBytes;
+        if (left < kFragmentHeaderBytes) in.bytes(left);
+        in.le<uint32_t>();  // a checksum; that of the frame was correct
+        const auto size = in.le<uint16_t>();
+        const auto type = in.le<uint8_t>();
+        record += in.bytes(size);
+        if (in.ok() && (type == kWhole || type == kLast))
+            records.push_back(std::exchange(record, {}));
+    }
+    return records;
+}
+
+// Appends the payloads of the frames before the first bad one.
+Status read_payloads(const std::string& path, const env::FileIdentity& identity, std::string& out) {
+    GRAPE_ASSIGN(base::File file, base::File::open(path, base::File::Mode::read, nullptr));
+    env::FrameReader reader(std::move(file), identity);
+    GRAPE_TRY(reader.open());
+    while (true) {
+        GRAPE_ASSIGN(const std::optional<env::Frame> frame, reader.next());
+        if (!frame) return {};
+        if (!frame->header.seal()) out += base::as_text(frame->payload);
+    }
+}
+
+Status read_file(const env::EnvContext& context, const std::string& name, Records& out) {
+    GRAPE_ASSIGN(const env::FileIdentity identity, context.identity(env::parse_file_name(name)));
+    std::string bytes;
+    const Status read = read_payloads(context.path_of(name), identity, bytes);
+    out.records = join_fragments(bytes);
+    if (!read.ok() && read.code() != base::Code::corrupt) return read;
+    GRAPE_ASSIGN(const env::FrameScan scan,
+                 env::scan_frames(context.path_of(name), identity, nullptr));
+    out.good_bytes = scan.good_bytes;
+    out.is_sealed = scan.sealed;
+    out.next_log = scan.next_log;
+    return {};
+}
+
+std::string_view read_string(ByteReader& in) {
+    return in.bytes(in.varint());
+}
+
+// Removes the sequence number and type at the end.
+std::string read_user_key(ByteReader& in) {
+    const std::string_view key = read_string(in);
+    return std::string(key.substr(0, key.size() - std::min(key.size(), sizeof(uint64_t))));
+}
+
+// A record lists deleted tables before new ones, so a table that moves to another level stays.
+void apply_field(ByteReader& in, Manifest& manifest) {
+    enum : uint64_t {
+        comparator = 1,
+        log,
+        next_file,
+        sequence,
+        compacted,
+        deleted,
+        added,
+        old_log = 9
+    };
+    const uint64_t field = in.varint();
+    if (field == compacted || field == deleted || field == added) in.varint();  // the level
+    if (field == comparator || field == compacted) {
+        read_string(in);
+    } else if (field == log) {
+        manifest.first_log = in.varint();
+    } else if (field == next_file || field == sequence || field == old_log) {
+        in.varint();
+    } else if (field == deleted) {
+        manifest.tables.erase(in.varint());
+    } else if (field == added) {
+        Manifest::Table& table = manifest.tables[in.varint()];
+        in.varint();  // its size
+        table.first_key = read_user_key(in);
+        table.last_key = read_user_key(in);
+    } else {
+        in.fail();
+    }
+}
+
+}  // namespace
+
+Records read_records(const env::EnvContext& context, const std::string& name) {
+    Records out;
+    out.damage = read_file(context, name, out);
+    return out;
+}
+
+Result<Manifest> decode_manifest(const std::vector<std::string>& records) {
+    Manifest manifest;
+    for (const std::string& record : records) {
+        ByteReader in(record);
+        while (in.ok() && !in.at_end()) apply_field(in, manifest);
+        if (!in.ok()) return Status::make_corrupt("store: the manifest is malformed");
+    }
+    return manifest;
+}
+
+Result<std::vector<env::TableEntry>> decode_batch(std::string_view record) {
+    ByteReader in(record);
+    auto sequence = in.le<uint64_t>();
+    in.le<uint32_t>();  // the number of entries
+    std::vector<env::TableEntry> entries;
+    while (in.ok() && !in.at_end()) {
+        env::TableEntry& entry = entries.emplace_back();
+        entry.sequence = sequence++;
+        entry.is_deleted = in.le<uint8_t>() == 0;
+        entry.key = read_string(in);
+        if (!entry.is_deleted) entry.value = read_string(in);
+    }
+    if (!in.ok()) return Status::make_corrupt("store: a batch in the log is malformed");
+    return entries;
+}
+
+}  // namespace grape::storage::salvage

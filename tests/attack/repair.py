@@ -1,0 +1,212 @@
+#!/usr/bin/env python3
+"""Damages the store of a database with two collections, and checks what still works.
+
+`./dev soak` damages every byte of a small database; this one is large enough for compactions.
+"""
+
+import os
+import pathlib
+import random
+import shutil
+import sys
+
+from attack_support import Database, expect, files_below, run_cases, salvage, status_of
+
+DIM, POINTS = 8, 4000
+
+
+def point(number, round_number=0):
+    text = random.Random(number).randbytes(60).hex()
+    return number, [number] * (DIM - 1) + [round_number], {"text": text, "round": round_number}
+
+
+def create(path):
+    # LevelDB moves its first two tables to lower levels, which are rarely compacted.
+    for name in "ab":
+        db = Database(path)
+        db.create(name, DIM)
+        db.close()
+    db = Database(path)
+    for name in "ab":
+        db.upsert(name, [point(number) for number in range(POINTS)])
+    db.ask("update_aliases", {"actions": [{"create_alias": {"collection_name": "b", "alias_name": "x"}}]})
+    db.close()
+
+
+def largest(path, suffix):
+    return max((name for name in files_below(path) if name.endswith(suffix)), key=os.path.getsize)
+
+
+def flip(name, share):
+    data = bytearray(pathlib.Path(name).read_bytes())
+    data[int((len(data) - 1) * share)] ^= 0xff
+    pathlib.Path(name).write_bytes(data)
+
+
+def scroll(db, name):
+    found = db.ask("scroll_points", {"collection_name": name, "limit": 100_000, "with_vector": True})
+    return [(each["id"], each["vector"], each["payload"]) for each in found["points"]]
+
+
+def damage_first_collection(path):
+    """Returns the damaged table. Payloads of `a` fill most of its first half."""
+    create(path)
+    table = largest(path, ".ldb")
+    flip(table, 0.3)
+    return table
+
+
+def compact_away(path, table):
+    """Each closing adds a table, and LevelDB merges them when there are four."""
+    for round_number in range(1, 30):
+        db = Database(path)
+        db.upsert("b", [point(number, round_number) for number in range(0, POINTS, 9)])
+        db.close()
+        if not os.path.exists(table):
+            return round_number
+    raise AssertionError("the table is still there")
+
+
+def other_collections_stay_writable(folder):
+    path = folder + "/db"
+    table = damage_first_collection(path)
+    db = Database(path)
+    assert os.path.basename(table) in " ".join(db.ask("verify")["problems"])
+    assert "collection 'a' is damaged" in db.health()["checks"]["store"]["message"]
+    db.close()
+    last_round = compact_away(path, table)
+
+    db = Database(path)
+    assert scroll(db, "b") == [point(n, last_round if n % 9 == 0 else 0) for n in range(POINTS)]
+    expect("scroll", "CORRUPT", lambda: scroll(db, "a"))
+    statuses = [status_of(lambda: db.ask("get_points", {"collection_name": "a", "ids": [n]})[0]["payload"]["text"])
+                for n in range(POINTS)]
+    assert set(statuses) == {"OK", "CORRUPT"} and statuses.count("CORRUPT") < 200
+    assert db.health()["level"] == "warning" and "collection 'a'" in db.ask("verify")["problems"][0]
+    db.close()
+    assert salvage(path, folder + "/copy")["collections"][0]["points"] > POINTS - 200
+
+    db = Database(path)
+    db.ask("delete_collection", {"collection_name": "a"})
+    db.ask("optimize")
+    assert db.health()["checks"]["store"]["level"] == "healthy" and not db.ask("verify")["problems"]
+
+
+def a_failed_large_write_is_undone_despite_damage(folder):
+    path = folder + "/db"
+    damage_first_collection(path)
+    db = Database(path)
+    large = [{"id": POINTS + n, "vector": [1] * DIM, "payload": {"text": "x" * 100_000}} for n in range(100)]
+    expect("batch", "NOT_FOUND", lambda: db.ask("batch_update", {"collection_name": "a", "operations": [
+        {"upsert": {"points": large}}, {"set_payload": {"points": [1 << 40], "payload": {"n": 1}}}]}))
+    db.upsert("b", [point(0)])
+    db.close()
+    assert Database(path).count("a") == POINTS
+
+
+def a_long_damaged_stretch_is_one_range(folder):
+    path = folder + "/db"
+    create(path)
+    table = largest(path, ".ldb")
+    for permille in range(200, 400, 2):
+        flip(table, permille / 1000)
+    compact_away(path, table)
+    assert len(scroll(Database(path), "b")) == POINTS
+
+
+def a_restored_table_is_used_again(folder):
+    path = folder + "/db"
+    table = damage_first_collection(path)
+    db = Database(path)
+    expect("scroll", "CORRUPT", lambda: scroll(db, "a"))
+    db.close()
+    flip(table, 0.3)
+    assert scroll(Database(path), "a") == [point(number) for number in range(POINTS)]
+
+
+def a_damaged_row_file_is_replaced(folder):
+    create(folder + "/db")
+    rows = largest(folder + "/db", ".row")
+    flip(rows, 0.5)
+    db = Database(folder + "/db")
+    db.ask("flush")
+    assert not os.path.exists(rows) and not db.ask("verify")["problems"]
+
+
+def check_salvage(folder, lost_max):
+    """Returns the report. At most `lost_max` points may be missing or suspect."""
+    path, copy = folder + "/db", folder + "/copy"
+    before = {name: pathlib.Path(name).read_bytes() for name in files_below(path)}
+    report = salvage(path, copy)
+    assert {name: pathlib.Path(name).read_bytes() for name in files_below(path)} == before
+    db = Database(copy)
+    found = scroll(db, "a") + scroll(db, "x")
+    assert all(each == point(each[0]) for each in found) and len(found) >= 2 * POINTS - lost_max, report
+    assert not db.ask("verify")["problems"]
+    db.close()
+    shutil.rmtree(copy)
+    return report
+
+
+def salvage_needs_only_tables_and_vectors(folder):
+    create(folder + "/db")
+    assert not check_salvage(folder, 0)["problems"]
+    for name in ("GRAPE", "CURRENT", "MANIFEST", ".row"):
+        for each in files_below(folder + "/db"):
+            if name in os.path.basename(each):
+                os.remove(each)
+        assert name in " ".join(check_salvage(folder, 0)["problems"])
+        expect(name, "INVALID", lambda: Database(folder + "/db"))
+
+
+def salvage_finds_blocks_without_an_index(folder):
+    create(folder + "/db")
+    flip(largest(folder + "/db", ".ldb"), 1)
+    expect("open", "CORRUPT", lambda: Database(folder + "/db"))
+    assert len(check_salvage(folder, 0)["problems"]) == 1
+
+
+def salvage_keeps_the_rest_of_damaged_points(folder):
+    damage_first_collection(folder + "/db")
+    vectors = largest(folder + "/db", ".vec")
+    for share in (0, 0.7, 1):  # header, vectors, footer
+        flip(vectors, share)
+    report = check_salvage(folder, 400)
+    assert len(report["problems"]) == 2
+    assert [each["points"] + each["suspect_points"] for each in report["collections"]] == [POINTS, POINTS]
+
+
+def salvage_finds_collections_without_the_catalogue(folder):
+    create(folder + "/db")
+    for name in files_below(folder + "/db"):
+        if name.endswith(".ldb"):
+            flip(name, 0)
+    report = salvage(folder + "/db", folder + "/copy")
+    name = report["collections"][1]["suspect_name"]
+    assert scroll(Database(folder + "/copy"), name) == [
+        (number, {"vector-0": vector}, payload) for number, vector, payload in map(point, range(POINTS))]
+
+
+def salvage_refuses_wrong_paths(folder):
+    path = folder + "/db"
+    db = Database(path)
+    expect("open", "BUSY", lambda: salvage(path, folder + "/copy"))
+    db.close()
+    expect("exists", "EXISTS", lambda: salvage(path, folder))
+    expect("inside", "INVALID", lambda: salvage(path, path + "/copy"))
+    expect("missing", "NOT_FOUND", lambda: salvage(folder + "/missing", folder + "/copy"))
+    assert os.listdir(folder) == ["db"]
+
+
+def verify_names_every_damaged_file(folder):
+    path = folder + "/db"
+    table = damage_first_collection(path)
+    files = [name for name in files_below(path) if name.endswith((".vec", ".row"))]
+    for name in files:
+        flip(name, 0.1)
+    for problems in (salvage(path, None)["problems"], Database(path).ask("verify")["problems"]):
+        assert all(name in " ".join(problems) for name in [table, *files]), problems
+
+
+if __name__ == "__main__":
+    run_cases(sys.modules[__name__])
