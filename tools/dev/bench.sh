@@ -97,6 +97,14 @@ bench_server() {
     "$BUILD/python/bin/python" -B bench/server.py "$@"
 }
 
+bench_encryption() {
+    need_packages python3-dev
+    need_python tests/python/requirements.txt
+    configure python-release gcc "${RELEASE[@]}" -Dpython=true
+    build python-release
+    PYTHONPATH=$BUILD/python-release/bindings/python "$BUILD/python/bin/python" -B bench/encryption.py "$@"
+}
+
 bench_cluster() {
     configure_server
     build server net/server/grape-server
