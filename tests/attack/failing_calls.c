@@ -198,6 +198,21 @@ int fcntl64(int file, int command, ...) {
     return fails(CALLS_LOCK) ? -1 : next(file, command, argument);
 }
 
+int fstat64(int file, struct stat64* attributes) {
+    NEXT(int, "fstat64", int, struct stat64*)
+    return fails(CALLS_STAT) ? -1 : next(file, attributes);
+}
+
+int stat64(const char* path, struct stat64* attributes) {
+    NEXT(int, "stat64", const char*, struct stat64*)
+    return fails(CALLS_STAT) ? -1 : next(path, attributes);
+}
+
+struct dirent64* readdir64(DIR* directory) {
+    NEXT(struct dirent64*, "readdir64", DIR*)
+    return fails(CALLS_STAT) ? NULL : next(directory);
+}
+
 /* dlsym() allocates memory, so these call glibc directly. */
 void* __libc_malloc(size_t size);
 void* __libc_calloc(size_t count, size_t size);

@@ -2,6 +2,10 @@
  * libraries. Thread-safe, except for the functions below. */
 #pragma once
 
+#ifdef __cplusplus
+extern "C" {
+#endif
+
 /* Groups of functions that fail together. */
 enum call_group {
     CALLS_NONE,
@@ -14,6 +18,7 @@ enum call_group {
     CALLS_ALLOC,  /* malloc, calloc, realloc, aligned_alloc, posix_memalign */
     CALLS_THREAD, /* pthread_create */
     CALLS_LOCK,   /* fcntl */
+    CALLS_STAT,   /* fstat, stat, readdir */
     CALLS_GROUPS
 };
 
@@ -23,3 +28,7 @@ enum call_group {
 void start_failing(enum call_group group, int error, long at, int always);
 /* Ends this. Returns the number of calls of the group. */
 long stop_failing(void);
+
+#ifdef __cplusplus
+}
+#endif

@@ -8,9 +8,9 @@
  *     faults                                     some faults of each kind
  *     faults GROUP ERROR once|always [FACTOR]    n = 1, FACTOR + 1, ... until the workload succeeds
  *
- * GROUP is write, sync, open, name, read, map, alloc, thread or lock; failing_calls.h lists their
- * functions. ERROR is a number of errno, or 0 for reads and writes of half of the bytes. With the
- * group `signal`, no call fails, but a signal interrupts them every ERROR microseconds. */
+ * GROUP is write, sync, open, name, read, map, alloc, thread, lock or stat; failing_calls.h lists
+ * their functions. ERROR is a number of errno, or 0 for reads and writes of half of the bytes. With
+ * the group `signal`, no call fails, but a signal interrupts them every ERROR microseconds. */
 #define _GNU_SOURCE
 #include <errno.h>
 #include <signal.h>
@@ -26,8 +26,8 @@
 #include "tests/attack/workload.h"
 #include "tests/capi/support.h"
 
-static const char* const group_names[CALLS_GROUPS] = {"signal", "write", "sync",  "open",   "name",
-                                                      "read",   "map",   "alloc", "thread", "lock"};
+static const char* const group_names[CALLS_GROUPS] = {
+    "signal", "write", "sync", "open", "name", "read", "map", "alloc", "thread", "lock", "stat"};
 
 /* What the child processes report. */
 static struct shared {

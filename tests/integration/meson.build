@@ -1,10 +1,11 @@
 # Tests of the whole engine, some with several processes. Each prints its own summary line.
-model_test = executable('model_test',
+# The soak test also uses the model.
+model_lib = static_library('grape_model',
   'model/compare_search.cc',
   'model/generate_catalogue.cc', 'model/generate_filters.cc',
   'model/generate_payload.cc', 'model/generate_points.cc',
   'model/generate_reads.cc', 'model/generate_rejected.cc', 'model/generate_transactions.cc',
-  'model/generator.cc', 'model/main.cc',
+  'model/generator.cc',
   'model/replicas.cc', 'model/runner.cc', 'model/session.cc', 'model/session_transactions.cc', 'model/together.cc',
   'model/transaction.cc', 'model/world.cc', 'model/world_filter.cc',
   'model/world_payload.cc',
@@ -13,6 +14,14 @@ model_test = executable('model_test',
   override_options: quick_build,
   include_directories: root_inc,
   dependencies: [engine_dep, dependency('threads')],
+  implicit_include_directories: false,
+)
+model_dep = declare_dependency(link_with: model_lib, dependencies: [engine_dep, dependency('threads')])
+model_test = executable('model_test', 'model/main.cc',
+  cpp_args: test_args,
+  override_options: quick_build,
+  include_directories: root_inc,
+  dependencies: model_dep,
   implicit_include_directories: false,
 )
 test('model', model_test, suite: 'integration', timeout: 120)

@@ -31,6 +31,7 @@ usage: ./dev COMMAND [OPTION...]
   bench python         compare the Python package with those of other embedded databases
   bench relevance      measure how well searches by text and by vectors find relevant texts
   bench cluster        measure requests, failover and idle shards in a cluster of three processes
+  bench encryption     measure imports, searches and the size of payloads with and without a key
   bench server [--server PROGRAM]
                        measure what the server adds to a search, its memory, and uploads
   wheel                build the Python package for distribution, in build/wheel
@@ -42,6 +43,9 @@ usage: ./dev COMMAND [OPTION...]
                        run the tests with these sanitizers; same options as `test`
   fuzz [TARGET] [SECONDS]
                        run one fuzz target in fuzz/, or all of them (default: 30 seconds each)
+  soak [--minutes N] [--out FILE.json] [--fuzz]
+                       test crashes, failing calls, damaged files and kills, and with --fuzz the
+                       fuzz targets; continues the run in FILE.json; --help lists more options
   clean [--all]        delete build/; with --all, also the cache in ~/.cache/grape
   help                 print this text
 
@@ -117,7 +121,7 @@ verb_bench() {
         shift
     fi
     [ "${1:-}" = -- ] && shift
-    if [[ $name =~ ^(cluster|python|relevance|server)$ ]]; then
+    if [[ $name =~ ^(cluster|encryption|python|relevance|server)$ ]]; then
         "bench_$name" "$@"
         return
     fi

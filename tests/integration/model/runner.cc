@@ -58,7 +58,8 @@ Mismatch Runner::run_on_disk(uint64_t operations, Random& random) {
     if (options_.kills && random.chance(50)) return run_and_kill(operations, random, variant);
     Session session(world_, options_.seed, options_.names);
     if (!damaged_) session.expect_silence();
-    Mismatch mismatch = at(session.open(options_.path, variant), "open");
+    if (damaged_) session.expect_damaged_rows();
+    Mismatch mismatch = at(session.open(options_.path, variant, options_.key), "open");
     if (mismatch.empty()) mismatch = settle_last(session);
     if (mismatch.empty()) mismatch = steps(session, operations);
     if (mismatch.empty()) count_work(session);
@@ -176,7 +177,8 @@ void Runner::replay_to(uint64_t end, const std::set<uint64_t>& refused) {
 int Runner::be_killed(uint64_t operations, uint64_t variant, const test::Progress& progress) {
     Session session(world_, options_.seed, options_.names);
     if (!damaged_) session.expect_silence();
-    Mismatch mismatch = at(session.open(options_.path, variant), "open");
+    if (damaged_) session.expect_damaged_rows();
+    Mismatch mismatch = at(session.open(options_.path, variant, options_.key), "open");
     if (mismatch.empty()) mismatch = settle_last(session);
     if (mismatch.empty()) static_cast<void>(progress.tell(number_));
     for (uint64_t i = 0; i < operations && mismatch.empty(); ++i) {

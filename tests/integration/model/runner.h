@@ -15,6 +15,7 @@ struct RunOptions {
     uint64_t seed = 1;
     uint64_t operations = 5000;
     std::string path;           // "" = in memory
+    std::string key;            // "" = not encrypted
     bool kills = true;          // without kills, a seed reproduces the run
     std::string names;          // prefix of collection names
     uint64_t first_number = 0;  // number of the first operation

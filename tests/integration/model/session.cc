@@ -66,9 +66,14 @@ Mismatch compare_text(const std::string& what, const std::string& wanted, const 
                      "\n  got    ", got.substr(from, 500));
 }
 
-Mismatch Session::open(const std::string& path, uint64_t variant) {
+Mismatch Session::open(const std::string& path, uint64_t variant, const std::string& key) {
     engine::OpenOptions options = options_of(variant);
     options.path = path;
+    options.key = key;
+    return open(std::move(options));
+}
+
+Mismatch Session::open(engine::OpenOptions options) {
     options.clock = clock_.get();
     options.logger = [log = log_](base::LogLevel level, std::string_view text) {
         // A write that was interrupted by a kill leaves a torn tail in the log, which is truncated.
@@ -176,10 +181,7 @@ Mismatch Session::compare(const Operation& operation, const Result<ReplyBody>& g
     if (operation.kind == Kind::database_info) {
         return check_database(std::get<reply::DatabaseInfoReply>(*got));
     }
-    if (operation.kind == Kind::verify) {
-        const auto& problems = std::get<reply::VerifyReply>(*got).problems;
-        return problems.empty() ? "" : "verify: " + problems.front();
-    }
+    if (operation.kind == Kind::verify) return check_verified(got);
     if (operation.kind >= Kind::flush) {
         const uint64_t commit = std::get<reply::WriteReply>(*got).commit;
         const bool none = alone_ ? commit == world_.commit() : commit >= world_.commit();
@@ -266,6 +268,15 @@ Mismatch Session::compare_info(const request::GetCollection& request,
     return compare_text("collection", describe(ReplyBody(wanted)), describe(got));
 }
 
+Mismatch Session::check_verified(const Result<ReplyBody>& verified) const {
+    if (!verified.ok()) return "verify: " + verified.status().to_string();
+    for (const std::string& problem : std::get<reply::VerifyReply>(*verified).problems) {
+        const bool is_expected = has_damaged_rows_ && problem.find(".row: ") != std::string::npos;
+        if (!is_expected) return "verify: " + problem;
+    }
+    return "";
+}
+
 Mismatch Session::check_log() const {
     if (!silent_) return "";
     const base::MutexLock lock(log_->mutex);
@@ -313,10 +324,8 @@ Mismatch Session::check_everything() {
         const Mismatch mismatch = check_collection(name);
         if (!mismatch.empty()) return mismatch;
     }
-    const Result<ReplyBody> verified = execute(request::VerifyDatabase{});
-    if (!verified.ok()) return "verify: " + verified.status().to_string();
-    const auto& problems = std::get<reply::VerifyReply>(*verified).problems;
-    if (!problems.empty()) return "verify: " + problems.front();
+    const Mismatch problem = check_verified(execute(request::VerifyDatabase{}));
+    if (!problem.empty()) return problem;
     const Result<ReplyBody> info = execute(request::DatabaseInfo{});
     if (!info.ok()) return info.status().to_string();
     return check_database(std::get<reply::DatabaseInfoReply>(*info));

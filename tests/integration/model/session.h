@@ -34,7 +34,9 @@ class Session {
 
     // Opens the database; an empty path means in memory. `variant` selects the size limits and
     // whether background work runs.
-    Mismatch open(const std::string& path, uint64_t variant);
+    Mismatch open(const std::string& path, uint64_t variant, const std::string& key = "");
+    // The session replaces the clock and the logger of the options.
+    Mismatch open(engine::OpenOptions options);
     // Shares the database of another session. Each session has its own model and collection names,
     // and their commits interleave.
     void join(const Session& opened);
@@ -52,6 +54,8 @@ class Session {
     const Recall& recall() const { return recall_; }
     // From now on, a warning or an error in the log counts as a mismatch.
     void expect_silence() { silent_ = true; }
+    // From now on, verify may report row files, because the test has damaged some.
+    void expect_damaged_rows() { has_damaged_rows_ = true; }
 
   private:
     base::Result<reply::ReplyBody> execute(const request::RequestBody& body,
@@ -72,6 +76,7 @@ class Session {
     Mismatch compare_info(const request::GetCollection& request,
                           const base::Result<reply::ReplyBody>& got) const;
     Mismatch check_collection(const std::string& name);
+    Mismatch check_verified(const base::Result<reply::ReplyBody>& verified) const;
     Mismatch check_log() const;
     Mismatch check_database(const reply::DatabaseInfoReply& info) const;
 
@@ -80,6 +85,7 @@ class Session {
     const std::string names_;
     bool alone_ = true;  // no other session writes
     bool silent_ = false;
+    bool has_damaged_rows_ = false;
     bool refused_ = false;
     bool few_commits_compared_ = false;  // compared_commits_max is small
     uint64_t graphs_done_ = 0;           // before the last search

@@ -1,0 +1,23 @@
+# The soak test (`./dev soak`). Sanitizers replace the same functions of libc as failing_calls.c.
+sanitizers = get_option('b_sanitize')
+if sanitizers.contains('address') or sanitizers.contains('thread') or sanitizers.contains('undefined')
+  subdir_done()
+endif
+
+# journal.cc records these calls.
+wrapped = []
+foreach name : ['open64', 'pwritev64', 'ftruncate64', 'fsync', 'fdatasync', 'mkdir', 'unlink', 'rename', 'renameat2']
+  wrapped += '-Wl,--wrap=' + name
+endforeach
+soak = executable('soak',
+  'client.cc', 'crashes.cc', 'disk.cc', 'faults.cc', 'flips.cc', 'fuzzing.cc', 'image.cc', 'journal.cc',
+  'main.cc', 'operations.cc', 'tally.cc', '../attack/failing_calls.c',
+  cpp_args: test_args,
+  link_args: wrapped,
+  override_options: ['unity=on', 'unity_size=12', 'optimization=1', 'c_std=gnu11'],
+  include_directories: root_inc,
+  dependencies: [model_dep, capi_parts_dep, embed_dep, rest_dep, cc.find_library('dl', required: false)],
+  implicit_include_directories: false,
+)
+test('soak', soak, args: ['--minutes', '0.12', '--step', '37'], suite: 'attack', timeout: 120)
+test('soak_planted_faults', find_program('python3'), args: [files('planted_faults.py'), '--check'], suite: 'tree')
