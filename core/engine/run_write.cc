@@ -33,6 +33,15 @@ std::string operation_path(bool batch, size_t index) {
     return batch ? base::cat("operations[", index, "].") : std::string();
 }
 
+// Runs work that follows a commit. The request has taken effect, so it must not fail any more.
+template <typename Work>
+void finish_committed(const base::Logger& logger, const Work& work) {
+    const Status status = base::catch_nomem(work);
+    if (status.ok()) return;
+    base::log_failure(logger, base::LogLevel::warning, status,
+                      "a request succeeded, but some of its work is postponed");
+}
+
 }  // namespace
 
 Status DatabaseImpl::check_memory(uint64_t bytes) const {
@@ -153,11 +162,12 @@ Result<reply::ReplyBody> DatabaseImpl::write_catalogue(const request::RequestBod
     GRAPE_ASSIGN(reply::WriteReply reply, commit(change, options));
     for (const uint64_t file : old_files) services_.files->delete_when_unused(file);
     if (std::holds_alternative<request::DeleteCollection>(body)) destroy_deleted_keys();
-    if (updated != nullptr) {
+    finish_committed(services_.logger, [&]() -> Status {
+        if (updated == nullptr) return {};
         note_changed_settings(updated->collection);
         if (updated->change_feed_commits) commit::trim_whole_feed(services_, updated->collection);
-        if (updated->ttl_field) GRAPE_TRY(cover_index(updated->collection));
-    }
+        return updated->ttl_field ? cover_index(updated->collection) : Status();
+    });
     reply.existed = existed;
     reply.boolean_result = true;
     return reply::ReplyBody(reply);
@@ -188,13 +198,9 @@ Result<reply::ReplyBody> DatabaseImpl::write_field_index(const request::RequestB
     };
     GRAPE_ASSIGN(reply::WriteReply reply, commit(change, options));
     for (const uint64_t file : old_files) services_.files->delete_when_unused(file);
-    // The index exists now, so the request must not fail. Filters read the payloads of the points
-    // that it lacks, until a later flush adds them.
-    const auto cover = [&] { return cover_index(created->collection); };
-    if (created != nullptr && !base::catch_nomem(cover).ok()) {
-        base::log(
-            services_.logger, base::LogLevel::warning,
-            "cannot add the existing points to a new payload index; the next flush tries again");
+    // After a failure, filters read the payloads of the missing points until a flush adds them.
+    if (created != nullptr) {
+        finish_committed(services_.logger, [&] { return cover_index(created->collection); });
     }
     reply.existed = existed;
     return reply::ReplyBody(reply);
@@ -222,7 +228,10 @@ Result<reply::ReplyBody> DatabaseImpl::write_vector_name(const request::RequestB
                                           &deleted);
     };
     GRAPE_ASSIGN(reply::WriteReply reply, commit(change, options));
-    if (deleted) write::remove_deleted_vector(services_, *deleted);
+    finish_committed(services_.logger, [&] {
+        if (deleted) write::remove_deleted_vector(services_, *deleted);
+        return Status();
+    });
     reply.existed = deleted || created != nullptr;
     return reply::ReplyBody(reply);
 }

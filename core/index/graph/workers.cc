@@ -4,6 +4,8 @@
 #include <new>
 
 #include "core/base/cat.h"
+#include "core/base/nomem.h"
+#include "core/base/result.h"
 
 namespace grape::index::graph {
 namespace {
@@ -12,13 +14,18 @@ constexpr size_t kItemsAtOnce = 16;
 
 }  // namespace
 
+// Works with fewer threads if some cannot be started. It must not throw once one is running.
 Workers::Workers(size_t count) {
+    threads_.reserve(count);
     for (size_t worker = 1; worker < count; ++worker) {
-        auto thread = std::make_unique<base::Thread>();
-        const base::Status started = thread->start(base::cat("grape graph ", worker % 100),
-                                                   [this, worker] { serve(worker); });
+        const base::Status started = base::catch_nomem([&]() -> base::Status {
+            auto thread = std::make_unique<base::Thread>();
+            GRAPE_TRY(thread->start(base::cat("grape graph ", worker % 100),
+                                    [this, worker] { serve(worker); }));
+            threads_.push_back(std::move(thread));
+            return {};
+        });
         if (!started.ok()) return;
-        threads_.push_back(std::move(thread));
     }
 }
 

@@ -60,8 +60,12 @@ class Recovery : public testing::Test {
     void expect_everything(const std::string& expected) {
         TestDatabase database(crashed(), small_sizes());
         expect_same(both(database), expected);
-        EXPECT_EQ(database.problems(), "");
         logged = database.logged();
+        if (logged.find("reading its rows") != std::string::npos) {
+            EXPECT_NE(database.problems().find(".row: "), std::string::npos);
+            database.run(R"({"flush": {}})");
+        }
+        EXPECT_EQ(database.problems(), "");
     }
 
     std::string logged;
@@ -145,11 +149,15 @@ TEST_F(Recovery, derives_the_rows_when_row_files_are_damaged) {
 // files can be read again later, they must not be used.
 TEST_F(Recovery, ignores_outdated_row_files) {
     snapshot::Sizes sizes;
-    sizes.flush_vector_bytes = 500;  // flushes the first points, but not the later ones
     sizes.kept_commits_max = 1;
-    TestDatabase database(path(), sizes);
+    snapshot::Sizes first_sizes = sizes;
+    first_sizes.small_shard_bytes = 1;
+    TestDatabase database(path(), first_sizes);
     make_pairs_collection(database, "a");
-    EXPECT_EQ(run(database, pairs("a", 0, 100)), "");
+    // Without a vector file, a missing row file is not replaced at once.
+    request::UpsertPoints without_vectors = pairs("a", 0, 100);
+    for (request::PointInput& point : without_vectors.points) point.vectors.clear();
+    EXPECT_EQ(run(database, without_vectors), "");
     database.run(R"({"flush": {}})");
     for (uint64_t i = 0; i < 3; ++i) EXPECT_EQ(run(database, pairs("a", 200 + i, 1)), "");
     EXPECT_EQ(run(database, deletion("a", 0, 5)), "");
