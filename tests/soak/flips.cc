@@ -9,6 +9,7 @@
 #include <set>
 
 #include "core/engine/database.h"
+#include "storage/env/frame_codec.h"
 #include "tests/integration/model/random.h"
 #include "tests/soak/client.h"
 #include "tests/soak/image.h"
@@ -27,6 +28,16 @@ struct Flip {
     size_t offset = 0;
     int bit = 0;
 };
+
+// Returns the size of a log of the store without the zeros that were written in advance.
+size_t end_of_frames(std::string_view log) {
+    constexpr size_t kPayloadBytesAt = 8;
+    size_t end = storage::env::append_header_bytes;
+    while (end < log.size() && log.substr(end).starts_with("GRFR")) {
+        end += storage::env::frame_bytes(base::load_le<uint32_t>(&log[end + kPayloadBytesAt]));
+    }
+    return end;
+}
 
 class Flips {
   public:
@@ -56,8 +67,7 @@ class Flips {
 void Flips::write_logged(Client& client, const std::string& request) {
     client.require(request);
     for (const auto& [path, bytes] : read_image(folder_)) {
-        if (path.ends_with(".log"))
-            earlier_[bytes.find_last_not_of('\0') / 16 * 16 + 16] = client.content();
+        if (path.ends_with(".log")) earlier_[end_of_frames(bytes)] = client.content();
     }
 }
 
