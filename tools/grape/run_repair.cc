@@ -47,6 +47,7 @@ support::Exit run_verify(const Arguments& arguments, support::Output& out) {
         } else {
             print_problems(found, out);
         }
+        out.finish();
         throw support::Failure(failure.code(),
                                failure.message() + "; `grape salvage` copies what is intact",
                                failure.status());
