@@ -86,8 +86,8 @@ class Comparison(unittest.TestCase):
         self.assertIn("grape_count", self.compare_with("uint64_t* count,\n", "uint32_t* count,\n"))
 
     def test_additions_are_allowed(self):
-        self.assertEqual(self.compare_with("/* at least 16 MiB; default: no limit */",
-                                           "\n    uint64_t key_bytes; const char* key;"), "")
+        self.assertEqual(self.compare_with("grape_state_fn on_state;",
+                                           "grape_state_fn on_state; uint64_t new_option;"), "")
         self.assertEqual(self.compare_with("/** Returns one line for bug",
                                            "GRAPE_API int32_t grape_new(void) GRAPE_NOEXCEPT;\n/** Returns"), "")
 
