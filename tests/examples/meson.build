@@ -1,6 +1,6 @@
 # Runs the demo, and the examples and commands in the README.
 python = find_program('python3')
-test('demo', python, args: ['-B', files('demo_test.py'), grape_demo], suite: 'integration',
+test('demo', python, args: ['-B', files('demo_test.py'), grape_demo], suite: ['integration', 'programs'],
   timeout: 60)
 # In suite `tree` because it compiles and installs, which need not be repeated with sanitizers.
 test('readme', python,

@@ -16,7 +16,7 @@ cli_tests = {
 }
 foreach name, script : cli_tests
   test('cli_' + name, python, args: ['-B', script, grape_program, cli_page],
-    suite: 'integration', timeout: 120)
+    suite: ['integration', 'programs'], timeout: 120)
 endforeach
 # Compares with a build for this machine, which ./dev cross provides.
 if meson.is_cross_build()
