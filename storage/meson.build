@@ -19,6 +19,8 @@ storage_lib = static_library('grape_storage',
   'log_memory.cc', 'log_scan.cc', 'memory_block.cc', 'scratch.cc', 'vector_log.cc',
   # Reading a damaged store.
   'salvage/leveldb_records.cc', 'salvage/store_remains.cc',
+  # Not in env/, because UndefinedBehaviorSanitizer needs the type information of its base class.
+  'leveldb_cache.cc',
   include_directories: root_inc,
   dependencies: [payload_dep, schema_dep, storage_env_dep, xxhash_dep],
   implicit_include_directories: false,

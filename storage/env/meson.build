@@ -1,7 +1,7 @@
 # The file system interface that LevelDB uses. It derives from LevelDB's classes, so it is compiled without
 # RTTI: some builds of LevelDB have none, and linking would fail.
 storage_env_lib = static_library('grape_storage_env',
-  'background.cc', 'cache.cc', 'current_file.cc', 'env_context.cc', 'file_kind.cc', 'frame_codec.cc', 'frame_file.cc',
+  'background.cc', 'current_file.cc', 'env_context.cc', 'file_kind.cc', 'frame_codec.cc', 'frame_file.cc',
   'frame_reader.cc', 'lost_ranges.cc', 'page_codec.cc', 'page_file.cc', 'recovery.cc', 'store_env.cc',
   'table_blocks.cc',
   cpp_args: ['-fno-rtti'],

@@ -1,5 +1,5 @@
 test_storage = executable('test_storage',
-  'directory_lock_test.cc', 'directory_test.cc', 'env/cache_test.cc', 'env/format_page_test.cc',
+  'directory_lock_test.cc', 'directory_test.cc', 'leveldb_cache_test.cc', 'env/format_page_test.cc',
   'env/format_test.cc', 'fault_test.cc',
   'key_format_test.cc', 'leveldb_snapshot_test.cc', 'leveldb_store_test.cc',
   'record_codec_test.cc', 'recovery_test.cc', 'store_test.cc',

@@ -4,7 +4,7 @@
 #include <memory>
 #include <string>
 
-namespace grape::storage::env {
+namespace grape::storage {
 namespace {
 
 void count_deletion(const leveldb::Slice&, void* deletions) {
@@ -48,4 +48,4 @@ TEST(Cache, keeps_recent_and_held_values_within_its_capacity) {
 }
 
 }  // namespace
-}  // namespace grape::storage::env
+}  // namespace grape::storage

@@ -13,7 +13,7 @@
 
 #include "core/base/mutex.h"
 
-namespace grape::storage::env {
+namespace grape::storage {
 namespace {
 
 using Deleter = void (*)(const leveldb::Slice& key, void* value);
@@ -140,10 +140,10 @@ class ShardedCache final : public leveldb::Cache {
 };
 
 }  // namespace
-}  // namespace grape::storage::env
+}  // namespace grape::storage
 
 leveldb::Cache::~Cache() = default;
 
 leveldb::Cache* leveldb::NewLRUCache(size_t capacity) {
-    return new grape::storage::env::ShardedCache(capacity);
+    return new grape::storage::ShardedCache(capacity);
 }
