@@ -134,9 +134,8 @@ const RowBitset& RowSetCache::written_in(VersionInterval interval, const RowTabl
 
 const RowBitset& RowSetCache::get(Key key, const RowTable& rows, bool published) const {
     const base::MutexLock lock(mutex_);
-    Rows& set = sets_[key];
-    if (set == nullptr) set = shared_->get(key, rows, published);
-    return *set;
+    if (const auto found = sets_.find(key); found != sets_.end()) return *found->second;
+    return *sets_.emplace(key, shared_->get(key, rows, published)).first->second;
 }
 
 size_t RowSetCache::heap_bytes() const {
