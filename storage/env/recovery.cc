@@ -120,6 +120,9 @@ Result<uint64_t> recover_append_files(EnvContext& context, bool must_exist) {
         GRAPE_ASSIGN(logs[number], scan_one(context, base::numbered_name(number, ".log")));
     }
     GRAPE_TRY(check_logs(context, root, logs));
+    // A killed process may have renamed CURRENT without syncing the directory. That must be durable
+    // before LevelDB adds files that depend on it.
+    GRAPE_TRY(base::sync_directory(context.directory, context.faults));
     uint64_t cut = manifest.scan.torn_bytes;
     GRAPE_TRY(cut_tail(context, manifest));
     for (const auto& [number, log] : logs) {
