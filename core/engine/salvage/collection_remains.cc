@@ -122,7 +122,10 @@ Status PointReader::read_logs() {
             missing[commit] = change.log_vectors;
     }
     storage::LogScan scan;
-    scan.damage = [](const storage::LogFrame&, const Status&) { return Status(); };
+    scan.damage = [this](const storage::LogFrame&, const Status& damage) {
+        sources_.note(damage);
+        return Status();
+    };
     scan.frame = [&](const storage::LogFrame& frame) {
         if (frame.collection != shard_.collection || !missing.contains(frame.commit))
             return Status();
