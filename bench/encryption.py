@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """Measures what encryption costs: `./dev bench encryption [--rounds N]`.
 
-It imports four variations of the demo's data with durable writes, and searches them, with and without a key
+It imports the demo's data with durable writes, and searches them, with and without a key
 in turn. It prints the median of the rounds. Sizes of payloads include their ids.
 """
 
@@ -18,7 +18,7 @@ import numpy
 import grapedb
 
 DATA = pathlib.Path(__file__).parent.parent / "examples/demo/data"
-COPIES, BATCH = 4, 1000
+BATCH = 1000
 
 
 def per_second(count, work):
@@ -44,7 +44,7 @@ def measure(path, key, vectors, payloads, queries):
     store_bytes = sum(file.stat().st_size for file in pathlib.Path(path, "store").iterdir())
     found["payloads, % of JSON"] = 100 * store_bytes / len(json.dumps(payloads, separators=(",", ":")))
     with grapedb.open(path, key=key, warm_up=True) as db:
-        words = db["words"]
+        words = db.collection("words")
         search(True)
         return {**found, "searches/s": search(False), "searches/s with payloads": search(True)}
 
@@ -53,10 +53,9 @@ def main():
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("--rounds", type=int, default=3)
     rounds = parser.parse_args().rounds
-    vectors = numpy.tile(numpy.load(DATA / "definitions.npy").astype(numpy.float32), (COPIES, 1))
-    vectors += numpy.random.default_rng(1).normal(0, 0.02, vectors.shape).astype(numpy.float32)
-    payloads = [json.loads(line) for line in (DATA / "definitions.jsonl").read_text().splitlines()] * COPIES
-    queries = numpy.ascontiguousarray(vectors[::20])
+    vectors = numpy.load(DATA / "definitions.npy").astype(numpy.float32)
+    payloads = [json.loads(line) for line in (DATA / "definitions.jsonl").read_text().splitlines()]
+    queries = numpy.ascontiguousarray(vectors[::3])
     results = {False: [], True: []}
     for is_encrypted in [False, True] * rounds:
         with tempfile.TemporaryDirectory() as folder:
