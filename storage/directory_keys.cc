@@ -29,6 +29,8 @@ Result<std::shared_ptr<Keyring>> open_keys(const std::string& directory, Identit
     GRAPE_ASSIGN(const auto store_files, base::list_directory(directory + "/store", nullptr));
     if (!store_files.empty()) return read_keys(directory, identity, user_key);
     GRAPE_ASSIGN(std::shared_ptr<Keyring> keys, Keyring::create(directory, user_key));
+    // A killed process may have created GRAPE without syncing its name. KEYS must not outlive it.
+    GRAPE_TRY(base::sync_directory(directory, nullptr));
     GRAPE_TRY(keys->save());
     identity.is_encrypted = true;
     GRAPE_TRY(write_identity(directory, identity));
