@@ -12,8 +12,8 @@
 //  4. A forked child writes nothing, and destroying the store there leaves the parent's files and
 //     threads alone.
 //  5. After std::bad_alloc has passed through LevelDB, no LevelDB function is called again, not
-//     even a destructor. LevelDB is compiled without exceptions, so its mutexes may still be
-//     locked.
+//     even a destructor. LevelDB is compiled without exceptions, so it may have left a change
+//     unfinished.
 //
 // Thread-safe. `write_mutex_` serialises writes.
 #include "storage/leveldb_store.h"

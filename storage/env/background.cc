@@ -1,5 +1,6 @@
 #include "storage/env/background.h"
 
+#include <chrono>
 #include <new>
 #include <utility>
 
@@ -14,10 +15,6 @@ namespace {
 constexpr std::chrono::milliseconds kRetryPause{10};
 
 }  // namespace
-
-Background::~Background() {
-    while (!stop(std::chrono::seconds{60})) continue;
-}
 
 bool Background::start() {
     return thread_.running() || thread_.start("grape-store", [this] { work(); }).ok();
@@ -69,8 +66,6 @@ void Background::work() {
         if (job_.function == nullptr) job_ = job;
         changed_.wait_for(mutex_, kRetryPause);
     }
-    ended_ = true;
-    changed_.notify_all();
 }
 
 // Uses `thread_` without holding the mutex. This is safe, because the store is being closed and no
@@ -79,18 +74,14 @@ void Background::join_worker() {
     thread_.join();
 }
 
-bool Background::stop(std::chrono::seconds timeout) {
+void Background::stop() {
     {
         MutexLock lock(mutex_);
         stopping_ = true;
         changed_.notify_all();
-        if (!thread_.running()) return true;
-        while (!ended_) {
-            if (!changed_.wait_for(mutex_, timeout)) return false;
-        }
+        if (!thread_.running()) return;
     }
     join_worker();
-    return true;
 }
 
 }  // namespace grape::storage::env

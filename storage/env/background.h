@@ -4,8 +4,6 @@
 // Thread-safe, except that only one thread may call stop().
 #pragma once
 
-#include <chrono>
-
 #include "core/base/mutex.h"
 #include "core/base/thread.h"
 #include "storage/env/env_context.h"
@@ -17,7 +15,7 @@ class Background {
     using Function = void (*)(void*);
 
     explicit Background(EnvContext& context) : context_(context) {}
-    ~Background();
+    ~Background() { stop(); }
     // Stores a job for the background thread, and starts that thread if it is not running. If the
     // thread cannot be started, the job waits for run_without_thread(). There is room for only one
     // waiting job, because LevelDB never submits another before the first has started.
@@ -25,10 +23,8 @@ class Background {
     // Runs waiting jobs on the calling thread if the background thread cannot be started. Call this
     // before a write, because LevelDB may wait for the job during the write.
     void run_without_thread() GRAPE_EXCLUDES(mutex_);
-    // Stops the thread after its current job. A job that has not started is discarded. Returns
-    // false on timeout, for example if the current job hangs in an abandoned LevelDB (see
-    // EnvContext::abandoned).
-    bool stop(std::chrono::seconds timeout) GRAPE_EXCLUDES(mutex_);
+    // Stops the thread after its current job. A job that has not started is discarded.
+    void stop() GRAPE_EXCLUDES(mutex_);
 
   private:
     struct Job {
@@ -45,7 +41,6 @@ class Background {
     base::Condition changed_;
     Job job_ GRAPE_GUARDED_BY(mutex_);  // the waiting job, if any
     bool stopping_ GRAPE_GUARDED_BY(mutex_) = false;
-    bool ended_ GRAPE_GUARDED_BY(mutex_) = false;
     base::Thread thread_ GRAPE_GUARDED_BY(mutex_);
 };
 

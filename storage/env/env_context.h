@@ -16,6 +16,7 @@
 #include "core/base/nomem.h"
 #include "storage/env/failure_latch.h"
 #include "storage/env/file_kind.h"
+#include "storage/env/leveldb_mutex.h"
 #include "storage/env/lost_ranges.h"
 
 namespace grape::storage::env {
@@ -72,18 +73,20 @@ struct EnvContext {
     ManifestEnd manifest_end;
     StoreRoot root;  // as last written; manifest is 0 before that
     std::atomic<uint64_t> open_table_bytes{0};
-    // Set when memory ran out inside LevelDB. LevelDB is compiled without exceptions, so its
-    // mutexes may still be locked. No LevelDB function may be called after that, not even a
+    // Set when memory ran out inside LevelDB, which is compiled without exceptions and may have
+    // left a change unfinished. No LevelDB function may be called after that, not even a
     // destructor.
     std::atomic<bool> abandoned{false};
 
+    // The thread that caught std::bad_alloc calls this. Calls that are still inside LevelDB go on,
+    // but cannot change any file.
     void abandon() {
         static_cast<void>(latch.keep(base::out_of_memory()));
         abandoned = true;
+        release_leveldb_mutex();
     }
-    // Logs nothing after abandon(): a thread stuck in LevelDB may outlive the program's logger.
     void log(base::LogLevel level, std::string_view message) const {
-        if (!abandoned) base::log(logger, level, message);
+        base::log(logger, level, message);
     }
 
     std::string path_of(const std::string& name) const { return directory + "/" + name; }

@@ -253,8 +253,7 @@ bool StoreEnv::abandoned() const {
     return impl_->context.abandoned;
 }
 void StoreEnv::leave() {
-    constexpr std::chrono::seconds kTimeout{2};
-    static_cast<void>(impl_->background.stop(kTimeout));
+    impl_->background.stop();
 }
 void StoreEnv::run_without_thread() {
     impl_->background.run_without_thread();

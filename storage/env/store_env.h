@@ -66,9 +66,8 @@ class StoreEnv {
     // Call this when std::bad_alloc has passed through LevelDB (see EnvContext::abandoned).
     void abandon();
     bool abandoned() const;
-    // Call this instead of the destructor after abandon(). Stops the background thread, or gives up
-    // after two seconds if it hangs. The StoreEnv must then never be destroyed, because LevelDB's
-    // objects and the thread may still use it.
+    // Call this instead of the destructor after abandon(). Stops the background thread. The
+    // StoreEnv must never be destroyed, because LevelDB's objects still refer to it.
     void leave();
 
     // See Background::run_without_thread().

@@ -1,9 +1,7 @@
 // FailingMemory makes memory allocations fail on request. A program linked with failing_memory.cc
 // gets an operator new that supports this; LevelDB uses it too.
 //
-// Thread-safe: each thread has its own state. Let allocations fail in one thread only: if one fails
-// inside LevelDB, another thread that waits for LevelDB's lock never returns
-// (docs/known-issues.md).
+// Thread-safe: each thread has its own state.
 #pragma once
 
 #include <cstdint>

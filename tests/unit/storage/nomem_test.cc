@@ -1,6 +1,10 @@
 // Makes single memory allocations fail in the store, including inside LevelDB. The store must not
 // hang or abort, and every acknowledged batch must survive.
 #include "core/base/nomem.h"
+
+#include <latch>
+#include <thread>
+
 #include "tests/support/failing_memory.h"
 #include "tests/unit/storage/store_fixture.h"
 
@@ -72,6 +76,25 @@ TEST(StoreNoMemory, after_a_failure_inside_leveldb_the_store_refuses_all_calls) 
     opened = open_at(directory.file("store"));
     ASSERT_TRUE(opened.ok()) << opened.status().to_string();
     EXPECT_EQ(workload.check(*opened->store).value(), 1);
+}
+
+// LevelDB allocates the parts of an iterator while it holds its mutex.
+TEST(StoreNoMemory, a_failure_inside_leveldb_does_not_block_other_threads) {
+    for (uint64_t n = 1; n <= 40; ++n) {
+        const TemporaryDirectory directory;
+        const Result<OpenedStore> opened = open_at(directory.file("store"));
+        ASSERT_TRUE(opened.ok() && opened->store->write(Workload().batch(1), Sync::no).ok());
+        std::latch has_read(1);
+        const std::jthread reader([&](const std::stop_token& stop) {
+            EXPECT_TRUE(opened->store->get("last").ok());
+            has_read.count_down();
+            while (!stop.stop_requested() && opened->store->get("last").ok()) continue;
+        });
+        has_read.wait();
+        FailingMemory::fail_at(n % 10 + 1);
+        static_cast<void>(base::catch_nomem([&] { return opened->store->last_key(""); }));
+        FailingMemory::stop();
+    }
 }
 
 }  // namespace
