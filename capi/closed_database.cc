@@ -2,6 +2,7 @@
 #include "capi/buffer.h"
 #include "capi/guard.h"
 #include "capi/options.h"
+#include "core/base/nomem.h"
 #include "core/engine/database.h"
 #include "storage/disk.h"
 
@@ -30,7 +31,12 @@ grape_status grape_salvage(const char* path, const char* new_path, const char* k
         GRAPE_ASSIGN(const std::string user_key, read_key(key));
         GRAPE_ASSIGN(std::string json, grape::engine::salvage_database(
                                            path, new_path == nullptr ? "" : new_path, user_key));
-        grape::capi::give_buffer(report, std::move(json));
-        return {};
+        const Status given = grape::base::catch_nomem([&] {
+            grape::capi::give_buffer(report, std::move(json));
+            return Status();
+        });
+        if (given.ok() || new_path == nullptr) return given;
+        return Status::make_unknown_outcome(
+            "the copy is complete, but there is no memory for the report");
     });
 }

@@ -10,6 +10,7 @@
 #include <array>
 
 #include "core/base/file.h"
+#include "core/base/nomem.h"
 #include "storage/directory_format.h"
 #include "storage/disk.h"
 
@@ -170,19 +171,11 @@ Result<uint64_t> new_database_id() {
     return random_number();
 }
 
-namespace {
-
-// Deletes a folder with its files. Ignores errors: what remains is not a database.
-void remove_folder(const std::string& path) {
-    const Result<std::vector<std::string>> names = base::list_directory(path, nullptr);
-    if (!names.ok()) return;
-    for (const std::string& name : *names) {
-        static_cast<void>(base::remove_file(base::cat(path, "/", name), nullptr));
-    }
-    ::rmdir(path.c_str());
-}
-
-}  // namespace
+NewDirectory::NewDirectory(const std::string& path, base::FileFaults* faults)
+    : path_(path),
+      contents_{base::cat(path, "/", kUnfinishedName), base::cat(path, "/", kFolders[0]),
+                base::cat(path, "/", kFolders[1]), path + "/KEYS", path + "/KEYS.tmp"},
+      faults_(faults) {}
 
 Result<std::unique_ptr<NewDirectory>> NewDirectory::create(const std::string& path,
                                                            base::FileFaults* faults) {
@@ -200,34 +193,21 @@ Result<std::unique_ptr<NewDirectory>> NewDirectory::create(const std::string& pa
                 .with_detail(base::Detail::database);
         }
     }
-    Status started = exists ? Status() : base::make_directory(path, faults);
+    std::unique_ptr<NewDirectory> made(new NewDirectory(path, faults));
+    if (!exists) GRAPE_TRY(base::make_directory(path, faults));
+    made->created_ = !exists;
     // If another process fills the same directory, only one of them can create this file.
-    const std::string unfinished = base::cat(path, "/", kUnfinishedName);
-    if (started.ok()) {
-        started = base::File::open(unfinished, base::File::Mode::create, faults).status();
-    }
-    if (!started.ok()) {
-        if (!exists) ::rmdir(path.c_str());
-        return started;
-    }
-    std::unique_ptr<NewDirectory> made(new NewDirectory(path, !exists, faults));
-    for (const std::string_view folder : kFolders) {
+    GRAPE_TRY(base::File::open(made->contents_[0], base::File::Mode::create, faults).status());
+    for (made->owned_ = 1; made->owned_ <= kFolders.size(); ++made->owned_) {
         // Fails if another process creates a database here: its files must not be deleted.
-        GRAPE_TRY(base::make_new_directory(base::cat(path, "/", folder), faults));
-        made->folders_ += 1;
+        GRAPE_TRY(base::make_new_directory(made->contents_[made->owned_], faults));
     }
+    made->owned_ = made->contents_.size();
     return made;
 }
 
 NewDirectory::~NewDirectory() {
-    if (complete_) return;
-    for (size_t i = 0; i < folders_; ++i) remove_folder(base::cat(path_, "/", kFolders[i]));
-    if (folders_ == kFolders.size()) {
-        for (const char* name : {"/KEYS", "/KEYS.tmp"}) {
-            static_cast<void>(base::remove_file(path_ + name, nullptr));
-        }
-    }
-    static_cast<void>(base::remove_file(base::cat(path_, "/", kUnfinishedName), nullptr));
+    while (owned_ > 0) base::remove_tree(contents_[--owned_]);
     if (created_) ::rmdir(path_.c_str());
 }
 
@@ -235,19 +215,20 @@ Status NewDirectory::complete(const Identity& identity) {
     for (const std::string_view folder : kFolders) {
         GRAPE_TRY(base::sync_directory(base::cat(path_, "/", folder), faults_));
     }
-    const std::string unfinished = base::cat(path_, "/", kUnfinishedName);
+    const std::string& unfinished = contents_[0];
     GRAPE_ASSIGN(base::File file, base::File::open(unfinished, base::File::Mode::change, faults_));
     const IdentityBytes bytes = encode_identity(identity);
     GRAPE_TRY(file.write_at(0, base::Bytes(bytes)));
     GRAPE_TRY(file.sync());
     const std::string name = base::cat(path_, "/", kName);
     GRAPE_TRY(base::rename_to_new(unfinished, name));
-    const Status synced = base::sync_directory(path_, faults_);
+    const Status synced = base::catch_nomem([&] { return base::sync_directory(path_, faults_); });
     if (!synced.ok()) {
         static_cast<void>(base::remove_file(name, nullptr));
         return synced;
     }
-    complete_ = true;
+    owned_ = 0;
+    created_ = false;
     return {};
 }
 

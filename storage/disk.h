@@ -13,7 +13,7 @@
 #include <memory>
 #include <optional>
 #include <string>
-#include <utility>
+#include <vector>
 
 #include "core/base/file.h"
 #include "core/base/log.h"
@@ -87,14 +87,15 @@ class NewDirectory {
     base::Status complete(const Identity& identity);
 
   private:
-    NewDirectory(std::string path, bool created, base::FileFaults* faults)
-        : path_(std::move(path)), created_(created), faults_(faults) {}
+    NewDirectory(const std::string& path, base::FileFaults* faults);
 
     const std::string path_;
-    const bool created_;  // the directory did not exist before
-    size_t folders_ = 0;  // how many of the folders this object has created
+    // The paths that it may contain, in the order of their creation. They are prepared in advance,
+    // because the destructor also runs when memory has run out.
+    const std::vector<std::string> contents_;
+    size_t owned_ = 0;      // how many of `contents_` the destructor deletes
+    bool created_ = false;  // the destructor also deletes the directory
     base::FileFaults* const faults_;
-    bool complete_ = false;
 };
 // Whether `path`, which may be missing, is `directory` or lies inside it.
 bool is_inside(const std::string& path, const std::string& directory);

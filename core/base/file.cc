@@ -15,6 +15,8 @@
 #include <memory>
 #include <utility>
 
+#include "core/base/nomem.h"
+
 namespace grape::base {
 namespace {
 
@@ -146,11 +148,12 @@ Result<File> File::open(const std::string& path, Mode mode, FileFaults* faults) 
     int flags = O_CLOEXEC | O_NOFOLLOW | O_NONBLOCK | (mode == Mode::read ? O_RDONLY : O_RDWR);
     if (create) flags |= O_CREAT | O_EXCL;
     File file;
-    file.descriptor_ = open_again(path.c_str(), flags, kFileMode);
-    if (file.descriptor_ < 0) return errno_status(errno, context, path);
     file.path_ = path;
     file.faults_ = faults;
-    GRAPE_TRY(file.size().status());
+    file.descriptor_ = open_again(path.c_str(), flags, kFileMode);
+    if (file.descriptor_ < 0) return errno_status(errno, context, path);
+    // Nothing may fail after a file was created, because the caller would not delete it.
+    if (!create) GRAPE_TRY(file.size().status());
     return file;
 }
 
@@ -346,7 +349,7 @@ Status make_new_directory(const std::string& path, FileFaults* faults) {
         return errno_status(error, "make directory", path);
     }
     if (::mkdir(path.c_str(), kDirectoryMode) == 0) {
-        const Status synced = sync_directory(parent_of(path), faults);
+        const Status synced = catch_nomem([&] { return sync_directory(parent_of(path), faults); });
         if (!synced.ok()) ::rmdir(path.c_str());
         return synced;
     }
