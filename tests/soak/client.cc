@@ -81,6 +81,20 @@ std::string difference(const Content& wanted, const Content& got) {
     return "";
 }
 
+std::string wrong_point(const Content& original, const Content& copy) {
+    for (const auto& [name, collection] : copy.collections) {
+        if (name.find(".suspect") != std::string::npos) continue;
+        const auto found = original.collections.find(name);
+        for (const auto& [id, point] : collection.points) {
+            const bool exists =
+                found != original.collections.end() && found->second.points.contains(id);
+            if (exists && found->second.points.at(id) == point) continue;
+            return base::cat(name, " has the wrong point ", id);
+        }
+    }
+    return "";
+}
+
 grape_status Client::open(uint64_t flags, bool keeps_warnings) {
     grape_open_options options = GRAPE_OPEN_OPTIONS_INIT;
     options.flags = flags;
@@ -161,7 +175,7 @@ Content Client::content() {
         Result<Content::Collection> collection = read_collection(name);
         if (collection.ok()) {
             out.collections[name] = std::move(collection).value();
-        } else if (error_.status != GRAPE_E_NOT_FOUND) {
+        } else {
             out.errors[name] = message();
         }
     }
@@ -183,6 +197,14 @@ engine::snapshot::Sizes tiny_sizes() {
     out.graph_vectors_min = 10;
     out.dead_rows_min = 1;
     return out;
+}
+
+void create_with_files(Client& client, uint64_t points) {
+    client.require(request_for("create_collection", "files", kFourDimensions));
+    client.require(request_for("create_field_index", "files",
+                               R"("field_name": "n", "field_schema": "integer")"));
+    client.require(upsert_of("files", 0, points));
+    client.require(R"({"optimize": {}})");
 }
 
 std::string request_for(std::string_view operation, std::string_view collection,

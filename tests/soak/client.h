@@ -31,6 +31,9 @@ struct Content {
 std::string json_of(const base::JsonValue& value);
 // Describes the first difference. Ignores the parts of `got` that were not readable.
 std::string difference(const Content& wanted, const Content& got);
+// Describes a point of a salvaged copy that is not in the original, or returns "". Ignores the
+// collections of suspect points.
+std::string wrong_point(const Content& original, const Content& copy);
 
 class Client {
   public:
@@ -73,6 +76,9 @@ class Client {
 
 // Returns sizes with which a few points already have vector logs, files and graphs.
 engine::snapshot::Sizes tiny_sizes();
+// Creates the collection `files`. With tiny_sizes(), it has a vector file, a row file, a payload
+// index and a graph.
+void create_with_files(Client& client, uint64_t points);
 // Returns a JSON request; `members` follow the name of the collection.
 std::string request_for(std::string_view operation, std::string_view collection,
                         std::string_view members = "");

@@ -8,6 +8,7 @@
 // The part `kills` kills real processes.
 #include <set>
 
+#include "storage/env/frame_codec.h"
 #include "tests/integration/model/runner.h"
 #include "tests/soak/disk.h"
 #include "tests/soak/parts.h"
@@ -54,7 +55,8 @@ class Crashes {
     Disk disk_;
     std::map<uint64_t, model::World> worlds_ = {{0, model::World()}};  // by commit
     uint64_t operation_ = 0, events_ = 0, acknowledged_ = 0, durable_ = 0;
-    std::map<size_t, uint64_t> durable_before_sync_;         // by node, at its last sync
+    std::set<size_t> written_;                        // nodes with writes since their last sync
+    std::map<size_t, uint64_t> durable_before_sync_;  // by node, at its last sync of writes
     std::map<uint64_t, std::optional<uint64_t>> recovered_;  // last commits by hashes of images
 };
 
@@ -139,15 +141,15 @@ std::optional<uint64_t> Crashes::recover(const Image& image, bool is_damaged) {
 }
 
 // Flips a bit, and returns the commit that must still be there if no error is reported. Damage in
-// the newest log can look like a torn tail, but only in the frames of its last sync
+// the newest log can look like a torn tail, but only in the frames that were synced last
 // (docs/formats/store_files.md, "Undetectable damage").
 uint64_t Crashes::rot(Image& image, Random& random, std::string& label) const {
-    constexpr size_t kLogHeaderBytes = 64;
     std::vector<std::string> files;
     std::string newest_log;
     for (const auto& [path, bytes] : image) {
         if (!bytes.empty()) files.push_back(path);
-        if (path.ends_with(".log") && bytes.size() > kLogHeaderBytes) newest_log = path;
+        if (path.ends_with(".log") && bytes.size() > storage::env::append_header_bytes)
+            newest_log = path;
     }
     if (files.empty()) return durable_;
     const std::string& path = random.pick(files);
@@ -190,7 +192,8 @@ bool Crashes::replay(const std::vector<Event>& events, size_t count) {
     for (const Event& event : std::span(events).first(count)) {
         disk_.apply(event);
         const bool is_sync = event.kind == Event::Kind::sync;
-        if (is_sync) durable_before_sync_[event.node] = durable_;
+        if (event.kind == Event::Kind::write) written_.insert(event.node);
+        if (is_sync && written_.erase(event.node) != 0) durable_before_sync_[event.node] = durable_;
         if (event.kind >= Event::Kind::acknowledged) acknowledged_ = event.number;
         if (event.kind == Event::Kind::durable) durable_ = event.number;
         ++events_;

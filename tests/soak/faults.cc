@@ -164,8 +164,9 @@ void Faults::learn_expected() {
 
 // `verify` may report a file that it could not read.
 void Faults::check_reply(const Outcome& outcome, call_group group) const {
-    const bool is_fixed = is_any({Kind::read, Kind::first_read}) ||
-                          (operation_.kind == Kind::verify && group == CALLS_ALLOC);
+    const bool is_fixed =
+        is_any({Kind::read, Kind::first_read}) ||
+        (operation_.kind == Kind::verify && (group == CALLS_ALLOC || !outcome.has_failed_call));
     if (is_fixed && outcome.status == GRAPE_OK && outcome.reply != reply_) {
         report(Finding::silently_wrong,
                base::cat("the reply is ", outcome.reply, ", not ", reply_));
@@ -236,16 +237,16 @@ void Faults::check_copy(const Outcome& outcome, call_group group) const {
     }
     Client copy(job_.folder + "/case/copy", key_);
     if (copy.open() != GRAPE_OK) return report(Finding::unopenable, "the copy: " + copy.message());
-    const bool has_problems =
-        operation_.kind == Kind::salvage && !outcome.reply.starts_with("{\"problems\":[]");
-    if (has_problems && group != CALLS_ALLOC) return;
     const Content got = copy.content();
     if (got == before_) return;
+    const bool has_problems = operation_.kind == Kind::salvage && outcome.status == GRAPE_OK &&
+                              !outcome.reply.starts_with("{\"problems\":[]");
+    if (has_problems && group != CALLS_ALLOC && wrong_point(before_, got).empty()) return;
     report(Finding::silently_wrong,
            base::cat("the copy differs: ", difference(before_, got), "; ", outcome.reply));
 }
 
-// If memory runs out inside LevelDB, Grape abandons the store with its descriptors and its thread
+// If memory runs out inside LevelDB, Grape abandons the store with its descriptors
 // (storage/leveldb_store.cc). This known leak has a count of its own.
 void Faults::check_leaks() {
     const Descriptors now = count_descriptors();
@@ -257,9 +258,7 @@ void Faults::check_leaks() {
         } else {
             report(Finding::leaked, "a descriptor of the store");
         }
-        needs_new_process_ =
-            now.of_store > kLeakedDescriptorsMax || count_entries("/proc/self/task") > 1;
-        return;
+        needs_new_process_ = now.of_store > kLeakedDescriptorsMax;
     }
     // The kernel removes a thread from /proc a little after it was joined.
     for (const double end = now_seconds() + 5; count_entries("/proc/self/task") > 1; ::usleep(50)) {
@@ -279,6 +278,9 @@ void Faults::run_case(int error, uint64_t n, const char* name) {
     if (has_more_calls_) {
         add_count("faults");
         add_count(base::cat("faults: ", name));
+    }
+    if (group_ == CALLS_ALLOC && n == 1 && !has_more_calls_) {
+        report(Finding::undetected, "no allocation has failed");
     }
     check_reply(outcome, group_);
     if (is_any({Kind::backup, Kind::salvage})) check_copy(outcome, group_);

@@ -39,6 +39,22 @@ size_t end_of_frames(std::string_view log) {
     return end;
 }
 
+// Returns the only collection that may have errors, or "" if all may.
+std::string owner_of(const Flip& flip) {
+    if (!flip.file.starts_with("db/files/") || flip.name.ends_with(".vlog")) return "";
+    return "files";
+}
+
+// A flip in GRAPE or KEYS can also look like another version or another key.
+void check_error(Client& client, const Flip& flip) {
+    const grape_status status = client.error().status;
+    const bool is_identity = flip.name == "GRAPE" || flip.name == "KEYS";
+    if (status == GRAPE_E_CORRUPT) return;
+    if (is_identity && (status == GRAPE_E_UNSUPPORTED || status == GRAPE_E_KEY)) return;
+    report(Finding::silently_wrong,
+           base::cat("a misleading error: ", grape_status_name(status), " ", client.message()));
+}
+
 class Flips {
   public:
     Flips(const Job& job, std::string key, uint64_t texts);
@@ -49,11 +65,11 @@ class Flips {
   private:
     void write_logged(Client& client, const std::string& request);
     void remove_obsolete_tables();
+    void check_undamaged() const;
     std::string detect(const Flip& flip, bool checks_all) const;
-    bool check_answers(Client& client) const;
+    bool check_answers(Client& client, const Flip& flip) const;
     void check_salvage(const Flip& flip) const;
     void check_older_state(const Flip& flip, const Content& got) const;
-    void check_intact_points(const Content& got) const;
     void check_complete(const Flip& flip, const Content& got) const;
 
     const Job& job_;
@@ -77,11 +93,7 @@ Flips::Flips(const Job& job, std::string key, uint64_t texts)
     Client client(folder_ + "/db", key_);
     engine::snapshot::Sizes sizes = tiny_sizes();
     client.open_with(sizes);
-    client.require(request_for("create_collection", "files", kFourDimensions));
-    client.require(request_for("create_field_index", "files",
-                               R"("field_name": "n", "field_schema": "integer")"));
-    client.require(upsert_of("files", 0, 20));
-    client.require(R"({"optimize": {}})");
+    create_with_files(client, 20);
     static_cast<void>(client.close());
     client.open_with({});
     client.require(request_for("create_collection", "texts", kFourDimensions));
@@ -111,6 +123,17 @@ Flips::Flips(const Job& job, std::string key, uint64_t texts)
     client.close_without_flush();
     image_ = read_image(folder_);
     remove_obsolete_tables();
+    check_undamaged();
+}
+
+// Otherwise an error or a warning that always occurs would count as a detection of each flip.
+void Flips::check_undamaged() const {
+    size_t bytes = 0;
+    for (const auto& [path, each] : image_) bytes += each.size();
+    if (bytes > kPositions) report(Finding::undetected, "the database has too many bytes");
+    write_image(image_, folder_);
+    const std::string detected = detect({}, true);
+    if (!detected.empty()) report(Finding::silently_wrong, "without damage: " + detected);
 }
 
 // LevelDB can leave a table that it has replaced; the next open deletes it without reading it. Such
@@ -145,19 +168,22 @@ std::string Flips::label(const Flip& flip) const {
 }
 
 // Returns whether a request has returned an error.
-bool Flips::check_answers(Client& client) const {
+bool Flips::check_answers(Client& client, const Flip& flip) const {
     const Content got = client.content();
-    const std::string differs = difference(content_, got);
+    const std::string differs = difference(content_, got), owner = owner_of(flip);
     if (!differs.empty()) report(Finding::silently_wrong, differs);
+    for (const auto& [name, error] : got.errors) {
+        if (!owner.empty() && name != owner) report(Finding::unopenable, name + ": " + error);
+    }
     bool has_error = !got.errors.empty();
     for (const auto& [request, wanted] : answers_) {
         const base::Result<base::JsonValue> answer = client.ask(request);
         has_error |= !answer.ok();
-        if (answer.ok() ? json_of(*answer) == wanted
-                        : answer.status().code() != base::Code::not_found)
-            continue;
-        report(Finding::silently_wrong,
-               request + ": " + (answer.ok() ? json_of(*answer) : client.message()));
+        if (!answer.ok()) {
+            check_error(client, flip);
+        } else if (json_of(*answer) != wanted) {
+            report(Finding::silently_wrong, request + ": " + json_of(*answer));
+        }
     }
     return has_error;
 }
@@ -165,14 +191,22 @@ bool Flips::check_answers(Client& client) const {
 // Returns how the damage was detected, or "".
 std::string Flips::detect(const Flip& flip, bool checks_all) const {
     Client client(folder_ + "/db", key_);
-    if (client.open() != GRAPE_OK) return "an error of open";
-    bool has_error = checks_all && check_answers(client);
+    if (client.open() != GRAPE_OK) {
+        check_error(client, flip);
+        if (!owner_of(flip).empty()) report(Finding::unopenable, client.message());
+        return "an error of open";
+    }
+    const bool has_error = checks_all && check_answers(client, flip);
     const base::Result<std::string> problems = client.verify();
-    if (problems.ok() && problems->find(flip.name) != std::string::npos) return "verify";
-    if (problems.ok() && !problems->empty()) return "verify, without the name of the file";
+    if (problems.ok() && !problems->empty()) {
+        return problems->find(flip.name) != std::string::npos
+                   ? "verify"
+                   : "verify, without the name of the file";
+    }
     if (!problems.ok() || has_error) return "an error of a request";
     static_cast<void>(client.close());
-    return client.warnings().empty() ? "" : "a warning";
+    const std::string& warnings = client.warnings();
+    return warnings.empty() || warnings.find(flip.name) == std::string::npos ? "" : "a warning";
 }
 
 // Salvage ignores the writes after damage in the store's log, as after a crash.
@@ -184,42 +218,33 @@ void Flips::check_older_state(const Flip& flip, const Content& got) const {
                               difference(needed->second, got));
 }
 
-void Flips::check_intact_points(const Content& got) const {
-    for (const auto& [name, collection] : got.collections) {
-        if (name.find(".suspect") != std::string::npos) continue;
-        const auto original = content_.collections.find(name);
-        for (const auto& [id, point] : collection.points) {
-            const bool exists =
-                original != content_.collections.end() && original->second.points.contains(id);
-            if (exists && original->second.points.at(id) == point) continue;
-            return report(Finding::silently_wrong,
-                          base::cat("salvage: ", name, " has the wrong point ", id));
-        }
-    }
-}
-
 // Damaged vectors affect one collection, and lose no id and no payload. A damaged page of a table
 // touches at most three blocks, so all payloads but those of three blocks must be somewhere in the
 // copy.
 void Flips::check_complete(const Flip& flip, const Content& got) const {
-    constexpr size_t kLostTextsMax = 3 * (4096 / kTextBytes + 1);
+    constexpr size_t kLostBytesMax = 3 * (4096 + kTextBytes);
     const std::string kind = kind_of_file(flip.file);
     std::set<std::pair<uint64_t, std::string>> payloads;
     for (const auto& [name, collection] : got.collections) {
         for (const auto& [id, point] : collection.points) payloads.emplace(id, point.payload);
     }
     const std::string affected = kind == ".vec" ? "files" : "logged";
+    size_t all_lost_bytes = 0;
     for (const auto& [name, collection] : content_.collections) {
-        const auto lost =
-            static_cast<size_t>(std::ranges::count_if(collection.points, [&](const auto& each) {
-                return !payloads.contains({each.first, each.second.payload});
-            }));
-        const bool is_equal =
-            got.collections.contains(name) && got.collections.at(name) == collection;
-        if (kind == ".ldb" ? lost <= kLostTextsMax : name == affected ? lost == 0 : is_equal)
-            continue;
-        report(Finding::lost,
-               base::cat("salvage: ", name, " is incomplete; ", lost, " payloads are missing"));
+        size_t lost_bytes = 0;
+        for (const auto& [id, point] : collection.points) {
+            if (!payloads.contains({id, point.payload})) lost_bytes += point.payload.size();
+        }
+        all_lost_bytes += lost_bytes;
+        bool is_complete = got.collections.contains(name) && got.collections.at(name) == collection;
+        if (name == affected) {
+            is_complete = lost_bytes == 0;
+        } else if (kind == ".ldb") {
+            is_complete = all_lost_bytes <= kLostBytesMax;
+        }
+        if (is_complete) continue;
+        report(Finding::lost, base::cat("salvage: ", name, " is incomplete; ", lost_bytes,
+                                        " bytes of payloads are missing"));
     }
 }
 
@@ -244,7 +269,8 @@ void Flips::check_salvage(const Flip& flip) const {
     if (kind != ".ldb" && kind != ".vec" && kind != ".vlog") {
         return report(Finding::lost, "salvage: " + difference(content_, got));
     }
-    check_intact_points(got);
+    const std::string wrong = wrong_point(content_, got);
+    if (!wrong.empty()) report(Finding::silently_wrong, "salvage: " + wrong);
     check_complete(flip, got);
 }
 

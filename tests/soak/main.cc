@@ -7,6 +7,7 @@
 #include <cstdio>
 #include <cstring>
 #include <fstream>
+#include <random>
 #include <sstream>
 
 #include "core/base/json.h"
@@ -33,6 +34,8 @@ constexpr const char* kUsage = R"(usage: soak [OPTION...]
   --fuzzers FOLDER the build folder of the fuzz targets; without it, there is no fuzzing
 )";
 
+constexpr uint64_t kFirstSeedMax = 1'000'000;
+
 struct Part {
     const char* name;
     const char* counter;
@@ -40,6 +43,7 @@ struct Part {
     double share;  // of the time
     uint64_t seed = 0, next_case = 0;
     double seconds = 0;  // in this run
+    uint64_t cases = 0;  // in this run
     bool has_failed = false;
 };
 
@@ -77,7 +81,12 @@ bool Soak::load() {
     for (const Part& part : parts_) add_count(part.counter, 0);
     for (const char* name : kFindingNames) add_count(name, 0);
     const std::ifstream file(text("--out"));
-    if (!file) return true;
+    if (!file) {
+        // Each new run tests other cases. Every line of the output names its seed.
+        std::random_device random;
+        for (Part& part : parts_) part.seed = random() % kFirstSeedMax;
+        return true;
+    }
     std::ostringstream json;
     json << file.rdbuf();
     const base::Result<base::JsonValue> parsed = base::parse_json(json.str());
@@ -161,6 +170,7 @@ void Soak::run_seed(Part& part, double end_seconds) {
     part.next_case = continues ? at.number + (status != 0 ? 1 : 0) : 0;
     part.seed += continues ? 0 : 1;
     part.seconds += seconds;
+    part.cases += count_of(part.counter) - before;
     part.has_failed |= number_of_findings() != findings;
     add_count(base::cat("milliseconds: ", part.name), static_cast<uint64_t>(seconds * 1000));
 }
@@ -219,9 +229,14 @@ int Soak::run() {
     for (const auto& [name, value] : all_counts()) {
         std::printf("  %-56s %10llu\n", name.c_str(), static_cast<unsigned long long>(value));
     }
+    if (parts.size() == 1 && parts[0]->cases == 0) {
+        std::puts("--part: no case has run");
+        parts[0]->has_failed = true;
+    }
     const auto failed = static_cast<size_t>(std::ranges::count_if(parts, &Part::has_failed));
+    if (failed == 0 && number_of_findings() != 0) std::puts("--out: has findings of earlier runs");
     std::printf("%zu passed, %zu failed, 0 skipped\n", parts.size() - failed, failed);
-    return number_of_findings() == 0 ? 0 : 1;
+    return failed == 0 && number_of_findings() == 0 ? 0 : 1;
 }
 
 }  // namespace

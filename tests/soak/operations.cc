@@ -38,7 +38,8 @@ grape_status send_by_rest(Call& call) {
     const grape_status status =
         grape_rest(call.client.db(), "POST", "/collections/files/points/count", nullptr, "{}", 2,
                    &http, &call.reply, &call.client.error());
-    return status != GRAPE_OK || http == 200 ? status : GRAPE_E_IO;
+    if (status != GRAPE_OK || http == 200) return status;
+    return http == 404 ? GRAPE_E_NOT_FOUND : GRAPE_E_IO;
 }
 
 grape_status embed_constant(void*, const grape_texts*, grape_vectors* vectors, grape_error*) {
@@ -93,8 +94,7 @@ void add_writes(std::vector<Operation>& out) {
                       commit = R"({"commit_transaction": {}})";
     const std::string change = upsert_of("files", 1, 1),
                       savepoint = R"({"set_savepoint": {"name": "a"}})";
-    out.push_back(request_of(kWrite, "begin_transaction"));
-    out.back().kind = OperationKind::statistics;
+    out.push_back(request_of(OperationKind::statistics, "begin_transaction"));
     out.push_back({"write in a transaction", kWrite, change, send_request, {begin}, {commit}});
     out.push_back({"commit_transaction",
                    kWrite,
@@ -106,12 +106,20 @@ void add_writes(std::vector<Operation>& out) {
                    R"({"rollback_transaction": {}})",
                    send_request,
                    {begin, change}});
-    out.push_back({"set_savepoint", kWrite, savepoint, send_request, {begin, change}});
+    // Whether or not these two fail, the commit must not contain the change.
+    const std::string back = R"({"rollback_to_savepoint": {"name": "a"}})";
+    out.push_back({"set_savepoint",
+                   kWrite,
+                   savepoint,
+                   send_request,
+                   {begin},
+                   {savepoint, change, back, commit}});
     out.push_back({"rollback_to_savepoint",
                    kWrite,
-                   R"({"rollback_to_savepoint": {"name": "a"}})",
+                   back,
                    send_request,
-                   {begin, savepoint, change}});
+                   {begin, savepoint, change},
+                   {back, commit}});
     out.push_back(request_of(kWrite, "pause_background"));
     out.push_back(request_of(kWrite, "resume_background"));
     out.push_back(request_of(kWrite, "optimize"));
@@ -231,15 +239,11 @@ std::vector<Operation> all_operations() {
     return out;
 }
 
-// `files` has a vector file, a row file, a payload index and a graph. `small` has a vector log.
+// The collection `small` has a vector log.
 void create_for_operations(Client& client) {
     engine::snapshot::Sizes sizes = tiny_sizes();
     client.open_with(sizes);
-    client.require(request_for("create_collection", "files", kFourDimensions));
-    client.require(request_for("create_field_index", "files",
-                               R"("field_name": "n", "field_schema": "integer")"));
-    client.require(upsert_of("files", 0, 12));
-    client.require(R"({"optimize": {}})");
+    create_with_files(client, 12);
     static_cast<void>(client.close());
     sizes.small_shard_bytes = engine::snapshot::Sizes().small_shard_bytes;
     client.open_with(sizes);

@@ -90,6 +90,12 @@ def first_finding(program, part, minutes):
     return None
 
 
+def occurs_without_fault(build, finding):
+    case = re.search(r"--part \S+ --seed \d+ --case \d+", finding).group().split()
+    return "FOUND" in subprocess.run([build / PROGRAM, *case], capture_output=True, text=True,
+                                     errors="replace").stdout
+
+
 def main():
     parser = argparse.ArgumentParser(description=__doc__,
                                      formatter_class=argparse.RawDescriptionHelpFormatter)
@@ -109,6 +115,8 @@ def main():
         with tempfile.TemporaryDirectory() as folder:
             program = build_with_fault(options.build.resolve(), Path(folder), path, correct, faulty)
             finding = first_finding(program, part, options.minutes)
+        if finding and occurs_without_fault(options.build, finding):
+            sys.exit(f"the soak test also fails without a planted bug: {finding}")
         print(f"{name}: {finding or 'NOT FOUND'}", flush=True)
         missed += finding is None
     return 1 if missed else 0
