@@ -13,6 +13,7 @@
 
 #include "core/base/json.h"
 #include "core/base/mutex.h"
+#include "core/engine/running_calls.h"
 
 namespace grape::net::server::report {
 
@@ -37,9 +38,7 @@ class Statistics {
     base::JsonValue telemetry() const;
 
   private:
-    static constexpr std::array<uint64_t, 15> kBoundsUs = {
-        100,    250,     500,     1'000,   2'500,     5'000,     10'000,    25'000,
-        50'000, 100'000, 250'000, 500'000, 1'000'000, 5'000'000, 30'000'000};
+    static constexpr auto kBoundsUs = engine::Latencies::kBoundsUs;
 
     struct Durations {
         uint64_t count = 0, total_us = 0, min_us = UINT64_MAX, max_us = 0;
