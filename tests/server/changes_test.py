@@ -3,11 +3,14 @@
 
 import contextlib
 import functools
+import http.client
+import itertools
 import json
 import os
 import resource
 import socket
 import sys
+import threading
 import time
 
 from access_test import token
@@ -89,6 +92,45 @@ def events_arrive_in_order_and_resume_after_a_restart(folder):
         assert page["commits"][0]["upserted"] == [10_100]
         assert server.send("DELETE", "/collections/c").result
         assert "c" in events.next()
+
+
+def a_kill_neither_loses_nor_repeats_a_change(folder):
+    numbers, acknowledged, received, position = itertools.count(1), [], [], None
+
+    def write():
+        with contextlib.suppress(OSError, http.client.HTTPException):
+            for number in numbers:
+                upsert(server, [2 * number, 2 * number + 1])
+                acknowledged.append(2 * number)
+
+    def resume():
+        return Events(server, headers={"last-event-id": position})
+
+    with Server(folder) as server:
+        create(server, commits=100_000)
+        position = server.send("POST", "/collections/c/changes", {}).result["position"]
+    for _ in range(int(os.environ.get("GRAPE_KILLS", 3))):
+        with Server(folder) as server:
+            events, goal = resume(), len(acknowledged) + 50
+            writers = [threading.Thread(target=write) for _ in range(4)]
+            for writer in writers:
+                writer.start()
+            while len(acknowledged) < goal:
+                received += events.next()
+                position = events.last_id
+            server.process.kill()
+            server.process.wait()
+            for writer in writers:
+                writer.join()
+    with Server(folder) as server:
+        upsert(server, [0])
+        events = resume()
+        while received[-1]["upserted"] != [0]:
+            received += events.next()
+        points = server.send("POST", "/collections/c/points/scroll", {"limit": 1_000_000}).result["points"]
+    ids = sorted(each for commit in received for each in commit["upserted"])
+    assert [commit["version"] for commit in received] == list(range(1, len(received) + 1))
+    assert ids == [point["id"] for point in points] and set(acknowledged) <= set(ids)
 
 
 def wrong_requests_get_their_status(folder):
