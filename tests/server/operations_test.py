@@ -61,6 +61,10 @@ def invalid_settings_are_explained(folder):
     assert "requires service.api_key" in run(database, "--set", "service.jwt_rbac=true", code=2)
     for text in ("service: [", "service: {api_key: [a]}", "a: &a {b: *a}", "text"):
         assert "a.yaml" in run(database, "--config", write(folder + "/a.yaml", text), code=2)
+    # A key must not be ignored.
+    for text in ("storage: {api_key: s3cret}", "service: {api-key: s3cret}", "service:\n  api_key:s3cret",
+                 "encryption_key: s3cret", "storage: {encryption_key: ''}"):
+        assert "s3cret" not in run("--print-config", "--config", write(folder + "/a.yaml", text), code=2)
     assert "cert.pem: No such file" in run(database, "--set", "service.enable_tls=true", code=1)
     assert not os.path.exists(database)
     with Server(folder) as server:

@@ -172,14 +172,27 @@ Status set(std::string_view key, std::string_view text, Settings& out) {
     if (setting == std::end(kSettings)) {
         return Status::make_not_found(key, ": unknown setting; --print-config lists all");
     }
+    // `$(cat FILE)` is empty if the file is missing.
+    if (text.empty() && key == "storage.encryption_key") {
+        return Status::make_invalid(key, ": is empty; set a key, or remove the setting");
+    }
     const Status status =
         std::visit([&](const auto& kind) { return assign(kind, text, out); }, setting->value);
     return status.ok() ? status : status.with_context(key);
 }
 
+// Whether an unknown setting looks like a misspelt or misplaced key, or `api_key:text` without its
+// space. Ignoring it would start the server without authentication or encryption.
+bool is_meant_as_key(std::string_view name, std::string_view text) {
+    std::string letters =
+        in_lower_case(cat(name, name == "service" || name == "storage" ? text : ""));
+    std::erase_if(letters, [](char each) { return each < 'a' || each > 'z'; });
+    return letters.find("apikey") != letters.npos || letters.find("encryptionkey") != letters.npos;
+}
+
 Status set_or_ignore(const std::string& key, std::string_view text, Loaded& out) {
     const Status status = set(key, text, out.settings);
-    if (status.code() != base::Code::not_found) return status;
+    if (status.code() != base::Code::not_found || is_meant_as_key(key, text)) return status;
     out.ignored.push_back(key);
     return {};
 }
