@@ -41,6 +41,7 @@ Status open_services(call::Services& services) {
         log.write(level, "database", {{"message", message}});
     };
     GRAPE_ASSIGN(services.database, engine::Database::open(options));
+    services.snapshots.delete_leftovers();  // now that no other server has the database open
     services.site.buffers.received.set_bytes_max(settings.buffered_max_mb << 20);
     services.site.handler = [&services](const http::Head& head, const auto& exchange) {
         const bool is_grpc = services.settings.enable_grpc && grpc::is_grpc(head);

@@ -157,6 +157,7 @@ def a_crash_during_a_recovery_leaves_the_old_or_the_new_collection(folder):
         server.process.kill()
         server.process.wait()
     with Server(folder) as server:
+        assert not os.path.exists(folder + "/db-snapshots/incomplete-restore")
         assert server.count("d") in (3, 100_000)
         assert recover(server, "file:///" + name, "d").result and server.count("d") == 100_000
     subprocess.run([os.environ["GRAPE_PROGRAM"], "verify", folder + "/db"], check=True, capture_output=True)

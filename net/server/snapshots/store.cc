@@ -21,6 +21,8 @@ namespace {
 
 constexpr std::string_view kSnapshotSuffix = ".snapshot", kChecksumSuffix = ".checksum";
 constexpr std::string_view kCollectionPrefix = "collection-";
+constexpr std::string_view kRestoreScratch = "/incomplete-restore",
+                           kCreateScratch = "/incomplete-snapshot";
 
 // Returns a name such as "words-2026-12-25-22-43-33-120.snapshot".
 std::string new_name(const Subject& subject) {
@@ -130,13 +132,17 @@ Status restore_from(engine::OpenOptions options, engine::Database& database,
 
 }  // namespace
 
+void Store::delete_leftovers() const {
+    for (const std::string_view scratch : {kRestoreScratch, kCreateScratch})
+        base::remove_tree(cat(directory_, scratch));
+}
+
 Status Store::restore(engine::Database& database, const Restore& restore) {
     const Counted turn(restoring_);
     if (turn.earlier() != 0)
         return Status::make_busy("another snapshot is being restored; try again");
-    const std::string scratch = cat(directory_, "/incomplete-restore"),
-                      copy = cat(scratch, "/database");
-    base::remove_tree(scratch);  // a crash may have left it
+    const std::string scratch = cat(directory_, kRestoreScratch), copy = cat(scratch, "/database");
+    base::remove_tree(scratch);  // an exception may have left it
     GRAPE_TRY(base::make_directory(directory_, nullptr));
     GRAPE_TRY(base::make_new_directory(scratch, nullptr));
     const auto check = [&] {
@@ -173,8 +179,8 @@ Result<Description> Store::create(const engine::Database& database, const Subjec
     if (turn.earlier() > kWaitingMax)
         return Status::make_busy("other snapshots are being created; try again");
     const base::MutexLock lock(create_mutex_);
-    const std::string scratch = cat(directory_, "/incomplete-snapshot");
-    base::remove_tree(scratch);  // a crash may have left it
+    const std::string scratch = cat(directory_, kCreateScratch);
+    base::remove_tree(scratch);  // an exception may have left it
     Result<Description> created = create_in(scratch, database, subject);
     base::remove_tree(scratch);
     return created;

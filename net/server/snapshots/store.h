@@ -39,6 +39,9 @@ class Store {
           memory_bytes_max_(memory_bytes_max),
           key_(std::move(key)) {}
 
+    // Deletes the temporary files that a crash has left. Those of a restore may be unencrypted.
+    // Call it before all other functions.
+    void delete_leftovers() const;
     // Waits while another snapshot is being created. Returns Code::busy if too many are waiting.
     base::Result<Description> create(const engine::Database& database, const Subject& subject);
     // Returns them sorted by name.
