@@ -13,7 +13,7 @@ call_needs = [http_dep, engine_dep, embed_dep, rest_dep, dependency('libarchive'
 call_lib = static_library('grape_call',
   'access/keys.cc', 'access/rights.cc', 'access/token.cc',
   'call/call.cc', 'call/change_stream.cc', 'call/feeds.cc',
-  'call/own_routes.cc', 'call/snapshot_routes.cc', 'call/workers.cc',
+  'call/own_routes.cc', 'call/shares.cc', 'call/snapshot_routes.cc', 'call/workers.cc',
   'dashboard/files.cc', dashboard_sources,
   'report/audit_log.cc', 'report/log.cc', 'report/statistics.cc',
   'settings/settings.cc', 'snapshots/archive.cc', 'snapshots/download.cc', 'snapshots/form.cc',

@@ -90,7 +90,8 @@ class RestCall final : public call::Call {
             (is_download() || is_upload() || call::is_snapshot_route(*match_)))
             return fail(call::no_cluster_snapshots());
         if (is_download()) return submit(call::Workers::Kind::stream);
-        if (match_->route->operation == "stream_changes") feed_head_ = head;
+        if (match_->route->operation == "stream_changes")
+            last_event_id_ = head.header("last-event-id");
         encoding_ = head.header("content-encoding");
         if (!is_upload() && !is_point_stream()) return run_after_body(*permission);
         if (!encoding_.empty() && encoding_ != "identity") {
@@ -111,7 +112,7 @@ class RestCall final : public call::Call {
     bool is_point_stream() const { return match_->route->operation == "stream_points"; }
 
     void run() override {
-        if (feed_head_) return send_events();
+        if (last_event_id_) return send_events();
         if (is_point_stream()) return upsert_lines();
         if (is_download()) return download();
         if (is_upload())
@@ -160,13 +161,13 @@ class RestCall final : public call::Call {
         request::GetChanges request;
         request.collection = match_->part("collection_name");
         request.from_version = rest::number_parameter(match_->query, "from_version");
-        std::string position(feed_head_->header("last-event-id"));
+        std::string position = *last_event_id_;
         if (position.empty()) position = rest::parameter(match_->query, "position");
         if (!position.empty()) request.position = std::move(position);
         call::ChangeFormat format{200, headers_, event_of, end_events};
         format.headers.emplace_back("content-type", "text/event-stream");
         format.headers.emplace_back("cache-control", "no-store");
-        stream_changes(std::move(request), *std::move(feed_head_), std::move(format));
+        stream_changes(std::move(request), std::move(format));
     }
 
     void change_snapshots(std::string_view body) {
@@ -222,9 +223,9 @@ class RestCall final : public call::Call {
 
     std::optional<rest::Match> match_;
     std::string encoding_, content_type_;
-    std::optional<PointLines> lines_;      // only for a stream of points
-    std::optional<http::Head> feed_head_;  // only for a stream of changes
-    http::Headers headers_;                // of the response
+    std::optional<PointLines> lines_;           // only for a stream of points
+    std::optional<std::string> last_event_id_;  // only for a stream of changes
+    http::Headers headers_;                     // of the response
 };
 
 }  // namespace

@@ -133,6 +133,7 @@ void Connection::write_later(size_t offset) {
 
 void Connection::apply_state() {
     const Protocol::State state = protocol_->state();
+    is_anonymous_ = state.is_anonymous;
     if (state.is_finished && !is_writing_) return linger();
     set_reading(state.wants_input);
     const Wait wait = is_writing_ ? Wait::client : state.wait;

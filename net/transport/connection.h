@@ -35,6 +35,7 @@ class Connection {
     void shut_down();
     void check_deadline();
     void close();
+    bool is_anonymous() const { return is_anonymous_; }
 
   private:
     uv_stream_t* stream() { return reinterpret_cast<uv_stream_t*>(&socket_); }
@@ -60,7 +61,7 @@ class Connection {
     uv_shutdown_t shutdown_ = {};
     std::unique_ptr<Protocol> protocol_;  // null while the connection lingers or closes
     std::string output_;
-    bool is_writing_ = false, is_reading_ = false, is_shut_down_ = false;
+    bool is_writing_ = false, is_reading_ = false, is_shut_down_ = false, is_anonymous_ = false;
     Wait wait_ = Wait::server;
     uint64_t deadline_ms_ = UINT64_MAX;
     uint64_t linger_end_ms_ = 0;

@@ -8,6 +8,7 @@
 #include <cerrno>
 #include <list>
 #include <optional>
+#include <set>
 #include <unordered_map>
 #include <utility>
 #include <vector>
@@ -112,12 +113,27 @@ class UvLoop final : public Loop {
             const auto tick = [](uv_timer_t* timer) { of(timer).sweep(); };
             uv_timer_start(&sweep_, tick, kSweepIntervalMs, kSweepIntervalMs);
         }
-        if (++limits_.connections > limits_.connections_max) return connection.close();
+        if (++limits_.connections > limits_.connections_max && !evict_one())
+            return connection.close();
         connection.start(make_protocol, [this, id] { wake(id); });
+        if (connection.is_anonymous()) maybe_anonymous_.insert(id);
+    }
+
+    // Closes the oldest anonymous connection. Returns false if there is none.
+    bool evict_one() {
+        while (!maybe_anonymous_.empty()) {
+            Connection& oldest = connections_.at(*maybe_anonymous_.begin());
+            maybe_anonymous_.erase(maybe_anonymous_.begin());
+            if (!oldest.is_anonymous()) continue;
+            oldest.close();
+            return true;
+        }
+        return false;
     }
 
     void forget(uint64_t id) {
         connections_.erase(id);
+        maybe_anonymous_.erase(id);
         --limits_.connections;
         if (!connections_.empty()) return;
         uv_timer_stop(&sweep_);
@@ -181,6 +197,7 @@ class UvLoop final : public Loop {
     uv_timer_t sweep_ = {};
     std::list<uv_tcp_t> listeners_;
     std::unordered_map<uint64_t, Connection> connections_;
+    std::set<uint64_t> maybe_anonymous_;  // includes connections that have authenticated since
     uint64_t last_id_ = 0;
     std::optional<uint64_t> end_ms_;  // when a shutdown closes the remaining connections
     std::array<char, 64u << 10> buffer_;

@@ -26,8 +26,9 @@ class Protocol {
 
     struct State {
         Wait wait = Wait::client;
-        bool wants_input = true;   // if false, the connection stops reading
-        bool is_finished = false;  // the connection closes when produce() has nothing more
+        bool wants_input = true;    // if false, the connection stops reading
+        bool is_finished = false;   // the connection closes when produce() has nothing more
+        bool is_anonymous = false;  // no client has authenticated, so a new connection may evict it
     };
 
     virtual ~Protocol() = default;

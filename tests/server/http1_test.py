@@ -181,10 +181,13 @@ def clients_that_do_not_read_are_disconnected(folder):
 def connections_are_limited(folder):
     with Server(folder, service__max_connections=4) as server:
         with contextlib.ExitStack() as stack:
-            connections = [stack.enter_context(server.connect()) for _ in range(5)]
-            assert read_to_end(connections[-1]) == b""
+            connections = [stack.enter_context(server.connect()) for _ in range(4)]
+            for connection in connections:
+                connection.sendall(b"GET /collections HTTP/1.1\r\n\r\n")
+                assert connection.recv(12) == b"HTTP/1.1 200"
+            assert read_to_end(stack.enter_context(server.connect())) == b""
             connections[0].sendall(b"GET / HTTP/1.0\r\n\r\n")
-            assert b" 200 " in read_to_end(connections[0])
+            assert b"HTTP/1.1 200 " in read_to_end(connections[0])
 
         def answers():
             with contextlib.suppress(OSError):

@@ -7,6 +7,7 @@ server_tests = {
   'dashboard': files('dashboard_test.py'),
   'http1': files('http1_test.py'),
   'http2': files('http2_test.py'),
+  'neighbours': files('neighbours_test.py'),
   'operations': files('operations_test.py'),
   'transfer': files('transfer_test.py'),
 }

@@ -14,7 +14,9 @@ import subprocess
 import sys
 import tarfile
 import threading
+import time
 
+from access_test import KEYS, token
 from server_support import Server, run_cases, wait_until
 
 FORM = {"content-type": "multipart/form-data; boundary=edge"}
@@ -183,6 +185,21 @@ def a_stream_of_lines_has_no_limit(folder):
         assert [server.send("PUT", path + query, lines_of(range(20))).status for query in ("", "?batch=7")] == [400, 200]
         assert server.send("PUT", "/collections/none/points/stream", b"").status == 404
         server.check_health()
+
+
+def a_stream_of_lines_ends_when_its_token_is_revoked(folder):
+    writer = token({"access": [{"collection": "c", "access": "prw"}],
+                    "value_exists": {"collection": "users", "matches": [{"key": "n", "value": 1}]}})
+    with Server(folder, **KEYS, service__max_request_size_mb=1) as server, contextlib.closing(server.client()) as client:
+        server.fill("c", 0)
+        server.fill("users")
+        batch = lines_of(range(5000))
+        client.request("PUT", "/collections/c/points/stream", batch, {**writer, "content-length": len(batch) + 1})
+        wait_until(server.count)
+        assert server.send("POST", "/collections/users/points/delete", {"points": [1]}).result
+        time.sleep(1.1)  # the interval of the checks
+        client.send(b"\n")
+        assert client.getresponse().status == 401 and server.count() <= 5000
 
 
 def import_copies_a_running_server(folder):

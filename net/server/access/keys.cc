@@ -17,6 +17,8 @@ bool is_key(std::string_view given, const std::string& key) {
     return given.size() == key.size() && CRYPTO_memcmp(given.data(), key.data(), key.size()) == 0;
 }
 
+}  // namespace
+
 std::string_view given_key(const http::Head& head) {
     if (const std::string_view key = head.header("api-key"); !key.empty()) return key;
     constexpr std::string_view kScheme = "bearer ";
@@ -26,21 +28,18 @@ std::string_view given_key(const http::Head& head) {
     return is_bearer ? value.substr(kScheme.size()) : "";
 }
 
-}  // namespace
-
 void Keys::replace(const settings::Settings& settings) {
     const base::MutexLock lock(mutex_);
     settings_ = std::make_shared<const settings::Settings>(settings);
 }
 
-base::Result<Rights> Keys::authenticate(const http::Head& head) const {
+base::Result<Rights> Keys::authenticate(std::string_view given) const {
     std::shared_ptr<const settings::Settings> keys;
     {
         const base::MutexLock lock(mutex_);
         keys = settings_;
     }
     if (!keys->has_key()) return Rights{.everywhere = Level::manage};
-    const std::string_view given = given_key(head);
     if (given.empty()) {
         return Status::make_invalid("Must provide an API key or an Authorization bearer token");
     }

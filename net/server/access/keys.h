@@ -11,6 +11,9 @@
 
 namespace grape::net::server::access {
 
+// Returns the key or token of a request, or "".
+std::string_view given_key(const http::Head& head);
+
 class Keys {
   public:
     explicit Keys(const settings::Settings& settings) { replace(settings); }
@@ -18,7 +21,7 @@ class Keys {
     void replace(const settings::Settings& settings);
     // Returns Code::invalid for a missing or unknown key, and Code::readonly for a token that is
     // not accepted. If the server has no key, every client has all rights.
-    base::Result<Rights> authenticate(const http::Head& head) const;
+    base::Result<Rights> authenticate(std::string_view given) const;
 
   private:
     mutable base::Mutex mutex_;

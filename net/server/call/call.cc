@@ -25,6 +25,7 @@ constexpr size_t kSmallResponseBytes = 64u << 10;
 // After a larger request, free memory is returned to the system. glibc would keep it for each
 // thread.
 constexpr uint64_t kLargeRequestBytes = 64u << 20;
+constexpr uint64_t kAccessCheckUs = 1'000'000;
 
 bool is_printable(std::string_view text) {
     return std::all_of(text.begin(), text.end(), [](char each) { return each > 32 && each < 127; });
@@ -36,6 +37,11 @@ std::string request_id_of(const http::Head& head, Services& services) {
         if (!id.empty() && is_printable(id)) return std::string(id);
     }
     return base::cat(services.started_wall_ms / 1000, '-', ++services.calls);
+}
+
+Status too_many(std::string_view what, uint64_t count_max) {
+    return Status::make_busy("too many ", what, " with this key or token (maximum ", count_max,
+                             ")");
 }
 
 // Reads the header of W3C Trace Context: version-trace-parent-flags.
@@ -76,16 +82,32 @@ Call::~Call() {
 
 bool Call::authenticate(const http::Head& head) {
     needs_key_ = true;
-    Result<access::Rights> rights = services_.keys.authenticate(head);
-    if (rights.ok()) {
-        rights_ = std::move(rights).value();
-        is_authenticated_ = true;
-        return true;
+    key_ = access::given_key(head);
+    Result<access::Rights> rights = services_.keys.authenticate(key_);
+    if (const Status& status = rights.status(); !status.ok()) {
+        // Qdrant sends these errors as plain text.
+        fail({status.code() == Code::invalid ? 401 : 403, status.message(), status.message()});
+        return false;
     }
-    const Status& status = rights.status();
-    // Qdrant sends these errors as plain text.
-    fail({status.code() == Code::invalid ? 401 : 403, status.message(), status.message()});
+    rights_ = std::move(rights).value();
+    share_ = services_.shares.of(rights_);
+    exchange_->admit(share_);
+    if (share_->exchanges <= share_->exchanges_max) return true;
+    fail(rest::operation_error(too_many("open requests", share_->exchanges_max)));
     return false;
+}
+
+Status Call::authenticate_again() {
+    const uint64_t now_us = base::Clock::system().monotonic_us();
+    if (now_us < authenticated_us_ + kAccessCheckUs) return {};
+    authenticated_us_ = now_us;
+    GRAPE_ASSIGN(rights_, services_.keys.authenticate(key_));
+    return check_condition();
+}
+
+Status Call::take_slot(base::MemoryBudget& slots, std::string_view what, base::MemoryHold& slot) {
+    slot = base::MemoryHold(slots);
+    return slot.grow(1, what).ok() ? Status() : too_many(what, slots.bytes_max());
 }
 
 bool Call::authorize(const access::Permission& permission, std::string_view collection) {
@@ -117,23 +139,35 @@ void Call::run_with_stream(const access::Permission& permission) {
 }
 
 std::optional<size_t> Call::read_more(std::string& input) {
-    stream_memory_ = base::MemoryHold(services_.site.buffers.received);
     if (input.size() > services_.settings.request_bytes_max()) {
         fail(body_error(Status::make_limit("a message is too large")));
         return std::nullopt;
     }
-    if (!stream_memory_.grow(input.size(), "body").ok()) {
-        fail(body_error(Status::make_busy("too many large requests at the same time; try again")));
+    if (const Status kept = exchange_->keep_input(input.size()); !kept.ok()) {
+        fail(body_error(kept));
         return std::nullopt;
     }
     const std::optional<std::string> part = exchange_->read();
     if (!part) return std::nullopt;
+    if (const Status allowed = authenticate_again(); !allowed.ok()) {
+        fail(rest::error_reply(401, allowed.message()));
+        return std::nullopt;
+    }
     input += *part;
     return part->size();
 }
 
 void Call::submit(Workers::Kind kind) {
-    if (!services_.workers.submit(kind, [self = shared_from_this()] { self->work(); }).ok()) {
+    if (kind == Workers::Kind::stream || kind == Workers::Kind::reflection) {
+        const Status taken = take_slot(share_->streams, "streams", stream_slot_);
+        if (!taken.ok()) return fail(rest::operation_error(taken));
+    }
+    const auto task = [self = shared_from_this()] { self->work(); };
+    const bool takes_turns =
+        kind == Workers::Kind::read && rights_.everywhere != access::Level::manage;
+    const Status submitted = takes_turns ? services_.workers.submit_read_of(share_.get(), task)
+                                         : services_.workers.submit(kind, task);
+    if (!submitted.ok()) {
         fail(rest::operation_error(Status::make_busy("too many requests are waiting; try again")));
     }
 }
@@ -215,18 +249,13 @@ Result<reply::Reply> Call::execute_as_is(const request::Request& request, Cluste
 
 // The response to a write is always sent, because the write has been committed.
 bool Call::has_room_for(size_t response_bytes) {
-    const http::Buffers& buffers = services_.site.buffers;
-    if (may_write() || response_bytes <= kSmallResponseBytes ||
-        buffers.unsent_bytes < buffers.received.bytes_max()) {
-        return true;
-    }
+    if (may_write() || response_bytes <= kSmallResponseBytes || exchange_->has_room()) return true;
     fail(rest::operation_error(Status::make_busy("too many unsent responses; try again")));
     return false;
 }
 
 void Call::finish(int status, http::Response response) {
     memory_.release();
-    stream_memory_.release();
     if (is_large_) ::malloc_trim(0);
     record(status);
     response.headers.emplace_back("x-request-id", request_id_);
@@ -237,6 +266,7 @@ void Call::finish(int status, http::Response response) {
 
 void Call::record(int status) {
     if (std::exchange(is_recorded_, true)) return;
+    stream_slot_.release();  // before the response ends, so that the client can start the next one
     const uint64_t duration_us = base::Clock::system().monotonic_us() - started_us_;
     services_.statistics.add(endpoint_, status, duration_us, collection_);
     const double duration_s = static_cast<double>(duration_us) / 1e6;
@@ -266,7 +296,7 @@ void Call::record(int status) {
                                    : "request",
                         fields);
     if (!is_audited) return;
-    is_authenticated_ ? services_.audit_log.write(fields)
+    share_ != nullptr ? services_.audit_log.write(fields)
                       : services_.audit_log.write_stranger(fields);
 }
 

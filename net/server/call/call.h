@@ -54,8 +54,8 @@ class Call : public std::enable_shared_from_this<Call> {
     // For run(). Returns the function that runs requests with the rights of the client.
     rest::Execute executor();
     // For run(). Responds with a stream of changes that continues after run(), or calls fail().
-    // `head` is authenticated again from time to time. Defined in change_stream.cc.
-    void stream_changes(request::GetChanges request, http::Head head, ChangeFormat format);
+    // Defined in change_stream.cc.
+    void stream_changes(request::GetChanges request, ChangeFormat format);
     // Returns whether the response can wait in memory for its client. Otherwise calls fail().
     bool has_room_for(size_t response_bytes);
     // Records the call and sends the response. `status` is that of HTTP or of gRPC.
@@ -75,9 +75,14 @@ class Call : public std::enable_shared_from_this<Call> {
   private:
     class ChangeStream;
 
+    // Takes one of the `slots` of the client, until `slot` is released.
+    static base::Status take_slot(base::MemoryBudget& slots, std::string_view what,
+                                  base::MemoryHold& slot);
     bool may_write() const { return permission_.level > access::Level::read; }
     void work();
     base::Status check_condition();
+    // For streams, which must end when their key or token is no longer valid.
+    base::Status authenticate_again();
     base::Result<reply::Reply> execute(request::Request request);
     base::Result<reply::Reply> execute_as_is(const request::Request& request,
                                              ClusterHeaders& headers);
@@ -88,12 +93,16 @@ class Call : public std::enable_shared_from_this<Call> {
     const uint64_t started_us_;
     const std::string peer_, trace_id_;
     ClusterHeaders cluster_headers_;
+    std::string key_;
+    uint64_t authenticated_us_ = started_us_;
     access::Rights rights_;
+    std::shared_ptr<Share> share_;              // null unless the client has authenticated
+    base::MemoryHold stream_slot_, feed_slot_;  // of `share_`
     access::Permission permission_ = {access::Permission::Scope::everywhere, access::Level::manage};
     std::string collection_;
-    base::MemoryHold memory_, stream_memory_;
+    base::MemoryHold memory_;
     bool is_large_ = false;
-    bool needs_key_ = false, is_authenticated_ = false, is_recorded_ = false;
+    bool needs_key_ = false, is_recorded_ = false;
 };
 
 }  // namespace grape::net::server::call

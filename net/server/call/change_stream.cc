@@ -13,7 +13,6 @@ namespace {
 
 constexpr uint64_t kIdsPerMessageMax = 10'000;  // long ids then stay below gRPC's limit of 4 MiB
 constexpr uint64_t kIdsWithoutRoomMax = 100;    // while there are too many unsent responses
-constexpr uint64_t kAccessCheckUs = 1'000'000;
 // Proxies close connections that are silent, and only a write finds a broken one.
 constexpr uint64_t kHeartbeatUs = 15'000'000;
 
@@ -22,12 +21,8 @@ constexpr uint64_t kHeartbeatUs = 15'000'000;
 // A step of Feeds. It reads the next changes only when the previous ones have been sent.
 class Call::ChangeStream {
   public:
-    ChangeStream(std::shared_ptr<Call> call, request::GetChanges request, http::Head head,
-                 ChangeFormat format)
-        : call_(std::move(call)),
-          request_(std::move(request)),
-          head_(std::move(head)),
-          format_(std::move(format)) {}
+    ChangeStream(std::shared_ptr<Call> call, request::GetChanges request, ChangeFormat format)
+        : call_(std::move(call)), request_(std::move(request)), format_(std::move(format)) {}
 
     bool operator()(bool is_closing) {
         http::Exchange& exchange = *call_->exchange_;
@@ -55,22 +50,16 @@ class Call::ChangeStream {
     // Returns the error that ends the stream, if there is one.
     std::optional<rest::HttpReply> send_next() {
         if (!call_->exchange_->is_drained()) return std::nullopt;
-        const uint64_t now_us = base::Clock::system().monotonic_us();
-        if (now_us >= next_check_us_) {
-            next_check_us_ = now_us + kAccessCheckUs;
-            base::Status allowed = call_->services_.keys.authenticate(head_).status();
-            if (allowed.ok()) allowed = call_->check_condition();
-            if (!allowed.ok()) return rest::error_reply(401, allowed.message());
-        }
-        const http::Buffers& buffers = call_->services_.site.buffers;
-        const bool has_room = buffers.unsent_bytes < buffers.received.bytes_max();
-        request_.limit = has_room ? kIdsPerMessageMax : kIdsWithoutRoomMax;
+        if (const base::Status allowed = call_->authenticate_again(); !allowed.ok())
+            return rest::error_reply(401, allowed.message());
+        request_.limit = call_->exchange_->has_room() ? kIdsPerMessageMax : kIdsWithoutRoomMax;
         // All streams wait while a shard of a cluster is unavailable, so that must end this one
         // soon.
         const uint64_t timeout_s = call_->services_.cluster != nullptr ? 1 : 0;
         base::Result<reply::Reply> reply = call_->execute({request_, {}, 0, timeout_s});
         if (!reply.ok()) return rest::operation_error(reply.status());
         const auto& changes = std::get<reply::ChangesReply>(reply->body);
+        const uint64_t now_us = base::Clock::system().monotonic_us();
         if (changes.commits.empty() && now_us < next_heartbeat_us_) return std::nullopt;
         next_heartbeat_us_ = now_us + kHeartbeatUs;
         request_.position = changes.position;
@@ -80,21 +69,21 @@ class Call::ChangeStream {
 
     std::shared_ptr<Call> call_;
     request::GetChanges request_;
-    http::Head head_;
     ChangeFormat format_;
-    uint64_t next_check_us_ = 0, next_heartbeat_us_ = 0;
+    uint64_t next_heartbeat_us_ = 0;
 };
 
 // Reads once before the response begins, so that a wrong request gets its status.
-void Call::stream_changes(request::GetChanges request, http::Head head, ChangeFormat format) {
+void Call::stream_changes(request::GetChanges request, ChangeFormat format) {
     const auto start = [&]() -> base::Status {
         GRAPE_TRY(request::check_collection_name(request.collection, "collection_name"));
+        GRAPE_TRY(take_slot(share_->feeds, "streams of changes", feed_slot_));
         request.limit = 1;
         GRAPE_ASSIGN(const reply::Reply reply, execute({request, {}}));
         if (!request.position && !request.from_version)
             request.position = std::get<reply::ChangesReply>(reply.body).position;
-        return services_.feeds.add(ChangeStream(shared_from_this(), std::move(request),
-                                                std::move(head), std::move(format)));
+        return services_.feeds.add(
+            ChangeStream(shared_from_this(), std::move(request), std::move(format)));
     };
     if (const base::Status status = start(); !status.ok()) fail(rest::operation_error(status));
 }

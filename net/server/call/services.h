@@ -10,6 +10,7 @@
 #include "net/server/access/keys.h"
 #include "net/server/call/cluster.h"
 #include "net/server/call/feeds.h"
+#include "net/server/call/shares.h"
 #include "net/server/call/workers.h"
 #include "net/server/dashboard/files.h"
 #include "net/server/http/exchange.h"
@@ -29,6 +30,7 @@ struct Services {
     report::AuditLog audit_log{settings, log};
     report::Statistics statistics;
     access::Keys keys{settings};
+    Shares shares{settings.buffered_max_mb << 20};
     // In a cluster, this one is empty and only limits the memory of requests.
     std::unique_ptr<engine::Database> database;
     std::unique_ptr<Cluster> cluster;  // null without cluster mode

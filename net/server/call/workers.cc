@@ -4,6 +4,8 @@
 #include <thread>
 #include <utility>
 
+#include "core/base/nomem.h"
+
 namespace grape::net::server::call {
 
 namespace {
@@ -44,8 +46,47 @@ base::Status Workers::submit(Kind kind, std::function<void()> work) {
                                                     &ticket);
 }
 
+base::Status Workers::submit_read_of(const void* client, std::function<void()> work) {
+    const base::MutexLock lock(mutex_);
+    ClientReads& reads = clients_[client];
+    if (reads.submitted >= std::max(1u, reads_max_ * 3 / 4)) {
+        reads.waiting.push_back(std::move(work));
+        return {};
+    }
+    const base::Status status = start_read(client, work);
+    if (status.ok()) ++reads.submitted;
+    if (reads.submitted == 0) clients_.erase(client);
+    return status;
+}
+
+base::Status Workers::start_read(const void* client, const std::function<void()>& work) {
+    return base::catch_nomem([&] {
+        return submit(Kind::read, [this, client, work] {
+            work();
+            while (const std::function<void()> refused = end_read(client)) refused();
+        });
+    });
+}
+
+std::function<void()> Workers::end_read(const void* client) {
+    std::function<void()> next;  // destroyed without the lock, because that may record a call
+    const base::MutexLock lock(mutex_);
+    ClientReads& reads = clients_.at(client);
+    if (reads.waiting.empty()) {
+        if (--reads.submitted == 0) clients_.erase(client);
+        return nullptr;
+    }
+    next = std::move(reads.waiting.front());
+    reads.waiting.pop_front();
+    if (start_read(client, next).ok()) return nullptr;
+    return next;
+}
+
 void Workers::close() {
     for (base::ThreadPool& pool : pools_) pool.close();
+    std::map<const void*, ClientReads> discarded;
+    const base::MutexLock lock(mutex_);
+    discarded.swap(clients_);
 }
 
 }  // namespace grape::net::server::call

@@ -3,8 +3,11 @@
 #pragma once
 
 #include <cstdint>
+#include <deque>
 #include <functional>
+#include <map>
 
+#include "core/base/mutex.h"
 #include "core/base/thread_pool.h"
 
 namespace grape::net::server::call {
@@ -18,13 +21,29 @@ class Workers {
     explicit Workers(uint32_t reads_max);
     // Returns Code::busy if too much work is waiting. `work` must not throw.
     base::Status submit(Kind kind, std::function<void()> work);
+    // Submits a read of a client that must leave a quarter of the threads to others. Its further
+    // reads wait behind its own, so they do not delay those of other clients. The caller limits
+    // their number. `client` is only compared.
+    base::Status submit_read_of(const void* client, std::function<void()> work)
+        GRAPE_EXCLUDES(mutex_);
     uint32_t reads_max() const { return reads_max_; }
     // Waits for the running work and discards the rest.
     void close();
 
   private:
+    struct ClientReads {
+        uint32_t submitted = 0;  // to the pool
+        std::deque<std::function<void()>> waiting;
+    };
+
+    base::Status start_read(const void* client, const std::function<void()>& work);
+    // Submits the next read of the client. Returns it instead if the pool refuses it.
+    std::function<void()> end_read(const void* client) GRAPE_EXCLUDES(mutex_);
+
     const uint32_t reads_max_;
-    base::ThreadPool pools_[5];  // by kind
+    base::Mutex mutex_;
+    std::map<const void*, ClientReads> clients_ GRAPE_GUARDED_BY(mutex_);  // with submitted reads
+    base::ThreadPool pools_[5];                                            // by kind
 };
 
 }  // namespace grape::net::server::call

@@ -234,12 +234,13 @@ class ChangesCall final : public GrpcCall {
   public:
     ChangesCall(call::Services& services, const http::Head& head,
                 std::shared_ptr<http::Exchange> exchange)
-        : GrpcCall(services, head, std::move(exchange), kChangesPath), head_(head) {
+        : GrpcCall(services, head, std::move(exchange), kChangesPath),
+          encoding_(head.header("grpc-encoding")) {
         deadline_us_ = deadline_of(head.header("grpc-timeout"));
     }
 
-    void start() {
-        if (authenticate(head_)) run_after_body(permission_);
+    void start(const http::Head& head) {
+        if (authenticate(head)) run_after_body(permission_);
     }
 
   private:
@@ -248,8 +249,8 @@ class ChangesCall final : public GrpcCall {
         std::string_view rest = bytes;
         const std::optional<Frame> frame = take_frame(rest);
         if (!frame || !rest.empty()) return refuse("expected exactly one complete message");
-        const std::optional<std::string> message = decompress(
-            frame->is_compressed ? head_.header("grpc-encoding") : "", std::string(frame->message));
+        const std::optional<std::string> message =
+            decompress(frame->is_compressed ? encoding_ : "", std::string(frame->message));
         if (!message) return;
         request::GetChanges request;
         for (rest = *message; !rest.empty();) {
@@ -260,8 +261,7 @@ class ChangesCall final : public GrpcCall {
             if (field->number == 3 && !field->bytes.empty()) request.position = field->bytes;
         }
         if (!authorize(permission_, request.collection)) return;
-        stream_changes(std::move(request), std::move(head_),
-                       {kOk, response_headers(), encode, end});
+        stream_changes(std::move(request), {kOk, response_headers(), encode, end});
     }
 
     void refuse(std::string_view reason) {
@@ -280,7 +280,7 @@ class ChangesCall final : public GrpcCall {
     }
 
     const access::Permission& permission_ = *access::find_permission("stream_changes");
-    http::Head head_;
+    const std::string encoding_;
 };
 
 // Health checks, reflection, and methods that the server does not have.
@@ -343,7 +343,7 @@ void start_call(call::Services& services, const http::Head& head,
             ->start_stream(head);
     }
     if (head.path == kChangesPath)
-        return std::make_shared<ChangesCall>(services, head, exchange)->start();
+        return std::make_shared<ChangesCall>(services, head, exchange)->start(head);
     const auto other = [&](std::string_view path) {
         return std::make_shared<OtherCall>(services, head, exchange, path);
     };

@@ -31,7 +31,8 @@ class AnyVersion final : public transport::Protocol {
         if (chosen_ != nullptr) chosen_->shut_down();
     }
     State state() const override {
-        return chosen_ != nullptr ? chosen_->state() : State{.is_finished = is_shut_down_};
+        return chosen_ != nullptr ? chosen_->state()
+                                  : State{.is_finished = is_shut_down_, .is_anonymous = true};
     }
 
   private:

@@ -17,10 +17,21 @@ constexpr size_t kCountedBytesMin = 1024;
 }  // namespace
 
 Exchange::Exchange(Buffers& buffers, std::function<void()> wake)
-    : buffers_(buffers), wake_(std::move(wake)), input_memory_(buffers.received) {}
+    : buffers_(buffers), wake_(std::move(wake)), input_memory_(buffers.received) {
+    ++buffers_.exchanges;
+}
 
 Exchange::~Exchange() {
-    buffers_.unsent_bytes -= counted_bytes_;
+    release_output();
+    --buffers_.exchanges;
+    if (share_ != nullptr) --share_->exchanges;
+}
+
+void Exchange::admit(std::shared_ptr<Buffers> share) {
+    share_ = std::move(share);
+    ++share_->exchanges;
+    const MutexLock lock(mutex_);
+    input_share_ = base::MemoryHold(share_->received);
 }
 
 void Exchange::collect_body(uint64_t bytes_max, std::function<void(Status)> done) {
@@ -35,7 +46,7 @@ void Exchange::stream_body() {
 
 std::string Exchange::take_body() {
     const MutexLock lock(mutex_);
-    input_memory_.release();
+    release_input();
     return std::exchange(input_, {});
 }
 
@@ -51,9 +62,21 @@ std::optional<std::string> Exchange::read() {
     return part;
 }
 
+Status Exchange::keep_input(size_t bytes) {
+    const MutexLock lock(mutex_);
+    release_input();
+    return count_input(bytes);
+}
+
+bool Exchange::has_room() const {
+    return buffers_.has_room() && (share_ == nullptr || share_->has_room());
+}
+
 void Exchange::respond(Response response) {
     {
         const MutexLock lock(mutex_);
+        release_input();
+        std::string().swap(input_);
         head_ = {response.status, std::move(response.headers), std::nullopt};
         output_ = std::move(response.body);
         constant_output_ = response.constant_body;
@@ -116,11 +139,10 @@ void Exchange::add_input(std::string_view bytes) {
             if (!has_output_ended_) input_ += bytes;
             return changed_.notify_all();
         }
-        if (input_.size() + bytes.size() > input_bytes_max_) {
-            failure = Status::make_limit("body: is too large");
-        } else if (!input_memory_.grow(bytes.size(), "body").ok()) {
-            failure = Status::make_busy("too many large requests at the same time; try again");
-        } else {
+        failure = input_.size() + bytes.size() > input_bytes_max_
+                      ? Status::make_limit("body: is too large")
+                      : count_input(bytes.size());
+        if (failure.ok()) {
             input_ += bytes;
             return;
         }
@@ -169,7 +191,7 @@ Exchange::Output Exchange::take_output(size_t bytes_max) {
     out.bytes = unsent().substr(0, bytes_max);
     sent_bytes_ += out.bytes.size();
     if (!unsent().empty()) return out;
-    buffers_.unsent_bytes -= std::exchange(counted_bytes_, 0);
+    release_output();
     sent_bytes_ = 0;
     constant_output_ = {};
     std::string().swap(output_);
@@ -183,9 +205,26 @@ std::string_view Exchange::unsent() const {
     return (constant_output_.empty() ? output_ : constant_output_).substr(sent_bytes_);
 }
 
+Status Exchange::count_input(size_t bytes) {
+    if (input_share_.grow(bytes, "body").ok() && input_memory_.grow(bytes, "body").ok()) return {};
+    return Status::make_busy("too many large requests at the same time; try again");
+}
+
+void Exchange::release_input() {
+    input_memory_.release();
+    input_share_.release();
+}
+
 void Exchange::count_output(size_t bytes) {
     counted_bytes_ += bytes;
     buffers_.unsent_bytes += bytes;
+    if (share_ != nullptr) share_->unsent_bytes += bytes;
+}
+
+void Exchange::release_output() {
+    buffers_.unsent_bytes -= counted_bytes_;
+    if (share_ != nullptr) share_->unsent_bytes -= counted_bytes_;
+    counted_bytes_ = 0;
 }
 
 }  // namespace grape::net::server::http

@@ -18,10 +18,13 @@
 
 namespace grape::net::server::http {
 
-// The memory of all exchanges of a server.
+// The memory of all exchanges of a server, or of one client.
 struct Buffers {
     base::MemoryBudget received;  // collected bodies that no handler has taken yet
     std::atomic<uint64_t> unsent_bytes = 0;
+    std::atomic<uint64_t> exchanges = 0;
+
+    bool has_room() const { return unsent_bytes < received.bytes_max(); }
 };
 
 class Exchange {
@@ -29,6 +32,9 @@ class Exchange {
     Exchange(Buffers& buffers, std::function<void()> wake);
     ~Exchange();
 
+    // The Handler calls this first if the client has authenticated. The exchange then also counts
+    // against the client's `share`.
+    void admit(std::shared_ptr<Buffers> share);
     // The Handler calls at most one of these two before it returns. Otherwise the body is
     // discarded.
     //
@@ -43,6 +49,11 @@ class Exchange {
     std::string take_body();
     // Returns the next part of the body, "" at its end, or nothing if the client has left.
     std::optional<std::string> read();
+    // Reserves memory for `bytes` that the handler has read and still keeps, instead of the
+    // previous reservation. Returns Code::busy if the budget is exhausted.
+    base::Status keep_input(size_t bytes);
+    // Whether unsent responses leave room for a large one.
+    bool has_room() const;
     void respond(Response response);
     // Starts a response whose body follows by write(), and which ends by finish() or abort().
     void begin_response(ResponseHead head);
@@ -57,6 +68,7 @@ class Exchange {
     const std::atomic<bool>& cancelled() const { return cancelled_; }
 
     // For the connection, on the loop.
+    bool is_admitted() const { return share_ != nullptr; }
     void add_input(std::string_view bytes);
     void end_input();
     void cancel();
@@ -81,9 +93,13 @@ class Exchange {
 
     void end_collecting(base::Status status);
     std::string_view unsent() const GRAPE_REQUIRES(mutex_);
+    base::Status count_input(size_t bytes) GRAPE_REQUIRES(mutex_);
+    void release_input() GRAPE_REQUIRES(mutex_);
     void count_output(size_t bytes) GRAPE_REQUIRES(mutex_);
+    void release_output() GRAPE_REQUIRES(mutex_);
 
     Buffers& buffers_;
+    std::shared_ptr<Buffers> share_;  // null without admit(); does not change afterwards
     const std::function<void()> wake_;
     std::atomic<bool> cancelled_ = false;
     // Used on the loop only.
@@ -95,6 +111,7 @@ class Exchange {
     base::Condition changed_;
     std::string input_ GRAPE_GUARDED_BY(mutex_);
     base::MemoryHold input_memory_ GRAPE_GUARDED_BY(mutex_);
+    base::MemoryHold input_share_ GRAPE_GUARDED_BY(mutex_);
     bool has_input_ended_ GRAPE_GUARDED_BY(mutex_) = false;
     std::optional<ResponseHead> head_ GRAPE_GUARDED_BY(mutex_);
     std::string output_ GRAPE_GUARDED_BY(mutex_);

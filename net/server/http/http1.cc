@@ -43,6 +43,13 @@ class Http1 final : public transport::Protocol {
     }
 
     State state() const override {
+        State state = progress_state();
+        state.is_anonymous = is_anonymous_;
+        return state;
+    }
+
+  private:
+    State progress_state() const {
         if (is_finished_) return {.is_finished = own_output_.empty()};
         if (parser_ == nullptr) return {.wait = transport::Wait::request};
         if (exchange_ == nullptr) return {.wait = transport::Wait::client};
@@ -53,7 +60,6 @@ class Http1 final : public transport::Protocol {
         return {.wait = progress.is_streaming ? transport::Wait::request : transport::Wait::client};
     }
 
-  private:
     // Parses the input up to the end of one request.
     void parse() {
         std::string_view rest = input_;
@@ -79,6 +85,7 @@ class Http1 final : public transport::Protocol {
         omits_body_ = head.method == "HEAD";
         exchange_ = std::make_shared<Exchange>(site_.buffers, peer_.wake);
         site_.handler(head, exchange_);
+        is_anonymous_ &= !exchange_->is_admitted();
         if (head.header("expect") == "100-continue" && !exchange_->progress().has_output) {
             own_output_ = "HTTP/1.1 100 Continue\r\n\r\n";
         }
@@ -139,6 +146,7 @@ class Http1 final : public transport::Protocol {
     std::string own_output_;  // responses that do not come from the handler
     bool is_last_ = false;    // the connection ends after the current request
     bool is_finished_ = false;
+    bool is_anonymous_ = true;
 
     // The current request.
     std::unique_ptr<RequestParser> parser_;  // from its first byte on

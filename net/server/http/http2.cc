@@ -13,6 +13,10 @@ namespace grape::net::server::http {
 namespace {
 
 constexpr uint32_t kStreamsMax = 128;
+// While the server has this many exchanges, it refuses further streams of connections that have
+// kBusyStreamsMax. Otherwise unread responses, which need no key, could take 800 MB.
+constexpr uint64_t kBusyExchanges = 16384;
+constexpr size_t kBusyStreamsMax = 4;
 constexpr int32_t kStreamWindowBytes = 1 << 20;
 constexpr int32_t kConnectionWindowBytes = 16 << 20;
 // A client that exceeds one of the next three limits is disconnected or has to wait.
@@ -94,10 +98,11 @@ class Http2 final : public transport::Protocol {
     }
 
     State state() const override {
-        if (has_failed_) return {.is_finished = true};
+        if (has_failed_) return {.is_finished = true, .is_anonymous = is_anonymous_};
         return {
             wait(), nghttp2_session_get_outbound_queue_size(session_) < kQueuedFramesMax,
-            nghttp2_session_want_read(session_) == 0 && nghttp2_session_want_write(session_) == 0};
+            nghttp2_session_want_read(session_) == 0 && nghttp2_session_want_write(session_) == 0,
+            is_anonymous_};
     }
 
   private:
@@ -158,6 +163,11 @@ class Http2 final : public transport::Protocol {
         if (frame->headers.cat != NGHTTP2_HCAT_REQUEST) return 0;
         std::erase_if(abandoned_, [](const auto& exchange) { return exchange.expired(); });
         if (abandoned_.size() >= kAbandonedMax) return NGHTTP2_ERR_CALLBACK_FAILURE;
+        if (streams_.size() >= kBusyStreamsMax && site_.buffers.exchanges >= kBusyExchanges) {
+            check(nghttp2_submit_rst_stream(session_, 0, frame->hd.stream_id,
+                                            NGHTTP2_REFUSED_STREAM));
+            return NGHTTP2_ERR_TEMPORAL_CALLBACK_FAILURE;
+        }
         streams_.try_emplace(frame->hd.stream_id);
         return 0;
     }
@@ -208,6 +218,7 @@ class Http2 final : public transport::Protocol {
         stream.omits_body = head.method == "HEAD";
         stream.exchange = std::make_shared<Exchange>(site_.buffers, peer_.wake);
         site_.handler(head, stream.exchange);
+        is_anonymous_ &= !stream.exchange->is_admitted();
     }
 
     int close_stream(int32_t id, uint32_t) {
@@ -292,6 +303,7 @@ class Http2 final : public transport::Protocol {
     std::vector<std::weak_ptr<Exchange>> abandoned_;
     size_t continuations_ = 0;
     bool has_failed_ = false;  // the session must not be used any more
+    bool is_anonymous_ = true;
 };
 
 }  // namespace

@@ -1,0 +1,40 @@
+#include "net/server/call/shares.h"
+
+namespace grape::net::server::call {
+
+namespace {
+
+// A quarter of the limits in workers.cc and feeds.cc.
+constexpr uint64_t kClientRequestsMax = 1024, kClientStreamsMax = 4, kClientFeedsMax = 256;
+
+std::string client_of(const access::Rights& rights) {
+    std::string client = base::cat(rights.kind, '\0', rights.subject);
+    for (const auto& [name, level] : rights.collections) client += base::cat('\0', name);
+    return client;
+}
+
+std::shared_ptr<Share> make_share(uint64_t buffered_bytes_max) {
+    auto share = std::make_shared<Share>();
+    share->received.set_bytes_max(buffered_bytes_max / 2);  // the largest body always fits
+    share->exchanges_max = kClientRequestsMax;
+    share->streams.set_bytes_max(kClientStreamsMax);
+    share->feeds.set_bytes_max(kClientFeedsMax);
+    return share;
+}
+
+}  // namespace
+
+std::shared_ptr<Share> Shares::of(const access::Rights& rights) {
+    if (rights.everywhere == access::Level::manage) return unlimited_;
+    const std::string client = client_of(rights);
+    const base::MutexLock lock(mutex_);
+    if (by_client_.size() >= clean_at_size_) {
+        std::erase_if(by_client_, [](const auto& each) { return each.second.use_count() <= 1; });
+        clean_at_size_ = 2 * by_client_.size() + 64;
+    }
+    std::shared_ptr<Share>& share = by_client_[client];
+    if (share == nullptr) share = make_share(buffered_bytes_max_);
+    return share;
+}
+
+}  // namespace grape::net::server::call
