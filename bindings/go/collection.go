@@ -173,6 +173,34 @@ func (c *Collection) Facet(ctx context.Context, request FacetPoints) (values []F
 	return values, err
 }
 
+// Commit is a commit in the change feed of a collection.
+type Commit struct {
+	// The version of the collection that the commit created.
+	Version uint64 `json:"version"`
+	// Its number in the database.
+	Commit uint64 `json:"commit"`
+	// The points that were inserted, or whose payload or vectors were written.
+	Upserted PointIDs `json:"upserted"`
+	Deleted  PointIDs `json:"deleted"`
+	// Whether a named vector was deleted from all points. They are not listed.
+	VectorDeleted bool `json:"vector_deleted"`
+	// False if the commit has more ids than Limit allowed. The next call continues it.
+	Complete bool `json:"complete"`
+}
+
+// Changes is a part of the change feed of a collection.
+type Changes struct {
+	Commits []Commit `json:"commits"`
+	// Pass it to [Collection.Changes] to continue after these commits.
+	Position string `json:"position"`
+}
+
+// Changes returns the next commits from the change feed, which ChangeFeedCommits enables. It does not wait
+// for new ones, and returns [ErrNotFound] if the next commit is no longer kept. See docs/changes.md.
+func (c *Collection) Changes(ctx context.Context, request GetChanges) (Changes, error) {
+	return result[Changes](ctx, c.scope, request)
+}
+
 // --- searching ---
 
 // Search finds the points whose vectors are nearest to the query, nearest first. Searches in

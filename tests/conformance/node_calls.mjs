@@ -215,6 +215,7 @@ export class Calls {
 
   async count_points({ filter }, name) { return { count: await this.#on(name).count(filter) }; }
   async facet({ key, ...options }, name) { return { hits: await this.#on(name).facet(key, options) }; }
+  get_changes(options, name) { return this.#on(name).changes(options); }
 
   async query_points({ query, ...options }, name) {
     return pointsResult(await this.#on(name).search(query, options));

@@ -272,6 +272,10 @@ class Calls:
         found = self._wait(self._on(collection_name).facet(**options))
         return {"hits": [{"value": value, "count": count} for value, count in found]}
 
+    def get_changes(self, collection_name, **options):
+        commits, position = self._wait(self._on(collection_name).changes(**options))
+        return {"commits": [each._asdict() for each in commits], "position": position}
+
     def query_points(self, collection_name, **options):
         return points_result(self._wait(self._on(collection_name).search(**with_sparse(options))))
 

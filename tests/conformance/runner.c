@@ -316,7 +316,6 @@ static void get_point(json_object* arguments, struct outcome* out) {
     CALL(grape_buffer_release)(&payload);
 }
 
-/* Only C has a function for this request, so the cases send it with the call `request`. */
 static void get_changes(json_object* arguments, struct outcome* out) {
     grape_buffer reply = GRAPE_BUFFER_INIT;
     if (CALL(grape_changes)(db, json_object_get_string(member(arguments, "collection_name")),
@@ -338,8 +337,8 @@ static void run_step(const struct step* step, struct outcome* out) {
         back_up(step->arguments, out);
     } else if (strcmp(step->call, "get_point") == 0) {
         get_point(step->arguments, out);
-    } else if (!is_asynchronous && member(step->arguments, "get_changes") != NULL) {
-        get_changes(member(step->arguments, "get_changes"), out);
+    } else if (!is_asynchronous && strcmp(step->call, "get_changes") == 0) {
+        get_changes(step->arguments, out);
     } else if (strcmp(step->call, "request") == 0) {
         send_request(step->arguments, out);
     } else if (!run_simple_call(step, out)) {

@@ -4,7 +4,7 @@ import { GrapeError } from './errors.js';
 import { checkConditions } from './json.js';
 import type * as requests from './requests.js';
 import { readGroups, readPoints, readWritten } from './results.js';
-import type { FacetValue, Group, Hit, OrderedPoint, Pair, Point, Written } from './results.js';
+import type { Changes, FacetValue, Group, Hit, OrderedPoint, Pair, Point, Written } from './results.js';
 import type {
   CallOptions, Columns, FieldSchema, FilterLike, Payload, PointId, PointIds, Query, WriteOptions,
 } from './values.js';
@@ -225,6 +225,14 @@ export class Collection<P extends object = Payload> {
   ): Promise<FacetValue[]> {
     const body: object = { ...options, key };
     return (await this.#send<{ hits: FacetValue[] }>('facet', body)).hits;
+  }
+
+  /**
+   * Returns the next commits from the change feed, which `change_feed_commits` enables. Does not wait for
+   * new ones, and fails with `GRAPE_E_NOT_FOUND` if the next commit is no longer kept. See docs/changes.md.
+   */
+  changes(options: ReadOptions<requests.GetChanges> = {}): Promise<Changes> {
+    return this.#send('get_changes', options);
   }
 
   // --- searching ---

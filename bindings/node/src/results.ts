@@ -58,6 +58,24 @@ export interface Group<P = Payload> {
 /** Two points, and how similar their vectors are. */
 export interface Pair { a: PointId; b: PointId; score: number }
 
+/** A commit in the change feed of a collection. */
+export interface Commit {
+  /** The version of the collection that the commit created. */
+  version: number;
+  /** Its number in the database. */
+  commit: number;
+  /** The points that were inserted, or whose payload or vectors were written. */
+  upserted: PointId[];
+  deleted: PointId[];
+  /** Whether a named vector was deleted from all points. They are not listed. */
+  vector_deleted: boolean;
+  /** False if the commit has more ids than `limit` allowed. The next call continues it. */
+  complete: boolean;
+}
+
+/** A part of the change feed. Pass `position` to `Collection.changes()` to continue after it. */
+export interface Changes { commits: Commit[]; position: string }
+
 /** Adds the vectors to the points. They are views of the reply. */
 export function readPoints<T extends Point>({ buffer }: PointsReply, list: PointList): T[] {
   const points = list.points as T[];

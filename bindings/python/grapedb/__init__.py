@@ -36,8 +36,8 @@ from .errors import (BusyError as BusyError, CancelledError as CancelledError,
                      UnsupportedError as UnsupportedError)
 from .filters import Field, Filter, FilterLike as FilterLike, GeoPoint as GeoPoint
 from .qdrant import async_qdrant_client, qdrant_client
-from .results import (FacetValue as FacetValue, Group as Group, Hit, OrderedPoint, Pair as Pair, Point,
-                      Points as Points, Written as Written)
+from .results import (Changes as Changes, Commit as Commit, FacetValue as FacetValue, Group as Group, Hit,
+                      OrderedPoint, Pair as Pair, Point, Points as Points, Written as Written)
 
 open = Database
 open_async = AsyncDatabase

@@ -10,7 +10,7 @@ from typing import TYPE_CHECKING, Any, TypeVar
 import numpy as np
 
 from ._native import Buffer
-from .results import Group, Hit, OrderedPoint, Point, Points, Written
+from .results import Changes, Commit, Group, Hit, OrderedPoint, Point, Points, Written
 
 if TYPE_CHECKING:
     from ._native import Columns, GroupColumns, VectorColumn
@@ -69,3 +69,8 @@ def groups(reply: Buffer, found: list[GroupColumns]) -> list[Group]:
 
 def written(result: dict[str, Any]) -> Written:
     return Written(result["operation_id"], result.get("points"), result.get("repeated", False))
+
+
+def feed(result: dict[str, Any]) -> Changes:
+    commits = [Commit(*(each[name] for name in Commit._fields)) for each in result["commits"]]
+    return Changes(commits, result["position"])

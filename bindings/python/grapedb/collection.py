@@ -15,7 +15,7 @@ from ._types import (Durability, FieldType, PayloadSelection, PointId, PointIds,
                      VectorParams, Vectors, VectorSelection)
 from .errors import Error, NotFoundError
 from .filters import FilterLike, Ordered, filter_json
-from .results import FacetValue, Group, Hit, OrderedPoint, Pair, Point, Points, Written
+from .results import Changes, FacetValue, Group, Hit, OrderedPoint, Pair, Point, Points, Written
 
 #: How many points `Collection.scroll()` reads at once.
 PAGE = 1000
@@ -249,6 +249,28 @@ class Collection:
         found = self._send("facet", {"key": key, "limit": limit, "filter": filter_json(filter)})["hits"]
         return [FacetValue(each["value"], each["count"]) for each in found]
 
+    def changes(self, position: str | None = None, *, from_version: int | None = None,
+                limit: int = 1000) -> Changes:
+        """Returns the next commits from the change feed. Does not wait for new ones.
+
+        >>> words.update(change_feed_commits=1000)
+        >>> position = words.changes().position
+        >>> written = words.delete(2)
+        >>> [commit.deleted for commit in words.changes(position).commits]
+        [[2]]
+
+        Raises NotFoundError if the next commit is no longer kept. docs/changes.md explains how to keep
+        a copy of a collection up to date.
+
+        Args:
+            position: That of an earlier result, to continue after it.
+            from_version: Without a `position`, the version of the first commit to return. Default:
+                that of the next commit.
+            limit: The maximum number of ids in all commits.
+        """
+        body = {"position": position, "from_version": from_version, "limit": limit}
+        return replies.feed(self._send("get_changes", body))
+
     # --- searching ---
 
     def search(self, query: Query | None = None, limit: int = 10, *,
@@ -379,6 +401,7 @@ class Collection:
     def update(self, *, vectors: Mapping[str, VectorParams] | None = None,
                metadata: Mapping[str, Any] | None = None, ttl_field: str | None = None,
                quantization_config: Mapping[str, Any] | Literal["Disabled"] | None = None,
+               change_feed_commits: int | None = None,
                durability: Durability | None = None, idempotency_key: str | None = None) -> None:
         """Changes settings of the collection.
 
@@ -388,10 +411,12 @@ class Collection:
             metadata: Keys to set in the metadata. None removes a key.
             ttl_field: Another payload field with the dates at which points expire. "" ends expiry.
             quantization_config: See `Database.create_collection()`. "Disabled" removes it.
+            change_feed_commits: How many of the latest commits `changes()` can return. 0 deletes the feed.
         """
         self._send("update_collection", {"vectors": vectors, "metadata": metadata,
                                          "ttl_field": ttl_field,
-                                         "quantization_config": quantization_config},
+                                         "quantization_config": quantization_config,
+                                         "change_feed_commits": change_feed_commits},
                    durability, idempotency_key)
 
     def create_vector(self, name: str, params: VectorParams, *, durability: Durability | None = None,

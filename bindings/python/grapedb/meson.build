@@ -28,7 +28,7 @@ foreach name : ['__init__.py', '_arguments.py', '_connection.py', '_native.pyi',
 endforeach
 alias_target('python_package', package_lib, package_program, package_module, package_files)
 # The pages that docstrings mention.
-install_data('../../../docs/embeddings.md', '../../../docs/encryption.md', '../../../docs/filters.md',
-  '../../../docs/quantization.md', '../../../docs/reliability.md', '../../../docs/requests.md',
-  '../../../docs/rest.md', '../../../docs/search.md', '../../../docs/transactions.md',
+install_data('../../../docs/changes.md', '../../../docs/embeddings.md', '../../../docs/encryption.md',
+  '../../../docs/filters.md', '../../../docs/quantization.md', '../../../docs/reliability.md',
+  '../../../docs/requests.md', '../../../docs/rest.md', '../../../docs/search.md', '../../../docs/transactions.md',
   install_dir: package_dir / 'docs', install_tag: 'python-runtime')

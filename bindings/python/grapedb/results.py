@@ -150,3 +150,27 @@ class Pair(NamedTuple):
     a: int | str
     b: int | str
     score: float
+
+
+class Commit(NamedTuple):
+    """A commit in the change feed of a collection."""
+
+    #: The version of the collection that the commit created.
+    version: int
+    #: Its number in the database.
+    commit: int
+    #: The points that were inserted, or whose payload or vectors were written.
+    upserted: list[int | str]
+    deleted: list[int | str]
+    #: Whether a named vector was deleted from all points. They are not listed.
+    vector_deleted: bool
+    #: False if the commit has more ids than `limit` allowed. The next call continues it.
+    complete: bool
+
+
+class Changes(NamedTuple):
+    """A part of the change feed of a collection."""
+
+    commits: list[Commit]
+    #: Pass it to `Collection.changes()` to continue after these commits.
+    position: str

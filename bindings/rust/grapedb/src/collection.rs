@@ -12,7 +12,7 @@ use crate::query::{Queries, Query};
 use crate::reply::grape::fb;
 use crate::requests::*;
 use crate::results::{
-    self, FacetValue, Group, Hit, OrderedPoint, Page, Pair, Point, Written, written,
+    self, Changes, FacetValue, Group, Hit, OrderedPoint, Page, Pair, Point, Written, written,
 };
 use crate::vectors::{Columns, PointVectors, Vectors};
 
@@ -227,6 +227,13 @@ impl<'c> Collection<'c> {
     /// first.
     pub fn facet(&self, key: impl Into<String>) -> Call<'c, FacetPoints, Vec<FacetValue>> {
         self.send("facet", FacetPoints::new(key), results::facet)
+    }
+
+    /// Returns the next commits from the change feed, which `change_feed_commits` enables. Does not
+    /// wait for new ones, and fails with `NotFound` if the next commit is no longer kept. See
+    /// docs/changes.md.
+    pub fn changes(&self) -> Call<'c, GetChanges, Changes> {
+        self.send("get_changes", GetChanges::default(), results::changes)
     }
 
     // --- searching ---

@@ -66,6 +66,8 @@ pub use options::{
 pub use payload::Payload;
 pub use query::{Fusion, Queries, Query, Recommend, Strategy};
 pub use requests::*;
-pub use results::{FacetValue, Group, Hit, OrderedPoint, Page, Pair, Point, Written};
+pub use results::{
+    Changes, Commit, FacetValue, Group, Hit, OrderedPoint, Page, Pair, Point, Written,
+};
 pub use transaction::Transaction;
 pub use vectors::{Matrix, SparseVector, Text, Vector, Vectors};

@@ -127,6 +127,32 @@ pub struct Pair {
     pub score: f32,
 }
 
+/// A commit in the change feed of a collection.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Commit {
+    /// The version of the collection that the commit created.
+    pub version: u64,
+    /// Its number in the database.
+    pub commit: u64,
+    /// The points that were inserted, or whose payload or vectors were written.
+    pub upserted: Vec<PointId>,
+    /// The points that were deleted.
+    pub deleted: Vec<PointId>,
+    /// Whether a named vector was deleted from all points. They are not listed.
+    pub vector_deleted: bool,
+    /// False if the commit has more ids than `limit` allowed. The next call continues it.
+    pub complete: bool,
+}
+
+/// A part of the change feed of a collection.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Changes {
+    /// The commits, oldest first.
+    pub commits: Vec<Commit>,
+    /// Pass it to the next call to continue after these commits.
+    pub position: String,
+}
+
 // --- JSON replies ---
 
 pub(crate) fn written(_: Collection<'_>, result: Value) -> Written {
@@ -145,15 +171,30 @@ pub(crate) fn facet(_: Collection<'_>, mut result: Value) -> Vec<FacetValue> {
 }
 
 pub(crate) fn pairs(_: Collection<'_>, mut result: Value) -> Vec<Pair> {
-    let id = |value: &Value| match value {
-        Value::String(text) => PointId::Text(text.clone()),
-        other => PointId::Number(other.as_u64().unwrap_or_default()),
-    };
     items(&mut result["pairs"], |each| Pair {
-        a: id(&each["a"]),
-        b: id(&each["b"]),
+        a: json_id(&each["a"]),
+        b: json_id(&each["b"]),
         score: each["score"].as_f64().unwrap_or_default() as f32,
     })
+}
+
+pub(crate) fn changes(_: Collection<'_>, mut result: Value) -> Changes {
+    let commits = items(&mut result["commits"], |each| Commit {
+        version: each["version"].as_u64().unwrap_or_default(),
+        commit: each["commit"].as_u64().unwrap_or_default(),
+        upserted: items(&mut each["upserted"], |id| json_id(id)),
+        deleted: items(&mut each["deleted"], |id| json_id(id)),
+        vector_deleted: each["vector_deleted"] == true,
+        complete: each["complete"] == true,
+    });
+    Changes { commits, position: result["position"].as_str().unwrap_or_default().into() }
+}
+
+fn json_id(value: &Value) -> PointId {
+    match value {
+        Value::String(text) => PointId::Text(text.clone()),
+        other => PointId::Number(other.as_u64().unwrap_or_default()),
+    }
 }
 
 fn items<T>(list: &mut Value, read: impl Fn(&mut Value) -> T) -> Vec<T> {

@@ -487,6 +487,12 @@ impl Calls {
                 let each = |each: &FacetValue| json!({"value": each.value, "count": each.points});
                 json!({"hits": found.iter().map(each).collect::<Vec<_>>()})
             }
+            "get_changes" => {
+                let call = call!(Collection::changes(&on));
+                let call = set_options!(call, arguments, from_version: unsigned, position: text,
+                                        limit: unsigned);
+                changes_json(&run!(self, call))
+            }
             "search_matrix_pairs" => {
                 let call = call!(Collection::nearest_pairs(&on));
                 let call = set_options!(call, arguments, sample: unsigned, limit: unsigned, filter: filter);
@@ -569,6 +575,17 @@ impl Calls {
 const TRANSACTION_ENDED: Failure = Failure::Prevented(
     "commit() and rollback() take the transaction, so that nothing can use it any more",
 );
+
+fn changes_json(changes: &Changes) -> Value {
+    let ids = |ids: &[PointId]| ids.iter().map(id_json).collect::<Value>();
+    let commit = |each: &Commit| {
+        json!({"version": each.version, "commit": each.commit, "upserted": ids(&each.upserted),
+               "deleted": ids(&each.deleted), "vector_deleted": each.vector_deleted,
+               "complete": each.complete})
+    };
+    let commits: Value = changes.commits.iter().map(commit).collect();
+    json!({"commits": commits, "position": changes.position})
+}
 
 fn selection(arguments: &Value) -> Converted<Selection<'static>> {
     match arguments.get("filter") {

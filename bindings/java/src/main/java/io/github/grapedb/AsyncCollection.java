@@ -133,6 +133,12 @@ public final class AsyncCollection {
         return session.sendAsync(here(new Options.FacetPoints(), options), Replies::facet);
     }
 
+    /** Returns the next commits from the change feed, which {@code changeFeedCommits} enables. Does not wait
+     *  for new ones, and fails with {@code NOT_FOUND} if the next commit is no longer kept. See docs/changes.md. */
+    public CompletableFuture<Changes> changes(Consumer<Options.GetChanges> options) {
+        return session.sendAsync(here(new Options.GetChanges(), options), Replies::changes);
+    }
+
     // --- searching ---
 
     /** Finds the points whose vectors are nearest to {@code vector}, nearest first, with their payloads. */

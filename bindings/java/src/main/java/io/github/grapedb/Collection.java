@@ -134,6 +134,12 @@ public final class Collection {
         return session.send(here(new Options.FacetPoints(), options), Replies::facet);
     }
 
+    /** Returns the next commits from the change feed, which {@code changeFeedCommits} enables. Does not wait
+     *  for new ones, and fails with {@code NOT_FOUND} if the next commit is no longer kept. See docs/changes.md. */
+    public Changes changes(Consumer<Options.GetChanges> options) {
+        return session.send(here(new Options.GetChanges(), options), Replies::changes);
+    }
+
     // --- searching ---
 
     /** Finds the points whose vectors are nearest to {@code vector}, nearest first, with their payloads. */

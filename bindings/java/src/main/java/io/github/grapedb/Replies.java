@@ -89,6 +89,17 @@ final class Replies {
                 .map(each -> new FacetValue(each.get("value"), (Long) each.get("count"))).toList();
     }
 
+    static Changes changes(Object result) {
+        return new Changes(items(result, "commits").stream().map(Replies::commit).toList(),
+                (String) map(result).get("position"));
+    }
+
+    private static Commit commit(Map<String, Object> members) {
+        return new Commit((Long) members.get("version"), (Long) members.get("commit"),
+                (List<?>) members.get("upserted"), (List<?>) members.get("deleted"),
+                flag(members.get("vector_deleted")), flag(members.get("complete")));
+    }
+
     static List<Pair> pairs(Object result) {
         return items(result, "pairs").stream()
                 .map(each -> new Pair(each.get("a"), each.get("b"), ((Number) each.get("score")).doubleValue()))

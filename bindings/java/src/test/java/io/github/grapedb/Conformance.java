@@ -32,7 +32,7 @@ final class Conformance {
             Map.entry("search_matrix_pairs", "nearestPairs"), Map.entry("explain", "explain"),
             Map.entry("update_collection", "update"), Map.entry("create_field_index", "createIndex"),
             Map.entry("delete_field_index", "deleteIndex"), Map.entry("create_vector_name", "createVector"),
-            Map.entry("delete_vector_name", "deleteVector"));
+            Map.entry("delete_vector_name", "deleteVector"), Map.entry("get_changes", "changes"));
     /** Public methods that no case calls. */
     private static final Map<String, String> UNCALLED = new TreeMap<>(Map.of(
             "AsyncDatabase.health", "is not a request; DatabaseTest calls it",

@@ -59,6 +59,14 @@ final class Results {
         if (result instanceof FacetValue facet) {
             return object("value", facet.value(), "count", facet.points());
         }
+        if (result instanceof Changes changes) {
+            return object("commits", value(changes.commits()), "position", changes.position());
+        }
+        if (result instanceof Commit commit) {
+            return object("version", commit.version(), "commit", commit.commit(), "upserted", commit.upserted(),
+                    "deleted", commit.deleted(), "vector_deleted", commit.vectorDeleted(),
+                    "complete", commit.complete());
+        }
         if (result instanceof Pair pair) {
             return object("a", pair.a(), "b", pair.b(), "score", pair.score());
         }
