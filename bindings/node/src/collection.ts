@@ -1,4 +1,5 @@
 /** Collections: the methods that read and write points. */
+import { checked } from './arguments.js';
 import type { Connection } from './connection.js';
 import { GrapeError } from './errors.js';
 import { checkConditions } from './json.js';
@@ -188,7 +189,7 @@ export class Collection<P extends object = Payload> {
    */
   async *scroll(options: ReadOptions<requests.ScrollPoints, 'order_by'> = {}
   ): AsyncGenerator<Point<P>, void, undefined> {
-    let { limit = Infinity, offset } = options;
+    let { limit = Infinity, offset } = checked(options);
     while (limit > 0) {
       const body = { ...options, limit: Math.min(limit, PAGE), offset };
       const reply = await this.#read('scroll_points', body);
@@ -210,7 +211,7 @@ export class Collection<P extends object = Payload> {
   async scrollBy(order: NonNullable<requests.ScrollPoints['order_by']>,
                  options: ReadOptions<requests.ScrollPoints, 'order_by' | 'offset'> = {}
   ): Promise<OrderedPoint<P>[]> {
-    const reply = await this.#read('scroll_points', { ...options, order_by: order } as object);
+    const reply = await this.#read('scroll_points', { ...checked(options), order_by: order } as object);
     return readPoints<OrderedPoint<any>>(reply, reply.lists[0]!);
   }
 
@@ -223,7 +224,7 @@ export class Collection<P extends object = Payload> {
   /** Counts the points that have each value of a payload field. The most frequent values come first. */
   async facet(key: string, options: ReadOptions<requests.FacetPoints, 'key'> = {}
   ): Promise<FacetValue[]> {
-    const body: object = { ...options, key };
+    const body: object = { ...checked(options), key };
     return (await this.#send<{ hits: FacetValue[] }>('facet', body)).hits;
   }
 
@@ -252,7 +253,7 @@ export class Collection<P extends object = Payload> {
   async search(query: Query | undefined, options: ReadOptions<requests.QueryPoints, 'query'> = {}
   ): Promise<Hit<P>[]> {
     const blobs = new Blobs();
-    const body = searchJson({ with_payload: true, ...options, query }, blobs);
+    const body = searchJson({ with_payload: true, ...checked(options), query }, blobs);
     const reply = await this.#read('query_points', body, blobs);
     return readPoints<Hit<any>>(reply, reply.lists[0]!);
   }
@@ -261,7 +262,7 @@ export class Collection<P extends object = Payload> {
   async searchMany(queries: readonly Query[],
                    options: ReadOptions<requests.QueryPoints, 'query'> = {}): Promise<Hit<P>[][]> {
     const blobs = new Blobs();
-    const { signal, ...common } = searchJson({ with_payload: true, ...options }, blobs) as CallOptions;
+    const { signal, ...common } = searchJson({ with_payload: true, ...checked(options) }, blobs) as CallOptions;
     const searches = queries.map((query) => ({ ...common, query: queryJson(query, blobs) }));
     const reply = await this.#read('query_batch_points', { signal, searches } as CallOptions, blobs);
     return reply.lists.map((list) => readPoints<Hit<any>>(reply, list));
@@ -277,7 +278,7 @@ export class Collection<P extends object = Payload> {
                      options: ReadOptions<requests.QueryGroups, 'query' | 'group_by'> = {}
   ): Promise<Group<P>[]> {
     const blobs = new Blobs();
-    const body = searchJson({ with_payload: true, ...options, query, group_by: by }, blobs);
+    const body = searchJson({ with_payload: true, ...checked(options), query, group_by: by }, blobs);
     return readGroups(await this.#read('query_points_groups', body, blobs));
   }
 
@@ -286,16 +287,16 @@ export class Collection<P extends object = Payload> {
    * structure of a collection, for example for clustering.
    */
   async nearestPairs(options: ReadOptions<requests.SearchMatrix> = {}): Promise<Pair[]> {
-    return (await this.#send<{ pairs: Pair[] }>('search_matrix_pairs', options)).pairs;
+    return (await this.#send<{ pairs: Pair[] }>('search_matrix_pairs', checked(options))).pairs;
   }
 
   /**
    * Shows how a filter, and a search with it, would be executed. With a `query`, runs the search and
    * returns what each of its stages found, and how long it took. docs/requests.md describes the result.
    */
-  explain(options: ReadOptions<requests.ExplainQuery> = {}): Promise<Record<string, unknown>> {
+  async explain(options: ReadOptions<requests.ExplainQuery> = {}): Promise<Record<string, unknown>> {
     const blobs = new Blobs();
-    return this.#send('explain', searchJson(options, blobs), blobs);
+    return this.#send('explain', searchJson(checked(options), blobs), blobs);
   }
 
   // --- settings ---

@@ -1,3 +1,4 @@
+import { checked, checkNames } from './arguments.js';
 import { Collection } from './collection.js';
 import { Connection } from './connection.js';
 import type { Log } from './connection.js';
@@ -41,6 +42,11 @@ export interface OpenOptions {
   /** True: read all collections while opening, so that the first searches are fast. */
   warmUp?: boolean;
 }
+
+const OPEN_OPTIONS = {
+  create: true, durability: true, background: true, automaticIndexes: true, shared: true,
+  memoryBytesMax: true, threadsMax: true, waitingMax: true, log: true, key: true, warmUp: true,
+} as const;
 
 export type HealthLevel = 'healthy' | 'warning' | 'critical';
 
@@ -88,6 +94,7 @@ function durabilityLevel(durability: Durability): [number, number] {
  *     const db = await open('words.grape');
  */
 export async function open(path: string, options: OpenOptions = {}): Promise<Database> {
+  checkNames(options, OPEN_OPTIONS);
   const [durability, groupDelayMs] = durabilityLevel(options.durability ?? 'full');
   const isInMemory = path === ':memory:';
   let flags = isInMemory ? IN_MEMORY : options.shared === false ? 0 : SHARED;
@@ -154,7 +161,7 @@ export class Database {
   async createCollection<P extends object = Payload>(
     name: string, settings: Omit<requests.CreateCollection, 'collection_name'> & WriteOptions,
   ): Promise<Collection<P>> {
-    await this.#connection.write('create_collection', { collection_name: name }, settings);
+    await this.#connection.write('create_collection', { collection_name: name }, checked(settings));
     return this.collection(name);
   }
 
@@ -335,9 +342,11 @@ export class Database {
    * @param options.progress called with the number of copied points and of all points. If it throws, the
    *   backup is cancelled and nothing is left at `path`
    */
-  backup(path: string,
-         options: { collection?: string; key?: string; progress?: (done: number, total: number) => unknown } = {}
+  async backup(
+    path: string,
+    options: { collection?: string; key?: string; progress?: (done: number, total: number) => unknown } = {},
   ): Promise<void> {
+    checkNames(options, { collection: true, key: true, progress: true });
     return this.#connection.backup(path, options.collection, options.key, options.progress);
   }
 

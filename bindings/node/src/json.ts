@@ -48,11 +48,22 @@ function check(value: any, name: string, depth: number): void {
   }
 }
 
-/** Refuses parts of a filter such as `{ lt: undefined }`, which would not restrict the points. */
+/** Also true for `{}` of another realm, such as that of a test framework. */
+function isPlain(value: object): boolean {
+  return Object.getPrototypeOf(Object.getPrototypeOf(value) ?? value) === null;
+}
+
+/**
+ * Refuses parts of a filter that would not restrict the points, such as `{ lt: undefined }`, or an instance
+ * of a class that has only private fields.
+ */
 export function checkConditions(filter: unknown): void {
   JSON.stringify(filter, (_, part: unknown) => {
     if (typeof part !== 'object' || part === null) return null;
     const [name] = Object.keys(part);
+    if (name === undefined && !Array.isArray(part) && !isPlain(part)) {
+      refuse('filter', part.constructor?.name);
+    }
     if (name === undefined || Object.values(part).some((each) => each != null)) return part;
     throw new GrapeError('GRAPE_E_INVALID', `filter: ${name} has no value`);
   });

@@ -39,6 +39,40 @@ async function collectUntil(isDone) {
   return false;
 }
 
+test('a misplaced key does not leave the data unencrypted', async () => {
+  const { db } = await openWords();
+  const path = join(folder, 'unencrypted');
+  const isRefused = (error) => error.code === 'GRAPE_E_INVALID' && !error.message.includes('secret');
+  for (const options of ['passphrase:secret', { encryptionKey: 'passphrase:secret' }]) {
+    await assert.rejects(open(path, options), isRefused);
+    await assert.rejects(db.backup(path, options), isRefused);
+  }
+  assert.ok(!existsSync(path));
+  await db.close();
+});
+
+test('a filter or a number in the place of options is not ignored', async () => {
+  const { db, words } = await openWords();
+  for (const wrong of [field('n').eq(1), 1]) {
+    const calls = [
+      () => words.search([1, 0], wrong), () => words.searchMany([[1, 0]], wrong),
+      () => words.searchGroups([1, 0], 'n', wrong), () => words.scroll(wrong).next(),
+      () => words.scrollBy('n', wrong), () => words.facet('n', wrong), () => words.nearestPairs(wrong),
+      () => words.explain(wrong), () => db.createCollection('other', wrong),
+    ];
+    for (const call of calls) await assert.rejects(call, /options: expected an object/);
+  }
+  await db.close();
+});
+
+test('an object without visible members does not select all points', async () => {
+  const { db, words } = await openWords();
+  class Entity { #id = 1; get id() { return this.#id; } }
+  await assert.rejects(words.delete(new Entity()), /filter: Entity cannot be converted/);
+  assert.equal((await words.delete({})).points, 2);
+  await db.close();
+});
+
 test('no alternatives match no points', async () => {
   const { db, words } = await openWords();
   assert.equal((await words.delete(Filter.minShould([], 1))).points, 0);
