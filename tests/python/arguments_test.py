@@ -33,6 +33,16 @@ def test_strings_are_not_lists():
             (lambda: c.get(1, vectors="a"), "vectors: expected a list")])
 
 
+def test_a_missing_value_does_not_select_all_points():
+    with words() as c:
+        fail_without_changes(c, grapedb.InvalidError, [
+            (lambda: c.delete(Field("rank").range(lt=None)), "filter.must[0].range: has no value"),
+            (lambda: c.clear_payload({"must": [Field("rank").values_count(gt=None)]}), "values_count"),
+            (lambda: c.delete({"must": None}), "filter: has no value")])
+        assert c.count(Field("rank").range(lt=None)) > 0
+        assert c.delete({"must": [Field("rank").range(gt=None, lt=1)], "should": None}).points == 1
+
+
 def test_comparisons_need_a_value():
     with words() as c:
         fail_without_changes(c, grapedb.InvalidError, [

@@ -163,7 +163,7 @@ def test_encryption_and_health():
     fails(grapedb.ClosedError, db.health)
     for wrong in (None, "file:a.key"):
         fails(grapedb.EncryptionKeyError, lambda key=wrong: grapedb.open("copy", key=key))
-    for invalid in ("", "secret", "passphrase:secret\0", "passphrase:secret\ud800"):
+    for invalid in ("", "secret", b"secret", "passphrase:secret\0", "passphrase:secret\ud800"):
         assert "secret" not in repr(fails(ValueError, lambda key=invalid: grapedb.open("b.grape", key=key)))
 
     async def read_copy():

@@ -49,7 +49,10 @@ def open_native(path: str, *, create: bool, durability: Durability, background: 
 
 def checked_key(key: str | None) -> str | None:
     """Refuses a key that cannot be encoded, because a UnicodeEncodeError would contain it."""
-    if isinstance(key, str) and any("\ud800" <= each <= "\udfff" for each in key):
+    if key is not None and not isinstance(key, str):
+        raise InvalidError('key: expected a string such as "file:PATH" or "passphrase:TEXT", '
+                           f"got {type(key).__name__}")
+    if key is not None and any("\ud800" <= each <= "\udfff" for each in key):
         raise InvalidError("key: contains an unpaired surrogate")
     return key
 

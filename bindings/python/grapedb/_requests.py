@@ -133,10 +133,26 @@ def is_id(value: object) -> bool:
     return isinstance(value, (int, str, uuid.UUID, np.integer))
 
 
+def _refuse_missing_values(part: object, where: str) -> None:
+    """Refuses parts of a filter such as `{"must": None}` or `range(lt=None)`. They do not restrict the
+    points, so a write would change more of them than the caller expects."""
+    if isinstance(part, Filter):
+        part = part.to_dict()
+    if isinstance(part, Mapping):
+        needs_value = bool(part) or where.endswith((".range", ".values_count"))
+        if needs_value and all(each is None for each in part.values()):
+            raise InvalidError(f"{where}: has no value other than None")
+    for name, each in _parts(part):
+        if not isinstance(each, (str, int)):
+            _refuse_missing_values(each, where + name)
+
+
 def selection(points: PointId | PointIds | FilterLike) -> dict[str, Any]:
     """Returns the members that select the points of an operation."""
     if isinstance(points, (Filter, Field, Mapping)):
-        return {"filter": filter_json(points)}
+        found = filter_json(points)
+        _refuse_missing_values(found, "filter")
+        return {"filter": found}
     return {"points": [points] if is_id(points) else ids(cast(PointIds, points), "points")}
 
 
