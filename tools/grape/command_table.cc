@@ -179,16 +179,17 @@ const Command kOptimize = {
     .examples = {{"all collections", "grape optimize my.grape"}},
     .run = run_optimize};
 
-const Command kInfo = {.name = "info",
-                       .summary = "describe a database, or one of its collections",
-                       .text = {},
-                       .arguments = {kDatabase,
-                                     {.name = "COLLECTION",
-                                      .help = "name or alias of a collection",
-                                      .required = false}},
-                       .examples = {{"the database", "grape info my.grape"},
-                                    {"a collection", "grape info my.grape words"}},
-                       .run = run_info};
+const Command kInfo = {
+    .name = "info",
+    .summary = "describe a database, or one of its collections",
+    .text = {},
+    .arguments = {kDatabase,
+                  {.name = "COLLECTION",
+                   .help = "name or alias of a collection",
+                   .required = false}},
+    .examples = {{"the database, with a list of its collections", "grape info my.grape"},
+                 {"a collection", "grape info my.grape words"}},
+    .run = run_info};
 
 const Argument kField = {.name = "FIELD",
                          .help = "path of a payload field, for example a.b or a[].b"};
@@ -254,7 +255,8 @@ const Command kInspect = {
 const Command kVerify = {
     .name = "verify",
     .summary = "check all checksums and the consistency of the database",
-    .text = {"Reads all files and lists any damage. The exit code is 7 if there is any."},
+    .text = {"Reads all files and lists any damage. The exit code is 7 if there is any. "
+             "`grape salvage` then copies everything that is intact."},
     .arguments = {kDatabase},
     .examples = {{"", "grape verify my.grape"}},
     .run = run_verify};
@@ -264,7 +266,9 @@ const Command kBackup = {
     .summary = "copy a database to a new directory",
     .text = {"Reads and checks all files on the way. On the same file system, the copy shares most "
              "files with the database (hard links), so it needs little space.",
-             "Programs that share the database can read and write meanwhile."},
+             "Programs that share the database can read and write meanwhile.",
+             "The copy is a database. To restore it, open it instead of the original, or move it "
+             "to the old path. `grape rekey --help` describes keys."},
     .arguments = {kDatabase,
                   {.name = "COPY",
                    .help = "directory of the copy; must not exist or be empty",
