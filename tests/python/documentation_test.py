@@ -1,4 +1,4 @@
-"""Runs the examples in docstrings and pages, and checks the types."""
+"""Runs the examples in docstrings and in examples/python, and checks the types."""
 
 import doctest
 import importlib
@@ -53,29 +53,6 @@ def test_pages_in_docstrings_are_installed():
             with open(os.path.join(PACKAGE, name), encoding="utf-8") as file:
                 for page in re.findall(r"docs/\w+\.md", file.read()):
                     assert f"'../../../{page}'" in build, f"{name}: {page}"
-
-
-def examples_in(page):
-    """Returns the Python program of a page, which can be in several parts, and its output."""
-    with open(os.path.join(ROOT, page), encoding="utf-8") as file:
-        blocks = re.findall(r"^```(\w*)\n(.*?)^```$", file.read(), re.M | re.S)
-    program = [index for index, (language, _) in enumerate(blocks) if language == "python"]
-    output = [blocks[index + 1][1] for index in program if blocks[index + 1:][:1]
-              and blocks[index + 1][0] == "text"]
-    return "".join(blocks[index][1] for index in program), "".join(output)
-
-
-def test_examples_in_pages():
-    for page in ("README.md", "bindings/python/README.md", "docs/backup.md",
-                 "docs/embeddings.md", "docs/filters.md", "docs/import.md", "docs/quantization.md",
-                 "docs/rest.md", "docs/search.md", "docs/transactions.md"):
-        program, expected = examples_in(page)
-        assert expected, page
-        folder = page.replace("/", "-")
-        os.makedirs(folder)
-        for _ in range(2):  # with a new database, then with an existing one
-            output = run_program("-c", program, folder=folder, path=MODELS)
-            assert output == expected, f"{page} shows:\n{expected}\nbut it prints:\n{output}"
 
 
 def test_searching_files():
