@@ -17,6 +17,8 @@ using env::FileKind;
 using env::TableBlock;
 using env::TableEntry;
 
+constexpr uint64_t kUnknownSize = UINT64_MAX;
+
 struct Table {
     std::string path;
     env::FileIdentity identity;
@@ -75,7 +77,7 @@ class Remains final : public StoreRemains {
     };
     void note(const Status& status);
     env::StoreRoot read_root();
-    Result<Manifest> read_manifest(const env::StoreRoot& root) const;
+    Result<Manifest> read_manifest(const env::StoreRoot& root);
     void read_table(Table& table);
     void keep_intact_blocks(const env::PageReader& reader, std::vector<TableBlock> blocks,
                             Table& table);
@@ -105,15 +107,23 @@ env::StoreRoot Remains::read_root() {
     if (!gaps_.empty()) note(context_.lost.check("", ""));
     if (root.ok()) return *root;
     const std::set<uint64_t>& manifests = files_[FileKind::manifest];
-    return {manifests.size() == 1 ? *manifests.begin() : 0, 1};
+    return {manifests.size() == 1 ? *manifests.begin() : 0, kUnknownSize};
 }
 
-Result<Manifest> Remains::read_manifest(const env::StoreRoot& root) const {
+Result<Manifest> Remains::read_manifest(const env::StoreRoot& root) {
     const std::string name = env::manifest_name(root.manifest);
     const Records file = read_records(context_, name);
     GRAPE_TRY(file.damage);
-    if (file.good_bytes >= root.manifest_bytes) return decode_manifest(file.records);
-    return Status::make_corrupt(context_.path_of(name), ": its end is missing or damaged");
+    GRAPE_ASSIGN(Manifest manifest, decode_manifest(file.records));
+    // Only CURRENT has the size of the manifest. But an outdated manifest names a deleted log or
+    // deleted tables, and the latter become gaps.
+    const bool has_size = root.manifest_bytes != kUnknownSize;
+    const bool is_complete = has_size ? file.good_bytes >= root.manifest_bytes
+                                      : files_[FileKind::log].contains(manifest.first_log);
+    if (is_complete) return manifest;
+    return Status::make_corrupt(context_.path_of(name), ": its end",
+                                has_size ? "" : " or the log that it names",
+                                " is missing or damaged");
 }
 
 void Remains::keep_intact_blocks(const env::PageReader& reader, std::vector<TableBlock> blocks,
@@ -168,7 +178,7 @@ Status Remains::read_logs(const env::StoreRoot& root, uint64_t first_log) {
     return root.closed ? unsealed : Status();
 }
 
-// Without a manifest, uses all tables. Obsolete ones do no harm: newer entries take precedence.
+// Without a manifest, uses all tables. Newer entries take precedence over those of obsolete ones.
 Status Remains::read_files() {
     const auto names = base::list_directory(context_.directory, nullptr);
     GRAPE_TRY(names.status());

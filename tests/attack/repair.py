@@ -208,5 +208,13 @@ def verify_names_every_damaged_file(folder):
         assert all(name in " ".join(problems) for name in [table, *files]), problems
 
 
+def salvage_does_not_trust_a_shortened_manifest(folder):
+    create(folder + "/db")
+    os.remove(folder + "/db/store/CURRENT")
+    manifest = next(pathlib.Path(folder, "db/store").glob("MANIFEST-*"))
+    manifest.write_bytes(manifest.read_bytes()[:-20])
+    assert manifest.name in " ".join(check_salvage(folder, 0)["problems"])
+
+
 if __name__ == "__main__":
     run_cases(sys.modules[__name__])
