@@ -9,6 +9,7 @@ import pathlib
 import random
 import shutil
 import sys
+import threading
 
 from attack_support import Database, expect, files_below, run_cases, salvage, status_of
 
@@ -214,6 +215,18 @@ def salvage_does_not_trust_a_shortened_manifest(folder):
     manifest = next(pathlib.Path(folder, "db/store").glob("MANIFEST-*"))
     manifest.write_bytes(manifest.read_bytes()[:-20])
     assert manifest.name in " ".join(check_salvage(folder, 0)["problems"])
+
+
+def salvage_locks_the_database(folder):
+    path = folder + "/db"
+    create(path)
+    copying = threading.Thread(target=salvage, args=(path, folder + "/copy"))
+    copying.start()
+    while copying.is_alive() and not os.path.exists(folder + "/copy.unfinished"):
+        pass
+    status = status_of(lambda: Database(path))
+    assert status == "BUSY" or os.path.exists(folder + "/copy"), status
+    copying.join()
 
 
 if __name__ == "__main__":

@@ -7,6 +7,7 @@
 #include "core/base/json.h"
 #include "core/request/message_rules.h"
 #include "core/request/validate.h"
+#include "storage/directory_lock.h"
 #include "storage/disk.h"
 
 namespace grape::engine::salvage {
@@ -121,10 +122,12 @@ Result<std::unique_ptr<Salvage>> Salvage::open(const std::string& directory,
     return salvage;
 }
 
-// Takes no lock, because the directory may be on a read-only disk.
+// Works without the lock if GRAPE is lost, because the database cannot be opened then.
 Status Salvage::read_identity(const std::string& directory, std::string_view user_key) {
-    const auto holder = storage::find_lock_holder(directory);
-    if (holder.ok() && *holder) return Status::make_busy(directory, ": the database is open");
+    Result<base::File> lock = storage::take_read_lock(directory);
+    if (lock.status().code() == Code::busy)
+        return Status::make_busy(directory, ": the database is open");
+    if (lock.ok()) lock_ = std::move(lock).value();
     Result<storage::Identity> identity = storage::read_identity(directory);
     const Code code = identity.status().code();
     if (code == Code::unsupported || code == Code::nomem) return identity.status();

@@ -49,6 +49,7 @@ class Salvage {
     void note(const base::Status& damage);
     std::string unused_name(const std::string& wanted, uint32_t number);
 
+    base::File lock_;
     Sources sources_;
     std::map<uint32_t, CollectionInputs> collections_;
     std::set<std::string> names_;

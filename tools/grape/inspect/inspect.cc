@@ -1,7 +1,6 @@
 #include "tools/grape/inspect/inspect.h"
 
 #include <errno.h>
-#include <fcntl.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
@@ -10,6 +9,7 @@
 
 #include "core/base/file.h"
 #include "storage/crypto/keys_file.h"
+#include "storage/directory_lock.h"
 #include "storage/disk.h"
 #include "tools/grape/inspect/file_readers.h"
 
@@ -19,24 +19,6 @@ namespace {
 using base::File;
 using base::Result;
 using base::Status;
-
-// Takes a read lock on the file GRAPE. It prevents other processes from opening the database, but
-// not from inspecting it, and does not modify the file.
-Result<File> take_read_lock(const std::string& directory) {
-    Result<File> file = File::open(directory + "/GRAPE", File::Mode::read, nullptr);
-    if (file.status().code() == base::Code::not_found) {
-        return Status::make_not_found(directory, ": not a database (no file GRAPE)");
-    }
-    if (!file.ok()) return file;
-    struct flock range = {};
-    range.l_type = F_RDLCK;
-    range.l_whence = SEEK_SET;
-    if (::fcntl(file->descriptor(), F_OFD_SETLK, &range) == 0) return file;
-    if (errno == EAGAIN || errno == EACCES) {
-        return Status::make_busy(directory, ": in use by another process");
-    }
-    return base::errno_status(errno, "lock", file->path());
-}
 
 // Sets the size. Returns false and reports a problem if the path is not a regular file.
 bool measure(const std::string& path, FileReport& report) {
@@ -133,7 +115,7 @@ DirectoryReport inspect_directory(const std::string& directory) {
     } else if (!S_ISDIR(attributes.st_mode)) {
         status = Status::make_invalid(directory, ": not a directory");
     } else {
-        Result<File> taken = take_read_lock(directory);
+        Result<File> taken = storage::take_read_lock(directory);
         status = taken.status();
         if (taken.ok()) lock = std::move(taken).value();
     }
