@@ -5,8 +5,8 @@
 
 #include "core/engine/database_impl.h"
 #include "core/engine/read/stored_vector.h"
+#include "core/engine/salvage/salvage.h"
 #include "core/engine/write/write_collections.h"
-#include "core/request/message_rules.h"
 
 namespace grape::engine {
 
@@ -42,14 +42,9 @@ Status DatabaseImpl::fill_and_replace(DatabaseImpl& source, const RestoreOptions
     const std::shared_ptr<const snapshot::Snapshot> snapshot = source.services_.snapshots.current();
     GRAPE_ASSIGN(const snapshot::CollectionState* found, snapshot->find(options.from));
     GRAPE_TRY(delete_staging());
-    request::CreateCollection create{staging, found->collection->config()};
-    GRAPE_TRY(request::finish(create.config, {}));
-    GRAPE_TRY(write_catalogue(create, {}).status());
-    for (const snapshot::Collection::Field& field : found->collection->fields()) {
-        GRAPE_TRY(
-            write_field_index(request::CreateFieldIndex{staging, field.path, field.schema}, {})
-                .status());
-    }
+    GRAPE_TRY(salvage::create_like(*found->collection, staging, [this](request::RequestBody body) {
+        return dispatch({std::move(body), {}}, {}).status();
+    }));
     GRAPE_TRY(copy_points(source, options));
     GRAPE_TRY(options.check());
     commit::Change change;

@@ -29,14 +29,7 @@ class PointWriter {
 
     Status create() {
         if (std::exchange(is_created_, true)) return {};
-        request::CreateCollection collection{upsert_.collection, like_.config()};
-        GRAPE_TRY(request::finish(collection.config, {}));
-        GRAPE_TRY(write_(std::move(collection)));
-        for (const snapshot::Collection::Field& field : like_.fields()) {
-            GRAPE_TRY(
-                write_(request::CreateFieldIndex{upsert_.collection, field.path, field.schema}));
-        }
-        return {};
+        return create_like(like_, upsert_.collection, write_);
     }
     Status add(request::PointInput point, uint64_t bytes) {
         constexpr uint64_t kBatchBytes = 8u << 20, kBatchPoints = 1024;
@@ -78,6 +71,16 @@ Status copy_collection(const Sources& sources, const CollectionInputs& inputs, c
 }
 
 }  // namespace
+
+Status create_like(const snapshot::Collection& like, const std::string& name, const Write& write) {
+    request::CreateCollection collection{name, like.config()};
+    GRAPE_TRY(request::finish(collection.config, {}));
+    GRAPE_TRY(write(std::move(collection)));
+    for (const snapshot::Collection::Field& field : like.fields()) {
+        GRAPE_TRY(write(request::CreateFieldIndex{name, field.path, field.schema}));
+    }
+    return {};
+}
 
 std::string Report::to_json() const {
     std::string json;

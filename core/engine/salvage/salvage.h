@@ -31,6 +31,10 @@ struct Report {
 // Runs a request in the new database.
 using Write = std::function<base::Status(request::RequestBody body)>;
 
+// Creates an empty collection with the settings and payload indexes of another one.
+base::Status create_like(const snapshot::Collection& like, const std::string& name,
+                         const Write& write);
+
 class Salvage {
   public:
     // Reads and checks all files. Returns Code::busy if the database is open.
