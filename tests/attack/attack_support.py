@@ -175,6 +175,12 @@ def change_key(path, key, new_key):
     Database.check(lib.grape_change_key(os.fsencode(path), key, new_key, c.byref(error)), error)
 
 
+def checksum(data, seed):
+    xxhash = c.CDLL("libxxhash.so.0").XXH3_64bits_withSeed
+    xxhash.restype, xxhash.argtypes = c.c_uint64, [c.c_char_p, c.c_size_t, c.c_uint64]
+    return xxhash(bytes(data), len(data), seed)
+
+
 def status_of(call):
     """Returns the name of the status of `call`, which returns a status or raises Refused."""
     try:

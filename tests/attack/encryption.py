@@ -15,8 +15,8 @@ import struct
 import subprocess
 import sys
 
-from attack_support import (IN_MEMORY, NO_BACKGROUND, SHARED, Database, Refused, change_key, expect,
-                            files_below, run_cases, salvage)
+from attack_support import (IN_MEMORY, NO_BACKGROUND, SHARED, Database, Refused, change_key, checksum,
+                            expect, files_below, run_cases, salvage)
 
 DIM = 16
 TEXT = "canary7Qx"
@@ -74,12 +74,6 @@ def read_keys(path, master_of_salt):
     size = struct.unpack_from("<I", copy, 12)[0]
     keys = decrypt(master_of_salt(copy[16:48]), copy[48:60], copy[60:76], copy[:48], copy[76:76 + size])
     return keys[:32], dict(struct.iter_unpack("<I32s", keys[32:]))
-
-
-def checksum(data, seed):
-    xxhash = c.CDLL("libxxhash.so.0").XXH3_64bits_withSeed
-    xxhash.restype, xxhash.argtypes = c.c_uint64, [c.c_char_p, c.c_size_t, c.c_uint64]
-    return xxhash(bytes(data), len(data), seed)
 
 
 def no_file_contains_a_canary(folder):

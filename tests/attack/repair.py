@@ -8,10 +8,11 @@ import os
 import pathlib
 import random
 import shutil
+import struct
 import sys
 import threading
 
-from attack_support import Database, expect, files_below, run_cases, salvage, status_of
+from attack_support import NO_BACKGROUND, Database, checksum, expect, files_below, run_cases, salvage, status_of
 
 DIM, POINTS = 8, 4000
 
@@ -227,6 +228,24 @@ def salvage_locks_the_database(folder):
     status = status_of(lambda: Database(path))
     assert status == "BUSY" or os.path.exists(folder + "/copy"), status
     copying.join()
+
+
+def salvage_continues_after_a_malformed_payload(folder):
+    db = Database(folder + "/open", NO_BACKGROUND)
+    db.create("a", DIM)
+    db.upsert("a", [point(0), point(1)])
+    shutil.copytree(folder + "/open", folder + "/db")
+    log = pathlib.Path(largest(folder + "/db", ".log"))
+    data = bytearray(log.read_bytes())
+    data[data.index(point(1)[2]["text"].encode())] = 0xff  # not UTF-8
+    frame, database_id = data.rindex(b"GRFR"), struct.unpack_from("<Q", data, 16)[0]
+    head = checksum(data[frame:frame + 72], database_id)
+    end = frame + 80 + (struct.unpack_from("<I", data, frame + 8)[0] + 15) // 16 * 16
+    struct.pack_into("<Q", data, frame + 72, checksum(data[frame + 80:end], head))
+    log.write_bytes(data)
+    assert "collection 'a'" in salvage(folder + "/db", folder + "/copy")["problems"][0]
+    copy = Database(folder + "/copy")
+    assert scroll(copy, "a") == [point(0)] and scroll(copy, "a.suspect") == [(*point(1)[:2], {})]
 
 
 if __name__ == "__main__":

@@ -28,6 +28,15 @@ Status ignore_damage(const Sources& sources, const Status& status) {
     return {};
 }
 
+// A value can be malformed despite its checksum if faulty memory has changed it before it was
+// written.
+Result<storage::PointValue> checked_point(std::string_view stored) {
+    GRAPE_ASSIGN(const storage::PointValue point, storage::decode_point(stored));
+    GRAPE_TRY(payload::PointId::from_key(point.id).status());
+    GRAPE_TRY(payload::validate_payload(point.payload));
+    return point;
+}
+
 class PointReader {
   public:
     PointReader(const Sources& sources, const CollectionInputs& inputs,
@@ -204,8 +213,13 @@ Status PointReader::read_payloads() {
     std::string newest;
     const auto finish_row = [&]() -> Status {
         if (newest.empty()) return {};
-        GRAPE_ASSIGN(const storage::PointValue point, storage::decode_point(newest));
-        return emit(row, point.id, point.payload,
+        const Result<storage::PointValue> point = checked_point(newest);
+        if (!point.ok()) {
+            const std::string where = base::cat("collection '", collection_.name(), "'");
+            sources_.note(point.status().with_context(where));
+            return {};
+        }
+        return emit(row, point->id, point->payload,
                     store_.has_gap(storage::point_row_prefix(shard_, row)));
     };
     GRAPE_TRY(store_.scan(storage::shard_prefix(Tree::points, shard_),
@@ -240,7 +254,6 @@ Status PointReader::emit(uint32_t row, std::string_view id, std::string_view pay
                          bool is_suspect) {
     Point point;
     GRAPE_ASSIGN(point.input.id, payload::PointId::from_key(id));
-    GRAPE_TRY(payload::validate_payload(payload));
     point.input.payload = payload;
     point.bytes = payload.size();
     point.is_suspect = is_suspect || is_all_suspect_ || suspect_rows_.contains(row);
