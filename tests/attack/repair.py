@@ -201,7 +201,7 @@ def salvage_refuses_wrong_paths(folder):
 
 
 def verify_names_every_damaged_file(folder):
-    path = folder + "/db"
+    path = folder + "/db: GRAPE_E_NOMEM: "  # the text of a message must have no effect
     table = damage_first_collection(path)
     files = [name for name in files_below(path) if name.endswith((".vec", ".row"))]
     for name in files:

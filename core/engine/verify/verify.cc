@@ -55,16 +55,14 @@ class Verifier {
     bool lacks_memory_ = false;  // must not be reported as damage
 };
 
-// The checks of payload indexes and graphs pass their errors as text.
 void Verifier::problem(const std::string& text) {
-    const std::string_view nomem = base::code_name(static_cast<int32_t>(base::Code::nomem));
-    lacks_memory_ |= text.find(base::cat(": ", nomem, ": ")) != std::string::npos;
     if (out_.problems.size() == kProblemsMax || std::ranges::count(out_.problems, text) != 0)
         return;
     out_.problems.push_back(text);
 }
 
 void Verifier::check(const Status& status, std::string_view where) {
+    lacks_memory_ |= status.code() == base::Code::nomem;
     if (!status.ok()) problem(base::cat(where, ": ", status.to_string()));
 }
 
@@ -210,8 +208,8 @@ void Verifier::verify_collection(const snapshot::CollectionState& state) {
             read::ShardReader::open(services_, {snapshot_, stop_}, collection.name());
         check(reader.status(), where);
         if (reader.ok()) {
-            verify_fields(
-                **reader, [this](const std::string& text) { problem(text); }, out_);
+            const auto report = [this](const std::string& text) { problem(text); };
+            check(verify_fields(**reader, report, out_), where);
         }
     }
     uint64_t rows = 0;
@@ -232,14 +230,10 @@ void Verifier::verify_segments(const snapshot::Collection& collection,
     const std::string where = base::cat("collection '", collection.name(), "'");
     std::set<uint64_t> verified_files;
     for (uint32_t vector = 0; vector < shard.vectors.size(); ++vector) {
-        verify_graph(
-            shard.vectors[vector], shard.rows.high(),
-            [&](const std::string& text) {
-                problem(base::cat(where, ": the graph of vector '", collection.vector(vector).name,
-                                  "': ", text));
-                services_.on_damaged_graph(collection.number());
-            },
-            out_);
+        const Status graph = verify_graph(shard.vectors[vector], shard.rows.high(), out_);
+        check(graph,
+              base::cat(where, ": the graph of vector '", collection.vector(vector).name, "'"));
+        if (!graph.ok()) services_.on_damaged_graph(collection.number());
         for (const index::SegmentView& segment : shard.vectors[vector].all) {
             if (stop_.is_requested()) return;
             std::vector<uint32_t> rows(segment.length);

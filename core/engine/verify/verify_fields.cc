@@ -2,6 +2,7 @@
 
 #include <set>
 
+#include "core/base/nomem.h"
 #include "storage/blob_format.h"
 
 namespace grape::engine::verify {
@@ -42,6 +43,7 @@ class FieldVerifier {
             check(schema, verify_row(schema, *index, row));
         }
     }
+    bool lacks_memory() const { return lacks_memory_; }
 
   private:
     // Checks that a row has exactly one entry in the index, and that the entry matches its payload.
@@ -70,6 +72,7 @@ class FieldVerifier {
         return true;
     }
     void check(const snapshot::Collection::Field& schema, const Status& status) {
+        lacks_memory_ |= status.code() == base::Code::nomem;
         if (!status.ok()) say(schema, status.to_string());
     }
     void say(const snapshot::Collection::Field& schema, const std::string& text) {
@@ -82,16 +85,18 @@ class FieldVerifier {
     reply::VerifyReply& out_;
     std::set<uint64_t> verified_files_;
     index::field::FieldValues wanted_, stored_;
+    bool lacks_memory_ = false;
 };
 
 }  // namespace
 
-void verify_fields(const read::ShardReader& reader,
-                   const std::function<void(const std::string&)>& problem,
-                   reply::VerifyReply& out) {
+Status verify_fields(const read::ShardReader& reader,
+                     const std::function<void(const std::string&)>& problem,
+                     reply::VerifyReply& out) {
     FieldVerifier verifier(reader, problem, out);
     for (const snapshot::Collection::Field& schema : reader.collection().fields())
         verifier.verify(schema);
+    return verifier.lacks_memory() ? base::out_of_memory() : Status();
 }
 
 }  // namespace grape::engine::verify

@@ -10,7 +10,9 @@
 namespace grape::engine::verify {
 
 // Calls `problem` with a description of each error, and adds the checked files and pages to `out`.
-void verify_fields(const read::ShardReader& reader,
-                   const std::function<void(const std::string&)>& problem, reply::VerifyReply& out);
+// Returns Code::nomem if it could not check everything.
+base::Status verify_fields(const read::ShardReader& reader,
+                           const std::function<void(const std::string&)>& problem,
+                           reply::VerifyReply& out);
 
 }  // namespace grape::engine::verify

@@ -4,22 +4,19 @@
 
 namespace grape::engine::verify {
 
-void verify_graph(const snapshot::VectorSegments& segments, uint32_t rows_high,
-                  const std::function<void(const std::string&)>& problem, reply::VerifyReply& out) {
-    if (!segments.graph) return;
-    const auto check = [&problem](const base::Status& status) {
-        if (!status.ok()) problem(status.to_string());
-        return status.ok();
-    };
+base::Status verify_graph(const snapshot::VectorSegments& segments, uint32_t rows_high,
+                          reply::VerifyReply& out) {
+    if (!segments.graph) return {};
     const index::graph::GraphSegment& graph = *segments.graph->segment;
     ++out.files;
     out.pages += graph.blob().identity().size_bytes / storage::kBlobPageBytes;
-    if (!check(graph.verify_file()) || !check(graph.verify())) return;
+    GRAPE_TRY(graph.verify_file());
+    GRAPE_TRY(graph.verify());
     snapshot::GraphState marked;
     marked.segment = segments.graph->segment;
     std::vector<index::SegmentView> again = segments.all;
     for (index::SegmentView& segment : again) segment.indexed = {};
-    if (!check(snapshot::mark_indexed(marked, again, rows_high, base::next_writer()))) return;
+    GRAPE_TRY(snapshot::mark_indexed(marked, again, rows_high, base::next_writer()));
     uint64_t wrong = 0;
     for (uint32_t node = 0; node < graph.count(); ++node) {
         wrong += marked.deleted.test(node) != segments.graph->deleted.test(node) ? 1 : 0;
@@ -34,7 +31,8 @@ void verify_graph(const snapshot::VectorSegments& segments, uint32_t rows_high,
         }
         wrong += deleted_indexed != segment.deleted_indexed ? 1 : 0;
     }
-    if (wrong != 0) problem(base::cat(wrong, " deleted or indexed flags are wrong"));
+    if (wrong == 0) return {};
+    return base::Status::make_corrupt(wrong, " deleted or indexed flags are wrong");
 }
 
 }  // namespace grape::engine::verify

@@ -3,17 +3,14 @@
 // snapshot.
 #pragma once
 
-#include <functional>
-#include <string>
-
 #include "core/engine/snapshot/shard_state.h"
 #include "core/reply/reply.h"
 
 namespace grape::engine::verify {
 
-// Verifies the graph, if there is one, and counts its file and pages in `out`. Stops at the first
-// error and calls `problem` with a description.
-void verify_graph(const snapshot::VectorSegments& segments, uint32_t rows_high,
-                  const std::function<void(const std::string&)>& problem, reply::VerifyReply& out);
+// Verifies the graph, if there is one, and counts its file and pages in `out`. Returns the first
+// error.
+base::Status verify_graph(const snapshot::VectorSegments& segments, uint32_t rows_high,
+                          reply::VerifyReply& out);
 
 }  // namespace grape::engine::verify
