@@ -3,6 +3,7 @@
 #include <errno.h>
 #include <stdio.h>
 #include <sys/stat.h>
+#include <unistd.h>
 
 #include <algorithm>
 
@@ -81,6 +82,15 @@ Status overwrite(File& file) {
     return file.sync();
 }
 
+// If root changes the key, the owner must still be able to open the database. Failures are ignored,
+// because some file systems have no permissions.
+void keep_permissions(const std::string& old_path, const File& file) {
+    struct stat old;
+    const bool is_kept = ::stat(old_path.c_str(), &old) == 0 &&
+                         ::fchown(file.descriptor(), old.st_uid, old.st_gid) == 0;
+    ::fchmod(file.descriptor(), is_kept ? old.st_mode & 0666 : 0600);
+}
+
 }  // namespace
 
 Result<MasterKey> read_keys_file(const std::string& directory, std::string_view user_key,
@@ -113,7 +123,7 @@ Status write_keys_file(const std::string& directory, const MasterKey& master,
     GRAPE_ASSIGN(const std::string copy, encode_copy(master, secret));
     GRAPE_TRY(base::remove_file(temporary, nullptr));
     GRAPE_ASSIGN(File file, File::open(temporary, File::Mode::create, nullptr));
-    ::fchmod(file.descriptor(), 0600);  // some file systems have no permissions
+    keep_permissions(path, file);
     const base::Bytes copies[] = {base::as_bytes(copy), base::as_bytes(copy)};
     GRAPE_TRY(file.write_at(0, copies));
     GRAPE_TRY(file.sync());

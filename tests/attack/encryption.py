@@ -4,6 +4,7 @@
 It reads KEYS as docs/formats/encryption.md describes it, without Grape's code.
 """
 
+import contextlib
 import ctypes as c
 import hashlib
 import hmac
@@ -147,6 +148,20 @@ def a_new_key_rewrites_one_file(folder):
                                                        maxmem=1 << 26))[1].keys() == {1}
     expect("old key", "KEY", lambda: Database(path, key=old))
     assert Database(path, key=new).count("c") == 2000
+
+
+def a_new_key_keeps_the_owner_of_the_file(folder):
+    path, key = folder + "/db", key_file(folder)
+    Database(path, key=key).close()
+    keys = pathlib.Path(path, "KEYS")
+    assert keys.stat().st_mode & 0o777 == 0o600
+    with contextlib.suppress(OSError):  # only root can do this
+        os.chown(keys, 1234, 5678)
+    keys.chmod(0o640)
+    before = keys.stat()
+    change_key(path, key, key)
+    after = keys.stat()
+    assert (after.st_uid, after.st_gid, after.st_mode) == (before.st_uid, before.st_gid, before.st_mode)
 
 
 def deleting_a_collection_destroys_its_key(folder):
