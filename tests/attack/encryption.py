@@ -17,7 +17,7 @@ import subprocess
 import sys
 
 from attack_support import (IN_MEMORY, NO_BACKGROUND, SHARED, Database, Refused, change_key, checksum,
-                            expect, files_below, run_cases, salvage)
+                            expect, files_below, run_cases, salvage, status_of)
 
 DIM = 16
 TEXT = "canary7Qx"
@@ -215,6 +215,22 @@ def forged_checksums_do_not_help(folder):
         table.write_bytes(page + original[4096:])
         assert "authentication failed" in " ".join(salvage(path, None, key)["problems"]), position
         expect(position, "CORRUPT", lambda: Database(path, key=key))
+
+
+def a_damaged_page_affects_only_its_vectors(folder):
+    path, key = folder + "/db", key_file(folder)
+    db = Database(path, key=key)
+    db.create("c", 1024)
+    db.upsert("c", [(n, [n] * 1024, {}) for n in range(400)])
+    db.close()
+    vectors = next(pathlib.Path(path, "files").glob("*.vec"))
+    data = bytearray(vectors.read_bytes())
+    data[len(data) // 2] ^= 1
+    vectors.write_bytes(data)
+    db = Database(path, key=key)
+    statuses = [status_of(lambda: db.ask("get_points", {"collection_name": "c", "ids": [n], "with_vector": True}))
+                for n in range(400)]
+    assert set(statuses) == {"OK", "CORRUPT"} and statuses.count("CORRUPT") <= 2
 
 
 def one_copy_of_the_keys_is_enough(folder):

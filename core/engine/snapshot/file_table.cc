@@ -99,7 +99,13 @@ base::Result<std::shared_ptr<storage::Blob>> FileTable::open(const storage::Blob
                             can_map ? storage::Placement::cached : storage::Placement::cold);
             }
         }
-        GRAPE_ASSIGN(made->blob, blobs_->open(identity, kind, placement));
+        auto blob = blobs_->open(identity, kind, placement);
+        // As in a mapped file, a damaged page must affect only the vectors in it.
+        if (blob.status().code() == base::Code::corrupt && kind == storage::BlobKind::vectors &&
+            placement == storage::Placement::pinned && !can_map) {
+            return open(identity, kind, storage::Placement::cold);
+        }
+        GRAPE_ASSIGN(made->blob, std::move(blob));
         const base::MutexLock lock(mutex_);
         handle = find(key);
         if (handle == nullptr) {
