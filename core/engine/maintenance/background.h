@@ -67,6 +67,8 @@ class Background final : public commit::CommitObserver {
     std::string last_error() const GRAPE_EXCLUDES(mutex_);
     // Whether background work has failed in the last two minutes.
     bool is_failing() const;
+    // Logs a failure, and keeps it for the two functions above.
+    void note_failure(const base::Status& failure) GRAPE_EXCLUDES(mutex_);
 
   private:
     void loop();
@@ -89,7 +91,6 @@ class Background final : public commit::CommitObserver {
     uint64_t relief_limit() const GRAPE_EXCLUDES(mutex_);
     base::Result<bool> relieve();
     std::optional<uint32_t> recount_unflushed();
-    void note_failure(const base::Status& failure) GRAPE_EXCLUDES(mutex_);
     void set_aside(uint32_t collection, const base::Status& failure) GRAPE_EXCLUDES(mutex_);
     bool rests(uint32_t collection) const GRAPE_EXCLUDES(mutex_);
     void end_rests() GRAPE_EXCLUDES(mutex_);

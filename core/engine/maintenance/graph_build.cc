@@ -210,15 +210,21 @@ Result<index::graph::ScratchMaker> GraphBuild::hold_memory(
     const uint64_t sources =
         new_nodes_.entries.size() * (2 * sizeof(index::VectorEntry) + sizeof(NewNodes::Source));
     memory_ = base::MemoryHold(services_.build_memory);
-    const auto fits = [&] {
+    const auto least_bytes = [&] {
         const auto needed = index::graph::GraphBuilder::memory(shape, options, nodes);
-        return needed.other_bytes + sources + (may_map ? 0 : needed.block_bytes) <=
-               services_.build_memory.bytes_max();
+        return needed.other_bytes + sources + (may_map ? 0 : needed.block_bytes);
     };
+    const auto fits = [&] { return least_bytes() <= services_.build_memory.bytes_max(); };
     options.threads = 1;
     if (!fits()) options.block_bytes_max = 0;
     options.threads = plan_.threads;
     if (!fits()) options.threads = 1;
+    if (!fits()) {
+        // Builds get 3/16 of the limit (core/engine/memory_plan.cc).
+        return Status::make_nomem("memory_bytes_max: too small to build a graph of ", nodes,
+                                  " vectors (minimum ", (least_bytes() / 3 * 16 >> 20) + 1,
+                                  " MiB)");
+    }
     const auto needed = index::graph::GraphBuilder::memory(shape, options, nodes);
     GRAPE_TRY(memory_.grow(needed.other_bytes + sources, "graph"));
     const Status blocks = memory_.grow(needed.block_bytes, "graph");

@@ -121,7 +121,7 @@ std::optional<GraphWorker::Task> GraphWorker::next_task(uint32_t last) {
 
 void GraphWorker::end_task(const Task& task, const Status& outcome) {
     const bool failed = !outcome.ok() && outcome.code() != base::Code::cancelled;
-    if (failed) log_failure(task.collection, outcome);
+    if (failed) note_failure(task.collection, outcome);
     const base::MutexLock lock(mutex_);
     const auto waiting = waiting_.find(task.collection);
     if (failed) waiting->second.retry_us = services_.clock->monotonic_us() + kRetryUs;
@@ -130,9 +130,13 @@ void GraphWorker::end_task(const Task& task, const Status& outcome) {
     changed_.notify_all();
 }
 
-void GraphWorker::log_failure(uint32_t collection, const Status& failure) const {
-    base::log_failure(services_.logger, base::LogLevel::error, failure,
-                      "graph build failed for collection ", collection);
+void GraphWorker::note_failure(uint32_t collection, const Status& failure) const {
+    background_.note_failure(base::catch_nomem([&] {
+        const std::shared_ptr<const snapshot::Snapshot> snapshot = services_.snapshots.current();
+        const snapshot::CollectionState* found = snapshot->state().collections.find(collection);
+        if (found == nullptr) return failure;
+        return failure.with_context(base::cat("collection '", found->collection->name(), "'"));
+    }));
 }
 
 // Builds the graphs of the collection that are due.
@@ -182,7 +186,7 @@ Status GraphWorker::optimize(std::optional<uint32_t> only) {
         // Not an error: vectors without a graph are scanned. The other collections still get their
         // graphs.
         if (updated.code() == base::Code::nomem) {
-            log_failure(number, updated);
+            note_failure(number, updated);
         } else {
             GRAPE_TRY(updated);
         }

@@ -57,7 +57,7 @@ class GraphWorker final : public commit::CommitObserver {
     void end_task(const Task& task, const base::Status& outcome) GRAPE_EXCLUDES(mutex_);
     base::Status update(uint32_t collection, uint64_t percent, uint32_t threads,
                         const std::function<bool()>& stop) GRAPE_EXCLUDES(build_mutex_);
-    void log_failure(uint32_t collection, const base::Status& failure) const;
+    void note_failure(uint32_t collection, const base::Status& failure) const;
 
     snapshot::Services& services_;
     commit::CommitQueue& commit_queue_;
