@@ -218,8 +218,12 @@ Result<reply::Reply> DatabaseImpl::execute(const request::Request& request,
     const uint64_t timeout_s =
         request.server_timeout_s != 0 ? request.server_timeout_s : request.timeout_s;
     index::StopSource stop({&stops_reads_, cancelled, timeout_s}, *services_.clock);
-    GRAPE_ASSIGN(reply::ReplyBody body, run_if_allowed(request, index::StopToken(stop)));
-    return reply::Reply{std::move(body), static_cast<double>(call.elapsed_us()) / 1e6};
+    Result<reply::ReplyBody> body = run_if_allowed(request, index::StopToken(stop));
+    if (!body.ok()) {
+        if (body.status().code() == base::Code::corrupt) calls_.note_damage(body.status());
+        return body.status();
+    }
+    return reply::Reply{std::move(body).value(), static_cast<double>(call.elapsed_us()) / 1e6};
 }
 
 Status DatabaseImpl::back_up(const backup::BackupOptions& options) {

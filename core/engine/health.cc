@@ -30,7 +30,8 @@ Status known_damage(const snapshot::Services& services, const snapshot::Collecti
     return {};
 }
 
-Health::Check check_store(const snapshot::Services& services, const Status& writable) {
+Health::Check check_store(const snapshot::Services& services, const Status& writable,
+                          const Status& recent_damage) {
     if (!writable.ok()) {
         return {HealthLevel::critical, cat("read-only until it is reopened: ", writable.message())};
     }
@@ -43,7 +44,8 @@ Health::Check check_store(const snapshot::Services& services, const Status& writ
                      cat("collection '", state->collection->name(),
                          "' is damaged; salvage or delete it: ", damage.message())};
         });
-    return check;
+    if (recent_damage.ok() || check.level != HealthLevel::healthy) return check;
+    return {HealthLevel::warning, cat("a request has found damage: ", recent_damage.message())};
 }
 
 Health::Check check_background(const maintenance::Background& background) {
@@ -129,7 +131,7 @@ Result<Health> DatabaseImpl::health() {
     const RunningCalls::Call call(calls_, CallKind::other);
     GRAPE_TRY(call.status());
     return Health{state_,
-                  check_store(services_, commit_queue_->health()),
+                  check_store(services_, commit_queue_->health(), calls_.recent_damage()),
                   check_background(*background_),
                   check_memory_use(services_),
                   check_disk(services_),

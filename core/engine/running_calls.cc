@@ -70,4 +70,16 @@ LatenciesByKind RunningCalls::latencies() const {
     return latencies_;
 }
 
+void RunningCalls::note_damage(const Status& damage) {
+    const MutexLock lock(mutex_);
+    damage_ = damage;
+    damage_us_ = clock_.monotonic_us();
+}
+
+Status RunningCalls::recent_damage() const {
+    constexpr uint64_t kRecentUs = 120'000'000;
+    const MutexLock lock(mutex_);
+    return clock_.monotonic_us() - damage_us_ < kRecentUs ? damage_ : Status();
+}
+
 }  // namespace grape::engine

@@ -1,5 +1,5 @@
 // RunningCalls: knows which calls are using a database, so that closing can wait for them and name
-// them, and counts how long finished ones took. Thread-safe.
+// them, and records how long finished ones took and whether they found damage. Thread-safe.
 #pragma once
 
 #include <array>
@@ -57,6 +57,9 @@ class RunningCalls {
     // Refuses all new calls and waits for running ones. Returns false if it was called before.
     bool close() GRAPE_EXCLUDES(mutex_);
     LatenciesByKind latencies() const GRAPE_EXCLUDES(mutex_);
+    // Keeps the error of a call that found damage. recent_damage() returns it for two minutes.
+    void note_damage(const base::Status& damage) GRAPE_EXCLUDES(mutex_);
+    base::Status recent_damage() const GRAPE_EXCLUDES(mutex_);
 
   private:
     base::Status list_calls() const GRAPE_REQUIRES(mutex_);
@@ -67,6 +70,8 @@ class RunningCalls {
     Call* newest_ GRAPE_GUARDED_BY(mutex_) = nullptr;
     bool is_draining_ GRAPE_GUARDED_BY(mutex_) = false, is_closed_ GRAPE_GUARDED_BY(mutex_) = false;
     LatenciesByKind latencies_ GRAPE_GUARDED_BY(mutex_);
+    base::Status damage_ GRAPE_GUARDED_BY(mutex_);
+    uint64_t damage_us_ GRAPE_GUARDED_BY(mutex_) = 0;
 };
 
 }  // namespace grape::engine

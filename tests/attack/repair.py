@@ -259,5 +259,15 @@ def health_reports_a_graph_that_cannot_be_built(folder):
     assert check["level"] == "warning" and "collection 'a': memory_bytes_max: too small" in check["message"], check
 
 
+def health_reports_requests_that_find_damage(folder):
+    create(folder + "/db")
+    vectors = largest(folder + "/db", ".vec")
+    flip(vectors, 0.7)
+    db = Database(folder + "/db")
+    expect("scroll", "CORRUPT", lambda: scroll(db, "a") + scroll(db, "b"))
+    check = db.health()["checks"]["store"]
+    assert check["level"] == "warning" and vectors in check["message"], check
+
+
 if __name__ == "__main__":
     run_cases(sys.modules[__name__])
