@@ -46,7 +46,7 @@ Result<std::unique_ptr<DatabaseImpl>> DatabaseImpl::open(const OpenOptions& opti
     std::unique_ptr<DatabaseImpl> impl(new DatabaseImpl(options));
     GRAPE_TRY(impl->open_stores());
     GRAPE_TRY(impl->start());
-    impl->destroy_deleted_keys();
+    impl->destroy_deleted_keys(storage::Sync::no);  // opening has made the store durable
     // A failure does not prevent opening: the next restore or open tries again.
     if (const Status deleted = impl->delete_staging(); !deleted.ok()) {
         base::log(options.logger, base::LogLevel::warning,
@@ -189,12 +189,12 @@ void DatabaseImpl::note_graphs(uint32_t collection, const snapshot::ShardState& 
 }
 
 // The deletion must be durable first. After a failure, garbage collection tries again.
-void DatabaseImpl::destroy_deleted_keys() {
+void DatabaseImpl::destroy_deleted_keys(storage::Sync sync) {
     if (services_.keys == nullptr) return;
-    const Status destroyed = base::catch_nomem([this]() -> Status {
+    const Status destroyed = base::catch_nomem([&]() -> Status {
         const std::shared_ptr<const snapshot::Snapshot> snapshot = services_.snapshots.current();
         const snapshot::DatabaseState& state = snapshot->state();
-        GRAPE_TRY(services_.store->sync());
+        if (sync == storage::Sync::yes) GRAPE_TRY(services_.store->sync());
         return services_.keys->destroy([&](uint32_t number) {
             return number < state.next_collection && state.collections.find(number) == nullptr;
         });

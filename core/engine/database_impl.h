@@ -74,7 +74,7 @@ class DatabaseImpl {
     base::Status start();
     base::Status warm_up() const;
     void enter(State state);
-    void destroy_deleted_keys();
+    void destroy_deleted_keys(storage::Sync sync = storage::Sync::yes);
     base::Status check_opener() const;
 
     base::Result<reply::ReplyBody> run_if_allowed(const request::Request& request,
