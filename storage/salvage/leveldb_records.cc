@@ -9,10 +9,12 @@ using base::ByteReader;
 using base::Result;
 using base::Status;
 
+constexpr size_t kFragmentHeaderBytes = 7;  // checksum u32, size u16, type u8
+constexpr uint8_t kWhole = 1, kFirst = 2, kLast = 4;
+
 // A record is split into fragments, so that no fragment crosses the end of a block of 32 KiB.
 std::vector<std::string> join_fragments(std::string_view bytes) {
-    constexpr size_t kBlockBytes = 32768, kFragmentHeaderBytes = 7;
-    constexpr uint8_t kWhole = 1, kLast = 4;
+    constexpr size_t kBlockBytes = 32768;
     std::vector<std::string> records;
     std::string record;
     ByteReader in(bytes);
@@ -53,6 +55,58 @@ Status read_file(const env::EnvContext& context, const std::string& name, Record
     out.is_sealed = scan.sealed;
     out.next_log = scan.next_log;
     return {};
+}
+
+// Joins fragments without knowing their positions in the blocks. LevelDB flushes after each
+// fragment, so a frame contains exactly one, after the zeros that complete the previous block.
+class FragmentJoiner {
+  public:
+    void add(uint32_t frame_number, std::string_view payload) {
+        if (frame_number != std::exchange(next_frame_, frame_number + 1)) record_.reset();
+        for (size_t zeros = 0; zeros < kFragmentHeaderBytes; ++zeros) {
+            ByteReader in(payload);
+            in.bytes(zeros + sizeof(uint32_t));
+            const auto size = in.le<uint16_t>();
+            const auto type = in.le<uint8_t>();
+            const std::string_view bytes = in.bytes(size);
+            if (in.done() && type >= kWhole && type <= kLast) return add_fragment(type, bytes);
+        }
+        record_.reset();
+    }
+    std::vector<std::string> take() { return std::move(records_); }
+
+  private:
+    void add_fragment(uint8_t type, std::string_view bytes) {
+        if (type == kWhole || type == kFirst) record_.emplace();
+        if (!record_) return;
+        *record_ += bytes;
+        if (type == kWhole || type == kLast) records_.push_back(*std::exchange(record_, {}));
+    }
+
+    std::vector<std::string> records_;
+    std::optional<std::string> record_;  // empty if a part of the current record is lost
+    uint32_t next_frame_ = 0;
+};
+
+// Returns the size of the frame at `offset`, or 0 if there is no intact one.
+Result<size_t> add_frame(env::FileWindow& window, uint64_t offset,
+                         const env::FileIdentity& identity, FragmentJoiner& joiner) {
+    GRAPE_ASSIGN(const base::Bytes head, window.at(offset, env::frame_header_bytes));
+    const std::optional<env::FrameHeader> header = env::peek_frame(head, identity);
+    if (!header || header->seal()) return size_t{0};
+    GRAPE_ASSIGN(const base::Bytes frame,
+                 window.at(offset, env::frame_bytes(header->payload_bytes)));
+    if (!env::frame_is_sound(frame, identity, *header)) return size_t{0};
+    base::Bytes payload = frame.subspan(env::frame_header_bytes, header->payload_bytes);
+    std::vector<uint8_t> decrypted;
+    if (identity.key) {
+        const Status status = env::decrypt_frame(frame, identity, decrypted);
+        if (status.code() == base::Code::corrupt) return size_t{0};
+        GRAPE_TRY(status);
+        payload = decrypted;
+    }
+    joiner.add(header->frame_number, base::as_text(payload));
+    return frame.size();
 }
 
 std::string_view read_string(ByteReader& in) {
@@ -103,6 +157,21 @@ Records read_records(const env::EnvContext& context, const std::string& name) {
     Records out;
     out.damage = read_file(context, name, out);
     return out;
+}
+
+Result<std::vector<std::string>> read_all_records(const env::EnvContext& context,
+                                                  const std::string& name) {
+    GRAPE_ASSIGN(const env::FileIdentity identity, context.identity(env::parse_file_name(name)));
+    GRAPE_ASSIGN(const base::File file,
+                 base::File::open(context.path_of(name), base::File::Mode::read, nullptr));
+    env::FileWindow window(file);
+    GRAPE_TRY(window.open());
+    FragmentJoiner joiner;
+    for (uint64_t offset = env::append_header_bytes; offset < window.file_bytes();) {
+        GRAPE_ASSIGN(const size_t size, add_frame(window, offset, identity, joiner));
+        offset += std::max(size, env::frame_alignment);
+    }
+    return joiner.take();
 }
 
 Result<Manifest> decode_manifest(const std::vector<std::string>& records) {

@@ -19,6 +19,10 @@ struct Records {
 };
 Records read_records(const env::EnvContext& context, const std::string& name);
 
+// Returns all records of a log whose frames are intact, also those after damage.
+base::Result<std::vector<std::string>> read_all_records(const env::EnvContext& context,
+                                                        const std::string& name);
+
 struct Manifest {
     struct Table {
         std::string first_key, last_key;

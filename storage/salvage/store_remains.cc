@@ -70,6 +70,7 @@ class Remains final : public StoreRemains {
     Status read_files();
     Status scan(std::string_view prefix, const Visit& visit) const override;
     bool has_gap(std::string_view prefix) const override;
+    Result<bool> add_later_writes() override;
 
   private:
     struct Gap {
@@ -82,6 +83,7 @@ class Remains final : public StoreRemains {
     void keep_intact_blocks(const env::PageReader& reader, std::vector<TableBlock> blocks,
                             Table& table);
     Status read_logs(const env::StoreRoot& root, uint64_t first_log);
+    Status apply(const std::vector<std::string>& batches);
 
     const std::shared_ptr<const crypto::Keyring> keys_;
     const std::function<void(const Status&)> report_;
@@ -89,6 +91,9 @@ class Remains final : public StoreRemains {
     std::map<FileKind, std::set<uint64_t>> files_;
     std::vector<Table> tables_;
     std::map<std::string, TableEntry, std::less<>> logged_;
+    uint64_t last_sequence_ = 0;  // in logged_
+    uint64_t last_log_ = 0;       // the last one that read_logs() has looked at
+    bool has_damaged_log_ = false;
     std::vector<Gap> gaps_;
     Status out_of_memory_;  // must not be mistaken for damage
 };
@@ -157,6 +162,19 @@ void Remains::read_table(Table& table) {
                      table.keys.last_key});
 }
 
+// Skips the batches that were applied before.
+Status Remains::apply(const std::vector<std::string>& batches) {
+    for (const std::string& batch : batches) {
+        GRAPE_ASSIGN(const std::vector<TableEntry> entries, decode_batch(batch));
+        for (const TableEntry& entry : entries) {
+            if (entry.sequence <= last_sequence_) continue;
+            last_sequence_ = entry.sequence;
+            logged_[entry.key] = entry;
+        }
+    }
+    return {};
+}
+
 // Returns an error at the first place where writes are missing.
 Status Remains::read_logs(const env::StoreRoot& root, uint64_t first_log) {
     std::set<uint64_t> logs = files_[FileKind::log];
@@ -165,11 +183,9 @@ Status Remains::read_logs(const env::StoreRoot& root, uint64_t first_log) {
     for (auto at = logs.lower_bound(std::max(first_log, root.first_log)); at != logs.end(); ++at) {
         const std::string name = base::numbered_name(*at, ".log");
         const Records log = read_records(context_, name);
+        last_log_ = *at;
         if (!log.records.empty()) GRAPE_TRY(unsealed);
-        for (const std::string& record : log.records) {
-            GRAPE_ASSIGN(const std::vector<TableEntry> entries, decode_batch(record));
-            for (const TableEntry& entry : entries) logged_[entry.key] = entry;
-        }
+        GRAPE_TRY(apply(log.records));
         GRAPE_TRY(log.damage);
         if (log.next_log > *at) logs.insert(log.next_log);
         if (log.is_sealed) continue;
@@ -201,8 +217,22 @@ Status Remains::read_files() {
         read_table(tables_.back());
     }
     const Status logs = read_logs(root, manifest->first_log);
-    if (!logs.ok()) note({logs.code(), logs.message() + "; later writes are lost"});
+    if (!logs.ok()) note({logs.code(), logs.message() + "; later writes are suspect or lost"});
+    has_damaged_log_ = logs.code() == base::Code::corrupt || logs.code() == base::Code::not_found;
     return out_of_memory_;
+}
+
+Result<bool> Remains::add_later_writes() {
+    if (!has_damaged_log_) return false;
+    const uint64_t before = last_sequence_;
+    const std::set<uint64_t>& logs = files_[FileKind::log];
+    for (auto at = logs.lower_bound(last_log_); at != logs.end(); ++at) {
+        const auto batches = read_all_records(context_, base::numbered_name(*at, ".log"));
+        note(batches.ok() ? apply(*batches) : batches.status());
+    }
+    GRAPE_TRY(out_of_memory_);
+    if (last_sequence_ != before) gaps_.push_back({});
+    return last_sequence_ != before;
 }
 
 Status Remains::scan(std::string_view prefix, const Visit& visit) const {

@@ -2,7 +2,8 @@
 // LevelDB's files itself, and changes none of them.
 //
 // A damaged table leaves gaps: in a gap, keys may be missing or outdated, or may have been deleted.
-// A damaged log leaves none: everything written after the damage is ignored, as after a crash.
+// A damaged log leaves none: everything written after the damage is ignored, as after a crash,
+// until add_later_writes() is called.
 //
 // Not thread-safe.
 #pragma once
@@ -32,6 +33,9 @@ class StoreRemains {
     virtual base::Status scan(std::string_view prefix, const Visit& visit) const = 0;
     // Whether a gap contains keys with the prefix.
     virtual bool has_gap(std::string_view prefix) const = 0;
+    // Adds the intact writes that follow damage in a log, and returns whether there are any. The
+    // lost writes can have changed any key, so all keys are in a gap afterwards.
+    virtual base::Result<bool> add_later_writes() = 0;
 };
 
 // Returns the id of a database whose file GRAPE is damaged, from the headers of its store's files.

@@ -12,7 +12,8 @@ import struct
 import sys
 import threading
 
-from attack_support import NO_BACKGROUND, Database, checksum, expect, files_below, run_cases, salvage, status_of
+from attack_support import (DURABILITY_FULL, NO_BACKGROUND, Database, checksum, expect, files_below, run_cases,
+                            salvage, status_of)
 
 DIM, POINTS = 8, 4000
 
@@ -267,6 +268,29 @@ def health_reports_requests_that_find_damage(folder):
     expect("scroll", "CORRUPT", lambda: scroll(db, "a") + scroll(db, "b"))
     check = db.health()["checks"]["store"]
     assert check["level"] == "warning" and vectors in check["message"], check
+
+
+def salvage_keeps_the_commits_after_damage_in_the_log(folder):
+    pathlib.Path(folder, "key").write_bytes(bytes(32))
+    for name, key in (("/plain", None), ("/encrypted", f"file:{folder}/key".encode())):
+        path = folder + name
+        db = Database(path + ".open", NO_BACKGROUND, DURABILITY_FULL, key=key)
+        db.create("a", DIM)
+        db.create("unchanged", DIM)
+        db.upsert("unchanged", [point(0)])
+        db.upsert("a", [point(number) for number in range(3000)])  # uses the vector log
+        log = largest(path + ".open", ".log")
+        lost_frame = len(pathlib.Path(log).read_bytes().rstrip(bytes(1))) + 100
+        db.upsert("a", [point(3000)])
+        db.upsert("a", [point(number, 1) for number in range(3001, 3600)])  # needs several frames
+        db.ask("optimize")  # deletes the vector log
+        shutil.copytree(path + ".open", path)
+        log = largest(path, ".log")
+        flip(log, lost_frame / os.path.getsize(log))
+        report = salvage(path, path + ".copy", key)
+        assert [each["name"] for each in report["collections"]] == ["a", "unchanged", "a.later"], report
+        assert scroll(Database(path + ".copy", key=key), "a.later.suspect") == [
+            point(number, int(number > 3000)) for number in range(3600) if number != 3000]
 
 
 if __name__ == "__main__":

@@ -83,8 +83,9 @@ support::Exit run_salvage(const Arguments& arguments, support::Output& out) {
     print_problems(report, out);
     std::vector<std::vector<std::string>> rows = {{"collection", "points"}};
     for (const support::Json& each : report["collections"].elements()) {
-        rows.push_back({each["name"].text(), support::grouped(each["points"].number())});
-        const uint64_t suspects = each["suspect_points"].number();
+        const uint64_t points = each["points"].number(), suspects = each["suspect_points"].number();
+        if (points != 0 || suspects == 0)
+            rows.push_back({each["name"].text(), support::grouped(points)});
         if (suspects != 0)
             rows.push_back({each["suspect_name"].text(), support::grouped(suspects)});
     }

@@ -75,7 +75,7 @@ class PointReader {
     Status read_payloads();
     Status read_lost_payloads();
     bool is_current(uint32_t row, uint64_t version) const;
-    Status emit(uint32_t row, std::string_view id, std::string_view payload, bool is_suspect);
+    Status emit(uint32_t row, uint64_t version, const storage::PointValue& value, bool is_suspect);
     Status add_vector(uint32_t vector, uint32_t row, Point& point) const;
 
     const Sources& sources_;
@@ -210,6 +210,7 @@ bool PointReader::is_current(uint32_t row, uint64_t version) const {
 // The keys of a row are sorted by version, so its last one is current.
 Status PointReader::read_payloads() {
     uint32_t row = 0;
+    uint64_t version = 0;
     std::string newest;
     const auto finish_row = [&]() -> Status {
         if (newest.empty()) return {};
@@ -219,8 +220,7 @@ Status PointReader::read_payloads() {
             sources_.note(point.status().with_context(where));
             return {};
         }
-        return emit(row, point->id, point->payload,
-                    store_.has_gap(storage::point_row_prefix(shard_, row)));
+        return emit(row, version, *point, store_.has_gap(storage::point_row_prefix(shard_, row)));
     };
     GRAPE_TRY(store_.scan(storage::shard_prefix(Tree::points, shard_),
                           [&](std::string_view raw_key, std::string_view value) -> Status {
@@ -228,6 +228,7 @@ Status PointReader::read_payloads() {
                               if (!key || !is_current(key->row, key->version)) return {};
                               if (key->row != row) GRAPE_TRY(finish_row());
                               row = key->row;
+                              version = key->version;
                               newest = value;
                               return {};
                           }));
@@ -244,18 +245,21 @@ Status PointReader::read_lost_payloads() {
                            for (const storage::IdEntry& entry : entries) {
                                if (!is_current(entry.row, entry.created_version)) continue;
                                if (emitted_rows_.contains(entry.row)) return {};
-                               return emit(entry.row, storage::id_of_key(key), no_payload, true);
+                               return emit(entry.row, entry.created_version,
+                                           {storage::id_of_key(key), no_payload}, true);
                            }
                            return {};
                        });
 }
 
-Status PointReader::emit(uint32_t row, std::string_view id, std::string_view payload,
+Status PointReader::emit(uint32_t row, uint64_t version, const storage::PointValue& value,
                          bool is_suspect) {
     Point point;
-    GRAPE_ASSIGN(point.input.id, payload::PointId::from_key(id));
-    point.input.payload = payload;
-    point.bytes = payload.size();
+    GRAPE_ASSIGN(point.input.id, payload::PointId::from_key(value.id));
+    point.input.payload = value.payload;
+    point.bytes = value.payload.size();
+    point.row = row;
+    point.version = version;
     point.is_suspect = is_suspect || is_all_suspect_ || suspect_rows_.contains(row);
     for (uint32_t vector = 0; vector < vectors_.size(); ++vector) {
         const Status added = add_vector(vector, row, point);
@@ -271,6 +275,7 @@ Status PointReader::add_vector(uint32_t vector, uint32_t row, Point& point) cons
     const auto at = vectors_[vector].newest.find(row);
     const Found none;
     const Found& found = at == vectors_[vector].newest.end() ? none : at->second;
+    point.version = std::max(point.version, found.version);
     point.is_suspect |= store_.has_gap(storage::pending_row_prefix(shard_, record.id, row));
     for (const Unreadable& each : vectors_[vector].unreadable) {
         const bool is_same_file = each.file != nullptr && each.file == found.file;

@@ -41,6 +41,8 @@ void guess_record(const Sources& sources, CollectionInputs& inputs);
 struct Point {
     request::PointInput input;
     uint64_t bytes = 0;
+    uint32_t row = 0;
+    uint64_t version = 0;     // of its newest part
     bool is_suspect = false;  // may be incomplete or outdated, or may have been deleted
 };
 base::Status read_points(const Sources& sources, const CollectionInputs& inputs,

@@ -56,20 +56,6 @@ class PointWriter {
     uint64_t points_ = 0, bytes_ = 0;
 };
 
-Status copy_collection(const Sources& sources, const CollectionInputs& inputs, const Write& write,
-                       Report::Collection& out) {
-    GRAPE_ASSIGN(const auto collection, snapshot::Collection::make(inputs.record));
-    PointWriter intact(write, *collection, out.name), suspect(write, *collection, out.suspect_name);
-    if (inputs.has_record) GRAPE_TRY(intact.create());
-    GRAPE_TRY(read_points(sources, inputs, *collection, [&](Point point) {
-        return (point.is_suspect ? suspect : intact).add(std::move(point.input), point.bytes);
-    }));
-    out.points = intact.points();
-    out.suspect_points = suspect.points();
-    GRAPE_TRY(intact.flush());
-    return suspect.flush();
-}
-
 }  // namespace
 
 Status create_like(const snapshot::Collection& like, const std::string& name, const Write& write) {
@@ -118,11 +104,17 @@ Result<std::unique_ptr<Salvage>> Salvage::open(const std::string& directory,
     GRAPE_ASSIGN(sources.store,
                  storage::salvage::StoreRemains::open(directory + "/store", files.database_id,
                                                       files.keys, sources.note));
-    GRAPE_TRY(salvage->read_catalogue());
-    GRAPE_TRY(salvage->read_segments());
-    GRAPE_TRY(salvage->read_commits());
-    GRAPE_TRY(salvage->read_logs());
+    GRAPE_TRY(salvage->read_records());
     return salvage;
+}
+
+Status Salvage::read_records() {
+    collections_.clear();
+    sources_.logs.clear();
+    GRAPE_TRY(read_catalogue());
+    GRAPE_TRY(read_segments());
+    GRAPE_TRY(read_commits());
+    return read_logs();
 }
 
 // Works without the lock if GRAPE is lost, because the database cannot be opened then.
@@ -175,6 +167,10 @@ Status Salvage::read_catalogue() {
             collections_[number].version = version.number;
             return {};
         }));
+    GRAPE_TRY(store.scan(storage::dropped_prefix(), [&](std::string_view key, std::string_view) {
+        collections_.erase(storage::parse_catalogue_number(key).value_or(0));
+        return Status();
+    }));
     std::erase_if(collections_, [](const auto& each) {
         return each.second.record.name == snapshot::kStagingName;
     });
@@ -187,7 +183,6 @@ Status Salvage::read_catalogue() {
 }
 
 Status Salvage::read_segments() {
-    std::set<uint64_t> checked;
     return sources_.store->scan(
         storage::tree_prefix(Tree::segments),
         [&](std::string_view raw_key, std::string_view value) -> Status {
@@ -201,7 +196,7 @@ Status Salvage::read_segments() {
                 inputs.segments.emplace_back(key->index, segment);
             if (kind == storage::BlobKind::rows)
                 inputs.checkpoint = std::max(inputs.checkpoint, segment.checkpoint);
-            if (!checked.insert(segment.blob.file_number).second) return {};
+            if (!checked_files_.insert(segment.blob.file_number).second) return {};
             const auto blob = sources_.blobs->open(segment.blob, kind, storage::Placement::cold);
             note(blob.ok() ? (*blob)->verify() : blob.status());
             return {};
@@ -250,17 +245,48 @@ std::string Salvage::unused_name(const std::string& wanted, uint32_t number) {
     return name;
 }
 
+// Leaves out the intact points that an earlier call has copied, unless they have changed since.
+Status Salvage::copy_collection(const CollectionInputs& inputs, const std::string& name,
+                                const Write& write) {
+    Copied& copied = copied_[inputs.record.number];
+    const std::string suspect_name = unused_name(name + ".suspect", inputs.record.number);
+    GRAPE_ASSIGN(const auto collection, snapshot::Collection::make(inputs.record));
+    PointWriter intact(write, *collection, name), suspect(write, *collection, suspect_name);
+    if (inputs.has_record) GRAPE_TRY(intact.create());
+    GRAPE_TRY(read_points(sources_, inputs, *collection, [&](Point point) {
+        if (point.version <= copied.version && copied.has(point.row)) return Status();
+        if (!point.is_suspect) copied.add(point.row);
+        return (point.is_suspect ? suspect : intact).add(std::move(point.input), point.bytes);
+    }));
+    copied.version = inputs.version;
+    report_.collections.push_back({name, suspect_name, intact.points(), suspect.points()});
+    GRAPE_TRY(intact.flush());
+    return suspect.flush();
+}
+
+// These points are all suspect, because the lost writes may have changed them too. The newer vector
+// files also have the vectors of files that were deleted after the damage.
+Status Salvage::copy_later_writes(const Write& write) {
+    GRAPE_TRY(read_records());
+    for (auto& [number, inputs] : collections_) {
+        if (!std::exchange(inputs.has_record, false)) guess_record(sources_, inputs);
+        const std::string name = inputs.record.name + ".later";
+        GRAPE_TRY(copy_collection(inputs, name, write)
+                      .with_context(base::cat("collection '", name, "'")));
+        if (report_.collections.back().suspect_points == 0) report_.collections.pop_back();
+    }
+    return {};
+}
+
 // With a gap in the catalogue, two collections can have the same name.
 Status Salvage::copy_to(const Write& write) {
     std::set<std::string> copied;
     for (auto& [number, inputs] : collections_) {
         if (!inputs.has_record) guess_record(sources_, inputs);
         inputs.has_record = inputs.has_record && copied.insert(inputs.record.name).second;
-        Report::Collection& out = report_.collections.emplace_back();
-        out.name = inputs.record.name;
-        out.suspect_name = unused_name(out.name + ".suspect", number);
-        GRAPE_TRY(copy_collection(sources_, inputs, write, out)
-                      .with_context(base::cat("collection '", out.name, "'")));
+        const std::string& name = inputs.record.name;
+        GRAPE_TRY(copy_collection(inputs, name, write)
+                      .with_context(base::cat("collection '", name, "'")));
     }
     for (const auto& [alias, number] : aliases_) {
         const auto found = collections_.find(number);
@@ -270,7 +296,8 @@ Status Salvage::copy_to(const Write& write) {
         update.actions.emplace_back(request::CreateAlias{found->second.record.name, alias});
         GRAPE_TRY(write(std::move(update)));
     }
-    return {};
+    GRAPE_ASSIGN(const bool has_later_writes, sources_.store->add_later_writes());
+    return has_later_writes ? copy_later_writes(write) : Status();
 }
 
 }  // namespace grape::engine::salvage

@@ -44,18 +44,36 @@ class Salvage {
     const Report& report() const { return report_; }
 
   private:
+    // The intact points of a collection that were copied.
+    struct Copied {
+        uint64_t version = 0;
+        std::vector<bool> rows;
+
+        bool has(uint32_t row) const { return row < rows.size() && rows[row]; }
+        void add(uint32_t row) {
+            if (row >= rows.size()) rows.resize(size_t{row} + 1);
+            rows[row] = true;
+        }
+    };
+
     Salvage() = default;
     base::Status read_identity(const std::string& directory, std::string_view user_key);
+    base::Status read_records();
     base::Status read_catalogue();
     base::Status read_commits();
     base::Status read_segments();
     base::Status read_logs();
+    base::Status copy_collection(const CollectionInputs& inputs, const std::string& name,
+                                 const Write& write);
+    base::Status copy_later_writes(const Write& write);
     void note(const base::Status& damage);
     std::string unused_name(const std::string& wanted, uint32_t number);
 
     base::File lock_;
     Sources sources_;
     std::map<uint32_t, CollectionInputs> collections_;
+    std::map<uint32_t, Copied> copied_;
+    std::set<uint64_t> checked_files_;
     std::set<std::string> names_;
     std::vector<std::pair<std::string, uint32_t>> aliases_;
     Report report_;
