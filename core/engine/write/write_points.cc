@@ -3,9 +3,11 @@
 #include <algorithm>
 #include <unordered_map>
 
+#include "core/base/limits.h"
 #include "core/engine/snapshot/vector_input.h"
 #include "core/engine/snapshot/vector_model.h"
 #include "core/engine/write/keep_models.h"
+#include "core/engine/write/payload_copies.h"
 #include "core/query/row_filter.h"
 
 namespace grape::engine::write {
@@ -261,6 +263,14 @@ Status PointWriter::replace_payloads(const request::PointSelection& selection, b
     return {};
 }
 
+// The copies could exhaust the memory before encode_payload() refuses the result.
+Status check_copies(const PayloadCopies& copies, const std::string& before) {
+    constexpr uint64_t kBytesMax = base::limits::payload_bytes_max;
+    if (copies.bytes_for(payload::PayloadView(before)) <= 4 * kBytesMax) return {};
+    return Status::make_limit("payload: too large with a copy for each element (maximum ",
+                              kBytesMax, " bytes)");
+}
+
 Result<std::string> with_tree(const std::string& payload,
                               const std::function<void(base::JsonValue&)>& change) {
     base::JsonValue tree = payload::decode_payload(payload::PayloadView(payload));
@@ -281,15 +291,18 @@ Status apply(PointWriter& writer, const request::DeleteVectors& o) {
     return writer.delete_vectors(o);
 }
 Status apply(PointWriter& writer, const request::SetPayload& o) {
-    return writer.change_payloads(o.selection, true, [&](const std::string& before) {
-        return with_tree(before, [&](base::JsonValue& tree) {
-            if (o.key) {
-                payload::set_payload_at(tree, *o.key, o.payload);
-            } else {
-                payload::merge_payload(tree, o.payload);
-            }
-        });
-    });
+    const std::optional<PayloadCopies> copies = PayloadCopies::of(o);
+    return writer.change_payloads(o.selection, true,
+                                  [&](const std::string& before) -> Result<std::string> {
+                                      if (copies) GRAPE_TRY(check_copies(*copies, before));
+                                      return with_tree(before, [&](base::JsonValue& tree) {
+                                          if (o.key) {
+                                              payload::set_payload_at(tree, *o.key, o.payload);
+                                          } else {
+                                              payload::merge_payload(tree, o.payload);
+                                          }
+                                      });
+                                  });
 }
 Status apply(PointWriter& writer, const request::OverwritePayload& o) {
     GRAPE_ASSIGN(const std::string payload, payload::encode_payload(o.payload, "payload"));

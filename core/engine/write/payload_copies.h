@@ -1,0 +1,25 @@
+// PayloadCopies: how much a set_payload with `[]` in its key adds to a payload. It copies its
+// values into each element, so a small request can have a huge effect. Immutable.
+#pragma once
+
+#include "core/request/request.h"
+
+namespace grape::engine::write {
+
+class PayloadCopies {
+  public:
+    // Returns nothing if the key has no `[]`. `operation` must outlive the result.
+    static std::optional<PayloadCopies> of(const request::SetPayload& operation);
+
+    // Returns the approximate size of all copies.
+    uint64_t bytes_for(payload::PayloadView payload) const;
+
+  private:
+    PayloadCopies(const payload::JsonPath& key, uint64_t copy_bytes)
+        : key_(&key), copy_bytes_(copy_bytes) {}
+
+    const payload::JsonPath* key_;
+    uint64_t copy_bytes_;
+};
+
+}  // namespace grape::engine::write
