@@ -117,6 +117,12 @@ std::vector<Preference> preferences(const Catalogue& catalogue,
     return out;
 }
 
+Status too_many_replicas(const AddCollection& command) {
+    return Status::make_limit("shard_number: a node would have too many replicas (maximum ",
+                              command.node_replicas_max,
+                              "); use fewer shards or collections, or add nodes");
+}
+
 Status run(Catalogue& catalogue, const AddCollection& command) {
     GRAPE_TRY(check_free(catalogue, command.name, "collection_name"));
     if (command.shards == 0 || command.shards > kShardsMax) {
@@ -140,7 +146,7 @@ Status run(Catalogue& catalogue, const AddCollection& command) {
         });
         ++chosen.front().leaders;
         for (Preference& each : chosen) {
-            ++each.replicas;
+            if (++each.replicas > command.node_replicas_max) return too_many_replicas(command);
             shard.founders.push_back(catalogue.new_replica(each.node));
         }
         shard.wanted = shard.hosts = shard.settled = shard.founders;

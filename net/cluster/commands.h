@@ -28,7 +28,8 @@ struct AddCollection {
     uint32_t shards = 1;
     uint32_t replicas = 1;  // reduced to the number of nodes
     bool is_strict = false;
-    std::vector<NodeId> avoided = {};  // used only if there are not enough others
+    std::vector<NodeId> avoided = {};         // used only if there are not enough others
+    uint64_t node_replicas_max = UINT64_MAX;  // Code::limit if a node would get more
 };
 
 // Returns Code::not_found if there is no such collection.

@@ -28,7 +28,7 @@ struct Call {
 
 struct Outcome {
     CallId call = 0;
-    // Code::busy or Code::not_found (the group was deleted): the call had no effect.
+    // Code::busy, Code::full or Code::not_found (the group was deleted): the call had no effect.
     // Code::unknown_outcome: a write may have been applied, or may be applied later.
     base::Status status;
     uint64_t index = 0;           // see Answer
@@ -118,6 +118,14 @@ struct Measured {
     Measurement measurement;
 };
 
-using Event = std::variant<Tick, Received, Call, Stored, Applied, Synced, Answered, Measured>;
+// A stalled replica takes no writes: a job has failed and will be repeated, or the disk is nearly
+// full. The host sends this when that begins or ends.
+struct Stalled {
+    ReplicaKey replica;
+    bool is_stalled = false;
+};
+
+using Event =
+    std::variant<Tick, Received, Call, Stored, Applied, Synced, Answered, Measured, Stalled>;
 
 }  // namespace grape::net::cluster

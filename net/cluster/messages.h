@@ -1,4 +1,4 @@
-// The messages between nodes. host/frames.cc converts them to the tables of schema/peer.fbs.
+// The messages between nodes. link/frame_tables.cc converts them to the tables of schema/peer.fbs.
 // Not thread-safe: plain values.
 #pragma once
 
@@ -69,6 +69,7 @@ struct ReplicaReport {
     uint64_t term = 0, commit = 0, applied = 0;
     bool is_leader = false, is_voter = false;
     Measurement measured;
+    bool is_stalled = false;  // see Stalled in events.h
 };
 
 // Each node sends this to all others once per second.

@@ -155,27 +155,46 @@ void Node::add_replica(GroupId group, const Shard& shard, StoredNode& stored) {
     });
 }
 
-void Node::handle(Tick) {
+// Returns whether a working member is new, or so far behind that it must fetch the data.
+bool Node::waits_for_copy(GroupId group, const raft::Group& leader) const {
+    if (group == kMetadataGroup || !leader.is_leader()) return false;
+    const raft::Log& log = leader.log();
+    return std::ranges::any_of(log.configuration().members, [&](const raft::Member& each) {
+        return (!each.is_voter || leader.match_index(each.id) < log.snapshot().index) &&
+               view_.takes_writes(group, each.id);
+    });
+}
+
+void Node::limit_logs() {
     uint64_t log_bytes = 0;
     const Replica* largest = nullptr;
+    std::vector<Replica*> waiting;
+    for (auto& [group, each] : replicas_) {
+        log_bytes += each.log_bytes() - std::min(each.log_bytes(), 2 * options_.log.kept_bytes);
+        if (largest == nullptr || each.log_bytes() > largest->log_bytes()) largest = &each;
+        waits_for_copy(group, each.group()) ? waiting.push_back(&each) : each.pace_writes(0);
+    }
+    for (Replica* each : waiting) each->pace_writes(options_.log.total_bytes / waiting.size());
+    if (log_bytes <= options_.log.total_bytes) return;
+    const ReplicaReport report = largest->report();
+    with_replica({report.group, report.id}, [](Replica& replica) { replica.shrink_log(); });
+}
+
+void Node::handle(Tick) {
     for (const auto& [group, each] : replicas_) {
         const Shard& shard = view_.catalogue->shards.at(group);
         bool is_settled = false;
         with_replica({group, each.group().id()}, [&](Replica& replica) {
             replica.tick();
+            if (replica.is_stalled()) replica.group().hand_over(view_.writable_replicas(group));
             is_settled = shard.is_moving && follow_plan(replica.group(), shard);
         });
         if (is_settled && view_.now_ms >= settle_proposed_ms_[group] + kProposalTimeoutMs) {
             settle_proposed_ms_[group] = view_.now_ms;
             propose(SettleShard{group, shard.epoch});
         }
-        log_bytes += each.log_bytes() - std::min(each.log_bytes(), 2 * options_.log.kept_bytes);
-        if (largest == nullptr || each.log_bytes() > largest->log_bytes()) largest = &each;
     }
-    if (log_bytes > options_.log.total_bytes) {
-        const ReplicaReport report = largest->report();
-        with_replica({report.group, report.id}, [](Replica& replica) { replica.shrink_log(); });
-    }
+    limit_logs();
     router_.tick();
     if (view_.now_ms < next_report_ms_) return;
     next_report_ms_ = view_.now_ms + kReportEveryMs;
@@ -269,6 +288,11 @@ void Node::handle(Answered answered) {
 void Node::handle(Measured measured) {
     with_replica(measured.replica,
                  [&](Replica& replica) { replica.measured(measured.measurement); });
+}
+
+void Node::handle(Stalled stalled) {
+    with_replica(stalled.replica,
+                 [&](Replica& replica) { replica.set_stalled(stalled.is_stalled); });
 }
 
 }  // namespace grape::net::cluster

@@ -46,6 +46,7 @@ class Node {
     void handle(Synced synced);
     void handle(Answered answered);
     void handle(Measured measured);
+    void handle(Stalled stalled);
     void receive(NodeId from, GroupMessage message);
     void receive(NodeId from, const Attempt& attempt);
     void receive(NodeId from, const Answer& answer) { router_.receive(from, answer); }
@@ -60,6 +61,8 @@ class Node {
     void adopt(Catalogue catalogue);
     void follow_catalogue(StoredNode& stored);
     void add_replica(GroupId group, const Shard& shard, StoredNode& stored);
+    bool waits_for_copy(GroupId group, const raft::Group& leader) const;
+    void limit_logs();
     void send_reports();
     void propose(const Command& command);
 

@@ -10,6 +10,11 @@ constexpr uint64_t kWriteWaitMs = 10'000;  // the caller repeats its attempt muc
 constexpr uint64_t kReadWaitMs = 500;      // after this, the caller should try another replica
 constexpr uint64_t kFetchPauseMs = 500;
 constexpr uint64_t kSeedIndex = 2;  // the entry that creates the collection of a shard
+// The time that a copy gets doubles with each pacing. A member that is still not done after the
+// last one is broken, and must not slow the writers down any longer.
+constexpr uint64_t kCopyMsMin = 8000;
+constexpr uint32_t kPacingsMax = 4;
+constexpr uint64_t kBurstMs = 1000;
 
 }  // namespace
 
@@ -59,8 +64,36 @@ void Replica::tick() {
     compact(needed);
 }
 
+void Replica::pace_writes(uint64_t log_bytes_max) {
+    paced_bytes_ = log_bytes_max;
+    if (log_bytes_max == 0) next_write_us_ = failed_pacings_ = 0;
+}
+
+// Most copies end before the log has grown that much.
+bool Replica::is_pacing() const {
+    return paced_bytes_ != 0 && failed_pacings_ < kPacingsMax && log_bytes() > paced_bytes_ / 4;
+}
+
+bool Replica::has_room_for_write() const {
+    return !is_stalled_ && group_.log().bytes_after(applied_) <= limits_.unapplied_bytes &&
+           (!is_pacing() || next_write_us_ <= (now_ms() + kBurstMs) * 1000);
+}
+
+void Replica::charge_write(uint64_t bytes) {
+    if (!is_pacing()) return;
+    // The factor covers making and verifying the copy.
+    const uint64_t expected_ms = 3 * measured_.bytes * 1000 / limits_.copied_bytes_per_s;
+    const uint64_t copy_ms = std::max(kCopyMsMin, expected_ms) << failed_pacings_;
+    const double share = static_cast<double>(bytes) / static_cast<double>(paced_bytes_);
+    next_write_us_ =
+        std::max(next_write_us_, now_ms() * 1000) +
+        static_cast<uint64_t>(std::min(share, 1.0) * static_cast<double>(copy_ms * 1000));
+}
+
 void Replica::shrink_log() {
+    const bool was_pacing = is_pacing();
     compact(group_.log().last_index());
+    if (was_pacing && !is_pacing()) ++failed_pacings_;
 }
 
 void Replica::compact(uint64_t index_max) {
@@ -146,14 +179,14 @@ void Replica::start_write(NodeId from, const Attempt& attempt) {
     uint64_t index = calls_.find(attempt.call);
     if (index != 0) {
         std::erase_if(writes_, [&](const Waiting& each) { return each.index == index; });
-    } else if (!group_.can_append() || attempt.request == nullptr ||
-               group_.log().bytes_after(applied_) > limits_.unapplied_bytes) {
+    } else if (!group_.can_append() || attempt.request == nullptr || !has_room_for_write()) {
         const bool knows_calls = attempt.index >= calls_.forgotten();
         return answer(from, attempt.call, Answer::Kind::refused, knows_calls ? group_.commit() : 0);
     } else if (attempt.index < calls_.forgotten()) {
         return answer(from, attempt.call, Answer::Kind::too_old, group_.commit());
     } else {
         index = group_.append(attempt.call, attempt.request);
+        charge_write(group_.log().at(index).bytes());
     }
     writes_.push_back({from, attempt, index, 0, now_ms() + kWriteWaitMs});
 }
@@ -238,7 +271,8 @@ ReplicaReport Replica::report() const {
             .applied = applied_,
             .is_leader = group_.is_leader(),
             .is_voter = group_.log().configuration().is_voter(group_.id()),
-            .measured = measured_};
+            .measured = measured_,
+            .is_stalled = is_stalled_};
 }
 
 }  // namespace grape::net::cluster

@@ -21,7 +21,8 @@ struct LogLimits {
     // Of all logs of a node, beyond the 2 * `kept_bytes` that each one may always have. Up to this,
     // a leader keeps all entries that a member still needs.
     uint64_t total_bytes = 256u << 20;
-    uint64_t unapplied_bytes = 64u << 20;  // in one log; beyond this, writes must wait
+    uint64_t unapplied_bytes = 64u << 20;      // in one log; beyond this, writes must wait
+    uint64_t copied_bytes_per_s = 100u << 20;  // the expected speed of a fetch
 };
 
 class Replica {
@@ -40,12 +41,17 @@ class Replica {
     void synced(uint64_t index, bool ends_fetch);
     void answered(CallId call, raft::Data result);
     void measured(const Measurement& measurement) { measured_ = measurement; }
+    void set_stalled(bool is_stalled) { is_stalled_ = is_stalled; }
+    // Slows writes down, so that the log stays within this size while a member fetches the data.
+    // The copy would otherwise be too old when it arrives. 0 ends that.
+    void pace_writes(uint64_t log_bytes_max);
     // Compacts the log even if other members still need its entries.
     void shrink_log();
 
     raft::Group& group() { return group_; }
     const raft::Group& group() const { return group_; }
     uint64_t log_bytes() const { return group_.log().bytes_after(0); }
+    bool is_stalled() const { return is_stalled_; }
     ReplicaReport report() const;
 
   private:
@@ -59,6 +65,9 @@ class Replica {
 
     uint64_t now_ms() const { return group_.now_ms(); }
     ReplicaKey key() const { return {id_, group_.id()}; }
+    bool is_pacing() const;
+    bool has_room_for_write() const;
+    void charge_write(uint64_t bytes);
     void start_write(NodeId from, const Attempt& attempt);
     void start_read(NodeId from, const Attempt& attempt);
     // These two return false if the call must go on waiting.
@@ -79,9 +88,11 @@ class Replica {
     RecentCalls calls_;
     // Indexes: the last one that was passed to a job, that was applied, and that is durably so.
     uint64_t dispatched_, applied_, synced_;
-    bool is_syncing_ = false, is_fetching_ = false;
+    bool is_syncing_ = false, is_fetching_ = false, is_stalled_ = false;
     uint64_t fetches_ = 0, next_fetch_ms_ = 0;
     uint64_t announced_ = 0;  // the last commit index that the members were told at once
+    uint64_t paced_bytes_ = 0, next_write_us_ = 0;
+    uint32_t failed_pacings_ = 0;  // after which the log had to be compacted all the same
     std::list<Waiting> writes_, reads_;
     std::map<CallId, std::pair<NodeId, uint64_t>> running_reads_;  // the caller, the index
     Measurement measured_;

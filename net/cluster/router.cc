@@ -89,6 +89,13 @@ bool Router::advance(Running& running) {
         fail(running, Status::make_not_found("the collection was deleted"));
         return false;
     }
+    // Waiting writes would occupy the threads that the writes to other shards need.
+    if (is_write(call.level) && running.open_attempts == 0 && view_.refuses_writes(call.group)) {
+        fail(running, Status::make_full("a shard of '", shard->collection,
+                                        "' takes no writes, because its nodes lack disk space or ",
+                                        "cannot apply an earlier write; see /health"));
+        return false;
+    }
     const auto is_alive = [this](NodeId each) { return view_.is_alive(each); };
     const bool may_be_running =
         is_write(call.level) || std::ranges::any_of(running.targets, is_alive);

@@ -42,6 +42,33 @@ const ReplicaReport* View::leader_of(GroupId group) const {
     return best;
 }
 
+bool View::takes_writes(GroupId group, ReplicaId replica) const {
+    const ReplicaReport* report = report_of(group, replica);
+    return report != nullptr && !report->is_stalled && is_alive(node_of(replica));
+}
+
+Replicas View::writable_replicas(GroupId group) const {
+    Replicas out = catalogue->shards.at(group).wanted;
+    std::erase_if(out, [&](ReplicaId each) { return !takes_writes(group, each); });
+    return out;
+}
+
+bool View::has_stalled(GroupId group) const {
+    return std::ranges::any_of(catalogue->shards.at(group).hosts, [&](ReplicaId each) {
+        const ReplicaReport* report = report_of(group, each);
+        return report != nullptr && report->is_stalled && is_alive(node_of(each));
+    });
+}
+
+bool View::refuses_writes(GroupId group) const {
+    return has_stalled(group) &&
+           std::ranges::none_of(catalogue->shards.at(group).hosts, [&](ReplicaId each) {
+               const bool is_unknown = report_of(group, each) == nullptr;
+               return is_unknown ? is_alive(node_of(each))
+                                 : takes_writes(group, each) && report_of(group, each)->is_voter;
+           });
+}
+
 bool View::has_diverged(GroupId group) const {
     std::map<uint64_t, uint64_t> hashes;  // by index
     for (const ReplicaId each : catalogue->shards.at(group).hosts) {

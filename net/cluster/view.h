@@ -24,6 +24,14 @@ struct View {
     const ReplicaReport* report_of(GroupId group, ReplicaId replica) const;
     // Returns the living replica that leads in the highest term, or null.
     const ReplicaReport* leader_of(GroupId group) const;
+    // Returns whether the replica is alive, and has reported that it is not stalled.
+    bool takes_writes(GroupId group, ReplicaId replica) const;
+    // Returns the wanted voters that take writes.
+    Replicas writable_replicas(GroupId group) const;
+    // Returns whether a living replica is stalled.
+    bool has_stalled(GroupId group) const;
+    // Returns whether that is so, and no other voter may take writes.
+    bool refuses_writes(GroupId group) const;
     // Returns whether two replicas have reported different data for the same index.
     bool has_diverged(GroupId group) const;
 };

@@ -86,9 +86,6 @@ class RestCall final : public call::Call {
         if (!authorize(*permission, match_->part("collection_name"))) return;
         if (std::optional<rest::HttpReply> wrong = rest::check_parameters(match_->query))
             return fail(*std::move(wrong));
-        if (match_->is_in_cluster &&
-            (is_download() || is_upload() || call::is_snapshot_route(*match_)))
-            return fail(call::no_cluster_snapshots());
         if (is_download()) return submit(call::Workers::Kind::stream);
         if (match_->route->operation == "stream_changes")
             last_event_id_ = head.header("last-event-id");

@@ -3,7 +3,9 @@ cluster_tests = {
   'faults': files('faults_test.py'),
   'nodes': files('nodes_test.py'),
   'peers': files('peers_test.py'),
+  'resources': files('resources_test.py'),
   'shards': files('shards_test.py'),
+  'snapshots': files('snapshots_test.py'),
 }
 foreach name, script : cluster_tests
   test('cluster_' + name, python, args: ['-B', script, grape_server],

@@ -137,7 +137,7 @@ def a_batch_must_stay_within_one_shard(folder):
         assert batch([7, 7]).result and cluster.ids() == {7}
 
 
-def strict_mode_and_snapshots(folder):
+def strict_mode_and_telemetry(folder):
     with Cluster(folder) as cluster:
         cluster[1].fill()
         limits = {"strict_mode_config": {"enabled": True, "upsert_max_batchsize": 1, "max_query_limit": 2}}
@@ -146,8 +146,6 @@ def strict_mode_and_snapshots(folder):
         assert cluster[3].send("PUT", "/collections/c/points", {"points": points}).status == 400
         assert cluster[3].send("POST", "/collections/c/points/query", {"limit": 3}).status == 400
         assert cluster[1].count() == 3
-        for method, path in (("POST", "/snapshots"), ("GET", "/collections/c/snapshots/x.snapshot")):
-            assert cluster[1].send(method, path).status == 501
         assert cluster[1].send("GET", "/telemetry?details_level=3").result
 
 

@@ -53,6 +53,7 @@ class Scenario {
     void long_partition();
     void spoil_network();
     void slow_disk();
+    void stall_replica();
     void damage_data();
     void lose_machine();
     void heal();
@@ -73,6 +74,7 @@ class Scenario {
     // With this, every group has at least three voters, and one machine may be lost permanently.
     const bool is_redundant_;
     NodeId lost_ = 0;
+    std::vector<cluster::ReplicaKey> stalled_;
     bool has_damaged_ = false, has_had_long_partition_ = false;
     uint64_t last_key_ = 0;
 };
@@ -86,13 +88,26 @@ Scenario::Scenario(uint64_t seed, Counts& counts)
     const Catalogue catalogue = Catalogue::found(founders);
     for (const auto& [id, node] : catalogue.nodes) world_.add_machine(id, catalogue);
     command(cluster::AddCollection{"first", "seed", 2, 3});
-    for (const Action each :
-         {&Scenario::crash, &Scenario::crash, &Scenario::crash_all, &Scenario::pause,
-          &Scenario::partition, &Scenario::partition, &Scenario::spoil_network,
-          &Scenario::slow_disk, &Scenario::damage_data, &Scenario::lose_machine, &Scenario::heal,
-          &Scenario::move_shard, &Scenario::move_shard, &Scenario::abort_move, &Scenario::add_node,
-          &Scenario::drain_node, &Scenario::change_collections, &Scenario::long_partition,
-          &Scenario::hide_plan}) {
+    for (const Action each : {&Scenario::crash,
+                              &Scenario::crash,
+                              &Scenario::crash_all,
+                              &Scenario::pause,
+                              &Scenario::partition,
+                              &Scenario::partition,
+                              &Scenario::spoil_network,
+                              &Scenario::slow_disk,
+                              &Scenario::damage_data,
+                              &Scenario::lose_machine,
+                              &Scenario::heal,
+                              &Scenario::move_shard,
+                              &Scenario::move_shard,
+                              &Scenario::abort_move,
+                              &Scenario::add_node,
+                              &Scenario::drain_node,
+                              &Scenario::change_collections,
+                              &Scenario::long_partition,
+                              &Scenario::hide_plan,
+                              &Scenario::stall_replica}) {
         if (world_.chance(700)) actions_.push_back(each);
     }
 }
@@ -196,6 +211,13 @@ void Scenario::slow_disk() {
     world_.weather.disk_ms_max[any_victim()] = world_.between(20, 2500);
 }
 
+void Scenario::stall_replica() {
+    const auto [group, shard] = any_of(world_.catalogue()->shards);
+    if (group == kMetadataGroup) return;
+    stalled_.push_back({group, any_of(shard.hosts)});
+    world_.stall(stalled_.back(), true);
+}
+
 // Once in a run, while two other replicas have the data.
 void Scenario::damage_data() {
     const auto [group, shard] = any_of(world_.catalogue()->shards);
@@ -221,6 +243,7 @@ void Scenario::lose_machine() {
 
 void Scenario::heal() {
     world_.weather = {};
+    for (const cluster::ReplicaKey each : std::exchange(stalled_, {})) world_.stall(each, false);
     for (const NodeId id : world_.machines()) {
         if (id != lost_) world_.start(id);
     }

@@ -100,6 +100,12 @@ void World::damage(cluster::ReplicaId replica) {
     machines_.at(cluster::node_of(replica)).data.erase(replica);
 }
 
+void World::stall(cluster::ReplicaKey replica, bool is_stalled) {
+    const auto found = machines_.find(cluster::node_of(replica.id));
+    if (found != machines_.end() && found->second.node != nullptr)
+        step(found->second, cluster::Stalled{replica, is_stalled});
+}
+
 void World::call(NodeId id, cluster::Call call, std::function<void(const cluster::Outcome&)> done) {
     Machine& machine = machines_.at(id);
     if (machine.node == nullptr) return;
@@ -247,16 +253,26 @@ void World::apply(Machine& machine, const Job& job) {
 }
 
 void World::fetch(Machine& machine, const Job& job) {
-    Data& data = machine.data[job.replica.id];
     const cluster::Node* source = node(job.node);
     const cluster::Replica* replica = source ? source->find_replica(job.replica.group) : nullptr;
-    if (replica != nullptr && !weather.cut_links.contains({job.node, machine.disk.id})) {
-        const ShardData copy = data_of(replica->group().id(), false);
-        if (copy.index > data.current.index) data.current = copy;
-        data.durable = data.current;
-        ++counts_.fetches;
+    if (replica == nullptr || weather.cut_links.contains({job.node, machine.disk.id})) {
+        const uint64_t index = machine.data[job.replica.id].durable.index;
+        return step(machine, cluster::Synced{job.replica, index, true});
     }
-    step(machine, cluster::Synced{job.replica, data.durable.index, true});
+    on(machine, now_ms_ + weather.fetch_ms_min + between(0, 300),
+       [this, &machine, key = job.replica, copy = data_of(replica->group().id(), false)] {
+           receive_copy(machine, key, copy);
+       });
+}
+
+void World::receive_copy(Machine& machine, cluster::ReplicaKey key, const ShardData& copy) {
+    const cluster::Replica* replica = machine.node->find_replica(key.group);
+    if (replica == nullptr || replica->group().id() != key.id) return;
+    Data& data = machine.data[key.id];
+    if (copy.index > data.current.index) data.current = copy;
+    data.durable = data.current;
+    ++counts_.fetches;
+    step(machine, cluster::Synced{key, data.durable.index, true});
 }
 
 }  // namespace grape::simulation

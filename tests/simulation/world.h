@@ -19,6 +19,7 @@ struct Weather {
     std::set<std::pair<NodeId, NodeId>> cut_links;  // from, to
     std::set<NodeId> uninformed;                    // they get no messages of the metadata group
     std::map<NodeId, uint64_t> disk_ms_max;         // of slow disks
+    uint64_t fetch_ms_min = 0;                      // a copy is this old when it arrives
 };
 
 // Does to a log what the disk of a node does.
@@ -43,7 +44,8 @@ class World {
     void pause(NodeId id, uint64_t duration_ms);
     // Deletes the data of a replica on a stopped node, but not its log.
     void damage(cluster::ReplicaId replica);
-    // Does nothing if the node is not running.
+    // These two do nothing if the node is not running.
+    void stall(cluster::ReplicaKey replica, bool is_stalled);
     void call(NodeId id, cluster::Call call,
               std::function<void(const cluster::Outcome&)> done = {});
 
@@ -95,6 +97,7 @@ class World {
     void run_job(Machine& machine, const cluster::Job& job);
     void apply(Machine& machine, const cluster::Job& job);
     void fetch(Machine& machine, const cluster::Job& job);
+    void receive_copy(Machine& machine, cluster::ReplicaKey key, const ShardData& copy);
 
     std::mt19937_64 random_;
     const cluster::NodeOptions options_;

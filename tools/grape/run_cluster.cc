@@ -29,6 +29,7 @@ support::Exit run_cluster(const Arguments& arguments, support::Output& out) {
         out.line(support::cat("shards: ", shards["all"].text(),
                               "; moving: ", shards["moving"].text(),
                               "; with a silent replica: ", shards["degraded"].text(),
+                              "; with a stalled replica: ", shards["stalled"].text(),
                               "; without a leader: ", shards["without_leader"].text(),
                               "; with replicas that differ: ", shards["diverged"].text()));
     }

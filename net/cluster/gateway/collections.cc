@@ -1,5 +1,7 @@
 #include "net/cluster/gateway/collections.h"
 
+#include <sys/resource.h>
+
 #include <algorithm>
 
 #include "net/cluster/gateway/sharded.h"
@@ -21,6 +23,15 @@ uint32_t setting(const std::optional<JsonValue>& settings, std::string_view name
     const JsonValue* given = settings ? settings->find(name) : nullptr;
     if (given == nullptr) return otherwise;
     return static_cast<uint32_t>(std::min<uint64_t>(given->as_unsigned(), UINT32_MAX));
+}
+
+// Each replica has threads and open files. A node with too many could not even start again. This
+// assumes that all nodes have the same limit.
+uint64_t node_replicas_max() {
+    constexpr uint64_t kFilesPerReplica = 16, kReplicasMax = 4096;
+    rlimit files = {};
+    ::getrlimit(RLIMIT_NOFILE, &files);
+    return std::min<uint64_t>(files.rlim_cur / kFilesPerReplica, kReplicasMax);
 }
 
 // Every write is stored by a majority.
@@ -77,6 +88,7 @@ Body create_collection(const Context& context, const request::CreateCollection& 
                          setting(settings, "shard_number", defaults.shards),
                          setting(settings, "replication_factor", defaults.replicas),
                          request.config.strict_mode_config.has_value()};
+    add.node_replicas_max = node_replicas_max();
     GRAPE_TRY(host::check_command(add.seed));
     GRAPE_TRY(check_factor(settings, add.replicas));
     const std::shared_ptr<const View> view = context.host.view();

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "core/engine/read/stored_vector.h"
 #include "core/request/for_each_example.h"
 #include "net/cluster/gateway/reads.h"
 
@@ -67,16 +68,8 @@ Status resolve_examples(const Context& context, const Sharded& shards,
 }
 
 request::Example example_of(reply::ReplyVector vector) {
-    if (vector.kind == vector::VectorKind::sparse)
-        return request::SparseData{std::move(vector.indices), std::move(vector.values)};
-    const auto size = static_cast<uint32_t>(vector.values.size());
-    const bool is_multi = vector.kind == vector::VectorKind::multi && vector.dim != 0;
-    request::VectorData data;
-    data.owned = std::make_shared<const std::vector<float>>(std::move(vector.values));
-    data.data = data.owned->data();
-    data.dim = is_multi ? vector.dim : size;
-    data.vectors = is_multi ? size / vector.dim : 0;
-    return data;
+    return std::visit([](auto input) { return request::Example(std::move(input)); },
+                      engine::read::input_of(std::move(vector)));
 }
 
 request::FilterPtr both(const request::FilterPtr& first, const request::FilterPtr& second) {

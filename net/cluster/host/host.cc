@@ -1,5 +1,7 @@
 #include "net/cluster/host/host.h"
 
+#include <fcntl.h>
+
 #include <algorithm>
 #include <filesystem>
 
@@ -17,10 +19,26 @@ namespace {
 
 constexpr uint64_t kInspectEveryMs = 1000;
 constexpr uint64_t kInspectionsPerExpiry = 15;
-constexpr uint64_t kAnnounceTimeoutMs = 1000, kAddNodeTimeoutMs = 10'000;
+constexpr uint64_t kAnnounceTimeoutMs = 1000, kAddNodeTimeoutMs = 10'000,
+                   kCatchUpTimeoutMs = 10'000;
 
 uint64_t monotonic_ms() {
     return base::Clock::system().monotonic_us() / 1000;
+}
+
+// A file that only takes up space, so that a node can start on a full disk and delete a collection.
+// It is smaller than the reserve of check_room(), so replicas do not use the released space.
+constexpr int64_t kBallastBytes = 96 << 20;
+
+std::string ballast_path(const Options& options) {
+    return options.directory + "/ballast";
+}
+
+// Does nothing if the file exists. Not all file systems can allocate it.
+void make_ballast(const Options& options) {
+    const Result<base::File> file =
+        base::File::open(ballast_path(options), base::File::Mode::create, nullptr);
+    if (file.ok()) ::fallocate(file->descriptor(), 0, 0, kBallastBytes);
 }
 
 // The node checks the commands of the metadata group itself, but cannot decode those of shards.
@@ -121,6 +139,8 @@ Status Host::open_directory() {
     if (!is_node_directory(options_.directory) && std::ranges::count(names, "shards") != 0)
         return Status::make_corrupt(options_.directory, ": has shards, but no log");
     GRAPE_TRY(base::make_directory(options_.directory, nullptr));
+    if (!check_room(options_.directory, 0).ok())
+        GRAPE_TRY(base::remove_file(ballast_path(options_), nullptr));
     GRAPE_ASSIGN(log_, LogStore::open(options_.directory + "/log", options_.logger));
     return {};
 }
@@ -214,6 +234,33 @@ Outcome Host::change_catalogue(const Command& command, uint64_t timeout_ms) {
     return outcome;
 }
 
+// Prefers this node. The read makes a replica wait until it has applied all acknowledged writes.
+Status Host::copy_shard(GroupId group, const std::string& directory) {
+    const std::shared_ptr<const View> current = view();
+    const Shard* shard = current->catalogue->find_shard(group);
+    if (shard == nullptr) return Status::make_not_found("the collection was deleted");
+    std::vector<NodeId> nodes = nodes_of(shard->settled);
+    std::ranges::partition(nodes, [&current](NodeId each) { return each == current->self; });
+    const std::atomic<bool> never = false;
+    Status copied = Status::make_busy("a shard of '", shard->collection, "' has no living replica");
+    for (const NodeId each : nodes) {
+        if (!current->is_alive(each)) continue;
+        copied =
+            run({{0, group, Level::linearizable, nullptr, kCatchUpTimeoutMs, 0, each}})[0].status;
+        if (!copied.ok()) continue;
+        copied = shards_.download({current->catalogue->cluster_id, group},
+                                  current->catalogue->nodes.at(each).address, directory, never);
+        if (copied.ok()) break;
+        base::remove_tree(directory);
+    }
+    return copied;
+}
+
+Status Host::check_running() const {
+    const base::MutexLock lock(mutex_);
+    return is_stopped_ ? Status::make_closed("the node is stopping") : Status();
+}
+
 std::shared_ptr<const View> Host::view() const {
     const base::MutexLock lock(mutex_);
     return view_;
@@ -264,10 +311,15 @@ void Host::inspect_shards(uint64_t now_ms) {
     next_inspection_ms_ = now_ms + kInspectEveryMs;
     const bool is_time_for_expiry = ++inspections_ % kInspectionsPerExpiry == 0;
     const View& view = node_->view();
+    const bool has_room = shards_.check_disk().ok();
+    if (has_room && inspections_ % kInspectionsPerExpiry == 1) make_ballast(options_);
+    shards_.resume();
     for (const auto& [group, shard] : view.catalogue->shards) {
         const Replica* replica = node_->find_replica(group);
         if (replica == nullptr || group == kMetadataGroup) continue;
         const ReplicaReport report = replica->report();
+        const bool is_stalled = !has_room || !shards_.failure_of(report.id).ok();
+        if (is_stalled != report.is_stalled) events_.put(Stalled{{group, report.id}, is_stalled});
         const bool looks_for_expired = is_time_for_expiry && report.is_leader;
         if (looks_for_expired || report.measured.index != report.applied)
             shards_.inspect({group, report.id}, looks_for_expired);

@@ -31,6 +31,13 @@ class Host {
     Outcome change_catalogue(const Command& command, uint64_t timeout_ms);
     // Returns null before the node is a member.
     std::shared_ptr<const View> view() const;
+    // Fetches a copy of a shard, with all acknowledged writes, into a new directory.
+    base::Status copy_shard(GroupId group, const std::string& directory);
+    // Returns Code::closed after stop().
+    base::Status check_running() const;
+    const Shards& shards() const { return shards_; }
+    // Returns a new path for temporary files. They are deleted at the next start.
+    std::string scratch_path() { return shards_.scratch_path(); }
     uint16_t port() const { return network_.port(); }
 
   private:

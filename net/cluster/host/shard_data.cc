@@ -5,6 +5,7 @@
 #include <filesystem>
 #include <utility>
 
+#include "net/cluster/host/growth.h"
 #include "net/cluster/host/shard_codec.h"
 #include "net/cluster/link/frames.h"
 
@@ -51,6 +52,15 @@ Status move_directory(const std::string& from, const std::string& to) {
 }
 
 }  // namespace
+
+Status check_room(const std::string& directory, uint64_t bytes) {
+    constexpr uint64_t kReserveBytes = 128u << 20;
+    std::error_code unknown;  // the sizes are then the largest numbers
+    const uint64_t free_bytes = std::filesystem::space(directory, unknown).available;
+    if (free_bytes >= bytes + kReserveBytes) return {};
+    return Status::make_full("the disk has ", free_bytes >> 20, " MiB free, but ",
+                             (bytes + kReserveBytes) >> 20, " MiB are needed");
+}
 
 std::shared_ptr<const ShardData::Open> ShardData::current() const {
     const base::MutexLock lock(mutex_);
@@ -126,7 +136,9 @@ Result<raft::Data> ShardData::run(const raft::Entry& entry) {
     GRAPE_ASSIGN(request::Request request, decode_request(*entry.command));
     // Strict mode has been checked, because its rates and estimates differ between replicas.
     request = {.body = std::move(request.body), .write = {}, .is_internal = true};
-    Result<reply::Reply> reply = database->execute(request);
+    const Result<uint64_t> growth = check_growth(*database, request.body);
+    if (growth.ok()) GRAPE_TRY(check_room(directory_, *growth + entry.command->size()));
+    Result<reply::Reply> reply = growth.ok() ? database->execute(request) : growth.status();
     if (!reply.ok() && !is_refusal(reply.status().code())) return reply.status();
     GRAPE_ASSIGN(const uint64_t commit, database->last_commit());
     if (commit == applied_) GRAPE_TRY(database->commit_nothing());
@@ -214,6 +226,13 @@ Status ShardData::back_up(const std::string& path) const {
     const std::shared_ptr<const Open> open = current();
     if (open == nullptr) return Status::make_closed("the replica has no data");
     return open->database->back_up({path, "", nullptr, nullptr});
+}
+
+std::optional<engine::Health> ShardData::health() const {
+    const std::shared_ptr<const Open> open = current();
+    if (open == nullptr) return std::nullopt;
+    const Result<engine::Health> health = open->database->health();
+    return health.ok() ? std::optional(*health) : std::nullopt;
 }
 
 }  // namespace grape::net::cluster::host

@@ -2,7 +2,8 @@
 //
 // Invariant: each entry of the log is exactly one commit, also if it has no command or is refused.
 // So the last commit of the database is the last applied index, also after a crash and in a backup.
-// Threads: read() and back_up() are thread-safe. One thread at a time calls the other functions.
+// Threads: read(), back_up() and health() are thread-safe. One thread at a time calls the other
+// functions.
 #pragma once
 
 #include "core/base/mutex.h"
@@ -10,6 +11,10 @@
 #include "net/cluster/events.h"
 
 namespace grape::net::cluster::host {
+
+// Returns Code::full if the disk does not have room for this many bytes, and for a reserve. The log
+// of the node needs that: the node stops if it cannot write its log.
+base::Status check_room(const std::string& directory, uint64_t bytes);
 
 class ShardData {
   public:
@@ -22,7 +27,8 @@ class ShardData {
     // Closes the database and deletes it. It is first moved to `trash`, which must not exist.
     base::Status remove(const std::string& trash);
     uint64_t applied() const { return applied_; }
-    // An error means that this replica cannot go on. A refused command is only a result.
+    // A refused command is only a result. After an error, the job can be repeated if the database
+    // is closed first.
     base::Result<std::vector<raft::Data>> apply(const Job& job);
     base::Status sync();
     // Checks a copy of another replica, which nothing else uses. Returns its last applied index.
@@ -38,6 +44,8 @@ class ShardData {
     // Runs a read or a check. Returns null if this replica cannot answer, but another one may.
     raft::Data read(std::string_view request) const;
     base::Status back_up(const std::string& path) const;
+    // Returns nothing if the database is closed.
+    std::optional<engine::Health> health() const;
 
   private:
     struct Open {

@@ -1,11 +1,14 @@
 #include "net/cluster/host/shards.h"
 
 #include <algorithm>
+#include <filesystem>
+#include <fstream>
 #include <thread>
 
 #include "core/base/nomem.h"
 #include "net/cluster/host/shard_codec.h"
 #include "net/cluster/host/transfer.h"
+#include "net/transport/run_on.h"
 
 namespace grape::net::cluster::host {
 
@@ -18,6 +21,22 @@ namespace {
 constexpr size_t kJobsMax = 1'000'000, kWaitingReadsMax = 1024;
 constexpr uint32_t kFetchesMax = 4;
 constexpr uint64_t kExpiryTimeoutMs = 10'000;
+constexpr uint64_t kRetryMsMin = 1000, kRetryDoublingsMax = 5;
+// An entry may end the process, for example if the kernel kills it for lack of memory.
+constexpr uint64_t kCrashesMax = 2, kCrashPauseMs = 600'000;
+// Writes that were accepted just before the disk became too full must still fit.
+constexpr uint64_t kAcceptedBytes = 384u << 20;
+
+uint64_t steady_ms() {
+    return base::Clock::system().monotonic_us() / 1000;
+}
+
+// The size of this file counts the attempts that have begun and never ended.
+uint64_t count_attempts(const std::string& path) {
+    std::error_code missing;
+    const uint64_t size = std::filesystem::file_size(path, missing);
+    return missing ? 0 : size;
+}
 
 uint32_t cores() {
     return std::max(1u, std::thread::hardware_concurrency());
@@ -38,6 +57,7 @@ Status Shards::open(StoredNode& stored) {
     const std::string folder = cat(options_.directory, "/shards");
     base::remove_tree(cat(options_.directory, "/scratch"));
     GRAPE_TRY(base::make_directory(cat(options_.directory, "/scratch"), nullptr));
+    GRAPE_TRY(base::make_directory(cat(options_.directory, "/attempts"), nullptr));
     GRAPE_TRY(base::make_directory(folder, nullptr));
     GRAPE_ASSIGN(const std::vector<uint64_t> replicas, base::list_numbered(folder, "", nullptr));
     for (const ReplicaId id : replicas) {
@@ -88,10 +108,19 @@ std::string Shards::scratch_path() {
     return cat(options_.directory, "/scratch/", ++scratches_);
 }
 
+std::string Shards::attempts_path(ReplicaId replica) const {
+    return cat(options_.directory, "/attempts/", replica);
+}
+
 void Shards::enqueue(const LanePointer& lane, std::function<Status()> work) {
     const base::MutexLock lock(mutex_);
     lane->work.push_back(std::move(work));
-    if (lane->work.size() == 1) link::run_on(applying_, [this, lane] { run_next(lane); });
+    if (lane->work.size() == 1) schedule(lane);
+}
+
+void Shards::schedule(const LanePointer& lane) {
+    lane->resume_ms.reset();
+    static_cast<void>(transport::run_on(applying_, [this, lane] { run_next(lane); }));
 }
 
 void Shards::run_next(const LanePointer& lane) {
@@ -102,56 +131,148 @@ void Shards::run_next(const LanePointer& lane) {
     }
     if (const Status done = base::catch_nomem(work); !done.ok()) options_.fail(done);
     const base::MutexLock lock(mutex_);
+    if (lane->pause_ms != 0) {
+        lane->work.front().swap(work);
+        lane->resume_ms = steady_ms() + std::exchange(lane->pause_ms, 0);
+        return;
+    }
     lane->work.pop_front();
-    if (!lane->work.empty()) link::run_on(applying_, [this, lane] { run_next(lane); });
+    if (!lane->work.empty()) schedule(lane);
+}
+
+void Shards::resume() {
+    const base::MutexLock lock(mutex_);
+    for (const auto& [id, lane] : lanes_) {
+        if (lane->resume_ms && (*lane->resume_ms <= steady_ms() || lane->is_dropped))
+            schedule(lane);
+    }
+}
+
+Status Shards::failure_of(ReplicaId replica) const {
+    const base::MutexLock lock(mutex_);
+    const auto found = lanes_.find(replica);
+    if (found == lanes_.end()) return {};
+    const Lane& lane = *found->second;
+    return lane.apply_failure.ok() ? lane.fetch_failure : lane.apply_failure;
+}
+
+Status Shards::check_disk() const {
+    return check_room(options_.directory, kAcceptedBytes);
+}
+
+void Shards::apply(Lane& lane, const Job& job) {
+    if (lane.is_dropped) return;
+    const ReplicaId id = job.replica.id;
+    if (lane.failures == 0 && !lane.has_applied &&
+        count_attempts(attempts_path(id)) >= kCrashesMax) {
+        return pause(
+            lane, id,
+            Status::make_internal("the process has ended repeatedly while it applied them"),
+            kCrashPauseMs);
+    }
+    Result<std::vector<raft::Data>> results = base::catch_nomem(
+        [&] { return lane.has_applied ? lane.data.apply(job) : apply_again(lane, job); });
+    lane.has_applied = results.ok();
+    if (!results.ok()) {
+        lane.must_reopen |= results.status().code() != base::Code::full;
+        return pause(lane, id, results.status(),
+                     kRetryMsMin << std::min<uint64_t>(lane.failures, kRetryDoublingsMax));
+    }
+    lane.failures = 0;
+    report_(Applied{job.replica, job.first_index, std::move(results).value()});
+    const base::MutexLock lock(mutex_);
+    lane.apply_failure = lane.fetch_failure = {};
+}
+
+// Runs a job that may have failed before, in this process or in an earlier one.
+Result<std::vector<raft::Data>> Shards::apply_again(Lane& lane, const Job& job) {
+    if (lane.must_reopen) {
+        GRAPE_TRY(check_room(options_.directory, 0));  // or it could not be opened again
+        const uint64_t applied = lane.data.applied();
+        static_cast<void>(lane.data.close());  // it repeats the known failure
+        const Status opened = lane.data.open();
+        // Only a start of the node applies those entries again.
+        if (lane.data.applied() < applied)
+            options_.fail(
+                Status::make_io("replica ", job.replica.id, ": has lost applied entries"));
+        GRAPE_TRY(opened);
+        lane.must_reopen = false;
+    }
+    const std::string path = attempts_path(job.replica.id);
+    std::ofstream(path, std::ios::app) << '.';
+    Result<std::vector<raft::Data>> results =
+        base::catch_nomem([&] { return lane.data.apply(job); });
+    static_cast<void>(base::remove_file(path, nullptr));
+    return results;
+}
+
+void Shards::pause(Lane& lane, ReplicaId replica, const Status& failure, uint64_t pause_ms) {
+    const Status described =
+        failure.with_context(cat("cannot apply the entries after ", lane.data.applied()));
+    base::log(options_.logger, base::LogLevel::error,
+              cat("replica ", replica, ": ", described.message(), "; next attempt in ",
+                  pause_ms / 1000, " s"));
+    ++lane.failures;
+    lane.pause_ms = pause_ms;
+    const base::MutexLock lock(mutex_);
+    lane.apply_failure = described;
 }
 
 void Shards::start(Job job, const Catalogue& catalogue) {
     const ReplicaKey key = job.replica;
     const LanePointer lane = lane_of(key.id);
-    ShardData& data = lane->data;
     if (job.kind == Job::Kind::apply) {
-        enqueue(lane, [this, &data, job = std::move(job)]() -> Status {
-            Result<std::vector<raft::Data>> results = data.apply(job);
-            if (!results.ok())
-                return results.status().with_context(cat("replica ", job.replica.id));
-            report_(Applied{job.replica, job.first_index, std::move(results).value()});
-            return {};
+        enqueue(lane, [this, &lane = *lane, job = std::move(job)] {
+            apply(lane, job);
+            return Status();
         });
     } else if (job.kind == Job::Kind::sync) {
-        enqueue(lane, [this, &data, key]() -> Status {
-            GRAPE_TRY(data.sync());
-            report_(Synced{key, data.applied()});
+        enqueue(lane, [this, &lane = *lane, key]() -> Status {
+            if (lane.is_dropped) return {};
+            GRAPE_TRY(lane.data.sync());
+            report_(Synced{key, lane.data.applied()});
             return {};
         });
     } else if (job.kind == Job::Kind::read) {
-        const bool runs = link::run_on(reading_, [this, lane, job] {
+        const Status runs = transport::run_on(reading_, [this, lane, job] {
             const Result<raft::Data> result = base::catch_nomem(
                 [&]() -> Result<raft::Data> { return lane->data.read(*job.request); });
             report_(Answered{job.replica, job.call,
                              result.ok() ? *result : encode_reply({result.status()})});
         });
-        if (!runs) report_(Answered{key, job.call});
+        if (!runs.ok()) report_(Answered{key, job.call});
     } else if (const auto source = catalogue.nodes.find(job.node);
                source != catalogue.nodes.end()) {
-        link::run_on(fetching_,
-                     [this, lane, key, id = catalogue.cluster_id,
-                      address = source->second.address] { fetch(lane, key, id, address); });
+        static_cast<void>(transport::run_on(
+            fetching_, [this, lane, key, id = catalogue.cluster_id,
+                        address = source->second.address] { fetch(lane, key, id, address); }));
     } else {
         report_(Synced{key, 0, true});
     }
 }
 
+Status Shards::download(const AskForCopy& wanted, const std::string& address,
+                        const std::string& directory, const std::atomic<bool>& is_cancelled) {
+    GRAPE_TRY(check_disk());
+    GRAPE_ASSIGN(const std::unique_ptr<link::Conversation> source, network_.converse(address));
+    return fetch_copy(*source, wanted, directory, [&](size_t bytes) {
+        GRAPE_TRY(check_disk());
+        return pace(bytes, is_cancelled);
+    });
+}
+
 void Shards::fetch(const LanePointer& lane, ReplicaKey key, uint64_t cluster_id,
                    const std::string& address) {
     const std::string copy = scratch_path();
-    const auto download = [&]() -> Result<uint64_t> {
-        GRAPE_ASSIGN(const std::unique_ptr<link::Conversation> source, network_.converse(address));
-        GRAPE_TRY(fetch_copy(*source, {cluster_id, key.group}, copy,
-                             [&](size_t bytes) { return pace(*lane, bytes); }));
+    const Result<uint64_t> index = base::catch_nomem([&]() -> Result<uint64_t> {
+        GRAPE_TRY(download({cluster_id, key.group}, address, copy, lane->is_dropped));
         return ShardData::check_copy(copy);
-    };
-    const Result<uint64_t> index = base::catch_nomem(download);
+    });
+    {
+        const base::MutexLock lock(mutex_);
+        lane->fetch_failure =
+            index.ok() ? Status() : index.status().with_context("cannot fetch the data");
+    }
     base::log(options_.logger, index.ok() ? base::LogLevel::info : base::LogLevel::warning,
               index.ok()
                   ? cat("replica ", key.id, ": fetched the data from ", address)
@@ -169,14 +290,14 @@ void Shards::fetch(const LanePointer& lane, ReplicaKey key, uint64_t cluster_id,
 }
 
 // All transfers of a node share the rate.
-Status Shards::pace(const Lane& lane, size_t bytes) {
+Status Shards::pace(size_t bytes, const std::atomic<bool>& is_cancelled) {
     uint64_t until_us = base::Clock::system().monotonic_us();
     {
         const base::MutexLock lock(mutex_);
         until_us = paced_until_us_ =
             std::max(until_us, paced_until_us_ + bytes * 1'000'000 / options_.transfer_bytes_per_s);
     }
-    while (!is_stopping_ && !lane.is_dropped) {
+    while (!is_stopping_ && !is_cancelled) {
         if (base::Clock::system().monotonic_us() >= until_us) return {};
         std::this_thread::sleep_for(std::chrono::milliseconds(2));
     }
@@ -187,6 +308,7 @@ void Shards::drop(ReplicaId replica) {
     const LanePointer lane = lane_of(replica);
     lane->is_dropped = true;
     enqueue(lane, [this, &data = lane->data, replica] {
+        static_cast<void>(base::remove_file(attempts_path(replica), nullptr));
         const Status removed = data.remove(scratch_path());
         const base::MutexLock lock(mutex_);
         lanes_.erase(replica);
@@ -195,6 +317,7 @@ void Shards::drop(ReplicaId replica) {
 }
 
 void Shards::inspect(ReplicaKey key, bool looks_for_expired) {
+    if (!failure_of(key.id).ok()) return;  // the work would pile up
     const LanePointer lane = lane_of(key.id);
     enqueue(lane, [this, &lane = *lane, key, looks_for_expired] {
         if (lane.measured_index != lane.data.applied()) {

@@ -1,12 +1,15 @@
 // Shards: the data of all replicas of a node, and the threads that run the jobs on it.
+//
+// If an entry cannot be applied, only its replica waits and tries again. All replicas of the shard
+// usually fail in the same way, so stopping the node would stop the whole cluster.
 // Thread-safe, except that one thread calls open() and stop().
 #pragma once
 
 #include <deque>
 
 #include "net/cluster/host/options.h"
+#include "net/cluster/host/questions.h"
 #include "net/cluster/host/shard_data.h"
-#include "net/cluster/link/network.h"
 
 namespace grape::net::cluster::host {
 
@@ -27,6 +30,15 @@ class Shards {
     void drop(ReplicaId replica);
     // Reports the measurement if it may have changed, and the command for expired points.
     void inspect(ReplicaKey key, bool looks_for_expired);
+    // Repeats the failed jobs whose pause is over. Must be called regularly.
+    void resume();
+    // Returns an error while the last apply or fetch of the replica has failed.
+    base::Status failure_of(ReplicaId replica) const;
+    // Returns an error if the disk is too full for new writes.
+    base::Status check_disk() const;
+    // Fetches a copy of a shard into a new directory.
+    base::Status download(const AskForCopy& wanted, const std::string& address,
+                          const std::string& directory, const std::atomic<bool>& is_cancelled);
     // Returns null if there is no such replica.
     std::shared_ptr<const ShardData> find(ReplicaId replica) const;
     // Returns a new path for temporary files.
@@ -41,16 +53,28 @@ class Shards {
         ShardData data;
         uint64_t measured_index = 0;
         std::atomic<bool> is_dropped = false;
-        std::deque<std::function<base::Status()>> work;  // under the mutex; the first is running
+        bool has_applied = false;  // its last job has succeeded, in this process
+        bool must_reopen = false;  // a failure may have made the database read-only
+        uint32_t failures = 0;     // of the current job
+        uint64_t pause_ms = 0;     // set by work that must be repeated
+        // The rest is under the mutex. The first work is running, or paused until `resume_ms`.
+        std::deque<std::function<base::Status()>> work;
+        std::optional<uint64_t> resume_ms;
+        base::Status apply_failure, fetch_failure;
     };
     using LanePointer = std::shared_ptr<Lane>;
 
     LanePointer lane_of(ReplicaId replica);
     void enqueue(const LanePointer& lane, std::function<base::Status()> work);
     void run_next(const LanePointer& lane);
+    void schedule(const LanePointer& lane) GRAPE_REQUIRES(mutex_);
+    void apply(Lane& lane, const Job& job);
+    base::Result<std::vector<raft::Data>> apply_again(Lane& lane, const Job& job);
+    void pause(Lane& lane, ReplicaId replica, const base::Status& failure, uint64_t pause_ms);
     void fetch(const LanePointer& lane, ReplicaKey key, uint64_t cluster_id,
                const std::string& address);
-    base::Status pace(const Lane& lane, size_t bytes);
+    base::Status pace(size_t bytes, const std::atomic<bool>& is_cancelled);
+    std::string attempts_path(ReplicaId replica) const;
 
     const Options& options_;
     link::Network& network_;

@@ -45,7 +45,7 @@ class TableWriter {
         const Measurement& data = in.measured;
         return peer::CreateReplicaReport(out_, in.group, in.id, in.term, in.commit, in.applied,
                                          in.is_leader, in.is_voter, data.index, data.hash,
-                                         data.points, data.bytes);
+                                         data.points, data.bytes, in.is_stalled);
     }
 
     Offset<peer::Message> write(const Message& message) {
@@ -183,7 +183,8 @@ class TableReader {
                  each->applied(),
                  each->is_leader(),
                  each->is_voter(),
-                 {each->measured_index(), each->hash(), each->points(), each->bytes()}});
+                 {each->measured_index(), each->hash(), each->points(), each->bytes()},
+                 each->is_stalled()});
         }
         is_valid_ &= std::ranges::is_sorted(out.replicas, {}, &ReplicaReport::group);
         return out;

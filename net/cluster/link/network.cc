@@ -5,37 +5,24 @@
 
 #include "core/base/clock.h"
 #include "net/transport/dial.h"
+#include "net/transport/run_on.h"
 
 namespace grape::net::cluster::link {
 
 using base::Result;
 using base::Status;
+using transport::run_on;
 
 namespace {
 
 constexpr uint64_t kRedialMs = 100;
 constexpr size_t kSmallMessageBytes = 64u << 10;
 
-class PoolWork final : public base::ThreadPool::Task {
-  public:
-    explicit PoolWork(std::function<void()> work) : work_(std::move(work)) {}
-    void run() noexcept override { work_(); }
-    void cancel() noexcept override {}
-
-  private:
-    const std::function<void()> work_;
-};
-
 uint64_t clock_ms() {
     return base::Clock::system().monotonic_us() / 1000;
 }
 
 }  // namespace
-
-bool run_on(base::ThreadPool& pool, std::function<void()> work) {
-    uint64_t ticket = 0;
-    return pool.submit(std::make_unique<PoolWork>(std::move(work)), &ticket).ok();
-}
 
 struct Conversation::Replies {
     base::Mutex mutex;
@@ -68,7 +55,8 @@ class Network::Inlet : public std::enable_shared_from_this<Inlet> {
         : network_(network), channel_(std::move(channel)), address_(std::move(address)) {}
     // The answerer may own a backup. Deleting that here would delay the heartbeats of all groups.
     ~Inlet() {
-        if (answerer_) run_on(network_.answering_, [last = std::move(answerer_)] {});
+        if (answerer_)
+            static_cast<void>(run_on(network_.answering_, [last = std::move(answerer_)] {}));
     }
 
     bool receive(Frame frame) {
@@ -90,11 +78,12 @@ class Network::Inlet : public std::enable_shared_from_this<Inlet> {
     bool answer(raft::Data question) {
         if (is_answering_.exchange(true)) return false;
         if (!answerer_) answerer_ = network_.options_.make_answerer(address_);
-        return run_on(network_.answering_, [self = shared_from_this(), question] {
+        const Status queued = run_on(network_.answering_, [self = shared_from_this(), question] {
             auto reply = std::make_shared<const std::string>(self->answerer_(*question));
             self->is_answering_ = false;
             self->channel_->send(Frame{.question = std::move(reply)});
         });
+        return queued.ok();
     }
 
     Network& network_;
@@ -162,10 +151,10 @@ void Network::send(NodeId to, const std::string& address, Message message) {
         const auto channel = std::make_shared<Channel>();
         outlet = {channel, clock_ms()};
         channel->send(Frame{.hello = Hello{cluster_id_, self_, to}});
-        const bool dials = run_on(dialling_, [this, address, channel] {
+        const Status dials = run_on(dialling_, [this, address, channel] {
             if (!connect(address, channel, [](Frame) { return false; }).ok()) channel->close();
         });
-        if (!dials) channel->close();
+        if (!dials.ok()) channel->close();
     }
     outlet.channel->send(std::move(message));
 }

@@ -13,9 +13,6 @@
 
 namespace grape::net::cluster::link {
 
-// Runs a function on a pool. Returns false if the pool is closed or full.
-bool run_on(base::ThreadPool& pool, std::function<void()> work);
-
 // A connection on which this node asks questions, one at a time. Not thread-safe.
 class Conversation {
   public:

@@ -2,9 +2,11 @@
 // Thread-safe, except that one thread calls stop().
 #pragma once
 
+#include <functional>
 #include <optional>
 #include <string>
 
+#include "core/engine/database.h"
 #include "core/rest/routes.h"
 
 namespace grape::net::server::call {
@@ -16,6 +18,8 @@ struct ClusterHeaders {
 
 class Cluster {
   public:
+    using UseDatabase = std::function<base::Status(engine::Database&)>;
+
     virtual ~Cluster() = default;
     // Updates `headers.session`.
     virtual base::Result<reply::Reply> execute(const request::Request& request,
@@ -23,6 +27,11 @@ class Cluster {
     // Returns nothing if this is not a route about the cluster.
     virtual std::optional<rest::HttpReply> run_route(const rest::Match& match,
                                                      std::string_view body) = 0;
+    // Copies a collection, or all of them, to a temporary database, and passes that to `use`.
+    virtual base::Status copy_out(const std::optional<std::string>& collection,
+                                  const UseDatabase& use) = 0;
+    // Creates a collection from the one that `fill` writes to a temporary database.
+    virtual base::Status copy_in(const std::string& collection, const UseDatabase& fill) = 0;
     // Returns the metrics in the format of Prometheus.
     virtual std::string metrics() const = 0;
     // Ends the running requests.

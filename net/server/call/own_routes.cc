@@ -59,10 +59,6 @@ rest::HttpReply server_telemetry(const Services& services, const rest::Match& ma
 }
 
 rest::HttpReply server_health(const Services& services) {
-    if (services.cluster != nullptr) {
-        return rest::operation_error(
-            base::Status::make_unsupported("health: not supported in a cluster; use /cluster"));
-    }
     const base::Result<engine::Health> health = services.database->health();
     if (!health.ok()) return rest::operation_error(health.status());
     return {health->level() == engine::HealthLevel::critical ? 503 : 200,
@@ -71,15 +67,9 @@ rest::HttpReply server_health(const Services& services) {
 
 }  // namespace
 
-rest::HttpReply no_cluster_snapshots() {
-    return rest::operation_error(base::Status::make_unsupported(
-        "snapshots: not supported in a cluster; copy the data with `grape import --from-qdrant`"));
-}
-
 std::optional<rest::HttpReply> run_own_route(Services& services, const rest::Match& match,
                                              std::string_view body, const rest::Execute& execute) {
     if (services.cluster != nullptr) {
-        if (is_snapshot_route(match)) return no_cluster_snapshots();
         if (std::optional<rest::HttpReply> reply = services.cluster->run_route(match, body))
             return reply;
     }

@@ -12,6 +12,5 @@ namespace grape::net::server::call {
 // Returns nothing for other routes.
 std::optional<rest::HttpReply> run_own_route(Services& services, const rest::Match& match,
                                              std::string_view body, const rest::Execute& execute);
-rest::HttpReply no_cluster_snapshots();
 
 }  // namespace grape::net::server::call

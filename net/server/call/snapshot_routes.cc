@@ -20,6 +20,14 @@ using rest::HttpReply;
 
 namespace {
 
+Result<reply::Reply> read_catalogue(const Services& services, request::RequestBody body) {
+    const request::Request request = {std::move(body), {}};
+    if (services.cluster == nullptr) return services.database->execute(request);
+    // Stored snapshots must be available while the cluster has no majority.
+    ClusterHeaders headers = {"eventual", "", ""};
+    return services.cluster->execute(request, headers);
+}
+
 // One call of a route.
 struct SnapshotCall {
     Services& services;
@@ -46,8 +54,11 @@ struct SnapshotCall {
             (checksum.size() != 64 || !std::ranges::all_of(checksum, is_digit))) {
             return rest::validation_error("checksum: must be a SHA-256 in 64 hexadecimal digits");
         }
-        return reply_true(services.snapshots.restore(*services.database,
-                                                     {*subject, source, checksum, cancelled}));
+        const auto fill = [&](engine::Database& database) {
+            return services.snapshots.restore(database, {*subject, source, checksum, cancelled});
+        };
+        return reply_true(services.cluster == nullptr ? fill(*services.database)
+                                                      : services.cluster->copy_in(*subject, fill));
     }
 };
 
@@ -64,9 +75,16 @@ JsonValue snapshot_json(const snapshots::Description& snapshot) {
 }
 
 HttpReply create_snapshot(const SnapshotCall& call, std::string_view) {
-    const Result<snapshots::Description> snapshot =
-        call.services.snapshots.create(*call.services.database, call.subject);
-    return snapshot.ok() ? call.reply(snapshot_json(*snapshot)) : call.reply(snapshot.status());
+    Services& services = call.services;
+    snapshots::Description snapshot;
+    const auto create = [&](const engine::Database& database) -> Status {
+        GRAPE_ASSIGN(snapshot, services.snapshots.create(database, call.subject));
+        return {};
+    };
+    const Status created = services.cluster == nullptr
+                               ? create(*services.database)
+                               : services.cluster->copy_out(call.subject, create);
+    return created.ok() ? call.reply(snapshot_json(snapshot)) : call.reply(created);
 }
 
 HttpReply list_snapshots(const SnapshotCall& call, std::string_view) {
@@ -75,7 +93,7 @@ HttpReply list_snapshots(const SnapshotCall& call, std::string_view) {
     // The snapshots of a deleted collection are still listed.
     if (call.subject && all->empty()) {
         const Status exists =
-            call.services.database->execute({request::GetCollection{*call.subject}, {}}).status();
+            read_catalogue(call.services, request::GetAliases{*call.subject}).status();
         if (!exists.ok()) return call.reply(exists);
     }
     JsonValue list = JsonValue::make_array();
@@ -206,7 +224,7 @@ HttpReply recover_from_upload(Services& services, const rest::Match& match,
 snapshots::Subject subject_of(const Services& services, const rest::Match& match) {
     if (!match.route->pattern.starts_with("/collections/")) return std::nullopt;
     const std::string name(match.part("collection_name"));
-    const Result<reply::Reply> reply = services.database->execute({request::GetAliases{}, {}});
+    const Result<reply::Reply> reply = read_catalogue(services, request::GetAliases{});
     if (!reply.ok()) return name;
     for (const auto& [alias, collection] : std::get<reply::AliasesReply>(reply->body).aliases) {
         if (alias == name) return collection;

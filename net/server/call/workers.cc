@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "core/base/nomem.h"
+#include "net/transport/run_on.h"
 
 namespace grape::net::server::call {
 
@@ -15,16 +16,6 @@ constexpr uint32_t kWritesMax = 32;
 constexpr uint32_t kStreamsMax = 16;
 constexpr uint32_t kClusterReadsMax = 256;
 constexpr size_t kWaitingMax = 4096;
-
-class Work final : public base::ThreadPool::Task {
-  public:
-    explicit Work(std::function<void()> function) : function_(std::move(function)) {}
-    void run() noexcept override { function_(); }
-    void cancel() noexcept override {}
-
-  private:
-    const std::function<void()> function_;
-};
 
 uint32_t default_reads() {
     return 2 * std::max(1u, std::thread::hardware_concurrency());
@@ -41,9 +32,7 @@ Workers::Workers(uint32_t reads_max)
              base::ThreadPool({"grape-gateway", kClusterReadsMax, kWaitingMax})} {}
 
 base::Status Workers::submit(Kind kind, std::function<void()> work) {
-    uint64_t ticket = 0;
-    return pools_[static_cast<size_t>(kind)].submit(std::make_unique<Work>(std::move(work)),
-                                                    &ticket);
+    return transport::run_on(pools_[static_cast<size_t>(kind)], std::move(work));
 }
 
 base::Status Workers::submit_read_of(const void* client, std::function<void()> work) {

@@ -5,7 +5,7 @@
 #include <csignal>
 
 #include "core/base/split.h"
-#include "net/cluster/gateway/gateway.h"
+#include "net/cluster/gateway/copies.h"
 #include "net/server/cluster/open.h"
 #include "net/server/cluster/routes.h"
 
@@ -46,6 +46,8 @@ net::cluster::host::Options options_of(const settings::Settings& settings, const
     out.transfer_bytes_per_s = settings.transfer_mb_per_s << 20;
     out.node.log.total_bytes = settings.log_max_kb << 10;
     out.node.log.kept_bytes = std::min(out.node.log.kept_bytes, out.node.log.total_bytes / 8);
+    out.node.log.copied_bytes_per_s =
+        std::min(out.node.log.copied_bytes_per_s, out.transfer_bytes_per_s);
     out.node.balance = {settings.repair_after_s * 1000, settings.balances};
     out.logger = [&log](base::LogLevel level, std::string_view message) {
         log.write(level, "cluster", {{"message", message}});
@@ -112,6 +114,14 @@ class ClusterNode final : public call::Cluster {
     std::optional<rest::HttpReply> run_route(const rest::Match& match,
                                              std::string_view body) override {
         return run_cluster_route(host_, match, body);
+    }
+
+    Status copy_out(const std::optional<std::string>& collection, const UseDatabase& use) override {
+        return net::cluster::gateway::copy_out(host_, collection, use);
+    }
+
+    Status copy_in(const std::string& collection, const UseDatabase& fill) override {
+        return net::cluster::gateway::copy_in(host_, defaults_, collection, fill);
     }
 
     std::string metrics() const override { return cluster_metrics(*host_.view()); }

@@ -11,6 +11,8 @@ namespace grape::net::server::cluster {
 using base::JsonValue;
 using base::Result;
 using base::Status;
+using engine::Health;
+using engine::HealthLevel;
 using net::cluster::Catalogue;
 using net::cluster::GroupId;
 using net::cluster::kMetadataGroup;
@@ -69,7 +71,7 @@ JsonValue describe_node(const View& view, NodeId id, const net::cluster::NodeRec
 
 // Counts the shards of collections in each condition.
 struct ShardCounts {
-    uint64_t all = 0, moving = 0, without_leader = 0, degraded = 0, diverged = 0;
+    uint64_t all = 0, moving = 0, without_leader = 0, degraded = 0, diverged = 0, stalled = 0;
 
     explicit ShardCounts(const View& view) {
         const auto is_silent = [&view](ReplicaId each) { return !view.is_alive(node_of(each)); };
@@ -80,9 +82,15 @@ struct ShardCounts {
             without_leader += view.leader_of(group) == nullptr ? 1 : 0;
             degraded += std::ranges::any_of(shard.settled, is_silent) ? 1 : 0;
             diverged += view.has_diverged(group) ? 1 : 0;
+            stalled += view.has_stalled(group) ? 1 : 0;
         }
     }
 };
+
+uint64_t silent_nodes(const View& view) {
+    return static_cast<uint64_t>(std::ranges::count_if(
+        view.peers, [&view](const auto& each) { return !view.is_alive(each.first); }));
+}
 
 ReplicaReport own_metadata(const View& view) {
     const Shard& shard = view.catalogue->shards.at(kMetadataGroup);
@@ -117,7 +125,8 @@ JsonValue describe_cluster(const View& view) {
                                {"moving", number(counts.moving)},
                                {"without_leader", number(counts.without_leader)},
                                {"degraded", number(counts.degraded)},
-                               {"diverged", number(counts.diverged)}})}});
+                               {"diverged", number(counts.diverged)},
+                               {"stalled", number(counts.stalled)}})}});
 }
 
 void add_transfers(const Shard& shard, uint64_t shard_id, JsonValue& out) {
@@ -155,6 +164,7 @@ Result<JsonValue> describe_shards(const View& view, const std::string& name) {
                                {"state", text(state_of(view, groups[id], each))},
                                {"replica_id", number(each)},
                                {"is_leader", JsonValue::of(leads)},
+                               {"is_stalled", JsonValue::of(report && report->is_stalled)},
                                {"points_count", number(report ? report->measured.points : 0)},
                                {"applied_index", number(report ? report->applied : 0)}}));
         }
@@ -232,12 +242,79 @@ rest::HttpReply reply_true(const Status& status) {
     return status.ok() ? reply_with(JsonValue::of(true)) : rest::operation_error(status);
 }
 
+JsonValue name_of(HealthLevel level) {
+    if (level == HealthLevel::healthy) return text("healthy");
+    return text(level == HealthLevel::warning ? "warning" : "critical");
+}
+
+void add_check(Health::Check& worst, const Health::Check& check, ReplicaId replica) {
+    if (check.level <= worst.level) return;
+    worst = {check.level, base::cat("replica ", replica, ": ", check.message)};
+}
+
+// Other replicas or nodes can take over, so the failure of one replica is only a warning. A load
+// balancer would otherwise remove all nodes because of one shard.
+void add_replica(Health& sum, const Host& host, ReplicaId replica) {
+    if (const Status failure = host.shards().failure_of(replica); !failure.ok())
+        add_check(sum.store, {HealthLevel::warning, std::string(failure.message())}, replica);
+    const auto data = host.shards().find(replica);
+    std::optional<Health> own = data == nullptr ? std::nullopt : data->health();
+    if (!own) return;
+    own->store.level = std::min(own->store.level, HealthLevel::warning);
+    for (const auto check : {&Health::store, &Health::background, &Health::memory, &Health::disk})
+        add_check(sum.*check, (*own).*check, replica);
+    for (size_t kind = 0; kind < sum.latencies.size(); ++kind) {
+        engine::Latencies& all = sum.latencies[kind];
+        all.total_us += own->latencies[kind].total_us;
+        std::ranges::transform(all.counts, own->latencies[kind].counts, all.counts.begin(),
+                               std::plus());
+    }
+}
+
+Health::Check check_cluster(const View& view) {
+    const auto is_alive = [&view](ReplicaId each) { return view.is_alive(node_of(each)); };
+    const net::cluster::Replicas& voters = view.catalogue->shards.at(kMetadataGroup).settled;
+    if (static_cast<size_t>(std::ranges::count_if(voters, is_alive)) <= voters.size() / 2)
+        return {HealthLevel::critical, "this node does not hear from a majority of the voters"};
+    const ShardCounts counts(view);
+    const std::pair<uint64_t, std::string_view> problems[] = {
+        {counts.diverged, "shards whose replicas differ"},
+        {counts.without_leader, "shards without a leader"},
+        {counts.stalled, "shards with a stalled replica"},
+        {silent_nodes(view), "silent nodes"}};
+    for (const auto& [count, what] : problems) {
+        if (count != 0) return {HealthLevel::warning, base::cat(what, ": ", count)};
+    }
+    return {HealthLevel::healthy, "all nodes and shards work"};
+}
+
+rest::HttpReply node_health(const Host& host) {
+    const std::shared_ptr<const View> view = host.view();
+    Health sum = {};
+    sum.store = sum.background = sum.memory =
+        sum.disk = {HealthLevel::healthy, "no replica reports a problem"};
+    if (const Status room = host.shards().check_disk(); !room.ok())
+        sum.disk = {HealthLevel::critical, base::cat("writes are refused: ", room.message())};
+    for (const auto& [group, shard] : view->catalogue->shards) {
+        const ReplicaId replica = replica_on(shard.hosts, view->self);
+        if (group != kMetadataGroup && replica != 0) add_replica(sum, host, replica);
+    }
+    const Health::Check cluster = check_cluster(*view);
+    const HealthLevel level = std::max(sum.level(), cluster.level);
+    JsonValue report = rest::tree_of(sum.to_json());
+    *report.find("level") = name_of(level);
+    set_member(*report.find("checks"), "cluster",
+               object_of({{"level", name_of(cluster.level)}, {"message", text(cluster.message)}}));
+    return {level == HealthLevel::critical ? 503 : 200, rest::success_body(report, 0)};
+}
+
 }  // namespace
 
 std::optional<rest::HttpReply> run_cluster_route(Host& host, const rest::Match& match,
                                                  std::string_view body) {
     const std::string_view operation = match.route->operation;
     if (operation == "cluster_status") return reply_with(describe_cluster(*host.view()));
+    if (operation == "health") return node_health(host);
     if (operation == "remove_peer") return reply_true(drain(host, match.part("peer_id")));
     if (operation == "update_collection_cluster")
         return reply_true(change_shard(host, std::string(match.part("collection_name")), body));
@@ -248,15 +325,12 @@ std::optional<rest::HttpReply> run_cluster_route(Host& host, const rest::Match& 
 std::string cluster_metrics(const View& view) {
     const ShardCounts counts(view);
     const ReplicaReport own = own_metadata(view);
-    const auto silent = std::ranges::count_if(
-        view.peers, [&view](const auto& each) { return !view.is_alive(each.first); });
     const struct {
         std::string_view name, help;
         uint64_t value;
     } gauges[] = {
         {"cluster_peers_total", "nodes of the cluster", view.peers.size()},
-        {"cluster_peers_silent", "nodes that this one does not hear from",
-         static_cast<uint64_t>(silent)},
+        {"cluster_peers_silent", "nodes that this one does not hear from", silent_nodes(view)},
         {"cluster_term", "term of the metadata group", own.term},
         {"cluster_commit", "commit index of the metadata group", own.commit},
         {"cluster_voter", "whether this node votes in the metadata group", own.is_voter},
@@ -265,6 +339,7 @@ std::string cluster_metrics(const View& view) {
         {"cluster_shards_without_leader", "shards without a known leader", counts.without_leader},
         {"cluster_shards_degraded", "shards with a replica on a silent node", counts.degraded},
         {"cluster_shards_diverged", "shards whose replicas differ", counts.diverged},
+        {"cluster_shards_stalled", "shards with a replica that takes no writes", counts.stalled},
     };
     std::string out;
     for (const auto& [name, help, value] : gauges)

@@ -213,6 +213,60 @@ TEST(Logs, AreKeptForAMemberThatLagsAlsoIfANodeHasManyShards) {
     EXPECT_EQ(cluster.fetches, 0u);
 }
 
+// Without pacing, the writes fill the log many times during each copy.
+TEST(Logs, OutlastTheCopyForANewReplicaUnderHeavyWrites) {
+    NodeOptions options = small_logs();
+    options.log.total_bytes = 20'000;
+    Cluster cluster(1, 4, 1, options);
+    cluster.weather.fetch_ms_min = 3000;
+    const auto write_for = [&cluster](uint64_t duration_ms) {
+        for (uint64_t ms = 0; ms < duration_ms; ms += 20) {
+            cluster.call(1, {0, cluster.group, Level::quorum, text(std::string(500, 'x')), 200});
+            cluster.run_for(20);
+        }
+    };
+    write_for(2000);
+    cluster.command(1, PlaceShard{cluster.group, 0, {1, 2, 3, 4}});
+    write_for(20'000);
+    EXPECT_EQ(cluster.shard().settled.size(), 4u);
+    const uint64_t failed = cluster.failed_calls;
+    write_for(2000);
+    EXPECT_EQ(cluster.failed_calls, failed);
+}
+
+TEST(Calls, GoOnWhileAReplicaIsStalledAndFailAtOnceIfAllAre) {
+    Cluster cluster(1, 3, 1, small_logs());
+    const ReplicaId first = cluster.leader()->id();
+    cluster.stall({cluster.group, first}, true);
+    cluster.use(1);
+    cluster.run_for(5100);
+    EXPECT_NE(cluster.leader()->id(), first);
+    EXPECT_EQ(cluster.failed_calls, 0u);
+
+    for (const ReplicaId each : cluster.shard().wanted) cluster.stall({cluster.group, each}, true);
+    cluster.run_for(3000);
+    base::Code code = base::Code::ok;
+    cluster.call(1, {0, cluster.group, Level::quorum, text("request"), 5000},
+                 [&code](const Outcome& outcome) { code = outcome.status.code(); });
+    cluster.run_for(10);
+    EXPECT_EQ(code, base::Code::full);
+}
+
+TEST(Calls, GoOnIfOnlyTheTargetOfAMoveIsStalled) {
+    Cluster cluster(1, 4, 1, small_logs());
+    for (int i = 0; i < 50; ++i) cluster.use(1);  // so that the target must fetch the data
+    cluster.run_for(2000);
+    cluster.weather.fetch_ms_min = 60'000;
+    cluster.command(1, PlaceShard{cluster.group, 0, {4}});
+    cluster.run_for(1000);
+    cluster.stall({cluster.group, cluster.shard().wanted.front()}, true);
+    cluster.run_for(2000);
+    cluster.use(1);
+    cluster.run_for(5100);
+    EXPECT_TRUE(cluster.shard().is_moving);
+    EXPECT_EQ(cluster.failed_calls, 0u);
+}
+
 TEST(Calls, SucceedRightAfterAStartWhileAReplicaIsDead) {
     for (uint64_t seed = 1; seed <= 40; ++seed) {
         Cluster cluster(seed, 4, 1, small_logs());
@@ -300,6 +354,18 @@ void expect_only_whole_records(const T& value) {
     EXPECT_FALSE(decode<T>(bytes + '\0').ok());
     for (size_t size = 0; size < bytes.size(); ++size)
         EXPECT_FALSE(decode<T>(bytes.substr(0, size)).ok()) << size;
+}
+
+// tests/cluster/layouts_test.py checks the order of the members of all types.
+TEST(Codec, KeepsItsEncoding) {
+    using namespace std::string_literals;
+    EXPECT_EQ(*encode_command(AddCollection{"c", "seed", 300, 3, true, {7, 8}, 5}),
+              "\3\7\1c\4seed\xac\2\3\1\2\7\10\5");
+    const base::Result<Command> older = decode_command("\3\6\1c\4seed\xac\2\3\1\2\7\10");
+    ASSERT_TRUE(older.ok());
+    EXPECT_EQ(std::get<AddCollection>(*older).node_replicas_max, UINT64_MAX);
+    const std::map<std::string, std::optional<double>> values = {{"a", 1.0}, {"b", std::nullopt}};
+    EXPECT_EQ(encode(values), "\2\1a\1\0\0\0\0\0\0\xf0\x3f\1b\0"s);
 }
 
 TEST(Codec, RefusesTruncatedAndExtendedRecords) {

@@ -1,0 +1,124 @@
+#include "net/cluster/host/growth.h"
+
+#include <algorithm>
+
+#include "core/base/limits.h"
+#include "core/engine/write/payload_copies.h"
+
+namespace grape::net::cluster::host {
+
+using base::Result;
+using base::Status;
+
+namespace {
+
+// One operation of a request.
+struct Change {
+    const std::string* collection = nullptr;
+    uint64_t named_points = 0;
+    const request::PointSelection* selection = nullptr;
+    uint64_t bytes_per_point = 0;
+    std::optional<engine::write::PayloadCopies> copies = std::nullopt;
+};
+
+template <typename Operation>
+void add_changes(const Operation& operation, std::vector<Change>& out) {
+    if constexpr (requires { operation.operations; }) {
+        for (const request::PointOperation& each : operation.operations)
+            std::visit([&out](const auto& inner) { add_changes(inner, out); }, each);
+    } else if constexpr (requires { operation.points; }) {
+        out.push_back({&operation.collection, operation.points.size()});
+    } else if constexpr (requires { operation.selection; }) {
+        out.push_back(
+            {&operation.collection, operation.selection.ids.size(), &operation.selection});
+        Change& change = out.back();
+        if constexpr (requires { operation.payload; })
+            change.bytes_per_point = payload::encode_payload_value(operation.payload).size();
+        if constexpr (requires { operation.key; }) {
+            change.bytes_per_point += operation.key ? operation.key->to_string().size() : 0;
+            change.copies = engine::write::PayloadCopies::of(operation);
+        }
+    }
+}
+
+Result<reply::Reply> read_shard(engine::Database& database, request::RequestBody body) {
+    return database.execute({.body = std::move(body), .write = {}, .is_internal = true});
+}
+
+Result<uint64_t> count_points(engine::Database& database, const Change& change,
+                              const request::FilterPtr& filter) {
+    GRAPE_ASSIGN(const reply::Reply reply,
+                 read_shard(database, request::CountPoints{*change.collection, filter}));
+    return std::get<reply::CountReply>(reply.body).count;
+}
+
+// Reads the payloads of the selected points.
+Result<uint64_t> sum_copies(engine::Database& database, const Change& change) {
+    request::ScrollPoints scroll;
+    scroll.collection = *change.collection;
+    scroll.limit = 64;
+    scroll.filter = change.selection->filter;
+    if (scroll.filter == nullptr) {
+        std::vector<payload::PointId> ids = change.selection->ids;
+        std::ranges::sort(ids);
+        ids.erase(std::unique(ids.begin(), ids.end()), ids.end());
+        auto filter = std::make_shared<query::Filter>();
+        filter->must.emplace_back(query::HasId{std::move(ids)});
+        scroll.filter = std::move(filter);
+    }
+    uint64_t bytes = 0;
+    do {
+        GRAPE_ASSIGN(const reply::Reply reply, read_shard(database, scroll));
+        const auto& page = std::get<reply::ScrollReply>(reply.body);
+        for (const reply::ReplyPoint& each : page.points)
+            bytes += change.copies->bytes_for(payload::PayloadView(*each.payload));
+        scroll.offset = page.next_page_offset;
+    } while (scroll.offset && bytes <= kGrowthBytesMax);
+    return bytes;
+}
+
+// Without `reads_points`, assumes that each filter matches all points, and that copies fill each
+// payload. That is much faster.
+Result<uint64_t> sum_growth(engine::Database& database, const std::vector<Change>& changes,
+                            bool reads_points) {
+    constexpr uint64_t kPayloadBytesMax = base::limits::payload_bytes_max;
+    uint64_t bytes = 0, named = 0;
+    uint64_t changed = 0;  // points that may now match any filter, and have any payload
+    for (const Change& each : changes) {
+        const request::FilterPtr filter = each.selection ? each.selection->filter : nullptr;
+        uint64_t points = each.named_points;
+        named += points;
+        if (filter != nullptr) {
+            GRAPE_ASSIGN(const uint64_t all, count_points(database, each, nullptr));
+            GRAPE_ASSIGN(points, reads_points ? count_points(database, each, filter) : all);
+            points = std::min(changed + points, all + named);
+        }
+        if (each.copies && reads_points) {
+            GRAPE_ASSIGN(const uint64_t copied, sum_copies(database, each));
+            bytes += copied + std::min(points, changed) * kPayloadBytesMax;
+        } else {
+            bytes += points * (each.copies ? kPayloadBytesMax : each.bytes_per_point);
+        }
+        if (bytes > kGrowthBytesMax) break;
+        changed = filter != nullptr ? points : changed + points;
+    }
+    return bytes;
+}
+
+}  // namespace
+
+Result<uint64_t> check_growth(engine::Database& database, const request::RequestBody& body) {
+    constexpr uint64_t kRoughBytesMax = 16u << 20;
+    std::vector<Change> changes;
+    std::visit([&changes](const auto& each) { add_changes(each, changes); }, body);
+    while (!changes.empty() && changes.back().bytes_per_point == 0) changes.pop_back();
+    GRAPE_ASSIGN(const uint64_t rough, sum_growth(database, changes, false));
+    if (rough <= kRoughBytesMax) return rough;
+    GRAPE_ASSIGN(const uint64_t bytes, sum_growth(database, changes, true));
+    if (bytes <= kGrowthBytesMax) return bytes;
+    return Status::make_limit("payload: its size times the number of points is too large (maximum ",
+                              kGrowthBytesMax, " bytes for each shard and request); ",
+                              "select fewer points, or use fewer operations");
+}
+
+}  // namespace grape::net::cluster::host

@@ -1,0 +1,18 @@
+// Limits how much one write adds to a shard. A small request can set a large payload for all
+// points, and no replica may skip an entry of the log because it lacks room.
+//
+// The result depends only on the points of the shard, so all replicas get the same one. The rule is
+// part of the format. Thread-safe, but the database must not change meanwhile.
+#pragma once
+
+#include "core/engine/database.h"
+
+namespace grape::net::cluster::host {
+
+inline constexpr uint64_t kGrowthBytesMax = 1u << 30;
+
+// Returns an upper bound for the sizes of the payloads that the request sets, each times its number
+// of points. Returns Code::limit if that exceeds kGrowthBytesMax.
+base::Result<uint64_t> check_growth(engine::Database& database, const request::RequestBody& body);
+
+}  // namespace grape::net::cluster::host

@@ -1,0 +1,142 @@
+#!/usr/bin/env python3
+"""Tests writes that need more memory or disk space than the nodes have, and the health of nodes."""
+
+import glob
+import json
+import os
+import random
+import resource
+import subprocess
+import sys
+
+from cluster_support import Cluster
+from server_support import run_cases, wait_until
+
+POINT = {"points": [{"id": 1, "vector": [1, 1]}]}
+ISOLATE = ["unshare", "--map-root-user", "--mount"]
+
+
+def health(node):
+    """Returns the status, and the checks that are not healthy."""
+    reply = node.send("GET", "/health")
+    checks = json.loads(reply.body)["result"]["checks"]
+    return reply.status, {name: each["level"] for name, each in checks.items() if each["level"] != "healthy"}
+
+
+def set_payload(node, payload, timeout=60, **more):
+    body = {"payload": payload, "filter": {}, **more}
+    return node.send("POST", f"/collections/c/points/payload?timeout={timeout}", body)
+
+
+def wait_for_stall(cluster, count):
+    wait_until(lambda: all(sum(each["is_stalled"] for each in cluster.replicas()) == count for _ in range(20)))
+
+
+def a_write_that_would_grow_too_much_is_refused(folder):
+    large, flag = {"text": "x" * 2_000_000}, {"must": [{"key": "flag", "match": {"value": True}}]}
+    with Cluster(folder) as cluster:
+        cluster[1].fill(count=1000)
+        assert set_payload(cluster[1], large).status == 400
+        operations = [{"set_payload": {"payload": {"flag": True}, "filter": {}}},
+                      {"overwrite_payload": {"payload": large, "filter": flag}}]
+        assert cluster[2].send("POST", "/collections/c/points/batch", {"operations": operations}).status == 400
+        assert set_payload(cluster[3], large, filter={"must": [{"has_id": [1]}]}).result
+        one = {"must": [{"has_id": [2]}]}
+        assert set_payload(cluster[1], {"list": [{}] * 100_000}, filter=one).result
+        assert set_payload(cluster[1], large, filter=one, key="list[]").status == 400
+        assert set_payload(cluster[1], {"n": 1}, filter=one, key="list[]").result
+        assert set_payload(cluster[2], {"list": [{}] * 30}).result
+        assert set_payload(cluster[2], {"n": 1}, key="list[]").result
+        assert set_payload(cluster[2], {"text": "x" * 100_000}, key="list[]").status == 400
+        by_id = {"filter": None, "points": [*range(1000, 0, -1)], "key": "list[]"}
+        assert set_payload(cluster[2], {"text": "x" * 100_000}, **by_id).status == 400
+        cluster.check_agreement()
+
+
+def a_write_that_cannot_be_applied_stalls_only_its_shard(folder):
+    def limit_files(size):
+        for node in cluster.nodes.values():
+            resource.prlimit(node.process.pid, resource.RLIMIT_FSIZE, (size, resource.RLIM_INFINITY))
+
+    with Cluster(folder) as cluster:
+        cluster[1].fill("other")
+        for is_deleted in (False, True):
+            if not is_deleted:
+                cluster[1].fill(count=100)
+            limit_files(2 << 20)
+            assert set_payload(cluster[1], {"text": random.randbytes(50_000).hex()}, timeout=1).status == 500
+            wait_for_stall(cluster, 3)
+            assert cluster[2].send("PUT", "/collections/c/points", POINT).status == 507
+            assert cluster[2].send("PUT", "/collections/other/points", POINT).result
+            assert health(cluster[3]) == (200, {"store": "warning", "cluster": "warning"})
+            if is_deleted:
+                assert cluster[1].send("DELETE", "/collections/c").result
+                wait_until(lambda: len(glob.glob(f"{folder}/node*/db/shards/*")) == 3)
+            limit_files(resource.RLIM_INFINITY)
+            wait_until(lambda: all(health(each) == (200, {}) for each in cluster.nodes.values()))
+            if not is_deleted:
+                assert "text" in cluster[2].send("GET", "/collections/c/points/100").result["payload"]
+                cluster.check_agreement()
+
+
+def a_node_gets_no_more_replicas_than_it_can_open(folder):
+    with Cluster(folder, size=1) as cluster:
+        resource.prlimit(cluster[1].process.pid, resource.RLIMIT_NOFILE, (160, 160))
+        cluster.create(shard_number=10)
+        reply = cluster[1].send("PUT", "/collections/d", {"vectors": {"size": 2, "distance": "Dot"}})
+        assert reply.status == 400 and b"too many replicas" in reply.body, reply
+        assert cluster[1].count() == 0
+
+
+def a_replica_that_has_ended_the_process_twice_waits(folder):
+    with Cluster(folder) as cluster:
+        cluster[1].fill()
+        replica = next(each["replica_id"] for each in cluster.replicas() if each["peer_id"] == 3)
+        cluster.kill(3)
+        with open(f"{folder}/node3/db/attempts/{replica}", "w", encoding="ascii") as file:
+            file.write("..")
+        assert cluster[1].send("PUT", "/collections/c/points", POINT).result
+        assert health(cluster[1])[0] == 200
+        cluster.start(3)
+        wait_for_stall(cluster, 1)
+        assert cluster[3].send("PUT", "/collections/c/points", POINT).result and cluster[3].count() == 3
+        cluster.kill(1)
+        cluster.kill(2)
+        wait_until(lambda: health(cluster[3]) == (503, {"store": "warning", "cluster": "critical"}))
+
+
+def a_full_disk_refuses_writes_until_it_has_room(folder):
+    def resize(options):
+        subprocess.run(["mount", "-t", "tmpfs", "-o", options, "none", folder], check=True)
+
+    if "GRAPE_IS_ISOLATED" not in os.environ:
+        return print("skipped: cannot mount a file system")
+    resize("size=4g")
+    try:
+        with Cluster(folder) as cluster:
+            cluster[1].fill()
+            resize("remount,size=700m")  # the ballast of the nodes takes 288 MiB
+            wait_for_stall(cluster, 3)
+            assert cluster[1].send("PUT", "/collections/c/points", POINT).status == 507
+            assert cluster[2].count() == 3 and health(cluster[2]) == (503, {"disk": "critical", "cluster": "warning"})
+            resize("remount,size=4g")
+            wait_until(lambda: cluster[1].send("PUT", "/collections/c/points", POINT).status == 200)
+
+            # Another program takes all of the space.
+            assert len(glob.glob(f"{folder}/node*/db/ballast")) == 3
+            for number in (1, 2, 3):
+                cluster.kill(number)
+            used = os.statvfs(folder)
+            resize(f"remount,size={(used.f_blocks - used.f_bfree + 16) * used.f_frsize}")
+            cluster.start_all((1, 2, 3))
+            assert cluster[1].count() == 3 and cluster[1].send("DELETE", "/collections/c").result
+            assert len(glob.glob(f"{folder}/node*/db/ballast")) < 3
+    finally:
+        subprocess.run(["umount", "--lazy", folder], check=True)
+
+
+if __name__ == "__main__":
+    probe = " ".join(ISOLATE) + " mount -t tmpfs none /tmp"
+    if "GRAPE_IS_ISOLATED" not in os.environ and subprocess.run(probe, shell=True, check=False).returncode == 0:
+        os.execvpe("unshare", [*ISOLATE, sys.executable, "-B", *sys.argv], {**os.environ, "GRAPE_IS_ISOLATED": "1"})
+    run_cases(sys.modules[__name__])

@@ -1,0 +1,80 @@
+#!/usr/bin/env python3
+"""Tests snapshots in a cluster, and between a cluster and a single server."""
+
+import os
+import sys
+
+from cluster_support import Cluster, Load
+from server_support import Server, run_cases
+
+CONFIG = {"vectors": {"one": {"size": 2, "distance": "Dot"},
+                      "many": {"size": 2, "distance": "Dot", "multivector_config": {"comparator": "max_sim"}}},
+          "sparse_vectors": {"words": {}}, "metadata": {"owner": "me"}}
+POINTS = [{"id": i, "payload": {"n": i},
+           "vector": {"one": [i, 1], "many": [[1, 2], [3, i]], "words": {"indices": [i], "values": [1]}} if i % 9 else {}}
+          for i in range(300)]
+STRICT = {"strict_mode_config": {"enabled": True, "upsert_max_batchsize": 1, "write_rate_limit": 5}}
+
+
+def fill(server, **layout):
+    assert server.send("PUT", "/collections/c", {**CONFIG, **layout}).result
+    assert server.send("PUT", "/collections/c/index", {"field_name": "n", "field_schema": "integer"}).result
+    assert server.send("PUT", "/collections/c/points", {"points": POINTS}).result
+    assert server.send("PATCH", "/collections/c", STRICT).result
+
+
+def contents(server, name):
+    info = server.send("GET", f"/collections/{name}").result
+    config, body = info["config"], {"limit": 1000, "with_vector": True}
+    points = server.send("POST", f"/collections/{name}/points/scroll", body).result["points"]
+    return ([(each["id"], each["payload"], each["vector"]) for each in points], info["payload_schema"],
+            config["params"]["vectors"], config["metadata"], config["strict_mode_config"])
+
+
+def take_snapshot(server, path):
+    name = server.send("POST", f"{path}/snapshots").result["name"]
+    assert name in [each["name"] for each in server.send("GET", f"{path}/snapshots").result]
+    return server.send("GET", f"{path}/snapshots/{name}").body
+
+
+def restore(server, name, snapshot):
+    body = b'--edge\r\nContent-Disposition: form-data; name="snapshot"\r\n\r\n' + snapshot + b"\r\n--edge--\r\n"
+    return server.send("POST", f"/collections/{name}/snapshots/upload", body,
+                       {"content-type": "multipart/form-data; boundary=edge"})
+
+
+def collections_go_from_a_cluster_to_a_server_and_back(folder):
+    with Cluster(folder) as cluster, Server(folder) as single:
+        fill(cluster[1], shard_number=4, replication_factor=2)
+        expected, snapshot = contents(cluster[1], "c"), take_snapshot(cluster[2], "/collections/c")
+        assert len(expected[0]) == len(POINTS)
+        assert restore(cluster[3], "c", snapshot).status == 409
+        assert restore(cluster[3], "d", snapshot[:len(snapshot) // 2]).status == 400
+        assert restore(cluster[3], "d", snapshot).result
+        assert contents(cluster[1], "d") == expected and len(cluster.replicas("d")) == 8
+        assert restore(single, "e", snapshot).result
+        assert contents(single, "e") == expected
+        fill(single)
+        assert restore(cluster[1], "f", take_snapshot(single, "/collections/c")).result
+        assert contents(cluster[2], "f") == expected and len(cluster.replicas("f")) == 3
+        for method in ("GET", "POST"):
+            assert cluster[1].send(method, "/collections/missing/snapshots").status == 404
+        assert not any(os.listdir(f"{folder}/node{each}/db/scratch") for each in (1, 3))
+
+
+def a_snapshot_has_all_acknowledged_writes_while_a_node_is_down(folder):
+    with Cluster(folder) as cluster:
+        cluster.create(shard_number=2)
+        cluster[1].fill("other")
+        cluster.kill(3)
+        with Load(cluster, [1, 2]) as load:
+            load.wait_for_progress()
+            acknowledged = set(load.acknowledged)
+            snapshot = take_snapshot(cluster[1], "")
+        assert cluster[1].send("DELETE", "/collections/c").result
+        assert restore(cluster[2], "c", snapshot).result
+        assert acknowledged <= cluster.ids() <= load.acknowledged
+
+
+if __name__ == "__main__":
+    run_cases(sys.modules[__name__])
