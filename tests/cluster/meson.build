@@ -11,6 +11,7 @@ foreach name, script : cluster_tests
   test('cluster_' + name, python, args: ['-B', script, grape_server],
     suite: name in ['peers', 'shards'] ? 'server' : ['server', 'slow'], timeout: 200)
 endforeach
+test('cluster_layouts', python, args: ['-B', files('layouts_test.py')], suite: 'tree')
 test('cluster_example', python,
   args: ['-B', files('example_test.py'), grape_server, grape_program], suite: ['server', 'slow'], timeout: 120)
 test('conformance cluster', python,
