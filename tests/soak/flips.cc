@@ -69,7 +69,7 @@ class Flips {
     std::string detect(const Flip& flip, bool checks_all) const;
     bool check_answers(Client& client, const Flip& flip) const;
     void check_salvage(const Flip& flip) const;
-    void check_older_state(const Flip& flip, const Content& got) const;
+    void check_older_state(const Flip& flip, Content got) const;
     void check_complete(const Flip& flip, const Content& got) const;
 
     const Job& job_;
@@ -209,8 +209,10 @@ std::string Flips::detect(const Flip& flip, bool checks_all) const {
     return warnings.empty() || warnings.find(flip.name) == std::string::npos ? "" : "a warning";
 }
 
-// Salvage ignores the writes after damage in the store's log, as after a crash.
-void Flips::check_older_state(const Flip& flip, const Content& got) const {
+// Salvage puts the writes after damage in the store's log into collections of their own.
+void Flips::check_older_state(const Flip& flip, Content got) const {
+    std::erase_if(got.collections,
+                  [](const auto& each) { return each.first.ends_with(".later.suspect"); });
     const auto needed = std::prev(earlier_.upper_bound(flip.offset));
     if (std::any_of(needed, earlier_.end(), [&](const auto& each) { return each.second == got; }))
         return;
