@@ -62,8 +62,8 @@ base::Status Database::sync() {
     return impl_->sync();
 }
 
-base::Status Database::check_write(const request::Request& request) {
-    return impl_->check_write(request);
+base::Status Database::check_allowed(const request::Request& request) {
+    return impl_->check_allowed(request);
 }
 
 base::Status Database::close() {

@@ -94,8 +94,8 @@ class Database {
     base::Status commit_nothing();
     // Makes all commits durable.
     base::Status sync();
-    // Checks a write against strict mode and the vectors of its collection, without running it.
-    base::Status check_write(const request::Request& request);
+    // Checks a read or a write against strict mode and the vectors, without running it.
+    base::Status check_allowed(const request::Request& request);
     // Stops running reads, waits for other requests, flushes, stops the background threads and
     // releases the directory lock. A second call does nothing.
     base::Status close();

@@ -266,7 +266,7 @@ Status DatabaseImpl::sync() {
     return services_.store->sync();
 }
 
-Status DatabaseImpl::check_write(const request::Request& request) {
+Status DatabaseImpl::check_allowed(const request::Request& request) {
     const RunningCalls::Call call(calls_, CallKind::other);
     GRAPE_TRY(call.status());
     GRAPE_TRY(strict::check_request(services_, rate_limits_, request));

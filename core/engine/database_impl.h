@@ -60,7 +60,7 @@ class DatabaseImpl {
     base::Result<uint64_t> last_commit();
     base::Status commit_nothing();
     base::Status sync();
-    base::Status check_write(const request::Request& request);
+    base::Status check_allowed(const request::Request& request);
     base::Status close();
     // Whether this is a child process, forked after the database was opened. Threads and locks
     // belong to the parent then, so the child must not use the database.

@@ -206,7 +206,7 @@ raft::Data ShardData::read(std::string_view bytes) const {
     const Result<request::Request> request = decode_request(bytes.substr(is_check ? 1 : 0));
     if (!request.ok()) return encode_reply({request.status()});
     if (is_check || !engine::is_read(*request)) {
-        const Status allowed = open->database->check_write(*request);
+        const Status allowed = open->database->check_allowed(*request);
         return allowed.code() == Code::closed ? nullptr
                                               : encode_reply({allowed, reply::WriteReply()});
     }
