@@ -31,14 +31,6 @@ bool has_identity(const std::string& directory) {
     return ::access(base::cat(directory, "/", kName).c_str(), F_OK) == 0;
 }
 
-Result<uint64_t> random_number() {
-    uint64_t number = 0;
-    while (number == 0) {
-        GRAPE_TRY(crypto::fill_randomly({reinterpret_cast<uint8_t*>(&number), sizeof(number)}));
-    }
-    return number;
-}
-
 // Checks that a directory without GRAPE may become a database: it must be empty or contain only the
 // remains of an interrupted creation.
 Status check_empty(const std::string& directory) {
@@ -73,7 +65,7 @@ Status remove_leftovers(const std::string& directory) {
 }
 
 Status write_identity(const std::string& directory, uint64_t database_id) {
-    GRAPE_ASSIGN(const uint64_t tail, random_number());
+    GRAPE_ASSIGN(const uint64_t tail, random_id());
     const std::string temporary = base::cat(directory, "/", kTemporaryPrefix, tail);
     GRAPE_ASSIGN(base::File file, base::File::open(temporary, base::File::Mode::create, nullptr));
     const IdentityBytes bytes = encode_identity({database_id, false});
@@ -100,7 +92,7 @@ Status make_identity(const std::string& directory) {
     if (::access(base::cat(directory, "/", kUnfinishedName).c_str(), F_OK) == 0) {
         return Status::make_busy(directory, ": another process is creating a database here");
     }
-    GRAPE_ASSIGN(const uint64_t database_id, random_number());
+    GRAPE_ASSIGN(const uint64_t database_id, random_id());
     const Status written = write_identity(directory, database_id);
     // If another process created GRAPE in the meantime, use that one.
     if (!written.ok() && !has_identity(directory)) return written;
@@ -167,8 +159,12 @@ bool is_inside(const std::string& path, const std::string& directory) {
     return false;
 }
 
-Result<uint64_t> new_database_id() {
-    return random_number();
+Result<uint64_t> random_id() {
+    uint64_t number = 0;
+    while (number == 0) {
+        GRAPE_TRY(crypto::fill_randomly({reinterpret_cast<uint8_t*>(&number), sizeof(number)}));
+    }
+    return number;
 }
 
 NewDirectory::NewDirectory(const std::string& path, base::FileFaults* faults)

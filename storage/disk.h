@@ -99,8 +99,8 @@ class NewDirectory {
 };
 // Whether `path`, which may be missing, is `directory` or lies inside it.
 bool is_inside(const std::string& path, const std::string& directory);
-// Returns a random id for a new database.
-base::Result<uint64_t> new_database_id();
+// Returns a random number that is not 0, for example as the id of a new database.
+base::Result<uint64_t> random_id();
 
 struct StoreOptions {
     std::string directory;  // the folder `store` of the database

@@ -82,11 +82,11 @@ std::string collection_key(uint32_t collection) {
     append_be(key, collection);
     return key;
 }
-std::string dropped_prefix() {
+std::string deleted_collection_prefix() {
     return catalogue_key('d');
 }
-std::string dropped_key(uint32_t collection) {
-    std::string key = dropped_prefix();
+std::string deleted_collection_key(uint32_t collection) {
+    std::string key = deleted_collection_prefix();
     append_be(key, collection);
     return key;
 }

@@ -60,9 +60,9 @@ std::string settings_key();
 std::string collection_prefix();
 std::string collection_key(uint32_t collection);
 // The key that marks a deleted collection whose other keys have not all been removed yet.
-std::string dropped_prefix();
-std::string dropped_key(uint32_t collection);
-// Extracts the collection number from a collection_key() or dropped_key().
+std::string deleted_collection_prefix();
+std::string deleted_collection_key(uint32_t collection);
+// Extracts the collection number from a collection_key() or deleted_collection_key().
 std::optional<uint32_t> parse_catalogue_number(std::string_view key);
 std::string alias_prefix();
 std::string alias_key(std::string_view alias);

@@ -71,8 +71,8 @@ void WriteBatch::for_each(const std::function<void(std::string_view, std::string
 }
 
 Status check_batch_limits(const WriteBatch& batch) {
-    if (batch.size_bytes() > store_batch_bytes_max) {
-        return over_limit("the batch", batch.size_bytes(), store_batch_bytes_max);
+    if (batch.size_bytes() > kStoreBatchBytesMax) {
+        return over_limit("the batch", batch.size_bytes(), kStoreBatchBytesMax);
     }
     size_t key_bytes = 0;
     size_t value_bytes = 0;
@@ -83,11 +83,11 @@ Status check_batch_limits(const WriteBatch& batch) {
             value_bytes = std::max(value_bytes, value.size());
         },
         see_key);
-    if (key_bytes > store_key_bytes_max) {
-        return over_limit("a key", key_bytes, store_key_bytes_max);
+    if (key_bytes > kStoreKeyBytesMax) {
+        return over_limit("a key", key_bytes, kStoreKeyBytesMax);
     }
-    if (value_bytes > store_value_bytes_max) {
-        return over_limit("a value", value_bytes, store_value_bytes_max);
+    if (value_bytes > kStoreValueBytesMax) {
+        return over_limit("a value", value_bytes, kStoreValueBytesMax);
     }
     return {};
 }

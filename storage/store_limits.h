@@ -11,9 +11,9 @@
 
 namespace grape::storage {
 
-inline constexpr size_t store_key_bytes_max = 64u << 10;
-inline constexpr size_t store_value_bytes_max = 16u << 20;
-inline constexpr size_t store_batch_bytes_max = 64u << 20;
+inline constexpr size_t kStoreKeyBytesMax = 64u << 10;
+inline constexpr size_t kStoreValueBytesMax = 16u << 20;
+inline constexpr size_t kStoreBatchBytesMax = 64u << 20;
 
 // Returns Code::limit if the batch, a key or a value is too large.
 base::Status check_batch_limits(const WriteBatch& batch);

@@ -51,7 +51,7 @@ Result<std::unique_ptr<Session>> Session::open(engine::OpenOptions options,
                                                MakeOperation make_operation) {
     std::unique_ptr<Session> session(new Session(std::move(options), make_operation));
     if (session->options_.shared) {
-        GRAPE_ASSIGN(session->key_prefix_, storage::new_database_id());
+        GRAPE_ASSIGN(session->key_prefix_, storage::random_id());
         GRAPE_ASSIGN(std::optional<Connection> owner, session->find_owner());
         if (owner) GRAPE_TRY(storage::check_key(session->options_.path, session->options_.key));
         if (owner) session->keep_connection(*std::move(owner));

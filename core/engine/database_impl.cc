@@ -125,7 +125,7 @@ namespace {
 // 2^53, because clients read ids from JSON.
 Result<uint64_t> last_transaction_id(bool shared) {
     if (!shared) return 0;
-    GRAPE_ASSIGN(const uint64_t random, storage::new_database_id());
+    GRAPE_ASSIGN(const uint64_t random, storage::random_id());
     return (random >> 32 | 1) << 20;
 }
 

@@ -13,7 +13,7 @@ namespace {
 struct Candidate {
     Hit hit;
     float relevance = 0;  // similarity to the example of the search
-    float nearest_pick = -infinity;
+    float nearest_pick = -kInfinity;
     bool picked = false;
 };
 

@@ -20,7 +20,7 @@ float unit_sigmoid(float x) {
 }
 
 float greatest(std::span<const float> values) {
-    return values.empty() ? -infinity : *std::max_element(values.begin(), values.end());
+    return values.empty() ? -kInfinity : *std::max_element(values.begin(), values.end());
 }
 
 float sum_of(std::span<const float> values) {

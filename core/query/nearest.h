@@ -29,7 +29,7 @@ struct Nearest {
     Effort effort;
 };
 
-inline constexpr float infinity = std::numeric_limits<float>::infinity();
+inline constexpr float kInfinity = std::numeric_limits<float>::infinity();
 
 struct Hit {
     uint32_t row = 0;

@@ -75,7 +75,7 @@ Result<std::optional<std::vector<Hit>>> run_sparse(const StageSource& source, co
     if (wanted == 0) return std::optional(std::move(hits));
     index::TopK top(static_cast<size_t>(wanted), source.shard);
     if (stage.score_threshold) {
-        top.limit_bound(std::nextafter(-*stage.score_threshold, -infinity));
+        top.limit_bound(std::nextafter(-*stage.score_threshold, -kInfinity));
     }
     index::sparse::SparseSearch search(
         {order.example.sparse(), &top, stage.filter, source.shard.stop()});
@@ -153,7 +153,7 @@ Result<std::vector<Hit>> Runner::rank(const VectorField& field, std::span<const 
     Examples compared(source_.shard, field, examples, skips_unrelated);
     index::TopK top(static_cast<size_t>(std::min<uint64_t>(limit, source_.shard.live())),
                     source_.shard);
-    if (bound != -infinity) top.limit_bound(std::nextafter(-bound, -infinity));
+    if (bound != -kInfinity) top.limit_bound(std::nextafter(-bound, -kInfinity));
     std::vector<float> similarities(examples.size());
     GRAPE_TRY(for_each_row([&](uint32_t row) -> Status {
         GRAPE_ASSIGN(const bool present, compared.compare(row, similarities));
@@ -181,8 +181,9 @@ Result<Ranking> Runner::nearest(const ByDistance& order, uint64_t limit) const {
         if (found) return Ranking{std::move(*found), false};
     }
     if (lower && stage_.score_threshold.value_or(1) <= 0) return Ranking{{}, lower};
-    const float bound =
-        stage_.score_threshold ? similarity_of_score(*stage_.score_threshold, distance) : -infinity;
+    const float bound = stage_.score_threshold
+                            ? similarity_of_score(*stage_.score_threshold, distance)
+                            : -kInfinity;
     GRAPE_ASSIGN(std::vector<Hit> hits, rank(order.field, std::span(&order.example, 1),
                                              nearest_score(), limit, bound, true));
     for (Hit& hit : hits) hit.score = score_of_similarity(hit.score, distance);
@@ -196,7 +197,7 @@ Result<StageResult> Runner::operator()(const ByDistance& order) const {
 
 Result<StageResult> Runner::operator()(const ByExamples& order) const {
     GRAPE_ASSIGN(std::vector<Hit> hits, rank(order.field, order.examples, order.score, stage_.limit,
-                                             stage_.score_threshold.value_or(-infinity)));
+                                             stage_.score_threshold.value_or(-kInfinity)));
     return StageResult{{std::move(hits)}};
 }
 
@@ -255,7 +256,7 @@ Result<StageResult> Runner::operator()(const ByText& order) const {
     text.filter = candidates_ == nullptr ? stage_.filter : nullptr;
     text.rows = candidates_;
     GRAPE_ASSIGN(std::vector<Hit> hits, rank_text(source_.shard, text));
-    const float bound = stage_.score_threshold.value_or(-infinity);
+    const float bound = stage_.score_threshold.value_or(-kInfinity);
     std::erase_if(
         hits, [&](const Hit& hit) { return hit.score <= bound || is_excluded(stage_, hit.row); });
     if (hits.size() > stage_.limit) hits.resize(static_cast<size_t>(stage_.limit));

@@ -3,8 +3,8 @@
 // Invariant: a distance is the same on every CPU, so that a search visits the same nodes
 // everywhere.
 //
-// Each byte of a code is at most `code_max`, and codes are padded with zeros to a multiple of 64
-// bytes. `code_max` is 127 because the difference of two such bytes fits into a signed byte, which
+// Each byte of a code is at most `kCodeMax`, and codes are padded with zeros to a multiple of 64
+// bytes. `kCodeMax` is 127 because the difference of two such bytes fits into a signed byte, which
 // the multiply-add instructions of AVX2 and VNNI need to avoid saturation.
 //
 // A graph search calls a kernel once per visited node, with the codes of its neighbours. The kernel
@@ -16,10 +16,10 @@
 
 namespace grape::vector {
 
-inline constexpr size_t code_line_bytes = 64;
-inline constexpr uint8_t code_max = 127;
+inline constexpr size_t kCodeLineBytes = 64;
+inline constexpr uint8_t kCodeMax = 127;
 // Products of codes use values relative to this one, which keeps them small.
-inline constexpr uint8_t code_origin = 64;
+inline constexpr uint8_t kCodeOrigin = 64;
 
 enum class CodeMeasure : uint8_t { squares = 1, differences = 2 };  // stored on disk
 
@@ -42,7 +42,7 @@ using NeighbourDistances = uint32_t (*)(const uint8_t* query, const uint8_t* cod
 // Chooses the fields of a neighbour with the code `code`, one byte for each. `bytes` is a multiple
 // of 64, and `apart` is the difference between two levels. The products are those of twice the
 // levels with the difference of both codes, and with the code of the node, whose values are taken
-// relative to code_origin.
+// relative to kCodeOrigin.
 struct FieldProducts {
     int32_t with_difference = 0, with_node = 0;
 };

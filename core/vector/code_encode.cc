@@ -12,9 +12,9 @@ constexpr size_t kWidth = 4, kPiece = 16;
 using Floats = float __attribute__((vector_size(kWidth * sizeof(float))));
 using Integers = int32_t __attribute__((vector_size(kWidth * sizeof(int32_t))));
 
-constexpr auto kMost = static_cast<float>(code_max);
-// Adds 0.5 to code_middle, so that truncation to an integer rounds to the nearest one.
-constexpr float kShift = code_middle + 0.5F;
+constexpr auto kMost = static_cast<float>(kCodeMax);
+// Adds 0.5 to kCodeMiddle, so that truncation to an integer rounds to the nearest one.
+constexpr float kShift = kCodeMiddle + 0.5F;
 
 Floats load(const float* from) {
     Floats out;

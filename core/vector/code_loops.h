@@ -2,7 +2,7 @@
 // defines:
 //   Bytes, Sums, width          register types; number of bytes in a register, a divisor of 64
 //   load(from), none()          aligned load; sums of zero
-//   add_squares, add_differences(sums, a, b)      bytes are at most code_max
+//   add_squares, add_differences(sums, a, b)      bytes are at most kCodeMax
 //   join(a, b), total(sums)                       exact unsigned sums
 // and for codes packed to bits (packing.h):
 //   load_any(from)                 load without alignment
@@ -59,7 +59,7 @@ inline uint32_t sum_codes(const uint8_t* query, const uint8_t* row, size_t bytes
 inline void prefetch_code(const uint8_t* row, size_t bytes) {
     constexpr size_t kBytesMax = 512;
     const size_t end = bytes < kBytesMax ? bytes : kBytesMax;
-    for (size_t i = 0; i < end; i += code_line_bytes) __builtin_prefetch(row + i);
+    for (size_t i = 0; i < end; i += kCodeLineBytes) __builtin_prefetch(row + i);
 }
 
 template <class Simd, class Measure>
@@ -77,7 +77,7 @@ void score_codes(const uint8_t* query, const uint8_t* const* rows, size_t count,
 // The sum of field * query byte over all fields of `bits` bits in `bytes` bytes.
 template <class Simd, int bits>
 inline uint32_t sum_fields(const uint8_t* query, const uint8_t* row, size_t bytes) {
-    const size_t apart = (bytes + code_line_bytes - 1) / code_line_bytes * code_line_bytes;
+    const size_t apart = (bytes + kCodeLineBytes - 1) / kCodeLineBytes * kCodeLineBytes;
     typename Simd::Sums sums = Simd::none();
     for (size_t i = 0; i < bytes; i += Simd::width) {
         const typename Simd::Bytes fields = Simd::load_any(row + i);
@@ -102,9 +102,9 @@ struct BitsSum {
 template <class Simd>
 struct BitsSum<Simd, 0> {
     static uint32_t of(const BitsQuery& facts, const uint8_t* query, const uint8_t* row) {
-        const size_t lines = (facts.first_bytes + code_line_bytes - 1) / code_line_bytes;
+        const size_t lines = (facts.first_bytes + kCodeLineBytes - 1) / kCodeLineBytes;
         return sum_fields<Simd, 2>(query, row, facts.first_bytes) +
-               sum_fields<Simd, 1>(query + 4 * lines * code_line_bytes, row + facts.first_bytes,
+               sum_fields<Simd, 1>(query + 4 * lines * kCodeLineBytes, row + facts.first_bytes,
                                    facts.second_bytes);
     }
 };
@@ -120,7 +120,7 @@ void score_bits(const uint8_t* query, const uint8_t* const* rows, size_t count, 
         BitsHeader code;
         __builtin_memcpy(&code, rows[i], sizeof(code));
         const auto sum = static_cast<int32_t>(
-            BitsSum<Simd, bits>::of(facts, query + code_line_bytes, rows[i] + sizeof(code)));
+            BitsSum<Simd, bits>::of(facts, query + kCodeLineBytes, rows[i] + sizeof(code)));
         const float product = facts.per_product * static_cast<float>(sum) - facts.shift;
         const float distance = facts.base + code.squares - code.factor * product;
         // A damaged file may contain any number, even NaN.

@@ -16,24 +16,24 @@ namespace grape::vector {
 
 namespace {
 
-constexpr size_t sum_lanes = 8;
+constexpr size_t kSumLanes = 8;
 // The smallest magnitude that f16 rounds to infinity: halfway between 65504 and 65536.
-constexpr float f16_overflow = 65520.0f;
+constexpr float kF16Overflow = 65520.0f;
 // The largest accepted values: the floats just below 65520 and 256.
-constexpr float f16_largest = 0x1.FFDFFEp15f;
-constexpr float u8_largest = 0x1.FFFFFEp7f;
+constexpr float kF16Largest = 0x1.FFDFFEp15f;
+constexpr float kU8Largest = 0x1.FFFFFEp7f;
 // A vector whose squared length differs from 1 by at most this much counts as already normalised:
 // rounding alone can cause the difference. It is stored unchanged, so that encode(decode(stored))
 // returns the same f32 bytes.
-constexpr double unit_tolerance = 0x1p-22;
+constexpr double kUnitTolerance = 0x1p-22;
 // Rounding to f16 changes the length of a vector by at most this factor.
-constexpr double half_tolerance = 0x1.01p-11;
+constexpr double kHalfTolerance = 0x1.01p-11;
 
 double squared_length(std::span<const float> values) {
-    double lanes[sum_lanes] = {};
+    double lanes[kSumLanes] = {};
     size_t i = 0;
-    for (; i + sum_lanes <= values.size(); i += sum_lanes) {
-        for (size_t lane = 0; lane < sum_lanes; ++lane) {
+    for (; i + kSumLanes <= values.size(); i += kSumLanes) {
+        for (size_t lane = 0; lane < kSumLanes; ++lane) {
             const double value = values[i + lane];
             lanes[lane] += value * value;
         }
@@ -42,7 +42,7 @@ double squared_length(std::span<const float> values) {
         const double value = values[i];
         lanes[lane] += value * value;
     }
-    for (size_t half = sum_lanes / 2; half > 0; half /= 2) {
+    for (size_t half = kSumLanes / 2; half > 0; half /= 2) {
         for (size_t lane = 0; lane < half; ++lane) lanes[lane] += lanes[lane + half];
     }
     return lanes[0];
@@ -53,14 +53,14 @@ double scale_for(std::span<const float> values, Datatype type, Distance distance
     if (distance != Distance::cosine || type == Datatype::u8) return 1.0;
     const double squared = squared_length(values);
     GRAPE_DCHECK(squared > 0.0);
-    if (std::fabs(squared - 1.0) <= unit_tolerance) return 1.0;
+    if (std::fabs(squared - 1.0) <= kUnitTolerance) return 1.0;
     return 1.0 / std::sqrt(squared);
 }
 
 // Returns whether the values look like a normalised vector that was stored as f16 and decoded. It
 // is stored unchanged, too.
 bool is_stored_half(std::span<const float> values, double scale) {
-    return std::fabs(scale - 1.0) <= half_tolerance &&
+    return std::fabs(scale - 1.0) <= kHalfTolerance &&
            std::all_of(values.begin(), values.end(),
                        [](float value) { return f16_to_f32(f32_to_f16(value)) == value; });
 }
@@ -92,7 +92,7 @@ void store_f16(std::span<const float> values, double scale, void* out) {
 void store_u8(std::span<const float> values, void* out) {
     auto* to = static_cast<uint8_t*>(out);
     for (size_t i = 0; i < values.size(); ++i) {
-        GRAPE_DCHECK(values[i] >= 0.0f && values[i] <= u8_largest);
+        GRAPE_DCHECK(values[i] >= 0.0f && values[i] <= kU8Largest);
         to[i] = static_cast<uint8_t>(static_cast<int>(values[i]));
     }
 }
@@ -105,10 +105,10 @@ struct Range {
 // Returns the range of values that can be stored. NaN is outside every range.
 Range range_of(Datatype type, Distance distance) {
     constexpr float largest = std::numeric_limits<float>::max();
-    if (type == Datatype::u8) return {0.0f, u8_largest};
+    if (type == Datatype::u8) return {0.0f, kU8Largest};
     // Cosine stores the normalised value, which always fits into an f16.
     if (type == Datatype::f32 || distance == Distance::cosine) return {-largest, largest};
-    return {-f16_largest, f16_largest};
+    return {-kF16Largest, kF16Largest};
 }
 
 bool is_inside(float value, Range range) {
@@ -206,7 +206,7 @@ uint16_t f32_to_f16(float value) {
     uint32_t half;
     if (magnitude > 0x7F800000u) {  // NaN: becomes quiet, keeps the top bits of its payload
         half = 0x7E00u | ((magnitude >> 13) & 0x3FFu);
-    } else if (magnitude >= std::bit_cast<uint32_t>(f16_overflow)) {
+    } else if (magnitude >= std::bit_cast<uint32_t>(kF16Overflow)) {
         half = 0x7C00u;
     } else if (magnitude < std::bit_cast<uint32_t>(0x1p-14f)) {
         // A subnormal f16 is a multiple of 2^-24, which is the value of the last mantissa bit of a

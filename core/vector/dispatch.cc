@@ -89,7 +89,7 @@ Target detect() {
 ScoreBlock kernel_of(Target target, Datatype type, Distance distance) {
     const int row = static_cast<int>(type) - 1;
     const int column = static_cast<int>(distance) - 1;
-    if (row < 0 || row >= datatype_count || column < 0 || column >= distance_count) return nullptr;
+    if (row < 0 || row >= kDatatypeCount || column < 0 || column >= kDistanceCount) return nullptr;
     const KernelTable* table = table_of(target);
     return table == nullptr ? nullptr : (*table)[row][column];
 }

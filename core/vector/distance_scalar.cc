@@ -12,7 +12,7 @@ namespace grape::vector {
 
 namespace {
 
-constexpr size_t lane_count = 32;
+constexpr size_t kLaneCount = 32;
 
 struct F32 {
     static float at(const uint8_t* row, size_t i) {
@@ -50,16 +50,16 @@ using Finish = float (*)(float);
 
 template <class Row, Term term>
 float sum_floats(const uint8_t* query, const uint8_t* row, size_t dim) {
-    float lanes[lane_count] = {};
+    float lanes[kLaneCount] = {};
     size_t i = 0;
-    for (; i + lane_count <= dim; i += lane_count) {
-        for (size_t lane = 0; lane < lane_count; ++lane) {
+    for (; i + kLaneCount <= dim; i += kLaneCount) {
+        for (size_t lane = 0; lane < kLaneCount; ++lane) {
             lanes[lane] += term(F32::at(query, i + lane), Row::at(row, i + lane));
         }
     }
     for (size_t lane = 0; i < dim; ++i, ++lane)
         lanes[lane] += term(F32::at(query, i), Row::at(row, i));
-    for (size_t half = lane_count / 2; half > 0; half /= 2) {
+    for (size_t half = kLaneCount / 2; half > 0; half /= 2) {
         for (size_t lane = 0; lane < half; ++lane) lanes[lane] += lanes[lane + half];
     }
     return lanes[0];

@@ -18,7 +18,7 @@
 namespace grape::vector {
 namespace {
 
-constexpr size_t lane_count = 32;
+constexpr size_t kLaneCount = 32;
 
 // Each of these classes defines a distance: term() is summed over all pairs of elements, and
 // finish() turns the sum into the score.
@@ -71,7 +71,7 @@ struct F16Row {
 template <class Simd, class Row, class Measure>
 float sum_floats(const uint8_t* query, const uint8_t* row, size_t dim) {
     constexpr size_t width = Simd::float_width;
-    constexpr size_t registers = lane_count / width;
+    constexpr size_t registers = kLaneCount / width;
     typename Simd::Floats sums[registers];
     GRAPE_UNROLL
     for (size_t r = 0; r < registers; ++r) sums[r] = Simd::zero();
@@ -82,7 +82,7 @@ float sum_floats(const uint8_t* query, const uint8_t* row, size_t dim) {
                                                   Row::template load<Simd>(row + at * Row::bytes)));
     };
     size_t i = 0;
-    for (; i + lane_count <= dim; i += lane_count) {
+    for (; i + kLaneCount <= dim; i += kLaneCount) {
         GRAPE_UNROLL
         for (size_t r = 0; r < registers; ++r) add_at(r, i + r * width);
     }

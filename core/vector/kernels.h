@@ -10,11 +10,11 @@
 
 namespace grape::vector {
 
-inline constexpr int datatype_count = 3;
-inline constexpr int distance_count = 4;
+inline constexpr int kDatatypeCount = 3;
+inline constexpr int kDistanceCount = 4;
 
 // Index with datatype - 1 and distance - 1.
-using KernelTable = ScoreBlock[datatype_count][distance_count];
+using KernelTable = ScoreBlock[kDatatypeCount][kDistanceCount];
 
 extern const KernelTable scalar_kernels;
 extern const KernelTable sse41_kernels;

@@ -33,12 +33,12 @@ struct Lookup16 {
 // The sums of table entries of all neighbours, in their order.
 template <class Lookup>
 struct NeighbourSums {
-    static constexpr size_t parts = neighbour_count / Lookup::width;
+    static constexpr size_t parts = kNeighbourCount / Lookup::width;
     typename Lookup::Words of[4 * parts];
 };
 
 // Sums of this many groups fit into 16 bits.
-constexpr uint32_t kGroupsMax = 65535 / (4 * neighbour_offset);
+constexpr uint32_t kGroupsMax = 65535 / (4 * kNeighbourOffset);
 
 template <class Lookup, int bits>
 [[gnu::always_inline]] inline void sum_groups(const uint8_t* tables, const uint8_t* codes,
@@ -103,7 +103,7 @@ template <class Lookup>
     const auto limit = static_cast<int32_t>(bound < INT32_MAX ? bound : INT32_MAX);
     Words bit = {}, near = {};
     for (uint32_t i = 0; i < kAtOnce; ++i) bit[i] = 1u << i;
-    for (uint32_t i = 0; i < neighbour_count; i += kAtOnce, bit <<= kAtOnce) {
+    for (uint32_t i = 0; i < kNeighbourCount; i += kAtOnce, bit <<= kAtOnce) {
         Words a_and_b;
         __builtin_memcpy(&a_and_b, numbers + 4 * i, sizeof(a_and_b));
         const auto sum = __builtin_bit_cast(Ints, sums.of[i / kAtOnce]);
@@ -127,10 +127,10 @@ template <class Lookup>
 template <class Lookup, int bits>
 uint32_t score_neighbours(const uint8_t* query, const uint8_t* codes, uint32_t distance,
                           uint32_t bound, uint32_t* distances) {
-    constexpr size_t kGroupBytes = neighbour_count * bits;
+    constexpr size_t kGroupBytes = kNeighbourCount * bits;
     NeighbourQuery facts;
     __builtin_memcpy(&facts, query, sizeof(facts));
-    const uint8_t* const tables = query + code_line_bytes;
+    const uint8_t* const tables = query + kCodeLineBytes;
     NeighbourSums<Lookup> sums, more;
     uint32_t done = facts.groups % kGroupsMax;
     sum_groups<Lookup, bits>(tables, codes, done, sums);
@@ -145,14 +145,14 @@ uint32_t score_neighbours(const uint8_t* query, const uint8_t* codes, uint32_t d
 template <int bits>
 FieldProducts choose_fields(const uint8_t* node, const uint8_t* code, size_t bytes, int apart,
                             uint8_t* fields) {
-    constexpr size_t kAtOnce = code_line_bytes;
+    constexpr size_t kAtOnce = kCodeLineBytes;
     const auto level = static_cast<int16_t>(apart), minus = static_cast<int16_t>(-apart);
     FieldProducts products;
     for (; bytes > 0; bytes -= kAtOnce, node += kAtOnce, code += kAtOnce, fields += kAtOnce) {
         int16_t difference[kAtOnce], centred[kAtOnce], twice[kAtOnce];
         for (size_t d = 0; d < kAtOnce; ++d) {
             difference[d] = static_cast<int16_t>(code[d] - node[d]);
-            centred[d] = static_cast<int16_t>(node[d] - code_origin);
+            centred[d] = static_cast<int16_t>(node[d] - kCodeOrigin);
         }
         for (size_t d = 0; d < kAtOnce; ++d) {
             auto field = static_cast<int16_t>(difference[d] >= 0);

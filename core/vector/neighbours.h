@@ -22,15 +22,15 @@
 
 namespace grape::vector {
 
-inline constexpr uint32_t neighbour_count = 32;
+inline constexpr uint32_t kNeighbourCount = 32;
 // With 2 bits, this distance between levels gives the smallest error for normally distributed
 // values of variance 1.
-inline constexpr float neighbour_level_distance = 0.9957F;
+inline constexpr float kNeighbourLevelDistance = 0.9957F;
 
 // The codes of the neighbours consist of groups of 8 dimensions, followed by `a` and `b` of each
 // neighbour as two f16. A group has 32 bytes for each bit of a field, the lowest first: one for
 // each neighbour. The number of groups is even, so that the size is a multiple of 64.
-inline constexpr size_t neighbour_numbers_bytes = 4 * size_t{neighbour_count};
+inline constexpr size_t kNeighbourNumbersBytes = 4 * size_t{kNeighbourCount};
 // The byte of a neighbour among the 32. With this order, kernels need not sort their sums.
 constexpr size_t neighbour_byte(size_t neighbour) {
     return neighbour % 8 * 4 + neighbour / 8;
@@ -41,19 +41,19 @@ constexpr uint32_t neighbour_groups(uint32_t dims) {
 constexpr size_t neighbour_bytes(uint32_t dims, uint32_t bits) {
     return bits == 0
                ? 0
-               : size_t{neighbour_groups(dims)} * neighbour_count * bits + neighbour_numbers_bytes;
+               : size_t{neighbour_groups(dims)} * kNeighbourCount * bits + kNeighbourNumbersBytes;
 }
 
 // A query: this header, padded to 64 bytes, and then two tables for each group, with 16 bytes each.
-// Byte i of a table is the sum of the values whose bit is set in i, plus neighbour_offset.
+// Byte i of a table is the sum of the values whose bit is set in i, plus kNeighbourOffset.
 struct NeighbourQuery {
     float a_unit = 0;  // `a` is stored in this unit
     float per_product = 0,
           shift = 0;  // sum(level * v) = per_product * sum of table entries - shift
     uint32_t groups = 0;
 };
-inline constexpr int neighbour_value_max = 15;
-inline constexpr int neighbour_offset = 4 * neighbour_value_max;
+inline constexpr int kNeighbourValueMax = 15;
+inline constexpr int kNeighbourOffset = 4 * kNeighbourValueMax;
 
 // Returns the fastest kernel that this CPU supports. `bits` is 1 or 2. `distance` is the distance
 // between the query and the node. The kernel writes an estimate for each neighbour, and returns a

@@ -26,7 +26,7 @@ enum class Packing : uint8_t {
     product32 = 7,
     product64 = 8,
 };
-inline constexpr uint8_t packing_max = 8;
+inline constexpr uint8_t kPackingMax = 8;
 
 inline bool is_product(Packing packing) {
     return packing >= Packing::product8;
@@ -53,7 +53,7 @@ struct BitsQuery {
 
 // Rounds a number of bytes up to whole lines of 64 bytes.
 constexpr size_t line_up(size_t bytes) {
-    return (bytes + code_line_bytes - 1) / code_line_bytes * code_line_bytes;
+    return (bytes + kCodeLineBytes - 1) / kCodeLineBytes * kCodeLineBytes;
 }
 
 // Computes distances between a query and codes packed to bits. Up to 63 bytes after a code are read

@@ -27,13 +27,13 @@ Status rename_over(EnvContext& context, const std::string& from, const std::stri
 }
 
 Status write_page(EnvContext& context, const StoreRoot& root) {
-    uint8_t page[page_bytes] = {};
+    uint8_t page[kStorePageBytes] = {};
     std::string text = manifest_name(root.manifest) + "\n";
     base::append_le(text, root.manifest_bytes);
     base::append_le(text, root.first_log);
     base::append_le<uint64_t>(text, root.closed ? kClosed : 0);
     text += root.lost;
-    std::memcpy(page + page_header_bytes, text.data(), text.size());
+    std::memcpy(page + kStorePageHeaderBytes, text.data(), text.size());
     GRAPE_ASSIGN(const FileIdentity identity, context.identity({FileKind::current, 0}));
     seal_page(page, identity, {0, static_cast<uint32_t>(text.size()), true});
     GRAPE_TRY(encrypt_page(page, identity));
@@ -65,7 +65,7 @@ std::string manifest_name(uint64_t number) {
 Result<StoreRoot> read_current(const EnvContext& context) {
     const std::string path = context.path_of("CURRENT");
     GRAPE_ASSIGN(const std::unique_ptr<PageReader> reader, open_page_reader(context, path));
-    char bytes[page_payload_bytes];
+    char bytes[kStorePagePayloadBytes];
     GRAPE_ASSIGN(const size_t size, reader->read(0, sizeof(bytes), bytes));
     const std::string_view text(bytes, size), name = text.substr(0, text.find('\n'));
     base::ByteReader in(text);

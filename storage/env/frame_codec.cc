@@ -40,14 +40,14 @@ constexpr size_t kChecksumAt = 72;
 // which is the seed for the rest.
 uint64_t frame_checksum(const uint8_t* frame, uint32_t payload_bytes, uint64_t database_id) {
     const uint64_t head = base::checksum(Bytes(frame, kChecksumAt), database_id);
-    const size_t rest = frame_bytes(payload_bytes) - frame_header_bytes;
-    return base::checksum(Bytes(frame + frame_header_bytes, rest), head);
+    const size_t rest = frame_bytes(payload_bytes) - kStoreFrameHeaderBytes;
+    return base::checksum(Bytes(frame + kStoreFrameHeaderBytes, rest), head);
 }
 
 }  // namespace
 
 uint64_t encode_append_header(uint8_t* out, const FileIdentity& file) {
-    std::memset(out, 0, append_header_bytes);
+    std::memset(out, 0, kAppendHeaderBytes);
     std::memcpy(out, kFileMagic, sizeof(kFileMagic));
     store_le<uint16_t>(out + kHeaderVersionAt, kFormatVersion);
     store_le<uint8_t>(out + kHeaderKindAt, static_cast<uint8_t>(file.kind));
@@ -59,7 +59,7 @@ uint64_t encode_append_header(uint8_t* out, const FileIdentity& file) {
 }
 
 Result<uint64_t> decode_append_header(Bytes bytes, const FileIdentity& file) {
-    if (bytes.size() < append_header_bytes)
+    if (bytes.size() < kAppendHeaderBytes)
         return Status::make_corrupt("the file header is incomplete");
     const uint8_t* at = bytes.data();
     const uint64_t sum = base::checksum(Bytes(at, kHeaderChecksumAt), file.database_id);
@@ -81,9 +81,9 @@ Result<uint64_t> decode_append_header(Bytes bytes, const FileIdentity& file) {
 }
 
 uint64_t encode_frame(uint8_t* frame, const FileIdentity& file, const FrameHeader& header) {
-    GRAPE_DCHECK(header.payload_bytes <= frame_payload_bytes_max);
+    GRAPE_DCHECK(header.payload_bytes <= kStoreFramePayloadBytesMax);
     GRAPE_DCHECK(!header.seal() || header.payload_bytes == sizeof(uint64_t));
-    std::memset(frame, 0, frame_header_bytes);
+    std::memset(frame, 0, kStoreFrameHeaderBytes);
     store_le<uint32_t>(frame, kFrameMagic);
     store_le<uint8_t>(frame + kKindAt, static_cast<uint8_t>(file.kind));
     store_le<uint8_t>(frame + kFlagsAt, header.flags);
@@ -100,8 +100,9 @@ uint64_t encode_frame(uint8_t* frame, const FileIdentity& file, const FrameHeade
 Result<uint64_t> encrypt_frame(uint8_t* frame, const FileIdentity& file) {
     const auto payload_bytes = load_le<uint32_t>(frame + kPayloadBytesAt);
     store_le<uint32_t>(frame + kKeyIdAt, 1);
-    GRAPE_ASSIGN(const crypto::Seal seal,
-                 file.key->encrypt({frame, kNonceAt}, {frame + frame_header_bytes, payload_bytes}));
+    GRAPE_ASSIGN(
+        const crypto::Seal seal,
+        file.key->encrypt({frame, kNonceAt}, {frame + kStoreFrameHeaderBytes, payload_bytes}));
     std::ranges::copy(seal.nonce, frame + kNonceAt);
     std::ranges::copy(seal.tag, frame + kTagAt);
     const uint64_t sum = frame_checksum(frame, payload_bytes, file.database_id);
@@ -111,7 +112,7 @@ Result<uint64_t> encrypt_frame(uint8_t* frame, const FileIdentity& file) {
 
 Status decrypt_frame(Bytes frame, const FileIdentity& file, std::vector<uint8_t>& out) {
     const Bytes payload =
-        frame.subspan(frame_header_bytes, load_le<uint32_t>(frame.data() + kPayloadBytesAt));
+        frame.subspan(kStoreFrameHeaderBytes, load_le<uint32_t>(frame.data() + kPayloadBytesAt));
     out.assign(payload.begin(), payload.end());
     crypto::Seal seal;
     std::copy_n(frame.begin() + kNonceAt, seal.nonce.size(), seal.nonce.begin());
@@ -120,7 +121,7 @@ Status decrypt_frame(Bytes frame, const FileIdentity& file, std::vector<uint8_t>
 }
 
 std::optional<FrameHeader> peek_frame(Bytes bytes, const FileIdentity& file) {
-    if (bytes.size() < frame_header_bytes) return std::nullopt;
+    if (bytes.size() < kStoreFrameHeaderBytes) return std::nullopt;
     const uint8_t* at = bytes.data();
     FrameHeader header;
     header.flags = at[kFlagsAt];
@@ -132,7 +133,7 @@ std::optional<FrameHeader> peek_frame(Bytes bytes, const FileIdentity& file) {
     const bool fits =
         load_le<uint32_t>(at) == kFrameMagic && at[kKindAt] == static_cast<uint8_t>(file.kind) &&
         load_le<uint64_t>(at + kFileNumberAt) == file.number &&
-        load_le<uint32_t>(at + kKeyIdAt) <= 1 && header.payload_bytes <= frame_payload_bytes_max;
+        load_le<uint32_t>(at + kKeyIdAt) <= 1 && header.payload_bytes <= kStoreFramePayloadBytesMax;
     if (!fits) return std::nullopt;
     return header;
 }

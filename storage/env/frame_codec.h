@@ -30,13 +30,13 @@
 
 namespace grape::storage::env {
 
-inline constexpr size_t append_header_bytes = 64;
-inline constexpr size_t frame_header_bytes = 80;
-inline constexpr size_t frame_payload_bytes_max = 64u << 10;
-inline constexpr size_t frame_alignment = 16;
-inline constexpr size_t frame_bytes_max = frame_header_bytes + frame_payload_bytes_max;
+inline constexpr size_t kAppendHeaderBytes = 64;
+inline constexpr size_t kStoreFrameHeaderBytes = 80;
+inline constexpr size_t kStoreFramePayloadBytesMax = 64u << 10;
+inline constexpr size_t kStoreFrameAlignment = 16;
+inline constexpr size_t kStoreFrameBytesMax = kStoreFrameHeaderBytes + kStoreFramePayloadBytesMax;
 
-inline constexpr uint8_t frame_flag_seal = 1;
+inline constexpr uint8_t kStoreFrameFlagSeal = 1;
 
 struct FrameHeader {
     uint8_t flags = 0;
@@ -45,13 +45,13 @@ struct FrameHeader {
     uint32_t durable_frames = 0;
     uint64_t previous_checksum = 0;  // of the previous frame or the file header
     uint64_t checksum = 0;
-    bool seal() const { return (flags & frame_flag_seal) != 0; }
+    bool seal() const { return (flags & kStoreFrameFlagSeal) != 0; }
 };
 
 // The size of a frame, including header and padding.
 inline constexpr size_t frame_bytes(size_t payload_bytes) {
-    return (frame_header_bytes + payload_bytes + frame_alignment - 1) / frame_alignment *
-           frame_alignment;
+    return (kStoreFrameHeaderBytes + payload_bytes + kStoreFrameAlignment - 1) /
+           kStoreFrameAlignment * kStoreFrameAlignment;
 }
 
 // Writes the file header (64 bytes) to `out` and returns its checksum.

@@ -30,13 +30,13 @@ FrameWriter::FrameWriter(EnvContext& context, base::File file, const FileIdentit
     : context_(context),
       identity_(identity),
       file_(std::move(file)),
-      frame_(frame_header_bytes),
+      frame_(kStoreFrameHeaderBytes),
       previous_(checksum) {}
 
 Result<std::unique_ptr<leveldb::WritableFile>> FrameWriter::create(EnvContext& context,
                                                                    const std::string& path) {
     GRAPE_ASSIGN(const FileIdentity identity, context.identity(parse_file_name(path)));
-    uint8_t head[append_header_bytes];
+    uint8_t head[kAppendHeaderBytes];
     const uint64_t checksum = encode_append_header(head, identity);
     GRAPE_ASSIGN(base::File file, create_file(context, path, head));
     if (identity.kind == FileKind::log) context.logs.created(identity.number);
@@ -80,8 +80,8 @@ leveldb::Status FrameWriter::Close() {
 Status FrameWriter::append(Bytes data) {
     GRAPE_TRY(context_.latch.status());
     while (!data.empty()) {
-        if (frame_.size() == frame_bytes_max) GRAPE_TRY(write_frame(0));
-        const size_t part = std::min(data.size(), frame_bytes_max - frame_.size());
+        if (frame_.size() == kStoreFrameBytesMax) GRAPE_TRY(write_frame(0));
+        const size_t part = std::min(data.size(), kStoreFrameBytesMax - frame_.size());
         frame_.insert(frame_.end(), data.begin(), data.begin() + static_cast<ptrdiff_t>(part));
         data = data.subspan(part);
     }
@@ -90,7 +90,7 @@ Status FrameWriter::append(Bytes data) {
 
 Status FrameWriter::flush() {
     GRAPE_TRY(context_.latch.status());
-    if (frame_.size() == frame_header_bytes) return {};
+    if (frame_.size() == kStoreFrameHeaderBytes) return {};
     return write_frame(0);
 }
 
@@ -128,7 +128,7 @@ Status FrameWriter::seal() {
     uint8_t bytes[sizeof(next)];
     base::store_le(bytes, next);
     GRAPE_TRY(append(bytes));
-    GRAPE_TRY(write_frame(frame_flag_seal));
+    GRAPE_TRY(write_frame(kStoreFrameFlagSeal));
     return sync();
 }
 
@@ -140,7 +140,7 @@ Status FrameWriter::write_frame(uint8_t flags) {
 
 Status FrameWriter::try_write_frame(uint8_t flags) {
     if (identity_.kind == FileKind::manifest) GRAPE_TRY(save_lost_ranges(context_));
-    const auto payload = static_cast<uint32_t>(frame_.size() - frame_header_bytes);
+    const auto payload = static_cast<uint32_t>(frame_.size() - kStoreFrameHeaderBytes);
     frame_.resize(frame_bytes(payload));
     FrameHeader header;
     header.flags = flags;
@@ -154,7 +154,7 @@ Status FrameWriter::try_write_frame(uint8_t flags) {
     }
     GRAPE_TRY(file_.write_at(offset_, Bytes(frame_)));
     offset_ += frame_.size();
-    frame_.resize(frame_header_bytes);
+    frame_.resize(kStoreFrameHeaderBytes);
     ++frames_;
     return {};
 }
@@ -162,7 +162,7 @@ Status FrameWriter::try_write_frame(uint8_t flags) {
 Status FrameWriter::close() {
     if (!file_.is_open()) return {};
     const bool log = identity_.kind == FileKind::log;
-    const bool empty = frames_ == 0 && frame_.size() == frame_header_bytes;
+    const bool empty = frames_ == 0 && frame_.size() == kStoreFrameHeaderBytes;
     const Status status = log ? seal() : sync();
     // Remove the zeros after the last frame. If that fails, recovery removes them at the next open.
     if (room_ > offset_) static_cast<void>(file_.truncate(offset_));

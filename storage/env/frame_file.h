@@ -48,7 +48,7 @@ class FrameWriter final : public leveldb::WritableFile {
     const FileIdentity identity_;
     base::File file_;
     std::vector<uint8_t> frame_;  // space for the header, then the payload so far
-    uint64_t offset_ = append_header_bytes;
+    uint64_t offset_ = kAppendHeaderBytes;
     uint64_t synced_ = 0;  // value of offset_ at the last sync
     uint64_t room_ = 0;    // end of the zeros written in advance
     bool room_refused_ = false;

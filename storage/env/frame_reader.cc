@@ -11,23 +11,23 @@ using base::Result;
 using base::Status;
 
 constexpr size_t kWindowBytes = 256u << 10;
-static_assert(kWindowBytes >= frame_bytes_max);
+static_assert(kWindowBytes >= kStoreFrameBytesMax);
 
 // Searches the data after the first bad frame for an intact frame that was written after the bad
 // one had been synced. If there is one, returns Code::corrupt.
 Status look_for_proof(FrameReader& reader, uint64_t bad_offset, uint32_t bad_frame) {
     FileWindow& window = reader.window();
-    const uint64_t start = bad_offset / frame_alignment * frame_alignment;
-    for (uint64_t at = start; at + frame_header_bytes <= window.file_bytes();) {
-        GRAPE_ASSIGN(const Bytes head, window.at(at, frame_header_bytes));
+    const uint64_t start = bad_offset / kStoreFrameAlignment * kStoreFrameAlignment;
+    for (uint64_t at = start; at + kStoreFrameHeaderBytes <= window.file_bytes();) {
+        GRAPE_ASSIGN(const Bytes head, window.at(at, kStoreFrameHeaderBytes));
         const std::optional<FrameHeader> header = peek_frame(head, reader.identity());
         if (!header || header->frame_number < bad_frame) {
-            at += frame_alignment;
+            at += kStoreFrameAlignment;
             continue;
         }
         GRAPE_ASSIGN(const Bytes all, window.at(at, frame_bytes(header->payload_bytes)));
         if (!frame_is_sound(all, reader.identity(), *header)) {
-            at += frame_alignment;
+            at += kStoreFrameAlignment;
             continue;
         }
         // If the file header is bad (offset 0), any intact frame proves damage, because the header
@@ -90,17 +90,17 @@ Status FrameReader::bad(std::string_view what) const {
 Status FrameReader::open() {
     GRAPE_TRY(window_.open());
     if (window_.file_bytes() == 0) return {};
-    GRAPE_ASSIGN(const Bytes bytes, window_.at(0, append_header_bytes));
+    GRAPE_ASSIGN(const Bytes bytes, window_.at(0, kAppendHeaderBytes));
     const Result<uint64_t> sum = decode_append_header(bytes, identity_);
     if (!sum.ok()) return sum.status().with_context(path());
     previous_ = sum.value();
-    offset_ = append_header_bytes;
+    offset_ = kAppendHeaderBytes;
     return {};
 }
 
 Result<std::optional<Frame>> FrameReader::next() {
     if (offset_ >= window_.file_bytes()) return std::optional<Frame>();
-    GRAPE_ASSIGN(const Bytes head, window_.at(offset_, frame_header_bytes));
+    GRAPE_ASSIGN(const Bytes head, window_.at(offset_, kStoreFrameHeaderBytes));
     const std::optional<FrameHeader> header = peek_frame(head, identity_);
     if (!header) return bad("no frame header");
     if (header->frame_number != frame_number_) return bad("wrong frame number");
@@ -109,7 +109,7 @@ Result<std::optional<Frame>> FrameReader::next() {
         return bad("malformed end-of-file frame");
     GRAPE_ASSIGN(const Bytes all, window_.at(offset_, frame_bytes(header->payload_bytes)));
     if (!frame_is_sound(all, identity_, *header)) return bad("wrong checksum");
-    Bytes payload = all.subspan(frame_header_bytes, header->payload_bytes);
+    Bytes payload = all.subspan(kStoreFrameHeaderBytes, header->payload_bytes);
     if (identity_.key) {
         const Status decrypted = decrypt_frame(all, identity_, decrypted_);
         if (decrypted.code() == Code::corrupt) return bad(decrypted.message());

@@ -25,7 +25,7 @@ class FileWindow {
     base::Status open();
     uint64_t file_bytes() const { return file_bytes_; }
     // Returns `size` bytes at `offset`, or fewer at the end of the file. `size` must not exceed
-    // frame_bytes_max. The result is valid until the next call.
+    // kStoreFrameBytesMax. The result is valid until the next call.
     base::Result<base::Bytes> at(uint64_t offset, size_t size);
 
   private:

@@ -30,7 +30,7 @@ constexpr size_t kPageChecksumAt = 56;
 
 uint64_t page_checksum(const uint8_t* page, uint64_t database_id) {
     const uint64_t head = base::checksum(base::Bytes(page, kPageChecksumAt), database_id);
-    return base::checksum(base::Bytes(page + page_header_bytes, page_payload_bytes), head);
+    return base::checksum(base::Bytes(page + kStorePageHeaderBytes, kStorePagePayloadBytes), head);
 }
 
 Status damaged(const std::string& path, uint64_t page_number, std::string_view what) {
@@ -40,11 +40,11 @@ Status damaged(const std::string& path, uint64_t page_number, std::string_view w
 }  // namespace
 
 void seal_page(uint8_t* page, const FileIdentity& file, const PageHeader& header) {
-    GRAPE_DCHECK(header.payload_bytes <= page_payload_bytes);
-    GRAPE_DCHECK(header.last || header.payload_bytes == page_payload_bytes);
-    std::memset(page, 0, page_header_bytes);
-    std::memset(page + page_header_bytes + header.payload_bytes, 0,
-                page_payload_bytes - header.payload_bytes);
+    GRAPE_DCHECK(header.payload_bytes <= kStorePagePayloadBytes);
+    GRAPE_DCHECK(header.last || header.payload_bytes == kStorePagePayloadBytes);
+    std::memset(page, 0, kStorePageHeaderBytes);
+    std::memset(page + kStorePageHeaderBytes + header.payload_bytes, 0,
+                kStorePagePayloadBytes - header.payload_bytes);
     store_le<uint32_t>(page, kPageMagic);
     store_le<uint16_t>(page + kPageVersionAt, kPageVersion);
     store_le<uint8_t>(page + kPageKindAt, static_cast<uint8_t>(file.kind));
@@ -58,9 +58,9 @@ void seal_page(uint8_t* page, const FileIdentity& file, const PageHeader& header
 Status encrypt_page(uint8_t* page, const FileIdentity& file) {
     if (!file.key) return {};
     store_le<uint32_t>(page + kPageKeyIdAt, 1);
-    GRAPE_ASSIGN(
-        const crypto::Seal seal,
-        file.key->encrypt({page, kPageSealAt}, {page + page_header_bytes, page_payload_bytes}));
+    GRAPE_ASSIGN(const crypto::Seal seal,
+                 file.key->encrypt({page, kPageSealAt},
+                                   {page + kStorePageHeaderBytes, kStorePagePayloadBytes}));
     seal.store(page + kPageSealAt);
     store_le<uint64_t>(page + kPageChecksumAt, page_checksum(page, file.database_id));
     return {};
@@ -73,9 +73,9 @@ Status decrypt_page(uint8_t* page, const FileIdentity& file, const std::string& 
         return is_plain ? Status()
                         : damaged(path, page_number, "is encrypted, but the database is not");
     }
-    const Status status =
-        file.key->decrypt({page, kPageSealAt}, {page + page_header_bytes, page_payload_bytes},
-                          crypto::Seal::load(page + kPageSealAt));
+    const Status status = file.key->decrypt({page, kPageSealAt},
+                                            {page + kStorePageHeaderBytes, kStorePagePayloadBytes},
+                                            crypto::Seal::load(page + kPageSealAt));
     return status.ok() ? status : status.with_context(base::cat(path, ": page ", page_number));
 }
 
@@ -102,8 +102,8 @@ Result<PageHeader> check_page(const uint8_t* page, const FileIdentity& file, uin
     header.last = (page[kPageFlagsAt] & kFlagLast) != 0;
     header.is_encrypted = load_le<uint32_t>(page + kPageKeyIdAt) != 0;
     if (header.page_number != page_number) return damaged(path, page_number, "wrong page number");
-    if (header.payload_bytes > page_payload_bytes ||
-        (!header.last && header.payload_bytes != page_payload_bytes)) {
+    if (header.payload_bytes > kStorePagePayloadBytes ||
+        (!header.last && header.payload_bytes != kStorePagePayloadBytes)) {
         return damaged(path, page_number, "wrong payload size");
     }
     return header;

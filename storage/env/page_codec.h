@@ -24,9 +24,9 @@
 
 namespace grape::storage::env {
 
-inline constexpr size_t page_bytes = 4096;
-inline constexpr size_t page_header_bytes = 64;
-inline constexpr size_t page_payload_bytes = page_bytes - page_header_bytes;
+inline constexpr size_t kStorePageBytes = 4096;
+inline constexpr size_t kStorePageHeaderBytes = 64;
+inline constexpr size_t kStorePagePayloadBytes = kStorePageBytes - kStorePageHeaderBytes;
 
 struct PageHeader {
     uint32_t page_number = 0;

@@ -60,14 +60,14 @@ Status PageWriter::append(const char* data, size_t size) {
     GRAPE_TRY(context_.latch.status());
     if (finished_) return Status::make_internal(file_.path(), ": cannot append to a finished file");
     while (size > 0) {
-        if (pages_.empty() || last_page_payload_ == page_payload_bytes) {
-            if (pages_.size() == kPagesPerWrite * page_bytes) GRAPE_TRY(write_pages(false));
-            pages_.resize(pages_.size() + page_bytes);
+        if (pages_.empty() || last_page_payload_ == kStorePagePayloadBytes) {
+            if (pages_.size() == kPagesPerWrite * kStorePageBytes) GRAPE_TRY(write_pages(false));
+            pages_.resize(pages_.size() + kStorePageBytes);
             last_page_payload_ = 0;
         }
-        const size_t part = std::min(size, page_payload_bytes - last_page_payload_);
-        std::memcpy(pages_.data() + pages_.size() - page_payload_bytes + last_page_payload_, data,
-                    part);
+        const size_t part = std::min(size, kStorePagePayloadBytes - last_page_payload_);
+        std::memcpy(pages_.data() + pages_.size() - kStorePagePayloadBytes + last_page_payload_,
+                    data, part);
         last_page_payload_ += part;
         data += part;
         size -= part;
@@ -76,16 +76,17 @@ Status PageWriter::append(const char* data, size_t size) {
 }
 
 Status PageWriter::write_pages(bool last) {
-    const size_t count = pages_.size() / page_bytes;
+    const size_t count = pages_.size() / kStorePageBytes;
     for (size_t i = 0; i < count; ++i) {
         const bool end = i + 1 == count;
-        const size_t payload = end ? last_page_payload_ : page_payload_bytes;
-        seal_page(pages_.data() + i * page_bytes, identity_,
+        const size_t payload = end ? last_page_payload_ : kStorePagePayloadBytes;
+        seal_page(pages_.data() + i * kStorePageBytes, identity_,
                   {first_page_number_ + static_cast<uint32_t>(i), static_cast<uint32_t>(payload),
                    last && end});
-        GRAPE_TRY(context_.latch.keep(encrypt_page(pages_.data() + i * page_bytes, identity_)));
+        GRAPE_TRY(
+            context_.latch.keep(encrypt_page(pages_.data() + i * kStorePageBytes, identity_)));
     }
-    const uint64_t offset = uint64_t{first_page_number_} * page_bytes;
+    const uint64_t offset = uint64_t{first_page_number_} * kStorePageBytes;
     GRAPE_TRY(context_.latch.keep(file_.write_at(offset, Bytes(pages_))));
     first_page_number_ += static_cast<uint32_t>(count);
     pages_.clear();
@@ -97,7 +98,7 @@ Status PageWriter::finish() {
     if (finished_) return {};
     finished_ = true;
     if (pages_.empty()) {  // an empty file still has a last page
-        pages_.resize(page_bytes);
+        pages_.resize(kStorePageBytes);
         last_page_payload_ = 0;
     }
     GRAPE_TRY(write_pages(true));
@@ -135,8 +136,8 @@ class PageRandomFile final : public leveldb::RandomAccessFile {
         const Result<std::vector<TableBlock>> index = read_table_index(*reader_);
         for (size_t i = 1; index.ok() && i < index->size(); ++i) {
             const TableBlock &before = (*index)[i - 1], &block = (*index)[i];
-            if (block.offset != offset || block.size_bytes + block_trailer_bytes != size) continue;
-            return size >= 2 * block_trailer_bytes &&
+            if (block.offset != offset || block.size_bytes + kBlockTrailerBytes != size) continue;
+            return size >= 2 * kBlockTrailerBytes &&
                    context_.may_lose(before.last_key, block.last_key) &&
                    context_.lost.add(reader_->file_number(), before.last_key, block.last_key);
         }
@@ -181,18 +182,18 @@ Result<std::unique_ptr<PageReader>> PageReader::open(const std::string& path,
                                                      base::FileFaults* faults) {
     GRAPE_ASSIGN(base::File file, base::File::open(path, base::File::Mode::read, faults));
     GRAPE_ASSIGN(const uint64_t file_bytes, file.size());
-    if (file_bytes == 0 || file_bytes % page_bytes != 0) {
+    if (file_bytes == 0 || file_bytes % kStorePageBytes != 0) {
         return Status::make_corrupt(path, ": file size is ", file_bytes,
-                                    " bytes, expected a positive multiple of ", page_bytes);
+                                    " bytes, expected a positive multiple of ", kStorePageBytes);
     }
-    const uint64_t last = file_bytes / page_bytes - 1;
-    uint8_t page[page_bytes];
-    GRAPE_TRY(file.read_at(last * page_bytes, page));
+    const uint64_t last = file_bytes / kStorePageBytes - 1;
+    uint8_t page[kStorePageBytes];
+    GRAPE_TRY(file.read_at(last * kStorePageBytes, page));
     GRAPE_ASSIGN(const PageHeader header, check_page(page, identity, last, path));
     if (!header.last) return Status::make_corrupt(path, ": the last pages are missing");
     GRAPE_TRY(decrypt_page(page, identity, path));
     std::unique_ptr<PageReader> reader(new PageReader(std::move(file), identity));
-    reader->size_bytes_ = last * page_payload_bytes + header.payload_bytes;
+    reader->size_bytes_ = last * kStorePagePayloadBytes + header.payload_bytes;
     return reader;
 }
 
@@ -201,12 +202,12 @@ Result<std::unique_ptr<PageReader>> PageReader::open_damaged(const std::string& 
     GRAPE_ASSIGN(base::File file, base::File::open(path, base::File::Mode::read, nullptr));
     GRAPE_ASSIGN(const uint64_t file_bytes, file.size());
     std::unique_ptr<PageReader> reader(new PageReader(std::move(file), identity));
-    reader->size_bytes_ = file_bytes / page_bytes * page_payload_bytes;
+    reader->size_bytes_ = file_bytes / kStorePageBytes * kStorePagePayloadBytes;
     return reader;
 }
 
 Status PageReader::verify() const {
-    char payloads[kPagesPerRead * page_payload_bytes];
+    char payloads[kPagesPerRead * kStorePagePayloadBytes];
     for (uint64_t offset = 0; offset < size_bytes_; offset += sizeof(payloads)) {
         GRAPE_TRY(read(offset, sizeof(payloads), payloads).status());
     }
@@ -216,24 +217,24 @@ Status PageReader::verify() const {
 Result<size_t> PageReader::read(uint64_t offset, size_t size, char* out) const {
     if (offset >= size_bytes_) return size_t{0};
     size = static_cast<size_t>(std::min<uint64_t>(size, size_bytes_ - offset));
-    uint8_t buffer[kPagesPerRead * page_bytes];
+    uint8_t buffer[kPagesPerRead * kStorePageBytes];
     size_t done = 0;
     while (done < size) {
-        const uint64_t first = (offset + done) / page_payload_bytes;
-        const uint64_t end = (offset + size - 1) / page_payload_bytes + 1;
+        const uint64_t first = (offset + done) / kStorePagePayloadBytes;
+        const uint64_t end = (offset + size - 1) / kStorePagePayloadBytes + 1;
         const auto count = static_cast<size_t>(std::min<uint64_t>(kPagesPerRead, end - first));
-        GRAPE_TRY(file_.read_at(first * page_bytes, {buffer, count * page_bytes}));
+        GRAPE_TRY(file_.read_at(first * kStorePageBytes, {buffer, count * kStorePageBytes}));
         for (size_t i = 0; i < count; ++i) {
-            uint8_t* const page = buffer + i * page_bytes;
+            uint8_t* const page = buffer + i * kStorePageBytes;
             GRAPE_ASSIGN(const PageHeader header,
                          check_page(page, identity_, first + i, file_.path()));
             GRAPE_TRY(decrypt_page(page, identity_, file_.path()));
-            const auto from = static_cast<size_t>((offset + done) % page_payload_bytes);
-            const size_t part = std::min(size - done, page_payload_bytes - from);
+            const auto from = static_cast<size_t>((offset + done) % kStorePagePayloadBytes);
+            const size_t part = std::min(size - done, kStorePagePayloadBytes - from);
             if (from + part > header.payload_bytes) {
                 return Status::make_corrupt(file_.path(), ": page ", first + i, " is too short");
             }
-            std::memcpy(out + done, page + page_header_bytes + from, part);
+            std::memcpy(out + done, page + kStorePageHeaderBytes + from, part);
             done += part;
         }
     }
@@ -267,7 +268,7 @@ Result<std::unique_ptr<leveldb::SequentialFile>> open_page_sequence(EnvContext& 
     GRAPE_ASSIGN(std::unique_ptr<PageReader> reader, open_page_reader(context, path));
     uint64_t size = reader->size_bytes();
     if (parse_file_name(path).kind == FileKind::current) {  // LevelDB sees only its first line
-        char text[page_payload_bytes];
+        char text[kStorePagePayloadBytes];
         GRAPE_ASSIGN(const size_t read, reader->read(0, sizeof(text), text));
         size = std::string_view(text, read).find('\n') + 1;
     }
@@ -287,7 +288,7 @@ Status check_table_footer(const PageReader& reader, const std::string& path) {
         const uint64_t offset = handles.varint();
         const uint64_t size = handles.varint();
         const bool fits = handles.ok() && offset <= end && size <= end - offset &&
-                          block_trailer_bytes <= end - offset - size;
+                          kBlockTrailerBytes <= end - offset - size;
         if (!fits) return Status::make_corrupt(path, ": the footer points outside the table");
     }
     return {};

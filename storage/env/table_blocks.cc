@@ -97,7 +97,7 @@ TableBlock read_handle(ByteReader& in) {
 
 std::string readable_start(const PageReader& table) {
     std::string bytes;
-    char page[page_payload_bytes];
+    char page[kStorePagePayloadBytes];
     while (true) {
         const Result<size_t> size = table.read(bytes.size(), sizeof(page), page);
         if (!size.ok() || *size == 0) return bytes;
@@ -136,7 +136,7 @@ FoundBlocks find_table_blocks(const PageReader& table) {
     const std::string bytes = readable_start(table);
     FoundBlocks found;
     BlockChecksum checksum;
-    for (size_t start = 0, at = 0; at + block_trailer_bytes <= bytes.size(); ++at) {
+    for (size_t start = 0, at = 0; at + kBlockTrailerBytes <= bytes.size(); ++at) {
         checksum.add(static_cast<uint8_t>(bytes[at]));
         if (bytes[at] != kUncompressed && bytes[at] != kSnappy) continue;
         if (checksum.value() != base::load_le<uint32_t>(&bytes[at + 1])) continue;
@@ -144,7 +144,7 @@ FoundBlocks find_table_blocks(const PageReader& table) {
         found.are_all = !entries || entries->empty();
         if (found.are_all) break;
         found.blocks.push_back({start, at - start, std::move(entries->back().key)});
-        start = at + block_trailer_bytes;
+        start = at + kBlockTrailerBytes;
         at = start - 1;
         checksum = {};
     }

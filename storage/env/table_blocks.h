@@ -12,7 +12,7 @@
 
 namespace grape::storage::env {
 
-inline constexpr size_t block_trailer_bytes = 5;  // compression and checksum
+inline constexpr size_t kBlockTrailerBytes = 5;  // compression and checksum
 
 struct TableBlock {
     uint64_t offset = 0, size_bytes = 0;  // without the trailer

@@ -91,13 +91,13 @@ class FragmentJoiner {
 // Returns the size of the frame at `offset`, or 0 if there is no intact one.
 Result<size_t> add_frame(env::FileWindow& window, uint64_t offset,
                          const env::FileIdentity& identity, FragmentJoiner& joiner) {
-    GRAPE_ASSIGN(const base::Bytes head, window.at(offset, env::frame_header_bytes));
+    GRAPE_ASSIGN(const base::Bytes head, window.at(offset, env::kStoreFrameHeaderBytes));
     const std::optional<env::FrameHeader> header = env::peek_frame(head, identity);
     if (!header || header->seal()) return size_t{0};
     GRAPE_ASSIGN(const base::Bytes frame,
                  window.at(offset, env::frame_bytes(header->payload_bytes)));
     if (!env::frame_is_sound(frame, identity, *header)) return size_t{0};
-    base::Bytes payload = frame.subspan(env::frame_header_bytes, header->payload_bytes);
+    base::Bytes payload = frame.subspan(env::kStoreFrameHeaderBytes, header->payload_bytes);
     std::vector<uint8_t> decrypted;
     if (identity.key) {
         const Status status = env::decrypt_frame(frame, identity, decrypted);
@@ -167,9 +167,9 @@ Result<std::vector<std::string>> read_all_records(const env::EnvContext& context
     env::FileWindow window(file);
     GRAPE_TRY(window.open());
     FragmentJoiner joiner;
-    for (uint64_t offset = env::append_header_bytes; offset < window.file_bytes();) {
+    for (uint64_t offset = env::kAppendHeaderBytes; offset < window.file_bytes();) {
         GRAPE_ASSIGN(const size_t size, add_frame(window, offset, identity, joiner));
-        offset += std::max(size, env::frame_alignment);
+        offset += std::max(size, env::kStoreFrameAlignment);
     }
     return joiner.take();
 }

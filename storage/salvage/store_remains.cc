@@ -291,7 +291,7 @@ Result<uint64_t> find_database_id(const std::string& store_directory) {
         const env::FileName parsed = env::parse_file_name(name);
         const auto file =
             base::File::open(store_directory + "/" + name, base::File::Mode::read, nullptr);
-        uint8_t header[env::append_header_bytes];
+        uint8_t header[env::kAppendHeaderBytes];
         if (!file.ok() || !file->read_at(0, header).ok()) continue;
         const auto id = base::load_le<uint64_t>(header + kDatabaseIdAt);
         if (env::decode_append_header(header, {id, parsed.number, parsed.kind}).ok()) return id;

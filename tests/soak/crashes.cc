@@ -64,8 +64,8 @@ class Crashes {
 model::Operation Crashes::next_operation(const model::World& world) {
     constexpr size_t kPointsMax = 100;
     static const std::vector<Kind> kRare = {
-        Kind::flush,        Kind::flush,        Kind::optimize,       Kind::optimize,
-        Kind::create_index, Kind::upsert_batch, Kind::drop_collection};
+        Kind::flush,        Kind::flush,        Kind::optimize,         Kind::optimize,
+        Kind::create_index, Kind::upsert_batch, Kind::delete_collection};
     const bool wants_rare = world.collections().size() >= 2 && random_.chance(20);
     const Kind rare = random_.pick(kRare);
     for (;; ++operation_) {
@@ -148,7 +148,7 @@ uint64_t Crashes::rot(Image& image, Random& random, std::string& label) const {
     std::string newest_log;
     for (const auto& [path, bytes] : image) {
         if (!bytes.empty()) files.push_back(path);
-        if (path.ends_with(".log") && bytes.size() > storage::env::append_header_bytes)
+        if (path.ends_with(".log") && bytes.size() > storage::env::kAppendHeaderBytes)
             newest_log = path;
     }
     if (files.empty()) return durable_;

@@ -32,7 +32,7 @@ struct Flip {
 // Returns the size of a log of the store without the zeros that were written in advance.
 size_t end_of_frames(std::string_view log) {
     constexpr size_t kPayloadBytesAt = 8;
-    size_t end = storage::env::append_header_bytes;
+    size_t end = storage::env::kAppendHeaderBytes;
     while (end < log.size() && log.substr(end).starts_with("GRFR")) {
         end += storage::env::frame_bytes(base::load_le<uint32_t>(&log[end + kPayloadBytesAt]));
     }

@@ -62,7 +62,7 @@ Status Backup::run() {
     GRAPE_TRY(choose_collections());
     uint64_t id = 0;
     if (!can_link()) {
-        GRAPE_ASSIGN(id, storage::new_database_id());
+        GRAPE_ASSIGN(id, storage::random_id());
     } else {
         // The checksums of linked files contain the id of the source, so the copy must keep it.
         GRAPE_ASSIGN(const storage::Identity identity, storage::read_identity(directory_));

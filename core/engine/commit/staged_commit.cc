@@ -135,10 +135,10 @@ Status StagedCommit::forget_row(storage::ShardKey shard, const payload::PointId&
     const std::string key = storage::id_key(shard, id);
     GRAPE_ASSIGN(std::vector<IdEntry> entries,
                  snapshot::read_id_entries(*services_.store, &keys_, key));
-    const size_t dropped = std::erase_if(entries, [&](const IdEntry& entry) {
+    const size_t erased = std::erase_if(entries, [&](const IdEntry& entry) {
         return entry.row == row && entry.created_version <= created_max;
     });
-    if (dropped == 0) return {};
+    if (erased == 0) return {};
     if (entries.empty()) {
         batch_.remove(key);
     } else {

@@ -111,8 +111,8 @@ class StagedCommit {
         released_logs_.emplace_back(file_number, shard);
     }
     // Records that a collection was deleted, so that garbage collection removes its data.
-    void drop_collection(uint32_t number) { dropped_.push_back(number); }
-    const std::vector<uint32_t>& dropped() const { return dropped_; }
+    void delete_collection(uint32_t number) { deleted_collections_.push_back(number); }
+    const std::vector<uint32_t>& deleted_collections() const { return deleted_collections_; }
     // Writes the payload of a point. Fails if it is malformed, because it could not be read again.
     base::Status put_point(StagedShard& shard, uint32_t row, std::string_view payload,
                            bool inserted);
@@ -187,7 +187,7 @@ class StagedCommit {
     uint64_t vector_bytes_ = 0;
     storage::CommitRecord record_;
     std::vector<uint64_t> files_, dropped_files_;
-    std::vector<uint32_t> dropped_;
+    std::vector<uint32_t> deleted_collections_;
     std::vector<std::pair<uint64_t, storage::ShardKey>> released_logs_;
 };
 

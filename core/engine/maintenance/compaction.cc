@@ -37,7 +37,7 @@ Result<SealedShard> seal(commit::CommitQueue& commit_queue, uint32_t collection)
         }
         out.collection = shard->collection;
         out.state = shard->state;
-        out.as_of = shard->state->version.number;
+        out.version = shard->state->version.number;
         out.commit = staged.state().commit;
         return {};
     };
@@ -122,7 +122,7 @@ Status Registration::remove_pending() {
                                 storage::shard_prefix(Tree::pending, sealed_.collection->shard()),
                                 [this](std::string_view key) {
                                     const auto parsed = storage::parse_pending_key(key);
-                                    return parsed && parsed->version <= sealed_.as_of;
+                                    return parsed && parsed->version <= sealed_.version;
                                 });
 }
 
@@ -140,7 +140,7 @@ Status Registration::apply(commit::StagedCommit& staged) {
     GRAPE_TRY(fields_.apply(staged, state));
     drop_logs(staged, state);
     state.row_files = files_.row_files();
-    state.checkpoint = sealed_.as_of;
+    state.checkpoint = sealed_.version;
     state.unflushed_since = sealed_.commit + 1;
     files_.hand_over(staged);
     handed_over_ = true;
@@ -231,7 +231,7 @@ Status Registration::put_records(commit::StagedCommit& staged, const snapshot::S
                                             output.location.length,
                                             output.segment_id,
                                             output.file->count(),
-                                            sealed_.as_of,
+                                            sealed_.version,
                                             0};
         staged.batch().put(storage::segment_key(key, vector_id, output.segment_id),
                            storage::encode(record));
@@ -245,7 +245,7 @@ Status Registration::put_records(commit::StagedCommit& staged, const snapshot::S
     }
     for (const uint64_t file : old_files_) staged.drop_file(file);
     const storage::SegmentRecord rows{files_.rows_blob(), 0, 0, 0, files_.row_files()->high(),
-                                      sealed_.as_of,      0};
+                                      sealed_.version,    0};
     staged.batch().put(
         storage::segment_key(key, storage::kRowTableIndex, files_.rows_blob().file_number),
         storage::encode(rows));

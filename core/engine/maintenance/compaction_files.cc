@@ -25,7 +25,7 @@ CompactionFiles::CompactionFiles(snapshot::Services& services, const SealedShard
       plan_(plan),
       collection_(*sealed.collection),
       before_(*sealed.state),
-      as_of_(sealed.as_of),
+      version_(sealed.version),
       outputs_(collection_.vectors()),
       tombstone_versions_(collection_.vectors()) {
     for (uint32_t vector = 0; vector < outputs_.size(); ++vector) {
@@ -112,7 +112,7 @@ Status CompactionFiles::gather_pending() {
             const auto parsed = storage::parse_pending_key(key);
             if (!parsed) return Status::make_corrupt("store: malformed key of a pending vector");
             const std::optional<uint32_t> vector = collection_.number_of_vector(parsed->vector);
-            if (!vector || parsed->version > as_of_) return {};
+            if (!vector || parsed->version > version_) return {};
             if (value.empty()) add_tombstone(*vector, {parsed->row, parsed->version});
             return {};
         });

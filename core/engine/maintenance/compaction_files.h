@@ -27,7 +27,7 @@ struct CompactionPlan {
 struct SealedShard {
     std::shared_ptr<const snapshot::Collection> collection;
     std::shared_ptr<const snapshot::ShardState> state;  // null: the collection was deleted
-    uint64_t as_of = 0;                                 // the version of `state`
+    uint64_t version = 0;                               // the version of `state`
     uint64_t commit = 0;                                // the last commit when it was sealed
     std::vector<uint32_t> segment_ids;                  // reserved for new segments, by vector
     std::vector<uint32_t> field_segment_ids;            // the same for payload indexes
@@ -87,7 +87,7 @@ class CompactionFiles {
     const CompactionPlan& plan_;
     const snapshot::Collection& collection_;
     const snapshot::ShardState& before_;
-    const uint64_t as_of_;
+    const uint64_t version_;
     const uint64_t writer_ = base::next_writer();
     std::vector<VectorOutput> outputs_;
     std::vector<std::unordered_map<uint32_t, uint64_t>> tombstone_versions_;  // tombstones by row

@@ -70,7 +70,7 @@ bool FieldCompaction::choose(const snapshot::FieldSegments& field, Output& out) 
     }
     const uint64_t low =
         out.kept_segments == 0 ? 0 : field.files[out.kept_segments - 1]->interval().high;
-    out.interval = {low, sealed_.as_of};
+    out.interval = {low, sealed_.version};
     return true;
 }
 
@@ -195,7 +195,7 @@ Status FieldCompaction::apply(commit::StagedCommit& staged, snapshot::ShardState
         // there, including any that cover_fields() added after the seal for older points.
         std::erase_if(field->in_memory, [this](const snapshot::FieldMemoryPart& part) {
             return part.length == 0 ||
-                   part.segment->entry(part.length - 1).version <= sealed_.as_of;
+                   part.segment->entry(part.length - 1).version <= sealed_.version;
         });
         storage::SegmentRecord record;
         record.blob = blob_;

@@ -34,11 +34,11 @@ void GarbageCollector::on_staged(const commit::StagedCommit& staged) {
         commit::Garbage item = commit::Garbage::from(commit, change, collection.vector_ids());
         if (!item.empty()) staged_.push_back(std::move(item));
     }
-    for (const uint32_t number : staged.dropped()) {
+    for (const uint32_t number : staged.deleted_collections()) {
         commit::Garbage& item = staged_.emplace_back();
         item.commit = commit;
         item.shard = {number, 0};
-        item.dropped = true;
+        item.is_collection = true;
     }
 }
 
@@ -83,7 +83,7 @@ Result<bool> GarbageCollector::step(uint64_t commit) {
         // append.
         item = &queue_.front();
     }
-    const Result<bool> finished = item->dropped ? drop_slice(*item) : collect_slice(*item);
+    const Result<bool> finished = item->is_collection ? delete_slice(*item) : collect_slice(*item);
     const base::MutexLock lock(mutex_);
     if (!finished.ok()) {
         // Set the item aside. trim() then keeps its commit record, from which the next open of the
@@ -93,7 +93,7 @@ Result<bool> GarbageCollector::step(uint64_t commit) {
         return finished.status();
     }
     if (!*finished) return true;
-    if (item->dropped) {
+    if (item->is_collection) {
         failed_.remove_if(
             [item](const commit::Garbage& each) { return each.shard == item->shard; });
     }
@@ -224,7 +224,7 @@ Result<bool> GarbageCollector::collect_slice(commit::Garbage& item) {
 
 // Deletes up to `kKeysPerSlice` keys of a deleted collection, and the files that the deleted
 // segment records name. Returns true when no keys are left.
-Result<bool> GarbageCollector::drop_slice(const commit::Garbage& item) {
+Result<bool> GarbageCollector::delete_slice(const commit::Garbage& item) {
     storage::WriteBatch batch;
     std::vector<uint64_t> files;
     for (const Tree tree :
@@ -243,7 +243,7 @@ Result<bool> GarbageCollector::drop_slice(const commit::Garbage& item) {
         GRAPE_TRY(iterator->status());
     }
     const bool finished = batch.count() < kKeysPerSlice;
-    if (finished) batch.remove(storage::dropped_key(item.shard.collection));
+    if (finished) batch.remove(storage::deleted_collection_key(item.shard.collection));
     // Sync before any file is deleted: the removal of its record must be durable.
     const bool sync = finished || !files.empty();
     GRAPE_TRY(services_.store->write(batch, sync ? storage::Sync::yes : storage::Sync::no));
@@ -289,7 +289,7 @@ Result<bool> GarbageCollector::trim(uint64_t floor) {
         first = first_record_;
         end = queue_.empty() ? floor : std::min(floor, queue_.front().commit);
         for (const commit::Garbage& item : failed_) {
-            if (!item.dropped) end = std::min(end, item.commit);
+            if (!item.is_collection) end = std::min(end, item.commit);
         }
     }
     if (first >= end) return false;

@@ -57,7 +57,7 @@ class GarbageCollector final : public commit::CommitObserver {
 
   private:
     base::Result<bool> collect_slice(commit::Garbage& item);
-    base::Result<bool> drop_slice(const commit::Garbage& item);
+    base::Result<bool> delete_slice(const commit::Garbage& item);
     base::Status drop_logs(const commit::Garbage& item);
 
     snapshot::Services& services_;

@@ -31,7 +31,7 @@ class Recovery {
     };
     Status undo_unfinished();
     Status read_collections();
-    Status read_dropped();
+    Status read_deleted_collections();
     Status read_versions();
     Status read_commits();
     bool lacks_key(ShardKey shard) const {
@@ -64,7 +64,7 @@ class Recovery {
 Result<Recovered> Recovery::run() {
     GRAPE_TRY(undo_unfinished());
     GRAPE_TRY(read_collections());
-    GRAPE_TRY(read_dropped());
+    GRAPE_TRY(read_deleted_collections());
     GRAPE_TRY(read_segments());
     GRAPE_TRY(read_versions());
     GRAPE_TRY(read_commits());
@@ -120,15 +120,16 @@ Status Recovery::read_collections() {
         });
 }
 
-Status Recovery::read_dropped() {
+Status Recovery::read_deleted_collections() {
     return storage::scan(
-        store_, storage::dropped_prefix(), [&](std::string_view key, std::string_view) -> Status {
+        store_, storage::deleted_collection_prefix(),
+        [&](std::string_view key, std::string_view) -> Status {
             const auto number = storage::parse_catalogue_number(key);
             if (!number)
                 return Status::make_corrupt("store: malformed key of a deleted collection");
             commit::Garbage item;
             item.shard = {*number, 0};
-            item.dropped = true;
+            item.is_collection = true;
             out_.garbage.push_back(std::move(item));
             return {};
         });

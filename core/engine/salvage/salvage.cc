@@ -167,10 +167,11 @@ Status Salvage::read_catalogue() {
             collections_[number].version = version.number;
             return {};
         }));
-    GRAPE_TRY(store.scan(storage::dropped_prefix(), [&](std::string_view key, std::string_view) {
-        collections_.erase(storage::parse_catalogue_number(key).value_or(0));
-        return Status();
-    }));
+    GRAPE_TRY(store.scan(storage::deleted_collection_prefix(),
+                         [&](std::string_view key, std::string_view) {
+                             collections_.erase(storage::parse_catalogue_number(key).value_or(0));
+                             return Status();
+                         }));
     std::erase_if(collections_, [](const auto& each) {
         return each.second.record.name == snapshot::kStagingName;
     });

@@ -278,10 +278,10 @@ Status apply_delete(commit::StagedCommit& staged, const request::DeleteCollectio
     for (const std::string& alias : aliases) remove_alias(staged, alias);
     staged.batch().remove(storage::collection_key(number));
     // Garbage collection deletes the remaining keys. This record makes it continue after a crash.
-    staged.batch().put(storage::dropped_key(number), "");
+    staged.batch().put(storage::deleted_collection_key(number), "");
     staged.state().names.erase(request.collection, staged.writer());
     staged.state().collections.erase(number, staged.writer());
-    staged.drop_collection(number);
+    staged.delete_collection(number);
     return {};
 }
 

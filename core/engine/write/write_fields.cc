@@ -33,8 +33,8 @@ Result<commit::StagedShard*> change_record(commit::StagedCommit& staged,
 
 // Removes a payload index from the shard, and its segment records from the store. `old_files`
 // receives the files that no other payload index uses.
-void drop_field(commit::StagedCommit& staged, commit::StagedShard& shard, uint32_t number,
-                std::vector<uint64_t>* old_files) {
+void delete_field(commit::StagedCommit& staged, commit::StagedShard& shard, uint32_t number,
+                  std::vector<uint64_t>* old_files) {
     snapshot::ShardState& state = *shard.state;
     std::set<uint64_t> gone, kept;
     const uint32_t index = storage::kFieldIndexBase + number;
@@ -96,7 +96,7 @@ Status apply_create_field(commit::StagedCommit& staged, const request::CreateFie
     record.fields.push_back({number, path, static_cast<uint8_t>(request.schema.kind), schema,
                              request.schema.automatic});
     GRAPE_ASSIGN(commit::StagedShard * shard, change_record(staged, *old, std::move(record)));
-    if (replaced) drop_field(staged, *shard, *replaced, old_files);
+    if (replaced) delete_field(staged, *shard, *replaced, old_files);
     snapshot::FieldSegments& field = shard->state->fields.emplace_back();
     field.number = number;
     field.type = shard->collection->fields().back().type;
@@ -117,7 +117,7 @@ Status apply_delete_field(commit::StagedCommit& staged, const request::DeleteFie
     GRAPE_TRY(check_not_needed(record, request.field.to_string()));
     std::erase_if(record.fields, [number](const auto& each) { return each.number == number; });
     GRAPE_ASSIGN(commit::StagedShard * shard, change_record(staged, *old, std::move(record)));
-    drop_field(staged, *shard, number, old_files);
+    delete_field(staged, *shard, number, old_files);
     return {};
 }
 

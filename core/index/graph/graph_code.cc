@@ -16,7 +16,7 @@ using vector::Distance;
 
 constexpr float kSmallest = std::numeric_limits<float>::min();
 constexpr float kLargest = std::numeric_limits<float>::max();
-constexpr float kMiddle = vector::code_middle;
+constexpr float kMiddle = vector::kCodeMiddle;
 // The share of values that fit into a code without clipping. On four data sets, 0.999 to 0.9999
 // worked best. With a larger share, the extreme values of a few dimensions make the step too coarse
 // for all.

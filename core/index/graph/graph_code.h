@@ -37,12 +37,12 @@ struct GraphShape {
     // The dot product needs extra dimensions, see above. With at least kMore of them, their values
     // are small enough for the step that the other dimensions use.
     uint32_t code_dims() const {
-        constexpr uint32_t kMore = 16, kLine = vector::code_line_bytes;
+        constexpr uint32_t kMore = 16, kLine = vector::kCodeLineBytes;
         return distance == vector::Distance::dot ? (dim + kMore + kLine - 1) / kLine * kLine : dim;
     }
     size_t code_bytes() const {
-        return (code_dims() + vector::code_line_bytes - 1) / vector::code_line_bytes *
-               vector::code_line_bytes;
+        return (code_dims() + vector::kCodeLineBytes - 1) / vector::kCodeLineBytes *
+               vector::kCodeLineBytes;
     }
     vector::CodeMeasure measure() const {
         return distance == vector::Distance::manhattan ? vector::CodeMeasure::differences

@@ -119,8 +119,8 @@ Status append_codes(storage::BlobWriter& out, const BuiltGraph& graph) {
 bool has_sane_neighbours(const GraphHeader& header) {
     const auto [bits, projected] = header.neighbours;
     if (bits == 0) return projected == 0;
-    return bits <= 2 && header.degree == vector::neighbour_count && header.packing == 0 &&
-           projected % vector::code_line_bytes == 0 && projected <= Projection::dims_max &&
+    return bits <= 2 && header.degree == vector::kNeighbourCount && header.packing == 0 &&
+           projected % vector::kCodeLineBytes == 0 && projected <= Projection::dims_max &&
            projected < header.dim && std::isfinite(header.projection_factor);
 }
 
@@ -135,7 +135,7 @@ bool GraphHeader::has_shape(const GraphShape& shape) const {
 bool GraphHeader::is_sane() const {
     return count > 0 && count < kNoNode && entry_points > 0 &&
            entry_points <= kStoredEntryPointsMax && degree > 0 && degree <= kDegreeMaxStored &&
-           degree % kDegreeStep == 0 && packing <= vector::packing_max &&
+           degree % kDegreeStep == 0 && packing <= vector::kPackingMax &&
            has_sane_neighbours(*this) && defaults.ef > 0 && defaults.ef <= SearchDefaults::ef_max &&
            std::isfinite(defaults.slack) && defaults.slack >= 0;
 }
@@ -155,8 +155,8 @@ GraphLayout::GraphLayout(const GraphHeader& header, const GraphShape& shape) {
     projection = align_up(sorted + 4 * count);
     roots = projection + Projection::stored_bytes(shape, header.neighbours.projected_dims);
     root_count = header.neighbours.bits == 0 ? 0
-                                             : (header.entry_points + vector::neighbour_count - 1) /
-                                                   vector::neighbour_count;
+                                             : (header.entry_points + vector::kNeighbourCount - 1) /
+                                                   vector::kNeighbourCount;
     blocks = roots + block.stride() * root_count;
     codes = blocks + block.stride() * count;
     end = codes;

@@ -152,11 +152,11 @@ Status GraphSegment::read_roots(uint64_t at, uint32_t count) {
     const size_t size = block_shape_.stride() * count;
     GRAPE_ASSIGN(const storage::BlobView view, read(at, size));
     roots_ = AlignedBytes(view.bytes());
-    for (size_t i = 0; i < count * size_t{vector::neighbour_count}; ++i) {
-        const size_t root = i / vector::neighbour_count * block_shape_.stride();
+    for (size_t i = 0; i < count * size_t{vector::kNeighbourCount}; ++i) {
+        const size_t root = i / vector::kNeighbourCount * block_shape_.stride();
         const uint8_t* const links = roots_.data() + root + block_shape_.links_at();
         const uint32_t wanted = i < entry_points_.size() ? entry_points_[i] : kNoNode;
-        if (link_at(links, i % vector::neighbour_count) != wanted) {
+        if (link_at(links, i % vector::kNeighbourCount) != wanted) {
             return malformed("a root does not link to the entry points");
         }
     }
@@ -279,7 +279,7 @@ Status GraphSegment::verify_piece(uint32_t first, uint32_t size) const {
     for (uint32_t i = 0; i < size; ++i) {
         const uint8_t* const code = codes.at(i);
         const bool fits = std::all_of(code, code + shape_.code_bytes(),
-                                      [](uint8_t value) { return value <= vector::code_max; });
+                                      [](uint8_t value) { return value <= vector::kCodeMax; });
         if (!fits) return malformed("a code is too large");
         const uint8_t* block = view.bytes().data() + block_shape_.stride() * i;
         const uint8_t* links = block + block_shape_.links_at();

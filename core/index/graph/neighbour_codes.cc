@@ -22,7 +22,7 @@ constexpr uint32_t kShortProjectionMax = 1024;
 constexpr uint32_t kDimsMax = 4096;
 // Small codes are quick to compare, and estimates with few dimensions are not good enough.
 constexpr uint32_t kDimsMin = 32;
-constexpr int kOrigin = vector::code_origin;
+constexpr int kOrigin = vector::kCodeOrigin;
 
 // `a` is stored in units of half the dimensions, so that it fits into an f16, whose range ends at
 // 65,504.
@@ -48,7 +48,7 @@ void put_table(const int8_t* values, uint8_t* table) {
     // kSet[i] has a 1 in each byte whose number contains bit i.
     constexpr int64_t kSet[] = {0x0100010001000100, 0x0101000001010000, 0x0101010100000000},
                       kAll = 0x0101010101010101;
-    const int64_t low = kAll * vector::neighbour_offset + kSet[0] * values[0] +
+    const int64_t low = kAll * vector::kNeighbourOffset + kSet[0] * values[0] +
                         kSet[1] * values[1] + kSet[2] * values[2];
     base::store_le(table, static_cast<uint64_t>(low));
     base::store_le(table + 8, static_cast<uint64_t>(low + kAll * values[3]));
@@ -57,7 +57,7 @@ void put_table(const int8_t* values, uint8_t* table) {
 }  // namespace
 
 std::vector<NeighbourFormat> neighbour_formats(const GraphShape& shape, uint32_t degree) {
-    if (degree != vector::neighbour_count || shape.measure() != vector::CodeMeasure::squares ||
+    if (degree != vector::kNeighbourCount || shape.measure() != vector::CodeMeasure::squares ||
         shape.dim < kDimsMin || shape.dim > kDimsMax) {
         return {};
     }
@@ -74,8 +74,8 @@ NeighbourEncoder::NeighbourEncoder(const GraphShape& shape, const CodeScale& sca
       end_(shape.dim),
       choose_fields_(vector::neighbour_fields(bits_)),
       code_bytes_(shape.code_bytes()),
-      node_(vector::line_up(dims_), vector::code_origin),
-      code_(vector::line_up(dims_), vector::code_origin),
+      node_(vector::line_up(dims_), vector::kCodeOrigin),
+      code_(vector::line_up(dims_), vector::kCodeOrigin),
       fields_(vector::line_up(dims_)) {
     if (shape.code_dims() == shape.dim) return;
     const std::vector<float> zeros(shape.dim);
@@ -91,7 +91,7 @@ vector::FieldProducts NeighbourEncoder::put_fields(int apart, uint8_t* out) {
         choose_fields_(node_.data(), code_.data(), node_.size(), apart, fields_.data());
     for (size_t group = 0; group < vector::neighbour_groups(dims_); ++group) {
         const auto eight = base::load_le<uint64_t>(fields_.data() + 8 * group);
-        for (uint32_t bit = 0; bit < bits_; ++bit, out += vector::neighbour_count) {
+        for (uint32_t bit = 0; bit < bits_; ++bit, out += vector::kNeighbourCount) {
             *out = gather_bits(eight >> bit);
         }
     }
@@ -109,10 +109,10 @@ vector::FieldProducts NeighbourEncoder::put_fields(int apart, uint8_t* out) {
 void NeighbourEncoder::encode(const NodeCodes& node, std::span<const NodeCodes> neighbours,
                               uint8_t* out) {
     std::memset(out, 0, bytes());
-    uint8_t* const numbers = out + bytes() - vector::neighbour_numbers_bytes;
+    uint8_t* const numbers = out + bytes() - vector::kNeighbourNumbersBytes;
     const vector::CodeDistances kernel = vector::code_distances(vector::CodeMeasure::squares);
-    const uint8_t* codes[vector::neighbour_count];
-    uint32_t distances[vector::neighbour_count], projected[vector::neighbour_count] = {};
+    const uint8_t* codes[vector::kNeighbourCount];
+    uint32_t distances[vector::kNeighbourCount], projected[vector::kNeighbourCount] = {};
     const bool is_projected = dims_ < end_;
     if (is_projected) {
         for (size_t k = 0; k < neighbours.size(); ++k) codes[k] = neighbours[k].projected;
@@ -134,7 +134,7 @@ void NeighbourEncoder::encode(const NodeCodes& node, std::span<const NodeCodes> 
         const float variance =
             (is_projected ? static_cast<float>(projected[k]) : squares) / static_cast<float>(dims_);
         const auto apart =
-            static_cast<int>(std::ceil(vector::neighbour_level_distance * std::sqrt(variance)));
+            static_cast<int>(std::ceil(vector::kNeighbourLevelDistance * std::sqrt(variance)));
         const vector::FieldProducts products = put_fields(apart, out + vector::neighbour_byte(k));
         const float scale = products.with_difference > 0
                                 ? 2 * squares / static_cast<float>(products.with_difference)
@@ -148,7 +148,7 @@ void NeighbourEncoder::encode(const NodeCodes& node, std::span<const NodeCodes> 
 }
 
 size_t neighbour_query_bytes(uint32_t dims) {
-    return vector::code_line_bytes + size_t{32} * vector::neighbour_groups(dims);
+    return vector::kCodeLineBytes + size_t{32} * vector::neighbour_groups(dims);
 }
 
 void encode_neighbour_query(uint32_t dims, uint32_t bits, const uint8_t* code, uint8_t* query) {
@@ -158,11 +158,11 @@ void encode_neighbour_query(uint32_t dims, uint32_t bits, const uint8_t* code, u
         most = std::max(most, code[d]);
     }
     const auto largest = static_cast<float>(std::max({kOrigin - least, most - kOrigin, 1}));
-    constexpr float kMost = vector::neighbour_value_max;
+    constexpr float kMost = vector::kNeighbourValueMax;
     const float per_unit = kMost / largest;
     const uint32_t groups = vector::neighbour_groups(dims);
     int32_t sum = 0;
-    uint8_t* out = query + vector::code_line_bytes;
+    uint8_t* out = query + vector::kCodeLineBytes;
     constexpr size_t kPart = 256;
     for (size_t first = 0; first < dims; first += kPart) {
         const size_t size = std::min<size_t>(kPart, dims - first);
@@ -171,7 +171,7 @@ void encode_neighbour_query(uint32_t dims, uint32_t bits, const uint8_t* code, u
             // Adding a positive number first makes the conversion round to the nearest integer.
             const float scaled = static_cast<float>(code[first + i] - kOrigin) * per_unit;
             const int value =
-                static_cast<int>(scaled + (kMost + 0.5F)) - vector::neighbour_value_max;
+                static_cast<int>(scaled + (kMost + 0.5F)) - vector::kNeighbourValueMax;
             values[i] = static_cast<int8_t>(value);
             sum += value;
         }
@@ -183,7 +183,7 @@ void encode_neighbour_query(uint32_t dims, uint32_t bits, const uint8_t* code, u
     facts.per_product = largest / kMost;
     facts.groups = groups;
     const auto levels = static_cast<float>((1 << bits) - 1);
-    const auto offsets = static_cast<float>(2 * vector::neighbour_offset * groups);
+    const auto offsets = static_cast<float>(2 * vector::kNeighbourOffset * groups);
     facts.shift = facts.per_product * levels * (static_cast<float>(sum) / 2 + offsets);
     std::memcpy(query, &facts, sizeof(facts));
 }

@@ -48,7 +48,7 @@ class NeighbourEncoder {
     NeighbourEncoder(const GraphShape& shape, const CodeScale& scale, NeighbourFormat format);
 
     size_t bytes() const { return vector::neighbour_bytes(dims_, bits_); }
-    // Describes the neighbours of a node in bytes() bytes. A node has at most neighbour_count.
+    // Describes the neighbours of a node in bytes() bytes. A node has at most kNeighbourCount.
     void encode(const NodeCodes& node, std::span<const NodeCodes> neighbours, uint8_t* out);
 
   private:

@@ -12,10 +12,10 @@ void Projection::multiply(const uint8_t* code, float* products, AlignedBytes& sc
     scratch.resize(neighbour_query_bytes(dim_));
     encode_neighbour_query(dim_, kBits, code, scratch.data());
     const uint8_t* group = rows_.data();
-    for (size_t first = 0; first < dims_; first += vector::neighbour_count) {
-        uint32_t shifted[vector::neighbour_count];
+    for (size_t first = 0; first < dims_; first += vector::kNeighbourCount) {
+        uint32_t shifted[vector::kNeighbourCount];
         kernel(scratch.data(), group, kShift, UINT32_MAX, shifted);
-        for (size_t i = 0; i < vector::neighbour_count; ++i) {
+        for (size_t i = 0; i < vector::kNeighbourCount; ++i) {
             products[first + i] = static_cast<float>(static_cast<int32_t>(shifted[i] - kShift));
         }
         group += vector::neighbour_bytes(dim_, kBits);

@@ -42,7 +42,7 @@ class Projection {
     Projection(const GraphShape& shape, uint32_t dims, AlignedBytes rows, float factor)
         : dim_(shape.dim), dims_(dims), factor_(factor), rows_(std::move(rows)) {}
     static size_t stored_bytes(const GraphShape& shape, uint32_t dims) {
-        return vector::neighbour_bytes(shape.dim, kBits) * (dims / vector::neighbour_count);
+        return vector::neighbour_bytes(shape.dim, kBits) * (dims / vector::kNeighbourCount);
     }
 
     // `scratch` is a buffer for reuse.

@@ -75,7 +75,7 @@ Status Training::compute_covariance(std::span<const uint8_t* const> sample) {
     for (size_t d = 0; d <= dim_; ++d) {
         uint8_t* const row = memory.data() + row_bytes * d;
         for (size_t i = 0; i < sample.size(); ++i)
-            row[i] = d < dim_ ? sample[i][d] : vector::code_origin;
+            row[i] = d < dim_ ? sample[i][d] : vector::kCodeOrigin;
         rows[d] = row;
     }
     const auto kernel = vector::code_distances(vector::CodeMeasure::squares);
@@ -170,18 +170,18 @@ Result<std::unique_ptr<const Projection>> Projection::train(const GraphShape& sh
 void Projection::put_row(size_t index, const float* values) {
     constexpr uint16_t kHalfOne = 0x3C00;
     // Rows have length 1.
-    const float apart = vector::neighbour_level_distance / std::sqrt(static_cast<float>(dim_));
+    const float apart = vector::kNeighbourLevelDistance / std::sqrt(static_cast<float>(dim_));
     const size_t block_bytes = vector::neighbour_bytes(dim_, kBits);
-    uint8_t* const block = rows_.data() + index / vector::neighbour_count * block_bytes;
-    const size_t place = index % vector::neighbour_count;
+    uint8_t* const block = rows_.data() + index / vector::kNeighbourCount * block_bytes;
+    const size_t place = index % vector::kNeighbourCount;
     for (uint32_t d = 0; d < dim_; ++d) {
         const int field = (values[d] >= -apart) + (values[d] >= 0) + (values[d] >= apart);
         uint8_t* const group =
-            block + size_t{d} / 8 * vector::neighbour_count * kBits + vector::neighbour_byte(place);
+            block + size_t{d} / 8 * vector::kNeighbourCount * kBits + vector::neighbour_byte(place);
         group[0] |= static_cast<uint8_t>((field & 1) << d % 8);
-        group[vector::neighbour_count] |= static_cast<uint8_t>((field >> 1) << d % 8);
+        group[vector::kNeighbourCount] |= static_cast<uint8_t>((field >> 1) << d % 8);
     }
-    uint8_t* const numbers = block + block_bytes - vector::neighbour_numbers_bytes;
+    uint8_t* const numbers = block + block_bytes - vector::kNeighbourNumbersBytes;
     base::store_le(numbers + 4 * place + 2, kHalfOne);
 }
 
@@ -195,7 +195,7 @@ void Projection::choose_factor(std::span<const uint8_t* const> sample) {
     }
     const auto rank = static_cast<size_t>(kUnclippedShare * static_cast<double>(all.size() - 1));
     std::nth_element(all.begin(), all.begin() + static_cast<std::ptrdiff_t>(rank), all.end());
-    factor_ = (vector::code_origin - 1) / std::max(all[rank], 1.0F);
+    factor_ = (vector::kCodeOrigin - 1) / std::max(all[rank], 1.0F);
 }
 
 }  // namespace grape::index::graph

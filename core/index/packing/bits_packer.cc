@@ -87,7 +87,7 @@ void BitsPacker::pack(const uint8_t* code, uint8_t* packed, std::vector<float>& 
 }
 
 size_t BitsPacker::query_bytes() const {
-    size_t sum = vector::code_line_bytes;
+    size_t sum = vector::kCodeLineBytes;
     for (const Part& part : parts()) sum += part.query_bytes();
     return sum;
 }
@@ -107,7 +107,7 @@ void BitsPacker::pack_query(const uint8_t* code, uint8_t* query,
     constexpr float kMost = 127;
     const float per_unit = largest > 0 ? kMost / largest : 0, unit = largest / kMost;
     std::memset(query, 0, query_bytes());
-    uint8_t* out = query + vector::code_line_bytes;
+    uint8_t* out = query + vector::kCodeLineBytes;
     int64_t levels = 0;  // what the estimate subtracts because fields start at 0
     for (const Part& part : parts) {
         const size_t bytes = part.bytes(), apart = vector::line_up(bytes);

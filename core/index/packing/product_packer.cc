@@ -78,9 +78,9 @@ uint32_t table_shift(size_t dims) {
 void add_from_tables(const uint8_t* query, const uint8_t* const* rows, size_t count, size_t bytes,
                      uint32_t* distances) {
     const auto shift = base::load_le<uint32_t>(query);
-    const auto* const tables = reinterpret_cast<const uint16_t*>(query + vector::code_line_bytes);
+    const auto* const tables = reinterpret_cast<const uint16_t*>(query + vector::kCodeLineBytes);
     for (size_t i = 0; i < count; ++i) {
-        for (size_t at = 0; at < bytes; at += vector::code_line_bytes) {
+        for (size_t at = 0; at < bytes; at += vector::kCodeLineBytes) {
             __builtin_prefetch(rows[i] + at);
         }
     }
@@ -129,14 +129,14 @@ void ProductPacker::pack(const uint8_t* code, uint8_t* packed, std::vector<float
 }
 
 size_t ProductPacker::query_bytes() const {
-    return vector::code_line_bytes + groups_ * kCentroids * sizeof(uint16_t);
+    return vector::kCodeLineBytes + groups_ * kCentroids * sizeof(uint16_t);
 }
 
 void ProductPacker::pack_query(const uint8_t* code, uint8_t* query, std::vector<float>&) const {
     const uint32_t shift = table_shift(dims_);
-    std::memset(query, 0, vector::code_line_bytes);
+    std::memset(query, 0, vector::kCodeLineBytes);
     base::store_le(query, shift);
-    auto* table = reinterpret_cast<uint16_t*>(query + vector::code_line_bytes);
+    auto* table = reinterpret_cast<uint16_t*>(query + vector::kCodeLineBytes);
     Distances distances;
     for (size_t group = 0; group < groups_; ++group, table += kCentroids) {
         const size_t first = group * dims_;

@@ -14,12 +14,12 @@ namespace grape::query::formula {
 
 class BlockInputs {
   public:
-    using Numbers = std::array<NumberRead, lane_count>;
+    using Numbers = std::array<NumberRead, kLaneCount>;
 
     // `formula` and `shard` must outlive the result.
     static base::Result<BlockInputs> make(const Expression& formula, const ShardSource& shard);
 
-    // Reads the inputs of up to `lane_count` rows.
+    // Reads the inputs of up to `kLaneCount` rows.
     base::Status read(std::span<const uint32_t> rows);
     // Returns the values of a PayloadNumber or Test that is part of the formula. A missing number
     // is not an error until its value is needed.

@@ -10,11 +10,11 @@ namespace {
 
 template <typename F>
 void each(const Column& a, Column& out, F&& function) {
-    for (size_t i = 0; i < lane_count; ++i) out[i] = function(a[i]);
+    for (size_t i = 0; i < kLaneCount; ++i) out[i] = function(a[i]);
 }
 template <typename F>
 void each(const Column& a, const Column& b, Column& out, F&& function) {
-    for (size_t i = 0; i < lane_count; ++i) out[i] = function(a[i], b[i]);
+    for (size_t i = 0; i < kLaneCount; ++i) out[i] = function(a[i], b[i]);
 }
 
 double divide(double left, double right, const std::optional<double>& by_zero_default) {

@@ -11,14 +11,14 @@
 
 namespace grape::query::formula {
 
-inline constexpr size_t lane_count = 64;
-using Column = std::array<double, lane_count>;
+inline constexpr size_t kLaneCount = 64;
+using Column = std::array<double, kLaneCount>;
 using LaneSet = uint64_t;  // bit i: lane i
 
 template <typename Predicate>
 LaneSet lanes_where(const Column& column, Predicate&& holds) {
     LaneSet out = 0;
-    for (size_t i = 0; i < lane_count; ++i) out |= static_cast<LaneSet>(holds(column[i])) << i;
+    for (size_t i = 0; i < kLaneCount; ++i) out |= static_cast<LaneSet>(holds(column[i])) << i;
     return out;
 }
 

@@ -50,9 +50,9 @@ class Evaluator {
     Result<std::vector<float>> run() {
         std::vector<float> out;
         out.reserve(candidates_.rows.size());
-        for (first_ = 0; first_ < candidates_.rows.size(); first_ += lane_count) {
+        for (first_ = 0; first_ < candidates_.rows.size(); first_ += kLaneCount) {
             GRAPE_TRY(shard_.stop().check());
-            GRAPE_TRY(block(std::min(lane_count, candidates_.rows.size() - first_), out));
+            GRAPE_TRY(block(std::min(kLaneCount, candidates_.rows.size() - first_), out));
         }
         return out;
     }
@@ -61,7 +61,7 @@ class Evaluator {
     Status block(size_t size, std::vector<float>& out) {
         GRAPE_TRY(inputs_.read(candidates_.rows.subspan(first_, size)));
         Column scores;
-        GRAPE_TRY(evaluate(formula_, ~LaneSet{0} >> (lane_count - size), scores));
+        GRAPE_TRY(evaluate(formula_, ~LaneSet{0} >> (kLaneCount - size), scores));
         for (size_t lane = 0; lane < size; ++lane) {
             const auto score = static_cast<float>(scores[lane]);
             if (!std::isfinite(score)) {
@@ -87,7 +87,7 @@ class Evaluator {
             return compute(expression, *call, needed, out);
         }
         const BlockInputs::Numbers& numbers = inputs_.of(expression);
-        for (size_t lane = 0; lane < lane_count; ++lane) {
+        for (size_t lane = 0; lane < kLaneCount; ++lane) {
             out[lane] = numbers[lane].value;
             if (numbers[lane].outcome == NumberRead::Outcome::found) continue;
             if ((needed >> lane & 1) == 0) continue;
@@ -102,7 +102,7 @@ class Evaluator {
         if (score.prefetch >= candidates_.scores.size()) return;
         const std::span<const float> scores =
             candidates_.scores[static_cast<size_t>(score.prefetch)].subspan(first_);
-        for (size_t lane = 0; lane < std::min(lane_count, scores.size()); ++lane) {
+        for (size_t lane = 0; lane < std::min(kLaneCount, scores.size()); ++lane) {
             if (!std::isnan(scores[lane])) out[lane] = scores[lane];
         }
     }
@@ -117,7 +117,7 @@ class Evaluator {
         Column next;
         for (const Expression& operand : call.operands) {
             GRAPE_TRY(evaluate(operand, needed, next));
-            for (size_t i = 0; i < lane_count; ++i) {
+            for (size_t i = 0; i < kLaneCount; ++i) {
                 if (call.function == Function::sum) out[i] += next[i];
                 if (call.function == Function::max) out[i] = std::max(out[i], next[i]);
                 if (call.function == Function::min) out[i] = std::min(out[i], next[i]);

@@ -18,8 +18,8 @@
 
 namespace grape::query::formula {
 
-inline constexpr size_t depth_max = 32;  // nested expressions
-inline constexpr size_t expressions_max = 10'000;
+inline constexpr size_t kDepthMax = 32;  // nested expressions
+inline constexpr size_t kExpressionsMax = 10'000;
 
 struct Constant {
     double value = 0;  // of a date: seconds since 1970

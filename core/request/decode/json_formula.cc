@@ -1,4 +1,4 @@
-// Recursive, up to a depth of formula::depth_max. Defaults are looked up while a variable is read,
+// Recursive, up to a depth of formula::kDepthMax. Defaults are looked up while a variable is read,
 // so an expression contains all that its evaluation needs.
 #include "core/request/decode/json_formula.h"
 
@@ -145,14 +145,14 @@ class FormulaReader {
   private:
     Status take_expression(const FieldPath& at) {
         namespace formula = query::formula;
-        if (depth_ == formula::depth_max) {
+        if (depth_ == formula::kDepthMax) {
             // Shortens the path, which is as deep as the formula.
             return Status::make_limit(at.text().substr(0, 80), "...: nested too deeply (maximum ",
-                                      formula::depth_max, " levels)");
+                                      formula::kDepthMax, " levels)");
         }
         if (expressions_left_ == 0) {
             return Status::make_limit(
-                at.say("a formula has at most ", formula::expressions_max, " expressions"));
+                at.say("a formula has at most ", formula::kExpressionsMax, " expressions"));
         }
         --expressions_left_;
         return {};
@@ -314,7 +314,7 @@ class FormulaReader {
     const Defaults& defaults_;
     const FieldPath& defaults_at_;
     FilterBudget conditions_;
-    size_t expressions_left_ = query::formula::expressions_max;
+    size_t expressions_left_ = query::formula::kExpressionsMax;
     size_t depth_ = 0;  // number of objects around the current expression
 };
 

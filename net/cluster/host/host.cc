@@ -158,8 +158,8 @@ Status Host::start() {
         GRAPE_TRY(log_->become_member(stored.id, stored.catalogue));
     }
     GRAPE_TRY(shards_.open(stored));
-    GRAPE_ASSIGN(const uint64_t seed, storage::new_database_id());
-    GRAPE_ASSIGN(const uint64_t random, storage::new_database_id());
+    GRAPE_ASSIGN(const uint64_t seed, storage::random_id());
+    GRAPE_ASSIGN(const uint64_t random, storage::random_id());
     last_call_ = random >> 1;
     network_.set_identity(stored.catalogue.cluster_id, stored.id);
     node_ = std::make_unique<Node>(std::move(stored), options_.node, seed, monotonic_ms());

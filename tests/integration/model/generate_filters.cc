@@ -138,7 +138,7 @@ request::RequestBody Generator::field_index(Kind kind) {
         index::field::FieldKind::integer, index::field::FieldKind::integer,
         index::field::FieldKind::boolean, index::field::FieldKind::floating};
     const std::string name = any_collection();
-    if (kind == Kind::drop_index) return request::DeleteFieldIndex{name, indexed_field(name)};
+    if (kind == Kind::delete_index) return request::DeleteFieldIndex{name, indexed_field(name)};
     request::CreateFieldIndex out;
     out.collection = name;
     out.field = field();

@@ -34,7 +34,7 @@ constexpr size_t kTransactionsMax = 3;
 Kind possible(Kind kind, const World& world) {
     if (world.collections().size() < 2) return Kind::create_collection;
     const bool full = world.collections().size() >= kCollectionsMax;
-    if (kind == Kind::create_collection && full) return Kind::drop_collection;
+    if (kind == Kind::create_collection && full) return Kind::delete_collection;
     if (kind == Kind::repeated_key && world.keys().empty()) return Kind::upsert_list;
     const bool needs_alias = kind == Kind::rename_alias || kind == Kind::delete_alias;
     if (needs_alias && world.aliases().empty()) return Kind::create_alias;
@@ -93,7 +93,7 @@ void Generator::make(Kind kind, Operation& out) {
         case Kind::update_collection:
             out.request = update_collection();
             break;
-        case Kind::drop_collection:
+        case Kind::delete_collection:
             out.request.body = request::DeleteCollection{
                 random_.chance(20) ? new_name(false)
                                    : std::next(world_.collections().begin(),
@@ -125,7 +125,7 @@ void Generator::make(Kind kind, Operation& out) {
             out.request.body = rejected();
             break;
         case Kind::create_index:
-        case Kind::drop_index:
+        case Kind::delete_index:
             out.request.body = field_index(kind);
             break;
         case Kind::count_filter:

@@ -15,7 +15,7 @@ namespace grape::model {
 #define GRAPE_MODEL_KINDS(X)      \
     X(create_collection, 6)       \
     X(update_collection, 6)       \
-    X(drop_collection, 3)         \
+    X(delete_collection, 3)       \
     X(create_alias, 6)            \
     X(rename_alias, 4)            \
     X(delete_alias, 4)            \
@@ -38,7 +38,7 @@ namespace grape::model {
     X(delete_filter, 6)           \
     X(set_payload_filter, 20)     \
     X(create_index, 14)           \
-    X(drop_index, 5)              \
+    X(delete_index, 5)            \
     X(update_vectors, 50)         \
     X(delete_vectors, 30)         \
     X(batch_update, 60)           \

@@ -47,7 +47,7 @@ TEST(FormatPages, show_keys) {
     const std::pair<const char*, std::string> keys[] = {
         {"settings", storage::settings_key()},
         {"collection", storage::collection_key(1)},
-        {"dropped", storage::dropped_key(2)},
+        {"dropped", storage::deleted_collection_key(2)},
         {"alias", storage::alias_key("dictionary")},
         {"commit", storage::commit_key(6)},
         {"id number", storage::id_key(kWords, payload::PointId::number(7))},
@@ -100,7 +100,7 @@ TEST(FormatPages, show_small_values) {
     for (const auto& [name, key] : values) {
         expect_dump(page("records.md"), name, example().value(key));
     }
-    EXPECT_EQ(example().value(storage::dropped_key(2)), "");
+    EXPECT_EQ(example().value(storage::deleted_collection_key(2)), "");
     expect_dump(page("records.md"), "undo record",
                 storage::encode(storage::UndoRecord{17, {{{1, 0}, 9}, {{3, 0}, 2}}}));
 }

@@ -35,7 +35,7 @@ TEST(KeyFormat, keys_are_read_back) {
         EXPECT_EQ(parse_log_key(log_key(number)), number);
     }
     EXPECT_EQ(parse_catalogue_number(collection_key(17)), 17u);
-    EXPECT_EQ(parse_catalogue_number(dropped_key(17)), 17u);
+    EXPECT_EQ(parse_catalogue_number(deleted_collection_key(17)), 17u);
     EXPECT_EQ(parse_shard_key(shard_key(kShard)), kShard);
     EXPECT_EQ(alias_of_key(alias_key("words")), "words");
     EXPECT_EQ(id_of_key(id_key(kShard, payload::PointId::number(5))),
@@ -81,7 +81,7 @@ TEST(KeyFormat, trees_are_apart) {
     std::sort(prefixes.begin(), prefixes.end());
     EXPECT_EQ(std::adjacent_find(prefixes.begin(), prefixes.end()), prefixes.end());
     EXPECT_FALSE(alias_key("x").starts_with(collection_prefix()));
-    EXPECT_FALSE(dropped_key(1).starts_with(collection_prefix()));
+    EXPECT_FALSE(deleted_collection_key(1).starts_with(collection_prefix()));
     EXPECT_FALSE(settings_key().starts_with(collection_prefix()));
 }
 

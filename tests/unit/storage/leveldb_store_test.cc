@@ -62,8 +62,8 @@ TEST(LevelDbStore, settle_leaves_nothing_to_replay) {
     }
     EXPECT_GT(bytes_of_logs(path), 400'000u);
     ASSERT_TRUE(opened->store->settle().ok());
-    EXPECT_EQ(bytes_of_logs(path), env::append_header_bytes);  // only a new log
-    ASSERT_TRUE(opened->store->settle().ok());                 // nothing left to do
+    EXPECT_EQ(bytes_of_logs(path), env::kAppendHeaderBytes);  // only a new log
+    ASSERT_TRUE(opened->store->settle().ok());                // nothing left to do
     // After a crash at this point, all data is in tables and there is no log to replay.
     copy_directory(path, directory.file("image"));
     Result<OpenedStore> image = open_at(directory.file("image"));

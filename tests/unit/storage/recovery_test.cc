@@ -76,7 +76,7 @@ TEST(Recovery, a_log_cut_at_any_length_gives_a_prefix) {
             write_bytes(image.fresh(image.log()), bytes.substr(0, length));
             uint64_t cut = 0;
             const Result<int> count = image.check(&cut);
-            if (length < env::append_header_bytes) {  // the header was synced at creation
+            if (length < env::kAppendHeaderBytes) {  // the header was synced at creation
                 ASSERT_EQ(count.status().code(), Code::corrupt);
                 continue;
             }
@@ -261,7 +261,7 @@ TEST(Recovery, a_store_that_was_made_is_not_made_anew) {
 TEST(Recovery, a_flip_in_an_unsynced_log_ends_it_there) {
     const Image image(8, Sync::no, false);
     const std::vector<uint64_t> ends = frame_ends(image.log());
-    for (size_t offset = env::append_header_bytes; offset < ends.back(); offset += 5) {
+    for (size_t offset = env::kAppendHeaderBytes; offset < ends.back(); offset += 5) {
         SCOPED_TRACE(cat("offset ", offset));
         flip_bit(image.fresh(image.log()), offset, 6);
         const Result<int> count = image.check();

@@ -156,20 +156,20 @@ TEST_P(StoreContract, scan_stops_at_the_failure_of_its_visitor) {
 TEST_P(StoreContract, refuses_what_is_over_a_limit_and_changes_nothing) {
     WriteBatch key;
     key.put("small", "x");
-    key.put(std::string(store_key_bytes_max + 1, 'k'), "x");
+    key.put(std::string(kStoreKeyBytesMax + 1, 'k'), "x");
     EXPECT_EQ(store_->write(key, Sync::no).code(), Code::limit);
     WriteBatch value;
-    value.put("value", std::string(store_value_bytes_max + 1, 'v'));
+    value.put("value", std::string(kStoreValueBytesMax + 1, 'v'));
     EXPECT_EQ(store_->write(value, Sync::no).code(), Code::limit);
     WriteBatch large;
     for (int i = 0; i < 5; ++i) large.put(cat("large", i), std::string(15u << 20, 'v'));
     EXPECT_EQ(store_->write(large, Sync::no).code(), Code::limit);
     WriteBatch removal;
-    removal.remove(std::string(store_key_bytes_max + 1, 'k'));
+    removal.remove(std::string(kStoreKeyBytesMax + 1, 'k'));
     EXPECT_EQ(store_->write(removal, Sync::no).code(), Code::limit);
     EXPECT_EQ(keys(""), "");
     EXPECT_TRUE(store_->health().ok());
-    ASSERT_TRUE(put(std::string(store_key_bytes_max, 'k'), "x").ok());
+    ASSERT_TRUE(put(std::string(kStoreKeyBytesMax, 'k'), "x").ok());
 }
 
 TEST_P(StoreContract, many_writers_lose_nothing) {

@@ -15,7 +15,7 @@ namespace {
 using base::Result;
 using base::Status;
 namespace env = storage::env;
-using Page = std::array<uint8_t, env::page_bytes>;
+using Page = std::array<uint8_t, env::kStorePageBytes>;
 
 const char* kind_name(env::FileKind kind) {
     switch (kind) {
@@ -35,7 +35,7 @@ const char* kind_name(env::FileKind kind) {
 
 Result<env::PageHeader> read_page(const base::File& file, const env::FileIdentity& identity,
                                   uint64_t number, Page& page) {
-    GRAPE_TRY(file.read_at(number * env::page_bytes, page));
+    GRAPE_TRY(file.read_at(number * env::kStorePageBytes, page));
     return env::check_page(page.data(), identity, number, file.path());
 }
 
@@ -50,18 +50,19 @@ Status note_unfinished(FileReport& report) {
 // Checks the first and the last page. `grape verify` checks the pages between them.
 Status read_pages(const env::FileIdentity& identity, const std::string& path, FileReport& report) {
     GRAPE_ASSIGN(const base::File file, base::File::open(path, base::File::Mode::read, nullptr));
-    const uint64_t pages = report.size_bytes / env::page_bytes;
+    const uint64_t pages = report.size_bytes / env::kStorePageBytes;
     report.add("pages", pages);
-    if (pages == 0 || report.size_bytes % env::page_bytes != 0) {
+    if (pages == 0 || report.size_bytes % env::kStorePageBytes != 0) {
         if (identity.kind == env::FileKind::table) return note_unfinished(report);
         return Status::make_corrupt(path, ": file size is ", report.size_bytes,
-                                    " bytes, expected a positive multiple of ", env::page_bytes);
+                                    " bytes, expected a positive multiple of ",
+                                    env::kStorePageBytes);
     }
     Page page;
     GRAPE_ASSIGN(const env::PageHeader first, read_page(file, identity, 0, page));
     report.add("format", uint64_t{1});
     if (identity.kind == env::FileKind::current && !first.is_encrypted) {
-        const auto* text = reinterpret_cast<const char*>(page.data() + env::page_header_bytes);
+        const auto* text = reinterpret_cast<const char*>(page.data() + env::kStorePageHeaderBytes);
         std::string manifest(text, first.payload_bytes);
         manifest.resize(std::min(manifest.size(), manifest.find('\n')));
         report.add("manifest", std::move(manifest));

@@ -43,7 +43,7 @@ class PlainShard final : public ShardSource {
         index.covered_after = live_count() == 0 ? 0 : commit_;
         indexes_[index.path.to_string()] = std::move(index);
     }
-    void drop_index(std::string_view path) {
+    void delete_index(std::string_view path) {
         indexes_.erase(index::field::path_of(path).to_string());
     }
     // Flushes the in-memory segment to a file. `all` also keeps entries that are no longer current.

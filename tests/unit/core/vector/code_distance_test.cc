@@ -16,8 +16,8 @@ constexpr CodeTarget kTargets[] = {CodeTarget::scalar, CodeTarget::sse41, CodeTa
                                    CodeTarget::vnni, CodeTarget::neon};
 constexpr CodeMeasure kMeasures[] = {CodeMeasure::squares, CodeMeasure::differences};
 
-struct alignas(code_line_bytes) Line {
-    uint8_t bytes[code_line_bytes];
+struct alignas(kCodeLineBytes) Line {
+    uint8_t bytes[kCodeLineBytes];
 };
 using Code = std::vector<Line>;
 
@@ -31,7 +31,7 @@ Code random_code(std::mt19937_64& random, size_t lines) {
         for (uint8_t& byte : line.bytes) {
             // Extreme values are frequent, so that a sum in too few bits overflows.
             const auto draw = random();
-            byte = draw % 4 == 0 ? 0 : draw % 4 == 1 ? code_max : uint8_t(draw >> 8 & code_max);
+            byte = draw % 4 == 0 ? 0 : draw % 4 == 1 ? kCodeMax : uint8_t(draw >> 8 & kCodeMax);
         }
     }
     return out;
@@ -39,7 +39,7 @@ Code random_code(std::mt19937_64& random, size_t lines) {
 
 uint32_t expected(const Code& a, const Code& b, CodeMeasure measure) {
     uint32_t sum = 0;
-    for (size_t i = 0; i < a.size() * code_line_bytes; ++i) {
+    for (size_t i = 0; i < a.size() * kCodeLineBytes; ++i) {
         const int apart = std::abs(int{bytes_of(a)[i]} - int{bytes_of(b)[i]});
         sum += static_cast<uint32_t>(measure == CodeMeasure::squares ? apart * apart : apart);
     }
@@ -61,7 +61,7 @@ TEST(CodeDistance, every_target_gives_the_exact_sum) {
             for (const CodeMeasure measure : kMeasures) {
                 std::vector<uint32_t> distances(rows.size());
                 code_distances_for(target, measure)(bytes_of(query), pointers.data(), rows.size(),
-                                                    lines * code_line_bytes, distances.data());
+                                                    lines * kCodeLineBytes, distances.data());
                 for (size_t i = 0; i < rows.size(); ++i) {
                     ASSERT_EQ(distances[i], expected(query, rows[i], measure))
                         << "target " << int(target) << ", lines " << lines;
@@ -73,17 +73,17 @@ TEST(CodeDistance, every_target_gives_the_exact_sum) {
 }
 
 TEST(CodeDistance, the_largest_sum_fits) {
-    constexpr size_t lines = 65600 / code_line_bytes;
+    constexpr size_t lines = 65600 / kCodeLineBytes;
     Code low(lines), high(lines);
     for (Line& line : low) std::fill(std::begin(line.bytes), std::end(line.bytes), uint8_t{0});
-    for (Line& line : high) std::fill(std::begin(line.bytes), std::end(line.bytes), code_max);
+    for (Line& line : high) std::fill(std::begin(line.bytes), std::end(line.bytes), kCodeMax);
     const uint8_t* row = bytes_of(high);
     for (const CodeTarget target : kTargets) {
         const CodeDistances kernel = code_distances_for(target, CodeMeasure::squares);
         if (kernel == nullptr) continue;
         uint32_t distance = 0;
-        kernel(bytes_of(low), &row, 1, lines * code_line_bytes, &distance);
-        EXPECT_EQ(distance, 127u * 127u * lines * code_line_bytes);
+        kernel(bytes_of(low), &row, 1, lines * kCodeLineBytes, &distance);
+        EXPECT_EQ(distance, 127u * 127u * lines * kCodeLineBytes);
         EXPECT_LT(distance, 1u << 30);
     }
 }

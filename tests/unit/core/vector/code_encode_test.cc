@@ -30,7 +30,7 @@ Sample make_sample(std::mt19937_64& random, size_t size) {
 
 // Returns the exact code before rounding, in double precision.
 double place_of(const Sample& sample, size_t i) {
-    return (double{sample.values[i]} - sample.centres[i]) * sample.per_step + code_middle;
+    return (double{sample.values[i]} - sample.centres[i]) * sample.per_step + kCodeMiddle;
 }
 
 TEST(EncodeCode, gives_the_nearest_byte) {
@@ -40,7 +40,7 @@ TEST(EncodeCode, gives_the_nearest_byte) {
         std::vector<uint8_t> code(size + 1, 0xEE);
         encode_code(sample.values, sample.centres.data(), sample.per_step, code.data());
         for (size_t i = 0; i < size; ++i) {
-            const double place = std::clamp(place_of(sample, i), 0.0, double{code_max});
+            const double place = std::clamp(place_of(sample, i), 0.0, double{kCodeMax});
             ASSERT_LE(std::fabs(place - code[i]), 0.5 + 1e-3)
                 << "size " << size << ", element " << i;
         }
@@ -54,7 +54,7 @@ TEST(EncodeCode, cuts_what_codes_do_not_reach) {
             const std::vector<float> values(19, sign * value), centres(19, 0);
             std::vector<uint8_t> code(19);
             encode_code(values, centres.data(), 1, code.data());
-            for (const uint8_t byte : code) EXPECT_EQ(byte, sign > 0 ? code_max : 0) << value;
+            for (const uint8_t byte : code) EXPECT_EQ(byte, sign > 0 ? kCodeMax : 0) << value;
         }
     }
 }

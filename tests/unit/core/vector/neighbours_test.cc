@@ -13,8 +13,8 @@
 namespace grape::vector {
 namespace {
 
-struct alignas(code_line_bytes) NeighbourLine {
-    uint8_t bytes[code_line_bytes];
+struct alignas(kCodeLineBytes) NeighbourLine {
+    uint8_t bytes[kCodeLineBytes];
 };
 
 struct NeighbourCase {
@@ -23,14 +23,14 @@ struct NeighbourCase {
 
     uint8_t* query() { return reinterpret_cast<uint8_t*>(query_lines.data()); }
     uint8_t* codes() { return reinterpret_cast<uint8_t*>(code_lines.data()); }
-    uint8_t* table(size_t number) { return query() + code_line_bytes + 16 * number; }
-    uint8_t* numbers() { return codes() + size_t{groups} * neighbour_count * bits; }
+    uint8_t* table(size_t number) { return query() + kCodeLineBytes + 16 * number; }
+    uint8_t* numbers() { return codes() + size_t{groups} * kNeighbourCount * bits; }
 };
 
 NeighbourCase random_neighbours(std::mt19937_64& random, uint32_t bits, uint32_t dims) {
     NeighbourCase out{bits, neighbour_groups(dims), {}, {}};
     out.query_lines.resize(1 + out.groups / 2);
-    out.code_lines.resize(neighbour_bytes(dims, bits) / code_line_bytes);
+    out.code_lines.resize(neighbour_bytes(dims, bits) / kCodeLineBytes);
     for (NeighbourLine& line : out.code_lines) {
         for (uint8_t& byte : line.bytes) byte = static_cast<uint8_t>(random());
     }
@@ -38,11 +38,11 @@ NeighbourCase random_neighbours(std::mt19937_64& random, uint32_t bits, uint32_t
     std::memcpy(out.query(), &facts, sizeof(facts));
     for (size_t i = 0; i < size_t{2} * out.groups; ++i) {
         for (size_t b = 0; b < 16; ++b) {
-            out.table(i)[b] = static_cast<uint8_t>(random() % (2 * neighbour_offset + 1));
+            out.table(i)[b] = static_cast<uint8_t>(random() % (2 * kNeighbourOffset + 1));
         }
     }
     std::uniform_real_distribution<float> number(-50, 50);
-    for (size_t i = 0; i < size_t{2} * neighbour_count; ++i) {
+    for (size_t i = 0; i < size_t{2} * kNeighbourCount; ++i) {
         const uint16_t half = f32_to_f16(number(random));
         std::memcpy(out.numbers() + 2 * i, &half, sizeof(half));
     }
@@ -53,7 +53,7 @@ uint32_t expected_distance(NeighbourCase& each, uint32_t neighbour, uint32_t dis
     int64_t sum = 0;
     const uint8_t* code = each.codes() + neighbour_byte(neighbour);
     for (uint32_t group = 0; group < each.groups; ++group) {
-        for (uint32_t bit = 0; bit < each.bits; ++bit, code += neighbour_count) {
+        for (uint32_t bit = 0; bit < each.bits; ++bit, code += kNeighbourCount) {
             sum +=
                 int64_t{each.table(2 * group)[*code & 15] + each.table(2 * group + 1)[*code >> 4]}
                 << bit;
@@ -86,10 +86,10 @@ TEST(Neighbours, kernels_agree_with_plain_sums) {
                 SCOPED_TRACE(testing::Message()
                              << bits << " bits, " << dims << " dimensions, target "
                              << static_cast<int>(target));
-                uint32_t distances[neighbour_count];
+                uint32_t distances[kNeighbourCount];
                 const uint32_t near =
                     kernel(each.query(), each.codes(), distance, bound, distances);
-                for (uint32_t i = 0; i < neighbour_count; ++i) {
+                for (uint32_t i = 0; i < kNeighbourCount; ++i) {
                     EXPECT_EQ(distances[i], expected_distance(each, i, distance));
                     EXPECT_EQ(near >> i & 1, distances[i] < bound ? 1u : 0u);
                 }
@@ -102,17 +102,17 @@ TEST(Neighbours, kernels_agree_with_plain_sums) {
 TEST(Neighbours, estimates_are_always_small_enough) {
     std::mt19937_64 random(8);
     NeighbourCase each = random_neighbours(random, 1, 128);
-    for (size_t i = 0; i < size_t{2} * neighbour_count; ++i) {
+    for (size_t i = 0; i < size_t{2} * kNeighbourCount; ++i) {
         const auto half = static_cast<uint16_t>(i % 4 < 2 ? 0x7C00 + i : 0xFC00 + i);
         std::memcpy(each.numbers() + 2 * i, &half, sizeof(half));
     }
-    std::vector<uint32_t> first(neighbour_count);
+    std::vector<uint32_t> first(kNeighbourCount);
     neighbour_distances_for(CodeTarget::scalar, 1)(each.query(), each.codes(), 5, UINT32_MAX,
                                                    first.data());
     for (const CodeTarget target : kNeighbourTargets) {
         const NeighbourDistances kernel = neighbour_distances_for(target, 1);
         if (kernel == nullptr) continue;
-        std::vector<uint32_t> distances(neighbour_count);
+        std::vector<uint32_t> distances(kNeighbourCount);
         EXPECT_EQ(kernel(each.query(), each.codes(), 5, UINT32_MAX, distances.data()), UINT32_MAX);
         EXPECT_EQ(distances, first);
         for (const uint32_t distance : distances) EXPECT_LT(distance, 1u << 30);
@@ -122,8 +122,8 @@ TEST(Neighbours, estimates_are_always_small_enough) {
 TEST(Neighbours, all_targets_choose_the_same_fields) {
     std::mt19937_64 random(9);
     std::vector<uint8_t> node(192), code(192), wanted(192), fields(192);
-    for (uint8_t& byte : node) byte = random() & code_max;
-    for (uint8_t& byte : code) byte = random() & code_max;
+    for (uint8_t& byte : node) byte = random() & kCodeMax;
+    for (uint8_t& byte : code) byte = random() & kCodeMax;
     for (const uint32_t bits : {1u, 2u}) {
         const FieldProducts first = neighbour_fields_for(CodeTarget::scalar, bits)(
             node.data(), code.data(), 192, 30, wanted.data());

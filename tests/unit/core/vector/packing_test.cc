@@ -63,8 +63,8 @@ std::vector<Fields> fields_of(Packing packing, uint32_t dims) {
     }
 }
 
-struct alignas(code_line_bytes) QueryLine {
-    uint8_t bytes[code_line_bytes];
+struct alignas(kCodeLineBytes) QueryLine {
+    uint8_t bytes[kCodeLineBytes];
 };
 
 TEST(BitsDistances, every_target_gives_the_same) {
@@ -79,7 +79,7 @@ TEST(BitsDistances, every_target_gives_the_same) {
                             parts.size() == 2 ? parts[1].bytes : 0};
             std::memcpy(query[0].bytes, &facts, sizeof(facts));
             // After the code, there are random bytes, which must not matter.
-            std::vector<uint8_t> row(sizeof(BitsHeader) + dims / 2 + code_line_bytes);
+            std::vector<uint8_t> row(sizeof(BitsHeader) + dims / 2 + kCodeLineBytes);
             for (uint8_t& byte : row) byte = static_cast<uint8_t>(random());
             const BitsHeader header{2e6F, 1.5F};
             std::memcpy(row.data(), &header, sizeof(header));
@@ -94,8 +94,8 @@ TEST(BitsDistances, every_target_gives_the_same) {
                         bytes[i] = static_cast<uint8_t>(value);
                         sum += (at[i] >> shift & ((1 << part.bits) - 1)) * value;
                     }
-                    for (size_t i = 0; i < bytes.size(); i += code_line_bytes) {
-                        std::memcpy(query.emplace_back().bytes, bytes.data() + i, code_line_bytes);
+                    for (size_t i = 0; i < bytes.size(); i += kCodeLineBytes) {
+                        std::memcpy(query.emplace_back().bytes, bytes.data() + i, kCodeLineBytes);
                     }
                 }
                 at += part.bytes;
@@ -126,7 +126,7 @@ TEST(BitsDistances, damaged_codes_give_some_distance) {
     const BitsQuery facts{1, 1, 1, 8, 0};
     std::memcpy(query[0].bytes, &facts, sizeof(facts));
     const auto distance_of = [&](float squares, float factor) {
-        uint8_t row[2 * code_line_bytes] = {};
+        uint8_t row[2 * kCodeLineBytes] = {};
         const BitsHeader header{squares, factor};
         std::memcpy(row, &header, sizeof(header));
         const uint8_t* const rows[] = {row};

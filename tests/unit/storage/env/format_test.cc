@@ -35,7 +35,7 @@ TEST(FileNames, are_taken_for_what_they_are) {
 }
 
 std::vector<uint8_t> sealed_page(uint32_t number, uint32_t payload, bool last) {
-    std::vector<uint8_t> page(page_bytes, 0xAB);
+    std::vector<uint8_t> page(kStorePageBytes, 0xAB);
     seal_page(page.data(), kTable, {number, payload, last});
     return page;
 }
@@ -50,13 +50,13 @@ TEST(Page, gives_back_what_its_header_says) {
 
 TEST(Page, has_zeros_behind_its_payload_and_room_for_encryption) {
     const std::vector<uint8_t> page = sealed_page(3, 100, true);
-    for (size_t i = page_header_bytes + 100; i < page_bytes; ++i) ASSERT_EQ(page[i], 0);
+    for (size_t i = kStorePageHeaderBytes + 100; i < kStorePageBytes; ++i) ASSERT_EQ(page[i], 0);
     for (size_t i = 24; i < 56; ++i) ASSERT_EQ(page[i], 0);
 }
 
 TEST(Page, finds_every_flipped_bit) {
-    std::vector<uint8_t> page = sealed_page(3, page_payload_bytes, false);
-    for (size_t bit = 0; bit < page_bytes * 8; ++bit) {
+    std::vector<uint8_t> page = sealed_page(3, kStorePagePayloadBytes, false);
+    for (size_t bit = 0; bit < kStorePageBytes * 8; ++bit) {
         page[bit / 8] = static_cast<uint8_t>(page[bit / 8] ^ (1u << bit % 8));
         ASSERT_EQ(check_page(page.data(), kTable, 3, "file").status().code(), Code::corrupt) << bit;
         page[bit / 8] = static_cast<uint8_t>(page[bit / 8] ^ (1u << bit % 8));
@@ -75,12 +75,12 @@ TEST(Page, is_refused_in_another_place) {
 }
 
 TEST(AppendHeader, finds_every_flip_and_another_file) {
-    uint8_t header[append_header_bytes];
+    uint8_t header[kAppendHeaderBytes];
     const uint64_t sum = encode_append_header(header, kLog);
     const Result<uint64_t> decoded = decode_append_header(header, kLog);
     ASSERT_TRUE(decoded.ok());
     EXPECT_EQ(decoded.value(), sum);
-    for (size_t bit = 0; bit < append_header_bytes * 8; ++bit) {
+    for (size_t bit = 0; bit < kAppendHeaderBytes * 8; ++bit) {
         header[bit / 8] = static_cast<uint8_t>(header[bit / 8] ^ (1u << bit % 8));
         ASSERT_FALSE(decode_append_header(header, kLog).ok()) << bit;
         header[bit / 8] = static_cast<uint8_t>(header[bit / 8] ^ (1u << bit % 8));
@@ -93,7 +93,7 @@ TEST(AppendHeader, finds_every_flip_and_another_file) {
 TEST(Frame, gives_back_its_header_and_finds_every_flip) {
     std::vector<uint8_t> frame(frame_bytes(50), 0);
     ASSERT_EQ(frame.size(), 144u);
-    std::memset(frame.data() + frame_header_bytes, 0xCD, 50);
+    std::memset(frame.data() + kStoreFrameHeaderBytes, 0xCD, 50);
     FrameHeader written;
     written.payload_bytes = 50;
     written.frame_number = 9;

@@ -21,7 +21,7 @@ class Parts {
             return write::apply_create_field(staged, index_on(path, kind), &old_files);
         });
     }
-    Status drop_index(const std::string& path) {
+    Status delete_index(const std::string& path) {
         bool existed = false;
         return change([&](commit::StagedCommit& staged) {
             return write::apply_delete_field(staged, no_index_on(path), &existed, &old_files);
@@ -129,7 +129,7 @@ TEST(FieldCompaction, dropped_in_the_middle_of_a_rewrite_leaves_no_file) {
     of.parts.blobs->before_create = [&](storage::BlobKind kind) {
         if (kind == storage::BlobKind::fields || done) return Status();
         done = true;
-        return of.drop_index("w");
+        return of.delete_index("w");
     };
     ASSERT_TRUE(of.parts.flush().ok());
     of.parts.blobs->before_create = nullptr;
@@ -160,7 +160,7 @@ TEST(FieldCompaction, agrees_with_a_map_over_many_rounds) {
             if (what == 7) {
                 done = of.make_index("n", random() % 4 == 0 ? Kind::floating : Kind::integer);
             }
-            if (what == 8) done = of.drop_index(random() % 2 == 0 ? "w" : "n");
+            if (what == 8) done = of.delete_index(random() % 2 == 0 ? "w" : "n");
             if (what == 9) done = of.cover();
             ASSERT_TRUE(done.ok()) << done.to_string();
         };

@@ -436,7 +436,7 @@ TEST_F(Recovery, goes_on_dropping_a_collection) {
                                          storage::Tree::pending, storage::Tree::segments}) {
             EXPECT_FALSE(store.iterate(storage::shard_prefix(tree, {1, 0}))->valid());
         }
-        EXPECT_FALSE(store.iterate(storage::dropped_prefix())->valid());
+        EXPECT_FALSE(store.iterate(storage::deleted_collection_prefix())->valid());
     });
 }
 

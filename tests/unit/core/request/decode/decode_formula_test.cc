@@ -127,17 +127,17 @@ TEST(DecodeFormula, limits_depth_and_size) {
         for (size_t i = 1; i < levels; ++i) out += "{\"neg\":";
         return out + "1" + std::string(levels - 1, '}');
     };
-    EXPECT_EQ(formula_error(nested(formula::depth_max)), "ok");
+    EXPECT_EQ(formula_error(nested(formula::kDepthMax)), "ok");
     EXPECT_NE(
-        formula_error(nested(formula::depth_max + 1)).find("nested too deeply (maximum 32 levels)"),
+        formula_error(nested(formula::kDepthMax + 1)).find("nested too deeply (maximum 32 levels)"),
         std::string::npos);
     const auto long_sum = [](size_t operands, std::string_view operand) {
         std::string out = "{\"sum\":[";
         for (size_t i = 0; i < operands; ++i) out += base::cat(i == 0 ? "" : ",", operand);
         return out + "]}";
     };
-    EXPECT_EQ(formula_error(long_sum(formula::expressions_max - 1, "1")), "ok");
-    EXPECT_EQ(formula_error(long_sum(formula::expressions_max, "1")),
+    EXPECT_EQ(formula_error(long_sum(formula::kExpressionsMax - 1, "1")), "ok");
+    EXPECT_EQ(formula_error(long_sum(formula::kExpressionsMax, "1")),
               "GRAPE_E_LIMIT: query.formula.sum[9999]: a formula has at most 10000 expressions");
     // All conditions of a formula count together.
     const std::string_view filter = R"({"must":[{"has_vector":"a"},{"has_vector":"b"}]})";
