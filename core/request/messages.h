@@ -1,4 +1,4 @@
-// Generated from schema/request.fbs by tools/dev/messages.py. Do not edit.
+// Generated from schema/request.fbs by tools/generate/messages.py. Do not edit.
 //
 // All requests as plain structs.
 #pragma once

@@ -1,5 +1,5 @@
 # The program grape-server, built with -Dserver=true.
-embed_file = [find_program('python3'), '-B', files('../../tools/dev/embed_file.py')]
+embed_file = [find_program('python3'), '-B', files('../../tools/generate/embed_file.py')]
 subdir('http')
 
 dashboard_sources = []

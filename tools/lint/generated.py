@@ -7,7 +7,7 @@ import sys
 
 from tree import Problem
 
-GENERATORS = ("tools/dev/messages.py", "tools/dev/models.py")
+GENERATORS = ("tools/generate/messages.py", "tools/generate/models.py")
 
 
 def check(tree):

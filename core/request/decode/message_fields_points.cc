@@ -1,4 +1,4 @@
-// Generated from schema/request.fbs by tools/dev/messages.py. Do not edit.
+// Generated from schema/request.fbs by tools/generate/messages.py. Do not edit.
 #include "core/request/decode/message_fields.h"
 
 #include "core/base/limits.h"

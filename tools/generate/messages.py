@@ -240,7 +240,7 @@ def union_function(schema, name, kinds):
             f"    static constexpr Alternative list[] = {{\n{rows}\n    }};\n    return list;\n}}")
 
 
-NOTE = "// Generated from schema/request.fbs by tools/dev/messages.py. Do not edit.\n"
+NOTE = "// Generated from schema/request.fbs by tools/generate/messages.py. Do not edit.\n"
 
 
 def declarations(types):
@@ -368,7 +368,7 @@ def main():
             with open(os.path.join(ROOT, path), "w", encoding="utf-8") as file:
                 file.write(texts[path])
     if check and stale:
-        sys.exit(f"{', '.join(stale)}: not up to date; run tools/dev/messages.py flatc")
+        sys.exit(f"{', '.join(stale)}: not up to date; run tools/generate/messages.py flatc")
 
 
 if __name__ == "__main__":

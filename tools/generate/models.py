@@ -3,7 +3,7 @@
 
 usage: models.py [--check] FLATC
 
-Each file tools/dev/models_LANGUAGE.py writes the source files of one language: its function
+Each file tools/generate/models_LANGUAGE.py writes the source files of one language: its function
 `files(requests)` returns their texts by path. `requests` are the requests of the C ABI in their JSON
 form (docs/requests.md), with the structs that they contain. With --check, nothing is changed, and the
 program fails if a file is not up to date.
@@ -98,7 +98,7 @@ def main():
     texts = {path: text for each in languages() for path, text in each.files(requests).items()}
     stale = [path for path, text in texts.items() if messages.read(path) != text]
     if "--check" in sys.argv:
-        sys.exit(f"{', '.join(stale)}: not up to date; run tools/dev/models.py flatc" if stale else 0)
+        sys.exit(f"{', '.join(stale)}: not up to date; run tools/generate/models.py flatc" if stale else 0)
     for path in stale:
         with open(os.path.join(messages.ROOT, path), "w", encoding="utf-8") as file:
             file.write(texts[path])
