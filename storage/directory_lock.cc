@@ -112,21 +112,22 @@ Result<std::unique_ptr<DirectoryLock>> lock_directory(const std::string& directo
     return std::unique_ptr<DirectoryLock>(std::move(held));
 }
 
-Result<base::File> take_read_lock(const std::string& directory) {
+Result<std::unique_ptr<DirectoryLock>> take_read_lock(const std::string& directory) {
     auto file = base::File::open(directory + "/GRAPE", base::File::Mode::read, nullptr);
     if (file.status().code() == base::Code::not_found) {
         return Status::make_not_found(directory, ": not a database (no file GRAPE)");
     }
-    if (!file.ok()) return file;
+    if (!file.ok()) return file.status();
+    auto held = std::make_unique<HeldDirectory>(std::move(file).value());
     struct flock range = {};
     range.l_type = F_RDLCK;
     range.l_whence = SEEK_SET;
-    const int error = change_lock(*file, F_OFD_SETLK, range);
+    const int error = change_lock(held->file(), F_OFD_SETLK, range);
     if (error == EAGAIN || error == EACCES) {
         return Status::make_busy(directory, ": in use by another process");
     }
-    if (error != 0) return base::errno_status(error, "lock", file->path());
-    return file;
+    if (error != 0) return base::errno_status(error, "lock", held->file().path());
+    return std::unique_ptr<DirectoryLock>(std::move(held));
 }
 
 Result<std::optional<LockHolder>> find_lock_holder(const std::string& directory) {

@@ -2,14 +2,15 @@
 // Thread-safe.
 #pragma once
 
+#include <memory>
 #include <string>
 
-#include "core/base/file.h"
+#include "storage/disk.h"
 
 namespace grape::storage {
 
-// While the returned file is open, the database cannot be opened, but other tools can read it.
+// While the lock is held, the database cannot be opened, but other tools can read it.
 // Returns Code::busy if it is open. Needs no permission to write.
-base::Result<base::File> take_read_lock(const std::string& directory);
+base::Result<std::unique_ptr<DirectoryLock>> take_read_lock(const std::string& directory);
 
 }  // namespace grape::storage

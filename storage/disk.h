@@ -33,8 +33,7 @@ base::Status prepare_directory(const std::string& directory, bool create);
 // An exclusive lock on a database directory, held until this object is destroyed. The lock belongs
 // to the file GRAPE, so a symbolic link or "dir/." does not get around it. If the directory is
 // already locked, by this process or another, lock_directory() returns Code::busy and changes
-// nothing. If the process dies, the kernel releases the lock once all of its forked children have
-// ended too.
+// nothing. The kernel releases the lock if the process dies. Forked children do not keep it.
 class DirectoryLock {
   public:
     virtual ~DirectoryLock() = default;  // releases the lock

@@ -6,8 +6,8 @@
 
 namespace {
 
-// The key of the mutex that a thread holds. There is at most one: each store has one mutex, and the
-// caches are Grape's own (storage/leveldb_cache.cc).
+// Returns the pthread key that stores the mutex held by this thread. There is at most one: each
+// store has one mutex, and the caches are Grape's own (storage/leveldb_cache.cc).
 //
 // This is not `thread_local`, because glibc may allocate such a variable at its first use, and ends
 // the process if that fails.

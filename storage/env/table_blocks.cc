@@ -95,11 +95,12 @@ TableBlock read_handle(ByteReader& in) {
     return block;
 }
 
-std::string readable_start(const PageReader& table) {
+Result<std::string> readable_start(const PageReader& table) {
     std::string bytes;
     char page[kStorePagePayloadBytes];
     while (true) {
         const Result<size_t> size = table.read(bytes.size(), sizeof(page), page);
+        if (size.status().code() == base::Code::nomem) return size.status();
         if (!size.ok() || *size == 0) return bytes;
         bytes.append(page, *size);
     }
@@ -132,8 +133,8 @@ Result<std::vector<TableBlock>> read_table_index(const PageReader& table) {
 }
 
 // The data blocks are followed by a block of filters, which does not parse as one of them.
-FoundBlocks find_table_blocks(const PageReader& table) {
-    const std::string bytes = readable_start(table);
+Result<FoundBlocks> find_table_blocks(const PageReader& table) {
+    GRAPE_ASSIGN(const std::string bytes, readable_start(table));
     FoundBlocks found;
     BlockChecksum checksum;
     for (size_t start = 0, at = 0; at + kBlockTrailerBytes <= bytes.size(); ++at) {

@@ -36,7 +36,7 @@ struct FoundBlocks {
     std::vector<TableBlock> blocks;
     bool are_all = false;
 };
-FoundBlocks find_table_blocks(const PageReader& table);
+base::Result<FoundBlocks> find_table_blocks(const PageReader& table);
 
 // Fills `out` with a valid block that has no entries, and its trailer.
 void make_empty_block(base::MutableBytes out);

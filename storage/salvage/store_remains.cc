@@ -155,9 +155,10 @@ void Remains::read_table(Table& table) {
         if (index.status().code() != base::Code::corrupt) note(index.status());
     }
     const auto rest = env::PageReader::open_damaged(table.path, table.identity);
-    env::FoundBlocks found = rest.ok() ? env::find_table_blocks(**rest) : env::FoundBlocks();
-    table.blocks = std::move(found.blocks);
-    if (found.are_all) return;
+    Result<env::FoundBlocks> found = rest.ok() ? env::find_table_blocks(**rest) : rest.status();
+    if (found.status().code() != base::Code::corrupt) note(found.status());
+    if (found.ok()) table.blocks = std::move(found->blocks);
+    if (found.ok() && found->are_all) return;
     gaps_.push_back({table.blocks.empty() ? table.keys.first_key : table.blocks.back().last_key,
                      table.keys.last_key});
 }

@@ -119,7 +119,7 @@ Status Salvage::read_records() {
 
 // Works without the lock if GRAPE is lost, because the database cannot be opened then.
 Status Salvage::read_identity(const std::string& directory, std::string_view user_key) {
-    Result<base::File> lock = storage::take_read_lock(directory);
+    auto lock = storage::take_read_lock(directory);
     if (lock.status().code() == Code::busy)
         return Status::make_busy(directory, ": the database is open");
     if (lock.ok()) lock_ = std::move(lock).value();
@@ -265,8 +265,9 @@ Status Salvage::copy_collection(const CollectionInputs& inputs, const std::strin
     return suspect.flush();
 }
 
-// These points are all suspect, because the lost writes may have changed them too. The newer vector
-// files also have the vectors of files that were deleted after the damage.
+// Points that were written after the damage are all suspect, because the lost writes may have
+// changed them too. The newer vector files also have the vectors of files that were deleted after
+// the damage.
 Status Salvage::copy_later_writes(const Write& write) {
     GRAPE_TRY(read_records());
     for (auto& [number, inputs] : collections_) {
@@ -298,7 +299,10 @@ Status Salvage::copy_to(const Write& write) {
         GRAPE_TRY(write(std::move(update)));
     }
     GRAPE_ASSIGN(const bool has_later_writes, sources_.store->add_later_writes());
-    return has_later_writes ? copy_later_writes(write) : Status();
+    const Status later = has_later_writes ? copy_later_writes(write) : Status();
+    if (later.code() != Code::corrupt) return later;
+    note(later.with_context("writes after the damage"));  // the rest of the copy is complete
+    return {};
 }
 
 }  // namespace grape::engine::salvage

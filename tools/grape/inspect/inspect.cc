@@ -109,13 +109,13 @@ DirectoryReport inspect_directory(const std::string& directory) {
     DirectoryReport report;
     struct stat attributes = {};
     Status status;
-    File lock;
+    std::unique_ptr<storage::DirectoryLock> lock;
     if (::stat(directory.c_str(), &attributes) != 0) {
         status = base::errno_status(errno, "open database", directory);
     } else if (!S_ISDIR(attributes.st_mode)) {
         status = Status::make_invalid(directory, ": not a directory");
     } else {
-        Result<File> taken = storage::take_read_lock(directory);
+        auto taken = storage::take_read_lock(directory);
         status = taken.status();
         if (taken.ok()) lock = std::move(taken).value();
     }
