@@ -8,6 +8,7 @@
 #include "core/base/nomem.h"
 #include "core/engine/verify/verify_fields.h"
 #include "core/engine/verify/verify_graphs.h"
+#include "core/index/sparse/segment_indexes.h"
 #include "storage/blob_format.h"
 
 namespace grape::engine::verify {
@@ -251,6 +252,9 @@ void Verifier::verify_segments(const snapshot::Collection& collection,
             }
             verify_vectors(collection, vector, segment);
             if (!segment.data->in_file()) continue;
+            if (collection.vector_shape(vector).kind == vector::VectorKind::sparse) {
+                check(index::sparse::verify_index(*segment.data), where);
+            }
             const storage::Blob& file =
                 static_cast<const index::VectorFile*>(segment.data.get())->blob();
             // One file holds the segments of several vectors.

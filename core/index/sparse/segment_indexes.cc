@@ -10,21 +10,29 @@ using base::Status;
 
 namespace {
 
-// Returns null if the file has no index of all its vectors, or a damaged one.
-std::shared_ptr<const SparseIndex> open_index(const VectorSegment& segment) {
-    if (!segment.in_file()) return nullptr;
+// Returns null if the segment has no index in a file.
+Result<std::shared_ptr<const SparseIndex>> open_index(const VectorSegment& segment) {
+    if (!segment.in_file()) return std::shared_ptr<const SparseIndex>();
     const auto& file = static_cast<const VectorFile&>(segment);
     const SectionLocation at = file.index();
-    if (at.length == 0) return nullptr;
+    if (at.length == 0) return std::shared_ptr<const SparseIndex>();
     // The index does not own the file, so that the file can be deleted after a compaction even
     // without another search. Each use of the index holds the segment, which owns the file.
     const std::shared_ptr<const storage::Blob> blob(std::shared_ptr<void>(),
                                                     file.shared_blob().get());
-    const auto opened = SparseIndex::open(blob, {at.offset, at.length}, file.shape().id);
-    return opened.ok() && (*opened)->end() == file.count() ? *opened : nullptr;
+    GRAPE_ASSIGN(std::shared_ptr<const SparseIndex> index,
+                 SparseIndex::open(blob, {at.offset, at.length}, file.shape().id));
+    if (index->end() == file.count()) return index;
+    return Status::make_corrupt("the index of segment ", segment.id(), " has ", index->end(),
+                                " of ", file.count(), " vectors");
 }
 
 }  // namespace
+
+Status verify_index(const VectorSegment& segment) {
+    GRAPE_ASSIGN(const std::shared_ptr<const SparseIndex> index, open_index(segment));
+    return index == nullptr ? Status() : index->verify(SegmentSource(segment));
+}
 
 Result<HeldVector> SegmentSource::vector(uint32_t position) const {
     GRAPE_ASSIGN(VectorBlock block, segment_.block(position, 1));
@@ -47,7 +55,7 @@ std::shared_ptr<SegmentIndexes::Entry> SegmentIndexes::entry_of(const SegmentVie
     std::shared_ptr<Entry>& added = entries_[segment.data->id()];
     added = std::make_shared<Entry>();
     added->segment = segment.data;
-    added->file = open_index(*segment.data);
+    if (const auto index = open_index(*segment.data); index.ok()) added->file = *index;
     added->uses_file = added->file != nullptr;
     return added;
 }

@@ -43,6 +43,9 @@ class SegmentIndexes {
     std::map<uint32_t, std::shared_ptr<Entry>> entries_ GRAPE_GUARDED_BY(mutex_);  // by segment id
 };
 
+// Compares the index in the file of a segment, if it has one, with the vectors.
+base::Status verify_index(const VectorSegment& segment);
+
 // Searches the segments without indexes. For segments that may still change.
 base::Status scan_segments(std::span<const SegmentView> segments, SparseSearch& search);
 

@@ -7,12 +7,13 @@
 namespace grape::index::sparse {
 namespace {
 
-// Writes a file with one vector and its index.
-std::shared_ptr<VectorFile> write_file(storage::BlobStore& blobs) {
+// Writes a file with one vector and its index, which lists it under `listed_at`.
+std::shared_ptr<VectorFile> write_file(storage::BlobStore& blobs, uint32_t listed_at = 3) {
     TestSource source;
     source.vectors.push_back({{3}, {2.0F}});
     std::vector<uint8_t> stored(vector::sparse_bytes(1));
     vector::encode_sparse(source.vectors.front().view(), stored.data());
+    source.vectors.front() = {{listed_at}, {2.0F}};
     const VectorEntry entry{5, 1};
     const auto writer = blobs.create(1, storage::BlobKind::vectors);
     const auto section = write_section(
@@ -46,6 +47,13 @@ TEST(SegmentIndexes, do_not_keep_a_file_that_was_replaced) {
     file.reset();
     EXPECT_TRUE(blob.expired());
     EXPECT_GT(indexes.heap_bytes(), 0u);
+}
+
+TEST(SegmentIndexes, verification_finds_an_index_of_other_vectors) {
+    const auto blobs = storage::make_memory_blob_store(),
+               others = storage::make_memory_blob_store();
+    EXPECT_TRUE(verify_index(*write_file(*blobs)).ok());
+    EXPECT_EQ(verify_index(*write_file(*others, 4)).code(), base::Code::corrupt);
 }
 
 }  // namespace
