@@ -162,7 +162,6 @@ void GraphBuilder::place_new(std::vector<VectorEntry> entries) {
     }
     graph_.entries.resize(size_t{kept_} + count);
     for (uint32_t i = 0; i < count; ++i) graph_.entries[node_of_[i]] = entries[i];
-    progress_.vectors = count;
 }
 
 Status GraphBuilder::run(const std::function<bool()>& stop) {
@@ -234,7 +233,6 @@ Status GraphBuilder::read_vectors() {
         set_links(node, {});
     }
     read_count_ += size;
-    progress_.vectors_read = read_count_;
     if (read_count_ == count) step_ = Step::link;
     return {};
 }

@@ -52,8 +52,6 @@ struct GraphReuse {
 
 // Counters that never decrease.
 struct GraphProgress {
-    std::atomic<uint64_t> vectors{0};       // new vectors in total; constant after create()
-    std::atomic<uint64_t> vectors_read{0};  // new vectors quantised so far
     std::atomic<uint64_t> nodes_linked{0};  // nodes in the graph, including reused ones
     std::atomic<uint64_t> distances{0};     // code distances computed so far
 };

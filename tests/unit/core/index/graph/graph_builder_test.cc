@@ -126,16 +126,14 @@ TEST(GraphBuilder, goes_on_after_it_was_stopped) {
                                             vectors.reader());
         ASSERT_TRUE(builder.ok());
         int stops = 0;
-        uint64_t linked = 0, read = 0;
+        uint64_t linked = 0;
         while (true) {
             // Allow a little more work each time.
             int left = 2 + 5 * stops;
             const base::Status run = (*builder)->run([&] { return --left < 0; });
             const GraphProgress& progress = (*builder)->progress();
             EXPECT_GE(progress.nodes_linked, linked);
-            EXPECT_GE(progress.vectors_read, read);
             linked = progress.nodes_linked;
-            read = progress.vectors_read;
             if (run.ok()) break;
             ASSERT_EQ(run.code(), Code::cancelled);
             ++stops;
