@@ -50,7 +50,8 @@ Result<Connection> Connection::open(const std::string& directory) {
         return Status::make_busy(directory, ": process ", socket.process(),
                                  " has too many connections; try again later");
     }
-    // Afterwards, an operation may take as long as it needs, if the owner is alive.
+    // From here on, operations have no time limit. The timeout only sets how often the client
+    // checks that the owner is alive.
     constexpr uint32_t kCheckAfterMs = 2000;
     socket.set_timeouts(kCheckAfterMs, kCheckAfterMs);
     return Connection(std::move(socket), directory);

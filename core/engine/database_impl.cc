@@ -71,8 +71,8 @@ Status DatabaseImpl::plan_memory(storage::StoreOptions& store) {
     return {};
 }
 
-// The first state is entered only with the lock, because a shared handle may try to open many
-// times.
+// Reports `opening` only after the directory is locked. A shared handle may try to open it many
+// times, and must report the state once.
 Status DatabaseImpl::open_directory(storage::StoreOptions& store) {
     const std::string& path = options_.path;
     GRAPE_TRY(storage::prepare_directory(path, options_.create_if_missing)

@@ -12,7 +12,7 @@ namespace grape::query {
 
 struct FieldQuestion {
     index::field::FieldLookup lookup;
-    // If set, rows found by `lookup` match for certain only if this lookup finds them too. The
+    // If set, `lookup` returns only candidates. Those that `sure_if` also finds are matches; the
     // payloads of the others must be checked.
     std::optional<index::field::FieldLookup> sure_if;
     // If set, finds the rows for which the index cannot decide, for example because it does not

@@ -12,7 +12,8 @@ using vector::Packing;
 
 namespace {
 
-// Options that all kinds have. Graphs are read from disk in the same way as their vectors.
+// Checks the options that every kind of quantisation accepts. They have no effect: a graph uses the
+// placement of its vectors.
 Status check_placement(const JsonValue& options, const FieldPath& at) {
     if (const JsonValue* always = find_member(options, "always_ram")) {
         GRAPE_TRY(read_bool(*always, FieldPath(at, "always_ram")).status());

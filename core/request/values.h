@@ -141,7 +141,7 @@ struct TextRanking {
     std::string text;
     double k = 1.2, b = 0.75;
 };
-// Computes scores from those of the prefetches and from payloads.
+// Computes each score from the scores of the prefetches and the payload.
 struct FormulaQuery {
     std::shared_ptr<const query::formula::Expression> expression;
 };

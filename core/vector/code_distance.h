@@ -58,8 +58,8 @@ Hadamard hadamard_kernel_for(CodeTarget target);
 // The kernels of one target. Constant data, as kernels.h requires.
 struct CodeKernels {
     CodeDistances of[2];               // index: measure - 1
-    CodeDistances bits[4];             // packing - 1 (packing.h)
-    NeighbourDistances neighbours[2];  // number of bits - 1 (neighbours.h)
+    CodeDistances bits[4];             // index: packing - 1 (packing.h)
+    NeighbourDistances neighbours[2];  // index: bits per dimension - 1 (neighbours.h)
     NeighbourFields fields[2];         // the same
     Hadamard hadamard;
 };

@@ -25,8 +25,8 @@ class Workers;
 
 class Projection {
   public:
-    // The number of projected dimensions is a multiple of 64, less than that of the vector, and at
-    // most this.
+    // Maximum number of projected dimensions. The actual number is a multiple of 64, and smaller
+    // than that of the vector.
     static constexpr uint32_t dims_max = 384;
     static constexpr uint32_t sample_max = 4096;
 

@@ -16,7 +16,8 @@ using base::Status;
 
 namespace {
 
-// Appends the path from `from` to `wanted`, which must be part of it, and returns whether it is.
+// Searches `from` for the subexpression `wanted`. If it is found, appends its path and returns
+// true.
 bool append_path(const Expression& from, const Expression& wanted, std::string& path) {
     const auto* call = std::get_if<Call>(&from.value);
     if (call == nullptr) return &from == &wanted;

@@ -1,5 +1,5 @@
-// The messages of proto/, each with the rules that relate it to the JSON of the REST API. Most
-// messages are objects with the same names; rules.cc lists the exceptions.
+// Describes how each message in proto/ maps to the JSON of the REST API. Most fields have the same
+// name in both; rules.cc lists the exceptions.
 // Thread-safe: constant after the first use.
 #pragma once
 

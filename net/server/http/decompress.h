@@ -1,4 +1,4 @@
-// Decompresses the bodies of requests, by zlib. Thread-safe: a pure function.
+// Decompresses request bodies with zlib. Thread-safe: a pure function.
 #pragma once
 
 #include <cstdint>

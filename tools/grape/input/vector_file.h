@@ -68,7 +68,7 @@ class VectorFile {
     uint64_t prefix_bytes_ = 0;        // before the elements of each row
     std::vector<uint64_t> rows_read_;  // 64-bit elements align it for every type
     NpyElement element_;
-    std::vector<float> floats_;  // rows_read_ after conversion
+    std::vector<float> floats_;  // the rows in `rows_read_`, converted to float
 };
 
 }  // namespace grape::cli::input

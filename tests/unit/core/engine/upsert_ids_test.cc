@@ -42,7 +42,7 @@ class UpsertIds : public testing::TestWithParam<uint64_t> {
     std::set<uint32_t> expected_;
 };
 
-TEST_P(UpsertIds, makes_no_point_twice) {
+TEST_P(UpsertIds, creates_no_duplicate_points) {
     std::mt19937 random(7);
     std::uniform_int_distribution<uint32_t> number(0, 999);
     for (int commit = 0; commit < 60; ++commit) {
@@ -57,7 +57,7 @@ TEST_P(UpsertIds, makes_no_point_twice) {
 }
 
 // With descending ids, the last id of the shard is one that the same commit has added.
-TEST_P(UpsertIds, makes_no_point_twice_from_the_last_to_the_first) {
+TEST_P(UpsertIds, creates_no_duplicate_points_from_the_last_to_the_first) {
     std::vector<uint32_t> ids;
     for (uint32_t id = 60; id > 0; --id) ids.push_back(id);
     upsert_twice(ids);

@@ -134,7 +134,7 @@ void open_and_use(FieldFiles& files, const std::string& content, const Sample& s
     merge(files, *segment, sample);
 }
 
-TEST(FieldDamage, a_changed_byte_harms_nobody) {
+TEST(FieldDamage, a_changed_byte_causes_no_crash) {
     for (const Sample& sample : samples()) {
         FieldFiles all;
         const Bytes section = section_of(all, sample);
