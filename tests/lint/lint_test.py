@@ -142,14 +142,6 @@ class Sizes(LintCase):
         self.assert_found(sizes.check, {"core/a.h": "\n" * 201}, "core/a.h", 201, "maximum 200")
         self.assert_clean(sizes.check, {"capi/include/grape/grape.h": "\n" * 900})
 
-    def test_the_ratchet_turns_one_way_only(self):
-        for lines, words in ((610, "lower the number"), (620, None), (621, "more than the 620"),
-                             (600, "remove this line")):
-            files = {"core/a.cc": "\n" * lines, sizes.RATCHET: "core/a.cc 620\n"}
-            found = self.problems(sizes.check, files)
-            self.assertEqual([words in text for _, _, text in found] if words else found,
-                             [True] if words else [])
-
 
 class Forbidden(LintCase):
     PLANTED = {

@@ -11,7 +11,8 @@ COUNT = 50
 LENGTH_MAX = 60
 # One or more areas, a colon, and text that does not start with a capital letter.
 SUBJECT = re.compile(r"^[a-z0-9][a-z0-9_./,-]*(, [a-z0-9_./-]+)*: [a-z0-9`.\"'-]\S*( .*)?$")
-RATCHET = "tools/lint/ratchet.txt"
+# Commits whose subjects break the rules, but were already pushed.
+EXCUSED = ("c760ec3",)
 
 
 def check(tree):
@@ -19,11 +20,9 @@ def check(tree):
         return
     log = tree.git("log", "--no-merges", "--first-parent", f"--max-count={COUNT}",
                    "--format=%h %s") or ""
-    # Pushed commits cannot be changed. The ratchet file lists exceptions as `commit HASH`.
-    excused = re.findall(r"^commit (\w+)", tree.text(RATCHET), re.M) if tree.exists(RATCHET) else []
     for line in log.splitlines():
         commit, _, subject = line.partition(" ")
-        if not any(commit.startswith(old[:7]) for old in excused):
+        if not commit.startswith(EXCUSED):
             yield from check_subject(commit, subject)
 
 

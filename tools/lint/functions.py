@@ -25,7 +25,7 @@ def cpp_functions(code):
     head_start = 0
     for match in re.finditer(r"[{};]", code):
         at, sign = match.start(), match.group()
-        inside = stack and stack[-1][0] == "function"
+        inside = any(kind == "function" for kind, _, _ in stack)
         if sign == "{":
             stack.append(opening(code, head_start, at, inside))
         elif sign == "}" and stack:
