@@ -46,19 +46,21 @@ def test_threads_share_a_database():
 
 def test_closing_during_calls_of_other_threads():
     for _ in range(20):
+        errors = []
         with words() as collection:
             def work():
                 try:
                     while True:
                         collection.search([1, 0], vectors=True)
-                except grapedb.ClosedError:
-                    pass
+                except Exception as error:
+                    errors.append(type(error))
 
             threads = [threading.Thread(target=work) for _ in range(4)]
             for thread in threads:
                 thread.start()
         for thread in threads:
             thread.join()
+        assert errors == [grapedb.ClosedError] * len(threads)
 
 
 def test_a_forked_child_gets_an_error():
