@@ -76,6 +76,12 @@ need_packages() {
         say "this is not a Debian system; install the equivalents of these packages yourself: $*"
         return
     fi
+    # apt fails if another ./dev is using it.
+    mkdir -p "$BUILD"
+    { flock 9 && install_missing "$@" 9>&-; } 9>"$BUILD/packages.lock"
+}
+
+install_missing() {
     local -a missing
     mapfile -t missing < <(missing_packages "$@")
     [ ${#missing[@]} -eq 0 ] && return

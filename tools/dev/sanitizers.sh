@@ -11,8 +11,9 @@ SANITIZER_ENVIRONMENT=(
     "TSAN_SYMBOLIZER_PATH=/usr/bin/llvm-symbolizer-14")
 
 configure_sanitizer() {
+    # These builds are usually complete ones, which larger groups make faster.
     local -a common=(-Doptimization=1 -Ddebug=false -Db_lundef=false -Ddebug_checks=true
-        -Dtests=true -Dserver=true)
+        -Dtests=true -Dserver=true -Dunity_size=16)
     # Reports only need line numbers. Full debug information would take a quarter of the build time.
     local lines=-gline-tables-only hardened=-D_GLIBCXX_ASSERTIONS
     case "$1" in
@@ -28,9 +29,14 @@ configure_sanitizer() {
     esac
 }
 
+# verb_sanitizer NAME [--build-only] OPTION...
 verb_sanitizer() {
-    local name=$1
+    local name=$1 build_only=false
     shift
+    if [ "${1:-}" = --build-only ]; then
+        build_only=true
+        shift
+    fi
     if [ "$name" = tsan ]; then
         need_packages "${TSAN_PACKAGES[@]}"
         bash tools/dev/tsan_leveldb.sh "$CACHE/tsan"
@@ -41,6 +47,7 @@ verb_sanitizer() {
     local -a targets
     read -r -a targets < <(run_tests "$name" 1 --sanitizer --print-targets "$@")
     build "$name" "${targets[@]}"
+    if $build_only; then return; fi
     export "${SANITIZER_ENVIRONMENT[@]}"
     run_tests "$name" 20 --sanitizer "$@"
 }

@@ -40,7 +40,8 @@ usage: ./dev COMMAND [OPTION...]
   lint                 check layers, includes, sizes, forbidden calls, formatting, commit subjects
   format               run clang-format over all C and C++ files
   asan | tsan | ubsan | asan+ubsan
-                       run the tests with these sanitizers; same options as `test`
+                       run the tests with these sanitizers; same options as `test`. With
+                       --build-only as the first option, only build them
   fuzz [TARGET] [SECONDS]
                        run one fuzz target in fuzz/, or all of them (default: 30 seconds each)
   soak [--minutes N] [--out FILE.json] [--fuzz]
