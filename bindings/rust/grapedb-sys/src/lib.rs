@@ -5,7 +5,7 @@
 
 use std::ffi::{c_char, c_void};
 
-pub const GRAPE_API_VERSION: u32 = 2; // 0.2
+pub const GRAPE_API_VERSION: u32 = 3; // 0.3
 
 pub type grape_status = i32;
 pub const GRAPE_OK: grape_status = 0;
