@@ -38,6 +38,7 @@ Serves the database in DIRECTORY with Qdrant's REST and gRPC APIs, and creates i
 
 Environment variables such as GRAPE__SERVICE__API_KEY and QDRANT__SERVICE__API_KEY also change
 settings. The nodes of a cluster need the same secret in GRAPE__CLUSTER__TOKEN.
+GRAPE_KEY contains the key of an encrypted database; a new database is encrypted with it.
 SIGHUP reloads keys and certificates. SIGTERM and SIGINT stop the server.
 )";
 

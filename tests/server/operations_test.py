@@ -48,9 +48,30 @@ def later_sources_override_earlier_ones(folder):
 
 
 def only_a_server_with_a_key_listens_on_all_addresses(folder):
-    assert 'host: "127.0.0.1"' in run("--print-config", folder, QDRANT__SERVICE__API_KEY="")
+    assert 'host: "127.0.0.1"' in run("--print-config", folder)
     printed = run("--print-config", folder, QDRANT__SERVICE__API_KEY="s3cret")
     assert 'host: "0.0.0.0"' in printed and "s3cret" not in printed
+
+
+def empty_keys_are_errors(folder):
+    for group, name in [("service", "api_key"), ("service", "alt_api_key"), ("service", "read_only_api_key"),
+                        ("storage", "encryption_key")]:
+        error = f"{group}.{name}: is empty"
+        for text in (f"{group}:\n  {name}:\n", f"{group}: {{{name}: ''}}"):
+            assert error in run("--print-config", "--config", write(folder + "/a.yaml", text), code=2)
+        for prefix in ("GRAPE", "QDRANT"):
+            assert error in run("--print-config", code=2, **{f"{prefix}__{group}__{name}".upper(): ""})
+    assert "GRAPE_KEY" in run("--print-config", code=2, GRAPE_KEY="")
+    run("--print-config", "--config", os.path.join(ROOT, "packaging", "debian", "server.yaml"))
+
+
+def the_key_of_the_command_encrypts_the_database(folder):
+    with Server(folder, command=["env", "GRAPE_KEY=passphrase:first", program()]) as server:
+        server.fill()
+    assert "encrypted" in run(folder + "/db", "--port", "0", "--grpc-port", "0", code=1)
+    variables = ["GRAPE__STORAGE__ENCRYPTION_KEY=passphrase:first", "GRAPE_KEY=passphrase:second"]
+    with Server(folder, command=["env", *variables, program()]) as server:
+        assert server.count() == 3
 
 
 def invalid_settings_are_explained(folder):
@@ -63,7 +84,7 @@ def invalid_settings_are_explained(folder):
         assert "a.yaml" in run(database, "--config", write(folder + "/a.yaml", text), code=2)
     # A key must not be ignored.
     for text in ("storage: {api_key: s3cret}", "service: {api-key: s3cret}", "service:\n  api_key:s3cret",
-                 "encryption_key: s3cret", "storage: {encryption_key: ''}"):
+                 "encryption_key: s3cret", "service: {api_key:s3cret}"):
         assert "s3cret" not in run("--print-config", "--config", write(folder + "/a.yaml", text), code=2)
     assert "cert.pem: No such file" in run(database, "--set", "service.enable_tls=true", code=1)
     assert not os.path.exists(database)

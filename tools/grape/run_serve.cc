@@ -1,12 +1,11 @@
 // The command `grape serve`, which replaces this process by grape-server. That is a program of its
 // own, so that `grape` does not need the libraries for networks.
-#include <stdlib.h>
 #include <unistd.h>
 
 #include <filesystem>
 
 #include "tools/grape/run.h"
-#include "tools/grape/session.h"
+#include "tools/grape/support/failure.h"
 
 namespace grape::cli {
 
@@ -23,9 +22,6 @@ support::Exit run_serve(const Arguments& arguments, support::Output&) {
     for (std::string& word : words) pointers.push_back(word.data());
     pointers.push_back(nullptr);
 
-    if (const std::string key = database_key(); !key.empty()) {
-        ::setenv("GRAPE__STORAGE__ENCRYPTION_KEY", key.c_str(), 0);
-    }
     std::error_code error;
     const std::filesystem::path self = std::filesystem::read_symlink("/proc/self/exe", error);
     if (!error) ::execv((self.parent_path() / kProgram).c_str(), pointers.data());

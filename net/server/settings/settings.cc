@@ -166,6 +166,15 @@ Status assign(const Switch& kind, std::string_view text, Settings& out) {
     return Status::make_invalid("'", text, "' is not true or false");
 }
 
+// Whether a setting looks like a key, even a misspelt or misplaced one, or `api_key:text` without
+// its space. Ignoring it would start the server without authentication or encryption.
+bool is_meant_as_key(std::string_view name, std::string_view text) {
+    std::string letters =
+        in_lower_case(cat(name, name == "service" || name == "storage" ? text : ""));
+    std::erase_if(letters, [](char each) { return each < 'a' || each > 'z'; });
+    return letters.find("apikey") != letters.npos || letters.find("encryptionkey") != letters.npos;
+}
+
 // Returns Code::not_found for an unknown key.
 Status set(std::string_view key, std::string_view text, Settings& out) {
     const Setting* setting = std::ranges::find(kSettings, key, &Setting::key);
@@ -173,21 +182,12 @@ Status set(std::string_view key, std::string_view text, Settings& out) {
         return Status::make_not_found(key, ": unknown setting; --print-config lists all");
     }
     // `$(cat FILE)` is empty if the file is missing.
-    if (text.empty() && key == "storage.encryption_key") {
+    if (text.empty() && is_meant_as_key(key, text)) {
         return Status::make_invalid(key, ": is empty; set a key, or remove the setting");
     }
     const Status status =
         std::visit([&](const auto& kind) { return assign(kind, text, out); }, setting->value);
     return status.ok() ? status : status.with_context(key);
-}
-
-// Whether an unknown setting looks like a misspelt or misplaced key, or `api_key:text` without its
-// space. Ignoring it would start the server without authentication or encryption.
-bool is_meant_as_key(std::string_view name, std::string_view text) {
-    std::string letters =
-        in_lower_case(cat(name, name == "service" || name == "storage" ? text : ""));
-    std::erase_if(letters, [](char each) { return each < 'a' || each > 'z'; });
-    return letters.find("apikey") != letters.npos || letters.find("encryptionkey") != letters.npos;
 }
 
 Status set_or_ignore(const std::string& key, std::string_view text, Loaded& out) {
@@ -200,7 +200,9 @@ Status set_or_ignore(const std::string& key, std::string_view text, Loaded& out)
 Status read_node(const YAML::Node& node, const std::string& key, Loaded& out) {
     if (node.IsNull()) {
         if (key == "service.grpc_port") out.settings.enable_grpc = false;  // as in Qdrant
-        return {};
+        if (!is_meant_as_key(key, "")) return {};
+        // `{api_key:text}` is a name without a value. The error must not show the text.
+        return set(key.substr(0, key.find(':')), "", out.settings);
     }
     if (node.IsScalar() && !key.empty()) return set_or_ignore(key, node.Scalar(), out);
     if (std::ranges::find(kSettings, key, &Setting::key) != std::end(kSettings)) {
@@ -241,6 +243,16 @@ Status read_environment(const std::vector<std::string>& variables, std::string_v
         const Status status =
             prefix == "GRAPE__" ? set(key, value, out.settings) : set_or_ignore(key, value, out);
         if (!status.ok()) return status.with_context(name);
+    }
+    return {};
+}
+
+// GRAPE_KEY is the variable of the command `grape`.
+Status read_database_key(const std::vector<std::string>& variables, Settings& out) {
+    for (std::string_view value : variables) {
+        if (base::take_until('=', value) != "GRAPE_KEY") continue;
+        const Status status = set("storage.encryption_key", value, out);
+        if (!status.ok()) return status.with_context("GRAPE_KEY");
     }
     return {};
 }
@@ -291,6 +303,7 @@ Result<Loaded> load(const Sources& sources) {
     Loaded out;
     if (!sources.file.empty()) GRAPE_TRY(read_file(sources.file, out));
     GRAPE_TRY(read_environment(sources.environment, "QDRANT__", out));
+    GRAPE_TRY(read_database_key(sources.environment, out.settings));
     GRAPE_TRY(read_environment(sources.environment, "GRAPE__", out));
     for (const auto& [key, value] : sources.command_line) GRAPE_TRY(set(key, value, out.settings));
     GRAPE_TRY(complete(out.settings));
