@@ -7,6 +7,7 @@ import resource
 import select
 import struct
 import sys
+import tempfile
 
 from access_test import KEYS, token
 from changes_test import STREAM, Events, create
@@ -70,6 +71,10 @@ def unread_responses_of_strangers_are_limited(folder):
             connection, refused = leave_unread(server, "/")
             stack.enter_context(connection)
         assert refused == 124
+        for key, refusals in [("wrong", 124), ("full", 0), *[("reader", 0)] * 8, ("reader", 124)]:
+            connection, refused = leave_unread(server, "/collections", api_key=key)
+            stack.enter_context(connection)
+            assert refused == refusals, (key, refused)
         server.check_health()
         stack.close()
         wait_until(lambda: leave_unread(server, "/")[1] == 0)
@@ -102,6 +107,40 @@ def one_client_leaves_memory_for_the_bodies_and_responses_of_others(folder):
                 next(answers)
             assert server.send("GET", "/collections/c/points/1", None, READER).status == 503
             assert server.send("GET", "/collections/c/points/1", None, tenant("a")).result
+
+
+def one_huge_response_leaves_memory_for_others(folder):
+    limits = {"service__max_request_size_mb": 1, "service__max_buffered_mb": 2}
+    with Server(folder, **KEYS, **limits) as server:
+        server.fill("c", 4)
+        assert server.send("POST", "/collections/c/points/payload", {"payload": {"a": "b" * 700_000}, "filter": {}}).result
+
+        def statuses():
+            return [server.send("GET", "/collections/c/points/1", None, each).status for each in (READER, tenant("a"))]
+
+        # A client with full access has no limit of its own, so its response counts completely.
+        for key, expected in [("reader", [503, 200]), ("full", [503, 503])]:
+            with connect(server, NO_WINDOW) as connection:
+                connection.sendall(post(1, "/collections/c/points/scroll", b"{}", api_key=key))
+                next(each for each in frames(connection) if each[0] == HEADERS)
+                assert statuses() == expected
+            wait_until(lambda: statuses() == [200, 200], 20)
+
+
+def revoked_and_weaker_tokens_have_their_own_limits(folder):
+    def while_exists(value):
+        return tenant("a", value_exists={"collection": "c", "matches": [{"key": "n", "value": value}]})
+
+    revoked, weaker = while_exists(0), tenant("a", access=[{"collection": "c", "access": "r"}])
+    respelt = {"authorization": revoked["authorization"][:-1] + chr(ord(revoked["authorization"][-1]) + 1)}
+    text = {"payload": {"a": "b" * 700_000}, "points": [1]}
+    limits = {"service__max_request_size_mb": 1, "service__max_buffered_mb": 2}
+    for hostile, valid in [([revoked, respelt], while_exists(2)), ([weaker, weaker], tenant("a"))]:
+        with Server(tempfile.mkdtemp(dir=folder), **KEYS, **limits) as server, contextlib.ExitStack() as stack:
+            server.fill()
+            wait_for_refusals([stack.enter_context(begin(server, "POST " + COUNT, each, b" " * 700_000))
+                               for each in hostile], 1)
+            assert server.send("POST", "/collections/c/points/payload", text, valid).result
 
 
 def one_client_leaves_threads_for_the_streams_of_others(folder):

@@ -90,9 +90,9 @@ bool Call::authenticate(const http::Head& head) {
         return false;
     }
     rights_ = std::move(rights).value();
-    share_ = services_.shares.of(rights_);
+    share_ = services_.shares.of(rights_, key_);
     exchange_->admit(share_);
-    if (share_->exchanges <= share_->exchanges_max) return true;
+    if (exchange_->is_within_share()) return true;
     fail(rest::operation_error(too_many("open requests", share_->exchanges_max)));
     return false;
 }

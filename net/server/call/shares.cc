@@ -7,9 +7,15 @@ namespace {
 // A quarter of the limits in workers.cc and feeds.cc.
 constexpr uint64_t kClientRequestsMax = 1024, kClientStreamsMax = 4, kClientFeedsMax = 256;
 
-std::string client_of(const access::Rights& rights) {
-    std::string client = base::cat(rights.kind, '\0', rights.subject);
-    for (const auto& [name, level] : rights.collections) client += base::cat('\0', name);
+std::string client_of(const access::Rights& rights, std::string_view key) {
+    // The condition is checked later, so the token may be revoked and must not use the share of its
+    // successor. The signature is left out because it has several valid spellings.
+    if (rights.condition) return std::string(key.substr(0, key.rfind('.')));
+    std::string client =
+        base::cat(rights.kind, '\0', rights.subject, '\0', static_cast<int>(rights.everywhere));
+    for (const auto& [name, level] : rights.collections) {
+        client += base::cat('\0', name, '\0', static_cast<int>(level));
+    }
     return client;
 }
 
@@ -24,9 +30,9 @@ std::shared_ptr<Share> make_share(uint64_t buffered_bytes_max) {
 
 }  // namespace
 
-std::shared_ptr<Share> Shares::of(const access::Rights& rights) {
+std::shared_ptr<Share> Shares::of(const access::Rights& rights, std::string_view key) {
     if (rights.everywhere == access::Level::manage) return unlimited_;
-    const std::string client = client_of(rights);
+    const std::string client = client_of(rights, key);
     const base::MutexLock lock(mutex_);
     if (by_client_.size() >= clean_at_size_) {
         std::erase_if(by_client_, [](const auto& each) { return each.second.use_count() <= 1; });

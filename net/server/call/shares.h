@@ -1,11 +1,12 @@
 // Shares: the part of the server's limits that each client may use, so that one client cannot stop
-// all others. A client is the key for reads, or all tokens with the same subject and collections.
-// Clients with full access are not limited. Thread-safe.
+// all others. A client is the read-only key, a token with a condition, or all other tokens with the
+// same subject and access. Clients with full access are not limited. Thread-safe.
 #pragma once
 
 #include <map>
 #include <memory>
 #include <string>
+#include <string_view>
 
 #include "core/base/memory_budget.h"
 #include "core/base/mutex.h"
@@ -15,7 +16,6 @@
 namespace grape::net::server::call {
 
 struct Share : http::Buffers {
-    uint64_t exchanges_max = UINT64_MAX;
     // These two budgets count streams, not bytes.
     base::MemoryBudget streams, feeds;
 };
@@ -24,7 +24,9 @@ class Shares {
   public:
     // `buffered_bytes_max` is the limit of the whole server.
     explicit Shares(uint64_t buffered_bytes_max) : buffered_bytes_max_(buffered_bytes_max) {}
-    std::shared_ptr<Share> of(const access::Rights& rights) GRAPE_EXCLUDES(mutex_);
+    // `key` is the key or token that has these rights.
+    std::shared_ptr<Share> of(const access::Rights& rights, std::string_view key)
+        GRAPE_EXCLUDES(mutex_);
 
   private:
     const uint64_t buffered_bytes_max_;

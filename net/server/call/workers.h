@@ -21,9 +21,8 @@ class Workers {
     explicit Workers(uint32_t reads_max);
     // Returns Code::busy if too much work is waiting. `work` must not throw.
     base::Status submit(Kind kind, std::function<void()> work);
-    // Submits a read of a client that must leave a quarter of the threads to others. Its further
-    // reads wait behind its own, so they do not delay those of other clients. The caller limits
-    // their number. `client` is only compared.
+    // Submits a read. One client uses at most three quarters of the threads. Its further reads wait
+    // in its own queue, whose length the caller limits. `client` is only compared.
     base::Status submit_read_of(const void* client, std::function<void()> work)
         GRAPE_EXCLUDES(mutex_);
     uint32_t reads_max() const { return reads_max_; }

@@ -1,5 +1,6 @@
 #include "net/server/http/exchange.h"
 
+#include <algorithm>
 #include <utility>
 
 namespace grape::net::server::http {
@@ -13,6 +14,13 @@ namespace {
 constexpr size_t kStreamBytesMax = 256u << 10;
 // Smaller responses do not count as unsent, so that clients without a key cannot use up the budget.
 constexpr size_t kCountedBytesMin = 1024;
+
+// Returns how many of `bytes` count for the server if the client has `other_bytes` unsent. A single
+// response can exceed the limit of the server, and must not stop other clients.
+uint64_t bytes_within(const Buffers& share, uint64_t other_bytes, uint64_t bytes) {
+    const uint64_t bytes_max = share.received.bytes_max();
+    return std::min(bytes, bytes_max - std::min(other_bytes, bytes_max));
+}
 
 }  // namespace
 
@@ -32,6 +40,10 @@ void Exchange::admit(std::shared_ptr<Buffers> share) {
     ++share_->exchanges;
     const MutexLock lock(mutex_);
     input_share_ = base::MemoryHold(share_->received);
+}
+
+bool Exchange::is_within_share() const {
+    return share_ != nullptr && share_->exchanges <= share_->exchanges_max;
 }
 
 void Exchange::collect_body(uint64_t bytes_max, std::function<void(Status)> done) {
@@ -217,14 +229,15 @@ void Exchange::release_input() {
 
 void Exchange::count_output(size_t bytes) {
     counted_bytes_ += bytes;
+    if (share_ != nullptr)
+        bytes = bytes_within(*share_, share_->unsent_bytes.fetch_add(bytes), bytes);
     buffers_.unsent_bytes += bytes;
-    if (share_ != nullptr) share_->unsent_bytes += bytes;
 }
 
 void Exchange::release_output() {
-    buffers_.unsent_bytes -= counted_bytes_;
-    if (share_ != nullptr) share_->unsent_bytes -= counted_bytes_;
-    counted_bytes_ = 0;
+    size_t bytes = std::exchange(counted_bytes_, 0);
+    if (share_ != nullptr) bytes = bytes_within(*share_, share_->unsent_bytes -= bytes, bytes);
+    buffers_.unsent_bytes -= bytes;
 }
 
 }  // namespace grape::net::server::http

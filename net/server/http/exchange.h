@@ -23,6 +23,7 @@ struct Buffers {
     base::MemoryBudget received;  // collected bodies that no handler has taken yet
     std::atomic<uint64_t> unsent_bytes = 0;
     std::atomic<uint64_t> exchanges = 0;
+    uint64_t exchanges_max = UINT64_MAX;  // only for a client
 
     bool has_room() const { return unsent_bytes < received.bytes_max(); }
 };
@@ -35,6 +36,8 @@ class Exchange {
     // The Handler calls this first if the client has authenticated. The exchange then also counts
     // against the client's `share`.
     void admit(std::shared_ptr<Buffers> share);
+    // Whether the exchange was admitted, and its client does not have too many open ones.
+    bool is_within_share() const;
     // The Handler calls at most one of these two before it returns. Otherwise the body is
     // discarded.
     //

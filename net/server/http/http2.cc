@@ -14,7 +14,8 @@ namespace {
 
 constexpr uint32_t kStreamsMax = 128;
 // While the server has this many exchanges, it refuses further streams of connections that have
-// kBusyStreamsMax. Otherwise unread responses, which need no key, could take 800 MB.
+// kBusyStreamsMax. Otherwise unread responses, which need no key, could take 800 MB. A connection
+// is exempt if its last request was within the share of an authenticated client.
 constexpr uint64_t kBusyExchanges = 16384;
 constexpr size_t kBusyStreamsMax = 4;
 constexpr int32_t kStreamWindowBytes = 1 << 20;
@@ -163,7 +164,8 @@ class Http2 final : public transport::Protocol {
         if (frame->headers.cat != NGHTTP2_HCAT_REQUEST) return 0;
         std::erase_if(abandoned_, [](const auto& exchange) { return exchange.expired(); });
         if (abandoned_.size() >= kAbandonedMax) return NGHTTP2_ERR_CALLBACK_FAILURE;
-        if (streams_.size() >= kBusyStreamsMax && site_.buffers.exchanges >= kBusyExchanges) {
+        if (!is_exempt_ && streams_.size() >= kBusyStreamsMax &&
+            site_.buffers.exchanges >= kBusyExchanges) {
             check(nghttp2_submit_rst_stream(session_, 0, frame->hd.stream_id,
                                             NGHTTP2_REFUSED_STREAM));
             return NGHTTP2_ERR_TEMPORAL_CALLBACK_FAILURE;
@@ -219,6 +221,7 @@ class Http2 final : public transport::Protocol {
         stream.exchange = std::make_shared<Exchange>(site_.buffers, peer_.wake);
         site_.handler(head, stream.exchange);
         is_anonymous_ &= !stream.exchange->is_admitted();
+        is_exempt_ = stream.exchange->is_within_share();
     }
 
     int close_stream(int32_t id, uint32_t) {
@@ -304,6 +307,7 @@ class Http2 final : public transport::Protocol {
     size_t continuations_ = 0;
     bool has_failed_ = false;  // the session must not be used any more
     bool is_anonymous_ = true;
+    bool is_exempt_ = false;  // from kBusyStreamsMax
 };
 
 }  // namespace
