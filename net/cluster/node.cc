@@ -181,7 +181,8 @@ void Node::limit_logs() {
 }
 
 void Node::handle(Tick) {
-    for (const auto& [group, each] : replicas_) {
+    for (const auto& [id, each] : replicas_) {
+        const GroupId group = id;  // clang 14 cannot capture a structured binding
         const Shard& shard = view_.catalogue->shards.at(group);
         bool is_settled = false;
         with_replica({group, each.group().id()}, [&](Replica& replica) {

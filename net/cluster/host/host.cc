@@ -240,7 +240,8 @@ Status Host::copy_shard(GroupId group, const std::string& directory) {
     const Shard* shard = current->catalogue->find_shard(group);
     if (shard == nullptr) return Status::make_not_found("the collection was deleted");
     std::vector<NodeId> nodes = nodes_of(shard->settled);
-    std::ranges::partition(nodes, [&current](NodeId each) { return each == current->self; });
+    std::partition(nodes.begin(), nodes.end(),
+                   [&current](NodeId each) { return each == current->self; });
     const std::atomic<bool> never = false;
     Status copied = Status::make_busy("a shard of '", shard->collection, "' has no living replica");
     for (const NodeId each : nodes) {
