@@ -155,6 +155,7 @@ Status run(Catalogue& catalogue, const AddCollection& command) {
 }
 
 Status run(Catalogue& catalogue, const RemoveCollection& command) {
+    GRAPE_TRY(check_identity(catalogue, command.name, command.first_shard));
     GRAPE_TRY(catalogue.resolve(command.name).status());
     if (catalogue.aliases.contains(command.name)) {
         return Status::make_invalid("collection_name: '", command.name,
@@ -242,6 +243,14 @@ Status apply(Catalogue& catalogue, const Command& command) {
     }
     catalogue = std::move(next);
     return {};
+}
+
+Status check_identity(const Catalogue& catalogue, const std::string& name, GroupId first_shard) {
+    if (first_shard == 0) return {};
+    const auto found = catalogue.collections.find(name);
+    if (found != catalogue.collections.end() && found->second.shards.front() == first_shard)
+        return {};
+    return Status::make_not_found("collection_name: '", name, "' was deleted during the request");
 }
 
 bool is_empty_node(const Catalogue& catalogue, NodeId node) {

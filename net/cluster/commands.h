@@ -35,6 +35,7 @@ struct AddCollection {
 // Returns Code::not_found if there is no such collection.
 struct RemoveCollection {
     std::string name;
+    GroupId first_shard = 0;  // unless 0, only the collection with this first shard counts
 };
 
 struct MarkStrict {
@@ -69,6 +70,9 @@ using Command = std::variant<AddNode, DrainNode, RemoveNode, AddCollection, Remo
 // Changes nothing if it returns an error.
 base::Status apply(Catalogue& catalogue, const Command& command);
 
+// Returns Code::not_found unless `name` is the collection with this first shard, or that is 0.
+base::Status check_identity(const Catalogue& catalogue, const std::string& name,
+                            GroupId first_shard);
 // Returns whether RemoveNode would succeed.
 bool is_empty_node(const Catalogue& catalogue, NodeId node);
 std::vector<NodeId> nodes_of(const Replicas& replicas);

@@ -1,11 +1,14 @@
 #!/usr/bin/env python3
 """Tests snapshots in a cluster, and between a cluster and a single server."""
 
+import concurrent.futures
+import contextlib
 import os
+import signal
 import sys
 
 from cluster_support import Cluster, Load
-from server_support import Server, run_cases
+from server_support import Server, run_cases, wait_until
 
 CONFIG = {"vectors": {"one": {"size": 2, "distance": "Dot"},
                       "many": {"size": 2, "distance": "Dot", "multivector_config": {"comparator": "max_sim"}}},
@@ -43,6 +46,17 @@ def restore(server, name, snapshot):
                        {"content-type": "multipart/form-data; boundary=edge"})
 
 
+@contextlib.contextmanager
+def paused(*nodes):
+    for each in nodes:
+        each.process.send_signal(signal.SIGSTOP)
+    try:
+        yield
+    finally:
+        for each in nodes:
+            each.process.send_signal(signal.SIGCONT)
+
+
 def collections_go_from_a_cluster_to_a_server_and_back(folder):
     with Cluster(folder) as cluster, Server(folder) as single:
         fill(cluster[1], shard_number=4, replication_factor=2)
@@ -74,6 +88,31 @@ def a_snapshot_has_all_acknowledged_writes_while_a_node_is_down(folder):
         assert cluster[1].send("DELETE", "/collections/c").result
         assert restore(cluster[2], "c", snapshot).result
         assert acknowledged <= cluster.ids() <= load.acknowledged
+
+
+def a_restore_leaves_a_new_collection_with_its_name_alone(folder):
+    def has_points():
+        reply = cluster[2].send("POST", "/collections/d/points/count", {})
+        return reply.status == 200 and reply.result["count"] > 0
+
+    with Cluster(folder) as cluster, concurrent.futures.ThreadPoolExecutor() as pool:
+        cluster[1].fill(count=20_000)
+        restored = pool.submit(restore, cluster[1], "d", take_snapshot(cluster[1], "/collections/c"))
+        wait_until(has_points)
+        with paused(cluster[1]):
+            assert cluster[2].send("DELETE", "/collections/d").result
+            cluster[2].fill("d")
+        assert restored.result().status != 200
+        assert cluster[2].count("d") == 3
+
+
+def only_a_few_snapshots_wait_for_their_turn(folder):
+    with Cluster(folder) as cluster, concurrent.futures.ThreadPoolExecutor(6) as pool:
+        cluster[1].fill()
+        with paused(cluster[2], cluster[3]):
+            calls = [pool.submit(cluster[1].send, "POST", "/snapshots") for _ in range(6)]
+            assert b"other snapshots" in next(concurrent.futures.as_completed(calls)).result().body
+        assert sorted(each.result().status for each in calls) == [200] * 5 + [503]
 
 
 if __name__ == "__main__":

@@ -123,7 +123,8 @@ Body run(const Context& context, const request::UpdateCollection& request) {
 }
 
 Body run(const Context& context, const request::DeleteCollection& request) {
-    const Status removed = context.change_catalogue(RemoveCollection{request.collection});
+    const Status removed = context.change_catalogue(
+        RemoveCollection{request.collection, context.consistency.first_shard});
     if (removed.code() != base::Code::not_found) GRAPE_TRY(removed);
     return boolean_reply(removed.ok());
 }

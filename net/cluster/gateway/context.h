@@ -13,6 +13,9 @@ struct Consistency {
     Level write = Level::quorum, read = Level::linearizable;
     // The last index of each group that the client has seen. Requests add to it.
     std::map<GroupId, uint64_t> session;
+    // Unless this is 0, the request applies only to the collection with this first shard, and not
+    // to a later one with the same name.
+    GroupId first_shard = 0;
 };
 
 struct Context {

@@ -19,9 +19,10 @@ constexpr uint64_t kCopyTimeoutS = 120;
 // Runs a request in a database or in the cluster, without the limits of strict mode.
 using Place = std::function<Result<reply::Reply>(request::RequestBody)>;
 
-Place place_of(host::Host& host, const Defaults& defaults) {
-    return [&host, defaults](request::RequestBody body) {
+Place place_of(host::Host& host, const Defaults& defaults, GroupId first_shard = 0) {
+    return [&host, defaults, first_shard](request::RequestBody body) {
         Consistency consistency;
+        consistency.first_shard = first_shard;
         return execute(host, defaults, {std::move(body), {}, 0, kCopyTimeoutS, 0, true},
                        consistency);
     };
@@ -63,11 +64,34 @@ Result<Reply> get_from(const Place& place, request::RequestBody body) {
     return std::get<Reply>(std::move(reply.body));
 }
 
-Status create_like(const reply::CollectionInfo& info, const std::string& name,
-                   const Place& target) {
+Result<request::CreateCollection> creation_like(const reply::CollectionInfo& info,
+                                                const std::string& name) {
     request::CreateCollection create = {name, info.config};
     GRAPE_TRY(request::finish(create.config, {}));
-    return target(std::move(create)).status();
+    return create;
+}
+
+Result<std::shared_ptr<const Catalogue>> current_catalogue(host::Host& host) {
+    Consistency consistency;
+    const request::Request none;
+    return Context{host, consistency, none}.catalogue(true);
+}
+
+// Creates a collection in the cluster. The result reaches only that collection, also if a client
+// gives its name to another one.
+Result<Place> create_in_cluster(host::Host& host, const Defaults& defaults,
+                                const request::CreateCollection& create) {
+    GRAPE_TRY(place_of(host, defaults)(create).status());
+    const auto catalogue = current_catalogue(host);
+    if (!catalogue.ok())
+        return catalogue.status().with_context(
+            base::cat("'", create.collection, "' is incomplete; delete it"));
+    const auto found = (*catalogue)->collections.find(create.collection);
+    if (found == (*catalogue)->collections.end() ||
+        found->second.seed != *host::encode_request({create, {}}))
+        return Status::make_not_found("collection_name: '", create.collection,
+                                      "' was deleted during the request");
+    return place_of(host, defaults, found->second.shards.front());
 }
 
 Status create_indexes(const reply::CollectionInfo& info, const std::string& name,
@@ -132,10 +156,12 @@ Status copy_shards(host::Host& host, const std::string& name, const Collection& 
             GRAPE_ASSIGN(auto info, get_from<reply::CollectionInfo>(shard.place(),
                                                                     request::GetCollection{name}));
             // Without this, a restore would use the defaults of the cluster.
-            GRAPE_ASSIGN(const auto whole, get_from<reply::CollectionInfo>(
-                                               place_of(host, {}), request::GetCollection{name}));
+            GRAPE_ASSIGN(const auto whole,
+                         get_from<reply::CollectionInfo>(place_of(host, {}, group),
+                                                         request::GetCollection{name}));
             info.config.qdrant_settings = whole.config.qdrant_settings;
-            GRAPE_TRY(create_like(info, name, target));
+            GRAPE_ASSIGN(const auto create, creation_like(info, name));
+            GRAPE_TRY(target(create).status());
             GRAPE_TRY(create_indexes(info, name, target));
         }
         GRAPE_TRY(copy_points(host, shard.place(), name, target));
@@ -147,9 +173,7 @@ Status copy_shards(host::Host& host, const std::string& name, const Collection& 
 
 Status copy_out(host::Host& host, const std::optional<std::string>& collection,
                 const UseDatabase& use) {
-    Consistency consistency;
-    const request::Request none;
-    GRAPE_ASSIGN(const auto catalogue, (Context{host, consistency, none}.catalogue(true)));
+    GRAPE_ASSIGN(const auto catalogue, current_catalogue(host));
     if (collection) GRAPE_TRY(catalogue->resolve(*collection).status());
     Temporary copy(host);
     GRAPE_TRY(copy.open());
@@ -168,9 +192,9 @@ Status copy_out(host::Host& host, const std::optional<std::string>& collection,
 
 Status copy_in(host::Host& host, const Defaults& defaults, const std::string& collection,
                const UseDatabase& fill) {
-    const Place cluster = place_of(host, defaults);
     GRAPE_ASSIGN(const auto taken,
-                 get_from<reply::ExistsReply>(cluster, request::CollectionExists{collection}));
+                 get_from<reply::ExistsReply>(place_of(host, defaults),
+                                              request::CollectionExists{collection}));
     if (taken.exists) {
         return Status::make_exists("collection_name: a restore cannot replace '", collection,
                                    "' in a cluster; delete it first, or use another name");
@@ -181,7 +205,8 @@ Status copy_in(host::Host& host, const Defaults& defaults, const std::string& co
     GRAPE_TRY(fill(*copy.database));
     GRAPE_ASSIGN(const auto info,
                  get_from<reply::CollectionInfo>(copy.place(), request::GetCollection{collection}));
-    GRAPE_TRY(create_like(info, collection, cluster));
+    GRAPE_ASSIGN(const auto create, creation_like(info, collection));
+    GRAPE_ASSIGN(const Place cluster, create_in_cluster(host, defaults, create));
     Status copied = create_indexes(info, collection, cluster);
     if (copied.ok()) copied = copy_points(host, copy.place(), collection, cluster);
     if (copied.ok() || cluster(request::DeleteCollection{collection}).ok()) return copied;

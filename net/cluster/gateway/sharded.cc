@@ -14,6 +14,7 @@ Result<Sharded> Sharded::open(const Context& context, const std::string& name) {
     if (!catalogue->resolve(name).ok()) {
         GRAPE_ASSIGN(catalogue, context.catalogue(true));
     }
+    GRAPE_TRY(check_identity(*catalogue, name, context.consistency.first_shard));
     GRAPE_ASSIGN(std::string resolved, catalogue->resolve(name));
     return Sharded(context, std::move(catalogue), std::move(resolved));
 }
