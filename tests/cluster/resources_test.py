@@ -105,29 +105,66 @@ def a_replica_that_has_ended_the_process_twice_waits(folder):
         wait_until(lambda: health(cluster[3]) == (503, {"store": "warning", "cluster": "critical"}))
 
 
-def a_full_disk_refuses_writes_until_it_has_room(folder):
-    def resize(options):
-        subprocess.run(["mount", "-t", "tmpfs", "-o", options, "none", folder], check=True)
+def mount(folder, options):
+    subprocess.run(["mount", "-t", "tmpfs", "-o", options, "none", folder], check=True)
 
+
+def leave_free(folder, size):
+    used = os.statvfs(folder)
+    mount(folder, f"remount,size={(used.f_blocks - used.f_bfree) * used.f_frsize + size}")
+
+
+def a_follower_with_too_little_room_stays_up_and_fetches_a_copy(folder):
     if "GRAPE_IS_ISOLATED" not in os.environ:
         return print("skipped: cannot mount a file system")
-    resize("size=4g")
+    os.mkdir(disk := f"{folder}/node3")
+    mount(disk, "size=4g")
+    try:
+        with Cluster(folder, cluster__max_log_kb=64) as cluster:
+            cluster[1].fill(count=1)
+            assert set_payload(cluster[1], {"text": "x" * 3_000_000}).result
+            wait_until(lambda: os.path.exists(f"{disk}/db/ballast"))
+            cluster.check_agreement()
+            # Each operation writes the large payload again.
+            leave_free(disk, 560 << 20)
+            operations = [{"delete_payload": {"keys": ["n"], "points": [1]}}] * 160
+            cluster[1].send("POST", "/collections/c/points/batch?timeout=3", {"operations": operations})
+            wait_until(lambda: "cannot apply" in cluster[3].log())
+            wait_until(lambda: cluster.leader() != 3)
+
+            leave_free(disk, 2 << 20)
+            for _ in range(4):
+                assert set_payload(cluster[1], {"more": random.randbytes(500_000).hex()}).result
+            wait_until(lambda: "cannot fetch" in cluster[3].log() or cluster[3].process.poll() is not None)
+            assert cluster[3].process.poll() is None
+
+            # This is enough for a copy, but still not for the batch.
+            leave_free(disk, 560 << 20)
+            wait_for_stall(cluster, 0)
+            cluster.check_agreement()
+    finally:
+        subprocess.run(["umount", "--lazy", disk], check=True)
+
+
+def a_full_disk_refuses_writes_until_it_has_room(folder):
+    if "GRAPE_IS_ISOLATED" not in os.environ:
+        return print("skipped: cannot mount a file system")
+    mount(folder, "size=4g")
     try:
         with Cluster(folder) as cluster:
             cluster[1].fill()
-            resize("remount,size=700m")  # the ballast of the nodes takes 288 MiB
+            mount(folder, "remount,size=700m")  # the ballast of the nodes takes 288 MiB
             wait_for_stall(cluster, 3)
             assert cluster[1].send("PUT", "/collections/c/points", POINT).status == 507
             assert cluster[2].count() == 3 and health(cluster[2]) == (503, {"disk": "critical", "cluster": "warning"})
-            resize("remount,size=4g")
+            mount(folder, "remount,size=4g")
             wait_until(lambda: cluster[1].send("PUT", "/collections/c/points", POINT).status == 200)
 
             # Another program takes all of the space.
             assert len(glob.glob(f"{folder}/node*/db/ballast")) == 3
             for number in (1, 2, 3):
                 cluster.kill(number)
-            used = os.statvfs(folder)
-            resize(f"remount,size={(used.f_blocks - used.f_bfree + 16) * used.f_frsize}")
+            leave_free(folder, 64 << 10)
             cluster.start_all((1, 2, 3))
             assert cluster[1].count() == 3 and cluster[1].send("DELETE", "/collections/c").result
             assert len(glob.glob(f"{folder}/node*/db/ballast")) < 3

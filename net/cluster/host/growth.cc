@@ -19,6 +19,7 @@ struct Change {
     const request::PointSelection* selection = nullptr;
     uint64_t bytes_per_point = 0;
     std::optional<engine::write::PayloadCopies> copies = std::nullopt;
+    bool keeps_payloads = false;  // the old payloads are written again
 };
 
 template <typename Operation>
@@ -32,6 +33,8 @@ void add_changes(const Operation& operation, std::vector<Change>& out) {
         out.push_back(
             {&operation.collection, operation.selection.ids.size(), &operation.selection});
         Change& change = out.back();
+        change.keeps_payloads = std::is_same_v<Operation, request::SetPayload> ||
+                                std::is_same_v<Operation, request::DeletePayload>;
         if constexpr (requires { operation.payload; })
             change.bytes_per_point = payload::encode_payload_value(operation.payload).size();
         if constexpr (requires { operation.key; }) {
@@ -52,8 +55,9 @@ Result<uint64_t> count_points(engine::Database& database, const Change& change,
     return std::get<reply::CountReply>(reply.body).count;
 }
 
-// Reads the payloads of the selected points.
-Result<uint64_t> sum_copies(engine::Database& database, const Change& change) {
+// Reads the payloads of the selected points, until the sum exceeds `bytes_max`.
+Result<uint64_t> sum_payloads(engine::Database& database, const Change& change, uint64_t bytes_max,
+                              const auto& bytes_for) {
     request::ScrollPoints scroll;
     scroll.collection = *change.collection;
     scroll.limit = 64;
@@ -70,11 +74,16 @@ Result<uint64_t> sum_copies(engine::Database& database, const Change& change) {
     do {
         GRAPE_ASSIGN(const reply::Reply reply, read_shard(database, scroll));
         const auto& page = std::get<reply::ScrollReply>(reply.body);
-        for (const reply::ReplyPoint& each : page.points)
-            bytes += change.copies->bytes_for(payload::PayloadView(*each.payload));
+        for (const reply::ReplyPoint& each : page.points) bytes += bytes_for(*each.payload);
         scroll.offset = page.next_page_offset;
-    } while (scroll.offset && bytes <= kGrowthBytesMax);
+    } while (scroll.offset && bytes <= bytes_max);
     return bytes;
+}
+
+Result<uint64_t> sum_copies(engine::Database& database, const Change& change) {
+    return sum_payloads(database, change, kGrowthBytesMax, [&change](const auto& stored) {
+        return change.copies->bytes_for(payload::PayloadView(stored));
+    });
 }
 
 // Without `reads_points`, assumes that each filter matches all points, and that copies fill each
@@ -119,6 +128,29 @@ Result<uint64_t> check_growth(engine::Database& database, const request::Request
     return Status::make_limit("payload: its size times the number of points is too large (maximum ",
                               kGrowthBytesMax, " bytes for each shard and request); ",
                               "select fewer points, or use fewer operations");
+}
+
+Result<uint64_t> rewritten_bytes(engine::Database& database, const request::RequestBody& body,
+                                 uint64_t room_bytes) {
+    std::vector<Change> changes;
+    std::visit([&changes](const auto& each) { add_changes(each, changes); }, body);
+    std::erase_if(changes, [](const Change& each) { return !each.keeps_payloads; });
+    uint64_t rough = 0;
+    for (const Change& each : changes) {
+        GRAPE_ASSIGN(const uint64_t points, each.selection->filter
+                                                ? count_points(database, each, nullptr)
+                                                : each.named_points);
+        rough += points * base::limits::payload_bytes_max;
+    }
+    if (rough <= room_bytes) return rough;
+    uint64_t bytes = 0;
+    for (const Change& each : changes) {
+        GRAPE_ASSIGN(const uint64_t part,
+                     sum_payloads(database, each, UINT64_MAX,
+                                  [](const auto& stored) { return stored.size(); }));
+        bytes += part;
+    }
+    return bytes;
 }
 
 }  // namespace grape::net::cluster::host

@@ -15,4 +15,9 @@ inline constexpr uint64_t kGrowthBytesMax = 1u << 30;
 // of points. Returns Code::limit if that exceeds kGrowthBytesMax.
 base::Result<uint64_t> check_growth(engine::Database& database, const request::RequestBody& body);
 
+// Estimates the size of the old payloads that the request writes again. Reads them only if they
+// might exceed `room_bytes`. So the result differs between replicas, and must not refuse an entry.
+base::Result<uint64_t> rewritten_bytes(engine::Database& database, const request::RequestBody& body,
+                                       uint64_t room_bytes);
+
 }  // namespace grape::net::cluster::host

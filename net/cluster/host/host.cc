@@ -50,6 +50,19 @@ bool is_malformed_write(const Message& message) {
                                             : !check_command(*attempt->request).ok();
 }
 
+// Keeps the log from using the reserve of the disk. The leader sends these entries again. Those
+// without a command are small, and a new leader needs one before it can confirm reads.
+void drop_writes_without_room(const std::string& directory, Message& message) {
+    auto* received = std::get_if<GroupMessage>(&message);
+    if (received == nullptr || received->group == kMetadataGroup) return;
+    std::vector<raft::Entry>& entries = received->message.entries;
+    uint64_t bytes = 0;
+    for (const raft::Entry& each : entries) bytes += each.bytes();
+    if (bytes == 0 || check_room(directory, bytes).ok()) return;
+    const auto is_write_entry = [](const raft::Entry& each) { return each.command != nullptr; };
+    entries.erase(std::ranges::find_if(entries, is_write_entry), entries.end());
+}
+
 }  // namespace
 
 // A thread that waits in run().
@@ -117,7 +130,10 @@ Host::Host(Options options)
                 [this](const std::string& address) { return Answerer(*this, address); },
                 [this](NodeId from, std::vector<Message> messages) {
                     std::erase_if(messages, is_malformed_write);
-                    for (Message& each : messages) events_.put(Received{from, std::move(each)});
+                    for (Message& each : messages) {
+                        drop_writes_without_room(options_.directory, each);
+                        events_.put(Received{from, std::move(each)});
+                    }
                 }}),
       shards_(options_, network_, [this](Event event) {
           if (Call* call = std::get_if<Call>(&event)) call->id = ++last_call_;

@@ -1,5 +1,6 @@
 #include "net/cluster/host/shard_data.h"
 
+#include <algorithm>
 #include <cerrno>
 #include <cstdio>
 #include <filesystem>
@@ -51,12 +52,30 @@ Status move_directory(const std::string& from, const std::string& to) {
     return base::sync_directory(std::filesystem::path(to).parent_path(), nullptr);
 }
 
+constexpr uint64_t kReserveBytes = 128u << 20;
+
+uint64_t free_bytes_in(const std::string& directory) {
+    std::error_code unknown;  // the sizes are then the largest numbers
+    return std::filesystem::space(directory, unknown).available;
+}
+
+// Checks the room for a request that adds `bytes`, and for the payloads that it writes again.
+Status check_room_for(engine::Database& database, const std::string& directory,
+                      const request::RequestBody& body, uint64_t bytes) {
+    // A rough estimate may use only half of the room, because other replicas write meanwhile.
+    const uint64_t free_bytes = free_bytes_in(directory);
+    const uint64_t room_bytes = (free_bytes - std::min(free_bytes, bytes + kReserveBytes)) / 2;
+    const Result<uint64_t> rewritten = rewritten_bytes(database, body, room_bytes);
+    if (rewritten.ok()) return check_room(directory, bytes + *rewritten);
+    // The request itself reports what is wrong with it.
+    return is_refusal(rewritten.status().code()) ? check_room(directory, bytes)
+                                                 : rewritten.status();
+}
+
 }  // namespace
 
 Status check_room(const std::string& directory, uint64_t bytes) {
-    constexpr uint64_t kReserveBytes = 128u << 20;
-    std::error_code unknown;  // the sizes are then the largest numbers
-    const uint64_t free_bytes = std::filesystem::space(directory, unknown).available;
+    const uint64_t free_bytes = free_bytes_in(directory);
     if (free_bytes >= bytes + kReserveBytes) return {};
     return Status::make_full("the disk has ", free_bytes >> 20, " MiB free, but ",
                              (bytes + kReserveBytes) >> 20, " MiB are needed");
@@ -137,7 +156,9 @@ Result<raft::Data> ShardData::run(const raft::Entry& entry) {
     // Strict mode has been checked, because its rates and estimates differ between replicas.
     request = {.body = std::move(request.body), .write = {}, .is_internal = true};
     const Result<uint64_t> growth = check_growth(*database, request.body);
-    if (growth.ok()) GRAPE_TRY(check_room(directory_, *growth + entry.command->size()));
+    if (growth.ok())
+        GRAPE_TRY(
+            check_room_for(*database, directory_, request.body, *growth + entry.command->size()));
     Result<reply::Reply> reply = growth.ok() ? database->execute(request) : growth.status();
     if (!reply.ok() && !is_refusal(reply.status().code())) return reply.status();
     GRAPE_ASSIGN(const uint64_t commit, database->last_commit());
@@ -165,8 +186,9 @@ Result<uint64_t> ShardData::check_copy(const std::string& directory) {
 
 // After a crash between the two moves, the replica has no data and fetches it again.
 Status ShardData::replace(const std::string& copy, const std::string& trash) {
-    GRAPE_TRY(close());
-    GRAPE_TRY(move_directory(directory_, trash));
+    static_cast<void>(close());  // the data is no longer needed, and may have failed
+    const Status moved = move_directory(directory_, trash);
+    if (moved.code() != Code::not_found) GRAPE_TRY(moved);
     GRAPE_TRY(move_directory(copy, directory_));
     GRAPE_TRY(open());
     base::remove_tree(trash);

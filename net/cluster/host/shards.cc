@@ -222,9 +222,11 @@ void Shards::start(Job job, const Catalogue& catalogue) {
     const ReplicaKey key = job.replica;
     const LanePointer lane = lane_of(key.id);
     if (job.kind == Job::Kind::apply) {
-        enqueue(lane, [this, &lane = *lane, job = std::move(job)] {
+        enqueue(lane, [this, &lane = *lane, job = std::move(job)]() -> Status {
+            // A job that fails blocks all later work, but a copy may already include its entries.
+            if (lane.failures != 0) GRAPE_TRY(install_copy(lane, job.replica));
             apply(lane, job);
-            return Status();
+            return {};
         });
     } else if (job.kind == Job::Kind::sync) {
         enqueue(lane, [this, &lane = *lane, key]() -> Status {
@@ -272,21 +274,39 @@ void Shards::fetch(const LanePointer& lane, ReplicaKey key, uint64_t cluster_id,
         const base::MutexLock lock(mutex_);
         lane->fetch_failure =
             index.ok() ? Status() : index.status().with_context("cannot fetch the data");
+        if (index.ok()) {
+            lane->copy = copy;
+            lane->copy_index = *index;
+        }
     }
     base::log(options_.logger, index.ok() ? base::LogLevel::info : base::LogLevel::warning,
               index.ok()
                   ? cat("replica ", key.id, ": fetched the data from ", address)
                   : cat("replica ", key.id, ": cannot fetch the data: ", index.status().message()));
-    enqueue(lane, [this, &lane = *lane, key, copy, index]() -> Status {
-        if (!lane.is_dropped) {
-            GRAPE_TRY(lane.data.sync());
-            if (index.ok() && *index > lane.data.applied())
-                GRAPE_TRY(lane.data.replace(copy, scratch_path()));
-            report_(Synced{key, lane.data.applied(), true});
-        }
-        base::remove_tree(copy);
-        return {};
-    });
+    if (index.ok())
+        return enqueue(lane, [this, &lane = *lane, key] { return install_copy(lane, key); });
+    base::remove_tree(copy);
+    report_(Synced{key, 0, true});
+}
+
+// Ends a fetch that has succeeded. Does nothing if there is none.
+Status Shards::install_copy(Lane& lane, ReplicaKey key) {
+    std::string copy;
+    uint64_t index = 0;
+    {
+        const base::MutexLock lock(mutex_);
+        copy.swap(lane.copy);
+        index = lane.copy_index;
+    }
+    if (copy.empty()) return {};
+    const bool replaces = !lane.is_dropped && index > lane.data.applied();
+    if (replaces) {
+        GRAPE_TRY(lane.data.replace(copy, scratch_path()));
+        lane.must_reopen = false;
+    }
+    base::remove_tree(copy);
+    report_(Synced{key, replaces ? index : 0, true});
+    return {};
 }
 
 // All transfers of a node share the rate.

@@ -61,6 +61,8 @@ class Shards {
         std::deque<std::function<base::Status()>> work;
         std::optional<uint64_t> resume_ms;
         base::Status apply_failure, fetch_failure;
+        std::string copy;  // a fetched directory that waits for install_copy(), or empty
+        uint64_t copy_index = 0;
     };
     using LanePointer = std::shared_ptr<Lane>;
 
@@ -73,6 +75,7 @@ class Shards {
     void pause(Lane& lane, ReplicaId replica, const base::Status& failure, uint64_t pause_ms);
     void fetch(const LanePointer& lane, ReplicaKey key, uint64_t cluster_id,
                const std::string& address);
+    base::Status install_copy(Lane& lane, ReplicaKey key);
     base::Status pace(size_t bytes, const std::atomic<bool>& is_cancelled);
     std::string attempts_path(ReplicaId replica) const;
 
