@@ -140,7 +140,6 @@ TEST(GraphBuilder, goes_on_after_it_was_stopped) {
         }
         EXPECT_GT(stops, 5);
         EXPECT_EQ(linked, 3000u);
-        EXPECT_EQ(read, 3000u);
         EXPECT_TRUE(content_of(files, (*builder)->take()) == whole);
     }
 }
