@@ -1,14 +1,16 @@
 #!/usr/bin/env python3
 """Tests that databases of earlier versions still work: old_databases_test.py GRAPE.
 
-old_databases/ has an archive for each version, which never changes. It contains the same database twice,
-`closed` and `killed`, and requests with the results that this version gave. To add the current version:
+old_databases/ has archives for each version, which never change. Each contains the same database twice,
+`closed` and `killed`, and requests with the results that this version gave. Since 0.3, a second archive has
+an encrypted database. To add the current version:
 
-    old_databases_test.py GRAPE --add 0.3
+    old_databases_test.py GRAPE --add 0.4
 """
 
 import json
 import math
+import os
 import pathlib
 import shutil
 import subprocess
@@ -22,6 +24,12 @@ from sample_database import request, upsert
 
 ARCHIVES = pathlib.Path(__file__).resolve().with_name("old_databases")
 STATES = ("closed", "killed")
+
+
+def use_key_of(archive):
+    os.environ.pop("GRAPE_KEY", None)
+    if "encrypted" in archive.name:
+        os.environ["GRAPE_KEY"] = "passphrase:an old database"
 
 
 def expect_same(old, new, where):
@@ -43,6 +51,7 @@ def old_databases_give_the_same_answers_and_accept_writes(folder):
     archives = sorted(ARCHIVES.glob("*.tar.xz"))
     assert archives
     for archive in archives:
+        use_key_of(archive)
         version = pathlib.Path(folder, archive.name)
         shutil.unpack_archive(archive, version)
         requests, results = json.loads((version / "answers.json").read_text())
@@ -69,7 +78,7 @@ def lasting_part(result):
     if "config" in result:
         return {"config": result["config"], "payload_schema": result["payload_schema"],
                 "grape": {name: result["grape"][name] for name in ("version", "history_hash")}}
-    return {name: result[name] for name in ("points", "count", "aliases") if name in result}
+    return {name: result[name] for name in ("points", "count", "aliases", "commits") if name in result}
 
 
 def anonymous(member):
@@ -78,10 +87,11 @@ def anonymous(member):
     return member
 
 
-def add_version(name, work):
+def add_archive(path, work, many_points):
+    use_key_of(path)
     closed, killed = (work / state for state in STATES)
     killed.mkdir()
-    sample_database.create(killed)
+    sample_database.create(killed, many_points)
     sample_database.change(killed)
     # Only commits with at least 64 KiB of vectors use the vector log.
     large = {"upsert_points": {"collection_name": "many", "points": [
@@ -94,18 +104,21 @@ def add_version(name, work):
     reads = [{"get_collection": {"collection_name": "all"}}, {"get_collection": {"collection_name": "many"}},
              {"count_points": {"collection_name": "many"}}, *sample_database.searches(),
              {"scroll_points": {"collection_name": "alias", "limit": 1000, "with_vector": True}}]
-    requests = [*reads, upsert(100, 160), upsert(400, 420), {"optimize": {}}, *reads]
+    changes = {"get_changes": {"collection_name": "all", "from_version": 1}}
+    requests = [changes, *reads, upsert(100, 160), upsert(400, 420), {"optimize": {}}, *reads]
     shutil.copytree(closed / "db", work / "db")
     results = [lasting_part(result) for result in request(work, *requests)]
     (work / "answers.json").write_text(json.dumps([requests, results]))
-    with tarfile.open(ARCHIVES / f"{name}.tar.xz", "x:xz", preset=9) as archive:
+    with tarfile.open(path, "x:xz", preset=9) as archive:
         for part in ("answers.json", "closed/db", "killed/db"):
             archive.add(work / part, part, filter=anonymous)
 
 
 if __name__ == "__main__":
     if sys.argv[2:3] == ["--add"]:
-        with tempfile.TemporaryDirectory() as temporary:
-            add_version(sys.argv[3], pathlib.Path(temporary))
+        # Encrypted files cannot be compressed, so that database is too small for a graph.
+        for ending, points in (("", sample_database.GRAPH_POINTS), ("-encrypted", 600)):
+            with tempfile.TemporaryDirectory() as temporary:
+                add_archive(ARCHIVES / f"{sys.argv[3]}{ending}.tar.xz", pathlib.Path(temporary), points)
     else:
         run_cases(sys.modules[__name__])

@@ -40,8 +40,8 @@ def upsert(first, end):
     return {"upsert_points": {"collection_name": "all", "points": [point(i) for i in range(first, end)]}}
 
 
-def create(directory):
-    """Creates two collections: `all` has each kind of vector, id and index, `many` has a graph."""
+def create(directory, many_points=GRAPH_POINTS):
+    """Creates two collections: `all` has each kind of vector, id and index, `many` has a graph by default."""
     def vector(**options):
         return {"size": 4, "distance": "Dot", **options}
 
@@ -50,11 +50,11 @@ def create(directory):
     indexes = [{"create_field_index": {"collection_name": "all", "field_name": name, "field_schema": kind}}
                for name, kind in FIELDS.items()]
     generator = random.Random(SEED)
-    rows = [[generator.randrange(8) for _ in range(GRAPH_DIM)] for _ in range(GRAPH_POINTS)]
+    rows = [[generator.randrange(8) for _ in range(GRAPH_DIM)] for _ in range(many_points)]
     grape(directory, "import", "db", "many", write_npy(directory, rows), "--create", "--distance", "euclid")
     settings = {"collection_name": "all", "vectors": vectors, "metadata": {"owner": "é"},
                 "sparse_vectors": {"terms": {}, "words": {"modifier": "idf"}},
-                "quantization_config": {"binary": {}}, "ttl_field": "expires"}
+                "quantization_config": {"binary": {}}, "ttl_field": "expires", "change_feed_commits": 100}
     alias = {"create_alias": {"collection_name": "all", "alias_name": "alias"}}
     request(directory, {"create_collection": settings}, {"update_aliases": {"actions": [alias]}},
             upsert(0, 200), *indexes, {"flush": {}}, upsert(200, 300))
@@ -70,7 +70,7 @@ def change(directory):
 
 def searches():
     near = {"collection_name": "all", "limit": 7}
-    yield {"query_points": {"collection_name": "many", "query": 5001, "limit": 5, "params": {"hnsw_ef": 300}}}
+    yield {"query_points": {"collection_name": "many", "query": 501, "limit": 5, "params": {"hnsw_ef": 300}}}
     yield {"query_points": {**near, "query": {"text": "sailing 23"}, "using": "text"}}
     yield {"query_points": {**near, "query": {"text": "málaga ship 3", "model": "bm25"}, "using": "words"}}
     for name in ("floats", "halves", "bytes", "lists", "terms"):
