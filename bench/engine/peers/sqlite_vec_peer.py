@@ -1,6 +1,6 @@
 """sqlite-vec, called through apsw. Searches are exact. Uses a write-ahead log with
-synchronous=full, metadata columns for the fields in filters, and an auxiliary column for the
-complete payload."""
+synchronous=full, metadata columns for the fields in filters, and an ordinary table for the
+complete payloads, which is much faster to read than an auxiliary column."""
 
 import importlib.metadata
 import json
@@ -45,7 +45,8 @@ class Peer:
         self.open()
         self.db.execute(
             f"create virtual table gloss using vec0(vector float[{self.dim}] distance_metric=cosine,"
-            " part_of_speech text, domain text, frequency integer, +payload text)")
+            " part_of_speech text, domain text, frequency integer)")
+        self.db.execute("create table payloads(id integer primary key, payload text)")
 
     def prepare(self, ids, vectors, texts):
         out = []
@@ -59,8 +60,9 @@ class Peer:
     def write(db, rows):
         db.execute("begin immediate")
         db.executemany("delete from gloss where rowid = ?", [row[:1] for row in rows])
-        db.executemany("insert into gloss(rowid, vector, part_of_speech, domain, frequency, payload)"
-                       " values (?, ?, ?, ?, ?, ?)", rows)
+        db.executemany("insert into gloss(rowid, vector, part_of_speech, domain, frequency)"
+                       " values (?, ?, ?, ?, ?)", [row[:5] for row in rows])
+        db.executemany("replace into payloads values (?, ?)", [(row[0], row[5]) for row in rows])
         db.execute("commit")
 
     def upsert(self, rows):
@@ -94,14 +96,15 @@ class Peer:
 
     def delete(self, ids):
         self.db.execute("begin immediate")
-        self.db.executemany("delete from gloss where rowid = ?", [(int(id),) for id in ids])
+        for table in ("gloss", "payloads"):
+            self.db.executemany(f"delete from {table} where rowid = ?", [(int(id),) for id in ids])
         self.db.execute("commit")
 
     def settle(self):
         self.db.execute("pragma wal_checkpoint(truncate)").fetchall()
 
     def read_each(self, ids):
-        return sum(len(self.db.execute("select payload from gloss where rowid = ?",
+        return sum(len(self.db.execute("select payload from payloads where id = ?",
                                        (int(id),)).fetchall()) for id in ids)
 
     def prepare_searches(self, queries, k, wanted, repeat=1):
