@@ -27,11 +27,29 @@ Result<std::shared_ptr<const SparseIndex>> open_index(const VectorSegment& segme
                                 " of ", file.count(), " vectors");
 }
 
+// The vectors as a compaction has indexed them: malformed ones count as empty.
+class IndexedSource final : public SparseSource {
+  public:
+    explicit IndexedSource(const VectorSegment& segment) : segment_(segment) {}
+
+    Result<HeldVector> vector(uint32_t position) const override {
+        GRAPE_ASSIGN(VectorBlock block, segment_.block(position, 1));
+        const auto view = vector::decode_sparse(block.at(position));
+        return HeldVector{view.value_or(vector::SparseView()), std::move(block.owned)};
+    }
+    Status rows(uint32_t first, std::span<uint32_t> rows) const override {
+        return segment_.rows(first, rows);
+    }
+
+  private:
+    const VectorSegment& segment_;
+};
+
 }  // namespace
 
 Status verify_index(const VectorSegment& segment) {
     GRAPE_ASSIGN(const std::shared_ptr<const SparseIndex> index, open_index(segment));
-    return index == nullptr ? Status() : index->verify(SegmentSource(segment));
+    return index == nullptr ? Status() : index->verify(IndexedSource(segment));
 }
 
 Result<HeldVector> SegmentSource::vector(uint32_t position) const {
