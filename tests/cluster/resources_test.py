@@ -68,7 +68,9 @@ def a_write_that_cannot_be_applied_stalls_only_its_shard(folder):
             wait_for_stall(cluster, 3)
             assert cluster[2].send("PUT", "/collections/c/points", POINT).status == 507
             assert cluster[2].send("PUT", "/collections/other/points", POINT).result
-            assert health(cluster[3]) == (200, {"store": "warning", "cluster": "warning"})
+            # Background work may also have tried to write by now.
+            warnings = {"store": "warning", "cluster": "warning"}
+            assert health(cluster[3]) in ((200, warnings), (200, {**warnings, "background": "warning"}))
             if is_deleted:
                 assert cluster[1].send("DELETE", "/collections/c").result
                 wait_until(lambda: len(glob.glob(f"{folder}/node*/db/shards/*")) == 3)
