@@ -1,14 +1,20 @@
-// Arguments and options that several commands share, and the commands on points, which are defined
-// in point_commands.cc. Immutable.
+// Arguments and options that several commands share, and the commands that are defined in
+// point_commands.cc and help_commands.cc. Immutable.
 //
 // Each source file gets its own copies, so that they are initialised before its commands use them.
 #pragma once
 
-#include "tools/grape/command.h"
+#include "tools/grape/syntax/command.h"
 
 namespace grape::cli {
 
+using syntax::Argument;
+using syntax::Command;
+using syntax::Option;
+using syntax::Value;
+
 extern const Command kSearch, kGet, kScroll, kCount, kFacet, kExplain, kSetPayload, kDelete;
+extern const Command kHelp, kMan, kCompletions;
 
 const Argument kDatabase = {
     .name = "DATABASE", .help = "directory of the database", .value = Value::directory};

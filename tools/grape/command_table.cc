@@ -1,8 +1,9 @@
-// The table of commands: arguments, options and help texts.
+#include "tools/grape/command_table.h"
+
 #include <array>
 
 #include "tools/grape/command_parts.h"
-#include "tools/grape/run.h"
+#include "tools/grape/commands/run.h"
 #include "tools/grape/support/similar.h"
 #include "tools/grape/support/text.h"
 
@@ -52,7 +53,7 @@ const Command kCreate = {
                   "grape create my.grape words -d 100"},
                  {"two named vectors for each point",
                   "grape create my.grape photos --vector image:512:dot:float16 --vector text:384"}},
-    .run = run_create};
+    .run = commands::run_create};
 
 const Command kImport = {
     .name = "import",
@@ -143,7 +144,7 @@ const Command kImport = {
           "grape import my.grape words vectors.npy --skip 45000"},
          {"all collections of a Qdrant server",
           "grape import my.grape --from-qdrant http://localhost:6333"}},
-    .run = run_import};
+    .run = commands::run_import};
 
 const Command kExport = {
     .name = "export",
@@ -161,7 +162,7 @@ const Command kExport = {
     .options = {kWhere, kFilter, kQuiet},
     .examples = {{"", "grape export my.grape words words.jsonl.gz"},
                  {"restore it", "grape import my.grape restored words.jsonl.gz --create"}},
-    .run = run_export};
+    .run = commands::run_export};
 
 const Command kOptimize = {
     .name = "optimize",
@@ -177,7 +178,7 @@ const Command kOptimize = {
                    .required = false}},
     .options = {kQuiet},
     .examples = {{"all collections", "grape optimize my.grape"}},
-    .run = run_optimize};
+    .run = commands::run_optimize};
 
 const Command kInfo = {
     .name = "info",
@@ -189,10 +190,10 @@ const Command kInfo = {
                    .required = false}},
     .examples = {{"the database, with a list of its collections", "grape info my.grape"},
                  {"a collection", "grape info my.grape words"}},
-    .run = run_info};
+    .run = commands::run_info};
 
-const Argument kField = {.name = "FIELD",
-                         .help = "path of a payload field, for example a.b or a[].b"};
+const Argument kIndexedField = {.name = "FIELD",
+                                .help = "path of a payload field, for example a.b or a[].b"};
 
 const Command kCreateIndex = {
     .name = "create-index",
@@ -203,7 +204,7 @@ const Command kCreateIndex = {
              "float, datetime, geo, or keyword for other texts.",
              "An index of type text changes what conditions on the field mean: `contains` then "
              "compares whole words and ignores case."},
-    .arguments = {kDatabase, kCollection, kField},
+    .arguments = {kDatabase, kCollection, kIndexedField},
     .options = {{.name = "type",
                  .help = "keyword, integer, float, bool, datetime, uuid, geo or text",
                  .value = Value::choice,
@@ -213,14 +214,14 @@ const Command kCreateIndex = {
     .examples = {{"", "grape create-index my.grape words length"},
                  {"before there are points",
                   "grape create-index my.grape words length --type integer"}},
-    .run = run_create_index};
+    .run = commands::run_create_index};
 
 const Command kDeleteIndex = {.name = "delete-index",
                               .summary = "delete the index of a payload field",
                               .text = {"Filters on the field still work, but read the payloads."},
-                              .arguments = {kDatabase, kCollection, kField},
+                              .arguments = {kDatabase, kCollection, kIndexedField},
                               .examples = {{"", "grape delete-index my.grape words length"}},
-                              .run = run_delete_index};
+                              .run = commands::run_delete_index};
 
 const Command kCreateVector = {
     .name = "create-vector",
@@ -232,7 +233,7 @@ const Command kCreateVector = {
                   {.name = "SPEC",
                    .help = "name, number of dimensions and settings: NAME:DIM[:...]"}},
     .examples = {{"", "grape create-vector my.grape photos caption:384:dot"}},
-    .run = run_create_vector};
+    .run = commands::run_create_vector};
 
 const Command kDeleteVector = {
     .name = "delete-vector",
@@ -240,7 +241,7 @@ const Command kDeleteVector = {
     .text = {"The name can be used again at once, with other settings."},
     .arguments = {kDatabase, kCollection, {.name = "NAME", .help = "name of the vector"}},
     .examples = {{"", "grape delete-vector my.grape photos caption"}},
-    .run = run_delete_vector};
+    .run = commands::run_delete_vector};
 
 const Command kInspect = {
     .name = "inspect",
@@ -250,7 +251,7 @@ const Command kInspect = {
              "collections see `grape info`; to check every byte, `grape verify`."},
     .arguments = {kDatabase},
     .examples = {{"", "grape inspect my.grape"}},
-    .run = run_inspect};
+    .run = commands::run_inspect};
 
 const Command kVerify = {
     .name = "verify",
@@ -259,7 +260,7 @@ const Command kVerify = {
              "`grape salvage` then copies everything that is intact."},
     .arguments = {kDatabase},
     .examples = {{"", "grape verify my.grape"}},
-    .run = run_verify};
+    .run = commands::run_verify};
 
 const Command kBackup = {
     .name = "backup",
@@ -280,7 +281,7 @@ const Command kBackup = {
                 {.name = "encrypt", .help = "encrypt the copy with the key in GRAPE_NEW_KEY"},
                 kQuiet},
     .examples = {{"", "grape backup my.grape /backup/monday.grape"}},
-    .run = run_backup};
+    .run = commands::run_backup};
 
 const Command kHealth = {
     .name = "health",
@@ -289,7 +290,7 @@ const Command kHealth = {
              "that, see `grape verify`. The exit code is 8 if a check is critical."},
     .arguments = {kDatabase},
     .examples = {{"", "grape health my.grape"}},
-    .run = run_health};
+    .run = commands::run_health};
 
 const Command kSalvage = {
     .name = "salvage",
@@ -303,7 +304,7 @@ const Command kSalvage = {
                    .help = "directory of the new database; must not exist",
                    .value = Value::directory}},
     .examples = {{"", "grape salvage my.grape saved.grape"}},
-    .run = run_salvage};
+    .run = commands::run_salvage};
 
 const Command kRekey = {
     .name = "rekey",
@@ -314,7 +315,7 @@ const Command kRekey = {
              "small file. No program may have the database open."},
     .arguments = {kDatabase},
     .examples = {{"", "grape rekey my.grape"}},
-    .run = run_rekey};
+    .run = commands::run_rekey};
 
 const Command kRequest = {
     .name = "request",
@@ -330,7 +331,7 @@ const Command kRequest = {
                   "grape request my.grape '{\"delete_payload\": {\"collection_name\": \"words\", "
                   "\"points\": [1], \"keys\": [\"seen\"]}}'"},
                  {"several requests", "grape request my.grape - < requests.jsonl"}},
-    .run = run_request};
+    .run = commands::run_request};
 
 const Command kServe = {
     .name = "serve",
@@ -373,7 +374,7 @@ const Command kServe = {
                  .shown = "KEY=VALUE",
                  .repeated = true}},
     .examples = {{"", "grape serve my.grape"}},
-    .run = run_serve};
+    .run = commands::run_serve};
 
 const Command kCluster = {
     .name = "cluster",
@@ -385,32 +386,11 @@ const Command kCluster = {
           .help = "of any node (default: http://localhost:6333)",
           .required = false}},
     .examples = {{"", "grape cluster status http://db1:6333"}},
-    .run = run_cluster};
-
-const Command kHelp = {
-    .name = "help",
-    .summary = "show help for grape or for one command",
-    .text = {},
-    .arguments = {{.name = "COMMAND", .help = "name of a command", .required = false}},
-    .examples = {{"", "grape help import"}},
-    .run = run_help};
-
-const Command kMan = {
-    .name = "man", .summary = "print the man page", .text = {}, .run = run_man, .hidden = true};
-
-const Command kCompletions = {.name = "completions",
-                              .summary = "print the completions for a shell",
-                              .text = {},
-                              .arguments = {{.name = "SHELL",
-                                             .help = "bash, zsh or fish",
-                                             .value = Value::choice,
-                                             .choices = {"bash", "zsh", "fish"}}},
-                              .run = run_completions,
-                              .hidden = true};
+    .run = commands::run_cluster};
 
 }  // namespace
 
-std::span<const Command> commands() {
+std::span<const Command> all_commands() {
     static const std::array kAll = {
         kCreate,       kImport,       kExport,      kOptimize,    kSearch,     kGet,
         kScroll,       kCount,        kFacet,       kExplain,     kSetPayload, kDelete,
@@ -420,26 +400,9 @@ std::span<const Command> commands() {
     return kAll;
 }
 
-std::span<const Option> common_options() {
-    static const std::array kCommon = {
-        Option{.name = "json", .help = "print results and errors as JSON", .letter = 'j'},
-        Option{.name = "help", .help = "show help for the command", .letter = 'h'}};
-    return kCommon;
-}
-
-std::span<const Example> first_steps() {
-    static constexpr std::array kSteps = {
-        Example{"create a collection from the vectors in a NumPy file",
-                "grape import my.grape words vectors.npy --create"},
-        Example{"find the nearest neighbours of its first row",
-                "grape search my.grape words --file vectors.npy --row 0"},
-        Example{"describe the database", "grape info my.grape"}};
-    return kSteps;
-}
-
 const Command& known_command(const std::string& name) {
     std::vector<std::string> shown;
-    for (const Command& command : commands()) {
+    for (const Command& command : all_commands()) {
         if (name == command.name) return command;
         if (!command.hidden) shown.emplace_back(command.name);
     }

@@ -5,21 +5,22 @@
 #include <exception>
 #include <new>
 
-#include "tools/grape/arguments.h"
-#include "tools/grape/pages.h"
+#include "tools/grape/command_table.h"
+#include "tools/grape/pages/pages.h"
 #include "tools/grape/support/output.h"
 #include "tools/grape/support/terminal.h"
+#include "tools/grape/syntax/arguments.h"
 
 namespace grape::cli {
 namespace {
 
 support::Exit run_command(const std::string& name, std::vector<std::string> words,
                           support::Output& out) {
-    const Command& command = known_command(name);
-    const Arguments arguments(command, std::move(words));
+    const syntax::Command& command = known_command(name);
+    const syntax::Arguments arguments(command, std::move(words));
     support::Exit result = support::Exit::ok;
     if (arguments.has("help")) {
-        out.page(help_text(command));
+        out.page(pages::help_text(command));
     } else {
         result = command.run(arguments, out);
     }
@@ -29,13 +30,13 @@ support::Exit run_command(const std::string& name, std::vector<std::string> word
 
 support::Exit run_program(std::vector<std::string> words, support::Output& out) {
     if (words.empty()) {
-        std::fputs(help_text().c_str(), stderr);
+        std::fputs(pages::help_text(all_commands()).c_str(), stderr);
         return support::Exit::usage;
     }
     const std::string first = words[0];
     words.erase(words.begin());
     if (first == "--help" || first == "-h") {
-        out.page(help_text());
+        out.page(pages::help_text(all_commands()));
     } else if (first == "--version") {
         out.line(out.json() ? "{\"version\":\"" + std::string(grape_version()) + "\"}"
                             : "grape " + std::string(grape_version()));

@@ -1,6 +1,6 @@
 // The commands that search, read and change points.
 #include "tools/grape/command_parts.h"
-#include "tools/grape/run.h"
+#include "tools/grape/commands/run.h"
 
 namespace grape::cli {
 namespace {
@@ -94,7 +94,7 @@ const Command kSearch = {
                  {"among some points",
                   "grape search my.grape words --id 17 --where \"kind = tree and height >= 5\""}},
     .too_many = "; to search for words, use --text",
-    .run = run_search};
+    .run = commands::run_search};
 
 const Command kGet = {
     .name = "get",
@@ -105,7 +105,7 @@ const Command kGet = {
     .options = {kPayload, kWithVectors},
     .examples = {{"two points", "grape get my.grape words 1 17"},
                  {"a point and its vector", "grape get my.grape words 17 --vectors --json"}},
-    .run = run_get};
+    .run = commands::run_get};
 
 const Command kScroll = {
     .name = "scroll",
@@ -131,7 +131,7 @@ const Command kScroll = {
         {{"the first page", "grape scroll my.grape words"},
          {"some points with their vectors, as JSON lines",
           "grape scroll my.grape words --all --where \"kind = tree\" --vectors > trees.jsonl"}},
-    .run = run_scroll};
+    .run = commands::run_scroll};
 
 const Command kCount = {
     .name = "count",
@@ -141,7 +141,7 @@ const Command kCount = {
     .options = {kWhere, kFilter},
     .examples = {{"", "grape count my.grape words"},
                  {"some points", "grape count my.grape words --where \"kind in (tree, shrub)\""}},
-    .run = run_count};
+    .run = commands::run_count};
 
 const Command kFacet = {
     .name = "facet",
@@ -160,7 +160,7 @@ const Command kFacet = {
                 kWhere,
                 kFilter},
     .examples = {{"", "grape facet my.grape words kind"}},
-    .run = run_facet};
+    .run = commands::run_facet};
 
 const Command kExplain = {
     .name = "explain",
@@ -189,7 +189,7 @@ const Command kExplain = {
                  .letter = 'k'}},
     .examples = {{"", "grape explain my.grape words --where \"height > 7\""},
                  {"a search", "grape explain my.grape words --text \"red wine\" --id 17"}},
-    .run = run_explain};
+    .run = commands::run_explain};
 
 const Command kSetPayload = {
     .name = "set-payload",
@@ -205,7 +205,7 @@ const Command kSetPayload = {
     .examples = {{"two points", "grape set-payload my.grape words '{\"seen\": true}' 1 17"},
                  {"all points that match",
                   "grape set-payload my.grape words '{\"kind\": null}' --where \"kind = old\""}},
-    .run = run_set_payload};
+    .run = commands::run_set_payload};
 
 const Command kDelete = {
     .name = "delete",
@@ -221,6 +221,6 @@ const Command kDelete = {
     .examples = {{"two points", "grape delete my.grape words 1 17"},
                  {"all points that match", "grape delete my.grape words --where \"word is empty\""},
                  {"a collection", "grape delete my.grape words --collection"}},
-    .run = run_delete};
+    .run = commands::run_delete};
 
 }  // namespace grape::cli

@@ -1,0 +1,131 @@
+// The commands `grape create`, `grape create-vector` and `grape delete-vector`.
+#include <array>
+#include <charconv>
+
+#include "tools/grape/commands/run.h"
+#include "tools/grape/requests/session.h"
+#include "tools/grape/requests/vector_params.h"
+#include "tools/grape/support/text.h"
+
+namespace grape::cli::commands {
+namespace {
+
+using requests::request_text;
+using requests::Session;
+
+bool is_one_of(const std::string& word, std::initializer_list<const char*> words) {
+    for (const char* known : words) {
+        if (word == known) return true;
+    }
+    return false;
+}
+
+std::vector<std::string> split(const std::string& text, char separator) {
+    std::vector<std::string> parts = {""};
+    for (const char c : text) {
+        if (c == separator) {
+            parts.emplace_back();
+        } else {
+            parts.back().push_back(c);
+        }
+    }
+    return parts;
+}
+
+// Parses the description of a vector, such as "image:512:dot:float16:cold". `argument` names it in
+// error messages.
+requests::NamedVectors::value_type named_vector(const syntax::Arguments& arguments,
+                                                const std::string& argument,
+                                                const std::string& spec) {
+    const std::vector<std::string> parts = split(spec, ':');
+    const std::string where = argument + " " + spec + ": ";
+    if (parts.size() < 2) throw arguments.wrong(where + "expected NAME:DIM");
+    requests::VectorParams vector;
+    const char* end = parts[1].data() + parts[1].size();
+    const auto parsed = std::from_chars(parts[1].data(), end, vector.dim);
+    if (parsed.ec != std::errc() || parsed.ptr != end) {
+        throw arguments.wrong(where + "expected a number of dimensions, got '" + parts[1] + "'");
+    }
+    for (size_t i = 2; i < parts.size(); ++i) {
+        const std::string part = support::lowered(parts[i]);
+        if (is_one_of(part, {"cosine", "dot", "euclid", "l2", "manhattan"})) {
+            vector.distance = part;
+        } else if (is_one_of(part, {"float32", "float16", "uint8"})) {
+            vector.type = part;
+        } else if (is_one_of(part, {"cached", "pinned", "cold"})) {
+            vector.memory = part;
+        } else {
+            throw arguments.wrong(where + "'" + parts[i] +
+                                  "' is not a distance, an element type or a memory placement");
+        }
+    }
+    return {parts[0], vector};
+}
+
+requests::NamedVectors read_vectors(const syntax::Arguments& arguments) {
+    const std::vector<std::string> named = arguments.list("vector");
+    const std::optional<uint64_t> dim = arguments.number("dim");
+    if (named.empty() == !dim.has_value()) {
+        throw arguments.wrong("--dim or --vector: exactly one of them is required");
+    }
+    if (dim) {
+        requests::VectorParams vector;
+        vector.dim = *dim;
+        vector.distance = arguments.text_or("distance", vector.distance);
+        vector.type = arguments.text_or("type", vector.type);
+        vector.memory = arguments.text_or("memory", vector.memory);
+        return {{"", vector}};
+    }
+    for (const char* option : {"distance", "type", "memory"}) {
+        if (arguments.has(option)) {
+            throw arguments.wrong(
+                "--" + std::string(option) +
+                ": can only be used with --dim; with --vector, write NAME:DIM:...");
+        }
+    }
+    requests::NamedVectors vectors;
+    for (const std::string& spec : named)
+        vectors.push_back(named_vector(arguments, "--vector", spec));
+    return vectors;
+}
+
+}  // namespace
+
+support::Exit run_create(const syntax::Arguments& arguments, support::Output& out) {
+    const std::string vectors = requests::vectors_json(read_vectors(arguments));
+    const std::string collection = arguments.text("COLLECTION");
+    Session session(arguments, requests::Access::create);
+    session.request(request_text("create_collection", collection, "\"vectors\":" + vectors));
+    session.close();
+    if (out.json()) {
+        out.line("{\"created\":" + support::quote(collection) + "}");
+    } else {
+        out.line("created collection '" + collection + "' in " + arguments.text("DATABASE"));
+    }
+    return support::Exit::ok;
+}
+
+support::Exit run_create_vector(const syntax::Arguments& arguments, support::Output& out) {
+    const auto [name, params] = named_vector(arguments, "SPEC", arguments.text("SPEC"));
+    Session session(arguments, requests::Access::write);
+    session.request(request_text(
+        "create_vector_name", arguments.text("COLLECTION"),
+        support::cat("\"vector_name\":", support::quote(name), ",\"dense\":", params.json())));
+    session.close();
+    out.line(out.json() ? "{\"created_vector\":" + support::quote(name) + "}"
+                        : "created vector '" + name + "'");
+    return support::Exit::ok;
+}
+
+support::Exit run_delete_vector(const syntax::Arguments& arguments, support::Output& out) {
+    const std::string name = arguments.text("NAME");
+    Session session(arguments, requests::Access::write);
+    session.request(request_text("delete_vector_name", arguments.text("COLLECTION"),
+                                 "\"vector_name\":" + support::quote(name)));
+    session.close();
+    out.line(out.json() ? "{\"deleted_vector\":" + support::quote(name) + "}"
+                        : "deleted vector '" + name + "'");
+    return support::Exit::ok;
+}
+
+}  // namespace grape::cli::commands

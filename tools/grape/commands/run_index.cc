@@ -1,0 +1,94 @@
+// The commands `grape create-index` and `grape delete-index`.
+#include "tools/grape/commands/run.h"
+#include "tools/grape/requests/payload_fields.h"
+#include "tools/grape/requests/session.h"
+#include "tools/grape/support/similar.h"
+#include "tools/grape/support/text.h"
+
+namespace grape::cli::commands {
+namespace {
+
+using requests::request_text;
+using requests::Session;
+using support::cat;
+
+bool has_only_dates(const std::string& collection, const std::string& field, Session& session) {
+    const std::string key = cat("{\"key\":", support::quote(field));
+    const support::Json others = session.request(
+        request_text("scroll_points", collection,
+                     cat("\"limit\":1,\"with_payload\":false,\"filter\":{\"must_not\":[", key,
+                         ",\"is_empty\":true},", key, ",\"range\":{\"gte\":\"0001-01-01\"}}]}")));
+    return others["points"].elements().empty();
+}
+
+// Returns the type of index that fits the values of a field.
+std::string fitting_type(const std::string& collection, const std::string& field,
+                         Session& session) {
+    const std::set<std::string> types = requests::index_types(collection, field, session);
+    if (types.empty()) {
+        const std::string similar = support::did_you_mean(
+            requests::first_key(field), requests::field_names(collection, session));
+        throw support::Failure(
+            support::Exit::not_found,
+            cat("FIELD: no point has the field '", field, "'",
+                similar.empty() ? "; to index it before there are values, use --type" : similar));
+    }
+    if (types.count("object") != 0) {
+        throw support::Failure(support::Exit::invalid,
+                               cat("FIELD: '", field, "' contains objects; name a field in them, ",
+                                   "for example source.title"));
+    }
+    if (types.size() > 1) {
+        std::string list;
+        for (const std::string& type : types) list += cat(list.empty() ? "" : ", ", type);
+        throw support::Failure(support::Exit::invalid,
+                               cat("--type: required, because '", field,
+                                   "' contains values of several types: ", list));
+    }
+    const bool dates = types.count("keyword") != 0 && has_only_dates(collection, field, session);
+    return dates ? "datetime" : *types.begin();
+}
+
+}  // namespace
+
+support::Exit run_create_index(const syntax::Arguments& arguments, support::Output& out) {
+    const std::string collection = arguments.text("COLLECTION");
+    const std::string field = arguments.text("FIELD");
+    Session session(arguments, requests::Access::write);
+    const support::Json index =
+        session.request(request_text("get_collection", collection))["payload_schema"][field];
+    const bool exists = index.is(base::JsonKind::object) && !index["automatic"].boolean();
+    const std::string old_type = exists ? index["data_type"].text() : "";
+    // Values do not show whether they are meant as text or as UUIDs, so such an index stays.
+    std::string type =
+        arguments.text_or("type", old_type == "text" || old_type == "uuid" ? old_type : "");
+    if (type.empty()) type = fitting_type(collection, field, session);
+    // An existing index of this type keeps its options.
+    if (type != old_type) {
+        session.request(request_text("create_field_index", collection,
+                                     cat("\"field_name\":", support::quote(field),
+                                         ",\"field_schema\":", support::quote(type))));
+        if (exists) out.hint(cat("replaced the index of type ", old_type));
+    }
+    session.close();
+    out.line(out.json() ? cat("{\"indexed\":", support::quote(field), ",\"type\":\"", type, "\"}")
+                        : cat("indexed '", field, "' as ", type));
+    if (type == "text") {
+        out.hint(cat("conditions such as \"", field,
+                     " contains oak\" now compare whole words and ignore case"));
+    }
+    return support::Exit::ok;
+}
+
+support::Exit run_delete_index(const syntax::Arguments& arguments, support::Output& out) {
+    const std::string field = arguments.text("FIELD");
+    Session session(arguments, requests::Access::write);
+    session.request(request_text("delete_field_index", arguments.text("COLLECTION"),
+                                 "\"field_name\":" + support::quote(field)));
+    session.close();
+    out.line(out.json() ? "{\"deleted_index\":" + support::quote(field) + "}"
+                        : "deleted the index of '" + field + "'");
+    return support::Exit::ok;
+}
+
+}  // namespace grape::cli::commands

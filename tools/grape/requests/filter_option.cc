@@ -1,0 +1,115 @@
+#include "tools/grape/requests/filter_option.h"
+
+#include <algorithm>
+
+#include "tools/grape/input/standard_input.h"
+#include "tools/grape/requests/payload_fields.h"
+#include "tools/grape/support/failure.h"
+#include "tools/grape/support/json.h"
+#include "tools/grape/support/similar.h"
+#include "tools/grape/support/text.h"
+#include "tools/grape/where/expression.h"
+
+namespace grape::cli::requests {
+namespace {
+
+std::string filter_text(const syntax::Arguments& arguments) {
+    if (arguments.has("where")) return where::translate(arguments.text("where")).json;
+    std::string text = arguments.text("filter");
+    if (text == "-") text = input::read_standard_input();
+    const base::Result<base::JsonParts> read = base::split_json(text);
+    if (!read.ok()) {
+        const char* const advice =
+            text.find('{') == std::string::npos ? "; for an expression, use --where" : "";
+        throw support::Failure(support::Exit::invalid,
+                               support::cat("--filter: ", read.status().message(), advice));
+    }
+    if (read->value.kind != base::JsonKind::object) {
+        throw support::Failure(support::Exit::invalid,
+                               "--filter: expected a JSON object, for example {\"must\": ...}");
+    }
+    return text;
+}
+
+// Returns whether a filter contains a condition. Without one, as in {} and {"must": [{}]}, it
+// matches all points.
+bool has_condition(const support::Json& filter) {
+    for (const auto& [name, clause] : filter.members()) {
+        if (name != "must" && name != "should" && name != "must_not") return true;
+        std::vector<support::Json> parts = clause.elements();
+        if (clause.is(base::JsonKind::object)) parts.push_back(clause);
+        if (std::any_of(parts.begin(), parts.end(), has_condition)) return true;
+    }
+    return false;
+}
+
+}  // namespace
+
+std::string filter_member(const syntax::Arguments& arguments) {
+    if (arguments.has("where") && arguments.has("filter")) {
+        throw arguments.wrong("--where and --filter: only one of them is allowed");
+    }
+    if (!arguments.has("where") && !arguments.has("filter")) return {};
+    return support::cat(",\"filter\":", filter_text(arguments));
+}
+
+std::string chosen_points(const syntax::Arguments& arguments) {
+    const std::vector<std::string> ids = arguments.list("ID");
+    const bool filtered = arguments.has("where") || arguments.has("filter");
+    if (int{!ids.empty()} + int{filtered} + int{arguments.has("all")} != 1) {
+        throw arguments.wrong("ID, --where, --filter or --all: exactly one is required");
+    }
+    if (!ids.empty()) return support::cat("\"points\":", id_list(ids));
+    if (!filtered) return "\"filter\":{}";
+    const std::string member = filter_member(arguments).substr(1);
+    const std::string text = support::cat("{", member, "}");
+    const base::Result<base::JsonParts> read = base::split_json(text);
+    if (read.ok() && !has_condition(support::Json(read->value)["filter"])) {
+        throw arguments.wrong("--filter: matches all points; use --all if you mean that");
+    }
+    return member;
+}
+
+void refuse_misspelt_fields(const syntax::Arguments& arguments, Session& session) {
+    if (!arguments.has("where")) return;
+    const where::Filter filter = where::translate(arguments.text("where"));
+    const std::string collection = arguments.text("COLLECTION");
+    std::vector<std::string> known = field_names(collection, session);
+    // set-payload may select the points that do not have its new field yet.
+    const std::string payload = arguments.text("PAYLOAD");
+    if (const base::Result<base::JsonParts> added = base::split_json(payload); added.ok()) {
+        for (const base::JsonParts::Part& part : added->parts) known.push_back(part.name);
+    }
+    for (const std::string& field : filter.fields) {
+        const std::string key = first_key(field);
+        if (std::find(known.begin(), known.end(), key) != known.end()) continue;
+        const std::string advice = support::did_you_mean(key, known);
+        if (advice.empty() || !index_types(collection, field, session).empty()) continue;
+        const std::string count =
+            request_text("count_points", collection, "\"filter\":" + filter.json);
+        if (session.request(count)["count"].number() == 0) return;
+        throw support::Failure(support::Exit::invalid,
+                               support::cat("--where: no point has a value for '", key, "'", advice,
+                                            " To skip this check, use --filter"));
+    }
+}
+
+void hint_at_fields(const syntax::Arguments& arguments, Session& session,
+                    const support::Output& out) {
+    std::vector<std::string> fields;
+    if (arguments.has("where")) fields = where::translate(arguments.text("where")).fields;
+    if (arguments.has("FIELD")) fields.push_back(arguments.text("FIELD"));
+    if (fields.empty() || out.json()) return;
+    const std::vector<std::string> known = field_names(arguments.text("COLLECTION"), session);
+    if (known.empty()) return;
+    for (const std::string& field : fields) {
+        const std::string key = first_key(field);
+        if (std::find(known.begin(), known.end(), key) != known.end()) continue;
+        const std::string advice = key == "id" ? "; `grape get` shows points by their ids"
+                                               : support::did_you_mean(key, known);
+        out.hint(support::cat("the first ", kSampledPoints, " points have no field '", key, "'",
+                              advice));
+    }
+}
+
+}  // namespace grape::cli::requests

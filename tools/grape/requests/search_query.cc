@@ -1,0 +1,130 @@
+#include "tools/grape/requests/search_query.h"
+
+#include <algorithm>
+
+#include "tools/grape/input/standard_input.h"
+#include "tools/grape/support/embedder.h"
+#include "tools/grape/support/text.h"
+
+namespace grape::cli::requests {
+namespace {
+
+using support::cat;
+using support::Exit;
+using support::Failure;
+
+// How many points each part of a search by words and vectors finds at least.
+constexpr uint64_t kCandidates = 100;
+
+SearchQuery by_vector(const syntax::Arguments& arguments) {
+    std::string text = arguments.text("vector");
+    if (text == "-") text = input::read_standard_input();
+    const base::Result<base::JsonParts> read = base::split_json(text);
+    if (!read.ok()) {
+        throw Failure(Exit::invalid, cat("--vector: ", read.status().message(),
+                                         "; expected a JSON array of numbers"));
+    }
+    const base::JsonKind kind = read->value.kind;
+    if (kind != base::JsonKind::array && kind != base::JsonKind::object) {
+        throw Failure(Exit::invalid, "--vector: expected a JSON array of numbers");
+    }
+    SearchQuery query;
+    query.vector = std::move(text);
+    return query;
+}
+
+SearchQuery by_row(const syntax::Arguments& arguments) {
+    const std::string path = arguments.text("file");
+    SearchQuery query;
+    query.file = std::make_unique<input::VectorFile>(path, input::file_format(path, ""));
+    const uint64_t row = arguments.number("row").value_or(0);
+    if (row >= query.file->rows()) {
+        throw Failure(Exit::invalid,
+                      cat("--row: ", std::to_string(row), " is out of range; ", path, " has ",
+                          std::to_string(query.file->rows()), " rows, numbered from 0"));
+    }
+    query.vector = "{\"blob\":0}";
+    query.blobs = {query.file->read(row, 1)};
+    return query;
+}
+
+// Returns the payload field to rank by words. It needs a text index.
+std::string field_to_rank(const syntax::Arguments& arguments, Session& session) {
+    const std::string collection = arguments.text("COLLECTION"), field = arguments.text("field");
+    const support::Json info = session.request(request_text("get_collection", collection));
+    std::vector<std::string> fields;
+    for (const auto& [name, index] : info["payload_schema"].members()) {
+        if (index["data_type"].text() == "text") fields.push_back(name);
+    }
+    if (field.empty() && fields.size() == 1) return fields[0];
+    if (field.empty() && !fields.empty()) {
+        std::string list;
+        for (const std::string& each : fields) list += cat(list.empty() ? "" : ", ", each);
+        throw Failure(Exit::invalid,
+                      cat("--field: required, because several fields have a text index: ", list));
+    }
+    if (std::find(fields.begin(), fields.end(), field) != fields.end()) return field;
+    throw Failure(Exit::invalid,
+                  cat(field.empty() ? "--text: no payload field has a text index"
+                                    : cat("--field: '", field, "' has no text index"),
+                      "; create one with: grape create-index ", arguments.text("DATABASE"), " ",
+                      collection, " ", field.empty() ? "FIELD" : field, " --type text"));
+}
+
+}  // namespace
+
+bool has_query(const syntax::Arguments& arguments) {
+    return arguments.has("vector") || arguments.has("id") || arguments.has("file") ||
+           arguments.has("text");
+}
+
+SearchQuery read_query(const syntax::Arguments& arguments) {
+    const int vectors =
+        int{arguments.has("vector")} + int{arguments.has("id")} + int{arguments.has("file")};
+    if (vectors > 1) {
+        throw arguments.wrong("--vector, --id and --file: only one of them is allowed");
+    }
+    if (!has_query(arguments)) {
+        throw arguments.wrong("--text, --vector, --id or --file: at least one of them is required");
+    }
+    if (arguments.has("row") && !arguments.has("file")) {
+        throw arguments.wrong("--row: requires --file");
+    }
+    for (const char* option : {"field", "embedder"}) {
+        if (!arguments.has(option) || arguments.has("text")) continue;
+        throw arguments.wrong(cat("--", option, ": requires --text"));
+    }
+    if (arguments.has("embedder") && vectors > 0) {
+        throw arguments.wrong("--embedder: not allowed with --vector, --id or --file");
+    }
+    if (arguments.has("vector")) return by_vector(arguments);
+    if (arguments.has("file")) return by_row(arguments);
+    SearchQuery query;
+    if (arguments.has("id")) query.vector = id_json(arguments.text("id"));
+    if (arguments.has("embedder")) {
+        query.vector = support::embed(arguments.text("embedder"), arguments.text("text"));
+    }
+    return query;
+}
+
+std::string query_members(const syntax::Arguments& arguments, const SearchQuery& query,
+                          Session& session) {
+    const uint64_t limit = arguments.number("limit").value_or(10);
+    const std::string limit_member = cat(",\"limit\":", std::to_string(limit));
+    std::string by_vector = cat("\"query\":", query.vector);
+    if (arguments.has("using")) {
+        by_vector += cat(",\"using\":", support::quote(arguments.text("using")));
+    }
+    if (!arguments.has("text")) return by_vector + limit_member;
+    const std::string by_words =
+        cat("\"query\":{\"text\":", support::quote(arguments.text("text")),
+            "},\"using\":", support::quote(field_to_rank(arguments, session)));
+    if (query.vector == "null") return by_words + limit_member;
+    const uint64_t candidates =
+        std::max(limit + arguments.number("offset").value_or(0), kCandidates);
+    const std::string each = cat(",\"limit\":", std::to_string(candidates), "}");
+    return cat("\"query\":{\"fusion\":\"rrf\"},\"prefetch\":[{", by_vector, each, ",{", by_words,
+               each, "]", limit_member);
+}
+
+}  // namespace grape::cli::requests

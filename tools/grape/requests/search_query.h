@@ -1,0 +1,31 @@
+// What `grape search` and `grape explain` search for: a vector, words, or both. Not thread-safe:
+// uses a Session and may read stdin.
+#pragma once
+
+#include <memory>
+#include <string>
+#include <vector>
+
+#include "tools/grape/input/vector_file.h"
+#include "tools/grape/requests/session.h"
+#include "tools/grape/syntax/arguments.h"
+
+namespace grape::cli::requests {
+
+struct SearchQuery {
+    std::string vector = "null";  // a vector or an id, as JSON
+    std::vector<grape_blob> blobs;
+    std::unique_ptr<input::VectorFile> file;  // owns the memory of the blob
+};
+
+// Whether one of the options is given that say what to search for.
+bool has_query(const syntax::Arguments& arguments);
+// Reads the options --vector, --id, --file and --row, or runs the --embedder. Checks --text and
+// --field.
+SearchQuery read_query(const syntax::Arguments& arguments);
+// Returns the members `query`, `using`, `prefetch` and `limit` of a search. With a vector and
+// words, the results of both are combined. Finds the field to rank if --field is not given.
+std::string query_members(const syntax::Arguments& arguments, const SearchQuery& query,
+                          Session& session);
+
+}  // namespace grape::cli::requests

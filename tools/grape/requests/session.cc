@@ -1,0 +1,158 @@
+#include "tools/grape/requests/session.h"
+
+#include <algorithm>
+#include <charconv>
+#include <chrono>
+#include <cstdlib>
+#include <future>
+#include <memory>
+
+#include "tools/grape/support/failure.h"
+#include "tools/grape/support/similar.h"
+#include "tools/grape/support/text.h"
+
+namespace grape::cli::requests {
+namespace {
+
+Durability durability_of(const std::string& name) {
+    if (name == "none") return Durability::none;
+    return name == "group" ? Durability::group : Durability::full;
+}
+
+Database open(const syntax::Arguments& arguments, Access access) {
+    OpenOptions options;
+    options.create_if_missing = access == Access::create;
+    options.background = access != Access::read;
+    options.shared = true;
+    options.key = database_key();
+    options.durability = durability_of(arguments.text("durability"));
+    Result<Database> opened = Database::open(arguments.text("DATABASE"), options);
+    if (opened) return std::move(opened).value();
+    Error error = opened.error();
+    if (error.status == GRAPE_E_NOT_FOUND && access == Access::write) {
+        error.message += "; `grape create` and `grape import --create` create a database";
+    }
+    throw failure_of(error);
+}
+
+}  // namespace
+
+support::Failure failure_of(const Error& error) {
+    const bool lacks_key =
+        error.status == GRAPE_E_KEY && error.message.starts_with("key: required");
+    return support::Failure(support::exit_of(error.status),
+                            error.message + (lacks_key ? "; set GRAPE_KEY" : ""), error.status);
+}
+
+// An empty variable is probably a mistake, and must not create a database without encryption.
+std::string database_key() {
+    const char* const key = std::getenv("GRAPE_KEY");
+    if (key == nullptr || *key != '\0') return key == nullptr ? "" : key;
+    throw support::Failure(support::Exit::usage, "GRAPE_KEY: must not be empty");
+}
+
+std::string new_key() {
+    const char* const key = std::getenv("GRAPE_NEW_KEY");
+    if (key != nullptr && *key != '\0') return key;
+    throw support::Failure(support::Exit::usage, "GRAPE_NEW_KEY: set it to the new key");
+}
+
+Session::Session(const syntax::Arguments& arguments, Access access)
+    : database_(open(arguments, access)), collection_(arguments.text("COLLECTION")) {}
+
+support::Json Session::request(std::string_view json, const std::vector<grape_blob>& blobs) {
+    Result<Buffer> reply = database_.request_json(json, blobs);
+    if (!reply) throw request_failure(reply.error(), collection_);
+    reply_ = std::move(reply).value();
+    return support::Json::result_of(reply_.view());
+}
+
+void Session::run(std::string_view json, const std::function<void()>& meanwhile) {
+    using Outcome = std::optional<Error>;
+    const auto promise = std::make_shared<std::promise<Outcome>>();
+    std::future<Outcome> outcome = promise->get_future();
+    const Result<uint64_t> submitted =
+        database_.submit_json(json, {}, [promise](const Result<Buffer>& reply) {
+            promise->set_value(reply ? Outcome() : reply.error());
+        });
+    if (!submitted) throw failure_of(submitted.error());
+    while (outcome.wait_for(std::chrono::milliseconds(100)) != std::future_status::ready) {
+        meanwhile();
+    }
+    if (const Outcome error = outcome.get()) throw request_failure(*error, collection_);
+}
+
+support::Failure Session::request_failure(const Error& error, const std::string& collection) {
+    constexpr std::string_view kMember = "collection_name: ";
+    if (collection.empty() || !error.message.starts_with(kMember)) return failure_of(error);
+    std::string message = error.message.substr(kMember.size());
+    if (error.status == GRAPE_E_NOT_FOUND) {
+        message += support::did_you_mean(collection, collection_names());
+    } else {
+        message.insert(0, "COLLECTION: ");
+    }
+    return support::Failure(support::exit_of(error.status), message, error.status);
+}
+
+void Session::rest(const char* method, const std::string& path, std::string_view body) {
+    int32_t http_status = 0;
+    Buffer reply;
+    grape_error error = GRAPE_ERROR_INIT;
+    const grape_status status =
+        grape_rest(database_.handle(), method, path.c_str(), "", body.data(), body.size(),
+                   &http_status, reply.out(), &error);
+    if (status != GRAPE_OK) throw support::Failure(support::exit_of(status), error.message, status);
+    if (http_status == 200) return;
+    const base::Result<base::JsonParts> read = base::split_json(reply.view());
+    throw support::Failure(
+        http_status == 500 || http_status == 507 ? support::Exit::io : support::Exit::invalid,
+        read.ok() ? support::Json(read->value)["status"]["error"].text() : path + ": not found");
+}
+
+std::vector<std::string> Session::collection_names() {
+    std::vector<std::string> names;
+    const support::Json result = request("{\"get_collections\":{}}");
+    for (const support::Json& collection : result["collections"].elements()) {
+        names.push_back(collection["name"].text());
+    }
+    return names;
+}
+
+void Session::back_up(const std::string& path, const BackupOptions& options) {
+    const Status copied = database_.backup(path, options);
+    if (!copied) throw request_failure(copied.error(), options.collection);
+}
+
+void Session::close() {
+    const Status closed = database_.close();
+    if (!closed) throw failure_of(closed.error());
+}
+
+std::string id_json(const std::string& typed) {
+    uint64_t number = 0;
+    const auto end = std::from_chars(typed.data(), typed.data() + typed.size(), number);
+    if (end.ec == std::errc() && end.ptr == typed.data() + typed.size()) {
+        return std::to_string(number);
+    }
+    const bool quoted = typed.size() >= 2 && typed.front() == '"' && base::parse_json(typed).ok();
+    return quoted ? typed : support::quote(typed);
+}
+
+std::string id_list(const std::vector<std::string>& typed) {
+    std::string json = "[";
+    for (const std::string& id : typed) {
+        json += support::cat(json.size() > 1 ? "," : "", id_json(id));
+    }
+    return json + "]";
+}
+
+std::string request_text(std::string_view operation, std::string_view collection,
+                         std::string_view rest) {
+    std::string text = "{\"" + std::string(operation) + "\":{\"collection_name\":";
+    text += support::quote(collection);
+    if (!rest.empty()) text += ",";
+    text += rest;
+    return text + "}}";
+}
+
+}  // namespace grape::cli::requests

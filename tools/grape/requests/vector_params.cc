@@ -1,0 +1,24 @@
+#include "tools/grape/requests/vector_params.h"
+
+#include "tools/grape/support/json.h"
+#include "tools/grape/support/text.h"
+
+namespace grape::cli::requests {
+
+std::string VectorParams::json() const {
+    std::string name = distance == "l2" ? "euclid" : distance;
+    name[0] = static_cast<char>(name[0] - 'a' + 'A');
+    return support::cat("{\"size\":", std::to_string(dim), ",\"distance\":\"", name,
+                        "\",\"datatype\":\"", type, "\",\"memory\":\"", memory, "\"}");
+}
+
+std::string vectors_json(const NamedVectors& vectors) {
+    if (vectors.size() == 1 && vectors[0].first.empty()) return vectors[0].second.json();
+    std::string json;
+    for (const auto& [name, params] : vectors) {
+        json += support::cat(json.empty() ? "{" : ",", support::quote(name), ":", params.json());
+    }
+    return json + "}";
+}
+
+}  // namespace grape::cli::requests

@@ -1,0 +1,27 @@
+// The vector parameters of a new collection, in the terms of the command line. Not thread-safe:
+// plain values.
+#pragma once
+
+#include <cstdint>
+#include <string>
+#include <utility>
+#include <vector>
+
+namespace grape::cli::requests {
+
+struct VectorParams {
+    uint64_t dim = 0;
+    std::string distance = "cosine";  // or dot, euclid, l2 (same as euclid), manhattan
+    std::string type = "float32";     // or float16, uint8
+    std::string memory = "cached";    // or pinned, cold
+
+    std::string json() const;
+};
+
+// Parameters by vector name. The name of the unnamed vector is empty.
+using NamedVectors = std::vector<std::pair<std::string, VectorParams>>;
+
+// Returns the member "vectors" of the request create_collection.
+std::string vectors_json(const NamedVectors& vectors);
+
+}  // namespace grape::cli::requests

@@ -1,0 +1,14 @@
+#include "tools/grape/syntax/command.h"
+
+#include <array>
+
+namespace grape::cli::syntax {
+
+std::span<const Option> common_options() {
+    static const std::array kCommon = {
+        Option{.name = "json", .help = "print results and errors as JSON", .letter = 'j'},
+        Option{.name = "help", .help = "show help for the command", .letter = 'h'}};
+    return kCommon;
+}
+
+}  // namespace grape::cli::syntax

@@ -1,0 +1,35 @@
+// The file that `grape export` writes, compressed if its name ends with .gz. Not thread-safe.
+//
+// Invariants: the file gets its name when it is complete and on disk. Until then its name ends with
+// .part, and the destructor deletes it.
+#pragma once
+
+#include <zlib.h>
+
+#include <string>
+#include <string_view>
+
+namespace grape::cli::transfer {
+
+class ExportFile {
+  public:
+    // `path` may be "-" for stdout. Throws a Failure if the file exists.
+    explicit ExportFile(const std::string& path);
+    ExportFile(const ExportFile&) = delete;
+    ExportFile& operator=(const ExportFile&) = delete;
+    ~ExportFile();
+
+    void line(std::string_view text);
+    void finish();
+
+  private:
+    [[noreturn]] void fail();
+    void write(std::string_view text);
+
+    std::string path_;
+    std::string part_path_;  // empty for stdout and after finish()
+    int descriptor_ = -1;
+    gzFile stream_ = nullptr;
+};
+
+}  // namespace grape::cli::transfer

@@ -1,0 +1,61 @@
+#include "tools/grape/transfer/export_header.h"
+
+#include "tools/grape/support/text.h"
+
+namespace grape::cli::transfer {
+namespace {
+
+constexpr const char* kVersion = "1";
+
+// Returns the payload indexes without those that the database has created automatically.
+std::string indexes_json(const support::Json& schema) {
+    std::string json = "{";
+    for (const auto& [field, index] : schema.members()) {
+        if (index["automatic"].boolean()) continue;
+        json += support::cat(json.size() > 1 ? "," : "", support::quote(field), ":",
+                             index["params"].raw());
+    }
+    return json + "}";
+}
+
+}  // namespace
+
+std::string export_header(const support::Json& info, uint64_t points) {
+    const support::Json config = info["config"], params = config["params"];
+    return support::cat("{\"grape_export\":", kVersion, ",\"points\":", std::to_string(points),
+                        ",\"vectors\":", params["vectors"].raw(),
+                        ",\"sparse_vectors\":", params["sparse_vectors"].raw(),
+                        ",\"quantization_config\":", config["quantization_config"].raw(),
+                        ",\"metadata\":", config["metadata"].raw(),
+                        ",\"ttl_field\":", config["ttl_field"].raw(),
+                        ",\"indexes\":", indexes_json(info["payload_schema"]), "}");
+}
+
+std::optional<ExportHeader> read_export_header(const input::ObjectReader& lines,
+                                               std::string_view line) {
+    const base::Result<base::JsonParts> read = base::split_json(line);
+    if (!read.ok()) return std::nullopt;
+    const support::Json object(read->value);
+    const std::optional<support::Json> version = object.find("grape_export");
+    if (!version) return std::nullopt;
+    if (version->raw() != kVersion) {
+        throw lines.wrong(support::cat("grape_export: format ", version->raw(),
+                                       " is not supported; expected ", kVersion));
+    }
+    ExportHeader header;
+    header.collection.exported = true;
+    for (const std::string_view name :
+         {"vectors", "sparse_vectors", "quantization_config", "metadata", "ttl_field"}) {
+        header.collection.members += support::cat(header.collection.members.empty() ? "" : ",",
+                                                  support::quote(name), ":", object[name].raw());
+    }
+    for (const auto& [field, settings] : object["indexes"].members()) {
+        header.collection.indexes.emplace_back(field, settings.raw());
+    }
+    if (const std::optional<support::Json> points = object.find("points")) {
+        header.points = points->number();
+    }
+    return header;
+}
+
+}  // namespace grape::cli::transfer
