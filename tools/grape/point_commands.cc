@@ -45,6 +45,12 @@ const Option kEmbedder = {
     .help = "also search by meaning, with the vector that this command computes for --text",
     .value = Value::text,
     .shown = "COMMAND"};
+const Option kExact = {.name = "exact", .help = "compare all vectors instead of using the graph"};
+const Option kEf = {
+    .name = "ef",
+    .help = "size of the candidate list in a graph search; higher is slower, with better recall",
+    .value = Value::number,
+    .shown = "N"};
 const Argument kSomeIds = {.name = "ID", .help = kIds.help, .required = false, .repeated = true};
 
 }  // namespace
@@ -81,6 +87,8 @@ const Command kSearch = {
                  .help = "only results with a better score than this",
                  .value = Value::real,
                  .shown = "SCORE"},
+                kExact,
+                kEf,
                 kWhere,
                 kFilter,
                 kUsing,
@@ -182,6 +190,8 @@ const Command kExplain = {
                 kFile,
                 kRow,
                 kUsing,
+                kExact,
+                kEf,
                 {.name = "limit",
                  .help = "maximum number of results of the search; the default is 10",
                  .value = Value::number,

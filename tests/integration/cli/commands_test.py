@@ -274,6 +274,21 @@ def explain_shows_the_stages_of_a_search(folder):
     assert grape(folder, *search, "--json").json()["stage"]["found"] == 1
 
 
+def exact_and_ef_choose_how_to_search(folder):
+    vectors = [[row % 100, row // 100] for row in range(10000)]
+    grape(folder, "import", "db", "c", write_npy(folder, vectors), "--create", "--distance", "euclid")
+    query = ["db", "c", "--vector", "[7, 3]", "-k", 1, "--json"]
+    for options, method in (([], "graph"), (["--ef", 20], "graph"), (["--exact"], "scan")):
+        assert [p["id"] for p in grape(folder, "search", *query, *options).points()] == [307]
+        assert grape(folder, "explain", *query, *options).json()["stage"]["method"] == method, options
+    grape(folder, "search", *query, "--ef", 0, code=4, text="hnsw_ef: expected an integer from 1")
+    grape(folder, "search", *query, "--ef", 20, "--exact", code=2, text="only one of them")
+    grape(folder, "search", "db", "c", "--text", "oak", "--exact", code=2, text="--exact: requires --vector")
+    grape(folder, "create-index", "db", "c", "word", "--type", "text")
+    both = grape(folder, "explain", *query, "--text", "oak", "--exact").json()
+    assert both["stage"]["inputs"][0]["method"] == "scan"
+
+
 def search_says_what_is_wrong(folder):
     fill(folder)
     grape(folder, "search", "db", "c", code=2, text="at least one")

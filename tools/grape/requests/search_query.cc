@@ -71,6 +71,16 @@ std::string field_to_rank(const syntax::Arguments& arguments, Session& session) 
                       collection, " ", field.empty() ? "FIELD" : field, " --type text"));
 }
 
+// Returns `,"params":{...}` for --exact or --ef, or an empty string without these options.
+std::string params_member(const syntax::Arguments& arguments) {
+    const std::optional<uint64_t> ef = arguments.number("ef");
+    if (!ef) return arguments.has("exact") ? ",\"params\":{\"exact\":true}" : "";
+    if (arguments.has("exact")) {
+        throw arguments.wrong("--exact and --ef: only one of them is allowed");
+    }
+    return cat(",\"params\":{\"hnsw_ef\":", std::to_string(*ef), "}");
+}
+
 }  // namespace
 
 bool has_query(const syntax::Arguments& arguments) {
@@ -97,6 +107,10 @@ SearchQuery read_query(const syntax::Arguments& arguments) {
     if (arguments.has("embedder") && vectors > 0) {
         throw arguments.wrong("--embedder: not allowed with --vector, --id or --file");
     }
+    for (const char* option : {"exact", "ef"}) {
+        if (!arguments.has(option) || vectors > 0 || arguments.has("embedder")) continue;
+        throw arguments.wrong(cat("--", option, ": requires --vector, --id, --file or --embedder"));
+    }
     if (arguments.has("vector")) return by_vector(arguments);
     if (arguments.has("file")) return by_row(arguments);
     SearchQuery query;
@@ -111,7 +125,7 @@ std::string query_members(const syntax::Arguments& arguments, const SearchQuery&
                           Session& session) {
     const uint64_t limit = arguments.number("limit").value_or(10);
     const std::string limit_member = cat(",\"limit\":", std::to_string(limit));
-    std::string by_vector = cat("\"query\":", query.vector);
+    std::string by_vector = cat("\"query\":", query.vector, params_member(arguments));
     if (arguments.has("using")) {
         by_vector += cat(",\"using\":", support::quote(arguments.text("using")));
     }

@@ -23,8 +23,8 @@ bool has_query(const syntax::Arguments& arguments);
 // Reads the options --vector, --id, --file and --row, or runs the --embedder. Checks --text and
 // --field.
 SearchQuery read_query(const syntax::Arguments& arguments);
-// Returns the members `query`, `using`, `prefetch` and `limit` of a search. With a vector and
-// words, the results of both are combined. Finds the field to rank if --field is not given.
+// Returns the members `query`, `using`, `params`, `prefetch` and `limit` of a search. With a vector
+// and words, the results of both are combined. Finds the field to rank if --field is not given.
 std::string query_members(const syntax::Arguments& arguments, const SearchQuery& query,
                           Session& session);
 
