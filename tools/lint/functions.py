@@ -1,8 +1,9 @@
-"""Finds the first and last line of each function in C++ and Python.
+"""Finds the first and last line of each function.
 
 Python files are parsed with `ast`. For C++ this follows the braces: the text between an opening brace
 and the previous `;`, `{` or `}` shows whether a namespace, a type, a function or something else
-begins. Braces inside functions are only counted.
+begins. Braces inside functions are only counted. In Go, Java, JavaScript, Rust and TypeScript it follows
+the indentation, which needs no knowledge of their literals.
 """
 
 import ast
@@ -16,6 +17,11 @@ CONDITION = re.compile(r"^[ \t]*#[ \t]*(if|ifdef|ifndef|elif|else|endif)\b")
 SCOPE = re.compile(r'\bnamespace\b|^\s*extern\s*""\s*$')
 TYPE = re.compile(r"\b(class|struct|union|enum)\b")
 NAME = re.compile(r"([~\w:]+|operator\s*\S{1,3})\s*\($")
+# A line with a parenthesis that is neither a comment nor the beginning of a type.
+INDENTED_HEAD = re.compile(r"(?!\s*(?:/|\*|(?:pub\(\w+\) )?[\w ]*\b(?:class|enum|impl|interface|mod|record|struct|trait)[ <]))"
+                           r"(\s*)\S.*?\(")
+# A line that continues a function's head, although it is not indented further.
+HEAD_CONTINUES = re.compile(r"\s*(?:[)}].*\{|where|\{)$")
 
 
 def cpp_functions(code):
@@ -84,6 +90,28 @@ def drop_else(code):
 
 def line(code, offset):
     return code.count("\n", 0, offset) + 1
+
+
+def indented_functions(lines):
+    """Returns the outermost functions. Each ends with a brace that is indented like its first line."""
+    found = []
+    for first, text in enumerate(lines):
+        head = INDENTED_HEAD.match(text)
+        if not head or (found and first < found[-1].last):
+            continue
+        last = block_end(lines, first, head.group(1))
+        if last is not None:
+            found.append(Function(text[:head.end() - 1].strip(), first + 1, last + 1))
+    return found
+
+
+def block_end(lines, first, indent):
+    """Returns the index of the line that closes the block, or None if `lines[first]` opens none."""
+    for index in range(first + 1, len(lines)):
+        text = lines[index]
+        if text and not text.startswith((indent + " ", indent + "\t")) and not HEAD_CONTINUES.match(text):
+            return index if text.startswith(indent + "}") else None
+    return None
 
 
 def python_functions(text):

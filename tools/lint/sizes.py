@@ -16,6 +16,8 @@ FUNCTION_MAX = 70
 # No size limit: grape.h is also the manual of the C ABI, and grape.hpp must remain a single header. Go
 # modules need a copy of grape.h.
 LONG_HEADERS = ("capi/include/", "bindings/cpp/", "bindings/go/grape.h")
+INDENTED_ENDINGS = (".go", ".java", ".js", ".mjs", ".rs", ".ts")
+GENERATED = ("// Generated ", "// Code generated ", "// automatically generated ")
 REASON = re.compile(r"^\s*(//|#) long: \S+")
 
 
@@ -27,8 +29,8 @@ def check(tree):
 
 
 def measured(tree):
-    return [path for path in tree.having(CPP_ENDINGS + SCRIPT_ENDINGS)
-            if not tree.text(path).startswith("// Generated ")]
+    return [path for path in tree.having(CPP_ENDINGS + SCRIPT_ENDINGS + INDENTED_ENDINGS)
+            if not tree.text(path).startswith(GENERATED)]
 
 
 def check_file(tree, path):
@@ -41,6 +43,8 @@ def check_file(tree, path):
 def functions_of(tree, path):
     if path.endswith(CPP_ENDINGS):
         return functions.cpp_functions(tree.code(path))
+    if path.endswith(INDENTED_ENDINGS):
+        return functions.indented_functions(tree.lines(path))
     if path.endswith(".py"):
         try:
             return functions.python_functions(tree.text(path))

@@ -52,6 +52,7 @@ func connect(key string) *q.Client {
 	return must(q.NewClient(&q.Config{Host: "127.0.0.1", Port: port, APIKey: key}))
 }
 
+// long: the steps of the scenario depend on each other
 func main() {
 	ctx, client := context.Background(), connect(os.Getenv("API_KEY"))
 	wait, dense, nearest, red := q.PtrOf(true), q.PtrOf("dense"), q.NewQuery(1, 0), q.NewMatch("color", "red")

@@ -73,6 +73,7 @@ func writeOptions(s step) grape.WriteOptions {
 
 var operations map[string]func(*calls, step) (any, error)
 
+// long: a table with one entry for each call
 func init() {
 	operations = map[string]func(*calls, step) (any, error){
 		"update_vectors":      on((*grape.Collection).UpdateVectors, written),

@@ -214,6 +214,7 @@ impl Calls {
     }
 
     /// Returns None if the call belongs to a collection.
+    // long: one case for each call
     fn run_database(&self, name: &str, step: &Value) -> Converted<Option<Value>> {
         let (db, arguments) = (self.db()?, &step["arguments"]);
         let collection = arguments["collection_name"].as_str();
@@ -363,6 +364,7 @@ impl Calls {
     }
 
     /// Returns None if the call only reads.
+    // long: one case for each call
     fn run_write(&self, name: &str, step: &Value) -> Converted<Option<Value>> {
         let (on, arguments) = (self.collection(step)?, &step["arguments"]);
         macro_rules! change {
