@@ -16,7 +16,7 @@ using base::store_le;
 constexpr char kHeaderMagic[] = "GRAPEBLB";
 constexpr char kFooterMagic[] = "GRAPEEND";
 constexpr size_t kMagicBytes = 8;
-constexpr uint32_t kFormatVersion = 1;
+constexpr uint32_t kBlobFormatVersion = 1;
 
 // Offsets in the header page.
 constexpr size_t kHeaderVersion = 8;
@@ -105,7 +105,7 @@ uint64_t table_page_checksum(const BlobName& name, uint64_t table_page, Bytes by
 BlobPage encode_blob_header(const BlobName& name) {
     BlobPage page{};
     std::memcpy(page.data(), kHeaderMagic, kMagicBytes);
-    store_le(page.data() + kHeaderVersion, kFormatVersion);
+    store_le(page.data() + kHeaderVersion, kBlobFormatVersion);
     store_le(page.data() + kHeaderKind, static_cast<uint16_t>(name.kind));
     store_le(page.data() + kHeaderDatabase, name.database_id);
     store_le(page.data() + kHeaderNumber, name.file_number);
@@ -165,9 +165,10 @@ Status check_blob_header(const BlobName& name, Bytes header) {
         base::checksum(header.first(kHeaderChecksum))) {
         return Status::make_corrupt("the header page is damaged");
     }
-    if (const auto version = load_le<uint32_t>(from + kHeaderVersion); version != kFormatVersion) {
+    if (const auto version = load_le<uint32_t>(from + kHeaderVersion);
+        version != kBlobFormatVersion) {
         return Status::make_unsupported("unsupported blob format version ", version,
-                                        " (this library reads version ", kFormatVersion, ")");
+                                        " (this library reads version ", kBlobFormatVersion, ")");
     }
     if (load_le<uint64_t>(from + kHeaderDatabase) != name.database_id) {
         return Status::make_corrupt("belongs to another database");
