@@ -13,6 +13,7 @@ import fnmatch
 import json
 import os
 import shlex
+import shutil
 import signal
 import subprocess
 import sys
@@ -27,6 +28,9 @@ SKIPS = os.path.join("tests", "skips.txt")
 TAIL_LINES = 60
 # Suite of tests that check the repository, not the library. Sanitizer runs leave it out.
 TREE_SUITE = "tree"
+# Suite of tests that would mostly wait for the disk. Their temporary files are in memory if there is room.
+MANY_SYNCS_SUITE = "many_syncs"
+MEMORY_FOLDER, MEMORY_FREE_BYTES_MIN = "/dev/shm", 1 << 30
 # Tests that fail in an emulator, with the reason.
 UNEMULATED = {
     "capi_scheduling": "QEMU does not support filters for system calls",
@@ -114,10 +118,16 @@ def is_program_chosen(test, wanted):
     return not wanted or wanted in test["name"] or "unit" in test["suites"]
 
 
+def has_memory_folder():
+    return os.access(MEMORY_FOLDER, os.W_OK) and shutil.disk_usage(MEMORY_FOLDER).free >= MEMORY_FREE_BYTES_MIN
+
+
 def environment(test, args, json_path):
     result = dict(os.environ, **test["env"])
     result["GTEST_OUTPUT"] = "json:" + json_path
     result["GTEST_COLOR"] = "no"
+    if MANY_SYNCS_SUITE in test["suites"] and has_memory_folder():
+        result["TMPDIR"] = MEMORY_FOLDER
     if args.quick:
         result["GRAPE_TEST_QUICK"] = "1"
     if args.filter and args.filter not in test["name"]:

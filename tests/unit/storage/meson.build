@@ -8,7 +8,7 @@ test_storage = executable('test_storage',
   include_directories: root_inc,
   implicit_include_directories: false,
 )
-test('storage', test_storage, suite: 'unit', timeout: 300)
+test('storage', test_storage, suite: ['unit', 'many_syncs'], timeout: 300)
 
 # Tests of files, blobs and the vector log.
 test_storage_files = executable('test_storage_files',
@@ -30,7 +30,7 @@ if get_option('b_sanitize') != 'thread'
     include_directories: root_inc,
     implicit_include_directories: false,
   )
-  test('storage_nomem', test_storage_nomem, suite: 'unit', timeout: 300)
+  test('storage_nomem', test_storage_nomem, suite: ['unit', 'many_syncs'], timeout: 300)
 endif
 
 # Replaces pthread_create, which conflicts with sanitizers.

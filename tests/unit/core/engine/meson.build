@@ -17,7 +17,7 @@ test_engine = executable('test_engine',
   dependencies: [engine_dep, gtest_dep],
   implicit_include_directories: false,
 )
-test('engine', test_engine, suite: 'unit', timeout: 900)
+test('engine', test_engine, suite: ['unit', 'many_syncs'], timeout: 900)
 
 test_stop_reads = executable('test_stop_reads', 'stop_reads_test.cc',
   include_directories: root_inc,
@@ -60,5 +60,5 @@ if get_option('b_sanitize') != 'thread'
     dependencies: [engine_dep, gtest_dep],
     implicit_include_directories: false,
   )
-  test('nomem', test_nomem, suite: 'unit', timeout: 300)
+  test('nomem', test_nomem, suite: ['unit', 'many_syncs'], timeout: 300)
 endif
