@@ -30,7 +30,7 @@ class Cluster {
     // Copies a collection, or all of them, to a temporary database, and passes that to `use`.
     virtual base::Status copy_out(const std::optional<std::string>& collection,
                                   const UseDatabase& use) = 0;
-    // Creates a collection from the one that `fill` writes to a temporary database.
+    // Calls `fill` to restore a collection in a temporary database, then copies it to the cluster.
     virtual base::Status copy_in(const std::string& collection, const UseDatabase& fill) = 0;
     // Returns the metrics in the format of Prometheus.
     virtual std::string metrics() const = 0;
