@@ -19,7 +19,7 @@
 
 #include "core/base/radix.h"
 #include "core/index/sparse/sparse_memory_index.h"
-#include "storage/disk.h"
+#include "storage/blobs/blob_store.h"
 
 namespace grape::bench {
 namespace {
@@ -198,7 +198,7 @@ bool measure(const Kind& kind, uint32_t count, uint32_t query_count) {
     Vectors documents, queries;
     Generator(kind).fill(documents, count, queries, query_count);
     std::printf("{\"kind\": \"%s\", \"count\": %u", kind.name, count);
-    const auto blobs = storage::make_memory_blob_store();
+    const auto blobs = storage::blobs::make_memory_blob_store();
     const auto index = write_index(*blobs, documents);
     const Measurement measurement(documents, queries);
     const auto in_index = [&](SparseSearch& search, const SparseScope& scope) {

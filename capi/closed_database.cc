@@ -4,7 +4,7 @@
 #include "capi/options.h"
 #include "core/base/nomem.h"
 #include "core/engine/database.h"
-#include "storage/disk.h"
+#include "storage/directory/directory_keys.h"
 
 using grape::base::Status;
 using grape::capi::check_path;
@@ -17,7 +17,7 @@ grape_status grape_change_key(const char* path, const char* key, const char* new
         if (new_key == nullptr) return grape::capi::null_argument("new_key");
         GRAPE_ASSIGN(const std::string before, read_key(key));
         GRAPE_ASSIGN(const std::string after, read_key(new_key));
-        return grape::storage::change_key(path, before, after);
+        return grape::storage::directory::change_key(path, before, after);
     });
 }
 

@@ -17,18 +17,17 @@ subdir('crypto')
 subdir('env')
 
 storage_lib = static_library('grape_storage',
-  # LevelDB, the database directory and its lock.
-  'directory.cc', 'directory_format.cc', 'directory_keys.cc', 'directory_lock.cc', 'encrypted_store.cc',
-  'leveldb_store.cc',
-  'key_format.cc', 'memory_store.cc', 'record_codec.cc', 'store.cc',
-  # Blobs and the vector log.
-  'blob_cached.cc', 'blob_file.cc', 'blob_format.cc', 'blob_memory.cc', 'blob_placements.cc',
-  'blob_store.cc', 'blob_writer.cc', 'checksum_stream.cc', 'direct_writer.cc', 'log_format.cc',
-  'log_memory.cc', 'log_scan.cc', 'memory_block.cc', 'scratch.cc', 'vector_log.cc',
-  # Reading a damaged store.
+  'blob.cc', 'key_format.cc', 'memory_block.cc', 'record_codec.cc', 'row_set.cc', 'scratch.cc', 'store.cc',
+  'directory/directory.cc', 'directory/directory_format.cc', 'directory/directory_keys.cc',
+  'directory/directory_lock.cc',
+  # leveldb_cache.cc is not in env/, because UndefinedBehaviorSanitizer needs the type information of its
+  # base class.
+  'stores/encrypted_store.cc', 'stores/leveldb_cache.cc', 'stores/leveldb_store.cc', 'stores/memory_store.cc',
+  'blobs/blob_cached.cc', 'blobs/blob_file.cc', 'blobs/blob_format.cc', 'blobs/blob_memory.cc',
+  'blobs/blob_placements.cc', 'blobs/blob_store.cc', 'blobs/blob_writer.cc',
+  'vlog/checksum_stream.cc', 'vlog/direct_writer.cc', 'vlog/log_disk.cc', 'vlog/log_format.cc',
+  'vlog/log_memory.cc', 'vlog/log_scan.cc',
   'salvage/leveldb_records.cc', 'salvage/store_remains.cc',
-  # Not in env/, because UndefinedBehaviorSanitizer needs the type information of its base class.
-  'leveldb_cache.cc',
   include_directories: root_inc,
   dependencies: [payload_dep, schema_dep, storage_env_dep, xxhash_dep],
   implicit_include_directories: false,

@@ -4,8 +4,8 @@
 
 #include "core/base/bytes.h"
 #include "core/base/limits.h"
-#include "core/base/row_set.h"
 #include "schema/record_generated.h"
+#include "storage/row_set.h"
 
 namespace grape::storage {
 namespace {
@@ -111,10 +111,10 @@ Result<ShardChange> decode_change(const record::ShardChange& in) {
     ShardChange out;
     out.shard = {in.collection(), in.shard()};
     out.version = {in.version(), in.history_hash()};
-    GRAPE_ASSIGN(out.put, base::decode_row_set(text(in.put())));
-    GRAPE_ASSIGN(out.vectors, base::decode_row_set(text(in.vectors())));
-    GRAPE_ASSIGN(out.deleted, base::decode_row_set(text(in.deleted())));
-    GRAPE_ASSIGN(out.inserted, base::decode_row_set(text(in.inserted())));
+    GRAPE_ASSIGN(out.put, decode_row_set(text(in.put())));
+    GRAPE_ASSIGN(out.vectors, decode_row_set(text(in.vectors())));
+    GRAPE_ASSIGN(out.deleted, decode_row_set(text(in.deleted())));
+    GRAPE_ASSIGN(out.inserted, decode_row_set(text(in.inserted())));
     out.log_vectors = in.log_vectors();
     return out;
 }
@@ -218,10 +218,10 @@ std::string encode(const CommitRecord& in) {
     flatbuffers::FlatBufferBuilder builder;
     std::vector<flatbuffers::Offset<record::ShardChange>> changes;
     for (const ShardChange& each : in.changes) {
-        const auto put = bytes_vector(builder, base::encode_row_set(each.put));
-        const auto vectors = bytes_vector(builder, base::encode_row_set(each.vectors));
-        const auto deleted = bytes_vector(builder, base::encode_row_set(each.deleted));
-        const auto inserted = bytes_vector(builder, base::encode_row_set(each.inserted));
+        const auto put = bytes_vector(builder, encode_row_set(each.put));
+        const auto vectors = bytes_vector(builder, encode_row_set(each.vectors));
+        const auto deleted = bytes_vector(builder, encode_row_set(each.deleted));
+        const auto inserted = bytes_vector(builder, encode_row_set(each.inserted));
         changes.push_back(record::CreateShardChange(
             builder, each.shard.collection, each.shard.shard, each.version.number,
             each.version.history_hash, inserted, put, vectors, deleted, each.log_vectors));

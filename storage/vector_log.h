@@ -12,14 +12,11 @@
 
 #include <cstdint>
 #include <functional>
-#include <memory>
 #include <span>
 #include <vector>
 
 #include "core/base/bytes.h"
-#include "core/base/file.h"
 #include "core/base/result.h"
-#include "storage/crypto/keyring.h"
 
 namespace grape::storage {
 
@@ -73,17 +70,5 @@ class VectorLog {
     virtual base::Status remove(uint64_t file_number) = 0;
     virtual base::Result<std::vector<uint64_t>> list() const = 0;
 };
-
-// `directory` is the database's folder `files`; it is created if missing. `next_file_number` must
-// return a number that no file of the database has ever had. Once a file has reached
-// `file_bytes_max`, the next append starts a new one.
-std::unique_ptr<VectorLog> make_vector_log(const std::string& directory, uint64_t database_id,
-                                           uint64_t file_bytes_max,
-                                           std::function<base::Result<uint64_t>()> next_file_number,
-                                           base::FileFaults* faults = nullptr,
-                                           std::shared_ptr<const crypto::Keyring> keys = nullptr);
-// The same log in memory, for tests and for databases without a directory.
-std::unique_ptr<VectorLog> make_memory_vector_log(
-    uint64_t file_bytes_max, std::function<base::Result<uint64_t>()> next_file_number);
 
 }  // namespace grape::storage

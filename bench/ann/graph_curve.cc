@@ -5,8 +5,8 @@
 //                      [--build-ef N] [--in-links N] [--self N] [--unindexed N] [--packing N]
 //                      [--block-bytes N] [--seed N]
 //
-// --packing is a value of vector::Packing (core/vector/packing.h). --block-bytes limits the size of
-// a node; 0 selects the compact layout. --ef 0 is the default of the graph.
+// --packing is a value of vector::Packing (core/vector/codes/packing.h). --block-bytes limits the
+// size of a node; 0 selects the compact layout. --ef 0 is the default of the graph.
 #include <ctime>
 
 #include <algorithm>
@@ -24,7 +24,7 @@
 #include "core/index/unindexed/unindexed_search.h"
 #include "core/index/vector_memory_segment.h"
 #include "core/vector/convert.h"
-#include "storage/disk.h"
+#include "storage/blobs/blob_store.h"
 
 namespace grape::bench {
 namespace {
@@ -126,7 +126,7 @@ std::shared_ptr<index::graph::GraphSegment> build(const Work& work, const Argume
                 static_cast<double>(links) / static_cast<double>(entries.size()));
     std::printf("  codes of neighbours: %u bits x %u dimensions; default ef %u\n",
                 graph.neighbours.bits, graph.neighbours.dims(graph.shape), graph.defaults.ef);
-    static const auto blobs = storage::make_memory_blob_store();
+    static const auto blobs = storage::blobs::make_memory_blob_store();
     auto writer = blobs->create(1, storage::BlobKind::vectors);
     const auto location = index::graph::write_graph_section(**writer, graph);
     const auto identity = (*writer)->finish();
@@ -274,7 +274,7 @@ Arguments parse(int count, char** words) {
         if (name == "--build-ef") out.options.ef = number;
         if (name == "--in-links") out.options.in_links = number;
         if (name == "--unindexed") out.unindexed = number;
-        if (name == "--packing") out.options.packing = static_cast<vector::Packing>(number);
+        if (name == "--packing") out.options.packing = static_cast<vector::codes::Packing>(number);
         if (name == "--block-bytes") out.options.block_bytes_max = number;
         if (name == "--seed") out.options.seed = number;
         if (name == "--self") out.self = number;

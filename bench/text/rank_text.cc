@@ -15,7 +15,7 @@
 #include "core/index/field/field_segment.h"
 #include "core/query/text_ranking.h"
 #include "storage/blob.h"
-#include "storage/disk.h"
+#include "storage/blobs/blob_store.h"
 
 namespace grape::bench {
 namespace {
@@ -109,7 +109,7 @@ class Documents final : public query::ShardSource {
                      static_cast<double>(location.length) / static_cast<double>(length));
     }
 
-    std::unique_ptr<storage::BlobStore> blobs_ = storage::make_memory_blob_store();
+    std::unique_ptr<storage::BlobStore> blobs_ = storage::blobs::make_memory_blob_store();
     RowBitset live_;
     std::map<uint64_t, RowBitset> written_;
     query::FieldIndex field_;

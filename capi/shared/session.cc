@@ -6,7 +6,9 @@
 
 #include "core/base/clock.h"
 #include "core/base/nomem.h"
-#include "storage/disk.h"
+#include "core/base/random.h"
+#include "storage/directory/directory_keys.h"
+#include "storage/directory/directory_lock.h"
 
 namespace grape::capi::shared {
 
@@ -51,9 +53,10 @@ Result<std::unique_ptr<Session>> Session::open(engine::OpenOptions options,
                                                MakeOperation make_operation) {
     std::unique_ptr<Session> session(new Session(std::move(options), make_operation));
     if (session->options_.shared) {
-        GRAPE_ASSIGN(session->key_prefix_, storage::random_id());
+        GRAPE_ASSIGN(session->key_prefix_, base::random_id());
         GRAPE_ASSIGN(std::optional<Connection> owner, session->find_owner());
-        if (owner) GRAPE_TRY(storage::check_key(session->options_.path, session->options_.key));
+        if (owner)
+            GRAPE_TRY(storage::directory::check_key(session->options_.path, session->options_.key));
         if (owner) session->keep_connection(*std::move(owner));
         // If the directory disappears later, do not create an empty database in its place.
         session->options_.create_if_missing = false;
@@ -133,9 +136,10 @@ Status Session::try_to_open() {
     if (database() != nullptr) return {};
     Result<std::unique_ptr<engine::Database>> opened = engine::Database::open(options_);
     if (opened.status().code() == Code::busy) {
-        const auto found = storage::find_lock_holder(options_.path);
-        const storage::LockHolder holder =
-            found.ok() ? found->value_or(storage::LockHolder()) : storage::LockHolder();
+        const auto found = storage::directory::find_lock_holder(options_.path);
+        const storage::directory::LockHolder holder =
+            found.ok() ? found->value_or(storage::directory::LockHolder())
+                       : storage::directory::LockHolder();
         // Without a process id, the directory is locked only for a moment.
         return holder.process != 0 && !holder.shares ? opened.status() : Status();
     }

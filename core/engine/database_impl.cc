@@ -5,8 +5,16 @@
 
 #include "core/base/fork.h"
 #include "core/base/nomem.h"
+#include "core/base/random.h"
 #include "core/engine/memory_plan.h"
 #include "core/request/validate.h"
+#include "storage/blobs/blob_store.h"
+#include "storage/directory/directory.h"
+#include "storage/directory/directory_keys.h"
+#include "storage/directory/directory_lock.h"
+#include "storage/stores/leveldb_store.h"
+#include "storage/stores/memory_store.h"
+#include "storage/vlog/log.h"
 
 namespace grape::engine {
 
@@ -60,7 +68,7 @@ Result<std::unique_ptr<DatabaseImpl>> DatabaseImpl::open(const OpenOptions& opti
     return impl;
 }
 
-Status DatabaseImpl::plan_memory(storage::StoreOptions& store) {
+Status DatabaseImpl::plan_memory(storage::stores::StoreOptions& store) {
     GRAPE_ASSIGN(const MemoryPlan plan,
                  MemoryPlan::make(options_.memory_bytes_max, services_.sizes, store));
     services_.request_memory.set_bytes_max(plan.requests_bytes_max);
@@ -73,45 +81,47 @@ Status DatabaseImpl::plan_memory(storage::StoreOptions& store) {
 
 // Reports `opening` only after the directory is locked. A shared handle may try to open it many
 // times, and must report the state once.
-Status DatabaseImpl::open_directory(storage::StoreOptions& store) {
+Status DatabaseImpl::open_directory(storage::stores::StoreOptions& store) {
     const std::string& path = options_.path;
-    GRAPE_TRY(storage::prepare_directory(path, options_.create_if_missing)
+    GRAPE_TRY(storage::directory::prepare_directory(path, options_.create_if_missing)
                   .with_detail(base::Detail::database));
-    GRAPE_ASSIGN(lock_, storage::lock_directory(path, options_.shared));
+    GRAPE_ASSIGN(lock_, storage::directory::lock_directory(path, options_.shared));
     enter(State::opening);
-    GRAPE_ASSIGN(storage::Identity identity, storage::read_identity(path));
-    GRAPE_ASSIGN(services_.keys, storage::open_keys(path, identity, options_.key));
+    GRAPE_ASSIGN(storage::directory::Identity identity, storage::directory::read_identity(path));
+    GRAPE_ASSIGN(services_.keys, storage::directory::open_keys(path, identity, options_.key));
     store.directory = path + "/store";
     store.database_id = identity.database_id;
     store.keys = services_.keys;
     store.must_exist = identity.has_store;
     store.logger = options_.logger;
-    GRAPE_ASSIGN(storage::OpenedStore opened, storage::open_leveldb_store(store));
+    GRAPE_ASSIGN(storage::stores::OpenedStore opened, storage::stores::open_leveldb_store(store));
     if (!std::exchange(identity.has_store, true))
-        GRAPE_TRY(storage::write_identity(path, identity));
+        GRAPE_TRY(storage::directory::write_identity(path, identity));
     services_.store = std::move(opened.store);
     services_.discarded_log_bytes = opened.discarded_log_bytes;
     return {};
 }
 
 Status DatabaseImpl::open_stores() {
-    storage::StoreOptions store;
+    storage::stores::StoreOptions store;
     GRAPE_TRY(plan_memory(store));
     const auto next_file = [this] { return services_.next_file_number(); };
     if (options_.path.empty()) {
         if (!options_.key.empty())
             return Status::make_invalid("key: not allowed for a database in memory");
         enter(State::opening);
-        services_.store = storage::make_memory_store();
-        services_.blobs = storage::make_memory_blob_store();
-        services_.log = storage::make_memory_vector_log(services_.sizes.log_file_bytes, next_file);
+        services_.store = storage::stores::make_memory_store();
+        services_.blobs = storage::blobs::make_memory_blob_store();
+        services_.log =
+            storage::vlog::make_memory_vector_log(services_.sizes.log_file_bytes, next_file);
     } else {
         GRAPE_TRY(open_directory(store));
         const std::string files = options_.path + "/files";
-        services_.blobs = storage::make_disk_blob_store(files, store.database_id, store.keys);
+        services_.blobs =
+            storage::blobs::make_disk_blob_store(files, store.database_id, store.keys);
         services_.log =
-            storage::make_vector_log(files, store.database_id, services_.sizes.log_file_bytes,
-                                     next_file, nullptr, store.keys);
+            storage::vlog::make_vector_log(files, store.database_id, services_.sizes.log_file_bytes,
+                                           next_file, nullptr, store.keys);
     }
     services_.files =
         std::make_unique<snapshot::FileTable>(services_.blobs, services_.pinned_memory);
@@ -125,7 +135,7 @@ namespace {
 // 2^53, because clients read ids from JSON.
 Result<uint64_t> last_transaction_id(bool shared) {
     if (!shared) return 0;
-    GRAPE_ASSIGN(const uint64_t random, storage::random_id());
+    GRAPE_ASSIGN(const uint64_t random, base::random_id());
     return (random >> 32 | 1) << 20;
 }
 

@@ -19,6 +19,8 @@
 #include "core/engine/transaction/transaction_table.h"
 #include "core/engine/write/write_points.h"
 #include "core/index/stop_token.h"
+#include "storage/directory/directory_lock.h"
+#include "storage/stores/leveldb_store.h"
 
 namespace grape::engine {
 
@@ -68,9 +70,9 @@ class DatabaseImpl {
 
   private:
     explicit DatabaseImpl(const OpenOptions& options);
-    base::Status plan_memory(storage::StoreOptions& store);
+    base::Status plan_memory(storage::stores::StoreOptions& store);
     base::Status open_stores();
-    base::Status open_directory(storage::StoreOptions& store);
+    base::Status open_directory(storage::stores::StoreOptions& store);
     base::Status start();
     base::Status warm_up() const;
     void enter(State state);
@@ -133,8 +135,8 @@ class DatabaseImpl {
     base::Status delete_staging();
 
     const OpenOptions options_;
-    const int opener_;                              // process id
-    std::unique_ptr<storage::DirectoryLock> lock_;  // released last
+    const int opener_;                                         // process id
+    std::unique_ptr<storage::directory::DirectoryLock> lock_;  // released last
     snapshot::Services services_;
     std::unique_ptr<commit::CommitQueue> commit_queue_;
     std::unique_ptr<maintenance::GarbageCollector> garbage_collector_;

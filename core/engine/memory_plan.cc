@@ -4,6 +4,8 @@
 
 #include <algorithm>
 
+#include "storage/stores/leveldb_store.h"
+
 namespace grape::engine {
 namespace {
 
@@ -28,7 +30,7 @@ uint64_t system_memory() {
 // - 1 for pinned files and the codes of unindexed vectors
 // - 1 for cached results of payload indexes
 base::Result<MemoryPlan> MemoryPlan::make(uint64_t memory_bytes_max, snapshot::Sizes& sizes,
-                                          storage::StoreOptions& store) {
+                                          storage::stores::StoreOptions& store) {
     MemoryPlan plan;
     at_most(sizes.neighbour_codes_max, system_memory() / 4);
     if (memory_bytes_max == 0) return plan;

@@ -5,7 +5,7 @@
 
 #include "core/base/result.h"
 #include "core/engine/snapshot/services.h"
-#include "storage/disk.h"
+#include "storage/stores/leveldb_store.h"
 
 namespace grape::engine {
 
@@ -19,7 +19,7 @@ struct MemoryPlan {
     // Returns Code::limit if the budget is below the minimum. Lowers limits in `sizes` and `store`
     // to fit the budget. With a budget of 0, nothing is limited.
     static base::Result<MemoryPlan> make(uint64_t memory_bytes_max, snapshot::Sizes& sizes,
-                                         storage::StoreOptions& store);
+                                         storage::stores::StoreOptions& store);
 };
 
 }  // namespace grape::engine

@@ -15,7 +15,7 @@ engine_lib = static_library('grape_engine', 'backup/backup.cc', 'backup/shard_co
   'read/explain_query.cc', 'read/idf_weights.cc', 'read/order_field.cc', 'read/query_groups.cc', 'read/query_planner.cc',
   'read/read_changes.cc', 'read/read_fields.cc', 'read/read_points.cc', 'read/search_matrix.cc', 'read/search_points.cc',
   'read/shard_reader.cc', 'read/stored_vector.cc',
-  'recovery/field_loader.cc', 'recovery/recovery.cc', 'recovery/shard_loader.cc',
+  'recovery/field_loader.cc', 'recovery/recovery.cc', 'recovery/shard_inputs.cc', 'recovery/shard_loader.cc',
   'snapshot/collection.cc', 'snapshot/field_segments.cc', 'snapshot/file_table.cc',
   'snapshot/graph_state.cc', 'snapshot/key_overlay.cc', 'snapshot/lazy_shard.cc',
   'snapshot/payload_index.cc', 'snapshot/row_file.cc', 'snapshot/row_set_cache.cc',

@@ -5,6 +5,7 @@
 #include "core/base/nomem.h"
 #include "core/engine/database_impl.h"
 #include "core/engine/salvage/salvage.h"
+#include "storage/directory/directory.h"
 
 namespace grape::engine {
 
@@ -28,7 +29,7 @@ Result<std::string> salvage_database(const std::string& from, const std::string&
     if (!to.empty() && ::access(to.c_str(), F_OK) == 0) {
         return Status::make_exists(to, ": already exists").with_detail(base::Detail::database);
     }
-    if (!to.empty() && storage::is_inside(to, from)) {
+    if (!to.empty() && storage::directory::is_inside(to, from)) {
         return Status::make_invalid("path: ", to, " is inside the database");
     }
     GRAPE_ASSIGN(const std::unique_ptr<salvage::Salvage> source, salvage::Salvage::open(from, key));

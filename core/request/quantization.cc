@@ -8,7 +8,7 @@ using base::JsonKind;
 using base::JsonValue;
 using base::Result;
 using base::Status;
-using vector::Packing;
+using vector::codes::Packing;
 
 namespace {
 

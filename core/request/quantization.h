@@ -1,5 +1,5 @@
 // Reads `quantization_config`, which says how the codes of a collection's graphs are packed
-// (core/vector/packing.h). It has the forms of Qdrant's REST API:
+// (core/vector/codes/packing.h). It has the forms of Qdrant's REST API:
 //
 //   {"scalar": {"type": "int8"}}           one byte per dimension, like graphs without this setting
 //   {"binary": {"encoding": "two_bits"}}   1, 1.5 or 2 bits per dimension
@@ -12,10 +12,11 @@
 #include "core/base/json.h"
 #include "core/base/result.h"
 #include "core/request/field_path.h"
-#include "core/vector/packing.h"
+#include "core/vector/codes/packing.h"
 
 namespace grape::request {
 
-base::Result<vector::Packing> read_quantization(const base::JsonValue& value, const FieldPath& at);
+base::Result<vector::codes::Packing> read_quantization(const base::JsonValue& value,
+                                                       const FieldPath& at);
 
 }  // namespace grape::request

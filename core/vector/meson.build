@@ -30,7 +30,7 @@ foreach target, flags : vector_targets
   )
 endforeach
 
-# Distance functions for quantised vectors (code_distance.h), also with one library for each CPU target.
+# Distance functions for quantised vectors (codes/), also with one library for each CPU target.
 vector_code_targets = {}
 if host_machine.cpu_family() == 'x86_64'
   vector_code_targets = {
@@ -46,7 +46,7 @@ elif host_machine.cpu_family() == 'aarch64' and host_machine.endian() == 'little
 endif
 foreach target, flags : vector_code_targets
   vector_target_libs += static_library('grape_vector_code_' + target,
-    'code_' + target + '.cc',
+    'codes/code_' + target + '.cc',
     cpp_args: vector_kernel_args + flags,
     include_directories: root_inc,
     implicit_include_directories: false,
@@ -55,8 +55,8 @@ foreach target, flags : vector_code_targets
 endforeach
 
 vector_lib = static_library('grape_vector',
-  'code_dispatch.cc', 'code_encode.cc', 'code_scalar.cc', 'convert.cc', 'datatype.cc', 'dispatch.cc', 'distance_scalar.cc', 'rotation.cc',
-  'sparse.cc',
+  'convert.cc', 'datatype.cc', 'dispatch.cc', 'distance_scalar.cc', 'sparse.cc',
+  'codes/code_dispatch.cc', 'codes/code_encode.cc', 'codes/code_scalar.cc', 'codes/rotation.cc',
   cpp_args: vector_kernel_args,
   include_directories: root_inc,
   dependencies: base_dep,

@@ -2,13 +2,13 @@
 
 #include <errno.h>
 #include <string.h>
-#include <sys/random.h>
 
 #include <algorithm>
 #include <memory>
 
 #include "core/base/file.h"
 #include "core/base/nomem.h"
+#include "core/base/random.h"
 #include "storage/crypto/libcrypto.h"
 
 namespace grape::storage::crypto {
@@ -29,16 +29,6 @@ void Seal::store(uint8_t* to) const {
     std::copy(tag.begin(), tag.end(), std::copy(nonce.begin(), nonce.end(), to));
 }
 
-Status fill_randomly(MutableBytes out) {
-    while (!out.empty()) {
-        const ssize_t size = ::getrandom(out.data(), out.size(), 0);
-        if (size < 0 && errno != EINTR)
-            return base::errno_status(errno, "random number", "getrandom");
-        if (size > 0) out = out.subspan(static_cast<size_t>(size));
-    }
-    return {};
-}
-
 void wipe(MutableBytes secret) {
     if (!secret.empty()) ::explicit_bzero(secret.data(), secret.size());
 }
@@ -49,7 +39,7 @@ Key::Key(std::span<const uint8_t, kKeyBytes> bytes) {
 
 Result<Key> Key::random() {
     Key key;
-    GRAPE_TRY(fill_randomly(key.bytes_));
+    GRAPE_TRY(base::fill_randomly(key.bytes_));
     return key;
 }
 
@@ -110,7 +100,7 @@ Status Key::run_gcm(bool encrypts, Bytes context, MutableBytes data, Seal& seal)
 
 Result<Seal> Key::encrypt(Bytes context, MutableBytes data) const {
     Seal seal;
-    GRAPE_TRY(fill_randomly(seal.nonce));
+    GRAPE_TRY(base::fill_randomly(seal.nonce));
     GRAPE_TRY(run_gcm(true, context, data, seal));
     return seal;
 }

@@ -30,7 +30,6 @@ struct Seal {
     void store(uint8_t* to) const;
 };
 
-base::Status fill_randomly(base::MutableBytes out);
 // Overwrites a secret with zeros.
 void wipe(base::MutableBytes secret);
 

@@ -20,7 +20,7 @@ namespace grape::storage::crypto {
 
 struct CollectionKey {
     Key stored;      // only derives other keys
-    Key for_values;  // in the store (storage/encrypted_store.h)
+    Key for_values;  // in the store (storage/stores/encrypted_store.h)
 };
 
 class Keyring {

@@ -143,7 +143,8 @@ Status verify_keys_file(const std::string& directory) {
     GRAPE_ASSIGN(const std::string bytes, read_whole(path));
     const std::string_view first = intact_copy(bytes);
     if (!first.empty() && first == std::string_view(bytes).substr(first.size())) return {};
-    return Status::make_corrupt(path, ": a copy of the keys is damaged; `grape rekey` replaces it");
+    return Status::make_corrupt(path,
+                                ": a copy of the keys is damaged; `grape change-key` replaces it");
 }
 
 }  // namespace grape::storage::crypto

@@ -7,6 +7,7 @@
 #include <memory>
 
 #include "core/base/file.h"
+#include "core/base/random.h"
 #include "storage/crypto/pkcs11.h"
 
 namespace grape::storage::crypto {
@@ -78,7 +79,7 @@ Result<MasterKey> MasterKey::of(std::string_view user_key, const Salt& salt) {
 
 Result<MasterKey> MasterKey::create(std::string_view user_key) {
     Salt salt;
-    GRAPE_TRY(fill_randomly(salt));
+    GRAPE_TRY(base::fill_randomly(salt));
     return of(user_key, salt);
 }
 

@@ -85,9 +85,6 @@ struct EnvContext {
         abandoned = true;
         release_leveldb_mutex();
     }
-    void log(base::LogLevel level, std::string_view message) const {
-        base::log(logger, level, message);
-    }
 
     std::string path_of(const std::string& name) const { return directory + "/" + name; }
     base::Result<FileIdentity> identity(const FileName& name) const;

@@ -7,7 +7,7 @@
 namespace {
 
 // Returns the pthread key that stores the mutex held by this thread. There is at most one: each
-// store has one mutex, and the caches are Grape's own (storage/leveldb_cache.cc).
+// store has one mutex, and the caches are Grape's own (storage/stores/leveldb_cache.cc).
 //
 // This is not `thread_local`, because glibc may allocate such a variable at its first use, and ends
 // the process if that fails.

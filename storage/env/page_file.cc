@@ -119,7 +119,7 @@ class PageRandomFile final : public leveldb::RandomAccessFile {
         return guard([&] {
             Result<size_t> size = reader_->read(offset, n, scratch);
             if (size.status().code() == base::Code::corrupt && give_up_block(offset, n)) {
-                context_.log(base::LogLevel::error, size.status().message());
+                base::log(context_.logger, base::LogLevel::error, size.status().message());
                 make_empty_block({reinterpret_cast<uint8_t*>(scratch), n});
                 size = n;
             }

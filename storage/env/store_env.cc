@@ -33,7 +33,7 @@ class EnvLogger final : public leveldb::Logger {
         if (size < 0) return;
         std::string_view message(text, std::min(static_cast<size_t>(size), sizeof(text) - 1));
         while (message.ends_with('\n')) message.remove_suffix(1);
-        context_.log(base::LogLevel::debug, message);
+        base::log(context_.logger, base::LogLevel::debug, message);
     }
 
   private:
@@ -120,7 +120,8 @@ class StoreEnv::Impl final : public leveldb::Env {
                 Status status = context.latch.status();
                 if (status.ok()) status = allow_removal(context, name);
                 if (status.ok()) status = base::remove_file(path, context.faults);
-                if (!status.ok()) context.log(base::LogLevel::warning, status.message());
+                if (!status.ok())
+                    base::log(context.logger, base::LogLevel::warning, status.message());
                 if (name.kind == FileKind::log) context.logs.removed(name.number);
                 return status;
             },

@@ -3,10 +3,10 @@
 #include <algorithm>
 #include <set>
 
-#include "storage/encrypted_store.h"
 #include "storage/env/current_file.h"
 #include "storage/env/frame_codec.h"
 #include "storage/salvage/leveldb_records.h"
+#include "storage/stores/encrypted_store.h"
 
 namespace grape::storage::salvage {
 namespace {
@@ -262,7 +262,7 @@ Status Remains::scan(std::string_view prefix, const Visit& visit) const {
             GRAPE_TRY(advance(cursor, newest.key + '\0'));
         }
         if (newest.is_deleted) continue;
-        if (keys_ != nullptr) GRAPE_TRY(decrypt_value(*keys_, newest.key, newest.value));
+        if (keys_ != nullptr) GRAPE_TRY(stores::decrypt_value(*keys_, newest.key, newest.value));
         GRAPE_TRY(visit(newest.key, newest.value));
     }
     return {};

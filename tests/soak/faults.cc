@@ -247,7 +247,7 @@ void Faults::check_copy(const Outcome& outcome, call_group group) const {
 }
 
 // If memory runs out inside LevelDB, Grape abandons the store with its descriptors
-// (storage/leveldb_store.cc). This known leak has a count of its own.
+// (storage/stores/leveldb_store.cc). This known leak has a count of its own.
 void Faults::check_leaks() {
     const Descriptors now = count_descriptors();
     const Descriptors before = std::exchange(descriptors_, now);

@@ -25,9 +25,9 @@ RUN_MINUTES = 0.1
 FAULTS = [
     ("log_not_synced", "crashes", "storage/env/frame_file.cc",
      "    GRAPE_TRY(context_.latch.keep(file_.sync()));\n", ""),
-    ("vector_log_not_synced", "crashes", "storage/vector_log.cc",
+    ("vector_log_not_synced", "crashes", "storage/vlog/log_disk.cc",
      "    GRAPE_TRY(file_.sync());\n", ""),
-    ("directory_not_synced", "crashes", "storage/blob_writer.cc",
+    ("directory_not_synced", "crashes", "storage/blobs/blob_writer.cc",
      "    GRAPE_TRY(base::sync_directory(directory_->options.directory, directory_->options.faults));\n",
      ""),
     ("renamed_before_sync", "crashes", "storage/env/current_file.cc",
@@ -35,9 +35,9 @@ FAULTS = [
      '    GRAPE_TRY(rename_over(context, temporary, context.path_of("CURRENT")));\n    return file.sync();\n'),
     ("length_unchecked", "crashes", "storage/env/frame_reader.cc",
      "    size = static_cast<size_t>(std::min<uint64_t>(size, file_bytes_ - offset));\n", ""),
-    ("checksum_unchecked", "flips", "storage/blob_file.cc",
+    ("checksum_unchecked", "flips", "storage/blobs/blob_file.cc",
      "content_page_checksum(name_, page, bytes) == expected", "true"),
-    ("unknown_outcome_hidden", "faults", "storage/leveldb_store.cc",
+    ("unknown_outcome_hidden", "faults", "storage/stores/leveldb_store.cc",
      "Status::make_unknown_outcome(", "Status::make_io("),
 ]
 

@@ -29,6 +29,7 @@ class TemporaryDirectory {
     TemporaryDirectory& operator=(const TemporaryDirectory&) = delete;
 
     const std::string& path() const { return path_; }
+    std::string file(const std::string& name) const { return path_ + "/" + name; }
     // Keeps the directory for inspection.
     void keep() { kept_ = true; }
 

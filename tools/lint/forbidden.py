@@ -25,7 +25,7 @@ def call(names):
 
 
 RULES = [
-    Rule(r"\bGetSnapshot\b", ALL, ("tests/unit/storage/leveldb_snapshot_test.cc",),
+    Rule(r"\bGetSnapshot\b", ALL, ("tests/unit/storage/stores/leveldb_snapshot_test.cc",),
          "LevelDB snapshots can show deleted keys; use the versions in the keys"),
     Rule(call("printf|fprintf|vprintf|puts|fputs|putchar|perror") + r"|\bstd::(cout|cerr|clog)\b",
          LIBRARY, ("core/base/check.cc",),

@@ -4,10 +4,14 @@
 #include <functional>
 #include <vector>
 
+#include "core/base/random.h"
 #include "core/engine/backup/batch_writer.h"
 #include "core/engine/backup/shard_copy.h"
-#include "storage/blob_disk.h"
-#include "storage/leveldb_store.h"
+#include "storage/blobs/blob_disk.h"
+#include "storage/blobs/blob_store.h"
+#include "storage/directory/directory.h"
+#include "storage/stores/leveldb_store.h"
+#include "storage/vlog/log.h"
 
 namespace grape::engine::backup {
 
@@ -56,20 +60,21 @@ class Backup {
 };
 
 Status Backup::run() {
-    if (!directory_.empty() && storage::is_inside(options_.path, directory_)) {
+    if (!directory_.empty() && storage::directory::is_inside(options_.path, directory_)) {
         return Status::make_invalid("path: ", options_.path, " is inside the database");
     }
     GRAPE_TRY(choose_collections());
     uint64_t id = 0;
     if (!can_link()) {
-        GRAPE_ASSIGN(id, storage::random_id());
+        GRAPE_ASSIGN(id, base::random_id());
     } else {
         // The checksums of linked files contain the id of the source, so the copy must keep it.
-        GRAPE_ASSIGN(const storage::Identity identity, storage::read_identity(directory_));
+        GRAPE_ASSIGN(const storage::directory::Identity identity,
+                     storage::directory::read_identity(directory_));
         id = identity.database_id;
     }
-    GRAPE_ASSIGN(const std::unique_ptr<storage::NewDirectory> made,
-                 storage::NewDirectory::create(options_.path, options_.faults));
+    GRAPE_ASSIGN(const std::unique_ptr<storage::directory::NewDirectory> made,
+                 storage::directory::NewDirectory::create(options_.path, options_.faults));
     GRAPE_TRY(write_keys());
     GRAPE_TRY(write(id));
     const bool has_feeds = std::ranges::any_of(chosen_, std::mem_fn(&Chosen::has_feed));
@@ -113,23 +118,24 @@ Status Backup::open_copy(uint64_t database_id, snapshot::Services& copy) const {
     copy.clock = source_.clock;
     copy.logger = source_.logger;
     copy.pinned_memory.set_bytes_max(0);  // opens all files of the copy as cached
-    storage::StoreOptions store;
+    storage::stores::StoreOptions store;
     store.directory = options_.path + "/store";
     store.database_id = database_id;
     store.keys = keys_;
     store.logger = source_.logger;
-    GRAPE_ASSIGN(storage::OpenedStore opened, storage::open_leveldb_store(store, options_.faults));
+    GRAPE_ASSIGN(storage::stores::OpenedStore opened,
+                 storage::stores::open_leveldb_store(store, options_.faults));
     copy.store = std::move(opened.store);
-    storage::DiskBlobOptions blobs;
+    storage::blobs::DiskBlobOptions blobs;
     blobs.directory = options_.path + "/files";
     blobs.database_id = database_id;
     blobs.keys = keys_;
     blobs.faults = options_.faults;
-    copy.blobs = storage::make_disk_blob_store(blobs);
+    copy.blobs = storage::blobs::make_disk_blob_store(blobs);
     copy.files = std::make_unique<snapshot::FileTable>(copy.blobs, copy.pinned_memory);
     // The copy needs no vector log, but its commit queue does.
-    copy.log = storage::make_memory_vector_log(copy.sizes.log_file_bytes,
-                                               [&copy] { return copy.next_file_number(); });
+    copy.log = storage::vlog::make_memory_vector_log(copy.sizes.log_file_bytes,
+                                                     [&copy] { return copy.next_file_number(); });
     copy.last_file_number = source_.last_file_number.load();  // linked files keep their numbers
     return {};
 }

@@ -6,7 +6,7 @@
 #include "core/engine/backup/batch_writer.h"
 #include "core/engine/maintenance/compaction.h"
 #include "core/engine/maintenance/compaction_choice.h"
-#include "storage/disk.h"
+#include "storage/blobs/blob_store.h"
 
 namespace grape::engine::backup {
 
@@ -120,7 +120,8 @@ Result<storage::BlobIdentity> Copier::copy_file(const storage::Blob& blob, BlobK
     const uint64_t number = blob.identity().file_number;
     const bool linked =
         !copy_.from_files.empty() &&
-        storage::link_blob_file(copy_.from_files, copy_.to_files, number, kind, copy_.faults).ok();
+        storage::blobs::link_blob_file(copy_.from_files, copy_.to_files, number, kind, copy_.faults)
+            .ok();
     if (linked) {
         GRAPE_TRY(blob.verify());
         return blob.identity();
@@ -219,7 +220,7 @@ Status Copier::flush() {
     auto state = std::make_shared<snapshot::ShardState>(state_);
     state->row_files = nullptr;
     state->log_files.clear();
-    for (snapshot::VectorSegments& segments : state->vectors) segments.drop_graph();
+    for (snapshot::VectorSegments& segments : state->vectors) segments.delete_graph();
     commit::CommitQueueState database;
     database.database.commit = copy_.commit;
     database.database.collections.set(

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "core/base/nomem.h"
+#include "storage/directory/directory.h"
 
 namespace grape::engine::commit {
 
@@ -41,10 +42,11 @@ std::vector<FeedPart::Change> net_changes(const StagedShard& shard) {
 Status allow_feeds(StagedCommit& staged) {
     const std::string& directory = staged.services().directory;
     if (directory.empty()) return {};
-    GRAPE_ASSIGN(storage::Identity identity, storage::read_identity(directory));
+    GRAPE_ASSIGN(storage::directory::Identity identity,
+                 storage::directory::read_identity(directory));
     identity.has_feeds =
         true;  // written even if it is set, because an earlier sync may have failed
-    return storage::write_identity(directory, identity);
+    return storage::directory::write_identity(directory, identity);
 }
 
 Status append_to_feed(StagedCommit& staged, const StagedShard& shard) {

@@ -153,7 +153,7 @@ class StagedCommit {
     const std::vector<uint64_t>& files() const { return files_; }
     // Registers a file that no record refers to after this commit. The commit is then always
     // synced. After it, the caller must delete the file with FileTable::delete_when_unused().
-    void drop_file(uint64_t file_number) { dropped_files_.push_back(file_number); }
+    void delete_file(uint64_t file_number) { dropped_files_.push_back(file_number); }
     const std::vector<uint64_t>& dropped_files() const { return dropped_files_; }
 
   private:

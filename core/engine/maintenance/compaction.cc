@@ -243,7 +243,7 @@ Status Registration::put_records(commit::StagedCommit& staged, const snapshot::S
         GRAPE_TRY(commit::remove_segment_records(staged, key, storage::kRowTableIndex, &row_files));
         old_files_.insert(old_files_.end(), row_files.begin(), row_files.end());
     }
-    for (const uint64_t file : old_files_) staged.drop_file(file);
+    for (const uint64_t file : old_files_) staged.delete_file(file);
     const storage::SegmentRecord rows{files_.rows_blob(), 0, 0, 0, files_.row_files()->high(),
                                       sealed_.version,    0};
     staged.batch().put(

@@ -170,53 +170,60 @@ Status FieldCompaction::try_write() {
     return open_segments(blob_);
 }
 
+// Replaces the compacted segments of `field` by the new one. Adds their files to `gone`.
+Status FieldCompaction::replace_segments(const Output& output, snapshot::FieldSegments& field,
+                                         commit::StagedCommit& staged,
+                                         std::set<uint64_t>& gone) const {
+    const storage::ShardKey key = sealed_.collection->shard();
+    const uint32_t index = storage::kFieldIndexBase + field.number;
+    if (output.kept_segments == 0) {
+        GRAPE_TRY(commit::remove_segment_records(staged, key, index, &gone));
+    }
+    for (size_t i = output.kept_segments; i < field.files.size(); ++i) {
+        gone.insert(field.files[i]->section().blob().identity().file_number);
+        staged.batch().remove(storage::segment_key(key, index, field.files[i]->id()));
+    }
+    field.files.resize(output.kept_segments);
+    field.files.push_back(output.segment);
+    field.covered_after = 0;
+    // The new file contains all entries up to the seal. So remove all in-memory segments up to
+    // there, including any that cover_fields() added after the seal for older points.
+    std::erase_if(field.in_memory, [this](const snapshot::FieldMemoryPart& part) {
+        return part.length == 0 || part.segment->entry(part.length - 1).version <= sealed_.version;
+    });
+    storage::SegmentRecord record;
+    record.blob = blob_;
+    record.offset = output.location.offset;
+    record.length = output.location.length;
+    record.segment_id = output.segment_id;
+    record.count = output.segment->section().row_count();
+    record.checkpoint = output.interval.high;
+    record.after_version = output.interval.low;
+    staged.batch().put(storage::segment_key(key, index, output.segment_id),
+                       storage::encode(record));
+    return {};
+}
+
 Status FieldCompaction::apply(commit::StagedCommit& staged, snapshot::ShardState& state) {
     if (file_ == 0) return {};
-    const storage::ShardKey key = sealed_.collection->shard();
     old_files_.clear();
-    std::set<uint64_t> gone, kept;
+    std::set<uint64_t> gone;
     bool any = false;
     for (const Output& output : outputs_) {
         snapshot::FieldSegments* field = state.field(output.before->number);
         if (field == nullptr) continue;
         any = true;
-        const uint32_t index = storage::kFieldIndexBase + field->number;
-        if (output.kept_segments == 0) {
-            GRAPE_TRY(commit::remove_segment_records(staged, key, index, &gone));
-        }
-        for (size_t i = output.kept_segments; i < field->files.size(); ++i) {
-            gone.insert(field->files[i]->section().blob().identity().file_number);
-            staged.batch().remove(storage::segment_key(key, index, field->files[i]->id()));
-        }
-        field->files.resize(output.kept_segments);
-        field->files.push_back(output.segment);
-        field->covered_after = 0;
-        // The new file contains all entries up to the seal. So remove all in-memory segments up to
-        // there, including any that cover_fields() added after the seal for older points.
-        std::erase_if(field->in_memory, [this](const snapshot::FieldMemoryPart& part) {
-            return part.length == 0 ||
-                   part.segment->entry(part.length - 1).version <= sealed_.version;
-        });
-        storage::SegmentRecord record;
-        record.blob = blob_;
-        record.offset = output.location.offset;
-        record.length = output.location.length;
-        record.segment_id = output.segment_id;
-        record.count = output.segment->section().row_count();
-        record.checkpoint = output.interval.high;
-        record.after_version = output.interval.low;
-        staged.batch().put(storage::segment_key(key, index, output.segment_id),
-                           storage::encode(record));
+        GRAPE_TRY(replace_segments(output, *field, staged, gone));
     }
     if (!any) return {};  // all deleted: the destructor deletes the file
+    // Several fields can share a file.
     for (const snapshot::FieldSegments& field : state.fields) {
         for (const auto& segment : field.files) {
-            kept.insert(segment->section().blob().identity().file_number);
+            gone.erase(segment->section().blob().identity().file_number);
         }
     }
-    std::set_difference(gone.begin(), gone.end(), kept.begin(), kept.end(),
-                        std::back_inserter(old_files_));
-    for (const uint64_t file : old_files_) staged.drop_file(file);
+    old_files_.assign(gone.begin(), gone.end());
+    for (const uint64_t file : old_files_) staged.delete_file(file);
     staged.add_file(file_);
     handed_over_ = true;
     return {};

@@ -11,6 +11,7 @@
 #pragma once
 
 #include <memory>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -51,6 +52,8 @@ class FieldCompaction {
     base::Status try_write();
     base::Status write_one(storage::BlobWriter& out, Output& output);
     base::Status open_segments(const storage::BlobIdentity& blob);
+    base::Status replace_segments(const Output& output, snapshot::FieldSegments& field,
+                                  commit::StagedCommit& staged, std::set<uint64_t>& gone) const;
 
     snapshot::Services& services_;
     const SealedShard& sealed_;

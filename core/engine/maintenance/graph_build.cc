@@ -161,7 +161,7 @@ Result<bool> GraphBuild::prepare(bool anew) {
     GRAPE_ASSIGN(const bool reuse, anew ? Result<bool>(false) : gather_new());
     if (!reuse) GRAPE_TRY(gather(false));
     reuses_ = reuse;
-    const vector::Packing packing = collection_->packing(vector_);
+    const vector::codes::Packing packing = collection_->packing(vector_);
     // A graph without new nodes is only written to pack its codes differently.
     if (new_nodes_.entries.empty() && (!reuse || old->segment->packing() == packing)) return false;
     index::graph::GraphReuse from;
@@ -346,7 +346,7 @@ Status GraphBuild::apply(commit::StagedCommit& staged) {
     const uint32_t index = storage::kGraphIndexBase + plan_.vector_id;
     old_files_.clear();
     GRAPE_TRY(commit::remove_segment_records(staged, shard->change.shard, index, &old_files_));
-    for (const uint64_t file : old_files_) staged.drop_file(file);
+    for (const uint64_t file : old_files_) staged.delete_file(file);
     storage::SegmentRecord record;
     record.blob = blob_;
     record.offset = location_.offset;

@@ -4,7 +4,10 @@
 // on its thread.
 #pragma once
 
-#include "core/engine/recovery/shard_loader.h"
+#include "core/base/log.h"
+#include "core/engine/recovery/shard_inputs.h"
+#include "core/engine/snapshot/file_table.h"
+#include "storage/store.h"
 
 namespace grape::engine::recovery {
 

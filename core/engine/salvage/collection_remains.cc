@@ -16,8 +16,8 @@ namespace {
 
 Result<std::shared_ptr<storage::Blob>> open_vectors(const Sources& sources, uint32_t collection,
                                                     const storage::SegmentRecord& segment) {
-    return storage::open_damaged_blob(sources.files, segment.blob, storage::BlobKind::vectors,
-                                      collection);
+    return storage::blobs::open_damaged_blob(sources.files, segment.blob,
+                                             storage::BlobKind::vectors, collection);
 }
 
 // Running out of memory must not be mistaken for damage. Damage was noted when the files were

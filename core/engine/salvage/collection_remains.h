@@ -10,14 +10,14 @@
 #include <vector>
 
 #include "core/engine/snapshot/collection.h"
-#include "storage/blob_disk.h"
+#include "storage/blobs/blob_disk.h"
 #include "storage/salvage/store_remains.h"
 
 namespace grape::engine::salvage {
 
 struct Sources {
     std::unique_ptr<storage::salvage::StoreRemains> store;
-    std::shared_ptr<storage::BlobDirectory> files;
+    std::shared_ptr<storage::blobs::BlobDirectory> files;
     std::unique_ptr<storage::BlobStore> blobs;
     std::unique_ptr<storage::VectorLog> log;
     std::vector<storage::LogPosition> logs;

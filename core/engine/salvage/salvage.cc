@@ -7,8 +7,11 @@
 #include "core/base/json.h"
 #include "core/request/message_rules.h"
 #include "core/request/validate.h"
-#include "storage/directory_lock.h"
-#include "storage/disk.h"
+#include "storage/blobs/blob_store.h"
+#include "storage/directory/directory.h"
+#include "storage/directory/directory_keys.h"
+#include "storage/directory/directory_lock.h"
+#include "storage/vlog/log.h"
 
 namespace grape::engine::salvage {
 
@@ -96,11 +99,11 @@ Result<std::unique_ptr<Salvage>> Salvage::open(const std::string& directory,
     std::unique_ptr<Salvage> salvage(new Salvage);
     GRAPE_TRY(salvage->read_identity(directory, user_key));
     Sources& sources = salvage->sources_;
-    const storage::DiskBlobOptions& files = sources.files->options;
+    const storage::blobs::DiskBlobOptions& files = sources.files->options;
     sources.note = [&self = *salvage](const Status& damage) { self.note(damage); };
-    sources.blobs = storage::make_disk_blob_store(files);
-    sources.log =
-        storage::make_vector_log(files.directory, files.database_id, 0, {}, nullptr, files.keys);
+    sources.blobs = storage::blobs::make_disk_blob_store(files);
+    sources.log = storage::vlog::make_vector_log(files.directory, files.database_id, 0, {}, nullptr,
+                                                 files.keys);
     GRAPE_ASSIGN(sources.store,
                  storage::salvage::StoreRemains::open(directory + "/store", files.database_id,
                                                       files.keys, sources.note));
@@ -119,27 +122,27 @@ Status Salvage::read_records() {
 
 // Works without the lock if GRAPE is lost, because the database cannot be opened then.
 Status Salvage::read_identity(const std::string& directory, std::string_view user_key) {
-    auto lock = storage::take_read_lock(directory);
+    auto lock = storage::directory::take_read_lock(directory);
     if (lock.status().code() == Code::busy)
         return Status::make_busy(directory, ": the database is open");
     if (lock.ok()) lock_ = std::move(lock).value();
-    Result<storage::Identity> identity = storage::read_identity(directory);
+    Result<storage::directory::Identity> identity = storage::directory::read_identity(directory);
     const Code code = identity.status().code();
     if (code == Code::unsupported || code == Code::nomem) return identity.status();
     if (!identity.ok()) {
         note(identity.status());
         const Result<uint64_t> id = storage::salvage::find_database_id(directory + "/store");
         if (!id.ok()) return Status(identity.status()).with_detail(base::Detail::database);
-        identity =
-            storage::Identity{*id, true, false, ::access((directory + "/KEYS").c_str(), F_OK) == 0};
+        identity = storage::directory::Identity{*id, true, false,
+                                                ::access((directory + "/KEYS").c_str(), F_OK) == 0};
     }
     identity->has_store = true;  // so that no keys are created
-    storage::DiskBlobOptions files;
+    storage::blobs::DiskBlobOptions files;
     files.directory = directory + "/files";
     files.database_id = identity->database_id;
-    GRAPE_ASSIGN(files.keys, storage::open_keys(directory, *identity, user_key));
+    GRAPE_ASSIGN(files.keys, storage::directory::open_keys(directory, *identity, user_key));
     if (files.keys != nullptr) note(files.keys->verify());
-    sources_.files = std::make_shared<storage::BlobDirectory>(files);
+    sources_.files = std::make_shared<storage::blobs::BlobDirectory>(files);
     return {};
 }
 

@@ -14,7 +14,7 @@
 #include <vector>
 
 #include "core/engine/salvage/collection_remains.h"
-#include "storage/disk.h"
+#include "storage/directory/directory_lock.h"
 
 namespace grape::engine::salvage {
 
@@ -70,7 +70,7 @@ class Salvage {
     void note(const base::Status& damage);
     std::string unused_name(const std::string& wanted, uint32_t number);
 
-    std::unique_ptr<storage::DirectoryLock> lock_;
+    std::unique_ptr<storage::directory::DirectoryLock> lock_;
     Sources sources_;
     std::map<uint32_t, CollectionInputs> collections_;
     std::map<uint32_t, Copied> copied_;

@@ -61,13 +61,13 @@ void decode_settings(const std::string& stored, request::CollectionConfig& confi
 }
 
 // An unknown setting has no effect.
-vector::Packing packing_of(const request::VectorParams& vector,
-                           const request::CollectionConfig& config) {
+vector::codes::Packing packing_of(const request::VectorParams& vector,
+                                  const request::CollectionConfig& config) {
     const std::optional<base::JsonValue>& given =
         vector.quantization_config ? vector.quantization_config : config.quantization_config;
-    if (!given) return vector::Packing::none;
-    const base::Result<vector::Packing> read = request::read_quantization(*given, {});
-    return read.ok() ? *read : vector::Packing::none;
+    if (!given) return vector::codes::Packing::none;
+    const base::Result<vector::codes::Packing> read = request::read_quantization(*given, {});
+    return read.ok() ? *read : vector::codes::Packing::none;
 }
 
 // Only the REST API checks these settings, so anything but a whole number counts as missing.

@@ -13,7 +13,7 @@
 #include "core/index/vector_file.h"
 #include "core/request/request.h"
 #include "core/request/strict_mode.h"
-#include "core/vector/packing.h"
+#include "core/vector/codes/packing.h"
 #include "storage/record_codec.h"
 
 namespace grape::engine::snapshot {
@@ -60,7 +60,7 @@ class Collection {
     index::FlatShape flat_shape(uint32_t vector) const;
     index::graph::GraphShape graph_shape(uint32_t vector) const;
     // How the codes in the vector's next graph are packed.
-    vector::Packing packing(uint32_t vector) const { return graphs_[vector].packing; }
+    vector::codes::Packing packing(uint32_t vector) const { return graphs_[vector].packing; }
     GraphScope graph_scope(uint32_t vector) const { return graphs_[vector].scope; }
     // `indexing_threshold` of `optimizers_config`.
     std::optional<uint64_t> indexing_threshold_kib() const { return indexing_threshold_kib_; }
@@ -79,7 +79,7 @@ class Collection {
 
   private:
     struct GraphSettings {
-        vector::Packing packing = vector::Packing::none;
+        vector::codes::Packing packing = vector::codes::Packing::none;
         GraphScope scope = GraphScope::all_points;
     };
 

@@ -16,7 +16,8 @@
 #include "core/engine/snapshot/sizes.h"
 #include "core/engine/snapshot/snapshot.h"
 #include "core/index/field/bitset_cache.h"
-#include "storage/disk.h"
+#include "storage/blob.h"
+#include "storage/crypto/keyring.h"
 #include "storage/store.h"
 #include "storage/vector_log.h"
 

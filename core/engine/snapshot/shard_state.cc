@@ -23,7 +23,7 @@ uint64_t VectorSegments::unindexed() const {
     return count;
 }
 
-void VectorSegments::drop_graph() {
+void VectorSegments::delete_graph() {
     graph.reset();
     for (index::SegmentView& segment : all) {
         segment.indexed = {};
@@ -113,7 +113,7 @@ void ShardState::mark_node_deleted(VectorSegments& segments, const index::Segmen
     if (node.ok() && *node != index::graph::kNoNode) {
         segments.graph->deleted.set(*node, writer);
     } else {
-        segments.drop_graph();
+        segments.delete_graph();
     }
 }
 

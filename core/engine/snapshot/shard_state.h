@@ -45,7 +45,7 @@ struct VectorSegments {
     // Returns the number of vectors that are neither deleted nor in the graph.
     uint64_t unindexed() const;
     // Removes the graph. Searches then scan all vectors.
-    void drop_graph();
+    void delete_graph();
 };
 
 // A vector log file that the shard still needs: commits from `first_commit` to `last_commit` wrote

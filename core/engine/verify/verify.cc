@@ -9,7 +9,7 @@
 #include "core/engine/verify/verify_fields.h"
 #include "core/engine/verify/verify_graphs.h"
 #include "core/index/sparse/segment_indexes.h"
-#include "storage/blob_format.h"
+#include "storage/blobs/blob_format.h"
 
 namespace grape::engine::verify {
 
@@ -157,7 +157,7 @@ void Verifier::verify_logs() {
                             GRAPE_ASSIGN(const storage::LogPosition position,
                                          storage::decode_log_position(*number, value));
                             ++out_.files;
-                            out_.pages += position.length_bytes / storage::kBlobPageBytes;
+                            out_.pages += position.length_bytes / storage::blobs::kBlobPageBytes;
                             std::vector<std::string> found;
                             storage::LogScan scan;
                             scan.frame = [](const storage::LogFrame&) { return Status(); };
@@ -261,7 +261,7 @@ void Verifier::verify_segments(const snapshot::Collection& collection,
             if (!verified_files.insert(file.identity().file_number).second) continue;
             check(file.verify(), where);
             ++out_.files;
-            out_.pages += file.identity().size_bytes / storage::kBlobPageBytes;
+            out_.pages += file.identity().size_bytes / storage::blobs::kBlobPageBytes;
         }
     }
 }

@@ -3,7 +3,7 @@
 #include <set>
 
 #include "core/base/nomem.h"
-#include "storage/blob_format.h"
+#include "storage/blobs/blob_format.h"
 
 namespace grape::engine::verify {
 
@@ -34,7 +34,7 @@ class FieldVerifier {
             check(schema, pages);
             if (!pages.ok()) segment->section().look_for_damage();
             ++out_.files;
-            out_.pages += file.identity().size_bytes / storage::kBlobPageBytes;
+            out_.pages += file.identity().size_bytes / storage::blobs::kBlobPageBytes;
         }
         const query::FieldIndex* index = reader_.shard().field(schema.path);
         const snapshot::RowTable& rows = reader_.shard().state().rows;

@@ -1,6 +1,6 @@
 #include "core/engine/verify/verify_graphs.h"
 
-#include "storage/blob_format.h"
+#include "storage/blobs/blob_format.h"
 
 namespace grape::engine::verify {
 
@@ -9,7 +9,7 @@ base::Status verify_graph(const snapshot::VectorSegments& segments, uint32_t row
     if (!segments.graph) return {};
     const index::graph::GraphSegment& graph = *segments.graph->segment;
     ++out.files;
-    out.pages += graph.blob().identity().size_bytes / storage::kBlobPageBytes;
+    out.pages += graph.blob().identity().size_bytes / storage::blobs::kBlobPageBytes;
     GRAPE_TRY(graph.verify_file());
     GRAPE_TRY(graph.verify());
     snapshot::GraphState marked;

@@ -53,7 +53,7 @@ void delete_field(commit::StagedCommit& staged, commit::StagedShard& shard, uint
     old_files->clear();
     std::set_difference(gone.begin(), gone.end(), kept.begin(), kept.end(),
                         std::back_inserter(*old_files));
-    for (const uint64_t file : *old_files) staged.drop_file(file);
+    for (const uint64_t file : *old_files) staged.delete_file(file);
 }
 
 // Returns an error if expiry needs the index of this field, which has the type datetime.

@@ -118,7 +118,7 @@ Status apply_delete_vector(commit::StagedCommit& staged, const request::DeleteVe
     deleted->emplace(DeletedVector{key, id, {}});
     std::set_difference(gone.begin(), gone.end(), kept.begin(), kept.end(),
                         std::back_inserter((*deleted)->files));
-    for (const uint64_t file : (*deleted)->files) staged.drop_file(file);
+    for (const uint64_t file : (*deleted)->files) staged.delete_file(file);
     return {};
 }
 

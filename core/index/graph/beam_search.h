@@ -16,8 +16,8 @@
 #include "core/index/graph/graph_blocks.h"
 #include "core/index/graph/graph_pool.h"
 #include "core/index/stop_token.h"
-#include "core/vector/code_distance.h"
-#include "core/vector/neighbours.h"
+#include "core/vector/codes/code_distance.h"
+#include "core/vector/codes/neighbours.h"
 
 namespace grape::index::graph {
 
@@ -41,10 +41,10 @@ struct BeamScratch {
 struct BeamQuery {
     const uint8_t* code = nullptr;
     size_t code_bytes = 0;
-    vector::CodeDistances kernel = nullptr;
+    vector::codes::CodeDistances kernel = nullptr;
     // For graphs with codes of neighbours; otherwise null.
     const uint8_t* neighbour_query = nullptr;
-    vector::NeighbourDistances neighbours = nullptr;
+    vector::codes::NeighbourDistances neighbours = nullptr;
     StopToken stop = {};
 };
 

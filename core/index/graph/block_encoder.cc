@@ -22,8 +22,8 @@ NodeCodes BlockEncoder::codes(uint32_t node) const {
 // The block must already contain its links.
 void BlockEncoder::put_neighbours(const NodeCodes& node, uint8_t* block) {
     const uint8_t* const links = block + shape_.links_at();
-    const uint32_t count = link_count(links, vector::kNeighbourCount);
-    NodeCodes neighbours[vector::kNeighbourCount];
+    const uint32_t count = link_count(links, vector::codes::kNeighbourCount);
+    NodeCodes neighbours[vector::codes::kNeighbourCount];
     for (uint32_t i = 0; i < count; ++i) neighbours[i] = codes(link_at(links, i));
     neighbours_->encode(node, {neighbours, count}, block + shape_.code_bytes);
 }
@@ -45,7 +45,7 @@ AlignedBytes BlockEncoder::roots() {
     uint8_t* block = out.data();
     for (size_t first = 0; first < entries.size(); first += shape_.degree) {
         // The projection maps this code to a shorter one with the same values.
-        std::memset(block, vector::kCodeOrigin, graph_.shape.code_dims());
+        std::memset(block, vector::codes::kCodeOrigin, graph_.shape.code_dims());
         for (uint32_t i = 0; i < shape_.degree; ++i) {
             set_link(block + shape_.links_at(), i,
                      first + i < entries.size() ? entries[first + i] : kNoNode);

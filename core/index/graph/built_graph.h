@@ -31,8 +31,8 @@ struct BuiltGraph {
     std::unique_ptr<const Projection> projection;
     GraphMemory projected;  // the projected code of each node
 
-    vector::Packing packing() const {
-        return packer == nullptr ? vector::Packing::none : packer->packing();
+    vector::codes::Packing packing() const {
+        return packer == nullptr ? vector::codes::Packing::none : packer->packing();
     }
     // Returns the codes of up to `count_max` evenly spaced nodes.
     std::vector<const uint8_t*> sample_codes(uint32_t count_max) const {

@@ -21,7 +21,8 @@ using base::Status;
 
 // The buffers of one worker.
 struct LinkScratch {
-    LinkScratch(const Blocks& blocks, vector::CodeMeasure measure) : chooser(blocks, measure) {}
+    LinkScratch(const Blocks& blocks, vector::codes::CodeMeasure measure)
+        : chooser(blocks, measure) {}
     BeamScratch beam;
     LinkChooser chooser;
     std::vector<uint64_t> candidates;
@@ -67,7 +68,7 @@ Status check(const GraphShape& shape, const GraphBuildOptions& options, uint64_t
 
 std::vector<NeighbourFormat> possible_formats(const GraphShape& shape,
                                               const GraphBuildOptions& options) {
-    if (options.packing != vector::Packing::none) return {};
+    if (options.packing != vector::codes::Packing::none) return {};
     std::vector<NeighbourFormat> out = neighbour_formats(shape, options.degree);
     std::erase_if(out, [&](NeighbourFormat format) {
         const BlockShape block{1, options.degree, shape.code_bytes(), format.bytes(shape)};
@@ -101,7 +102,7 @@ GraphBuilder::Memory GraphBuilder::memory(const GraphShape& shape, const GraphBu
     // and the order in connect_nodes().
     const uint64_t node =
         sizeof(VectorEntry) + 3 * sizeof(uint32_t) +
-        (options.packing == vector::Packing::none
+        (options.packing == vector::codes::Packing::none
              ? 0
              : packing::CodePacker::packed_bytes(options.packing, shape.code_bytes()));
     const uint64_t sample =
@@ -292,7 +293,7 @@ void GraphBuilder::link_node(uint32_t node, size_t worker) {
     const Blocks& blocks = graph_.blocks;
     MemoryNodes nodes(blocks.memory.data(), blocks.shape);
     const BeamQuery query{blocks.code(node), blocks.shape.code_bytes,
-                          vector::code_distances(graph_.shape.measure())};
+                          vector::codes::code_distances(graph_.shape.measure())};
     scratch.beam.pool.reset(options_.ef);
     scratch.beam.visited.reset(blocks.shape.count);
     uint64_t visits = 0;
@@ -370,7 +371,7 @@ Status GraphBuilder::trim() {
 }
 
 Status GraphBuilder::pack() {
-    if (options_.packing != vector::Packing::none) {
+    if (options_.packing != vector::codes::Packing::none) {
         if (graph_.packer == nullptr) GRAPE_TRY(train_packer());
         const size_t bytes =
             packing::CodePacker::packed_bytes(options_.packing, graph_.shape.code_bytes());

@@ -28,7 +28,7 @@ struct GraphBuildOptions {
     uint32_t in_links = 8;  // wanted incoming links per node
     uint32_t threads = 1;
     uint64_t seed = 1;
-    vector::Packing packing = vector::Packing::none;  // for the codes in the file
+    vector::codes::Packing packing = vector::codes::Packing::none;  // for the codes in the file
     // The file contains codes of neighbours if a block is then at most this large. They make
     // searches faster.
     uint64_t block_bytes_max = UINT64_MAX;

@@ -5,7 +5,7 @@
 #include <cstring>
 #include <limits>
 
-#include "core/vector/code_encode.h"
+#include "core/vector/codes/code_encode.h"
 #include "core/vector/convert.h"
 
 namespace grape::index::graph {
@@ -16,7 +16,7 @@ using vector::Distance;
 
 constexpr float kSmallest = std::numeric_limits<float>::min();
 constexpr float kLargest = std::numeric_limits<float>::max();
-constexpr float kMiddle = vector::kCodeMiddle;
+constexpr float kMiddle = vector::codes::kCodeMiddle;
 // The share of values that fit into a code without clipping. On four data sets, 0.999 to 0.9999
 // worked best. With a larger share, the extreme values of a few dimensions make the step too coarse
 // for all.
@@ -71,7 +71,7 @@ CodeScale::CodeScale(const GraphShape& shape, Parameters parameters)
     : shape_(shape), parameters_(std::move(parameters)) {
     per_step_ = std::clamp(1 / parameters_.step, kSmallest, kLargest);
     if (shape.distance != Distance::manhattan) {
-        rotation_ = std::make_shared<const vector::Rotation>(shape.dim);
+        rotation_ = std::make_shared<const vector::codes::Rotation>(shape.dim);
     }
 }
 
@@ -139,7 +139,7 @@ bool CodeScale::is_valid(const GraphShape& shape, const Parameters& parameters) 
 }
 
 void CodeScale::put_code(std::span<const float> values, uint8_t* code) const {
-    vector::encode_code(values, parameters_.centres.data(), per_step_, code);
+    vector::codes::encode_code(values, parameters_.centres.data(), per_step_, code);
     std::memset(code + values.size(), 0, shape_.code_bytes() - values.size());
 }
 

@@ -1,12 +1,12 @@
 // CodeScale: quantises vectors to codes with one byte per dimension. Graph searches compare codes
-// instead of exact scores (core/vector/code_distance.h). GraphShape describes the vectors of a
-// graph.
+// instead of exact scores (core/vector/codes/code_distance.h). GraphShape describes the vectors of
+// a graph.
 //
 // A byte is (x - centre) / step, moved to the middle of 0..127 and clipped. Each dimension has its
 // own centre, which cancels out in differences. All dimensions share one step, so that distances
 // between codes approximate distances between vectors. Manhattan distance is used as it is; the
 // others are converted to Euclidean distance. For these, vectors are rotated first
-// (core/vector/rotation.h), so that all dimensions have a similar range:
+// (core/vector/codes/rotation.h), so that all dimensions have a similar range:
 //   cosine     Vectors have length 1 (u8 vectors are normalised for the code only).
 //   dot        Extra dimensions make all vectors equally long: they share
 //              sqrt(norm_max^2 - |x|^2) almost evenly, in whole steps. Queries have 0 there and
@@ -21,9 +21,9 @@
 #include <vector>
 
 #include "core/base/bytes.h"
-#include "core/vector/code_distance.h"
+#include "core/vector/codes/code_distance.h"
+#include "core/vector/codes/rotation.h"
 #include "core/vector/datatype.h"
-#include "core/vector/rotation.h"
 
 namespace grape::index::graph {
 
@@ -37,16 +37,16 @@ struct GraphShape {
     // The dot product needs extra dimensions, see above. With at least kMore of them, their values
     // are small enough for the step that the other dimensions use.
     uint32_t code_dims() const {
-        constexpr uint32_t kMore = 16, kLine = vector::kCodeLineBytes;
+        constexpr uint32_t kMore = 16, kLine = vector::codes::kCodeLineBytes;
         return distance == vector::Distance::dot ? (dim + kMore + kLine - 1) / kLine * kLine : dim;
     }
     size_t code_bytes() const {
-        return (code_dims() + vector::kCodeLineBytes - 1) / vector::kCodeLineBytes *
-               vector::kCodeLineBytes;
+        return (code_dims() + vector::codes::kCodeLineBytes - 1) / vector::codes::kCodeLineBytes *
+               vector::codes::kCodeLineBytes;
     }
-    vector::CodeMeasure measure() const {
-        return distance == vector::Distance::manhattan ? vector::CodeMeasure::differences
-                                                       : vector::CodeMeasure::squares;
+    vector::codes::CodeMeasure measure() const {
+        return distance == vector::Distance::manhattan ? vector::codes::CodeMeasure::differences
+                                                       : vector::codes::CodeMeasure::squares;
     }
 };
 
@@ -97,7 +97,7 @@ class CodeScale {
     GraphShape shape_;
     Parameters parameters_;
     float per_step_ = 1;
-    std::shared_ptr<const vector::Rotation> rotation_;  // null for Manhattan
+    std::shared_ptr<const vector::codes::Rotation> rotation_;  // null for Manhattan
 };
 
 // The Euclidean length of a stored vector.

@@ -9,7 +9,7 @@
 #include "core/index/graph/graph_blocks.h"
 #include "core/index/graph/graph_code.h"
 #include "core/index/graph/neighbour_codes.h"
-#include "core/vector/packing.h"
+#include "core/vector/codes/packing.h"
 
 namespace grape::index::graph {
 
@@ -37,7 +37,9 @@ struct GraphHeader {
     bool has_shape(const GraphShape& shape) const;
     // Whether all counts are within their limits. GraphLayout cannot overflow then.
     bool is_sane() const;
-    vector::Packing code_packing() const { return static_cast<vector::Packing>(packing); }
+    vector::codes::Packing code_packing() const {
+        return static_cast<vector::codes::Packing>(packing);
+    }
 };
 
 // Offsets of the parts, in bytes from the start of the section.

@@ -67,8 +67,8 @@ class ColdNodes {
     }
     bool codes(const uint32_t* nodes, size_t size, const uint8_t** out) {
         // Each code is aligned, and kernels may read up to 63 bytes after the last one.
-        const size_t apart = vector::line_up(code_bytes_);
-        buffer_.resize(size * apart + vector::kCodeLineBytes);
+        const size_t apart = vector::codes::line_up(code_bytes_);
+        buffer_.resize(size * apart + vector::codes::kCodeLineBytes);
         uint8_t* at = buffer_.data();
         for (size_t i = 0; i < size; ++i, at += apart) {
             if (!(unpacked_ ? read_code(nodes[i]) : read(nodes[i]))) return false;

@@ -247,13 +247,13 @@ BeamQuery prepare_query(const GraphSegment& segment, const GraphQuery& query, Be
         packer->pack_query(code, scratch.prepared.data(), scratch.floats);
         return {scratch.prepared.data(), segment.block_shape().code_bytes, packer->kernel()};
     }
-    BeamQuery out{code, shape.code_bytes(), vector::code_distances(shape.measure())};
+    BeamQuery out{code, shape.code_bytes(), vector::codes::code_distances(shape.measure())};
     // With query.rows, no node is expanded.
     if (segment.neighbours().bits == 0 || query.rows != nullptr) return out;
     prepare_neighbour_query(shape, segment.neighbours(), segment.projection(), code,
                             scratch.prepared);
     out.neighbour_query = scratch.prepared.data();
-    out.neighbours = vector::neighbour_distances(segment.neighbours().bits);
+    out.neighbours = vector::codes::neighbour_distances(segment.neighbours().bits);
     return out;
 }
 
@@ -276,7 +276,7 @@ Status search_with(const GraphSegment& segment, const GraphQuery& query, SearchS
         const double distance = segment.scale().reach(key, facts);
         if (packer == nullptr) return distance;
         // Packed codes estimate squared distances, even if the codes measure differences.
-        return segment.shape().measure() == vector::CodeMeasure::squares
+        return segment.shape().measure() == vector::codes::CodeMeasure::squares
                    ? packer->reach(distance, beam.code)
                    : std::numeric_limits<double>::infinity();
     };

@@ -119,8 +119,8 @@ Status append_codes(storage::BlobWriter& out, const BuiltGraph& graph) {
 bool has_sane_neighbours(const GraphHeader& header) {
     const auto [bits, projected] = header.neighbours;
     if (bits == 0) return projected == 0;
-    return bits <= 2 && header.degree == vector::kNeighbourCount && header.packing == 0 &&
-           projected % vector::kCodeLineBytes == 0 && projected <= Projection::dims_max &&
+    return bits <= 2 && header.degree == vector::codes::kNeighbourCount && header.packing == 0 &&
+           projected % vector::codes::kCodeLineBytes == 0 && projected <= Projection::dims_max &&
            projected < header.dim && std::isfinite(header.projection_factor);
 }
 
@@ -135,14 +135,14 @@ bool GraphHeader::has_shape(const GraphShape& shape) const {
 bool GraphHeader::is_sane() const {
     return count > 0 && count < kNoNode && entry_points > 0 &&
            entry_points <= kStoredEntryPointsMax && degree > 0 && degree <= kDegreeMaxStored &&
-           degree % kDegreeStep == 0 && packing <= vector::kPackingMax &&
+           degree % kDegreeStep == 0 && packing <= vector::codes::kPackingMax &&
            has_sane_neighbours(*this) && defaults.ef > 0 && defaults.ef <= SearchDefaults::ef_max &&
            std::isfinite(defaults.slack) && defaults.slack >= 0;
 }
 
 GraphLayout::GraphLayout(const GraphHeader& header, const GraphShape& shape) {
     const uint64_t count = header.count;
-    const vector::Packing packing = header.code_packing();
+    const vector::codes::Packing packing = header.code_packing();
     block = {header.count, header.degree,
              packing::CodePacker::packed_bytes(packing, shape.code_bytes()),
              header.neighbours.bytes(shape)};
@@ -154,13 +154,14 @@ GraphLayout::GraphLayout(const GraphHeader& header, const GraphShape& shape) {
     sorted = versions + 8 * count;
     projection = align_up(sorted + 4 * count);
     roots = projection + Projection::stored_bytes(shape, header.neighbours.projected_dims);
-    root_count = header.neighbours.bits == 0 ? 0
-                                             : (header.entry_points + vector::kNeighbourCount - 1) /
-                                                   vector::kNeighbourCount;
+    root_count = header.neighbours.bits == 0
+                     ? 0
+                     : (header.entry_points + vector::codes::kNeighbourCount - 1) /
+                           vector::codes::kNeighbourCount;
     blocks = roots + block.stride() * root_count;
     codes = blocks + block.stride() * count;
     end = codes;
-    if (packing != vector::Packing::none) {
+    if (packing != vector::codes::Packing::none) {
         codes = align_up(codes);
         end = codes + shape.code_bytes() * count;
     }

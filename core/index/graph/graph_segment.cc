@@ -105,8 +105,8 @@ Status GraphSegment::read_small(uint64_t offset, const GraphHeader& header) {
 }
 
 Status GraphSegment::read_packer(uint64_t offset, const GraphHeader& header) {
-    const vector::Packing packing = header.code_packing();
-    if (packing == vector::Packing::none) return {};
+    const vector::codes::Packing packing = header.code_packing();
+    if (packing == vector::codes::Packing::none) return {};
     const size_t size = packing::CodePacker::parameter_bytes(packing, shape_.code_bytes());
     GRAPE_ASSIGN(const storage::BlobView view, read(offset, size));
     packer_ = packing::CodePacker::make(packing, shape_.code_bytes(),
@@ -152,11 +152,11 @@ Status GraphSegment::read_roots(uint64_t at, uint32_t count) {
     const size_t size = block_shape_.stride() * count;
     GRAPE_ASSIGN(const storage::BlobView view, read(at, size));
     roots_ = AlignedBytes(view.bytes());
-    for (size_t i = 0; i < count * size_t{vector::kNeighbourCount}; ++i) {
-        const size_t root = i / vector::kNeighbourCount * block_shape_.stride();
+    for (size_t i = 0; i < count * size_t{vector::codes::kNeighbourCount}; ++i) {
+        const size_t root = i / vector::codes::kNeighbourCount * block_shape_.stride();
         const uint8_t* const links = roots_.data() + root + block_shape_.links_at();
         const uint32_t wanted = i < entry_points_.size() ? entry_points_[i] : kNoNode;
-        if (link_at(links, i % vector::kNeighbourCount) != wanted) {
+        if (link_at(links, i % vector::codes::kNeighbourCount) != wanted) {
             return malformed("a root does not link to the entry points");
         }
     }
@@ -278,8 +278,9 @@ Status GraphSegment::verify_piece(uint32_t first, uint32_t size) const {
     GRAPE_ASSIGN(const CodesView codes, this->codes(first, size));
     for (uint32_t i = 0; i < size; ++i) {
         const uint8_t* const code = codes.at(i);
-        const bool fits = std::all_of(code, code + shape_.code_bytes(),
-                                      [](uint8_t value) { return value <= vector::kCodeMax; });
+        const bool fits = std::all_of(code, code + shape_.code_bytes(), [](uint8_t value) {
+            return value <= vector::codes::kCodeMax;
+        });
         if (!fits) return malformed("a code is too large");
         const uint8_t* block = view.bytes().data() + block_shape_.stride() * i;
         const uint8_t* links = block + block_shape_.links_at();

@@ -53,8 +53,8 @@ class GraphSegment {
     const SearchDefaults& defaults() const { return defaults_; }
     // Null if the codes of neighbours are not projected.
     const Projection* projection() const { return projection_.get(); }
-    vector::Packing packing() const {
-        return packer_ == nullptr ? vector::Packing::none : packer_->packing();
+    vector::codes::Packing packing() const {
+        return packer_ == nullptr ? vector::codes::Packing::none : packer_->packing();
     }
     const std::vector<uint32_t>& entry_points() const { return entry_points_; }
     base::Bytes roots() const { return roots_.bytes(); }

@@ -4,8 +4,8 @@
 
 namespace grape::index::graph {
 
-LinkChooser::LinkChooser(const Blocks& blocks, vector::CodeMeasure measure)
-    : blocks_(blocks), kernel_(vector::code_distances(measure)) {}
+LinkChooser::LinkChooser(const Blocks& blocks, vector::codes::CodeMeasure measure)
+    : blocks_(blocks), kernel_(vector::codes::code_distances(measure)) {}
 
 bool LinkChooser::passed_over(uint64_t candidate) {
     constexpr size_t kAtOnce = 8;

@@ -9,7 +9,7 @@
 #include <vector>
 
 #include "core/index/graph/graph_blocks.h"
-#include "core/vector/code_distance.h"
+#include "core/vector/codes/code_distance.h"
 
 namespace grape::index::graph {
 
@@ -27,7 +27,7 @@ constexpr uint32_t link_distance(uint64_t candidate) {
 
 class LinkChooser {
   public:
-    LinkChooser(const Blocks& blocks, vector::CodeMeasure measure);
+    LinkChooser(const Blocks& blocks, vector::codes::CodeMeasure measure);
 
     // Selects at most `links_max` links, nearest first. `candidates` must be sorted. The result is
     // valid until the next call.
@@ -39,7 +39,7 @@ class LinkChooser {
     bool passed_over(uint64_t candidate);
 
     const Blocks& blocks_;
-    const vector::CodeDistances kernel_;
+    const vector::codes::CodeDistances kernel_;
     std::vector<uint32_t> chosen_;
     std::vector<const uint8_t*> codes_;
     std::vector<uint32_t> distances_;

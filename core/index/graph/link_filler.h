@@ -12,7 +12,7 @@ namespace grape::index::graph {
 
 class LinkFiller {
   public:
-    LinkFiller(Blocks& blocks, vector::CodeMeasure measure)
+    LinkFiller(Blocks& blocks, vector::codes::CodeMeasure measure)
         : blocks_(blocks), chooser_(blocks, measure), seen_(blocks.shape.count, kNoNode) {}
 
     // Leaves an unused slot in front of the new links, so that other workers do not see them yet.

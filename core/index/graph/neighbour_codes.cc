@@ -6,8 +6,8 @@
 #include <vector>
 
 #include "core/index/graph/projection.h"
+#include "core/vector/codes/packing.h"
 #include "core/vector/convert.h"
-#include "core/vector/packing.h"
 
 namespace grape::index::graph {
 namespace {
@@ -22,7 +22,7 @@ constexpr uint32_t kShortProjectionMax = 1024;
 constexpr uint32_t kDimsMax = 4096;
 // Small codes are quick to compare, and estimates with few dimensions are not good enough.
 constexpr uint32_t kDimsMin = 32;
-constexpr int kOrigin = vector::kCodeOrigin;
+constexpr int kOrigin = vector::codes::kCodeOrigin;
 
 // `a` is stored in units of half the dimensions, so that it fits into an f16, whose range ends at
 // 65,504.
@@ -48,7 +48,7 @@ void put_table(const int8_t* values, uint8_t* table) {
     // kSet[i] has a 1 in each byte whose number contains bit i.
     constexpr int64_t kSet[] = {0x0100010001000100, 0x0101000001010000, 0x0101010100000000},
                       kAll = 0x0101010101010101;
-    const int64_t low = kAll * vector::kNeighbourOffset + kSet[0] * values[0] +
+    const int64_t low = kAll * vector::codes::kNeighbourOffset + kSet[0] * values[0] +
                         kSet[1] * values[1] + kSet[2] * values[2];
     base::store_le(table, static_cast<uint64_t>(low));
     base::store_le(table + 8, static_cast<uint64_t>(low + kAll * values[3]));
@@ -57,8 +57,9 @@ void put_table(const int8_t* values, uint8_t* table) {
 }  // namespace
 
 std::vector<NeighbourFormat> neighbour_formats(const GraphShape& shape, uint32_t degree) {
-    if (degree != vector::kNeighbourCount || shape.measure() != vector::CodeMeasure::squares ||
-        shape.dim < kDimsMin || shape.dim > kDimsMax) {
+    if (degree != vector::codes::kNeighbourCount ||
+        shape.measure() != vector::codes::CodeMeasure::squares || shape.dim < kDimsMin ||
+        shape.dim > kDimsMax) {
         return {};
     }
     if (shape.dim < kOneBitMin) return {{2, 0}};
@@ -72,11 +73,11 @@ NeighbourEncoder::NeighbourEncoder(const GraphShape& shape, const CodeScale& sca
     : dims_(format.dims(shape)),
       bits_(format.bits),
       end_(shape.dim),
-      choose_fields_(vector::neighbour_fields(bits_)),
+      choose_fields_(vector::codes::neighbour_fields(bits_)),
       code_bytes_(shape.code_bytes()),
-      node_(vector::line_up(dims_), vector::kCodeOrigin),
-      code_(vector::line_up(dims_), vector::kCodeOrigin),
-      fields_(vector::line_up(dims_)) {
+      node_(vector::codes::line_up(dims_), vector::codes::kCodeOrigin),
+      code_(vector::codes::line_up(dims_), vector::codes::kCodeOrigin),
+      fields_(vector::codes::line_up(dims_)) {
     if (shape.code_dims() == shape.dim) return;
     const std::vector<float> zeros(shape.dim);
     std::vector<float> scratch;
@@ -86,12 +87,12 @@ NeighbourEncoder::NeighbourEncoder(const GraphShape& shape, const CodeScale& sca
 }
 
 // Writes the fields of one neighbour. `apart` is the difference between two levels.
-vector::FieldProducts NeighbourEncoder::put_fields(int apart, uint8_t* out) {
-    const vector::FieldProducts products =
+vector::codes::FieldProducts NeighbourEncoder::put_fields(int apart, uint8_t* out) {
+    const vector::codes::FieldProducts products =
         choose_fields_(node_.data(), code_.data(), node_.size(), apart, fields_.data());
-    for (size_t group = 0; group < vector::neighbour_groups(dims_); ++group) {
+    for (size_t group = 0; group < vector::codes::neighbour_groups(dims_); ++group) {
         const auto eight = base::load_le<uint64_t>(fields_.data() + 8 * group);
-        for (uint32_t bit = 0; bit < bits_; ++bit, out += vector::kNeighbourCount) {
+        for (uint32_t bit = 0; bit < bits_; ++bit, out += vector::codes::kNeighbourCount) {
             *out = gather_bits(eight >> bit);
         }
     }
@@ -109,10 +110,12 @@ vector::FieldProducts NeighbourEncoder::put_fields(int apart, uint8_t* out) {
 void NeighbourEncoder::encode(const NodeCodes& node, std::span<const NodeCodes> neighbours,
                               uint8_t* out) {
     std::memset(out, 0, bytes());
-    uint8_t* const numbers = out + bytes() - vector::kNeighbourNumbersBytes;
-    const vector::CodeDistances kernel = vector::code_distances(vector::CodeMeasure::squares);
-    const uint8_t* codes[vector::kNeighbourCount];
-    uint32_t distances[vector::kNeighbourCount], projected[vector::kNeighbourCount] = {};
+    uint8_t* const numbers = out + bytes() - vector::codes::kNeighbourNumbersBytes;
+    const vector::codes::CodeDistances kernel =
+        vector::codes::code_distances(vector::codes::CodeMeasure::squares);
+    const uint8_t* codes[vector::codes::kNeighbourCount];
+    uint32_t distances[vector::codes::kNeighbourCount],
+        projected[vector::codes::kNeighbourCount] = {};
     const bool is_projected = dims_ < end_;
     if (is_projected) {
         for (size_t k = 0; k < neighbours.size(); ++k) codes[k] = neighbours[k].projected;
@@ -133,9 +136,10 @@ void NeighbourEncoder::encode(const NodeCodes& node, std::span<const NodeCodes> 
         const float squares = distance - static_cast<float>(end_squares);
         const float variance =
             (is_projected ? static_cast<float>(projected[k]) : squares) / static_cast<float>(dims_);
-        const auto apart =
-            static_cast<int>(std::ceil(vector::kNeighbourLevelDistance * std::sqrt(variance)));
-        const vector::FieldProducts products = put_fields(apart, out + vector::neighbour_byte(k));
+        const auto apart = static_cast<int>(
+            std::ceil(vector::codes::kNeighbourLevelDistance * std::sqrt(variance)));
+        const vector::codes::FieldProducts products =
+            put_fields(apart, out + vector::codes::neighbour_byte(k));
         const float scale = products.with_difference > 0
                                 ? 2 * squares / static_cast<float>(products.with_difference)
                                 : 0;
@@ -148,7 +152,7 @@ void NeighbourEncoder::encode(const NodeCodes& node, std::span<const NodeCodes> 
 }
 
 size_t neighbour_query_bytes(uint32_t dims) {
-    return vector::kCodeLineBytes + size_t{32} * vector::neighbour_groups(dims);
+    return vector::codes::kCodeLineBytes + size_t{32} * vector::codes::neighbour_groups(dims);
 }
 
 void encode_neighbour_query(uint32_t dims, uint32_t bits, const uint8_t* code, uint8_t* query) {
@@ -158,11 +162,11 @@ void encode_neighbour_query(uint32_t dims, uint32_t bits, const uint8_t* code, u
         most = std::max(most, code[d]);
     }
     const auto largest = static_cast<float>(std::max({kOrigin - least, most - kOrigin, 1}));
-    constexpr float kMost = vector::kNeighbourValueMax;
+    constexpr float kMost = vector::codes::kNeighbourValueMax;
     const float per_unit = kMost / largest;
-    const uint32_t groups = vector::neighbour_groups(dims);
+    const uint32_t groups = vector::codes::neighbour_groups(dims);
     int32_t sum = 0;
-    uint8_t* out = query + vector::kCodeLineBytes;
+    uint8_t* out = query + vector::codes::kCodeLineBytes;
     constexpr size_t kPart = 256;
     for (size_t first = 0; first < dims; first += kPart) {
         const size_t size = std::min<size_t>(kPart, dims - first);
@@ -171,19 +175,19 @@ void encode_neighbour_query(uint32_t dims, uint32_t bits, const uint8_t* code, u
             // Adding a positive number first makes the conversion round to the nearest integer.
             const float scaled = static_cast<float>(code[first + i] - kOrigin) * per_unit;
             const int value =
-                static_cast<int>(scaled + (kMost + 0.5F)) - vector::kNeighbourValueMax;
+                static_cast<int>(scaled + (kMost + 0.5F)) - vector::codes::kNeighbourValueMax;
             values[i] = static_cast<int8_t>(value);
             sum += value;
         }
         const size_t end = std::min(kPart, size_t{8} * groups - first);
         for (size_t i = 0; i < end; i += 4, out += 16) put_table(values + i, out);
     }
-    vector::NeighbourQuery facts;
+    vector::codes::NeighbourQuery facts;
     facts.a_unit = a_unit(dims);
     facts.per_product = largest / kMost;
     facts.groups = groups;
     const auto levels = static_cast<float>((1 << bits) - 1);
-    const auto offsets = static_cast<float>(2 * vector::kNeighbourOffset * groups);
+    const auto offsets = static_cast<float>(2 * vector::codes::kNeighbourOffset * groups);
     facts.shift = facts.per_product * levels * (static_cast<float>(sum) / 2 + offsets);
     std::memcpy(query, &facts, sizeof(facts));
 }

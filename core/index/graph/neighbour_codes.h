@@ -1,6 +1,6 @@
 // Makes the small codes of a node's neighbours, which are stored with the node
-// (core/vector/neighbours.h), and prepares queries for them. The codes in graph_code.h are already
-// rotated.
+// (core/vector/codes/neighbours.h), and prepares queries for them. The codes in graph_code.h are
+// already rotated.
 //
 // Invariant: the same codes and queries give the same result on every CPU.
 // The functions are thread-safe.
@@ -12,7 +12,7 @@
 
 #include "core/index/graph/graph_blocks.h"
 #include "core/index/graph/graph_code.h"
-#include "core/vector/neighbours.h"
+#include "core/vector/codes/neighbours.h"
 
 namespace grape::index::graph {
 
@@ -28,7 +28,7 @@ struct NeighbourFormat {
     }
     // For all neighbours of a node.
     size_t bytes(const GraphShape& shape) const {
-        return vector::neighbour_bytes(dims(shape), bits);
+        return vector::codes::neighbour_bytes(dims(shape), bits);
     }
 };
 
@@ -47,16 +47,16 @@ class NeighbourEncoder {
   public:
     NeighbourEncoder(const GraphShape& shape, const CodeScale& scale, NeighbourFormat format);
 
-    size_t bytes() const { return vector::neighbour_bytes(dims_, bits_); }
+    size_t bytes() const { return vector::codes::neighbour_bytes(dims_, bits_); }
     // Describes the neighbours of a node in bytes() bytes. A node has at most kNeighbourCount.
     void encode(const NodeCodes& node, std::span<const NodeCodes> neighbours, uint8_t* out);
 
   private:
-    vector::FieldProducts put_fields(int apart, uint8_t* out);
+    vector::codes::FieldProducts put_fields(int apart, uint8_t* out);
 
     const uint32_t dims_, bits_;
     const size_t end_;  // where the additional dimensions of a code begin
-    const vector::NeighbourFields choose_fields_;
+    const vector::codes::NeighbourFields choose_fields_;
     const size_t code_bytes_;
     // Dot: the additional dimensions of a code, which are equal for all queries.
     std::vector<uint8_t> query_end_;

@@ -15,7 +15,7 @@
 #include <bit>
 
 #include "core/index/graph/beam_search.h"
-#include "core/vector/neighbours.h"
+#include "core/vector/codes/neighbours.h"
 
 namespace grape::index::graph {
 
@@ -154,7 +154,7 @@ class NeighbourSearch {
     // Returns false if a link is out of range.
     bool add_neighbours(const uint8_t* block, uint32_t near) {
         const uint8_t* const links = block + shape_.links_at();
-        uint64_t entries[vector::kNeighbourCount];
+        uint64_t entries[vector::codes::kNeighbourCount];
         size_t size = 0;
         for (; near != 0; near &= near - 1) {
             const auto i = static_cast<uint32_t>(std::countr_zero(near));
@@ -179,7 +179,7 @@ class NeighbourSearch {
     size_t frontier_min_ = 10;
     size_t accepted_ = 0;  // expanded nodes that entered the pool
     size_t excluded_ = 0;  // expanded nodes that are deleted or fail the filter
-    uint32_t estimates_[vector::kNeighbourCount];
+    uint32_t estimates_[vector::codes::kNeighbourCount];
 };
 
 }  // namespace grape::index::graph

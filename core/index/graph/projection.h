@@ -17,7 +17,7 @@
 #include "core/base/result.h"
 #include "core/index/graph/graph_blocks.h"
 #include "core/index/graph/graph_code.h"
-#include "core/vector/neighbours.h"
+#include "core/vector/codes/neighbours.h"
 
 namespace grape::index::graph {
 
@@ -42,7 +42,8 @@ class Projection {
     Projection(const GraphShape& shape, uint32_t dims, AlignedBytes rows, float factor)
         : dim_(shape.dim), dims_(dims), factor_(factor), rows_(std::move(rows)) {}
     static size_t stored_bytes(const GraphShape& shape, uint32_t dims) {
-        return vector::neighbour_bytes(shape.dim, kBits) * (dims / vector::kNeighbourCount);
+        return vector::codes::neighbour_bytes(shape.dim, kBits) *
+               (dims / vector::codes::kNeighbourCount);
     }
 
     // `scratch` is a buffer for reuse.

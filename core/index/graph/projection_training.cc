@@ -6,9 +6,9 @@
 
 #include "core/index/graph/projection.h"
 #include "core/index/graph/workers.h"
+#include "core/vector/codes/packing.h"
+#include "core/vector/codes/rotation.h"
 #include "core/vector/distance.h"
-#include "core/vector/packing.h"
-#include "core/vector/rotation.h"
 
 namespace grape::index::graph {
 
@@ -68,17 +68,17 @@ class Training {
 
 // Transposes the sample, so that the distance between two rows gives the product of two dimensions.
 Status Training::compute_covariance(std::span<const uint8_t* const> sample) {
-    const size_t row_bytes = vector::line_up(sample.size());
+    const size_t row_bytes = vector::codes::line_up(sample.size());
     GraphMemory memory;
     GRAPE_TRY(memory.allocate(row_bytes * (dim_ + 1)));
     std::vector<const uint8_t*> rows(dim_ + 1);
     for (size_t d = 0; d <= dim_; ++d) {
         uint8_t* const row = memory.data() + row_bytes * d;
         for (size_t i = 0; i < sample.size(); ++i)
-            row[i] = d < dim_ ? sample[i][d] : vector::kCodeOrigin;
+            row[i] = d < dim_ ? sample[i][d] : vector::codes::kCodeOrigin;
         rows[d] = row;
     }
-    const auto kernel = vector::code_distances(vector::CodeMeasure::squares);
+    const auto kernel = vector::codes::code_distances(vector::codes::CodeMeasure::squares);
     std::vector<uint32_t> squares(dim_);
     kernel(rows[dim_], rows.data(), dim_, row_bytes, squares.data());
     return for_parts([&](size_t first, size_t end) {
@@ -135,7 +135,7 @@ Result<Matrix> Training::components(size_t count) const {
 
 // Distributes the variance of the first components over all rows.
 void mix_rows(Matrix& matrix) {
-    const vector::Rotation rotation(matrix.rows);
+    const vector::codes::Rotation rotation(matrix.rows);
     std::vector<float> column(matrix.rows);
     for (size_t d = 0; d < matrix.columns; ++d) {
         for (size_t row = 0; row < matrix.rows; ++row) column[row] = matrix.row(row)[d];
@@ -170,18 +170,19 @@ Result<std::unique_ptr<const Projection>> Projection::train(const GraphShape& sh
 void Projection::put_row(size_t index, const float* values) {
     constexpr uint16_t kHalfOne = 0x3C00;
     // Rows have length 1.
-    const float apart = vector::kNeighbourLevelDistance / std::sqrt(static_cast<float>(dim_));
-    const size_t block_bytes = vector::neighbour_bytes(dim_, kBits);
-    uint8_t* const block = rows_.data() + index / vector::kNeighbourCount * block_bytes;
-    const size_t place = index % vector::kNeighbourCount;
+    const float apart =
+        vector::codes::kNeighbourLevelDistance / std::sqrt(static_cast<float>(dim_));
+    const size_t block_bytes = vector::codes::neighbour_bytes(dim_, kBits);
+    uint8_t* const block = rows_.data() + index / vector::codes::kNeighbourCount * block_bytes;
+    const size_t place = index % vector::codes::kNeighbourCount;
     for (uint32_t d = 0; d < dim_; ++d) {
         const int field = (values[d] >= -apart) + (values[d] >= 0) + (values[d] >= apart);
-        uint8_t* const group =
-            block + size_t{d} / 8 * vector::kNeighbourCount * kBits + vector::neighbour_byte(place);
+        uint8_t* const group = block + size_t{d} / 8 * vector::codes::kNeighbourCount * kBits +
+                               vector::codes::neighbour_byte(place);
         group[0] |= static_cast<uint8_t>((field & 1) << d % 8);
-        group[vector::kNeighbourCount] |= static_cast<uint8_t>((field >> 1) << d % 8);
+        group[vector::codes::kNeighbourCount] |= static_cast<uint8_t>((field >> 1) << d % 8);
     }
-    uint8_t* const numbers = block + block_bytes - vector::kNeighbourNumbersBytes;
+    uint8_t* const numbers = block + block_bytes - vector::codes::kNeighbourNumbersBytes;
     base::store_le(numbers + 4 * place + 2, kHalfOne);
 }
 
@@ -195,7 +196,7 @@ void Projection::choose_factor(std::span<const uint8_t* const> sample) {
     }
     const auto rank = static_cast<size_t>(kUnclippedShare * static_cast<double>(all.size() - 1));
     std::nth_element(all.begin(), all.begin() + static_cast<std::ptrdiff_t>(rank), all.end());
-    factor_ = (vector::kCodeOrigin - 1) / std::max(all[rank], 1.0F);
+    factor_ = (vector::codes::kCodeOrigin - 1) / std::max(all[rank], 1.0F);
 }
 
 }  // namespace grape::index::graph

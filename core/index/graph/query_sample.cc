@@ -17,7 +17,7 @@ base::Result<std::vector<SampleQuery>> sample_queries(const GraphShape& shape,
     }
     // The codes of a part stay in the cache for all queries.
     constexpr uint32_t kPart = 64;
-    const vector::CodeDistances kernel = vector::code_distances(shape.measure());
+    const vector::codes::CodeDistances kernel = vector::codes::code_distances(shape.measure());
     for (uint32_t first = 0, size = 0; first < nodes; first += size) {
         if (stop && stop()) return base::Status::make_cancelled("graph build: stopped");
         size = std::min(kPart, nodes - first);

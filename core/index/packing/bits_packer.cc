@@ -7,7 +7,7 @@
 namespace grape::index::packing {
 namespace {
 
-using vector::Packing;
+using vector::codes::Packing;
 
 // The distance between levels that gives the smallest error for normally distributed values of
 // variance 1, by number of bits.
@@ -28,7 +28,8 @@ BitsPacker::BitsPacker(Packing packing, size_t code_bytes, std::vector<uint8_t> 
 
 size_t BitsPacker::packed_bytes(Packing packing, size_t code_bytes) {
     constexpr size_t kBitsOfTwo[] = {0, 2, 3, 4, 8};  // for each two dimensions
-    return sizeof(vector::BitsHeader) + code_bytes * kBitsOfTwo[static_cast<size_t>(packing)] / 16;
+    return sizeof(vector::codes::BitsHeader) +
+           code_bytes * kBitsOfTwo[static_cast<size_t>(packing)] / 16;
 }
 
 std::vector<BitsPacker::Part> BitsPacker::parts() const {
@@ -61,7 +62,7 @@ void BitsPacker::rotate(const uint8_t* code, std::vector<float>& out) const {
 
 void BitsPacker::pack(const uint8_t* code, uint8_t* packed, std::vector<float>& scratch) const {
     rotate(code, scratch);
-    vector::BitsHeader header;
+    vector::codes::BitsHeader header;
     header.squares = sum_of_products(scratch.data(), scratch.data(), dims_);
     const float deviation = std::sqrt(header.squares / static_cast<float>(dims_));
     uint8_t* out = packed + sizeof(header);
@@ -87,7 +88,7 @@ void BitsPacker::pack(const uint8_t* code, uint8_t* packed, std::vector<float>& 
 }
 
 size_t BitsPacker::query_bytes() const {
-    size_t sum = vector::kCodeLineBytes;
+    size_t sum = vector::codes::kCodeLineBytes;
     for (const Part& part : parts()) sum += part.query_bytes();
     return sum;
 }
@@ -107,10 +108,10 @@ void BitsPacker::pack_query(const uint8_t* code, uint8_t* query,
     constexpr float kMost = 127;
     const float per_unit = largest > 0 ? kMost / largest : 0, unit = largest / kMost;
     std::memset(query, 0, query_bytes());
-    uint8_t* out = query + vector::kCodeLineBytes;
+    uint8_t* out = query + vector::codes::kCodeLineBytes;
     int64_t levels = 0;  // what the estimate subtracts because fields start at 0
     for (const Part& part : parts) {
-        const size_t bytes = part.bytes(), apart = vector::line_up(bytes);
+        const size_t bytes = part.bytes(), apart = vector::codes::line_up(bytes);
         for (size_t i = 0; i < part.dims; ++i) {
             const auto value = static_cast<int8_t>(std::lrintf(scratch[part.first + i] * per_unit));
             levels += int64_t{value} * ((1 << part.bits) - 1);
@@ -118,7 +119,7 @@ void BitsPacker::pack_query(const uint8_t* code, uint8_t* query,
         }
         out += part.query_bytes();
     }
-    vector::BitsQuery facts;
+    vector::codes::BitsQuery facts;
     facts.base = 2 * squares;
     facts.per_product = 4 * unit;
     facts.shift = 2 * unit * static_cast<float>(levels);
@@ -131,7 +132,7 @@ void BitsPacker::pack_query(const uint8_t* code, uint8_t* query,
 // A code at distance d from the query has a squared length of about |q|^2 + d^2.
 double BitsPacker::reach(double code_distance, const uint8_t* query) const {
     constexpr double kErrors[] = {0, 0.76, 0.56, 0.37, 0.11}, kDeviations = 3;
-    vector::BitsQuery facts;
+    vector::codes::BitsQuery facts;
     std::memcpy(&facts, query, sizeof(facts));
     const double squares = facts.base / 2;
     const double error = kErrors[static_cast<size_t>(packing())] / std::sqrt(dims_);

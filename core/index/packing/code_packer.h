@@ -1,6 +1,6 @@
 // CodePacker: packs the codes of a graph (graph/graph_code.h), which have one byte per dimension,
-// into smaller ones; core/vector/packing.h lists the kinds. A graph then needs less memory, and its
-// searches find more candidates to make up for less exact distances.
+// into smaller ones; core/vector/codes/packing.h lists the kinds. A graph then needs less memory,
+// and its searches find more candidates to make up for less exact distances.
 //
 // The distances between a query and packed codes approximate the squared Euclidean distances
 // between the codes, also for graphs that use another distance, up to a constant for each query.
@@ -13,7 +13,7 @@
 #include <span>
 #include <vector>
 
-#include "core/vector/packing.h"
+#include "core/vector/codes/packing.h"
 
 namespace grape::index::packing {
 
@@ -30,21 +30,21 @@ class CodePacker {
     // Training consists of independent parts. Each writes its part of the parameters. `sample` must
     // contain at least one code; sample_max codes are enough.
     static constexpr uint32_t sample_max = 8192;
-    static size_t parameter_bytes(vector::Packing packing, size_t code_bytes);
-    static uint32_t parts(vector::Packing packing, size_t code_bytes);
-    static void train(vector::Packing packing, size_t code_bytes,
+    static size_t parameter_bytes(vector::codes::Packing packing, size_t code_bytes);
+    static uint32_t parts(vector::codes::Packing packing, size_t code_bytes);
+    static void train(vector::codes::Packing packing, size_t code_bytes,
                       std::span<const uint8_t* const> sample, uint32_t part,
                       std::span<uint8_t> parameters);
     // `packing` must not be `none`. `parameters` may have any contents, but must have the right
     // size.
-    static std::unique_ptr<const CodePacker> make(vector::Packing packing, size_t code_bytes,
+    static std::unique_ptr<const CodePacker> make(vector::codes::Packing packing, size_t code_bytes,
                                                   std::vector<uint8_t> parameters);
 
-    static size_t packed_bytes(vector::Packing packing, size_t code_bytes);
+    static size_t packed_bytes(vector::codes::Packing packing, size_t code_bytes);
     // How many times as many candidates as results a search should find by default.
-    static double oversampling(vector::Packing packing);
+    static double oversampling(vector::codes::Packing packing);
 
-    vector::Packing packing() const { return packing_; }
+    vector::codes::Packing packing() const { return packing_; }
     const std::vector<uint8_t>& parameters() const { return parameters_; }
     virtual size_t heap_bytes() const { return parameters_.size(); }
     // Writes packed_bytes() bytes. `scratch` is a buffer for reuse.
@@ -53,17 +53,17 @@ class CodePacker {
     virtual size_t query_bytes() const = 0;
     virtual void pack_query(const uint8_t* code, uint8_t* query,
                             std::vector<float>& scratch) const = 0;
-    virtual vector::CodeDistances kernel() const = 0;
+    virtual vector::codes::CodeDistances kernel() const = 0;
     // Returns a distance from kernel() that codes within the given code distance rarely exceed:
     // about one in a thousand does. `query` is the packed query.
     virtual double reach(double code_distance, const uint8_t* query) const = 0;
 
   protected:
-    CodePacker(vector::Packing packing, std::vector<uint8_t> parameters)
+    CodePacker(vector::codes::Packing packing, std::vector<uint8_t> parameters)
         : packing_(packing), parameters_(std::move(parameters)) {}
 
   private:
-    vector::Packing packing_;
+    vector::codes::Packing packing_;
     std::vector<uint8_t> parameters_;
 };
 

@@ -12,7 +12,7 @@
 namespace grape::index::packing {
 namespace {
 
-using vector::Packing;
+using vector::codes::Packing;
 
 constexpr size_t kCentroids = ProductPacker::centroids;
 constexpr int kRounds = 8;
@@ -78,9 +78,10 @@ uint32_t table_shift(size_t dims) {
 void add_from_tables(const uint8_t* query, const uint8_t* const* rows, size_t count, size_t bytes,
                      uint32_t* distances) {
     const auto shift = base::load_le<uint32_t>(query);
-    const auto* const tables = reinterpret_cast<const uint16_t*>(query + vector::kCodeLineBytes);
+    const auto* const tables =
+        reinterpret_cast<const uint16_t*>(query + vector::codes::kCodeLineBytes);
     for (size_t i = 0; i < count; ++i) {
-        for (size_t at = 0; at < bytes; at += vector::kCodeLineBytes) {
+        for (size_t at = 0; at < bytes; at += vector::codes::kCodeLineBytes) {
             __builtin_prefetch(rows[i] + at);
         }
     }
@@ -129,14 +130,14 @@ void ProductPacker::pack(const uint8_t* code, uint8_t* packed, std::vector<float
 }
 
 size_t ProductPacker::query_bytes() const {
-    return vector::kCodeLineBytes + groups_ * kCentroids * sizeof(uint16_t);
+    return vector::codes::kCodeLineBytes + groups_ * kCentroids * sizeof(uint16_t);
 }
 
 void ProductPacker::pack_query(const uint8_t* code, uint8_t* query, std::vector<float>&) const {
     const uint32_t shift = table_shift(dims_);
-    std::memset(query, 0, vector::kCodeLineBytes);
+    std::memset(query, 0, vector::codes::kCodeLineBytes);
     base::store_le(query, shift);
-    auto* table = reinterpret_cast<uint16_t*>(query + vector::kCodeLineBytes);
+    auto* table = reinterpret_cast<uint16_t*>(query + vector::codes::kCodeLineBytes);
     Distances distances;
     for (size_t group = 0; group < groups_; ++group, table += kCentroids) {
         const size_t first = group * dims_;
@@ -147,7 +148,7 @@ void ProductPacker::pack_query(const uint8_t* code, uint8_t* query, std::vector<
     }
 }
 
-vector::CodeDistances ProductPacker::kernel() const {
+vector::codes::CodeDistances ProductPacker::kernel() const {
     return add_from_tables;
 }
 

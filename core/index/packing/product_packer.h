@@ -12,18 +12,19 @@ class ProductPacker : public CodePacker {
   public:
     static constexpr size_t centroids = 256;
 
-    ProductPacker(vector::Packing packing, size_t code_bytes, std::vector<uint8_t> parameters);
+    ProductPacker(vector::codes::Packing packing, size_t code_bytes,
+                  std::vector<uint8_t> parameters);
 
-    static size_t dims_per_byte(vector::Packing packing);
+    static size_t dims_per_byte(vector::codes::Packing packing);
     // Writes the centroids of group `part` to their place in `parameters`.
-    static void train(vector::Packing packing, std::span<const uint8_t* const> sample,
+    static void train(vector::codes::Packing packing, std::span<const uint8_t* const> sample,
                       uint32_t part, std::span<uint8_t> parameters);
 
     void pack(const uint8_t* code, uint8_t* packed, std::vector<float>& scratch) const override;
     size_t query_bytes() const override;
     void pack_query(const uint8_t* code, uint8_t* query,
                     std::vector<float>& scratch) const override;
-    vector::CodeDistances kernel() const override;
+    vector::codes::CodeDistances kernel() const override;
     double reach(double code_distance, const uint8_t* query) const override;
 
   private:

@@ -49,7 +49,9 @@ void Comparison::run(const CodeQuery& query, uint32_t limit) {
 
 CodeQuery::CodeQuery(const graph::GraphShape& shape, const graph::CodeScale& code_scale,
                      const void* query)
-    : scale(code_scale), kernel(vector::code_distances(shape.measure())), code(shape.code_bytes()) {
+    : scale(code_scale),
+      kernel(vector::codes::code_distances(shape.measure())),
+      code(shape.code_bytes()) {
     std::vector<float> scratch;
     facts = scale.encode_query(query, code.data(), scratch);
 }

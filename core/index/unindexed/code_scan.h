@@ -29,7 +29,7 @@ struct CodeQuery {
     uint32_t limit(const TopK& top) const;
 
     const graph::CodeScale& scale;
-    const vector::CodeDistances kernel;
+    const vector::codes::CodeDistances kernel;
     graph::AlignedBytes code;
     graph::CodeScale::QueryFacts facts;
 };

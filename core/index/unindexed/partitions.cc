@@ -146,8 +146,8 @@ Status Partitions::choose_probes(const graph::Blocks& codes, std::span<const uin
 // Returns the distance of each centroid.
 std::vector<uint32_t> Partitions::distances(const uint8_t* code) const {
     std::vector<uint32_t> out(centroids_.size());
-    vector::code_distances(shape_.measure())(code, centroids_.data(), out.size(),
-                                             shape_.code_bytes(), out.data());
+    vector::codes::code_distances(shape_.measure())(code, centroids_.data(), out.size(),
+                                                    shape_.code_bytes(), out.data());
     return out;
 }
 

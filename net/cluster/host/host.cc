@@ -6,6 +6,7 @@
 #include <filesystem>
 
 #include "core/base/nomem.h"
+#include "core/base/random.h"
 #include "net/cluster/host/founding.h"
 #include "net/cluster/host/shard_codec.h"
 #include "net/cluster/host/transfer.h"
@@ -174,8 +175,8 @@ Status Host::start() {
         GRAPE_TRY(log_->become_member(stored.id, stored.catalogue));
     }
     GRAPE_TRY(shards_.open(stored));
-    GRAPE_ASSIGN(const uint64_t seed, storage::random_id());
-    GRAPE_ASSIGN(const uint64_t random, storage::random_id());
+    GRAPE_ASSIGN(const uint64_t seed, base::random_id());
+    GRAPE_ASSIGN(const uint64_t random, base::random_id());
     last_call_ = random >> 1;
     network_.set_identity(stored.catalogue.cluster_id, stored.id);
     node_ = std::make_unique<Node>(std::move(stored), options_.node, seed, monotonic_ms());

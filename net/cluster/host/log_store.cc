@@ -5,6 +5,9 @@
 
 #include "net/cluster/codec.h"
 #include "net/cluster/commands.h"
+#include "storage/directory/directory.h"
+#include "storage/directory/directory_lock.h"
+#include "storage/stores/leveldb_store.h"
 
 namespace grape::net::cluster::host {
 
@@ -40,18 +43,20 @@ ReplicaId replica_of_key(std::string_view key) {
 Result<std::unique_ptr<LogStore>> LogStore::open(const std::string& directory,
                                                  const base::Logger& logger) {
     auto out = std::make_unique<LogStore>();
-    GRAPE_TRY(storage::prepare_directory(directory, true));
-    GRAPE_ASSIGN(out->lock_, storage::lock_directory(directory));
-    GRAPE_ASSIGN(const storage::Identity identity, storage::read_identity(directory));
-    storage::StoreOptions options;
+    GRAPE_TRY(storage::directory::prepare_directory(directory, true));
+    GRAPE_ASSIGN(out->lock_, storage::directory::lock_directory(directory));
+    GRAPE_ASSIGN(const storage::directory::Identity identity,
+                 storage::directory::read_identity(directory));
+    storage::stores::StoreOptions options;
     options.directory = directory + "/store";
     options.database_id = out->key_ = identity.database_id;
     options.must_exist = identity.has_store;
     options.write_buffer_bytes = 64u << 20;  // most entries are deleted before they reach a table
     options.block_cache_bytes = 1u << 20;
     options.logger = logger;
-    GRAPE_ASSIGN(storage::OpenedStore opened, storage::open_leveldb_store(options));
-    if (!identity.has_store) GRAPE_TRY(storage::write_identity(directory, {out->key_, true}));
+    GRAPE_ASSIGN(storage::stores::OpenedStore opened, storage::stores::open_leveldb_store(options));
+    if (!identity.has_store)
+        GRAPE_TRY(storage::directory::write_identity(directory, {out->key_, true}));
     out->store_ = std::move(opened.store);
     return out;
 }

@@ -5,8 +5,10 @@
 
 #include <span>
 
+#include "core/base/log.h"
 #include "net/cluster/events.h"
-#include "storage/disk.h"
+#include "storage/directory/directory_lock.h"
+#include "storage/store.h"
 
 namespace grape::net::cluster::host {
 
@@ -32,7 +34,7 @@ class LogStore {
     base::Status make_room(storage::WriteBatch& out);
     base::Status remove_entries(ReplicaId replica);
 
-    std::unique_ptr<storage::DirectoryLock> lock_;
+    std::unique_ptr<storage::directory::DirectoryLock> lock_;
     std::unique_ptr<storage::Store> store_;
     uint64_t key_ = 0;
     // The number of parts of each entry that has more than one, by replica and index.

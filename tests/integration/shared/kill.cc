@@ -24,7 +24,7 @@
 #include "capi/include/grape/grape.h"
 #include "core/base/cat.h"
 #include "core/base/json.h"
-#include "storage/disk.h"
+#include "storage/directory/directory_lock.h"
 #include "tests/support/child.h"
 #include "tests/support/temporary_directory.h"
 
@@ -193,7 +193,7 @@ class KillTest {
     uint64_t choose() {
         const uint64_t any = random_() % kProcesses;
         if (random_() % 2 == 0) return any;
-        const auto holder = storage::find_lock_holder(path_);
+        const auto holder = storage::directory::find_lock_holder(path_);
         if (!holder.ok() || !holder->has_value()) return any;
         for (uint64_t i = 0; i < kProcesses; ++i) {
             if (workers_[i].process != (*holder)->process) continue;

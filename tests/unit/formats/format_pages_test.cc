@@ -3,9 +3,9 @@
 #include <gtest/gtest.h>
 
 #include "core/base/json.h"
-#include "core/base/row_set.h"
 #include "core/payload/payload.h"
 #include "storage/record_codec.h"
+#include "storage/row_set.h"
 #include "tests/support/format_page.h"
 #include "tests/unit/formats/example_database.h"
 #include "tests/unit/source_root.h"
@@ -118,7 +118,7 @@ TEST(FormatPages, show_records) {
 }
 
 TEST(FormatPages, show_a_row_set) {
-    expect_dump(page("records.md"), "row set", base::encode_row_set({0, 1, 2, 7, 70000}));
+    expect_dump(page("records.md"), "row set", storage::encode_row_set({0, 1, 2, 7, 70000}));
 }
 
 TEST(FormatPages, show_a_payload) {

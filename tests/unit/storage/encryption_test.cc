@@ -4,9 +4,9 @@
 #include <fstream>
 #include <sstream>
 
-#include "storage/blob_disk.h"
-#include "storage/disk.h"
-#include "storage/log_format.h"
+#include "storage/blobs/blob_disk.h"
+#include "storage/blobs/blob_store.h"
+#include "storage/vlog/log_format.h"
 #include "tests/support/temporary_directory.h"
 
 namespace grape::storage {
@@ -19,7 +19,7 @@ class Encryption : public ::testing::Test {
         keys_ = crypto::Keyring::create(directory_.path(), "file:" + directory_.path() + "/key")
                     .value();
         ASSERT_TRUE(keys_->add({1, 2}).ok());
-        blobs_ = make_disk_blob_store(directory_.path(), 5, keys_);
+        blobs_ = blobs::make_disk_blob_store(directory_.path(), 5, keys_);
     }
     BlobIdentity write_blob(base::Bytes content) {
         const auto writer = blobs_->create(7, BlobKind::vectors, 2).value();
@@ -38,10 +38,10 @@ class Encryption : public ::testing::Test {
 };
 
 TEST_F(Encryption, a_blob_with_several_table_pages_is_read_with_each_placement) {
-    std::vector<uint8_t> content(200 * kBlobPageBytes + 5);
+    std::vector<uint8_t> content(200 * blobs::kBlobPageBytes + 5);
     for (size_t i = 0; i < content.size(); ++i) content[i] = static_cast<uint8_t>(i % 251);
     const BlobIdentity identity = write_blob(content);
-    EXPECT_EQ(BlobLayout::of_file(identity.size_bytes).page_count, 201u);
+    EXPECT_EQ(blobs::BlobLayout::of_file(identity.size_bytes).page_count, 201u);
     for (const Placement placement : {Placement::cached, Placement::pinned, Placement::cold}) {
         const auto blob = blobs_->open(identity, BlobKind::vectors, placement).value();
         EXPECT_EQ(base::as_text(blob->read(0, content.size())->bytes()), base::as_text(content));
@@ -53,14 +53,14 @@ TEST_F(Encryption, a_blob_with_several_table_pages_is_read_with_each_placement) 
 
 TEST_F(Encryption, a_page_of_a_blob_is_valid_only_in_its_place) {
     const crypto::Key key = keys_->file_key(1, 7).value();
-    BlobPage encrypted = {};
-    const crypto::Seal seal = encrypt_content_page(key, 0, encrypted).value();
+    blobs::BlobPage encrypted = {};
+    const crypto::Seal seal = blobs::encrypt_content_page(key, 0, encrypted).value();
     const uint64_t checksums[2] = {};
     const crypto::Seal seals[] = {seal, seal};
-    const BlobPage table = encode_table_page({}, checksums, seals);
+    const blobs::BlobPage table = blobs::encode_table_page({}, checksums, seals);
     const auto decrypts = [&](const crypto::Key& with, uint64_t page) {
-        BlobPage copy = encrypted;
-        return decrypt_content_page(with, page, copy, table).ok();
+        blobs::BlobPage copy = encrypted;
+        return blobs::decrypt_content_page(with, page, copy, table).ok();
     };
     EXPECT_TRUE(decrypts(key, 0));
     EXPECT_FALSE(decrypts(key, 1));
@@ -72,14 +72,14 @@ TEST_F(Encryption, a_frame_of_the_vector_log_cannot_be_forged) {
     const uint32_t rows[] = {3};
     const LogFrame frame{9, 1, 0, 0, 4, rows, {}, {base::as_bytes("abcd")}};
     const auto check = [&](const crypto::Keyring* written_with, size_t changed) {
-        LogTail tail = LogTail::of_new_file({5, 7, written_with});
-        const EncodedFrames encoded = encode_frames(tail, {&frame, 1}).value();
+        vlog::LogTail tail = vlog::LogTail::of_new_file({5, 7, written_with});
+        const vlog::EncodedFrames encoded = vlog::encode_frames(tail, {&frame, 1}).value();
         std::vector<uint8_t> bytes;
         for (const base::Bytes piece : encoded.frames[0].pieces) {
             bytes.insert(bytes.end(), piece.begin(), piece.end());
         }
         bytes[changed] ^= 1;  // the checksum of the header is not checked here
-        return check_frame({5, 7, keys_.get()}, encoded.headers[0], bytes).ok();
+        return vlog::check_frame({5, 7, keys_.get()}, encoded.headers[0], bytes).ok();
     };
     constexpr size_t kUnused = 150, kCommit = 40;
     EXPECT_TRUE(check(keys_.get(), kUnused));
@@ -91,7 +91,7 @@ TEST_F(Encryption, a_frame_of_the_vector_log_cannot_be_forged) {
 TEST_F(Encryption, scratch_memory_has_no_file) {
     const auto secret = blobs_->scratch(1 << 20).value();
     EXPECT_FALSE(maps_a_file());
-    const auto plain = make_disk_blob_store(directory_.path(), 5)->scratch(1 << 20).value();
+    const auto plain = blobs::make_disk_blob_store(directory_.path(), 5)->scratch(1 << 20).value();
     EXPECT_TRUE(maps_a_file());
 }
 

@@ -3,6 +3,7 @@
 // must refuse all later writes.
 #include <gtest/gtest.h>
 
+#include "storage/stores/leveldb_store.h"
 #include "tests/unit/storage/store_fixture.h"
 
 namespace grape::storage {
@@ -11,8 +12,8 @@ namespace {
 constexpr int kBatches = 60;
 
 // Small buffers make the store switch logs and write tables within a few hundred operations.
-StoreOptions small_options(const std::string& directory) {
-    StoreOptions options = options_for(directory);
+stores::StoreOptions small_options(const std::string& directory) {
+    stores::StoreOptions options = options_for(directory);
     options.write_buffer_bytes = 64u << 10;
     return options;
 }
@@ -36,7 +37,8 @@ void expect_stopped(Store& store, const Workload& workload, int acknowledged) {
 
 Outcome run(const std::string& directory, const Workload& workload, base::FileFaults& faults) {
     Outcome outcome;
-    Result<OpenedStore> opened = open_leveldb_store(small_options(directory), &faults);
+    Result<stores::OpenedStore> opened =
+        stores::open_leveldb_store(small_options(directory), &faults);
     if (!opened.ok()) return {0, true};
     for (int i = 1; i <= kBatches && !outcome.failed; ++i) {
         const Status status = opened->store->write(workload.batch(i), Sync::yes);
@@ -62,7 +64,8 @@ void fail_every_operation(bool forever) {
         const Outcome outcome = run(directory.file("store"), workload, faults);
         if (!faults.hit()) break;
         ++hits;
-        Result<OpenedStore> again = open_leveldb_store(small_options(directory.file("store")));
+        Result<stores::OpenedStore> again =
+            stores::open_leveldb_store(small_options(directory.file("store")));
         ASSERT_TRUE(again.ok()) << again.status().to_string();
         const Result<int> found = workload.check(*again->store);
         ASSERT_TRUE(found.ok()) << found.status().to_string();
@@ -95,7 +98,7 @@ TEST(StoreFaults, a_read_that_fails_is_an_error_and_no_missing_key) {
     TemporaryDirectory directory;
     const Workload workload{.keys_per_batch = 20, .value_bytes = 500};
     {
-        Result<OpenedStore> opened = open_at(directory.file("store"));
+        Result<stores::OpenedStore> opened = open_at(directory.file("store"));
         ASSERT_TRUE(opened.ok());
         for (int i = 1; i <= 40; ++i) {
             ASSERT_TRUE(opened->store->write(workload.batch(i), Sync::no).ok());
@@ -103,9 +106,9 @@ TEST(StoreFaults, a_read_that_fails_is_an_error_and_no_missing_key) {
         ASSERT_TRUE(opened->store->settle().ok());
     }
     ReadFault faults;
-    StoreOptions options = options_for(directory.file("store"));
+    stores::StoreOptions options = options_for(directory.file("store"));
     options.block_cache_bytes = 0;
-    Result<OpenedStore> opened = open_leveldb_store(options, &faults);
+    Result<stores::OpenedStore> opened = stores::open_leveldb_store(options, &faults);
     ASSERT_TRUE(opened.ok());
     ASSERT_EQ(workload.check(*opened->store).value(), 40);
     faults.broken = true;

@@ -1,4 +1,4 @@
-// Shared by the storage tests: a temporary directory, reading and writing whole files, injected I/O
+// Shared by the storage tests: counting, reading and writing whole files, injected I/O
 // errors and random bytes. Only FailNth and ShortWrites are thread-safe.
 #pragma once
 
@@ -13,33 +13,19 @@
 #include <vector>
 
 #include "core/base/file.h"
+#include "tests/support/temporary_directory.h"
 
 namespace grape::storage {
 
-class TemporaryDirectory {
-  public:
-    TemporaryDirectory() {
-        std::string name = testing::TempDir() + "grape_storage_XXXXXX";
-        path_ = ::mkdtemp(name.data()) == nullptr ? "" : name;
-    }
-    ~TemporaryDirectory() {
-        std::error_code ignored;
-        std::filesystem::remove_all(path_, ignored);
-    }
-    TemporaryDirectory(const TemporaryDirectory&) = delete;
-    TemporaryDirectory& operator=(const TemporaryDirectory&) = delete;
-    const std::string& path() const { return path_; }
-    size_t file_count() const {
-        size_t count = 0;
-        for (const auto& entry : std::filesystem::directory_iterator(path_)) {
-            count += entry.is_regular_file() ? 1u : 0u;
-        }
-        return count;
-    }
+using test::TemporaryDirectory;
 
-  private:
-    std::string path_;
-};
+inline size_t file_count(const TemporaryDirectory& directory) {
+    size_t count = 0;
+    for (const auto& entry : std::filesystem::directory_iterator(directory.path())) {
+        count += entry.is_regular_file() ? 1u : 0u;
+    }
+    return count;
+}
 
 inline std::vector<uint8_t> read_file(const std::string& path) {
     std::ifstream in(path, std::ios::binary);

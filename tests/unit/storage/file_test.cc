@@ -5,8 +5,8 @@
 #include <sys/stat.h>
 
 #include "core/base/checksum.h"
-#include "storage/checksum_stream.h"
 #include "storage/memory_block.h"
+#include "storage/vlog/checksum_stream.h"
 #include "tests/unit/storage/file_fixture.h"
 
 namespace grape::storage {
@@ -94,7 +94,7 @@ TEST(ChecksumStream, gives_the_checksum_of_the_whole) {
     std::mt19937_64 random(3);
     for (const uint64_t seed : {uint64_t{0}, uint64_t{1}, UINT64_MAX}) {
         for (const size_t size : {size_t{0}, size_t{1}, size_t{240}, size_t{241}, size_t{20'000}}) {
-            ChecksumStream stream(seed);
+            vlog::ChecksumStream stream(seed);
             for (size_t at = 0; at < size;) {
                 const size_t part = std::min<size_t>(size - at, random() % 1500);
                 stream.add(Bytes(bytes).subspan(at, part));

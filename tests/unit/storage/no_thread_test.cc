@@ -6,6 +6,7 @@
 
 #include <atomic>
 
+#include "storage/stores/leveldb_store.h"
 #include "tests/unit/storage/store_fixture.h"
 
 namespace {
@@ -29,10 +30,10 @@ TEST(StoreWithoutThread, compacts_on_the_writers_thread) {
     for (const int refused : {1, 1'000'000}) {
         SCOPED_TRACE(refused);
         const TemporaryDirectory directory;
-        StoreOptions options = options_for(directory.file("store"));
+        stores::StoreOptions options = options_for(directory.file("store"));
         options.write_buffer_bytes = 64u << 10;
         threads_left = 0;
-        Result<OpenedStore> opened = open_leveldb_store(options);
+        Result<stores::OpenedStore> opened = stores::open_leveldb_store(options);
         ASSERT_TRUE(opened.ok()) << opened.status().to_string();
         for (int i = 1; i <= 100; ++i) {
             const Status written = opened->store->write(workload.batch(i), Sync::no);

@@ -5,6 +5,7 @@
 #include <latch>
 #include <thread>
 
+#include "storage/stores/leveldb_store.h"
 #include "tests/support/failing_memory.h"
 #include "tests/unit/storage/store_fixture.h"
 
@@ -16,17 +17,17 @@ using test::FailingMemory;
 constexpr int kBatches = 60;
 
 // Small buffers make the store switch logs and write tables.
-StoreOptions small_options(const std::string& directory) {
-    StoreOptions options = options_for(directory);
+stores::StoreOptions small_options(const std::string& directory) {
+    stores::StoreOptions options = options_for(directory);
     options.write_buffer_bytes = 64u << 10;
     return options;
 }
 
 // Returns the number of acknowledged batches.
-int write_batches(const StoreOptions& options, const std::vector<WriteBatch>& batches) {
+int write_batches(const stores::StoreOptions& options, const std::vector<WriteBatch>& batches) {
     int acknowledged = 0;
     static_cast<void>(base::catch_nomem([&]() -> Status {
-        GRAPE_ASSIGN(const OpenedStore opened, open_leveldb_store(options));
+        GRAPE_ASSIGN(const stores::OpenedStore opened, stores::open_leveldb_store(options));
         for (const WriteBatch& batch : batches) {
             const Status written = opened.store->write(batch, Sync::yes);
             if (!written.ok()) return written;
@@ -45,11 +46,11 @@ TEST(StoreNoMemory, acknowledged_batches_survive_any_allocation_that_fails) {
     for (uint64_t n = 1;; n += 1 + n / 30) {
         SCOPED_TRACE(cat("allocation ", n));
         const TemporaryDirectory directory;
-        const StoreOptions options = small_options(directory.file("store"));
+        const stores::StoreOptions options = small_options(directory.file("store"));
         FailingMemory::fail_at(n);
         const int acknowledged = write_batches(options, batches);
         if (!FailingMemory::stop()) break;
-        Result<OpenedStore> again = open_leveldb_store(options);
+        Result<stores::OpenedStore> again = stores::open_leveldb_store(options);
         ASSERT_TRUE(again.ok()) << again.status().to_string();
         const Result<int> found = workload.check(*again->store);
         ASSERT_TRUE(found.ok()) << found.status().to_string();
@@ -61,7 +62,7 @@ TEST(StoreNoMemory, acknowledged_batches_survive_any_allocation_that_fails) {
 TEST(StoreNoMemory, after_a_failure_inside_leveldb_the_store_refuses_all_calls) {
     const TemporaryDirectory directory;
     const Workload workload;
-    Result<OpenedStore> opened = open_at(directory.file("store"));
+    Result<stores::OpenedStore> opened = open_at(directory.file("store"));
     ASSERT_TRUE(opened.ok() && opened->store->write(workload.batch(1), Sync::yes).ok());
     Status starved;
     {
@@ -82,7 +83,7 @@ TEST(StoreNoMemory, after_a_failure_inside_leveldb_the_store_refuses_all_calls) 
 TEST(StoreNoMemory, a_failure_inside_leveldb_does_not_block_other_threads) {
     for (uint64_t n = 1; n <= 40; ++n) {
         const TemporaryDirectory directory;
-        const Result<OpenedStore> opened = open_at(directory.file("store"));
+        const Result<stores::OpenedStore> opened = open_at(directory.file("store"));
         ASSERT_TRUE(opened.ok() && opened->store->write(Workload().batch(1), Sync::no).ok());
         std::latch has_read(1);
         const std::jthread reader([&](const std::stop_token& stop) {

@@ -7,6 +7,7 @@
 #include <random>
 
 #include "storage/env/frame_reader.h"
+#include "storage/stores/leveldb_store.h"
 #include "tests/unit/storage/store_fixture.h"
 
 namespace grape::storage {
@@ -23,7 +24,7 @@ struct Image {
 
     Image(int count, Sync sync, bool closed, Workload with = {}) : workload(with), batches(count) {
         const std::string live = directory.file("live");
-        Result<OpenedStore> opened = open_at(live);
+        Result<stores::OpenedStore> opened = open_at(live);
         EXPECT_TRUE(opened.ok());
         for (int i = 1; i <= count; ++i) {
             EXPECT_TRUE(opened->store->write(workload.batch(i), sync).ok());
@@ -40,7 +41,7 @@ struct Image {
     }
     // Opens the store in the work directory. Returns the number of its batches, or the error.
     Result<int> check(uint64_t* cut = nullptr) const {
-        GRAPE_ASSIGN(const OpenedStore opened, open_at(work));
+        GRAPE_ASSIGN(const stores::OpenedStore opened, open_at(work));
         if (cut != nullptr) *cut = opened.discarded_log_bytes;
         return workload.check(*opened.store);
     }
@@ -96,7 +97,7 @@ TEST(Recovery, a_recovered_store_goes_on) {
     write_bytes(log, read_bytes(log).substr(0, 700));
     int count = 0;
     for (int round = 0; round < 3; ++round) {
-        Result<OpenedStore> opened = open_at(image.work);
+        Result<stores::OpenedStore> opened = open_at(image.work);
         ASSERT_TRUE(opened.ok()) << opened.status().to_string();
         EXPECT_EQ(opened->discarded_log_bytes > 0, round == 0);
         const Result<int> found = image.workload.check(*opened->store);
@@ -140,7 +141,7 @@ TEST(Recovery, a_store_without_room_goes_on) {
     const TemporaryDirectory directory;
     NoRoom faults;
     const Workload workload;
-    Result<OpenedStore> opened = open_at(directory.file("store"), &faults);
+    Result<stores::OpenedStore> opened = open_at(directory.file("store"), &faults);
     ASSERT_TRUE(opened.ok());
     for (int i = 1; i <= 5; ++i) {
         ASSERT_TRUE(opened->store->write(workload.batch(i), Sync::yes).ok());
@@ -218,7 +219,7 @@ void expect_cuts_refused(const std::string& from, const std::string& file) {
     std::filesystem::remove(path);
     ASSERT_EQ(open_at(work).status().code(), Code::corrupt) << path << " removed";
     write_bytes(path, bytes);
-    const Result<OpenedStore> whole = open_at(work);
+    const Result<stores::OpenedStore> whole = open_at(work);
     ASSERT_TRUE(whole.ok()) << whole.status().to_string();
 }
 
@@ -235,7 +236,7 @@ TEST(Recovery, a_closed_and_settled_store_needs_no_log) {
     for (const int length : {-1, 0, 10, 64, 70}) {  // -1: deleted
         std::filesystem::remove_all(path);
         {
-            Result<OpenedStore> opened = open_at(path);
+            Result<stores::OpenedStore> opened = open_at(path);
             ASSERT_TRUE(opened.ok()) << opened.status().to_string();
             ASSERT_TRUE(opened->store->write(workload.batch(1), Sync::yes).ok());
             ASSERT_TRUE(opened->store->settle().ok());
@@ -244,7 +245,7 @@ TEST(Recovery, a_closed_and_settled_store_needs_no_log) {
         const std::string bytes = read_bytes(log);
         std::filesystem::remove(log);
         if (length >= 0) write_bytes(log, bytes.substr(0, static_cast<size_t>(length)));
-        const Result<OpenedStore> again = open_at(path);
+        const Result<stores::OpenedStore> again = open_at(path);
         ASSERT_TRUE(again.ok()) << again.status().to_string();
         EXPECT_EQ(workload.check(*again->store).value(), 1);
     }
@@ -252,9 +253,9 @@ TEST(Recovery, a_closed_and_settled_store_needs_no_log) {
 
 TEST(Recovery, a_store_that_was_made_is_not_made_anew) {
     TemporaryDirectory directory;
-    StoreOptions options = options_for(directory.file("store"));
+    stores::StoreOptions options = options_for(directory.file("store"));
     options.must_exist = true;
-    EXPECT_EQ(open_leveldb_store(options).status().code(), Code::corrupt);
+    EXPECT_EQ(stores::open_leveldb_store(options).status().code(), Code::corrupt);
     EXPECT_FALSE(std::filesystem::exists(options.directory));
 }
 
@@ -276,7 +277,7 @@ TEST(Recovery, unsynced_frames_may_reach_the_disk_in_any_order) {
     // since it was not synced; losing batch 4 is damage.
     TemporaryDirectory directory;
     const Workload workload;
-    Result<OpenedStore> opened = open_at(directory.file("live"));
+    Result<stores::OpenedStore> opened = open_at(directory.file("live"));
     ASSERT_TRUE(opened.ok());
     for (int i = 1; i <= 8; ++i) {
         ASSERT_TRUE(opened->store->write(workload.batch(i), i <= 4 ? Sync::yes : Sync::no).ok());
@@ -290,7 +291,7 @@ TEST(Recovery, unsynced_frames_may_reach_the_disk_in_any_order) {
         std::fill(bytes.begin() + static_cast<ptrdiff_t>(ends[lost]),
                   bytes.begin() + static_cast<ptrdiff_t>(ends[lost + 1]), '\0');
         write_bytes(log, bytes);
-        Result<OpenedStore> crashed = open_at(image);
+        Result<stores::OpenedStore> crashed = open_at(image);
         if (lost == 4) {
             ASSERT_TRUE(crashed.ok()) << crashed.status().to_string();
             EXPECT_EQ(workload.check(*crashed->store).value(), 4);
@@ -307,7 +308,7 @@ TEST(Recovery, a_power_cut_that_keeps_any_blocks_of_the_unsynced_tail_opens) {
     // sync, a random subset reaches the disk.
     TemporaryDirectory directory;
     const Workload workload{.keys_per_batch = 5, .value_bytes = 3000};
-    Result<OpenedStore> opened = open_at(directory.file("live"));
+    Result<stores::OpenedStore> opened = open_at(directory.file("live"));
     ASSERT_TRUE(opened.ok());
     constexpr int kSynced = 5;
     std::string synced;
@@ -331,7 +332,7 @@ TEST(Recovery, a_power_cut_that_keeps_any_blocks_of_the_unsynced_tail_opens) {
         }
         copy_directory(directory.file("live"), image);
         write_bytes(files_with(image, ".log").at(0), found);
-        Result<OpenedStore> crashed = open_at(image);
+        Result<stores::OpenedStore> crashed = open_at(image);
         ASSERT_TRUE(crashed.ok()) << crashed.status().to_string();
         const Result<int> count = workload.check(*crashed->store);
         ASSERT_TRUE(count.ok()) << count.status().to_string();
@@ -377,9 +378,9 @@ TEST(Recovery, a_killed_store_misses_each_of_its_logs) {
     constexpr int kWritten = 10;
     {
         NoTables faults;
-        StoreOptions options = options_for(directory.file("live"));
+        stores::StoreOptions options = options_for(directory.file("live"));
         options.write_buffer_bytes = 64u << 10;  // the first log is full after seven batches
-        Result<OpenedStore> opened = open_leveldb_store(options, &faults);
+        Result<stores::OpenedStore> opened = stores::open_leveldb_store(options, &faults);
         ASSERT_TRUE(opened.ok()) << opened.status().to_string();
         for (int i = 1; i <= kWritten; ++i) {
             ASSERT_TRUE(opened->store->write(workload.batch(i), Sync::yes).ok());
@@ -390,7 +391,7 @@ TEST(Recovery, a_killed_store_misses_each_of_its_logs) {
     const std::vector<std::string> logs = files_with(image, ".log");
     ASSERT_EQ(logs.size(), 2u);
     const auto check = [&]() -> Result<int> {
-        GRAPE_ASSIGN(const OpenedStore opened, open_at(work));
+        GRAPE_ASSIGN(const stores::OpenedStore opened, open_at(work));
         return workload.check(*opened.store);
     };
     copy_directory(image, work);
@@ -478,7 +479,7 @@ TEST(Recovery, a_killed_store_misses_the_end_of_a_manifest_that_files_were_remov
     TemporaryDirectory directory;
     const std::string live = directory.file("live");
     const Workload workload;
-    Result<OpenedStore> opened = open_at(live);
+    Result<stores::OpenedStore> opened = open_at(live);
     ASSERT_TRUE(opened.ok());
     for (int i = 1; i <= 5; ++i)
         ASSERT_TRUE(opened->store->write(workload.batch(i), Sync::yes).ok());

@@ -1,4 +1,4 @@
-// Shared by the store tests: a temporary directory, copies of a directory as a crash would leave
+// Shared by the store tests: copies of a directory as a crash would leave
 // it, a workload with a known state after each batch, and injected errors. Only NthFault is
 // thread-safe.
 #pragma once
@@ -15,8 +15,9 @@
 #include <string>
 
 #include "core/base/cat.h"
-#include "storage/disk.h"
-#include "storage/leveldb_store.h"
+#include "core/base/file.h"
+#include "storage/stores/leveldb_store.h"
+#include "tests/support/temporary_directory.h"
 
 namespace grape::storage {
 
@@ -24,27 +25,12 @@ using base::cat;
 using base::Code;
 using base::Result;
 using base::Status;
+using test::TemporaryDirectory;
 
 inline constexpr uint64_t test_database_id = 0x1234567890abcdefull;
 
-class TemporaryDirectory {
-  public:
-    TemporaryDirectory() {
-        std::string pattern = (std::filesystem::temp_directory_path() / "grape_XXXXXX").string();
-        path_ = mkdtemp(pattern.data());
-    }
-    ~TemporaryDirectory() { std::filesystem::remove_all(path_); }
-    TemporaryDirectory(const TemporaryDirectory&) = delete;
-    TemporaryDirectory& operator=(const TemporaryDirectory&) = delete;
-    std::string path() const { return path_.string(); }
-    std::string file(const std::string& name) const { return (path_ / name).string(); }
-
-  private:
-    std::filesystem::path path_;
-};
-
-inline StoreOptions options_for(const std::string& directory) {
-    StoreOptions options;
+inline stores::StoreOptions options_for(const std::string& directory) {
+    stores::StoreOptions options;
     options.directory = directory;
     options.database_id = test_database_id;
     options.write_buffer_bytes = 4u << 20;  // most tests write less and need only one log
@@ -52,9 +38,9 @@ inline StoreOptions options_for(const std::string& directory) {
     return options;
 }
 
-inline Result<OpenedStore> open_at(const std::string& directory,
-                                   base::FileFaults* faults = nullptr) {
-    return open_leveldb_store(options_for(directory), faults);
+inline Result<stores::OpenedStore> open_at(const std::string& directory,
+                                           base::FileFaults* faults = nullptr) {
+    return stores::open_leveldb_store(options_for(directory), faults);
 }
 
 // Copies the directory `from` as a crash at this moment would leave it. Starts again if an open

@@ -8,6 +8,8 @@
 #include <thread>
 
 #include "storage/store_limits.h"
+#include "storage/stores/leveldb_store.h"
+#include "storage/stores/memory_store.h"
 #include "tests/unit/storage/store_fixture.h"
 
 namespace grape::storage {
@@ -20,10 +22,10 @@ class StoreContract : public testing::TestWithParam<const char*> {
     void open() {
         store_.reset();
         if (!on_disk()) {
-            store_ = make_memory_store();
+            store_ = stores::make_memory_store();
             return;
         }
-        Result<OpenedStore> opened = open_at(directory_.file("store"));
+        Result<stores::OpenedStore> opened = open_at(directory_.file("store"));
         ASSERT_TRUE(opened.ok()) << opened.status().to_string();
         EXPECT_EQ(opened->discarded_log_bytes, 0u);
         store_ = std::move(opened->store);

@@ -4,8 +4,8 @@
 
 #include "core/base/bytes.h"
 #include "core/base/file.h"
-#include "storage/blob_format.h"
-#include "storage/log_format.h"
+#include "storage/blobs/blob_format.h"
+#include "storage/vlog/log_format.h"
 #include "tools/grape/inspect/file_readers.h"
 
 namespace grape::inspect {
@@ -15,22 +15,22 @@ using base::File;
 using base::Result;
 using base::Status;
 
-Status read_blob(storage::BlobName name, const std::string& path, FileReport& report) {
+Status read_blob(storage::blobs::BlobName name, const std::string& path, FileReport& report) {
     GRAPE_ASSIGN(const File file, File::open(path, File::Mode::read, nullptr));
-    if (report.size_bytes < storage::kBlobPageBytes + storage::kBlobFooterBytes) {
+    if (report.size_bytes < storage::blobs::kBlobPageBytes + storage::blobs::kBlobFooterBytes) {
         return Status::make_corrupt(path, ": file size is ", report.size_bytes,
                                     " bytes, which is too small");
     }
-    storage::BlobPage header;
+    storage::blobs::BlobPage header;
     GRAPE_TRY(file.read_at(0, header));
-    name.key_id = storage::blob_key_id(header);
+    name.key_id = storage::blobs::blob_key_id(header);
     if (Status status = check_blob_header(name, header); !status.ok()) {
         return status.with_context(path);
     }
     report.add("format", uint64_t{1});
-    storage::BlobFooter footer;
-    GRAPE_TRY(file.read_at(report.size_bytes - storage::kBlobFooterBytes, footer));
-    const Result<storage::BlobLayout> layout = decode_blob_footer(name, footer);
+    storage::blobs::BlobFooter footer;
+    GRAPE_TRY(file.read_at(report.size_bytes - storage::blobs::kBlobFooterBytes, footer));
+    const Result<storage::blobs::BlobLayout> layout = decode_blob_footer(name, footer);
     if (!layout.ok()) return layout.status().with_context(path);
     report.add("content_bytes", layout->content_bytes);
     report.add("pages", layout->page_count);
@@ -47,15 +47,17 @@ struct LogSums {
     uint64_t vectors = 0;
     uint64_t first_commit = 0;
     uint64_t last_commit = 0;
-    uint64_t end = storage::kLogPageBytes;
+    uint64_t end = storage::vlog::kLogPageBytes;
     uint64_t chain = 0;
 };
 
-Status add_frames(const storage::LogName& name, const File& file, uint64_t size, LogSums& sums) {
-    std::array<uint8_t, storage::kFrameHeaderBytes> bytes;
+Status add_frames(const storage::vlog::LogName& name, const File& file, uint64_t size,
+                  LogSums& sums) {
+    std::array<uint8_t, storage::vlog::kFrameHeaderBytes> bytes;
     while (sums.end < size && size - sums.end >= bytes.size()) {
         GRAPE_TRY(file.read_at(sums.end, bytes));
-        const Result<storage::FrameHeader> header = decode_frame_header(name, sums.end, bytes);
+        const Result<storage::vlog::FrameHeader> header =
+            decode_frame_header(name, sums.end, bytes);
         const bool follows = header.ok() && header->previous_chain == sums.chain &&
                              header->frame_bytes() <= size - sums.end;
         if (!follows) return {};
@@ -69,9 +71,9 @@ Status add_frames(const storage::LogName& name, const File& file, uint64_t size,
     return {};
 }
 
-Status read_log(const storage::LogName& name, const std::string& path, FileReport& report) {
+Status read_log(const storage::vlog::LogName& name, const std::string& path, FileReport& report) {
     GRAPE_ASSIGN(const File file, File::open(path, File::Mode::read, nullptr));
-    storage::LogHeaderPage page{};
+    storage::vlog::LogHeaderPage page{};
     const auto there = static_cast<size_t>(std::min<uint64_t>(page.size(), report.size_bytes));
     GRAPE_TRY(file.read_at(0, base::MutableBytes(page.data(), there)));
     if (there < page.size() || page != encode_log_header(name)) {
@@ -79,7 +81,7 @@ Status read_log(const storage::LogName& name, const std::string& path, FileRepor
     }
     report.add("format", uint64_t{1});
     LogSums sums;
-    sums.chain = storage::first_chain(name);
+    sums.chain = storage::vlog::first_chain(name);
     GRAPE_TRY(add_frames(name, file, report.size_bytes, sums));
     report.add("frames", sums.frames);
     report.add("vectors", sums.vectors);
@@ -116,7 +118,7 @@ void read_data_file(uint64_t database_id, std::string_view name, const std::stri
         report.kind = "vector log";
         if (database_id != 0) status = read_log({database_id, log}, path, report);
     }
-    for (const storage::BlobSuffix& each : storage::kBlobSuffixes) {
+    for (const storage::blobs::BlobSuffix& each : storage::blobs::kBlobSuffixes) {
         const uint64_t number = base::number_of_name(name, each.suffix);
         if (number == 0) continue;
         report.kind = kind_name(each.kind);

@@ -9,8 +9,8 @@
 
 #include "core/base/file.h"
 #include "storage/crypto/keys_file.h"
-#include "storage/directory_lock.h"
-#include "storage/disk.h"
+#include "storage/directory/directory.h"
+#include "storage/directory/directory_lock.h"
 #include "tools/grape/inspect/file_readers.h"
 
 namespace grape::inspect {
@@ -46,7 +46,8 @@ class Inspector {
     explicit Inspector(std::string directory) : directory_(std::move(directory)) {}
 
     Status run(DirectoryReport& report) {
-        const Result<storage::Identity> identity = storage::read_identity(directory_);
+        const Result<storage::directory::Identity> identity =
+            storage::directory::read_identity(directory_);
         if (identity.ok()) report.database_id = identity->database_id;
         identity_problem_ = identity.status().message();
         if (identity.ok()) identity_ = *identity;
@@ -100,7 +101,7 @@ class Inspector {
 
     std::string directory_;
     std::string identity_problem_;
-    storage::Identity identity_;
+    storage::directory::Identity identity_;
 };
 
 }  // namespace
@@ -109,13 +110,13 @@ DirectoryReport inspect_directory(const std::string& directory) {
     DirectoryReport report;
     struct stat attributes = {};
     Status status;
-    std::unique_ptr<storage::DirectoryLock> lock;
+    std::unique_ptr<storage::directory::DirectoryLock> lock;
     if (::stat(directory.c_str(), &attributes) != 0) {
         status = base::errno_status(errno, "open database", directory);
     } else if (!S_ISDIR(attributes.st_mode)) {
         status = Status::make_invalid(directory, ": not a directory");
     } else {
-        auto taken = storage::take_read_lock(directory);
+        auto taken = storage::directory::take_read_lock(directory);
         status = taken.status();
         if (taken.ok()) lock = std::move(taken).value();
     }

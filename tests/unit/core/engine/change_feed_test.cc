@@ -4,7 +4,7 @@
 #include <set>
 #include <thread>
 
-#include "storage/disk.h"
+#include "storage/directory/directory.h"
 #include "storage/record_codec.h"
 #include "tests/unit/core/engine/engine_fixture.h"
 
@@ -195,7 +195,7 @@ TEST(ChangeFeed, marks_the_database_and_its_backups) {
         options.path = base::cat(directory.path(), "/copy", commits);
         ASSERT_TRUE(database.database().back_up(options).ok());
         for (const std::string& path : {database.path(), options.path})
-            EXPECT_EQ(storage::read_identity(path).value().has_feeds, commits != 0);
+            EXPECT_EQ(storage::directory::read_identity(path).value().has_feeds, commits != 0);
     }
 }
 

@@ -16,13 +16,13 @@
 #include "core/engine/database.h"
 #include "core/reply/reply_json.h"
 #include "core/request/decode/request_json.h"
-#include "storage/directory_format.h"
+#include "storage/directory/directory_format.h"
 #include "tests/unit/storage/store_fixture.h"
 
 namespace grape::engine {
 
 using storage::copy_directory;
-using storage::TemporaryDirectory;
+using test::TemporaryDirectory;
 
 class FakeClock final : public base::Clock {
   public:
@@ -42,7 +42,8 @@ inline FakeClock& fake_clock() {
 inline void make_directory_with_fixed_id(const std::string& path) {
     std::filesystem::create_directories(path + "/store");
     std::filesystem::create_directories(path + "/files");
-    const storage::IdentityBytes bytes = storage::encode_identity({storage::test_database_id});
+    const storage::directory::IdentityBytes bytes =
+        storage::directory::encode_identity({storage::test_database_id});
     storage::write_bytes(path + "/GRAPE", std::string(base::as_text(bytes)));
 }
 

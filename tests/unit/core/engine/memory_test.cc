@@ -4,6 +4,7 @@
 
 #include <thread>
 
+#include "storage/stores/leveldb_store.h"
 #include "tests/unit/core/engine/transaction/transaction_fixture.h"
 
 namespace grape::engine {
@@ -38,7 +39,7 @@ base::Code upsert(TestDatabase& database, uint64_t first, uint64_t count) {
 
 TEST(MemoryPlan, gives_out_no_more_than_there_is) {
     snapshot::Sizes sizes;
-    storage::StoreOptions store;
+    storage::stores::StoreOptions store;
     const auto plan = MemoryPlan::make(kBudget, sizes, store);
     ASSERT_TRUE(plan.ok());
     const uint64_t given = plan->requests_bytes_max + plan->builds_bytes_max +
@@ -51,10 +52,10 @@ TEST(MemoryPlan, gives_out_no_more_than_there_is) {
 
 TEST(MemoryPlan, changes_nothing_without_a_budget) {
     snapshot::Sizes sizes;
-    storage::StoreOptions store;
+    storage::stores::StoreOptions store;
     ASSERT_TRUE(MemoryPlan::make(0, sizes, store).ok());
     EXPECT_EQ(sizes.unflushed_bytes_max, snapshot::Sizes().unflushed_bytes_max);
-    EXPECT_EQ(store.write_buffer_bytes, storage::StoreOptions().write_buffer_bytes);
+    EXPECT_EQ(store.write_buffer_bytes, storage::stores::StoreOptions().write_buffer_bytes);
     EXPECT_EQ(MemoryPlan::make(1000, sizes, store).status().code(), base::Code::limit);
 }
 

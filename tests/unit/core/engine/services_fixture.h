@@ -5,7 +5,6 @@
 #pragma once
 
 #include <gtest/gtest.h>
-#include <unistd.h>
 
 #include <map>
 #include <memory>
@@ -20,6 +19,9 @@
 #include "core/engine/verify/verify.h"
 #include "core/engine/write/write_collections.h"
 #include "core/engine/write/write_points.h"
+#include "storage/blobs/blob_store.h"
+#include "storage/stores/memory_store.h"
+#include "storage/vlog/log.h"
 #include "tests/support/fault_store.h"
 #include "tests/support/wait_until.h"
 #include "tests/unit/core/engine/engine_fixture.h"
@@ -46,13 +48,14 @@ class EngineParts {
   public:
     explicit EngineParts(const snapshot::Sizes& sizes = {}) {
         auto made_store =
-            std::make_unique<testing_support::FaultStore>(storage::make_memory_store());
+            std::make_unique<testing_support::FaultStore>(storage::stores::make_memory_store());
         store = made_store.get();
         auto made_blobs =
-            std::make_shared<testing_support::FaultBlobs>(storage::make_memory_blob_store());
+            std::make_shared<testing_support::FaultBlobs>(storage::blobs::make_memory_blob_store());
         blobs = made_blobs.get();
-        auto made_log = std::make_unique<testing_support::FaultLog>(storage::make_memory_vector_log(
-            sizes.log_file_bytes, [this] { return services().next_file_number(); }));
+        auto made_log =
+            std::make_unique<testing_support::FaultLog>(storage::vlog::make_memory_vector_log(
+                sizes.log_file_bytes, [this] { return services().next_file_number(); }));
         log = made_log.get();
         services().sizes = sizes;
         services().clock = &clock;
@@ -118,32 +121,27 @@ class EngineParts {
             .status();
     }
 
-    // Returns the version of each point in the current snapshot.
-    std::map<uint64_t, uint64_t> versions() const {
-        const auto view = services().snapshots.current();
-        std::map<uint64_t, uint64_t> out;
+    // Returns all points of the current snapshot.
+    std::vector<reply::ReplyPoint> points(request::WithVectors::Kind with_vectors) const {
         request::ScrollPoints scroll;
         scroll.collection = "points";
         scroll.limit = 1'000'000;
-        const auto reply = read::scroll_points(services(), *view, scroll);
+        scroll.with_vectors.kind = with_vectors;
+        auto reply = read::scroll_points(services(), *services().snapshots.current(), scroll);
         EXPECT_TRUE(reply.ok()) << reply.status().to_string();
-        if (!reply.ok()) return out;
-        for (const reply::ReplyPoint& point : reply->points)
+        return reply.ok() ? std::move(reply->points) : std::vector<reply::ReplyPoint>();
+    }
+    std::map<uint64_t, uint64_t> versions() const {
+        std::map<uint64_t, uint64_t> out;
+        for (const reply::ReplyPoint& point : points(request::WithVectors::Kind::none)) {
             out[point.id.as_number()] = point.version;
+        }
         return out;
     }
     // Returns the vector of each point that has one.
     std::map<uint64_t, std::vector<float>> vectors() const {
-        const auto view = services().snapshots.current();
         std::map<uint64_t, std::vector<float>> out;
-        request::ScrollPoints scroll;
-        scroll.collection = "points";
-        scroll.limit = 1'000'000;
-        scroll.with_vectors.kind = request::WithVectors::Kind::all;
-        const auto reply = read::scroll_points(services(), *view, scroll);
-        EXPECT_TRUE(reply.ok()) << reply.status().to_string();
-        if (!reply.ok()) return out;
-        for (const reply::ReplyPoint& point : reply->points) {
+        for (const reply::ReplyPoint& point : points(request::WithVectors::Kind::all)) {
             if (!point.vectors->empty()) out[point.id.as_number()] = point.vectors->at(0).values;
         }
         return out;

@@ -7,7 +7,8 @@
 #include <string_view>
 #include <utility>
 
-#include "storage/disk.h"
+#include "storage/blob.h"
+#include "storage/blobs/blob_store.h"
 
 namespace grape::index {
 
@@ -32,7 +33,7 @@ class TestBlobs {
         EXPECT_TRUE(blob.ok());
         return std::move(blob).value();
     }
-    std::unique_ptr<storage::BlobStore> blobs_ = storage::make_memory_blob_store();
+    std::unique_ptr<storage::BlobStore> blobs_ = storage::blobs::make_memory_blob_store();
 
   private:
     uint64_t last_number_ = 0;

@@ -1,5 +1,6 @@
 test_vector = executable('test_vector',
-  'code_distance_test.cc', 'code_encode_test.cc', 'convert_test.cc', 'distance_test.cc', 'neighbours_test.cc', 'packing_test.cc', 'sparse_test.cc',
+  'convert_test.cc', 'distance_test.cc', 'sparse_test.cc',
+  'codes/code_distance_test.cc', 'codes/code_encode_test.cc', 'codes/neighbours_test.cc', 'codes/packing_test.cc',
   dependencies: [gtest_dep, vector_dep],
   override_options: quick_build,
   include_directories: root_inc,

@@ -1,7 +1,7 @@
 // Compares the examples in docs/formats/directory.md and store_files.md with newly written files.
 #include <gtest/gtest.h>
 
-#include "storage/directory_format.h"
+#include "storage/directory/directory_format.h"
 #include "tests/support/format_page.h"
 #include "tests/unit/source_root.h"
 #include "tests/unit/storage/store_fixture.h"
@@ -16,7 +16,7 @@ std::string page(const std::string& name) {
 }
 
 TEST(FormatPages, show_the_identity_of_a_database) {
-    const IdentityBytes bytes = encode_identity({test_database_id, true});
+    const directory::IdentityBytes bytes = directory::encode_identity({test_database_id, true});
     expect_dump(page("directory.md"), "GRAPE", base::as_text(bytes));
 }
 
@@ -24,7 +24,7 @@ TEST(FormatPages, show_a_log_and_current) {
     TemporaryDirectory directory;
     const std::string store = directory.file("store");
     {
-        Result<OpenedStore> opened = open_at(store);
+        Result<stores::OpenedStore> opened = open_at(store);
         ASSERT_TRUE(opened.ok());
         WriteBatch batch;
         batch.put("word", "oak");

@@ -5,7 +5,7 @@
 #include <random>
 
 #include "core/base/bytes.h"
-#include "storage/disk.h"
+#include "storage/blobs/blob_store.h"
 
 namespace grape::engine::snapshot {
 namespace {
@@ -95,7 +95,7 @@ class RowFileTest : public testing::Test {
         EXPECT_TRUE(identity.ok());
         return blobs_->open(*identity, storage::BlobKind::rows, storage::Placement::pinned).value();
     }
-    std::unique_ptr<storage::BlobStore> blobs_ = storage::make_memory_blob_store();
+    std::unique_ptr<storage::BlobStore> blobs_ = storage::blobs::make_memory_blob_store();
     uint64_t last_ = 0;
 };
 

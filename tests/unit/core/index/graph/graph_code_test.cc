@@ -21,7 +21,7 @@ TEST(CodeScale, reaches_what_is_near_enough) {
         const GraphShape& shape = vectors.shape;
         const auto scale = train_scale(shape, 2000, vectors.reader());
         ASSERT_TRUE(scale.ok());
-        const auto kernel = vector::code_distances(shape.measure());
+        const auto kernel = vector::codes::code_distances(shape.measure());
         const auto score = vector::score_block(shape.datatype, distance);
         alignas(64) std::array<uint8_t, 128> query_code{}, code{};
         ASSERT_LE(shape.code_bytes(), code.size());

@@ -15,7 +15,8 @@
 #include "core/index/graph/graph_builder.h"
 #include "core/index/graph/graph_segment.h"
 #include "core/vector/convert.h"
-#include "storage/disk.h"
+#include "storage/blob.h"
+#include "storage/blobs/blob_store.h"
 #include "tests/unit/core/index/index_fixture.h"
 
 namespace grape::index::graph {
@@ -101,9 +102,9 @@ inline BuiltGraph build_graph(const TestVectors& vectors, const GraphBuildOption
 // Writes and opens graph sections, in files or in memory.
 class GraphFiles {
   public:
-    GraphFiles() : blobs_(storage::make_memory_blob_store()) {}
+    GraphFiles() : blobs_(storage::blobs::make_memory_blob_store()) {}
     explicit GraphFiles(const std::string& folder)
-        : blobs_(storage::make_disk_blob_store(folder, 1)) {}
+        : blobs_(storage::blobs::make_disk_blob_store(folder, 1)) {}
 
     struct Section {
         storage::BlobIdentity identity;

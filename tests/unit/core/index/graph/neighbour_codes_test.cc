@@ -40,7 +40,7 @@ class Codes {
 };
 
 struct Estimates {
-    uint32_t values[vector::kNeighbourCount];
+    uint32_t values[vector::codes::kNeighbourCount];
 };
 
 Estimates estimate(Codes& codes, uint32_t dims, uint32_t bits, const uint8_t* query,
@@ -55,9 +55,9 @@ Estimates estimate(Codes& codes, uint32_t dims, uint32_t bits, const uint8_t* qu
     encoder.encode({node, node}, neighbours, near.data());
     encode_neighbour_query(dims, bits, query, prepared.data());
     Estimates out;
-    vector::neighbour_distances(bits)(prepared.data(), near.data(),
-                                      static_cast<uint32_t>(codes.squares(query, node)), UINT32_MAX,
-                                      out.values);
+    vector::codes::neighbour_distances(bits)(prepared.data(), near.data(),
+                                             static_cast<uint32_t>(codes.squares(query, node)),
+                                             UINT32_MAX, out.values);
     return out;
 }
 
@@ -68,18 +68,18 @@ TEST(NeighbourCodes, estimates_are_near_the_distances) {
     for (const uint32_t bits : {1u, 2u}) {
         for (const uint32_t dims : {64u, 100u, 384u, 1500u}) {
             SCOPED_TRACE(testing::Message() << bits << " bits, " << dims << " dimensions");
-            Codes codes(dims, vector::kNeighbourCount + 2);
-            uint8_t* const node = codes.at(vector::kNeighbourCount);
-            uint8_t* const query = codes.at(vector::kNeighbourCount + 1);
+            Codes codes(dims, vector::codes::kNeighbourCount + 2);
+            uint8_t* const node = codes.at(vector::codes::kNeighbourCount);
+            uint8_t* const query = codes.at(vector::codes::kNeighbourCount + 1);
             double errors = 0, sum = 0;
             for (int round = 0; round < 20; ++round) {
-                codes.draw(vector::kNeighbourCount, nullptr, 15, random);
-                codes.draw(vector::kNeighbourCount + 1, node, 8, random);
-                for (size_t i = 0; i < vector::kNeighbourCount; ++i)
+                codes.draw(vector::codes::kNeighbourCount, nullptr, 15, random);
+                codes.draw(vector::codes::kNeighbourCount + 1, node, 8, random);
+                for (size_t i = 0; i < vector::codes::kNeighbourCount; ++i)
                     codes.draw(i, node, 10, random);
                 const Estimates found =
-                    estimate(codes, dims, bits, query, node, vector::kNeighbourCount);
-                for (size_t i = 0; i < vector::kNeighbourCount; ++i) {
+                    estimate(codes, dims, bits, query, node, vector::codes::kNeighbourCount);
+                for (size_t i = 0; i < vector::codes::kNeighbourCount; ++i) {
                     const double lengths =
                         std::sqrt(codes.squares(query, node) * codes.squares(codes.at(i), node));
                     const double error = (found.values[i] - codes.squares(query, codes.at(i))) /
@@ -88,7 +88,7 @@ TEST(NeighbourCodes, estimates_are_near_the_distances) {
                     sum += error;
                 }
             }
-            const double count = 20.0 * vector::kNeighbourCount;
+            const double count = 20.0 * vector::codes::kNeighbourCount;
             EXPECT_LT(std::sqrt(errors / count), bits == 1 ? 0.9 : 0.45);
             EXPECT_LT(std::fabs(sum / count), 0.1);
         }

@@ -5,7 +5,7 @@ namespace grape::index::graph {
 namespace {
 
 using storage::Placement;
-using vector::Packing;
+using vector::codes::Packing;
 
 constexpr Packing kPackings[] = {Packing::bits1,     Packing::bits1_5,  Packing::bits2,
                                  Packing::bits4,     Packing::product8, Packing::product16,

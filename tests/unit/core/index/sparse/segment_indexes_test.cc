@@ -2,6 +2,7 @@
 #include "core/index/sparse/segment_indexes.h"
 
 #include "core/index/sparse/sparse_writer.h"
+#include "storage/blobs/blob_store.h"
 #include "tests/unit/core/index/sparse/sparse_fixture.h"
 
 namespace grape::index::sparse {
@@ -29,7 +30,7 @@ std::shared_ptr<VectorFile> write_file(storage::BlobStore& blobs, uint32_t liste
 }
 
 TEST(SegmentIndexes, do_not_keep_a_file_that_was_replaced) {
-    const auto blobs = storage::make_memory_blob_store();
+    const auto blobs = storage::blobs::make_memory_blob_store();
     std::shared_ptr<VectorFile> file = write_file(*blobs);
     const std::weak_ptr<storage::Blob> blob = file->shared_blob();
     SegmentIndexes indexes;
@@ -50,8 +51,8 @@ TEST(SegmentIndexes, do_not_keep_a_file_that_was_replaced) {
 }
 
 TEST(SegmentIndexes, verification_finds_an_index_of_other_vectors) {
-    const auto blobs = storage::make_memory_blob_store(),
-               others = storage::make_memory_blob_store();
+    const auto blobs = storage::blobs::make_memory_blob_store(),
+               others = storage::blobs::make_memory_blob_store();
     EXPECT_TRUE(verify_index(*write_file(*blobs)).ok());
     EXPECT_EQ(verify_index(*write_file(*others, 4)).code(), base::Code::corrupt);
 }

@@ -1,0 +1,72 @@
+// Distances between codes, which are vectors quantised to one byte per dimension. A graph search
+// compares codes instead of computing exact scores (core/index/graph).
+// Invariant: a distance is the same on every CPU, so that a search visits the same nodes
+// everywhere.
+//
+// Each byte of a code is at most `kCodeMax`, and codes are padded with zeros to a multiple of 64
+// bytes. `kCodeMax` is 127 because the difference of two such bytes fits into a signed byte, which
+// the multiply-add instructions of AVX2 and VNNI need to avoid saturation.
+//
+// A graph search calls a kernel once per visited node, with the codes of its neighbours. The kernel
+// also prefetches the codes that it needs next. Thread-safe: pure functions.
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+
+namespace grape::vector::codes {
+
+inline constexpr size_t kCodeLineBytes = 64;
+inline constexpr uint8_t kCodeMax = 127;
+// Products of codes use values relative to this one, which keeps them small.
+inline constexpr uint8_t kCodeOrigin = 64;
+
+enum class CodeMeasure : uint8_t { squares = 1, differences = 2 };  // stored on disk
+
+// Computes the distance between `query` and each of `count` codes. `bytes` is the padded size of a
+// code. The query and the codes must be aligned to 64 bytes.
+using CodeDistances = void (*)(const uint8_t* query, const uint8_t* const* rows, size_t count,
+                               size_t bytes, uint32_t* distances);
+
+enum class CodeTarget : uint8_t { scalar, sse41, avx2, vnni, neon };
+
+// The fastest kernel that this CPU supports.
+CodeDistances code_distances(CodeMeasure measure);
+// The kernel of one target, for tests. Null if the build or the CPU does not support the target.
+CodeDistances code_distances_for(CodeTarget target, CodeMeasure measure);
+
+// See neighbours.h.
+using NeighbourDistances = uint32_t (*)(const uint8_t* query, const uint8_t* codes,
+                                        uint32_t distance, uint32_t bound, uint32_t* distances);
+
+// Chooses the fields of a neighbour with the code `code`, one byte for each. `bytes` is a multiple
+// of 64, and `apart` is the difference between two levels. The products are those of twice the
+// levels with the difference of both codes, and with the code of the node, whose values are taken
+// relative to kCodeOrigin.
+struct FieldProducts {
+    int32_t with_difference = 0, with_node = 0;
+};
+using NeighbourFields = FieldProducts (*)(const uint8_t* node, const uint8_t* code, size_t bytes,
+                                          int apart, uint8_t* fields);
+
+// Multiplies `size` values by their factors and applies the Walsh-Hadamard transformation. `size`
+// is a power of two.
+using Hadamard = void (*)(float* values, const float* factors, size_t size);
+Hadamard hadamard_kernel();
+Hadamard hadamard_kernel_for(CodeTarget target);
+
+// The kernels of one target. Constant data, as kernels.h requires.
+struct CodeKernels {
+    CodeDistances of[2];               // index: measure - 1
+    CodeDistances bits[4];             // index: packing - 1 (packing.h)
+    NeighbourDistances neighbours[2];  // index: bits per dimension - 1 (neighbours.h)
+    NeighbourFields fields[2];         // the same
+    Hadamard hadamard;
+};
+extern const CodeKernels scalar_code_kernels;
+extern const CodeKernels sse41_code_kernels;
+extern const CodeKernels avx2_code_kernels;
+extern const CodeKernels vnni_code_kernels;
+extern const CodeKernels neon_code_kernels;
+
+}  // namespace grape::vector::codes

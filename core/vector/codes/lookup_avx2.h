@@ -1,0 +1,31 @@
+// Lookup: registers of 32 bytes for the kernels in neighbour_loops.h. Included only by files that
+// are compiled for AVX2 or later. In an anonymous namespace for the reason given in kernels.h.
+// Thread-safe: pure functions.
+#pragma once
+
+#include <immintrin.h>
+
+#include <cstdint>
+
+namespace grape::vector::codes {
+namespace {
+
+struct Lookup {
+    static constexpr size_t width = 32;
+    using Bytes = uint8_t __attribute__((vector_size(32)));
+    using Pairs = uint16_t __attribute__((vector_size(32)));
+    using Words = uint32_t __attribute__((vector_size(32)));
+    using Ints = int32_t __attribute__((vector_size(32)));
+    using Floats = float __attribute__((vector_size(32)));
+    static void repeat(const uint8_t* from, Bytes& out) {
+        out = reinterpret_cast<Bytes>(
+            _mm256_broadcastsi128_si256(_mm_load_si128(reinterpret_cast<const __m128i*>(from))));
+    }
+    static void look_up(const Bytes& table, const Bytes& index, Bytes& out) {
+        out = reinterpret_cast<Bytes>(_mm256_shuffle_epi8(reinterpret_cast<__m256i>(table),
+                                                          reinterpret_cast<__m256i>(index)));
+    }
+};
+
+}  // namespace
+}  // namespace grape::vector::codes

@@ -1,0 +1,176 @@
+// The kernels in neighbours.h, written once as templates over a class `Lookup` of each target:
+//   width                   number of bytes in a register, 16 or 32
+//   Bytes, Pairs            a register with numbers of 8 and 16 bits
+//   Words, Ints, Floats     a register with numbers of 32 bits
+//   repeat(from, out)       fills a register with the same 16 bytes
+//   look_up(table, index)   replaces each byte of `index`, which is less than 16, by that byte of
+//   the table
+// All other operations use the vector types of the compiler, which knows the instructions of each
+// target.
+//
+// In an anonymous namespace, and without calls to std functions, for the reason given in kernels.h.
+// Thread-safe: pure functions.
+#pragma once
+
+#include "core/vector/codes/neighbours.h"
+
+namespace grape::vector::codes {
+namespace {
+
+// The part of `Lookup` that all targets with registers of 16 bytes share.
+struct Lookup16 {
+    static constexpr size_t width = 16;
+    using Bytes = uint8_t __attribute__((vector_size(16)));
+    using Pairs = uint16_t __attribute__((vector_size(16)));
+    using Words = uint32_t __attribute__((vector_size(16)));
+    using Ints = int32_t __attribute__((vector_size(16)));
+    using Floats = float __attribute__((vector_size(16)));
+    static void repeat(const uint8_t* from, Bytes& out) {
+        __builtin_memcpy(&out, from, sizeof(out));
+    }
+};
+
+// The sums of table entries of all neighbours, in their order.
+template <class Lookup>
+struct NeighbourSums {
+    static constexpr size_t parts = kNeighbourCount / Lookup::width;
+    typename Lookup::Words of[4 * parts];
+};
+
+// Sums of this many groups fit into 16 bits.
+constexpr uint32_t kGroupsMax = 65535 / (4 * kNeighbourOffset);
+
+template <class Lookup, int bits>
+[[gnu::always_inline]] inline void sum_groups(const uint8_t* tables, const uint8_t* codes,
+                                              uint32_t groups, NeighbourSums<Lookup>& sums) {
+    constexpr size_t width = Lookup::width, parts = NeighbourSums<Lookup>::parts;
+    using Bytes = typename Lookup::Bytes;
+    using Pairs = typename Lookup::Pairs;
+    using Words = typename Lookup::Words;
+    // `odd` has the sums of bytes 1, 3, 5 ..., and `both` these, times 256, plus the others.
+    Pairs both[bits][parts] = {}, odd[bits][parts] = {};
+    for (uint32_t group = 0; group < groups; ++group, tables += 32) {
+        Bytes low, high;
+        Lookup::repeat(tables, low);
+        Lookup::repeat(tables + 16, high);
+        for (int bit = 0; bit < bits; ++bit) {
+            for (size_t part = 0; part < parts; ++part, codes += width) {
+                Bytes code, first, second;
+                __builtin_memcpy(&code, codes, width);
+                Lookup::look_up(low, code & 15, first);
+                Lookup::look_up(high, code >> 4, second);
+                const Pairs sum = __builtin_bit_cast(Pairs, first + second);
+                both[bit][part] += sum;
+                odd[bit][part] += sum >> 8;
+            }
+        }
+    }
+    for (size_t part = 0; part < parts; ++part) {
+        Words first = {}, second = {}, third = {}, fourth = {};  // by byte within a word
+        for (int bit = 0; bit < bits; ++bit) {
+            const auto odds = __builtin_bit_cast(Words, odd[bit][part]);
+            const auto evens = __builtin_bit_cast(Words, both[bit][part] - (odd[bit][part] << 8));
+            first += (evens & 0xFFFF) << bit;
+            second += (odds & 0xFFFF) << bit;
+            third += (evens >> 16) << bit;
+            fourth += (odds >> 16) << bit;
+        }
+        sums.of[part] = first;
+        sums.of[parts + part] = second;
+        sums.of[2 * parts + part] = third;
+        sums.of[3 * parts + part] = fourth;
+    }
+}
+
+// Computes the estimates from the sums of table entries.
+template <class Lookup>
+[[gnu::always_inline]] inline uint32_t finish_neighbours(const NeighbourQuery& facts,
+                                                         const uint8_t* numbers, uint32_t distance,
+                                                         uint32_t bound,
+                                                         const NeighbourSums<Lookup>& sums,
+                                                         uint32_t* distances) {
+    using Words = typename Lookup::Words;
+    using Ints = typename Lookup::Ints;
+    using Floats = typename Lookup::Floats;
+    constexpr uint32_t kAtOnce = Lookup::width / 4;
+    constexpr int32_t kMost = 0x4E7FFFFF;  // the largest float below 2^30, see CandidatePool
+    // Converts the f16 in the upper half of each word. Exact, because stored numbers are not
+    // denormal. Infinity and NaN, which only a damaged file contains, become large numbers.
+    const auto widen = [](const Words& words) {
+        const Ints moved = __builtin_bit_cast(Ints, words) >> 3 & ~0x70001FFF;
+        return __builtin_bit_cast(Floats, moved) * 0x1p112F;
+    };
+    const auto limit = static_cast<int32_t>(bound < INT32_MAX ? bound : INT32_MAX);
+    Words bit = {}, near = {};
+    for (uint32_t i = 0; i < kAtOnce; ++i) bit[i] = 1u << i;
+    for (uint32_t i = 0; i < kNeighbourCount; i += kAtOnce, bit <<= kAtOnce) {
+        Words a_and_b;
+        __builtin_memcpy(&a_and_b, numbers + 4 * i, sizeof(a_and_b));
+        const auto sum = __builtin_bit_cast(Ints, sums.of[i / kAtOnce]);
+        const Floats product =
+            __builtin_convertvector(sum, Floats) * facts.per_product - facts.shift;
+        const Floats estimate = widen(a_and_b << 16) * facts.a_unit + widen(a_and_b) * product +
+                                static_cast<float>(distance);
+        // The bits of floats have the same order as their values, unless both are negative.
+        Ints limited = __builtin_bit_cast(Ints, estimate);
+        limited = limited > 0 ? limited : Ints{};
+        limited = limited < kMost ? limited : Ints{} + kMost;
+        const Ints out = __builtin_convertvector(__builtin_bit_cast(Floats, limited), Ints);
+        __builtin_memcpy(distances + i, &out, sizeof(out));
+        near |= __builtin_bit_cast(Words, out < limit) & bit;
+    }
+    uint32_t all = 0;
+    for (uint32_t i = 0; i < kAtOnce; ++i) all |= near[i];
+    return all;
+}
+
+template <class Lookup, int bits>
+uint32_t score_neighbours(const uint8_t* query, const uint8_t* codes, uint32_t distance,
+                          uint32_t bound, uint32_t* distances) {
+    constexpr size_t kGroupBytes = kNeighbourCount * bits;
+    NeighbourQuery facts;
+    __builtin_memcpy(&facts, query, sizeof(facts));
+    const uint8_t* const tables = query + kCodeLineBytes;
+    NeighbourSums<Lookup> sums, more;
+    uint32_t done = facts.groups % kGroupsMax;
+    sum_groups<Lookup, bits>(tables, codes, done, sums);
+    for (; done < facts.groups; done += kGroupsMax) {
+        sum_groups<Lookup, bits>(tables + 32 * done, codes + kGroupBytes * done, kGroupsMax, more);
+        for (size_t i = 0; i < 4 * sums.parts; ++i) sums.of[i] += more.of[i];
+    }
+    return finish_neighbours(facts, codes + kGroupBytes * done, distance, bound, sums, distances);
+}
+
+// Each loop is short and has no branches, so that the compiler can use vectors.
+template <int bits>
+FieldProducts choose_fields(const uint8_t* node, const uint8_t* code, size_t bytes, int apart,
+                            uint8_t* fields) {
+    constexpr size_t kAtOnce = kCodeLineBytes;
+    const auto level = static_cast<int16_t>(apart), minus = static_cast<int16_t>(-apart);
+    FieldProducts products;
+    for (; bytes > 0; bytes -= kAtOnce, node += kAtOnce, code += kAtOnce, fields += kAtOnce) {
+        int16_t difference[kAtOnce], centred[kAtOnce], twice[kAtOnce];
+        for (size_t d = 0; d < kAtOnce; ++d) {
+            difference[d] = static_cast<int16_t>(code[d] - node[d]);
+            centred[d] = static_cast<int16_t>(node[d] - kCodeOrigin);
+        }
+        for (size_t d = 0; d < kAtOnce; ++d) {
+            auto field = static_cast<int16_t>(difference[d] >= 0);
+            if (bits == 2) {
+                field = static_cast<int16_t>(field + (difference[d] > minus) +
+                                             (difference[d] >= level));
+            }
+            fields[d] = static_cast<uint8_t>(field);
+            twice[d] = static_cast<int16_t>(2 * field - ((1 << bits) - 1));
+        }
+        int32_t with_difference = 0, with_node = 0;
+        for (size_t d = 0; d < kAtOnce; ++d) with_difference += twice[d] * difference[d];
+        for (size_t d = 0; d < kAtOnce; ++d) with_node += twice[d] * centred[d];
+        products.with_difference += with_difference;
+        products.with_node += with_node;
+    }
+    return products;
+}
+
+}  // namespace
+}  // namespace grape::vector::codes

@@ -1,0 +1,65 @@
+// Packing: how the codes of a graph's nodes are stored. A code has one byte per dimension
+// (code_distance.h); packed codes are smaller and less exact. Distances between a query and packed
+// codes are estimates of the distances between the codes.
+//
+//   bits1 .. bits4     about this many bits per dimension, after a rotation (rotation.h)
+//   product8 .. 64     one byte for each 2, 4, 8 or 16 dimensions
+// Thread-safe: pure functions.
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+
+#include "core/vector/codes/code_distance.h"
+
+namespace grape::vector::codes {
+
+// Stored on disk; the values are fixed.
+enum class Packing : uint8_t {
+    none = 0,
+    bits1 = 1,
+    bits1_5 = 2,
+    bits2 = 3,
+    bits4 = 4,
+    product8 = 5,
+    product16 = 6,
+    product32 = 7,
+    product64 = 8,
+};
+inline constexpr uint8_t kPackingMax = 8;
+
+inline bool is_product(Packing packing) {
+    return packing >= Packing::product8;
+}
+
+// A code packed to bits starts with two f32 values, followed by one field per dimension. Fields of
+// equal size are interleaved: byte i of `bytes` holds fields i, i + bytes, i + 2 * bytes ...,
+// lowest bits first. With bits1_5, the first half of the dimensions has 2 bits each, the rest 1
+// bit.
+struct BitsHeader {
+    float squares = 0;  // squared length of the vector
+    float factor = 0;   // converts products with the fields to products with the vector
+};
+
+// A query for such codes: this header, padded to 64 bytes, and then one signed byte per field. The
+// bytes that belong to one bit position are contiguous and padded with zeros to whole lines.
+//
+// distance = base + squares - factor * (per_product * sum(field * query byte) - shift)
+struct BitsQuery {
+    float base = 0, per_product = 0, shift = 0;
+    uint32_t first_bytes = 0;  // size of the fields with more bits (all of them except for bits1_5)
+    uint32_t second_bytes = 0;  // bits1_5: size of the fields with 1 bit
+};
+
+// Rounds a number of bytes up to whole lines of 64 bytes.
+constexpr size_t line_up(size_t bytes) {
+    return (bytes + kCodeLineBytes - 1) / kCodeLineBytes * kCodeLineBytes;
+}
+
+// Computes distances between a query and codes packed to bits. Up to 63 bytes after a code are read
+// but have no effect; `bytes`, the size of a code, only serves to prefetch.
+CodeDistances bits_distances(Packing packing);
+// The kernel of one target, for tests. Null if the build or the CPU does not support the target.
+CodeDistances bits_distances_for(CodeTarget target, Packing packing);
+
+}  // namespace grape::vector::codes

@@ -1,0 +1,243 @@
+// Cached blobs: the whole file is memory-mapped, and each page is verified when first used.
+//
+// An atomic bitmap records the verified pages. If two threads need the same page at once, both
+// verify it and neither waits.
+//
+// Before read() verifies pages, it loads them with madvise(), at most 1 MiB per call. That is
+// cheaper than a page fault for each page, and it turns a read error or a truncated file into a
+// Status instead of SIGBUS.
+//
+// Thread-safe.
+#include <sys/mman.h>
+#include <unistd.h>
+
+#include <algorithm>
+#include <atomic>
+#include <cerrno>
+#include <memory>
+
+#include "storage/blobs/blob_disk.h"
+
+#ifndef MADV_POPULATE_READ
+#define MADV_POPULATE_READ 22  // since Linux 5.14; older kernels return EINVAL
+#endif
+
+namespace grape::storage::blobs {
+namespace {
+
+using base::Bytes;
+using base::Result;
+using base::Status;
+
+constexpr uint64_t kExtentPages = 256;  // 1 MiB: 5.9 ms per 100 MB; with 64 KiB: 7.3 ms
+
+class AtomicBits {
+  public:
+    explicit AtomicBits(uint64_t count)
+        : words_(new std::atomic<uint64_t>[static_cast<size_t>(count / 64 + 1)]()), unset_(count) {}
+
+    bool all() const { return unset_.load(std::memory_order_acquire) == 0; }
+    bool get(uint64_t bit) const {
+        return (word_of(bit).load(std::memory_order_acquire) >> (bit % 64) & 1) != 0;
+    }
+    bool all_of(uint64_t first, uint64_t end) const {
+        for (uint64_t bit = first; bit < end;) {
+            const uint64_t mask = mask_of(bit, end);
+            if ((word_of(bit).load(std::memory_order_acquire) & mask) != mask) return false;
+            bit = (bit / 64 + 1) * 64;
+        }
+        return true;
+    }
+    void set(uint64_t bit) {
+        const uint64_t mask = uint64_t{1} << (bit % 64);
+        const uint64_t before = word_of(bit).fetch_or(mask, std::memory_order_acq_rel);
+        if ((before & mask) == 0) unset_.fetch_sub(1, std::memory_order_acq_rel);
+    }
+    static size_t bytes(uint64_t count) { return static_cast<size_t>(count / 64 + 1) * 8; }
+
+  private:
+    std::atomic<uint64_t>& word_of(uint64_t bit) const {
+        return words_[static_cast<size_t>(bit / 64)];
+    }
+    // A mask of the bits in [bit, end) that are in the same word as `bit`.
+    static uint64_t mask_of(uint64_t bit, uint64_t end) {
+        const uint64_t upto = std::min(end, (bit / 64 + 1) * 64) - bit;
+        return (upto == 64 ? ~uint64_t{0} : (uint64_t{1} << upto) - 1) << (bit % 64);
+    }
+
+    const std::unique_ptr<std::atomic<uint64_t>[]> words_;
+    std::atomic<uint64_t> unset_;
+};
+
+// The memory mapping of a whole file. Counts towards the store's limits on mappings.
+class FileMap {
+  public:
+    FileMap(std::shared_ptr<BlobDirectory> directory, uint64_t size)
+        : directory_(std::move(directory)), counted_bytes_(size) {
+        const uint64_t bytes_max = directory_->options.mapped_bytes_max;
+        const bool few = directory_->maps.fetch_add(1) < directory_->options.maps_max;
+        const uint64_t others = directory_->mapped_bytes.fetch_add(size);
+        allowed_ = few && size <= bytes_max && others <= bytes_max - size;
+    }
+    ~FileMap() {
+        if (data_ != nullptr) ::munmap(data_, size_);
+        directory_->maps.fetch_sub(1);
+        directory_->mapped_bytes.fetch_sub(counted_bytes_);
+    }
+    FileMap(const FileMap&) = delete;
+    FileMap& operator=(const FileMap&) = delete;
+
+    // Returns false, not an error, if a limit is reached or the address space is full. The blob
+    // store then opens the blob as cold.
+    Result<bool> map(const base::File& file);
+    BlobDirectory& directory() const { return *directory_; }
+    const uint8_t* data() const { return static_cast<const uint8_t*>(data_); }
+    size_t size() const { return size_; }
+    // Loads the file's bytes [offset, offset + size) into memory, or returns the read error.
+    Status populate(uint64_t offset, uint64_t size, const std::string& path) const;
+
+  private:
+    const std::shared_ptr<BlobDirectory> directory_;  // shared with the store
+    const uint64_t counted_bytes_;
+    void* data_ = nullptr;
+    size_t size_ = 0;
+    bool allowed_ = false;
+};
+
+class CachedBlob final : public Blob {
+  public:
+    CachedBlob(BlobFile file, std::unique_ptr<FileMap> map)
+        : file_(std::move(file)),
+          map_(std::move(map)),
+          pages_(file_.layout().page_count),
+          table_pages_(file_.layout().table_page_count) {}
+
+    uint64_t content_bytes() const override { return file_.layout().content_bytes; }
+    Placement placement() const override { return Placement::cached; }
+    Result<BlobView> read(uint64_t offset, uint64_t size) const override;
+    Status verify() const override;
+    size_t heap_bytes() const override;
+    size_t mapped_bytes() const override { return map_->size(); }
+    const BlobIdentity& identity() const override { return file_.identity(); }
+
+  private:
+    Bytes mapped_page(uint64_t offset) const {
+        return Bytes(map_->data() + offset, kBlobPageBytes);
+    }
+    Status verify_pages(uint64_t first, uint64_t end) const;
+    Status verify_extent(uint64_t first, uint64_t end) const;
+    // Returns the verified table page that covers `page`.
+    Result<Bytes> table_page_of(uint64_t page) const;
+
+    const BlobFile file_;
+    const std::unique_ptr<const FileMap> map_;
+    mutable AtomicBits pages_;
+    mutable AtomicBits table_pages_;
+};
+
+size_t CachedBlob::heap_bytes() const {
+    const BlobLayout& layout = file_.layout();
+    return sizeof(*this) + file_.heap_bytes() + AtomicBits::bytes(layout.page_count) +
+           AtomicBits::bytes(layout.table_page_count);
+}
+
+Result<BlobView> CachedBlob::read(uint64_t offset, uint64_t size) const {
+    GRAPE_TRY(check_blob_range(file_.path(), content_bytes(), offset, size));
+    if (size != 0 && !pages_.all()) {
+        GRAPE_TRY(verify_pages(offset / kBlobPageBytes, (offset + size - 1) / kBlobPageBytes + 1));
+    }
+    return BlobView(
+        Bytes(map_->data() + BlobLayout::page_offset(0) + offset, static_cast<size_t>(size)));
+}
+
+Status CachedBlob::verify_pages(uint64_t first, uint64_t end) const {
+    while (first < end) {
+        const uint64_t extent_end = std::min(end, (first / kExtentPages + 1) * kExtentPages);
+        if (!pages_.all_of(first, extent_end)) GRAPE_TRY(verify_extent(first, extent_end));
+        first = extent_end;
+    }
+    return {};
+}
+
+Status CachedBlob::verify_extent(uint64_t first, uint64_t end) const {
+    GRAPE_TRY(map_->populate(BlobLayout::page_offset(first), (end - first) * kBlobPageBytes,
+                             file_.path()));
+    Bytes table;
+    for (uint64_t page = first; page < end; ++page) {
+        if (table.empty() || page % kHeadersPerTablePage == 0) {
+            GRAPE_ASSIGN(table, table_page_of(page));
+        }
+        if (pages_.get(page)) continue;
+        const Bytes bytes = mapped_page(BlobLayout::page_offset(page));
+        GRAPE_TRY(file_.check_content_page(page, bytes, table));
+        pages_.set(page);
+    }
+    return {};
+}
+
+Result<Bytes> CachedBlob::table_page_of(uint64_t page) const {
+    const uint64_t table_page = page / kHeadersPerTablePage;
+    const uint64_t offset = file_.layout().table_page_offset(table_page);
+    const Bytes bytes = mapped_page(offset);
+    if (table_pages_.get(table_page)) return bytes;
+    GRAPE_TRY(map_->populate(offset, kBlobPageBytes, file_.path()));
+    GRAPE_TRY(file_.check_table_page(table_page, bytes));
+    table_pages_.set(table_page);
+    return bytes;
+}
+
+Status CachedBlob::verify() const {
+    GRAPE_ASSIGN(const OpenedBlobFile opened,
+                 open_blob_file(map_->directory(), file_.identity(), file_.name().kind));
+    return opened.file.read_all(opened.descriptor);
+}
+
+Result<bool> FileMap::map(const base::File& file) {
+    if (!allowed_) return false;
+    const auto size = static_cast<size_t>(counted_bytes_);
+    base::FileFaults* faults = directory_->options.faults;
+    size_t bytes = size;
+    if (faults != nullptr) {
+        const int error = faults->before(base::FileOperation::map, file.path(), &bytes);
+        if (error != 0) return base::errno_status(error, "map", file.path());
+    }
+    void* data = ::mmap(nullptr, size, PROT_READ, MAP_SHARED, file.descriptor(), 0);
+    if (data == MAP_FAILED && errno == ENOMEM) return false;
+    if (data == MAP_FAILED) return base::errno_status(errno, "map", file.path());
+    data_ = data;
+    size_ = size;
+    return true;
+}
+
+Status FileMap::populate(uint64_t offset, uint64_t size, const std::string& path) const {
+    base::FileFaults* faults = directory_->options.faults;
+    size_t bytes = static_cast<size_t>(size);
+    int error = faults == nullptr ? 0 : faults->before(base::FileOperation::map, path, &bytes);
+    if (error == 0) {
+        // madvise() needs an address at the start of a system page, which may be larger than the
+        // 4096 bytes of a blob page.
+        const uint64_t system_page = static_cast<uint64_t>(::sysconf(_SC_PAGESIZE));
+        const uint64_t start = offset / system_page * system_page;
+        uint8_t* from = static_cast<uint8_t*>(data_) + start;
+        const size_t length = static_cast<size_t>(offset + size - start);
+        if (::madvise(from, length, MADV_POPULATE_READ) != 0) error = errno;
+    }
+    // The kernel does not support the call or was interrupted: page faults will load the pages
+    // instead.
+    if (error == 0 || error == EINVAL || error == EINTR || error == EAGAIN) return {};
+    if (error == ENOMEM) return base::errno_status(error, "read", path);
+    return Status::make_io("read: ", path, ": cannot read ", size, " bytes at offset ", offset);
+}
+
+}  // namespace
+
+Result<std::shared_ptr<Blob>> open_cached_blob(std::shared_ptr<BlobDirectory> directory,
+                                               OpenedBlobFile& opened) {
+    auto map = std::make_unique<FileMap>(std::move(directory), opened.file.identity().size_bytes);
+    GRAPE_ASSIGN(const bool mapped, map->map(opened.descriptor));
+    if (!mapped) return std::shared_ptr<Blob>();
+    return std::shared_ptr<Blob>(
+        std::make_shared<CachedBlob>(std::move(opened.file), std::move(map)));
+}
+
+}  // namespace grape::storage::blobs

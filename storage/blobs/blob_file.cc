@@ -1,0 +1,193 @@
+#include <algorithm>
+#include <iterator>
+
+#include "storage/blobs/blob_disk.h"
+
+namespace grape::storage::blobs {
+
+using base::Bytes;
+using base::MutableBytes;
+using base::Result;
+using base::Status;
+
+namespace {
+
+constexpr uint64_t kFrameBytes = kBlobPageBytes + kBlobFooterBytes;  // size of an empty blob's file
+
+}  // namespace
+
+std::string blob_file_name(uint64_t file_number, BlobKind kind) {
+    for (const BlobSuffix& each : kBlobSuffixes) {
+        if (each.kind == kind) return base::numbered_name(file_number, each.suffix);
+    }
+    return {};
+}
+
+std::string BlobDirectory::path_of(uint64_t file_number, BlobKind kind) const {
+    return options.directory + "/" + blob_file_name(file_number, kind);
+}
+
+DescriptorCache::Entry DescriptorCache::find(const std::string& path) {
+    const base::MutexLock lock(mutex_);
+    const auto found = places_.find(path);
+    if (found == places_.end()) return nullptr;
+    entries_.splice(entries_.begin(), entries_, found->second);
+    return entries_.front();
+}
+
+void DescriptorCache::drop(Entries::iterator entry) {
+    places_.erase((*entry)->path());
+    entries_.erase(entry);
+}
+
+Result<std::shared_ptr<const base::File>> DescriptorCache::open(const std::string& path) {
+    if (Entry kept = find(path)) return kept;
+    GRAPE_ASSIGN(base::File file, base::File::open(path, base::File::Mode::read, faults_));
+    auto opened = std::make_shared<const base::File>(std::move(file));
+    const base::MutexLock lock(mutex_);
+    // If another thread has opened the same file in the meantime, keep that entry.
+    entries_.push_front(opened);
+    if (!places_.try_emplace(opened->path(), entries_.begin()).second) entries_.pop_front();
+    while (entries_.size() > descriptors_max_) drop(std::prev(entries_.end()));
+    return opened;
+}
+
+void DescriptorCache::forget(const std::string& path) {
+    const base::MutexLock lock(mutex_);
+    const auto found = places_.find(path);
+    if (found != places_.end()) drop(found->second);
+}
+
+size_t DescriptorCache::size() const {
+    const base::MutexLock lock(mutex_);
+    return entries_.size();
+}
+
+Status BlobFile::find_key(const crypto::Keyring* keys) {
+    if (keys == nullptr) return {};
+    const Result<crypto::Key> key = keys->file_key(name_.key_id, name_.file_number);
+    if (!key.ok()) return damaged(key.status());
+    key_ = *key;
+    return {};
+}
+
+Result<BlobFile> BlobFile::assume(std::string path, const BlobName& name,
+                                  const BlobIdentity& identity, const crypto::Keyring* keys) {
+    BlobFile blob;
+    blob.path_ = std::move(path);
+    blob.name_ = name;
+    blob.identity_ = identity;
+    blob.layout_ = BlobLayout::of_file(std::min(identity.size_bytes, kBlobContentBytesMax));
+    GRAPE_TRY(blob.find_key(keys));
+    return blob;
+}
+
+Result<BlobFile> BlobFile::check(const base::File& file, BlobName name,
+                                 const BlobIdentity& identity, const crypto::Keyring* keys) {
+    BlobFile blob;
+    blob.path_ = file.path();
+    blob.identity_ = identity;
+    GRAPE_ASSIGN(const uint64_t size, file.size());
+    if (size != identity.size_bytes || size < kFrameBytes) {
+        return Status::make_corrupt(file.path(), ": file size is ", size, " bytes, expected ",
+                                    identity.size_bytes);
+    }
+    BlobPage header;
+    GRAPE_TRY(file.read_at(0, header));
+    if (keys != nullptr) name.key_id = blob_key_id(header);
+    blob.name_ = name;
+    if (Status checked = check_blob_header(name, header); !checked.ok())
+        return blob.damaged(checked);
+    BlobFooter footer;
+    GRAPE_TRY(file.read_at(size - kBlobFooterBytes, footer));
+    Result<BlobLayout> layout = decode_blob_footer(name, footer);
+    if (!layout.ok()) return blob.damaged(layout.status());
+    blob.layout_ = *layout;
+    if (layout->file_bytes != size) {
+        return Status::make_corrupt(file.path(), ": file size is ", size,
+                                    " bytes, but its footer says ", layout->file_bytes);
+    }
+    std::vector<uint8_t> index(static_cast<size_t>(layout->footer_offset - layout->index_offset));
+    GRAPE_TRY(file.read_at(layout->index_offset, index));
+    Result<std::vector<uint64_t>> checksums = decode_blob_index(name, index, footer);
+    if (!checksums.ok()) return blob.damaged(checksums.status());
+    blob.index_ = std::move(checksums).value();
+    if (blob_root_checksum(name, header, index, footer) != identity.root_checksum) {
+        return Status::make_corrupt(file.path(),
+                                    ": not the file that the store refers to (different checksum)");
+    }
+    GRAPE_TRY(blob.find_key(keys));
+    return blob;
+}
+
+Status check_blob_range(const std::string& path, uint64_t content_bytes, uint64_t offset,
+                        uint64_t size) {
+    if (offset <= content_bytes && size <= content_bytes - offset) return {};
+    return Status::make_invalid(path, ": cannot read ", size, " bytes at offset ", offset,
+                                ": the content has only ", content_bytes, " bytes");
+}
+
+Status BlobFile::check_table_page(uint64_t table_page, Bytes bytes) const {
+    if (index_.empty()) return {};
+    if (table_page_checksum(name_, table_page, bytes) == index_[static_cast<size_t>(table_page)])
+        return {};
+    return Status::make_corrupt(path_, ": page ", table_page, " of the page table is damaged");
+}
+
+Status BlobFile::check_content_page(uint64_t page, Bytes bytes, Bytes table_page) const {
+    const uint64_t expected =
+        checksum_in_table_page(table_page, static_cast<size_t>(page % kHeadersPerTablePage));
+    if (content_page_checksum(name_, page, bytes) == expected) return {};
+    return Status::make_corrupt(path_, ": page ", page, " is damaged");
+}
+
+Status BlobFile::read_pages(const base::File& file, uint64_t first, MutableBytes out) const {
+    BlobPage table;
+    uint64_t page = first;
+    while (!out.empty()) {
+        const uint64_t table_page = page / kHeadersPerTablePage;
+        GRAPE_TRY(file.read_at(layout_.table_page_offset(table_page), table));
+        GRAPE_TRY(check_table_page(table_page, table));
+        const auto pages = static_cast<size_t>((table_page + 1) * kHeadersPerTablePage - page);
+        MutableBytes part = out.first(std::min(out.size(), pages * kBlobPageBytes));
+        GRAPE_TRY(file.read_at(BlobLayout::page_offset(page), part));
+        out = out.subspan(part.size());
+        for (; !part.empty(); part = part.subspan(kBlobPageBytes), ++page) {
+            GRAPE_TRY(check_content_page(page, part.first(kBlobPageBytes), table));
+            if (!key_) continue;
+            const Status status =
+                decrypt_content_page(*key_, page, part.first(kBlobPageBytes), table);
+            if (!status.ok()) return status.with_context(base::cat(path_, ": page ", page));
+        }
+    }
+    return {};
+}
+
+Status BlobFile::read_all(const base::File& file) const {
+    const auto pages_max =
+        static_cast<size_t>(std::min<uint64_t>(layout_.page_count, kHeadersPerTablePage));
+    std::vector<uint8_t> buffer(pages_max * kBlobPageBytes);
+    for (uint64_t page = 0; page < layout_.page_count; page += kHeadersPerTablePage) {
+        const auto pages =
+            static_cast<size_t>(std::min<uint64_t>(pages_max, layout_.page_count - page));
+        GRAPE_TRY(read_pages(file, page, MutableBytes(buffer).first(pages * kBlobPageBytes)));
+    }
+    return {};
+}
+
+Result<OpenedBlobFile> open_blob_file(const BlobDirectory& directory, const BlobIdentity& identity,
+                                      BlobKind kind) {
+    const BlobName name{directory.options.database_id, identity.file_number, kind};
+    const std::string path = directory.path_of(identity.file_number, kind);
+    Result<base::File> file =
+        base::File::open(path, base::File::Mode::read, directory.options.faults);
+    if (!file.ok()) {
+        if (file.status().code() != base::Code::not_found) return file.status();
+        return Status::make_corrupt(path, ": the file is missing");
+    }
+    GRAPE_ASSIGN(BlobFile checked,
+                 BlobFile::check(*file, name, identity, directory.options.keys.get()));
+    return OpenedBlobFile{std::move(file).value(), std::move(checked)};
+}
+
+}  // namespace grape::storage::blobs

@@ -1,0 +1,225 @@
+// Creates database directories, and reads and updates their file GRAPE (see directory_format.h).
+//
+// Invariants: GRAPE is created last and atomically, so a directory that has it is complete.
+//
+// Thread-safe. If two processes create the same database at once, both end up with the same id.
+#include "storage/directory/directory.h"
+
+#include <errno.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+#include <array>
+
+#include "core/base/file.h"
+#include "core/base/nomem.h"
+#include "core/base/random.h"
+#include "storage/directory/directory_format.h"
+
+namespace grape::storage::directory {
+namespace {
+
+using base::Code;
+using base::Result;
+using base::Status;
+
+constexpr std::string_view kName = "GRAPE";
+constexpr std::string_view kTemporaryPrefix = "GRAPE.tmp.";
+// Marks a NewDirectory. complete() turns it into GRAPE.
+constexpr std::string_view kUnfinishedName = "GRAPE.unfinished";
+constexpr std::array<std::string_view, 2> kFolders = {"store", "files"};
+
+bool has_identity(const std::string& directory) {
+    return ::access(base::cat(directory, "/", kName).c_str(), F_OK) == 0;
+}
+
+// Checks that a directory without GRAPE may become a database: it must be empty or contain only the
+// remains of an interrupted creation.
+Status check_empty(const std::string& directory) {
+    GRAPE_ASSIGN(const std::vector<std::string> names, base::list_directory(directory, nullptr));
+    for (const std::string& name : names) {
+        const std::string path = base::cat(directory, "/", name);
+        const bool folder = name == kFolders[0] || name == kFolders[1];
+        // Accept GRAPE too: another process may have created it since the caller checked.
+        const bool ours = name == kName || name.starts_with(kTemporaryPrefix);
+        if (ours) continue;
+        const Result<std::vector<std::string>> inside =
+            folder ? base::list_directory(path, nullptr) : std::vector<std::string>{name};
+        if (!inside.ok() || !inside.value().empty()) {
+            return Status::make_invalid(
+                directory, ": not a database (no file GRAPE) and not empty (contains '", name,
+                "')");
+        }
+    }
+    return {};
+}
+
+// Removes the temporary files of interrupted creations. Call this only when GRAPE exists: another
+// process that is still creating the database may lose its temporary file, and then uses the
+// existing GRAPE instead.
+Status remove_leftovers(const std::string& directory) {
+    GRAPE_ASSIGN(const std::vector<std::string> names, base::list_directory(directory, nullptr));
+    for (const std::string& name : names) {
+        if (!name.starts_with(kTemporaryPrefix)) continue;
+        GRAPE_TRY(base::remove_file(base::cat(directory, "/", name), nullptr));
+    }
+    return {};
+}
+
+Status write_identity(const std::string& directory, uint64_t database_id) {
+    GRAPE_ASSIGN(const uint64_t tail, base::random_id());
+    const std::string temporary = base::cat(directory, "/", kTemporaryPrefix, tail);
+    GRAPE_ASSIGN(base::File file, base::File::open(temporary, base::File::Mode::create, nullptr));
+    const IdentityBytes bytes = encode_identity({database_id, false});
+    Status status = file.write_at(0, base::Bytes(bytes));
+    if (status.ok()) status = file.sync();
+    file.close();
+    if (status.ok()) status = base::rename_to_new(temporary, base::cat(directory, "/", kName));
+    if (!status.ok()) {
+        static_cast<void>(base::remove_file(temporary, nullptr));
+        return status;
+    }
+    return {};
+}
+
+Status make_identity(const std::string& directory) {
+    if (const Status empty = check_empty(directory); !empty.ok()) {
+        // Another process may have created the database since the caller looked for GRAPE.
+        return has_identity(directory) ? Status() : empty;
+    }
+    for (const std::string_view folder : kFolders) {
+        GRAPE_TRY(base::make_directory(base::cat(directory, "/", folder), nullptr));
+    }
+    // A NewDirectory may have created the folders, and deletes them if it fails.
+    if (::access(base::cat(directory, "/", kUnfinishedName).c_str(), F_OK) == 0) {
+        return Status::make_busy(directory, ": another process is creating a database here");
+    }
+    GRAPE_ASSIGN(const uint64_t database_id, base::random_id());
+    const Status written = write_identity(directory, database_id);
+    // If another process created GRAPE in the meantime, use that one.
+    if (!written.ok() && !has_identity(directory)) return written;
+    GRAPE_TRY(base::sync_directory(directory, nullptr));
+    GRAPE_TRY(base::sync_directory(directory + "/..", nullptr));
+    return written.ok() ? remove_leftovers(directory) : Status();
+}
+
+}  // namespace
+
+Status prepare_directory(const std::string& directory, bool create) {
+    struct stat attributes;
+    if (::stat(directory.c_str(), &attributes) != 0) {
+        const int error = errno;
+        if (error != ENOENT || !create)
+            return base::errno_status(error, "open database", directory);
+        GRAPE_TRY(base::make_directory(directory, nullptr));
+    } else if (!S_ISDIR(attributes.st_mode)) {
+        return Status::make_invalid(directory, ": not a directory");
+    }
+    if (has_identity(directory)) return {};
+    if (create) return make_identity(directory);
+    return Status::make_not_found(directory, ": not a database (no file GRAPE)");
+}
+
+Result<Identity> read_identity(const std::string& directory) {
+    const std::string path = base::cat(directory, "/", kName);
+    GRAPE_ASSIGN(const base::File file, base::File::open(path, base::File::Mode::read, nullptr));
+    GRAPE_ASSIGN(const uint64_t size, file.size());
+    IdentityBytes bytes;
+    if (size != bytes.size()) {
+        return Status::make_corrupt(path, ": file size is ", size, " bytes, expected ",
+                                    bytes.size());
+    }
+    GRAPE_TRY(file.read_at(0, bytes));
+    return decode_identity(bytes, path);
+}
+
+// Overwrites GRAPE in place. Its 64 bytes lie within one disk sector, which is written atomically.
+Status write_identity(const std::string& directory, const Identity& identity) {
+    const std::string path = base::cat(directory, "/", kName);
+    GRAPE_ASSIGN(base::File file, base::File::open(path, base::File::Mode::change, nullptr));
+    const IdentityBytes bytes = encode_identity(identity);
+    GRAPE_TRY(file.write_at(0, base::Bytes(bytes)));
+    return file.sync();
+}
+
+bool is_inside(const std::string& path, const std::string& directory) {
+    struct stat wanted, found;
+    if (::stat(directory.c_str(), &wanted) != 0) return false;
+    std::string each = path;
+    if (::stat(each.c_str(), &found) != 0) {
+        const size_t slash = path.find_last_of('/', path.find_last_not_of('/'));
+        each = slash == std::string::npos ? "." : path.substr(0, slash + 1);
+    }
+    // Every directory is compared with its parent, and the root is its own parent.
+    struct stat last = {};
+    while (::stat(each.c_str(), &found) == 0) {
+        if (found.st_dev == wanted.st_dev && found.st_ino == wanted.st_ino) return true;
+        if (found.st_dev == last.st_dev && found.st_ino == last.st_ino) return false;
+        last = found;
+        each += "/..";
+    }
+    return false;
+}
+
+NewDirectory::NewDirectory(const std::string& path, base::FileFaults* faults)
+    : path_(path),
+      contents_{base::cat(path, "/", kUnfinishedName), base::cat(path, "/", kFolders[0]),
+                base::cat(path, "/", kFolders[1]), path + "/KEYS", path + "/KEYS.tmp"},
+      faults_(faults) {}
+
+Result<std::unique_ptr<NewDirectory>> NewDirectory::create(const std::string& path,
+                                                           base::FileFaults* faults) {
+    struct stat attributes;
+    const bool exists = ::stat(path.c_str(), &attributes) == 0;
+    if (exists) {
+        if (!S_ISDIR(attributes.st_mode)) {
+            return Status::make_exists(path, ": exists and is not a directory")
+                .with_detail(base::Detail::database);
+        }
+        GRAPE_ASSIGN(const std::vector<std::string> names, base::list_directory(path, faults));
+        if (!names.empty()) {
+            return Status::make_exists(path, ": the directory is not empty (contains '", names[0],
+                                       "')")
+                .with_detail(base::Detail::database);
+        }
+    }
+    std::unique_ptr<NewDirectory> made(new NewDirectory(path, faults));
+    if (!exists) GRAPE_TRY(base::make_directory(path, faults));
+    made->created_ = !exists;
+    // If another process fills the same directory, only one of them can create this file.
+    GRAPE_TRY(base::File::open(made->contents_[0], base::File::Mode::create, faults).status());
+    for (made->owned_ = 1; made->owned_ <= kFolders.size(); ++made->owned_) {
+        // Fails if another process creates a database here: its files must not be deleted.
+        GRAPE_TRY(base::make_new_directory(made->contents_[made->owned_], faults));
+    }
+    made->owned_ = made->contents_.size();
+    return made;
+}
+
+NewDirectory::~NewDirectory() {
+    while (owned_ > 0) base::remove_tree(contents_[--owned_]);
+    if (created_) ::rmdir(path_.c_str());
+}
+
+Status NewDirectory::complete(const Identity& identity) {
+    for (const std::string_view folder : kFolders) {
+        GRAPE_TRY(base::sync_directory(base::cat(path_, "/", folder), faults_));
+    }
+    const std::string& unfinished = contents_[0];
+    GRAPE_ASSIGN(base::File file, base::File::open(unfinished, base::File::Mode::change, faults_));
+    const IdentityBytes bytes = encode_identity(identity);
+    GRAPE_TRY(file.write_at(0, base::Bytes(bytes)));
+    GRAPE_TRY(file.sync());
+    const std::string name = base::cat(path_, "/", kName);
+    GRAPE_TRY(base::rename_to_new(unfinished, name));
+    const Status synced = base::catch_nomem([&] { return base::sync_directory(path_, faults_); });
+    if (!synced.ok()) {
+        static_cast<void>(base::remove_file(name, nullptr));
+        return synced;
+    }
+    owned_ = 0;
+    created_ = false;
+    return {};
+}
+
+}  // namespace grape::storage::directory

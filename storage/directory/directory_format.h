@@ -1,0 +1,35 @@
+// Encodes and decodes the file GRAPE, which identifies a database directory. 64 bytes,
+// little-endian; see docs/formats/directory.md.
+//
+//    0 magic "GRAPE-DB"         16 u64 database id, random     28 zeros
+//    8 u32 format version       24 u32 key id (0: not          56 u64 checksum of the first 56
+//   12 u32 flags                     encrypted)
+//
+// Flags: 1 has a store, 2 may have change feeds.
+//
+// Thread-safe: pure functions.
+#pragma once
+
+#include <array>
+#include <cstdint>
+#include <string>
+
+#include "core/base/result.h"
+
+namespace grape::storage::directory {
+
+using IdentityBytes = std::array<uint8_t, 64>;
+
+struct Identity {
+    uint64_t database_id = 0;
+    bool has_store = false;  // the store was created; if it is missing now, it was lost
+    bool has_feeds = false;  // a change feed was enabled at some time
+    bool is_encrypted = false;
+};
+
+IdentityBytes encode_identity(const Identity& identity);
+// Returns Code::corrupt if the file is damaged, Code::unsupported if it has a newer format.
+// `path` appears in the error message.
+base::Result<Identity> decode_identity(const IdentityBytes& bytes, const std::string& path);
+
+}  // namespace grape::storage::directory

@@ -1,0 +1,138 @@
+// The vector log on disk: appends frames, and creates and removes files. log_scan.cc reads them.
+#include <utility>
+
+#include "core/base/file.h"
+#include "storage/vlog/direct_writer.h"
+#include "storage/vlog/log.h"
+#include "storage/vlog/log_format.h"
+#include "storage/vlog/log_scan.h"
+
+namespace grape::storage::vlog {
+namespace {
+
+using base::Bytes;
+using base::Result;
+using base::Status;
+
+constexpr std::string_view kSuffix = ".vlog";
+static_assert(kLogPageBytes % DirectWriter::kPageBytes == 0);
+
+class DiskVectorLog final : public VectorLog {
+  public:
+    DiskVectorLog(std::string directory, uint64_t database_id, uint64_t file_bytes_max,
+                  std::function<base::Result<uint64_t>()> next_file_number,
+                  base::FileFaults* faults, std::shared_ptr<const crypto::Keyring> keys)
+        : directory_(std::move(directory)),
+          database_id_(database_id),
+          file_bytes_max_(file_bytes_max),
+          next_file_number_(std::move(next_file_number)),
+          faults_(faults),
+          keys_(std::move(keys)) {}
+
+    Result<LogPosition> append(std::span<const LogFrame> frames) override;
+    void roll() override { file_.close(); }
+    uint64_t current_file() const override { return can_extend() ? tail_.name.file_number : 0; }
+    Status scan(const LogPosition& committed, const LogScan& scan) const override {
+        const LogName name{database_id_, committed.file_number, keys_.get()};
+        return scan_log_file(path_of(committed.file_number), name, committed, scan, faults_);
+    }
+    Status remove(uint64_t file_number) override;
+    Result<std::vector<uint64_t>> list() const override {
+        return base::list_numbered(directory_, kSuffix, faults_);
+    }
+
+  private:
+    std::string path_of(uint64_t file_number) const {
+        return directory_ + "/" + base::numbered_name(file_number, kSuffix);
+    }
+    bool can_extend() const { return file_.is_open() && tail_.length_bytes < file_bytes_max_; }
+    Status open_new_file();
+    Status write(bool to_new_file, std::span<const LogFrame> frames, LogTail& tail);
+    // Closes the file after a failed append. Deletes it if the append created it (`new_file`);
+    // otherwise truncates it to its length before the append.
+    void abandon(bool new_file);
+
+    // Constant after construction.
+    const std::string directory_;
+    const uint64_t database_id_;
+    const uint64_t file_bytes_max_;
+    const std::function<base::Result<uint64_t>()> next_file_number_;
+    base::FileFaults* const faults_;
+    const std::shared_ptr<const crypto::Keyring> keys_;  // null: not encrypted
+    // No mutex protects the members below: only append(), roll(), remove() and current_file() use
+    // them, and the callers run these on one thread at a time.
+    base::File file_;  // closed if the next append must start a new file
+    LogTail tail_;     // the end of file_; everything before it is synced
+    DirectWriter writer_;
+    bool busy_ = false;  // stays true if std::bad_alloc interrupts an append
+};
+
+Status DiskVectorLog::open_new_file() {
+    GRAPE_ASSIGN(const uint64_t number, next_file_number_());
+    if (number == 0) return Status::make_internal("vector log: invalid file number 0");
+    GRAPE_ASSIGN(file_, base::create_in(directory_, base::numbered_name(number, kSuffix), faults_));
+    file_.bypass_cache();
+    tail_ = LogTail::of_new_file({database_id_, number, keys_.get()});
+    return {};
+}
+
+Status DiskVectorLog::write(bool to_new_file, std::span<const LogFrame> frames, LogTail& tail) {
+    const uint64_t offset = to_new_file ? 0 : tail.length_bytes;
+    const LogHeaderPage header_page = encode_log_header(tail.name);
+    std::vector<Bytes> pieces;
+    if (to_new_file) pieces.push_back(header_page);
+    GRAPE_ASSIGN(const EncodedFrames encoded, encode_frames(tail, frames));
+    for (const EncodedFrame& frame : encoded.frames) {
+        pieces.insert(pieces.end(), frame.pieces.begin(), frame.pieces.end());
+    }
+    GRAPE_TRY(writer_.write(file_, offset, pieces));
+    GRAPE_TRY(file_.sync());
+    return to_new_file ? base::sync_directory(directory_, faults_) : Status();
+}
+
+void DiskVectorLog::abandon(bool new_file) {
+    // Errors are harmless here, because no record refers to these bytes.
+    if (!new_file) static_cast<void>(file_.truncate(tail_.length_bytes));
+    file_.close();
+    if (new_file) static_cast<void>(base::remove_file(file_.path(), faults_));
+}
+
+Result<LogPosition> DiskVectorLog::append(std::span<const LogFrame> frames) {
+    GRAPE_TRY(check_frames(frames));
+    // If std::bad_alloc interrupted the last append (`busy_`), it may have written pages after the
+    // committed end. A page is never written twice, so start a new file.
+    if (busy_ || !can_extend()) file_.close();
+    busy_ = true;
+    const bool to_new_file = !file_.is_open();
+    Status status = to_new_file ? open_new_file() : Status();
+    if (status.ok()) {
+        LogTail tail = tail_;
+        status = write(to_new_file, frames, tail);
+        if (status.ok()) {
+            tail_ = tail;
+        } else {
+            abandon(to_new_file);
+        }
+    }
+    busy_ = false;
+    if (!status.ok()) return status;
+    return tail_.position();
+}
+
+Status DiskVectorLog::remove(uint64_t file_number) {
+    if (file_.is_open() && tail_.name.file_number == file_number) file_.close();
+    return base::remove_file(path_of(file_number), faults_);
+}
+
+}  // namespace
+
+std::unique_ptr<VectorLog> make_vector_log(const std::string& directory, uint64_t database_id,
+                                           uint64_t file_bytes_max,
+                                           std::function<base::Result<uint64_t>()> next_file_number,
+                                           base::FileFaults* faults,
+                                           std::shared_ptr<const crypto::Keyring> keys) {
+    return std::make_unique<DiskVectorLog>(directory, database_id, file_bytes_max,
+                                           std::move(next_file_number), faults, std::move(keys));
+}
+
+}  // namespace grape::storage::vlog
