@@ -110,6 +110,8 @@ struct Answered {
     ReplicaKey replica;
     CallId call = 0;
     raft::Data result = nullptr;  // null: this replica cannot answer
+    // The last entry that the read may have seen. Its event Applied or Synced may come later.
+    uint64_t index = 0;
 };
 
 // The host sends this whenever it likes.

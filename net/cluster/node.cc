@@ -282,7 +282,7 @@ void Node::handle(Synced synced) {
 
 void Node::handle(Answered answered) {
     with_replica(answered.replica, [&](Replica& replica) {
-        replica.answered(answered.call, std::move(answered.result));
+        replica.answered(answered.call, std::move(answered.result), answered.index);
     });
 }
 

@@ -250,12 +250,12 @@ bool Replica::continue_read(Waiting& read) {
     return true;
 }
 
-void Replica::answered(CallId call, raft::Data result) {
+void Replica::answered(CallId call, raft::Data result, uint64_t seen_index) {
     const auto running = running_reads_.extract(call);
     if (running.empty()) return;
     const auto [from, index] = running.mapped();
     const Answer::Kind kind = result == nullptr ? Answer::Kind::refused : Answer::Kind::done;
-    answer(from, call, kind, index, std::move(result));
+    answer(from, call, kind, std::max(index, seen_index), std::move(result));
 }
 
 void Replica::answer(NodeId to, CallId call, Answer::Kind kind, uint64_t index, raft::Data result) {

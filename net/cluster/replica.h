@@ -39,7 +39,7 @@ class Replica {
     void attempt(NodeId from, const Attempt& attempt);
     void applied(uint64_t first_index, const std::vector<raft::Data>& results);
     void synced(uint64_t index, bool ends_fetch);
-    void answered(CallId call, raft::Data result);
+    void answered(CallId call, raft::Data result, uint64_t seen_index);
     void measured(const Measurement& measurement) { measured_ = measurement; }
     void set_stalled(bool is_stalled) { is_stalled_ = is_stalled; }
     // Slows writes down, so that the log stays within this size while a member fetches the data.

@@ -1,6 +1,7 @@
 #!/usr/bin/env python3
 """Tests the life of a cluster: founding, failures, joining, moving, leaving, and the levels of consistency."""
 
+import concurrent.futures
 import datetime
 import glob
 import os
@@ -103,6 +104,27 @@ def a_session_reads_its_own_writes(folder):
                                quick).status == 400
         for name in ("consistency", "acknowledge", "session"):
             assert cluster[1].send("GET", "/collections", None, {f"x-grape-{name}": "x"}).status == 400
+
+
+def a_session_includes_what_it_has_read(folder):
+    def send(method, path, body):
+        """Returns the result, and the index in the header of a new session."""
+        reply = cluster[1].send(method, f"/collections/c/points{path}", body, {"x-grape-consistency": "session"})
+        return reply.result, int(reply.headers["x-grape-session"].partition(".")[2])
+
+    def write(point):
+        return send("PUT", "", {"points": [{"id": point, "vector": [1, 1]}]})[1]
+
+    with Cluster(folder, size=1) as cluster, concurrent.futures.ThreadPoolExecutor(8) as pool:
+        cluster.create()
+        # Each entry after the first write adds one point.
+        first, writes = write(0), []
+        for point in range(1, 400):
+            writes.append(pool.submit(write, point))
+        while not writes[-1].done():
+            result, index = send("POST", "/count", {})
+            assert index >= first + result["count"] - 1
+        assert max(each.result() for each in writes) == first + len(writes)
 
 
 def a_replica_that_is_behind_or_lost_fetches_the_data(folder):

@@ -244,6 +244,13 @@ raft::Data ShardData::read(std::string_view bytes) const {
                                             link::kDataBytesMax, " bytes)")});
 }
 
+std::optional<uint64_t> ShardData::visible_index() const {
+    const std::shared_ptr<const Open> open = current();
+    if (open == nullptr) return std::nullopt;
+    const Result<uint64_t> commit = open->database->last_commit();
+    return commit.ok() ? std::optional(*commit) : std::nullopt;
+}
+
 Status ShardData::back_up(const std::string& path) const {
     const std::shared_ptr<const Open> open = current();
     if (open == nullptr) return Status::make_closed("the replica has no data");

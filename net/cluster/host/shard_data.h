@@ -2,8 +2,8 @@
 //
 // Invariant: each entry of the log is exactly one commit, also if it has no command or is refused.
 // So the last commit of the database is the last applied index, also after a crash and in a backup.
-// Threads: read(), back_up() and health() are thread-safe. One thread at a time calls the other
-// functions.
+// Threads: read(), visible_index(), back_up() and health() are thread-safe. One thread at a time
+// calls the other functions.
 #pragma once
 
 #include "core/base/mutex.h"
@@ -43,6 +43,8 @@ class ShardData {
 
     // Runs a read or a check. Returns null if this replica cannot answer, but another one may.
     raft::Data read(std::string_view request) const;
+    // Returns the last entry that reads can see, or nothing if the database is closed.
+    std::optional<uint64_t> visible_index() const;
     base::Status back_up(const std::string& path) const;
     // Returns nothing if the database is closed.
     std::optional<engine::Health> health() const;

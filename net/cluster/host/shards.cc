@@ -42,6 +42,15 @@ uint32_t cores() {
     return std::max(1u, std::thread::hardware_concurrency());
 }
 
+// Entries are applied during the read, so the index is taken afterwards.
+Answered run_read(const ShardData& data, const Job& job) {
+    const Result<raft::Data> result =
+        base::catch_nomem([&]() -> Result<raft::Data> { return data.read(*job.request); });
+    const std::optional<uint64_t> index = data.visible_index();
+    if (!index) return {job.replica, job.call};
+    return {job.replica, job.call, result.ok() ? *result : encode_reply({result.status()}), *index};
+}
+
 }  // namespace
 
 // Entries wait for the disk or for memory at times, so they get more threads than there are cores.
@@ -236,12 +245,8 @@ void Shards::start(Job job, const Catalogue& catalogue) {
             return {};
         });
     } else if (job.kind == Job::Kind::read) {
-        const Status runs = transport::run_on(reading_, [this, lane, job] {
-            const Result<raft::Data> result = base::catch_nomem(
-                [&]() -> Result<raft::Data> { return lane->data.read(*job.request); });
-            report_(Answered{job.replica, job.call,
-                             result.ok() ? *result : encode_reply({result.status()})});
-        });
+        const Status runs =
+            transport::run_on(reading_, [this, lane, job] { report_(run_read(lane->data, job)); });
         if (!runs.ok()) report_(Answered{key, job.call});
     } else if (const auto source = catalogue.nodes.find(job.node);
                source != catalogue.nodes.end()) {
