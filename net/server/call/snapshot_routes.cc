@@ -54,11 +54,12 @@ struct SnapshotCall {
             (checksum.size() != 64 || !std::ranges::all_of(checksum, is_digit))) {
             return rest::validation_error("checksum: must be a SHA-256 in 64 hexadecimal digits");
         }
-        const auto fill = [&](engine::Database& database) {
-            return services.snapshots.restore(database, {*subject, source, checksum, cancelled});
+        const auto with_target = [this](const snapshots::UseDatabase& fill) {
+            return services.cluster == nullptr ? fill(*services.database)
+                                               : services.cluster->copy_in(*subject, fill);
         };
-        return reply_true(services.cluster == nullptr ? fill(*services.database)
-                                                      : services.cluster->copy_in(*subject, fill));
+        return reply_true(
+            services.snapshots.restore(with_target, {*subject, source, checksum, cancelled}));
     }
 };
 
@@ -76,15 +77,12 @@ JsonValue snapshot_json(const snapshots::Description& snapshot) {
 
 HttpReply create_snapshot(const SnapshotCall& call, std::string_view) {
     Services& services = call.services;
-    snapshots::Description snapshot;
-    const auto create = [&](const engine::Database& database) -> Status {
-        GRAPE_ASSIGN(snapshot, services.snapshots.create(database, call.subject));
-        return {};
+    const auto with_source = [&](const snapshots::UseDatabase& use) {
+        return services.cluster == nullptr ? use(*services.database)
+                                           : services.cluster->copy_out(call.subject, use);
     };
-    const Status created = services.cluster == nullptr
-                               ? create(*services.database)
-                               : services.cluster->copy_out(call.subject, create);
-    return created.ok() ? call.reply(snapshot_json(snapshot)) : call.reply(created);
+    const auto snapshot = services.snapshots.create(with_source, call.subject);
+    return snapshot.ok() ? call.reply(snapshot_json(*snapshot)) : call.reply(snapshot.status());
 }
 
 HttpReply list_snapshots(const SnapshotCall& call, std::string_view) {

@@ -4,7 +4,6 @@
 #include <charconv>
 #include <csignal>
 
-#include "core/base/nomem.h"
 #include "core/base/split.h"
 #include "net/cluster/gateway/copies.h"
 #include "net/server/cluster/open.h"
@@ -89,30 +88,6 @@ Result<Consistency> consistency_of(const call::ClusterHeaders& headers) {
     return out;
 }
 
-// Runs calls one at a time. Each waiting call occupies a thread for writes, so only a few may wait.
-class Turns {
-  public:
-    Turns(uint32_t waiting_max, const char* refusal)
-        : waiting_max_(waiting_max), refusal_(refusal) {}
-
-    Status run(const std::function<Status()>& call) {
-        Status status = callers_++ > waiting_max_ ? Status::make_busy(refusal_) : run_alone(call);
-        --callers_;
-        return status;
-    }
-
-  private:
-    Status run_alone(const std::function<Status()>& call) {
-        const base::MutexLock lock(mutex_);
-        return base::catch_nomem(call);
-    }
-
-    const uint32_t waiting_max_;
-    const char* const refusal_;
-    std::atomic<uint32_t> callers_ = 0;
-    base::Mutex mutex_;
-};
-
 class ClusterNode final : public call::Cluster {
   public:
     ClusterNode(const settings::Settings& settings, const report::Log& log)
@@ -142,13 +117,11 @@ class ClusterNode final : public call::Cluster {
     }
 
     Status copy_out(const std::optional<std::string>& collection, const UseDatabase& use) override {
-        return snapshots_.run(
-            [&] { return net::cluster::gateway::copy_out(host_, collection, use); });
+        return net::cluster::gateway::copy_out(host_, collection, use);
     }
 
     Status copy_in(const std::string& collection, const UseDatabase& fill) override {
-        return restores_.run(
-            [&] { return net::cluster::gateway::copy_in(host_, defaults_, collection, fill); });
+        return net::cluster::gateway::copy_in(host_, defaults_, collection, fill);
     }
 
     std::string metrics() const override { return cluster_metrics(*host_.view()); }
@@ -157,10 +130,6 @@ class ClusterNode final : public call::Cluster {
   private:
     Host host_;
     const net::cluster::gateway::Defaults defaults_;
-    // snapshots::Store has the same limits, but they do not cover the copies from and to the
-    // shards.
-    Turns snapshots_ = {4, "other snapshots are being created; try again"};
-    Turns restores_ = {0, "another snapshot is being restored; try again"};
 };
 
 }  // namespace

@@ -137,10 +137,14 @@ void Store::delete_leftovers() const {
         base::remove_tree(cat(directory_, scratch));
 }
 
-Status Store::restore(engine::Database& database, const Restore& restore) {
+Status Store::restore(const WithDatabase& with_database, const Restore& restore) {
     const Counted turn(restoring_);
     if (turn.earlier() != 0)
         return Status::make_busy("another snapshot is being restored; try again");
+    return with_database([&](engine::Database& database) { return restore_in(database, restore); });
+}
+
+Status Store::restore_in(engine::Database& database, const Restore& restore) const {
     const std::string scratch = cat(directory_, kRestoreScratch), copy = cat(scratch, "/database");
     base::remove_tree(scratch);  // an exception may have left it
     GRAPE_TRY(base::make_directory(directory_, nullptr));
@@ -173,7 +177,7 @@ Result<File> Store::open_any(std::string_view name) const {
     return Status::make_not_found("Snapshot ", name, " not found");
 }
 
-Result<Description> Store::create(const engine::Database& database, const Subject& subject) {
+Result<Description> Store::create(const WithDatabase& with_database, const Subject& subject) {
     constexpr uint32_t kWaitingMax = 4;  // each occupies a thread for writes
     const Counted turn(creating_);
     if (turn.earlier() > kWaitingMax)
@@ -181,9 +185,14 @@ Result<Description> Store::create(const engine::Database& database, const Subjec
     const base::MutexLock lock(create_mutex_);
     const std::string scratch = cat(directory_, kCreateScratch);
     base::remove_tree(scratch);  // an exception may have left it
-    Result<Description> created = create_in(scratch, database, subject);
+    Description description;
+    const Status created = with_database([&](const engine::Database& database) -> Status {
+        GRAPE_ASSIGN(description, create_in(scratch, database, subject));
+        return {};
+    });
     base::remove_tree(scratch);
-    return created;
+    GRAPE_TRY(created);
+    return description;
 }
 
 Result<Description> Store::create_in(const std::string& scratch, const engine::Database& database,

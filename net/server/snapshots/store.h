@@ -30,6 +30,11 @@ struct Description {
 // The name of a collection, or nothing for the whole database.
 using Subject = std::optional<std::string>;
 
+using UseDatabase = std::function<base::Status(engine::Database&)>;
+// Calls its argument with the database to read or to fill. In a cluster, that is a temporary one,
+// and this function also copies the shards. The limits on concurrent calls include that work.
+using WithDatabase = std::function<base::Status(const UseDatabase&)>;
+
 class Store {
   public:
     // `memory_bytes_max` limits the database of a snapshot while it is read; 0: no limit. `key`
@@ -43,7 +48,7 @@ class Store {
     // Call it before all other functions.
     void delete_leftovers() const;
     // Waits while another snapshot is being created. Returns Code::busy if too many are waiting.
-    base::Result<Description> create(const engine::Database& database, const Subject& subject);
+    base::Result<Description> create(const WithDatabase& with_database, const Subject& subject);
     // Returns them sorted by name.
     base::Result<std::vector<Description>> list(const Subject& subject) const;
     base::Result<base::File> open(const Subject& subject, std::string_view name) const;
@@ -61,7 +66,7 @@ class Store {
     };
     // Creates or replaces a collection from a snapshot. Returns Code::busy while another one is
     // being restored.
-    base::Status restore(engine::Database& database, const Restore& restore);
+    base::Status restore(const WithDatabase& with_database, const Restore& restore);
     // Cancels the running restore and all later ones.
     void stop() { is_stopped_ = true; }
 
@@ -70,6 +75,7 @@ class Store {
     base::Result<Description> create_in(const std::string& scratch,
                                         const engine::Database& database,
                                         const Subject& subject) const;
+    base::Status restore_in(engine::Database& database, const Restore& restore) const;
 
     const std::string directory_;
     const uint64_t memory_bytes_max_;
