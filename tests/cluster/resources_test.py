@@ -11,6 +11,7 @@ import sys
 
 from cluster_support import Cluster
 from server_support import run_cases, wait_until
+from snapshots_test import restore, take_snapshot
 
 POINT = {"points": [{"id": 1, "vector": [1, 1]}]}
 ISOLATE = ["unshare", "--map-root-user", "--mount"]
@@ -146,6 +147,35 @@ def a_follower_with_too_little_room_stays_up_and_fetches_a_copy(folder):
             cluster.check_agreement()
     finally:
         subprocess.run(["umount", "--lazy", disk], check=True)
+
+
+def copies_and_snapshots_leave_room_for_the_log(folder):
+    def is_refused(reply, cause):
+        return reply.status == 507 and cause in reply.body
+
+    if "GRAPE_IS_ISOLATED" not in os.environ:
+        return print("skipped: cannot mount a file system")
+    os.makedirs(snapshots := f"{folder}/node2/db-snapshots")
+    os.mkdir(disk := f"{folder}/node1")
+    try:
+        for each in (disk, snapshots):
+            mount(each, "size=4g")
+        with Cluster(folder, size=2) as cluster:
+            cluster.create(replication_factor=1)
+            assert [each["peer_id"] for each in cluster.replicas()] == [1]
+            points = [{"id": i, "vector": [1, 1], "payload": {"text": random.randbytes(50_000).hex()}}
+                      for i in range(80)]
+            assert cluster[1].send("PUT", "/collections/c/points", {"points": points}).result
+            snapshot = take_snapshot(cluster[2], "")
+
+            # This is enough for one more copy of the data, but not for two.
+            leave_free(snapshots, (512 << 20) + len(snapshot) * 3 // 2)
+            assert is_refused(cluster[2].send("POST", "/snapshots"), b"snapshots_path")
+            assert is_refused(restore(cluster[2], "d", snapshot), b"snapshots_path")
+            leave_free(disk, 129 << 20)
+            assert is_refused(cluster[2].send("POST", "/snapshots"), b"source of the copy")
+    finally:
+        subprocess.run(["umount", "--lazy", disk, snapshots], check=True)
 
 
 def a_full_disk_refuses_writes_until_it_has_room(folder):

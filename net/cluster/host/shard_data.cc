@@ -254,7 +254,17 @@ std::optional<uint64_t> ShardData::visible_index() const {
 Status ShardData::back_up(const std::string& path) const {
     const std::shared_ptr<const Open> open = current();
     if (open == nullptr) return Status::make_closed("the replica has no data");
-    return open->database->back_up({path, "", nullptr, nullptr});
+    // The payloads are written again; the other files are hard links. The check is repeated because
+    // several copies may be made at the same time.
+    const auto info =
+        ask<reply::CollectionInfo>(*open->database, request::GetCollection{open->collection});
+    Status room = check_room(directory_, info.ok() ? info->payload_bytes : 0);
+    const auto has_room = [&](uint64_t, uint64_t) {
+        room = check_room(directory_, 0);
+        return room.ok();
+    };
+    const Status copied = room.ok() ? open->database->back_up({path, "", has_room, nullptr}) : room;
+    return room.ok() ? copied : room.with_context("the source of the copy");
 }
 
 std::optional<engine::Health> ShardData::health() const {

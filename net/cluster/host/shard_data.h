@@ -45,6 +45,7 @@ class ShardData {
     raft::Data read(std::string_view request) const;
     // Returns the last entry that reads can see, or nothing if the database is closed.
     std::optional<uint64_t> visible_index() const;
+    // Returns Code::full instead of using the reserve of the disk.
     base::Status back_up(const std::string& path) const;
     // Returns nothing if the database is closed.
     std::optional<engine::Health> health() const;

@@ -35,8 +35,10 @@ struct Services {
     std::unique_ptr<engine::Database> database;
     std::unique_ptr<Cluster> cluster;  // null without cluster mode
     const embed::Models models;
+    // A node of a cluster ends if snapshots leave no room for its log.
     snapshots::Store snapshots{settings.snapshots_path, settings.memory_max_mb << 20,
-                               settings.encryption_key};
+                               settings.encryption_key,
+                               settings.cluster_token.empty() ? 0 : 512u << 20};
     dashboard::Files dashboard;
     transport::Limits limits;
     http::Site site;

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <cctype>
+#include <filesystem>
 #include <fstream>
 #include <utility>
 
@@ -76,13 +77,26 @@ class Counted {
     const uint32_t earlier_;
 };
 
-Status receive_and_unpack(const Store::Restore& restore, const std::function<Status()>& check,
-                          const std::string& path, const std::string& directory) {
+uint64_t size_of_files(const std::string& directory) {
+    uint64_t bytes = 0;
+    std::error_code error;
+    for (std::filesystem::recursive_directory_iterator each(directory, error), end; each != end;
+         each.increment(error)) {
+        const uint64_t size = each->file_size(error);
+        bytes += error ? 0 : size;
+    }
+    return bytes;
+}
+
+// `check` gets the number of bytes that are about to be written.
+Status receive_and_unpack(const Store::Restore& restore,
+                          const std::function<Status(uint64_t)>& check, const std::string& path,
+                          const std::string& directory) {
     const std::string_view checksum = restore.checksum;
     GRAPE_ASSIGN(File file, File::open(path, File::Mode::create, nullptr));
     uint64_t size = 0;
     GRAPE_TRY(restore.source([&](std::string_view part) {
-        GRAPE_TRY(check());
+        GRAPE_TRY(check(part.size()));
         return file.write_at(std::exchange(size, size + part.size()), base::as_bytes(part));
     }));
     GRAPE_ASSIGN(file, File::open(path, File::Mode::read, nullptr));
@@ -96,6 +110,7 @@ Status receive_and_unpack(const Store::Restore& restore, const std::function<Sta
                                         actual);
         }
     }
+    GRAPE_TRY(check(size));
     GRAPE_TRY(unpack_archive(file, directory));
     return base::remove_file(path, nullptr);
 }
@@ -149,11 +164,11 @@ Status Store::restore_in(engine::Database& database, const Restore& restore) con
     base::remove_tree(scratch);  // an exception may have left it
     GRAPE_TRY(base::make_directory(directory_, nullptr));
     GRAPE_TRY(base::make_new_directory(scratch, nullptr));
-    const auto check = [&] {
+    const auto check = [&](uint64_t bytes = 0) {
         if (is_stopped_) return Status::make_closed("the server is stopping");
         return restore.cancelled != nullptr && *restore.cancelled
                    ? Status::make_cancelled("the client has left")
-                   : Status();
+                   : check_room(bytes);
     };
     engine::OpenOptions options;
     options.path = copy;
@@ -200,7 +215,8 @@ Result<Description> Store::create_in(const std::string& scratch, const engine::D
     GRAPE_TRY(base::make_directory(directory_, nullptr));
     GRAPE_TRY(base::make_new_directory(scratch, nullptr));
     const std::string copy = cat(scratch, "/database"), archive = cat(scratch, "/archive");
-    GRAPE_TRY(database.back_up({copy, subject.value_or(""), nullptr, nullptr}));
+    GRAPE_TRY(back_up(database, subject, copy));
+    GRAPE_TRY(check_room(size_of_files(copy)));
     GRAPE_ASSIGN(const std::string checksum, write_archive(copy, archive));
 
     const std::string directory = directory_of(subject), name = new_name(subject);
@@ -210,6 +226,26 @@ Result<Description> Store::create_in(const std::string& scratch, const engine::D
     GRAPE_TRY(base::sync_directory(directory, nullptr));
     if (std::optional<Description> description = describe(directory, name)) return *description;
     return Status::make_not_found("snapshot ", name, ": was deleted");
+}
+
+Status Store::back_up(const engine::Database& database, const Subject& subject,
+                      const std::string& path) const {
+    Status room;
+    const auto has_room = [&](uint64_t, uint64_t) {
+        room = check_room(0);
+        return room.ok();
+    };
+    const Status copied = database.back_up({path, subject.value_or(""), has_room, nullptr});
+    return room.ok() ? copied : room;
+}
+
+Status Store::check_room(uint64_t bytes) const {
+    if (reserve_bytes_ == 0) return {};
+    std::error_code unknown;  // the sizes are then the largest numbers
+    const uint64_t free_bytes = std::filesystem::space(directory_, unknown).available;
+    if (free_bytes >= bytes + reserve_bytes_) return {};
+    return Status::make_full("storage.snapshots_path: the disk has ", free_bytes >> 20,
+                             " MiB free, but ", (bytes + reserve_bytes_) >> 20, " MiB are needed");
 }
 
 Result<std::vector<Description>> Store::list(const Subject& subject) const {

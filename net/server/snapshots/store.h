@@ -38,11 +38,13 @@ using WithDatabase = std::function<base::Status(const UseDatabase&)>;
 class Store {
   public:
     // `memory_bytes_max` limits the database of a snapshot while it is read; 0: no limit. `key`
-    // opens encrypted snapshots.
-    Store(std::string directory, uint64_t memory_bytes_max, std::string key)
+    // opens encrypted snapshots. Calls return Code::full instead of leaving less than
+    // `reserve_bytes` free on the disk; 0: no check.
+    Store(std::string directory, uint64_t memory_bytes_max, std::string key, uint64_t reserve_bytes)
         : directory_(std::move(directory)),
           memory_bytes_max_(memory_bytes_max),
-          key_(std::move(key)) {}
+          key_(std::move(key)),
+          reserve_bytes_(reserve_bytes) {}
 
     // Deletes the temporary files that a crash has left. Those of a restore may be unencrypted.
     // Call it before all other functions.
@@ -71,6 +73,9 @@ class Store {
     void stop() { is_stopped_ = true; }
 
   private:
+    base::Status check_room(uint64_t bytes) const;
+    base::Status back_up(const engine::Database& database, const Subject& subject,
+                         const std::string& path) const;
     std::string directory_of(const Subject& subject) const;
     base::Result<Description> create_in(const std::string& scratch,
                                         const engine::Database& database,
@@ -80,6 +85,7 @@ class Store {
     const std::string directory_;
     const uint64_t memory_bytes_max_;
     const std::string key_;
+    const uint64_t reserve_bytes_;
     std::atomic<bool> is_stopped_ = false;
     std::atomic<uint32_t> creating_ = 0, restoring_ = 0;  // with the calls that wait
     base::Mutex create_mutex_;
