@@ -14,6 +14,8 @@ endforeach
 test('cluster_layouts', python, args: ['-B', files('layouts_test.py')], suite: 'tree')
 test('cluster_example', python,
   args: ['-B', files('example_test.py'), grape_server, grape_program], suite: ['server', 'slow'], timeout: 120)
+test('cluster_page', python, args: ['-B', files('page_test.py'), grape_server],
+  env: {'GRAPE_PROGRAM': grape_program.full_path()}, depends: grape_program, suite: ['server', 'slow'], timeout: 120)
 test('conformance cluster', python,
   args: ['-B', files('../conformance/server_runner.py'), grape_server, 'cluster', conformance_cases],
   suite: ['server', 'slow'], timeout: 120)

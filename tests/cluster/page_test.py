@@ -1,0 +1,73 @@
+#!/usr/bin/env python3
+"""Runs the commands of docs/cluster.md. Only the names of the machines and the directory are replaced."""
+
+import os
+import re
+import subprocess
+import sys
+
+from cluster_support import Cluster
+from server_support import ROOT, Server, program, run_cases, wait_until
+
+with open(os.path.join(ROOT, "docs", "cluster.md"), encoding="utf-8") as page:
+    BLOCKS = re.findall(r"^```\w*\n(.*?)^```", page.read(), re.M | re.S)
+# example_test.py runs the first one.
+_, MAKE_KEYS, BOOTSTRAP, STATUS, JOIN, REMOVE, MOVE, BACK_UP, RESTORE = BLOCKS
+
+
+class PageCluster(Cluster):
+    def __init__(self, folder):
+        super().__init__(folder)
+        programs = [program(), os.path.abspath(os.environ["GRAPE_PROGRAM"])]
+        self.environment = {"PATH": ":".join([*map(os.path.dirname, programs), os.environ["PATH"]]), "no_proxy": "*"}
+
+    def with_addresses(self, text):
+        return re.sub(r"\bdb(\d)\b", lambda name: self.address(name[1]), text)
+
+    def run(self, script):
+        done = subprocess.run(["bash", "-ec", self.with_addresses(script)], cwd=self.folder, text=True, check=False,
+                              env={**os.environ, **self.environment}, capture_output=True)
+        assert done.returncode == 0, done
+        return done.stdout
+
+    def launch(self, number, folder, options, settings):
+        """Ignores the arguments of other tests. The variables give each node its own address, like a machine."""
+        script = self.with_addresses(BOOTSTRAP if number <= self.size else JOIN)
+        script = script.replace("grape-server", "exec grape-server").replace("/var/lib/grape/node", f"{folder}/db")
+        variables = {**self.environment, "GRAPE__SERVICE__HOST": self.address(number), "GRAPE__LOGGER__FORMAT": "json",
+                     "GRAPE__CLUSTER__P2P__HOST": self.address(number), "GRAPE__CLUSTER__REBALANCE": "false"}
+        command = ["env", "-C", self.folder, *map("=".join, variables.items()), "bash", "-c", script]
+        node = Server(folder, command=command, host=self.address(number))
+        node.headers = {"api-key": self.run("cat api.key").strip()}
+        return node
+
+
+def without_measurements(table):
+    """Removes the numbers of leaders and the sizes."""
+    return [line.split()[:4] + line.split()[5:6] if line[0].isdigit() else line.split() for line in table.splitlines()]
+
+
+def the_commands_of_the_page_work(folder):
+    cluster = PageCluster(folder)
+    cluster.run(MAKE_KEYS)
+    with cluster:
+        cluster.create("words", shard_number=3)
+        points = [{"id": i, "vector": [i, 1]} for i in range(3000)]
+        assert cluster[1].send("PUT", "/collections/words/points", {"points": points}).result
+        command, _, table = cluster.with_addresses(STATUS).removeprefix("$ ").partition("\n")
+        wait_until(lambda: without_measurements(cluster.run(command)) == without_measurements(table), 30)
+
+        cluster.start(4)
+        assert '"result":true' in cluster.run(MOVE)
+        cluster.wait_for_replicas([2, 3, 4], "words")
+        assert '"result":true' in cluster.run(REMOVE)
+        wait_until(lambda: "2" not in cluster[1].send("GET", "/cluster").result["peers"])
+        cluster.nodes.pop(2).stop()
+
+        delete = 'curl -s -H "$key" -X DELETE db1:6333/collections/words\n'
+        assert cluster.run(BACK_UP + delete + RESTORE).count('"result":true') == 3
+        assert cluster[3].count("words") == 3000
+
+
+if __name__ == "__main__":
+    run_cases(sys.modules[__name__])
