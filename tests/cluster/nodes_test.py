@@ -97,6 +97,7 @@ def a_session_reads_its_own_writes(folder):
             headers["x-grape-session"] = cluster.any().send("PUT", "/collections/c/points", body, headers).headers[
                 "x-grape-session"]
             assert cluster.ids(headers=headers) == set(range(point + 1))
+        assert "x-grape-session" not in cluster[1].send("GET", "/healthz", None, headers).headers
         quick = {"x-grape-acknowledge": "async"}
         assert cluster[1].send("POST", "/collections/c/points/delete", {"points": [1]}, quick).result
         wait_until(lambda: 1 not in cluster.ids())

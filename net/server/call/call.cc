@@ -259,7 +259,9 @@ void Call::finish(int status, http::Response response) {
     if (is_large_) ::malloc_trim(0);
     record(status);
     response.headers.emplace_back("x-request-id", request_id_);
-    if (cluster_headers_.consistency == "session" && is_printable(cluster_headers_.session))
+    // The value may be the client's own, of any size, and unsent headers count against no budget.
+    if (share_ != nullptr && cluster_headers_.consistency == "session" &&
+        is_printable(cluster_headers_.session))
         response.headers.emplace_back("x-grape-session", cluster_headers_.session);
     exchange_->respond(std::move(response));
 }
