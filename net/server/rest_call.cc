@@ -112,8 +112,7 @@ class RestCall final : public call::Call {
         if (last_event_id_) return send_events();
         if (is_point_stream()) return upsert_lines();
         if (is_download()) return download();
-        if (is_upload())
-            return send(call::recover_from_upload(services_, *match_, content_type_, *exchange_));
+        if (is_upload()) return upload();
         const std::optional<std::string> body = decompress(encoding_, exchange_->take_body());
         if (!body) return;
         if (!reserve_for(*body)) return;
@@ -177,6 +176,19 @@ class RestCall final : public call::Call {
         if (reply.status == 200) return;
         services_.log.write(base::LogLevel::error, "accepted request failed",
                             {{"request_id", request_id_}, {"error", reply.error}});
+    }
+
+    void upload() {
+        bool has_ended = false;  // the client has left, or read_more() has responded
+        const auto read = [&]() -> std::optional<std::string> {
+            std::string part;
+            has_ended = !read_more(part);
+            if (has_ended) return std::nullopt;
+            return part;
+        };
+        rest::HttpReply reply = call::recover_from_upload(services_, *match_, content_type_, read,
+                                                          &exchange_->cancelled());
+        if (!has_ended) send(std::move(reply));
     }
 
     void download() {

@@ -2,6 +2,7 @@
 """Tests keys, tokens, TLS and the audit log: access_test.py GRAPE_SERVER [CASE]."""
 
 import base64
+import contextlib
 import glob
 import hmac
 import json
@@ -224,6 +225,34 @@ def sighup_reloads_keys_and_certificates(folder):
         os.remove(folder + "/server.key")
         reload("service: {api_key: three}", "not reloaded")
         assert (status(""), status("two"), status("three")) == (401, 200, 401)
+
+
+def open_requests_end_when_their_key_is_replaced(folder):
+    def begin(start, key):
+        """Returns a connection whose request was accepted, and lacks its body."""
+        connection = stack.enter_context(server.connect())
+        connection.settimeout(20)
+        connection.sendall(f"{start} HTTP/1.1\r\napi-key: {key}\r\nexpect: 100-continue\r\ncontent-length: 2\r\n"
+                           "content-type: multipart/form-data; boundary=edge\r\n\r\n".encode())
+        assert connection.recv(100).startswith(b"HTTP/1.1 100")
+        return connection
+
+    config = pathlib.Path(folder, "config.yaml")
+    config.write_text("service: {api_key: removed, alt_api_key: reduced}", encoding="ascii")
+    with Server(folder, "--config", "config.yaml") as server, contextlib.ExitStack() as stack:
+        server.headers = {"api-key": "reduced"}
+        server.fill()
+        delayed = [begin("DELETE /collections/c", "removed"), begin("POST /snapshots", "reduced")]
+        idle = [begin("PUT /collections/c/points/stream", "removed"),
+                begin("POST /collections/c/snapshots/upload", "reduced")]
+        config.write_text("service: {api_key: new, read_only_api_key: reduced}", encoding="ascii")
+        server.process.send_signal(signal.SIGHUP)
+        wait_until(lambda: server.events("reloaded"))
+        for connection in delayed:
+            connection.sendall(b"{}")
+        for connection in delayed + idle:
+            assert (answer := connection.recv(12)) == b"HTTP/1.1 401", answer
+        assert server.count() == 3 and server.send("GET", "/snapshots").result == []
 
 
 def the_audit_log_names_clients_but_no_keys(folder):

@@ -17,7 +17,7 @@ std::string_view given_key(const http::Head& head);
 class Keys {
   public:
     explicit Keys(const settings::Settings& settings) { replace(settings); }
-    // Applies to all requests that arrive later.
+    // Applies to all later calls of authenticate().
     void replace(const settings::Settings& settings);
     // Returns Code::invalid for a missing or unknown key, and Code::readonly for a token that is
     // not accepted. If the server has no key, every client has all rights.

@@ -97,12 +97,18 @@ bool Call::authenticate(const http::Head& head) {
     return false;
 }
 
-Status Call::authenticate_again() {
-    const uint64_t now_us = base::Clock::system().monotonic_us();
-    if (now_us < authenticated_us_ + kAccessCheckUs) return {};
-    authenticated_us_ = now_us;
-    GRAPE_ASSIGN(rights_, services_.keys.authenticate(key_));
+Status Call::check_access() {
+    access_checked_us_ = base::Clock::system().monotonic_us();
+    GRAPE_ASSIGN(const access::Rights rights, services_.keys.authenticate(key_));
+    // The claims of a token cannot change, but a reload can turn a key into the read-only key.
+    if (rights.everywhere < rights_.everywhere)
+        return Status::make_invalid("the API key no longer has full access");
     return check_condition();
+}
+
+Status Call::check_access_if_due() {
+    const uint64_t now_us = base::Clock::system().monotonic_us();
+    return now_us < access_checked_us_ + kAccessCheckUs ? Status() : check_access();
 }
 
 Status Call::take_slot(base::MemoryBudget& slots, std::string_view what, base::MemoryHold& slot) {
@@ -147,12 +153,17 @@ std::optional<size_t> Call::read_more(std::string& input) {
         fail(body_error(kept));
         return std::nullopt;
     }
+    // An idle stream is also checked, so that it cannot keep its thread after its key has expired.
+    for (bool is_ready = false; !is_ready;) {
+        is_ready = exchange_->wait_for_input(kAccessCheckUs);
+        if (exchange_->cancelled()) return std::nullopt;
+        if (const Status allowed = check_access_if_due(); !allowed.ok()) {
+            fail(rest::error_reply(401, allowed.message()));
+            return std::nullopt;
+        }
+    }
     const std::optional<std::string> part = exchange_->read();
     if (!part) return std::nullopt;
-    if (const Status allowed = authenticate_again(); !allowed.ok()) {
-        fail(rest::error_reply(401, allowed.message()));
-        return std::nullopt;
-    }
     input += *part;
     return part->size();
 }
@@ -175,7 +186,7 @@ void Call::submit(Workers::Kind kind) {
 void Call::work() {
     if (exchange_->cancelled()) return;
     try {
-        const Status status = check_condition();
+        const Status status = check_access();
         status.ok() ? run() : fail({401, status.message(), status.message()});
     } catch (const std::exception& error) {
         // A write may have been committed, so no status would be right.

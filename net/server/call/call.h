@@ -1,7 +1,8 @@
 // Call: one request from its head to its response, in the steps that REST and gRPC have in common:
 // authentication, permissions, execution on a worker, and the record in logs and statistics.
 //
-// Invariants: a body is neither stored nor parsed before the client is authenticated. Every call is
+// Invariants: a body is neither stored nor parsed before the client is authenticated. The key is
+// checked again before run(), because the client can delay its body for any time. Every call is
 // recorded exactly once, also if the client leaves.
 // Not thread-safe: a call belongs to its loop until it is passed to a worker.
 #pragma once
@@ -47,7 +48,7 @@ class Call : public std::enable_shared_from_this<Call> {
     std::optional<std::string> decompress(std::string_view encoding, std::string body);
     // For run(), with a stream. Appends the next part of the body to `input`, which may contain an
     // incomplete message. Returns the size of the part, which is 0 at the end. Returns nothing if
-    // the client has left or fail() was called.
+    // the client has left or fail() was called, for example because the key is no longer valid.
     std::optional<size_t> read_more(std::string& input);
     // For run(). Reserves the memory of the parsed body. Calls fail() if there is not enough.
     bool reserve(uint64_t bytes);
@@ -80,9 +81,11 @@ class Call : public std::enable_shared_from_this<Call> {
                                   base::MemoryHold& slot);
     bool may_write() const { return permission_.level > access::Level::read; }
     void work();
+    // Checks that the key or token still has `rights_`, and that its condition holds. May block.
+    base::Status check_access();
+    // For streams. Calls check_access() at most once per second.
+    base::Status check_access_if_due();
     base::Status check_condition();
-    // For streams, which must end when their key or token is no longer valid.
-    base::Status authenticate_again();
     base::Result<reply::Reply> execute(request::Request request);
     base::Result<reply::Reply> execute_as_is(const request::Request& request,
                                              ClusterHeaders& headers);
@@ -94,7 +97,7 @@ class Call : public std::enable_shared_from_this<Call> {
     const std::string peer_, trace_id_;
     ClusterHeaders cluster_headers_;
     std::string key_;
-    uint64_t authenticated_us_ = started_us_;
+    uint64_t access_checked_us_ = 0;
     access::Rights rights_;
     std::shared_ptr<Share> share_;              // null unless the client has authenticated
     base::MemoryHold stream_slot_, feed_slot_;  // of `share_`

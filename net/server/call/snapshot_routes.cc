@@ -9,7 +9,6 @@
 #include "core/rest/parameters.h"
 #include "core/rest/url.h"
 #include "net/server/snapshots/download.h"
-#include "net/server/snapshots/form.h"
 
 namespace grape::net::server::call {
 
@@ -208,12 +207,12 @@ HttpReply run_snapshot_route(Services& services, const rest::Match& match, std::
 }
 
 HttpReply recover_from_upload(Services& services, const rest::Match& match,
-                              std::string_view content_type, http::Exchange& exchange) {
+                              std::string_view content_type, const snapshots::ReadBody& read,
+                              const std::atomic<bool>* cancelled) {
     const auto source = [&](const snapshots::Sink& sink) {
-        return snapshots::read_form(
-            content_type, [&exchange] { return exchange.read(); }, sink);
+        return snapshots::read_form(content_type, read, sink);
     };
-    const SnapshotCall call{services, match, &exchange.cancelled()};
+    const SnapshotCall call{services, match, cancelled};
     const Status named = call.check_subject();
     return named.ok() ? call.restore(source, rest::parameter(match.query, "checksum"))
                       : call.reply(named);

@@ -3,6 +3,7 @@
 
 #include "core/rest/routes.h"
 #include "net/server/call/services.h"
+#include "net/server/snapshots/form.h"
 
 namespace grape::net::server::call {
 
@@ -13,9 +14,10 @@ bool changes_snapshots(const rest::Match& match);
 // A restore ends if `cancelled` is set; it may be null.
 rest::HttpReply run_snapshot_route(Services& services, const rest::Match& match,
                                    std::string_view body, const std::atomic<bool>* cancelled);
-// Reads the body of the exchange, which must be streamed.
+// Restores the snapshot in the form that `read` returns.
 rest::HttpReply recover_from_upload(Services& services, const rest::Match& match,
-                                    std::string_view content_type, http::Exchange& exchange);
+                                    std::string_view content_type, const snapshots::ReadBody& read,
+                                    const std::atomic<bool>* cancelled);
 // Returns whose snapshots a route is about. An alias stands for its collection.
 snapshots::Subject subject_of(const Services& services, const rest::Match& match);
 

@@ -15,8 +15,9 @@ constexpr size_t kStreamBytesMax = 256u << 10;
 // Smaller responses do not count as unsent, so that clients without a key cannot use up the budget.
 constexpr size_t kCountedBytesMin = 1024;
 
-// Returns how many of `bytes` count for the server if the client has `other_bytes` unsent. A single
-// response can exceed the limit of the server, and must not stop other clients.
+// Returns how many of `bytes` count for the server if the client has `other_bytes` unsent. A client
+// counts for at most its share, so that one huge response does not stop other clients. The amounts
+// that a response adds and subtracts can differ, but those of all responses of a client cancel out.
 uint64_t bytes_within(const Buffers& share, uint64_t other_bytes, uint64_t bytes) {
     const uint64_t bytes_max = share.received.bytes_max();
     return std::min(bytes, bytes_max - std::min(other_bytes, bytes_max));
@@ -62,11 +63,17 @@ std::string Exchange::take_body() {
     return std::exchange(input_, {});
 }
 
+bool Exchange::wait_for_input(uint64_t timeout_us) {
+    const MutexLock lock(mutex_);
+    if (!is_readable()) changed_.wait_for(mutex_, std::chrono::microseconds(timeout_us));
+    return is_readable();
+}
+
 std::optional<std::string> Exchange::read() {
     std::string part;
     {
         const MutexLock lock(mutex_);
-        while (input_.empty() && !has_input_ended_ && !cancelled_) changed_.wait(mutex_);
+        while (!is_readable()) changed_.wait(mutex_);
         if (cancelled_) return std::nullopt;
         part.swap(input_);
     }
@@ -211,6 +218,10 @@ Exchange::Output Exchange::take_output(size_t bytes_max) {
     out.is_last = has_output_ended_;
     out.trailers.swap(trailers_);
     return out;
+}
+
+bool Exchange::is_readable() const {
+    return !input_.empty() || has_input_ended_ || cancelled_;
 }
 
 std::string_view Exchange::unsent() const {

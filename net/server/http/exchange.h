@@ -48,8 +48,11 @@ class Exchange {
     // Passes the body to read() as it arrives.
     void stream_body();
 
-    // For the handler, on any thread. read() and write() block, so never call them on a loop.
+    // For the handler, on any thread. Never call those that wait on a loop: wait_for_input(),
+    // read() and write().
     std::string take_body();
+    // Waits for at most `timeout_us`. Returns true if read() will not block.
+    bool wait_for_input(uint64_t timeout_us);
     // Returns the next part of the body, "" at its end, or nothing if the client has left.
     std::optional<std::string> read();
     // Reserves memory for `bytes` that the handler has read and still keeps, instead of the
@@ -95,6 +98,7 @@ class Exchange {
     enum class Input : uint8_t { discarded, collected, streamed };
 
     void end_collecting(base::Status status);
+    bool is_readable() const GRAPE_REQUIRES(mutex_);
     std::string_view unsent() const GRAPE_REQUIRES(mutex_);
     base::Status count_input(size_t bytes) GRAPE_REQUIRES(mutex_);
     void release_input() GRAPE_REQUIRES(mutex_);
