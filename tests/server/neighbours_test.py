@@ -75,6 +75,13 @@ def unread_responses_of_strangers_are_limited(folder):
             connection, refused = leave_unread(server, "/collections", api_key=key)
             stack.enter_context(connection)
             assert refused == refusals, (key, refused)
+        # A health check among open requests with a key does not make their connection a stranger's.
+        connection = stack.enter_context(connect(server, NO_WINDOW))
+        for stream, path in zip(range(1, 256, 2), ["/collections"] * 4 + ["/healthz", "/collections"]):
+            connection.sendall(head(stream, "GET", path, END_HEADERS | END_STREAM, api_key="full"))
+        with contextlib.closing(frames(connection)) as received:
+            answers = (each[0] for each in received if each[0] in (HEADERS, RESET))
+            assert [next(answers) for _ in range(6)] == [HEADERS] * 6
         server.check_health()
         stack.close()
         wait_until(lambda: leave_unread(server, "/")[1] == 0)

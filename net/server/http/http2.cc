@@ -14,8 +14,8 @@ namespace {
 
 constexpr uint32_t kStreamsMax = 128;
 // While the server has this many exchanges, it refuses further streams of connections that have
-// kBusyStreamsMax. Otherwise unread responses, which need no key, could take 800 MB. A connection
-// is exempt if its last request was within the share of an authenticated client.
+// kBusyStreamsMax outside the share of an authenticated client. Otherwise unread responses, which
+// need no key, could take 800 MB.
 constexpr uint64_t kBusyExchanges = 16384;
 constexpr size_t kBusyStreamsMax = 4;
 constexpr int32_t kStreamWindowBytes = 1 << 20;
@@ -33,7 +33,8 @@ struct Stream {
     size_t unconfirmed_bytes = 0;  // received, but not yet returned to the window of the client
     bool has_input_ended = false, has_output_ended = false;
     bool omits_body = false;
-    bool is_deferred = false;  // nghttp2 waits for more output
+    bool is_deferred = false;      // nghttp2 waits for more output
+    bool is_within_share = false;  // when it began
 };
 
 std::string_view view_of(const uint8_t* data, size_t size) {
@@ -153,6 +154,12 @@ class Http2 final : public transport::Protocol {
         return found == streams_.end() ? nullptr : &found->second;
     }
 
+    size_t streams_outside_shares() const {
+        size_t count = 0;
+        for (const auto& [id, stream] : streams_) count += stream.is_within_share ? 0 : 1;
+        return count;
+    }
+
     int begin_frame(const nghttp2_frame_hd* frame) {
         continuations_ = frame->type == NGHTTP2_CONTINUATION ? continuations_ + 1 : 0;
         return continuations_ > kContinuationsMax ? NGHTTP2_ERR_CALLBACK_FAILURE : 0;
@@ -164,8 +171,8 @@ class Http2 final : public transport::Protocol {
         if (frame->headers.cat != NGHTTP2_HCAT_REQUEST) return 0;
         std::erase_if(abandoned_, [](const auto& exchange) { return exchange.expired(); });
         if (abandoned_.size() >= kAbandonedMax) return NGHTTP2_ERR_CALLBACK_FAILURE;
-        if (!is_exempt_ && streams_.size() >= kBusyStreamsMax &&
-            site_.buffers.exchanges >= kBusyExchanges) {
+        if (site_.buffers.exchanges >= kBusyExchanges &&
+            streams_outside_shares() >= kBusyStreamsMax) {
             check(nghttp2_submit_rst_stream(session_, 0, frame->hd.stream_id,
                                             NGHTTP2_REFUSED_STREAM));
             return NGHTTP2_ERR_TEMPORAL_CALLBACK_FAILURE;
@@ -221,7 +228,7 @@ class Http2 final : public transport::Protocol {
         stream.exchange = std::make_shared<Exchange>(site_.buffers, peer_.wake);
         site_.handler(head, stream.exchange);
         is_anonymous_ &= !stream.exchange->is_admitted();
-        is_exempt_ = stream.exchange->is_within_share();
+        stream.is_within_share = stream.exchange->is_within_share();
     }
 
     int close_stream(int32_t id, uint32_t) {
@@ -307,7 +314,6 @@ class Http2 final : public transport::Protocol {
     size_t continuations_ = 0;
     bool has_failed_ = false;  // the session must not be used any more
     bool is_anonymous_ = true;
-    bool is_exempt_ = false;  // from kBusyStreamsMax
 };
 
 }  // namespace
