@@ -202,7 +202,7 @@ Status read_node(const YAML::Node& node, const std::string& key, Loaded& out) {
         if (key == "service.grpc_port") out.settings.enable_grpc = false;  // as in Qdrant
         if (!is_meant_as_key(key, "")) return {};
         // `{api_key:text}` is a name without a value. The error must not show the text.
-        return set(key.substr(0, key.find(':')), "", out.settings);
+        return set(key.substr(0, key.find_first_of(":= ")), "", out.settings);
     }
     if (node.IsScalar() && !key.empty()) return set_or_ignore(key, node.Scalar(), out);
     if (std::ranges::find(kSettings, key, &Setting::key) != std::end(kSettings)) {
@@ -210,7 +210,7 @@ Status read_node(const YAML::Node& node, const std::string& key, Loaded& out) {
     }
     if (!node.IsMap()) {
         if (key.empty()) return Status::make_invalid("expected lines such as `log_level: info`");
-        return set_or_ignore(key, "", out);
+        return set_or_ignore(key, YAML::Dump(node), out);  // a list, which may contain a key
     }
     // Anchors can make a map contain itself.
     if (key.size() > 200) return Status::make_invalid(key, ": is nested too deeply");
@@ -223,8 +223,12 @@ Status read_node(const YAML::Node& node, const std::string& key, Loaded& out) {
 
 Status read_file(const std::string& path, Loaded& out) {
     try {
-        const Status status = read_node(YAML::LoadFile(path), "", out);
-        return status.ok() ? status : status.with_context(path);
+        // YAML::LoadFile() would ignore everything after a line with `---`.
+        for (const YAML::Node& document : YAML::LoadAllFromFile(path)) {
+            const Status status = read_node(document, "", out);
+            if (!status.ok()) return status.with_context(path);
+        }
+        return {};
     } catch (const YAML::BadFile&) {
         return Status::make_invalid(path, ": cannot be read");
     } catch (const std::exception& error) {
