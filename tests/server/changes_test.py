@@ -108,7 +108,7 @@ def a_kill_neither_loses_nor_repeats_a_change(folder):
 
     with Server(folder) as server:
         create(server, commits=100_000)
-        position = server.send("POST", "/collections/c/changes", {}).result["position"]
+        position = server.send("POST", "/collections/c/changes").result["position"]
     for _ in range(int(os.environ.get("GRAPE_KILLS", 3))):
         with Server(folder) as server:
             events, goal = resume(), len(acknowledged) + 50
