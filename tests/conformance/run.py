@@ -27,7 +27,7 @@ UNCALLED = {
     "grape_change_key": "needs key files; tests/attack/encryption.py tests it",
     "Database::health": "is tested through `grape health`",
     "Database::salvage": "is tested through `grape salvage`",
-    "Database::change_key": "is tested through `grape rekey`",
+    "Database::change_key": "is tested through `grape change-key`",
     "Buffer::out": "is for functions of grape.h",
     "Condition::json": "is for Filter",
     "Database::handle": "is for functions of grape.h",

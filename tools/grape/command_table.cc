@@ -269,7 +269,7 @@ const Command kBackup = {
              "files with the database (hard links), so it needs little space.",
              "Programs that share the database can read and write meanwhile.",
              "The copy is a database. To restore it, open it instead of the original, or move it "
-             "to the old path. `grape rekey --help` describes keys."},
+             "to the old path. `grape change-key --help` describes keys."},
     .arguments = {kDatabase,
                   {.name = "COPY",
                    .help = "directory of the copy; must not exist or be empty",
@@ -306,16 +306,16 @@ const Command kSalvage = {
     .examples = {{"", "grape salvage my.grape saved.grape"}},
     .run = commands::run_salvage};
 
-const Command kRekey = {
-    .name = "rekey",
+const Command kChangeKey = {
+    .name = "change-key",
     .summary = "change the key of an encrypted database",
     .text = {"All commands take the key of a database from the variable GRAPE_KEY, and encrypt new "
              "databases with it. A key is passphrase:TEXT, file:PATH or pkcs11:ATTRIBUTES.",
              "This command replaces that key by the one in GRAPE_NEW_KEY. It rewrites only one "
              "small file. No program may have the database open."},
     .arguments = {kDatabase},
-    .examples = {{"", "grape rekey my.grape"}},
-    .run = commands::run_rekey};
+    .examples = {{"", "grape change-key my.grape"}},
+    .run = commands::run_change_key};
 
 const Command kRequest = {
     .name = "request",
@@ -395,7 +395,7 @@ std::span<const Command> all_commands() {
         kCreate,       kImport,       kExport,      kOptimize,    kSearch,     kGet,
         kScroll,       kCount,        kFacet,       kExplain,     kSetPayload, kDelete,
         kCreateVector, kDeleteVector, kCreateIndex, kDeleteIndex, kInfo,       kVerify,
-        kHealth,       kInspect,      kBackup,      kSalvage,     kRekey,      kRequest,
+        kHealth,       kInspect,      kBackup,      kSalvage,     kChangeKey,  kRequest,
         kServe,        kCluster,      kHelp,        kMan,         kCompletions};
     return kAll;
 }

@@ -22,7 +22,7 @@ def keys_come_from_the_environment(folder):
     grape(folder, "count", "secret", "c", code=4, text="is encrypted; set GRAPE_KEY")
     assert "encrypted yes" in grape(folder, "inspect", "secret").out
     with mock.patch.dict(os.environ, GRAPE_KEY=first, GRAPE_NEW_KEY=second):
-        grape(folder, "rekey", "secret")
+        grape(folder, "change-key", "secret")
         grape(folder, "verify", "secret", code=4, text="key: wrong")
     with mock.patch.dict(os.environ, GRAPE_KEY=second):
         assert grape(folder, "count", "secret", "c").out == "30\n"

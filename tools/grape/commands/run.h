@@ -30,7 +30,7 @@ support::Exit run_delete_index(const syntax::Arguments& arguments, support::Outp
 support::Exit run_verify(const syntax::Arguments& arguments, support::Output& out);
 support::Exit run_health(const syntax::Arguments& arguments, support::Output& out);
 support::Exit run_salvage(const syntax::Arguments& arguments, support::Output& out);
-support::Exit run_rekey(const syntax::Arguments& arguments, support::Output& out);
+support::Exit run_change_key(const syntax::Arguments& arguments, support::Output& out);
 support::Exit run_request(const syntax::Arguments& arguments, support::Output& out);
 support::Exit run_serve(const syntax::Arguments& arguments, support::Output& out);
 support::Exit run_cluster(const syntax::Arguments& arguments, support::Output& out);

@@ -1,10 +1,10 @@
-// The command `grape rekey`.
+// The command `grape change-key`.
 #include "tools/grape/commands/run.h"
 #include "tools/grape/requests/session.h"
 
 namespace grape::cli::commands {
 
-support::Exit run_rekey(const syntax::Arguments& arguments, support::Output& out) {
+support::Exit run_change_key(const syntax::Arguments& arguments, support::Output& out) {
     const Status changed = Database::change_key(arguments.text("DATABASE"),
                                                 requests::database_key(), requests::new_key());
     if (!changed) throw requests::failure_of(changed.error());
