@@ -13,16 +13,16 @@ export CGO_LDFLAGS=-L$libraries
 
 # Public functions that no case of tests/conformance calls.
 declare -A uncalled=(
-    [RegisterEmbedder]="takes a function; grape_test.go tests it"
-    [Transaction]="repeats a function; grape_test.go tests it"
-    [ServeHTTP]="answers HTTP requests; grape_test.go tests it"
-    [Health]="is not a request; grape_test.go tests it"
-    [Format]="hides a key; grape_test.go tests it"
-    [MarshalText]="hides a key; grape_test.go tests it"
-    [Dim]="describes vectors; grape_test.go tests it"
+    [RegisterEmbedder]="takes a function; embedders_test.go tests it"
+    [Transaction]="repeats a function; concurrency_test.go tests it"
+    [ServeHTTP]="answers HTTP requests; database_test.go tests it"
+    [Health]="is not a request; key_test.go tests it"
+    [Format]="hides a key; key_test.go tests it"
+    [MarshalText]="hides a key; key_test.go tests it"
+    [Dim]="describes vectors; README.md shows it"
     [Decode]="needs no database; README.md shows it"
-    [Error]="describes an error; grape_test.go tests it"
-    [Retryable]="describes a status; grape_test.go tests it"
+    [Error]="describes an error; database_test.go tests it"
+    [Retryable]="describes a status; database_test.go tests it"
 )
 
 formatting() {
