@@ -370,6 +370,9 @@ inline grape_blob blob(Slice<std::uint64_t> ids) {
 
 // --- databases ---
 
+// An encryption key (docs/encryption.md), or std::nullopt for none. An empty string is an error.
+using Key = std::optional<std::string>;
+
 // grape_open_options in grape.h describes these options and their limits. 0 means the default.
 struct OpenOptions {
     bool create_if_missing = true;
@@ -385,7 +388,7 @@ struct OpenOptions {
     // Receives log messages, possibly from several threads at the same time. It must not throw and
     // must not use the database.
     std::function<void(std::int32_t level, const char* message)> log;
-    std::string key = {};  // encrypts the database (docs/encryption.md); empty: no encryption
+    Key key = {};          // encrypts the database; default: no encryption
     bool warm_up = false;  // read all collections while opening
 };
 
@@ -401,7 +404,7 @@ struct BackupOptions {
     // Receives the number of copied points and of all points. Returns false to cancel the backup,
     // which then fails with GRAPE_E_CANCELLED. It must not throw.
     std::function<bool(std::uint64_t points_done, std::uint64_t points_total)> progress = {};
-    std::string key = {};  // encrypts the copy; empty: it is encrypted like the database
+    Key key = {};  // encrypts the copy; default: it is encrypted like the database
 };
 
 // The texts of a request that a model turns into vectors.
@@ -421,9 +424,9 @@ class Database {
   public:
     static Result<Database> open(const std::string& path, const OpenOptions& options = {}) {
         if (has_zero(path)) return zero_byte("path");
-        if (has_zero(options.key)) return zero_byte("key");
+        if (has_zero(options.key.value_or(""))) return zero_byte("key");
         grape_open_options raw = GRAPE_OPEN_OPTIONS_INIT;
-        if (!options.key.empty()) raw.key = options.key.c_str();
+        raw.key = text_of(options.key);
         if (options.warm_up) raw.flags |= GRAPE_OPEN_WARM_UP;
         if (!options.create_if_missing) raw.flags |= GRAPE_OPEN_MUST_EXIST;
         if (options.in_memory) raw.flags |= GRAPE_OPEN_IN_MEMORY;
@@ -469,33 +472,32 @@ class Database {
     // Copies everything that is intact in a closed database to a new one, and returns a report in
     // JSON. With an empty `new_path`, only lists the damage.
     static Result<Buffer> salvage(const std::string& path, const std::string& new_path,
-                                  const std::string& key = {}) {
+                                  const Key& key = {}) {
         if (has_zero(path) || has_zero(new_path)) return zero_byte("path");
-        if (has_zero(key)) return zero_byte("key");
+        if (has_zero(key.value_or(""))) return zero_byte("key");
         Failure failure;
         Buffer report;
         const grape_status status =
-            grape_salvage(path.c_str(), new_path.empty() ? nullptr : new_path.c_str(),
-                          key.empty() ? nullptr : key.c_str(), report.out(), failure.out());
+            grape_salvage(path.c_str(), new_path.empty() ? nullptr : new_path.c_str(), text_of(key),
+                          report.out(), failure.out());
         if (status < 0) return failure.error();
         return report;
     }
     // Replaces the key of a closed database.
-    static Status change_key(const std::string& path, const std::string& key,
-                             const std::string& new_key) {
+    static Status change_key(const std::string& path, const Key& key, const std::string& new_key) {
         if (has_zero(path)) return zero_byte("path");
-        if (has_zero(key) || has_zero(new_key)) return zero_byte("key");
+        if (has_zero(key.value_or("")) || has_zero(new_key)) return zero_byte("key");
         Failure failure;
-        return failure.status(grape_change_key(path.c_str(), key.empty() ? nullptr : key.c_str(),
-                                               new_key.c_str(), failure.out()));
+        return failure.status(
+            grape_change_key(path.c_str(), text_of(key), new_key.c_str(), failure.out()));
     }
     // Copies the open database to a new directory (docs/backup.md).
     Status backup(const std::string& path, const BackupOptions& options = {}) const {
         if (has_zero(path)) return zero_byte("path");
         if (has_zero(options.collection)) return zero_byte("collection");
-        if (has_zero(options.key)) return zero_byte("key");
+        if (has_zero(options.key.value_or(""))) return zero_byte("key");
         grape_backup_options raw = GRAPE_BACKUP_OPTIONS_INIT;
-        if (!options.key.empty()) raw.key = options.key.c_str();
+        raw.key = text_of(options.key);
         if (!options.collection.empty()) raw.collection = options.collection.c_str();
         if (options.progress) {
             raw.progress = &report_progress;
@@ -734,6 +736,7 @@ class Database {
     static Error invalid(const char* message) { return Error{GRAPE_E_INVALID, message}; }
     // The C functions would read such a string only up to that byte.
     static bool has_zero(const std::string& text) { return text.find('\0') != std::string::npos; }
+    static const char* text_of(const Key& key) { return key ? key->c_str() : nullptr; }
     static Error zero_byte(const std::string& field) {
         return Error{GRAPE_E_INVALID, field + ": must not contain a zero byte"};
     }

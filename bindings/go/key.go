@@ -9,10 +9,14 @@ import (
 	"strings"
 )
 
-// Key is an encryption key: "passphrase:TEXT", "file:PATH" or "pkcs11:...". docs/encryption.md explains
-// these forms. The empty string means no key. The packages fmt, log/slog and encoding/json write a
-// placeholder instead of a key, so that options can be logged.
-type Key string
+// Key is an encryption key; see [NewKey]. The zero value means no key. The packages fmt, log/slog and
+// encoding/json write a placeholder instead of a key, so that options can be logged.
+type Key struct{ text *string }
+
+// NewKey returns the key "passphrase:TEXT", "file:PATH" or "pkcs11:...". docs/encryption.md explains
+// these forms. [Open] and [Database.Backup] refuse an empty text, such as that of an unset environment
+// variable, with [ErrInvalid].
+func NewKey(text string) Key { return Key{&text} }
 
 const hiddenKey = "(hidden)"
 
@@ -25,11 +29,11 @@ func (Key) MarshalText() ([]byte, error) { return []byte(hiddenKey), nil }
 // native returns a copy that the caller must free, or nil if there is no key. It does not use checkText,
 // whose error contains the text.
 func (k Key) native() (*C.char, error) {
-	if k == "" {
+	if k.text == nil {
 		return nil, nil
 	}
-	if strings.Contains(string(k), "\x00") {
+	if strings.Contains(*k.text, "\x00") {
 		return nil, &Error{Status: ErrInvalid, Message: "key: contains a zero byte"}
 	}
-	return C.CString(string(k)), nil
+	return C.CString(*k.text), nil
 }

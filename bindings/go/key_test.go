@@ -19,21 +19,21 @@ func TestEncryptionAndHealth(t *testing.T) {
 	for _, name := range []string{"a", "b"} {
 		check(t, os.WriteFile(name+".key", bytes.Repeat([]byte(name), 64), 0o600))
 	}
-	refuses := func(path string, keys ...grape.Key) {
+	refuses := func(path string, other string) {
 		t.Helper()
-		for _, key := range keys {
+		for i, key := range []grape.Key{{}, grape.NewKey(other)} {
 			if _, err := grape.Open(path, grape.Options{Key: key}); !errors.Is(err, grape.ErrKey) {
-				t.Errorf("%s with %q: got %v", path, string(key), err)
+				t.Errorf("%s with key %d: got %v", path, i, err)
 			}
 		}
 	}
-	db := must[*grape.Database](t)(grape.Open("words", grape.Options{Key: "file:a.key"}))
+	db := must[*grape.Database](t)(grape.Open("words", grape.Options{Key: grape.NewKey("file:a.key")}))
 	defer db.Close()
 	words(t, db, 10)
-	refuses("words", "", "file:b.key") // The database is shared.
-	check(t, db.Backup(ctx, "copy", grape.BackupOptions{Key: "file:b.key"}))
-	refuses("copy", "", "file:a.key")
-	copied := must[*grape.Database](t)(grape.Open("copy", grape.Options{Key: "file:b.key", WarmUp: true}))
+	refuses("words", "file:b.key") // The database is shared.
+	check(t, db.Backup(ctx, "copy", grape.BackupOptions{Key: grape.NewKey("file:b.key")}))
+	refuses("copy", "file:a.key")
+	copied := must[*grape.Database](t)(grape.Open("copy", grape.Options{Key: grape.NewKey("file:b.key"), WarmUp: true}))
 	defer copied.Close()
 	if !must[bool](t)(copied.CollectionExists(ctx, "words")) {
 		t.Error("the copy has no collection")
@@ -44,8 +44,19 @@ func TestEncryptionAndHealth(t *testing.T) {
 	}
 }
 
+func TestEmptyKey(t *testing.T) {
+	t.Chdir(t.TempDir())
+	_, err := grape.Open("words", grape.Options{Key: grape.NewKey("")})
+	checkInvalid(t, err, "key: must not be empty")
+	err = open(t).Backup(ctx, "copy", grape.BackupOptions{Key: grape.NewKey("")})
+	checkInvalid(t, err, "key: must not be empty")
+	if files := must[[]os.DirEntry](t)(os.ReadDir(".")); len(files) != 0 {
+		t.Errorf("got %v", files)
+	}
+}
+
 func TestKeysAreHidden(t *testing.T) {
-	options := grape.Options{Key: "passphrase:secret\x00"}
+	options := grape.Options{Key: grape.NewKey("passphrase:secret\x00")}
 	_, err := grape.Open(":memory:", options)
 	checkInvalid(t, err, "key")
 	var log bytes.Buffer

@@ -45,9 +45,10 @@ support::Failure failure_of(const Error& error) {
 }
 
 // An empty variable is probably a mistake, and must not create a database without encryption.
-std::string database_key() {
+Key database_key() {
     const char* const key = std::getenv("GRAPE_KEY");
-    if (key == nullptr || *key != '\0') return key == nullptr ? "" : key;
+    if (key == nullptr) return std::nullopt;
+    if (*key != '\0') return key;
     throw support::Failure(support::Exit::usage, "GRAPE_KEY: must not be empty");
 }
 

@@ -21,8 +21,8 @@ T must(Result<T> result) {
 }
 
 // Keys come from the environment, because other users can see the arguments of a process.
-std::string database_key();  // GRAPE_KEY; empty if it is not set
-std::string new_key();       // GRAPE_NEW_KEY; throws a Failure if it is not set
+Key database_key();     // GRAPE_KEY, if it is set
+std::string new_key();  // GRAPE_NEW_KEY; throws a Failure if it is not set
 
 enum class Access {
     read,    // existing database; no background work

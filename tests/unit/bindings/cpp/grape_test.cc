@@ -219,6 +219,21 @@ TEST(GrapeHpp, runs_requests_in_json_with_blobs) {
     EXPECT_EQ(db.search("places", {1, 1}, 1).value()[0].id, 20u);
 }
 
+TEST(GrapeHpp, refuses_an_empty_key) {
+    grape::test::TemporaryDirectory directory;
+    const std::string path = directory.path() + "/db";
+    const std::string message = "key: must not be empty";
+    grape::OpenOptions options;
+    options.key = "";
+    EXPECT_EQ(grape::Database::open(path, options).error().message, message);
+    grape::BackupOptions backup;
+    backup.key = "";
+    EXPECT_EQ(open_memory().backup(path, backup).error().message, message);
+    ASSERT_TRUE(grape::Database::open(path));
+    EXPECT_EQ(grape::Database::salvage(path, "", "").error().message, message);
+    EXPECT_TRUE(grape::Database::salvage(path, ""));
+}
+
 TEST(GrapeHpp, a_backup_opens_with_the_same_points) {
     grape::test::TemporaryDirectory directory;
     grape::Database db = open_memory();
