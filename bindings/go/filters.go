@@ -3,6 +3,7 @@ package grape
 import (
 	"encoding/json"
 	"errors"
+	"fmt"
 	"reflect"
 	"slices"
 )
@@ -13,8 +14,9 @@ import (
 //	tall := grape.Field("height").AtLeast(20)
 //	grape.And(tall, grape.Not(grape.Field("name").Equals("yew")))
 //
-// nil selects all points, except in writes, where the empty filter Filter{} does. And of only nil
-// filters and Or with a nil filter return nil, so writes refuse them too.
+// nil selects all points, except in writes, where the empty filter Filter{} does. Writes also refuse
+// filters with parts that restrict nothing, such as And without filters, Or with a nil filter, or a
+// [Range] without bounds.
 type Filter map[string]any
 
 // Field is a payload field, for filters. Its path can lead into objects and arrays: "source.page",
@@ -83,12 +85,12 @@ func MinShould(count int, filters ...Filter) Filter {
 
 func isNil(filter Filter) bool { return filter == nil }
 
-// conditions returns the filters with the empty filter instead of nil.
+// conditions replaces nil filters by And(), which matches all points and is refused in writes.
 func conditions(filters []Filter) []Filter {
 	all := append([]Filter{}, filters...)
 	for i := range all {
 		if all[i] == nil {
-			all[i] = Filter{}
+			all[i] = And()
 		}
 	}
 	return all
@@ -233,6 +235,55 @@ func (m *message) filter(name string, filter Filter) {
 	if filter != nil {
 		m.value(name, filter.whole())
 	}
+}
+
+// selection writes the filter that selects the points of a write.
+func (m *message) selection(name string, filter Filter) {
+	if filter == nil {
+		return
+	}
+	m.key(name)
+	start := len(m.json)
+	m.any(filter.whole())
+	var written any // Unlike the filter, it contains only maps, slices and simple values.
+	if err := json.Unmarshal(m.json[start:], &written); err != nil {
+		m.fail("%s: %v", name, err)
+	}
+	if where, found := unrestricted(name, written); found {
+		m.fail("%s%s: has no value that restricts the points; use Filter{} to select all", name, where)
+	}
+}
+
+// unrestricted returns the path of an object whose bounds or conditions are all missing.
+func unrestricted(name string, part any) (where string, found bool) {
+	switch part := part.(type) {
+	case []any:
+		for i, each := range part {
+			if where, found := unrestricted("", each); found {
+				return fmt.Sprintf("[%d]%s", i, where), true
+			}
+		}
+	case map[string]any:
+		found = len(part) > 0 || name == "range" || name == "values_count"
+		for member, value := range part {
+			if where, found := unrestricted(member, value); found {
+				return "." + member + where, true
+			}
+			found = found && !restricts(member, value)
+		}
+	}
+	return "", found
+}
+
+// restricts returns whether a member of an object in a filter can exclude points.
+func restricts(name string, value any) bool {
+	switch name {
+	case "must", "should", "must_not", "conditions":
+		if list, ok := value.([]any); ok {
+			return len(list) > 0
+		}
+	}
+	return value != nil && name != "min_count"
 }
 
 // corpus writes the points that count for the frequency of an index of sparse vectors.

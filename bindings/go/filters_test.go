@@ -49,3 +49,25 @@ func TestNilAndSlicesInFilters(t *testing.T) {
 		checkInvalid(t, err, "filter")
 	}
 }
+
+func TestWritesRefuseFiltersThatRestrictNothing(t *testing.T) {
+	collection := words(t, open(t), 3)
+	must[grape.Written](t)(collection.SetPayload(ctx, grape.SetPayload{Filter: grape.Filter{}, Payload: grape.JSON(`{"n":1}`)}))
+	n, first := grape.Field("n"), grape.HasID(grape.ID(1))
+	for _, filter := range []grape.Filter{grape.And(), grape.Not(), grape.MinShould(0), grape.MinShould(1, nil, first),
+		grape.Or(first, grape.And()), n.Between(grape.Range{}), n.Between(grape.Range{AtMost: (*int)(nil)}),
+		n.ValuesCount(grape.Range{}), {"should": []grape.Filter{}}} {
+		_, err := collection.Delete(ctx, grape.DeletePoints{Filter: filter})
+		checkInvalid(t, err, "has no value")
+		_, err = collection.ClearPayload(ctx, grape.ClearPayload{Filter: filter})
+		checkInvalid(t, err, "has no value")
+		if count := must[uint64](t)(collection.Count(ctx, filter)); count != 3 {
+			t.Errorf("%v: got %d points", filter, count)
+		}
+	}
+	for want, filter := range []grape.Filter{grape.HasID(), {"must": first, "should": nil}, n.Between(grape.Range{AtLeast: 0})} {
+		if got := must[grape.Written](t)(collection.Delete(ctx, grape.DeletePoints{Filter: filter})); got.Points != uint64(want) {
+			t.Errorf("%v: got %d points", filter, got.Points)
+		}
+	}
+}

@@ -38,9 +38,21 @@ def test_a_missing_value_does_not_select_all_points():
         fail_without_changes(c, grapedb.InvalidError, [
             (lambda: c.delete(Field("rank").range(lt=None)), "filter.must[0].range: has no value"),
             (lambda: c.clear_payload({"must": [Field("rank").values_count(gt=None)]}), "values_count"),
+            (lambda: c.delete({"should": []}), "filter: has no value"),
+            (lambda: c.delete(grapedb.Filter.min_should([], 0)), "filter.min_should: has no value"),
             (lambda: c.delete({"must": None}), "filter: has no value")])
         assert c.count(Field("rank").range(lt=None)) > 0
         assert c.delete({"must": [Field("rank").range(gt=None, lt=1)], "should": None}).points == 1
+
+
+def test_a_missing_value_in_a_batch_does_not_select_all_points():
+    with grapedb.open(":memory:") as db:
+        c = db.create_collection("words", dim=2)
+        c.upsert([1], [[1, 0]])
+        fail_without_changes(c, grapedb.InvalidError, [
+            (lambda: db.batch_update([{"delete": {"filter": {"must": []}}}], collection="words"),
+             "operations[0].delete.filter: has no value")])
+        assert db.batch_update([{"delete": {"filter": {}}}], collection="words").points == 1
 
 
 def test_comparisons_need_a_value():

@@ -17,7 +17,7 @@ HEAD = """\
 //! The members of requests, as in docs/requests.md.
 
 use crate::call::{Call, SearchMany, Writes};
-use crate::filter::Filter;
+use crate::filter::{Filter, SelectionFilter};
 use crate::ids::{Ids, PointId};
 use crate::message::{Encode, Json, Members, Message, Strings};
 use crate::operations::{AliasOperation, Operation};
@@ -32,7 +32,7 @@ PLAIN = {"boolean": "bool", "integer": "u64", "number": "f64", "MaxSim": "MaxSim
 TYPES = {
     "string": "String",
     **{name: "Json" for name in ("Object", "Payload", "Quantization", "QuantizationDiff", "Schema")},
-    "Paths": "Strings", "VectorNames": "Strings", "SelectionFilter": "Filter",
+    "Paths": "Strings", "VectorNames": "Strings",
     "WithPayload": "Parts", "WithVectors": "Parts", "IdColumn": "Ids<'a>", "Query": "Query<'a>",
     "Columns": "Columns<'a>", "PointVectors": "PointVectors<'a>", "PointOperation": "Operation<'a>",
     "Prefetch": "Prefetch<'a>",

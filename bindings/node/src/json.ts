@@ -53,19 +53,29 @@ function isPlain(value: object): boolean {
   return Object.getPrototypeOf(Object.getPrototypeOf(value) ?? value) === null;
 }
 
+const LISTS_OF_CONDITIONS = new Set(['must', 'should', 'must_not', 'conditions']);
+
+/** Returns whether a member of an object in a filter can exclude points. */
+function restricts([name, value]: [string, unknown]): boolean {
+  if (LISTS_OF_CONDITIONS.has(name) && Array.isArray(value)) return value.length > 0;
+  return value != null && name !== 'min_count';
+}
+
 /**
- * Refuses parts of a filter that would not restrict the points, such as `{ lt: undefined }`, or an instance
- * of a class that has only private fields.
+ * Refuses parts of a filter that would not restrict the points, such as `{ lt: undefined }`,
+ * `{ should: [] }`, or an instance of a class that has only private fields.
  */
 export function checkConditions(filter: unknown): void {
-  JSON.stringify(filter, (_, part: unknown) => {
+  JSON.stringify(filter, (member, part: unknown) => {
     if (typeof part !== 'object' || part === null) return null;
     const [name] = Object.keys(part);
     if (name === undefined && !Array.isArray(part) && !isPlain(part)) {
       refuse('filter', part.constructor?.name);
     }
-    if (name === undefined || Object.values(part).some((each) => each != null)) return part;
-    throw new GrapeError('GRAPE_E_INVALID', `filter: ${name} has no value`);
+    const needsValue = name !== undefined || member === 'range' || member === 'values_count';
+    if (!needsValue || Object.entries(part).some(restricts)) return part;
+    throw new GrapeError('GRAPE_E_INVALID',
+                         `filter: ${name ?? member} has no value that restricts the points; use {} to select all`);
   });
 }
 

@@ -1,5 +1,6 @@
 /** Puts the vectors of a request into typed arrays next to the message. */
 import { GrapeError } from './errors.js';
+import { checkConditions } from './json.js';
 import type { BlobArray } from './native.js';
 import type { Columns, HalfArray, PointIds, VectorColumn } from './values.js';
 
@@ -170,7 +171,8 @@ export function operationJson(operation: unknown, blobs: Blobs): unknown {
     : { ...point, id: idJson(point.id), vector: pointVectorsJson(point.vector, blobs) };
   return mapValues(operation, (body) => {
     if (!isPlainObject(body)) return body;
-    const { batch, points } = body as { batch?: Columns; points?: unknown };
+    const { batch, points, filter } = body as { batch?: Columns; points?: unknown; filter?: unknown };
+    checkConditions(filter);
     if (batch?.ids != null) return { ...body, batch: columnsJson(batch, blobs) };
     return Array.isArray(points) ? { ...body, points: points.map(pointJson) } : body;
   });

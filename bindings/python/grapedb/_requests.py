@@ -133,18 +133,35 @@ def is_id(value: object) -> bool:
     return isinstance(value, (int, str, uuid.UUID, np.integer))
 
 
+def _restricts(name: str, value: object) -> bool:
+    """Returns whether a member of an object in a filter can exclude points."""
+    if name in ("must", "should", "must_not", "conditions") and isinstance(value, (list, tuple)):
+        return len(value) > 0
+    return value is not None and name != "min_count"
+
+
 def _refuse_missing_values(part: object, where: str) -> None:
-    """Refuses parts of a filter such as `{"must": None}` or `range(lt=None)`. They do not restrict the
+    """Refuses parts of a filter such as `{"should": []}` or `range(lt=None)`. They do not restrict the
     points, so a write would change more of them than the caller expects."""
     if isinstance(part, Filter):
         part = part.to_dict()
     if isinstance(part, Mapping):
         needs_value = bool(part) or where.endswith((".range", ".values_count"))
-        if needs_value and all(each is None for each in part.values()):
-            raise InvalidError(f"{where}: has no value other than None")
+        if needs_value and not any(_restricts(name, each) for name, each in part.items()):
+            raise InvalidError(f"{where}: has no value that restricts the points; use {{}} to select all")
     for name, each in _parts(part):
         if not isinstance(each, (str, int)):
             _refuse_missing_values(each, where + name)
+
+
+def operations(given: Iterable[Mapping[str, Any]]) -> list[Any]:
+    """Returns the operations of a batch, after checking their filters."""
+    found = list(as_list(given, "operations"))
+    for index, operation in _parts(found):
+        for name, body in _parts(operation):
+            if isinstance(body, Mapping):
+                _refuse_missing_values(body.get("filter"), f"operations{index}{name}.filter")
+    return found
 
 
 def selection(points: PointId | PointIds | FilterLike) -> dict[str, Any]:

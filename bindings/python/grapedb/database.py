@@ -238,7 +238,7 @@ class Database:
         ...                  {"delete": {"points": [1]}}], collection="words").points
         2
         """
-        body = {"operations": as_list(operations, "operations"), "collection_name": collection}
+        body = {"operations": requests.operations(operations), "collection_name": collection}
         return replies.written(self._send("batch_update", body, durability, idempotency_key))
 
     def request(self, request: Mapping[str, Any]) -> Any:

@@ -135,6 +135,45 @@ impl Encode for Filter {
     }
 }
 
+/// The filter that selects the points of a write.
+#[derive(Clone, Debug)]
+pub(crate) struct SelectionFilter(pub(crate) Filter);
+
+impl Encode for SelectionFilter {
+    fn encode(&self, out: &mut Message) {
+        if let Some(name) = unrestricted("the filter", &self.0.0) {
+            out.fail(format!(
+                "filter: {name} has no value that restricts the points; \
+                 use Filter::json(json!({{}})) to select all"
+            ));
+        }
+        self.0.encode(out);
+    }
+}
+
+/// Returns the name of an object whose bounds or conditions are all missing.
+fn unrestricted<'a>(name: &'a str, part: &'a Value) -> Option<&'a str> {
+    match part {
+        Value::Array(items) => items.iter().find_map(|item| unrestricted(name, item)),
+        Value::Object(members) => {
+            let needs_value = !members.is_empty() || matches!(name, "range" | "values_count");
+            if needs_value && !members.iter().any(|(name, value)| restricts(name, value)) {
+                return Some(name);
+            }
+            members.iter().find_map(|(name, value)| unrestricted(name, value))
+        }
+        _ => None,
+    }
+}
+
+/// Returns whether a member of an object in a filter can exclude points.
+fn restricts(name: &str, value: &Value) -> bool {
+    match (name, value) {
+        ("must" | "should" | "must_not" | "conditions", Value::Array(list)) => !list.is_empty(),
+        _ => !value.is_null() && name != "min_count",
+    }
+}
+
 /// A single condition as a list.
 struct Condition<'a>(&'a Value);
 

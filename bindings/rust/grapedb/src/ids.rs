@@ -5,7 +5,7 @@ use std::fmt;
 
 use grapedb_sys as sys;
 
-use crate::filter::Filter;
+use crate::filter::{Filter, SelectionFilter};
 use crate::message::{Encode, Message};
 
 /// The id of a point: a number, a UUID in its usual form, or any other text of up to 255 bytes.
@@ -170,7 +170,7 @@ from_texts!(&str, String, PointId);
 #[derive(Clone, Debug)]
 pub struct Selection<'a> {
     pub(crate) ids: Option<Ids<'a>>,
-    pub(crate) filter: Option<Filter>,
+    pub(crate) filter: Option<SelectionFilter>,
 }
 
 impl<'a, T: Into<Ids<'a>>> From<T> for Selection<'a> {
@@ -181,6 +181,6 @@ impl<'a, T: Into<Ids<'a>>> From<T> for Selection<'a> {
 
 impl From<Filter> for Selection<'_> {
     fn from(filter: Filter) -> Self {
-        Self { ids: None, filter: Some(filter) }
+        Self { ids: None, filter: Some(SelectionFilter(filter)) }
     }
 }

@@ -3,7 +3,7 @@
 //! The members of requests, as in docs/requests.md.
 
 use crate::call::{Call, SearchMany, Writes};
-use crate::filter::Filter;
+use crate::filter::{Filter, SelectionFilter};
 use crate::ids::{Ids, PointId};
 use crate::message::{Encode, Json, Members, Message, Strings};
 use crate::operations::{AliasOperation, Operation};
@@ -581,7 +581,7 @@ impl Writes for UpsertPoints<'_> {}
 #[derive(Clone, Debug, Default)]
 pub struct DeletePoints<'a> {
     pub(crate) points: Option<Ids<'a>>,
-    pub(crate) filter: Option<Filter>,
+    pub(crate) filter: Option<SelectionFilter>,
     pub(crate) if_version: Option<u64>,
 }
 
@@ -640,7 +640,7 @@ impl Writes for UpdateVectors<'_> {}
 #[derive(Clone, Debug)]
 pub struct DeleteVectors<'a> {
     pub(crate) points: Option<Ids<'a>>,
-    pub(crate) filter: Option<Filter>,
+    pub(crate) filter: Option<SelectionFilter>,
     pub(crate) if_version: Option<u64>,
     pub(crate) vector: Strings,
 }
@@ -679,7 +679,7 @@ impl Writes for DeleteVectors<'_> {}
 #[derive(Clone, Debug)]
 pub struct SetPayload<'a> {
     pub(crate) points: Option<Ids<'a>>,
-    pub(crate) filter: Option<Filter>,
+    pub(crate) filter: Option<SelectionFilter>,
     pub(crate) if_version: Option<u64>,
     pub(crate) payload: Json,
     pub(crate) key: Option<String>,
@@ -727,7 +727,7 @@ impl Writes for SetPayload<'_> {}
 #[derive(Clone, Debug)]
 pub struct OverwritePayload<'a> {
     pub(crate) points: Option<Ids<'a>>,
-    pub(crate) filter: Option<Filter>,
+    pub(crate) filter: Option<SelectionFilter>,
     pub(crate) if_version: Option<u64>,
     pub(crate) payload: Json,
 }
@@ -766,7 +766,7 @@ impl Writes for OverwritePayload<'_> {}
 #[derive(Clone, Debug)]
 pub struct DeletePayload<'a> {
     pub(crate) points: Option<Ids<'a>>,
-    pub(crate) filter: Option<Filter>,
+    pub(crate) filter: Option<SelectionFilter>,
     pub(crate) if_version: Option<u64>,
     pub(crate) keys: Strings,
 }
@@ -805,7 +805,7 @@ impl Writes for DeletePayload<'_> {}
 #[derive(Clone, Debug, Default)]
 pub struct ClearPayload<'a> {
     pub(crate) points: Option<Ids<'a>>,
-    pub(crate) filter: Option<Filter>,
+    pub(crate) filter: Option<SelectionFilter>,
     pub(crate) if_version: Option<u64>,
 }
 

@@ -391,3 +391,24 @@ fn no_alternatives_match_no_points() -> grapedb::Result<()> {
     assert_eq!(words.count().run()?, 1);
     Ok(())
 }
+
+#[test]
+fn writes_refuse_filters_that_restrict_nothing() -> grapedb::Result<()> {
+    use grapedb::Filter;
+    let db = Database::open_in_memory()?;
+    let words = words(&db);
+    let n = Field::new("n");
+    for filter in [
+        n.range::<u64>(..),
+        n.values_count(..),
+        Filter::json(json!({"should": []})),
+        Filter::json(json!({"key": "n", "range": {"lt": f64::NAN}})),
+        Filter::has_id([9]) | Filter::min_should([], 0),
+    ] {
+        words.count().filter(filter.clone()).run()?;
+        assert!(words.delete(filter).run().unwrap_err().to_string().contains("has no value"));
+    }
+    assert_eq!(words.delete(n.is_in([0; 0])).run()?.points, 0);
+    assert_eq!(words.delete(Filter::json(json!({}))).run()?.points, 2);
+    Ok(())
+}

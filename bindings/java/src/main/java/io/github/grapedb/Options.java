@@ -605,7 +605,7 @@ public final class Options {
 
         /** All points that match. */
         public DeletePoints filter(Filter filter) {
-            set("filter", filter);
+            set("filter", SelectionFilter.checked(filter));
             return this;
         }
 
@@ -700,7 +700,7 @@ public final class Options {
 
         /** All points that match. */
         public DeleteVectors filter(Filter filter) {
-            set("filter", filter);
+            set("filter", SelectionFilter.checked(filter));
             return this;
         }
 
@@ -756,7 +756,7 @@ public final class Options {
 
         /** All points that match. */
         public SetPayload filter(Filter filter) {
-            set("filter", filter);
+            set("filter", SelectionFilter.checked(filter));
             return this;
         }
 
@@ -824,7 +824,7 @@ public final class Options {
 
         /** All points that match. */
         public OverwritePayload filter(Filter filter) {
-            set("filter", filter);
+            set("filter", SelectionFilter.checked(filter));
             return this;
         }
 
@@ -886,7 +886,7 @@ public final class Options {
 
         /** All points that match. */
         public DeletePayload filter(Filter filter) {
-            set("filter", filter);
+            set("filter", SelectionFilter.checked(filter));
             return this;
         }
 
@@ -942,7 +942,7 @@ public final class Options {
 
         /** All points that match. */
         public ClearPayload filter(Filter filter) {
-            set("filter", filter);
+            set("filter", SelectionFilter.checked(filter));
             return this;
         }
 

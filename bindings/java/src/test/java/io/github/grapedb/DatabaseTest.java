@@ -19,6 +19,7 @@ import java.time.LocalDate;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -61,6 +62,24 @@ class DatabaseTest {
             words.upsert(new long[] {1}, new float[][] {{1, 0}}, null);
             words.delete(o -> o.filter(Filter.minShould(1)));
             assertEquals(1, words.count());
+        }
+    }
+
+    @Test
+    void writesRefuseFiltersThatRestrictNothing() {
+        try (Database db = Database.inMemory()) {
+            Collection words = db.createCollection("words", 2);
+            words.upsert(new long[] {1}, new float[][] {{1, 0}}, null);
+            Field n = Filter.field("n");
+            for (Filter filter : List.of(n.range(Map.of()), n.range(Collections.singletonMap("lt", null)),
+                    n.valuesCount(Map.of()), Filter.of(Map.of("should", List.of())),
+                    Filter.hasId(2).or(Filter.minShould(0)))) {
+                assertFails(Status.INVALID, () -> words.delete(o -> o.filter(filter)));
+            }
+            words.delete(o -> o.filter(n.in()));
+            assertEquals(1, words.count());
+            words.delete(o -> o.filter(Filter.of(Map.of())));
+            assertEquals(0, words.count());
         }
     }
 
