@@ -360,9 +360,11 @@ class Buffer {
     grape_buffer raw_ = {};
 };
 
-// Arrays that are passed next to a message. They are borrowed; grape_blob describes them.
+// Arrays that are passed next to a message. They are borrowed; grape_blob describes them. If the
+// last row is incomplete, the blob gets `dim` 0, so that the request fails with GRAPE_E_INVALID.
 inline grape_blob blob(Slice<float> values, std::uint32_t dim) {
-    return {values.data(), dim == 0 ? 0 : values.size() / dim, 0, GRAPE_F32, dim};
+    if (dim == 0 || values.size() % dim != 0) return {values.data(), 0, 0, GRAPE_F32, 0};
+    return {values.data(), values.size() / dim, 0, GRAPE_F32, dim};
 }
 inline grape_blob blob(Slice<std::uint64_t> ids) {
     return {ids.data(), ids.size(), 0, GRAPE_U64, 1};

@@ -21,6 +21,23 @@ func TestInvalidUTF8(t *testing.T) {
 	}
 }
 
+func TestInvalidUTF8InPayloads(t *testing.T) {
+	collection := words(t, open(t), 1)
+	set := func(payload any) error {
+		_, err := collection.SetPayload(ctx, grape.SetPayload{Points: grape.IDs{1}, Payload: payload})
+		return err
+	}
+	type word struct {
+		Texts   []string
+		Raw     grape.JSON
+		Ignored string `json:"-"`
+	}
+	for _, payload := range []any{map[string]any{"a": "\xff"}, map[string]int{"\xff": 1}, &word{Texts: []string{"\xff"}, Raw: "1"}} {
+		checkInvalid(t, set(payload), "not valid UTF-8")
+	}
+	check(t, set(word{Texts: []string{"\ufffd", `\ufffd`}, Raw: `"\ufffd"`, Ignored: "\xff"}))
+}
+
 func TestMissingID(t *testing.T) {
 	collection := words(t, open(t), 0)
 	_, err := collection.Upsert(ctx, grape.UpsertPoints{Points: []grape.PointInput{{Vector: grape.Vector{1, 0}}}})

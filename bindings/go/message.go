@@ -4,8 +4,10 @@ package grape
 import "C"
 
 import (
+	"bytes"
 	"encoding/json"
 	"fmt"
+	"reflect"
 	"runtime"
 	"runtime/cgo"
 	"slices"
@@ -110,9 +112,6 @@ func (m *message) string(text string) {
 	isPlain := func(c byte) bool { return c >= ' ' && c != '"' && c != '\\' && c < 0x80 }
 	for i := range len(text) {
 		if !isPlain(text[i]) {
-			if !utf8.ValidString(text) { // json.Marshal would replace the invalid bytes.
-				m.fail("%q is not valid UTF-8", text)
-			}
 			m.any(text)
 			return
 		}
@@ -125,7 +124,41 @@ func (m *message) any(value any) {
 	if err != nil {
 		m.fail("cannot be converted to JSON: %v", err)
 	}
+	// json.Marshal writes this escape for invalid bytes, but a JSON text in the value can also contain it.
+	if bytes.Contains(text, []byte(`\ufffd`)) {
+		m.checkUTF8(reflect.ValueOf(value))
+	}
 	m.json = append(m.json, text...)
+}
+
+// checkUTF8 fails for invalid strings in a value. It skips types that write their own JSON.
+func (m *message) checkUTF8(value reflect.Value) {
+	if !value.IsValid() || reflect.PointerTo(value.Type()).Implements(reflect.TypeFor[json.Marshaler]()) {
+		return
+	}
+	switch value.Kind() {
+	case reflect.String:
+		if !utf8.ValidString(value.String()) {
+			m.fail("%.80q is not valid UTF-8", value.String())
+		}
+	case reflect.Pointer, reflect.Interface:
+		m.checkUTF8(value.Elem())
+	case reflect.Slice, reflect.Array:
+		for i := range value.Len() {
+			m.checkUTF8(value.Index(i))
+		}
+	case reflect.Map:
+		for each := value.MapRange(); each.Next(); {
+			m.checkUTF8(each.Key())
+			m.checkUTF8(each.Value())
+		}
+	case reflect.Struct:
+		for i := range value.NumField() {
+			if field := value.Type().Field(i); (field.IsExported() || field.Anonymous) && field.Tag.Get("json") != "-" {
+				m.checkUTF8(value.Field(i))
+			}
+		}
+	}
 }
 
 // array writes the elements of a list.

@@ -219,6 +219,17 @@ TEST(GrapeHpp, runs_requests_in_json_with_blobs) {
     EXPECT_EQ(db.search("places", {1, 1}, 1).value()[0].id, 20u);
 }
 
+TEST(GrapeHpp, refuses_a_blob_with_an_incomplete_row) {
+    grape::Database db = open_memory();
+    ASSERT_TRUE(db.create_collection("places", 2, grape::Distance::dot));
+    const std::vector<float> vectors{1, 2, 3};
+    const auto reply = db.request_json(
+        R"({"upsert_points": {"collection_name": "places",
+            "batch": {"ids": [1], "vectors": {"blob": 0}}}})",
+        {grape::blob(vectors, 2)});
+    EXPECT_EQ(reply.error().status, GRAPE_E_INVALID) << reply.error().message;
+}
+
 TEST(GrapeHpp, refuses_an_empty_key) {
     grape::test::TemporaryDirectory directory;
     const std::string path = directory.path() + "/db";
