@@ -372,9 +372,6 @@ inline grape_blob blob(Slice<std::uint64_t> ids) {
 
 // --- databases ---
 
-// An encryption key (docs/encryption.md), or std::nullopt for none. An empty string is an error.
-using Key = std::optional<std::string>;
-
 // grape_open_options in grape.h describes these options and their limits. 0 means the default.
 struct OpenOptions {
     bool create_if_missing = true;
@@ -390,7 +387,8 @@ struct OpenOptions {
     // Receives log messages, possibly from several threads at the same time. It must not throw and
     // must not use the database.
     std::function<void(std::int32_t level, const char* message)> log;
-    Key key = {};          // encrypts the database; default: no encryption
+    // Encrypts the database (docs/encryption.md). An empty string is an error.
+    std::optional<std::string> key = {};
     bool warm_up = false;  // read all collections while opening
 };
 
@@ -406,7 +404,8 @@ struct BackupOptions {
     // Receives the number of copied points and of all points. Returns false to cancel the backup,
     // which then fails with GRAPE_E_CANCELLED. It must not throw.
     std::function<bool(std::uint64_t points_done, std::uint64_t points_total)> progress = {};
-    Key key = {};  // encrypts the copy; default: it is encrypted like the database
+    std::optional<std::string> key =
+        {};  // encrypts the copy; default: it is encrypted like the database
 };
 
 // The texts of a request that a model turns into vectors.
@@ -426,7 +425,7 @@ class Database {
   public:
     static Result<Database> open(const std::string& path, const OpenOptions& options = {}) {
         if (has_zero(path)) return zero_byte("path");
-        if (has_zero(options.key.value_or(""))) return zero_byte("key");
+        if (has_zero(options.key)) return zero_byte("key");
         grape_open_options raw = GRAPE_OPEN_OPTIONS_INIT;
         raw.key = text_of(options.key);
         if (options.warm_up) raw.flags |= GRAPE_OPEN_WARM_UP;
@@ -474,9 +473,9 @@ class Database {
     // Copies everything that is intact in a closed database to a new one, and returns a report in
     // JSON. With an empty `new_path`, only lists the damage.
     static Result<Buffer> salvage(const std::string& path, const std::string& new_path,
-                                  const Key& key = {}) {
+                                  const std::optional<std::string>& key = {}) {
         if (has_zero(path) || has_zero(new_path)) return zero_byte("path");
-        if (has_zero(key.value_or(""))) return zero_byte("key");
+        if (has_zero(key)) return zero_byte("key");
         Failure failure;
         Buffer report;
         const grape_status status =
@@ -486,9 +485,10 @@ class Database {
         return report;
     }
     // Replaces the key of a closed database.
-    static Status change_key(const std::string& path, const Key& key, const std::string& new_key) {
+    static Status change_key(const std::string& path, const std::optional<std::string>& key,
+                             const std::string& new_key) {
         if (has_zero(path)) return zero_byte("path");
-        if (has_zero(key.value_or("")) || has_zero(new_key)) return zero_byte("key");
+        if (has_zero(key) || has_zero(new_key)) return zero_byte("key");
         Failure failure;
         return failure.status(
             grape_change_key(path.c_str(), text_of(key), new_key.c_str(), failure.out()));
@@ -497,7 +497,7 @@ class Database {
     Status backup(const std::string& path, const BackupOptions& options = {}) const {
         if (has_zero(path)) return zero_byte("path");
         if (has_zero(options.collection)) return zero_byte("collection");
-        if (has_zero(options.key.value_or(""))) return zero_byte("key");
+        if (has_zero(options.key)) return zero_byte("key");
         grape_backup_options raw = GRAPE_BACKUP_OPTIONS_INIT;
         raw.key = text_of(options.key);
         if (!options.collection.empty()) raw.collection = options.collection.c_str();
@@ -738,7 +738,10 @@ class Database {
     static Error invalid(const char* message) { return Error{GRAPE_E_INVALID, message}; }
     // The C functions would read such a string only up to that byte.
     static bool has_zero(const std::string& text) { return text.find('\0') != std::string::npos; }
-    static const char* text_of(const Key& key) { return key ? key->c_str() : nullptr; }
+    static bool has_zero(const std::optional<std::string>& text) { return text && has_zero(*text); }
+    static const char* text_of(const std::optional<std::string>& key) {
+        return key ? key->c_str() : nullptr;
+    }
     static Error zero_byte(const std::string& field) {
         return Error{GRAPE_E_INVALID, field + ": must not contain a zero byte"};
     }

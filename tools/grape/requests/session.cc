@@ -45,7 +45,7 @@ support::Failure failure_of(const Error& error) {
 }
 
 // An empty variable is probably a mistake, and must not create a database without encryption.
-Key database_key() {
+std::optional<std::string> database_key() {
     const char* const key = std::getenv("GRAPE_KEY");
     if (key == nullptr) return std::nullopt;
     if (*key != '\0') return key;

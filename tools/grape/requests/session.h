@@ -2,6 +2,7 @@
 #pragma once
 
 #include <functional>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -21,8 +22,8 @@ T must(Result<T> result) {
 }
 
 // Keys come from the environment, because other users can see the arguments of a process.
-Key database_key();     // GRAPE_KEY, if it is set
-std::string new_key();  // GRAPE_NEW_KEY; throws a Failure if it is not set
+std::optional<std::string> database_key();  // GRAPE_KEY, if it is set
+std::string new_key();                      // GRAPE_NEW_KEY; throws a Failure if it is not set
 
 enum class Access {
     read,    // existing database; no background work
