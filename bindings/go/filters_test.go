@@ -54,9 +54,10 @@ func TestWritesRefuseFiltersThatRestrictNothing(t *testing.T) {
 	collection := words(t, open(t), 3)
 	must[grape.Written](t)(collection.SetPayload(ctx, grape.SetPayload{Filter: grape.Filter{}, Payload: grape.JSON(`{"n":1}`)}))
 	n, first := grape.Field("n"), grape.HasID(grape.ID(1))
-	for _, filter := range []grape.Filter{grape.And(), grape.Not(), grape.MinShould(0), grape.MinShould(1, nil, first),
+	for _, filter := range []grape.Filter{grape.And(), grape.Not(), grape.MinShould(1, nil, first),
 		grape.Or(first, grape.And()), n.Between(grape.Range{}), n.Between(grape.Range{AtMost: (*int)(nil)}),
-		n.ValuesCount(grape.Range{}), {"should": []grape.Filter{}}} {
+		n.ValuesCount(grape.Range{}), {"should": []grape.Filter{}},
+		{"min_should": grape.JSON(`{"conditions":[],"min_count":1}`)}} {
 		_, err := collection.Delete(ctx, grape.DeletePoints{Filter: filter})
 		checkInvalid(t, err, "has no value")
 		_, err = collection.ClearPayload(ctx, grape.ClearPayload{Filter: filter})

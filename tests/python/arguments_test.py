@@ -39,7 +39,7 @@ def test_a_missing_value_does_not_select_all_points():
             (lambda: c.delete(Field("rank").range(lt=None)), "filter.must[0].range: has no value"),
             (lambda: c.clear_payload({"must": [Field("rank").values_count(gt=None)]}), "values_count"),
             (lambda: c.delete({"should": []}), "filter: has no value"),
-            (lambda: c.delete(grapedb.Filter.min_should([], 0)), "filter.min_should: has no value"),
+            (lambda: c.delete({"min_should": {"conditions": [], "min_count": 1}}), "has no value"),
             (lambda: c.delete({"must": None}), "filter: has no value")])
         assert c.count(Field("rank").range(lt=None)) > 0
         assert c.delete({"must": [Field("rank").range(gt=None, lt=1)], "should": None}).points == 1

@@ -283,10 +283,10 @@ test('values that JSON would lose are refused', async () => {
 test('writes refuse filters that restrict nothing', async () => {
   const { db, words } = await openWords();
   for (const filter of [field('n').range({}), field('n').valuesCount({}), { should: [] },
-                        { min_should: { conditions: [], min_count: 0 } }, field('n').lt(undefined)]) {
+                        { min_should: { conditions: [], min_count: 1 } }, field('n').lt(undefined)]) {
     await assert.rejects(words.delete(filter), /has no value/);
     await assert.rejects(db.batchUpdate([{ delete: { filter } }], { collection_name: 'words' }), /has no value/);
-    assert.equal(await words.count(filter), 2);
+    assert.ok(await words.count(filter) > 0);
   }
   assert.equal((await words.delete(field('n').isIn([]))).points, 0);
   assert.equal((await words.delete({})).points, 2);

@@ -156,7 +156,7 @@ def _refuse_missing_values(part: object, where: str) -> None:
 
 def operations(given: Iterable[Mapping[str, Any]]) -> list[Any]:
     """Returns the operations of a batch, after checking their filters."""
-    found = list(as_list(given, "operations"))
+    found = as_list(given, "operations")
     for index, operation in _parts(found):
         for name, body in _parts(operation):
             if isinstance(body, Mapping):

@@ -403,12 +403,13 @@ fn writes_refuse_filters_that_restrict_nothing() -> grapedb::Result<()> {
         n.values_count(..),
         Filter::json(json!({"should": []})),
         Filter::json(json!({"key": "n", "range": {"lt": f64::NAN}})),
-        Filter::has_id([9]) | Filter::min_should([], 0),
+        Filter::has_id([9])
+            | Filter::json(json!({"min_should": {"conditions": [], "min_count": 1}})),
     ] {
         words.count().filter(filter.clone()).run()?;
         assert!(words.delete(filter).run().unwrap_err().to_string().contains("has no value"));
     }
-    assert_eq!(words.delete(n.is_in([0; 0])).run()?.points, 0);
-    assert_eq!(words.delete(Filter::json(json!({}))).run()?.points, 2);
+    assert_eq!(words.delete(n.is_in([0; 0])).run()?.points, Some(0));
+    assert_eq!(words.delete(Filter::json(json!({}))).run()?.points, Some(2));
     Ok(())
 }

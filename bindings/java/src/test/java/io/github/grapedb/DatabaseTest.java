@@ -73,7 +73,7 @@ class DatabaseTest {
             Field n = Filter.field("n");
             for (Filter filter : List.of(n.range(Map.of()), n.range(Collections.singletonMap("lt", null)),
                     n.valuesCount(Map.of()), Filter.of(Map.of("should", List.of())),
-                    Filter.hasId(2).or(Filter.minShould(0)))) {
+                    Filter.hasId(2).or(Filter.of(Map.of("min_should", Map.of("conditions", List.of(), "min_count", 1)))))) {
                 assertFails(Status.INVALID, () -> words.delete(o -> o.filter(filter)));
             }
             words.delete(o -> o.filter(n.in()));
