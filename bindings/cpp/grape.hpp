@@ -404,8 +404,8 @@ struct BackupOptions {
     // Receives the number of copied points and of all points. Returns false to cancel the backup,
     // which then fails with GRAPE_E_CANCELLED. It must not throw.
     std::function<bool(std::uint64_t points_done, std::uint64_t points_total)> progress = {};
-    std::optional<std::string> key =
-        {};  // encrypts the copy; default: it is encrypted like the database
+    // Encrypts the copy. By default, it is encrypted like the database.
+    std::optional<std::string> key = {};
 };
 
 // The texts of a request that a model turns into vectors.
