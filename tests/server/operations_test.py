@@ -51,8 +51,6 @@ def only_a_server_with_a_key_listens_on_all_addresses(folder):
     assert 'host: "127.0.0.1"' in run("--print-config", folder)
     printed = run("--print-config", folder, QDRANT__SERVICE__API_KEY="s3cret")
     assert printed.count('host: "0.0.0.0"') == 2 and "s3cret" not in printed  # service and cluster.p2p
-    joined = write(folder + "/a.yaml", "log_level: info\n---\nservice: {api_key: s3cret}\n")
-    assert "# api_key: set" in run("--print-config", "--config", joined)
 
 
 def empty_keys_are_errors(folder):
@@ -87,7 +85,9 @@ def invalid_settings_are_explained(folder):
     # A key must not be ignored.
     for text in ("storage: {api_key: s3cret}", "service: {api-key: s3cret}", "service:\n  api_key:s3cret",
                  "encryption_key: s3cret", "service: {api_key:s3cret}", "service: {api_key=s3cret}",
-                 "service:\n  - api_key: s3cret", "service: &a [*a, {api_key: s3cret}]"):
+                 "service:\n  - api_key: s3cret", "service: &a [*a, {api_key: s3cret}]",
+                 "server: [{api_key: s3cret}]", "log_level: info\n---\nservice: {api_key: s3cret}",
+                 "{log_level: info}, {service: {api_key: s3cret}}", ","):
         assert "s3cret" not in run("--print-config", "--config", write(folder + "/a.yaml", text), code=2)
     assert "cert.pem: No such file" in run(database, "--set", "service.enable_tls=true", code=1)
     assert not os.path.exists(database)

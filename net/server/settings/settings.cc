@@ -1,10 +1,12 @@
 #include "net/server/settings/settings.h"
 
+#include <yaml-cpp/eventhandler.h>
 #include <yaml-cpp/yaml.h>
 
 #include <algorithm>
 #include <charconv>
 #include <filesystem>
+#include <fstream>
 #include <variant>
 
 #include "core/base/json.h"
@@ -210,7 +212,8 @@ Status read_node(const YAML::Node& node, const std::string& key, Loaded& out) {
     }
     if (!node.IsMap()) {
         if (key.empty()) return Status::make_invalid("expected lines such as `log_level: info`");
-        return set_or_ignore(key, YAML::Dump(node), out);  // a list, which may contain a key
+        if (!is_meant_as_key(YAML::Dump(node), "")) return set_or_ignore(key, "", out);
+        return Status::make_invalid(key, ": is a list, which must not contain keys");
     }
     // Anchors can make a map contain itself.
     if (key.size() > 200) return Status::make_invalid(key, ": is nested too deeply");
@@ -221,14 +224,38 @@ Status read_node(const YAML::Node& node, const std::string& key, Loaded& out) {
     return {};
 }
 
+struct IgnoreEvents final : YAML::EventHandler {
+    using Mark = const YAML::Mark&;
+    using Text = const std::string&;
+    void OnDocumentStart(Mark) override {}
+    void OnDocumentEnd() override {}
+    void OnNull(Mark, YAML::anchor_t) override {}
+    void OnAlias(Mark, YAML::anchor_t) override {}
+    void OnScalar(Mark, Text, YAML::anchor_t, Text) override {}
+    void OnSequenceStart(Mark, Text, YAML::anchor_t, YAML::EmitterStyle::value) override {}
+    void OnSequenceEnd() override {}
+    void OnMapStart(Mark, Text, YAML::anchor_t, YAML::EmitterStyle::value) override {}
+    void OnMapEnd() override {}
+};
+
+// YAML::LoadFile() ignores everything after the first document, which may be a key. YAML::LoadAll()
+// is no alternative: in yaml-cpp 0.7, it never returns if there is a stray comma.
+bool has_one_document(const std::string& path) {
+    std::ifstream file(path);
+    YAML::Parser parser(file);
+    IgnoreEvents events;
+    return !parser.HandleNextDocument(events) || !parser.HandleNextDocument(events);
+}
+
 Status read_file(const std::string& path, Loaded& out) {
     try {
-        // YAML::LoadFile() would ignore everything after a line with `---`.
-        for (const YAML::Node& document : YAML::LoadAllFromFile(path)) {
-            const Status status = read_node(document, "", out);
-            if (!status.ok()) return status.with_context(path);
+        const YAML::Node document = YAML::LoadFile(path);
+        if (!has_one_document(path)) {
+            return Status::make_invalid(
+                path, ": has more than one document; look for `---` or a stray comma");
         }
-        return {};
+        const Status status = read_node(document, "", out);
+        return status.ok() ? status : status.with_context(path);
     } catch (const YAML::BadFile&) {
         return Status::make_invalid(path, ": cannot be read");
     } catch (const std::exception& error) {
