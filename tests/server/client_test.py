@@ -5,7 +5,9 @@ import datetime
 import glob
 import math
 import os
+import queue
 import re
+import signal
 import subprocess
 import sys
 import warnings
@@ -326,6 +328,26 @@ def reflection_describes_the_services(folder):
             answers = list(call(iter(questions), metadata=[("api-key", "k")]))
             expected = [b"qdrant.Snapshots", b"Timestamp", b"SERVING", b"not found", b"not found"]
             assert all(text in answer for text, answer in zip(expected, answers, strict=True))
+
+
+def an_idle_reflection_stream_ends_with_its_key(folder):
+    def set_key(key):
+        with open(folder + "/config.yaml", "w", encoding="ascii") as file:
+            file.write(f"service: {{api_key: {key}}}")
+
+    set_key("old")
+    questions = queue.Queue()
+    with Server(folder, "--config", "config.yaml") as server, \
+            grpc.insecure_channel(f"127.0.0.1:{server.grpc_port}") as channel:
+        call = channel.stream_stream("/grpc.reflection.v1.ServerReflection/ServerReflectionInfo")
+        answers = call(iter(questions.get, None), metadata=[("api-key", "old")], timeout=20)
+        questions.put(b"\x3a\x00")
+        assert b"qdrant.Snapshots" in next(answers)
+        set_key("new")
+        server.process.send_signal(signal.SIGHUP)
+        code = code_of(next, answers)
+        questions.put(None)
+        assert code not in ("OK", "DEADLINE_EXCEEDED"), code
 
 
 def large_messages_pass_flow_control(folder):

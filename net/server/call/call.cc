@@ -93,6 +93,7 @@ bool Call::authenticate(const http::Head& head) {
     share_ = services_.shares.of(rights_, key_);
     exchange_->admit(share_);
     if (exchange_->is_within_share()) return true;
+    cluster_headers_ = {};  // finish() would send the session back
     fail(rest::operation_error(too_many("open requests", share_->exchanges_max)));
     return false;
 }
@@ -144,6 +145,14 @@ void Call::run_with_stream(const access::Permission& permission) {
     submit(Workers::Kind::stream);
 }
 
+Status Call::wait_for_input() {
+    for (bool is_ready = false; !is_ready;) {
+        is_ready = exchange_->wait_for_input(kAccessCheckUs);
+        if (!exchange_->cancelled()) GRAPE_TRY(check_access_if_due());
+    }
+    return {};
+}
+
 std::optional<size_t> Call::read_more(std::string& input) {
     if (input.size() > services_.settings.request_bytes_max()) {
         fail(body_error(Status::make_limit("a message is too large")));
@@ -153,14 +162,9 @@ std::optional<size_t> Call::read_more(std::string& input) {
         fail(body_error(kept));
         return std::nullopt;
     }
-    // An idle stream is also checked, so that it cannot keep its thread after its key has expired.
-    for (bool is_ready = false; !is_ready;) {
-        is_ready = exchange_->wait_for_input(kAccessCheckUs);
-        if (exchange_->cancelled()) return std::nullopt;
-        if (const Status allowed = check_access_if_due(); !allowed.ok()) {
-            fail(rest::error_reply(401, allowed.message()));
-            return std::nullopt;
-        }
+    if (const Status allowed = wait_for_input(); !allowed.ok()) {
+        fail(rest::error_reply(401, allowed.message()));
+        return std::nullopt;
     }
     const std::optional<std::string> part = exchange_->read();
     if (!part) return std::nullopt;

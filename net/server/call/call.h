@@ -46,6 +46,9 @@ class Call : public std::enable_shared_from_this<Call> {
 
     // For run(). Returns the body if it was not compressed, and otherwise decompresses it.
     std::optional<std::string> decompress(std::string_view encoding, std::string body);
+    // For run(), with a stream. Waits until the exchange can be read. Fails if the key is no longer
+    // valid, so that an idle stream cannot keep its thread.
+    base::Status wait_for_input();
     // For run(), with a stream. Appends the next part of the body to `input`, which may contain an
     // incomplete message. Returns the size of the part, which is 0 at the end. Returns nothing if
     // the client has left or fail() was called, for example because the key is no longer valid.

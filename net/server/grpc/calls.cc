@@ -306,7 +306,10 @@ class OtherCall final : public GrpcCall {
     void run() override {
         exchange_->begin_response({200, response_headers(), std::nullopt});
         std::string input;
-        for (std::optional<std::string> part; (part = exchange_->read());) {
+        while (true) {
+            if (!wait_for_input().ok()) return exchange_->abort();
+            const std::optional<std::string> part = exchange_->read();
+            if (!part) return;
             if (part->empty()) {
                 record(kOk);
                 return exchange_->finish({{"grpc-status", "0"}});
