@@ -32,6 +32,8 @@ class Cluster {
                                   const UseDatabase& use) = 0;
     // Calls `fill` to restore a collection in a temporary database, then copies it to the cluster.
     virtual base::Status copy_in(const std::string& collection, const UseDatabase& fill) = 0;
+    // Returns Code::full if the disk of the node, which has that database, is nearly full.
+    virtual base::Status check_disk() = 0;
     // Returns the metrics in the format of Prometheus.
     virtual std::string metrics() const = 0;
     // Ends the running requests.

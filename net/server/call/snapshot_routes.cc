@@ -57,8 +57,13 @@ struct SnapshotCall {
             return services.cluster == nullptr ? fill(*services.database)
                                                : services.cluster->copy_in(*subject, fill);
         };
+        const auto check = [this] {
+            if (cancelled != nullptr && *cancelled)
+                return Status::make_cancelled("the client has left");
+            return services.cluster == nullptr ? Status() : services.cluster->check_disk();
+        };
         return reply_true(
-            services.snapshots.restore(with_target, {*subject, source, checksum, cancelled}));
+            services.snapshots.restore(with_target, {*subject, source, checksum, check}));
     }
 };
 

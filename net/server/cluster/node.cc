@@ -124,6 +124,8 @@ class ClusterNode final : public call::Cluster {
         return net::cluster::gateway::copy_in(host_, defaults_, collection, fill);
     }
 
+    Status check_disk() override { return host_.shards().check_disk(); }
+
     std::string metrics() const override { return cluster_metrics(*host_.view()); }
     Status stop() override { return host_.stop(); }
 

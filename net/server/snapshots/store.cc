@@ -164,11 +164,10 @@ Status Store::restore_in(engine::Database& database, const Restore& restore) con
     base::remove_tree(scratch);  // an exception may have left it
     GRAPE_TRY(base::make_directory(directory_, nullptr));
     GRAPE_TRY(base::make_new_directory(scratch, nullptr));
-    const auto check = [&](uint64_t bytes = 0) {
+    const auto check = [&](uint64_t bytes = 0) -> Status {
         if (is_stopped_) return Status::make_closed("the server is stopping");
-        return restore.cancelled != nullptr && *restore.cancelled
-                   ? Status::make_cancelled("the client has left")
-                   : check_room(bytes);
+        GRAPE_TRY(restore.check());
+        return check_room(bytes);
     };
     engine::OpenOptions options;
     options.path = copy;

@@ -64,7 +64,8 @@ class Store {
         std::string collection;
         Source source;
         std::string_view checksum;  // the expected SHA-256, or empty
-        const std::atomic<bool>* cancelled = nullptr;
+        // Called repeatedly. An error ends the restore.
+        std::function<base::Status()> check;
     };
     // Creates or replaces a collection from a snapshot. Returns Code::busy while another one is
     // being restored.
