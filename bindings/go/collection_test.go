@@ -19,6 +19,8 @@ func TestInvalidUTF8(t *testing.T) {
 	if !errors.Is(upserted, grape.ErrInvalid) || !errors.Is(counted, grape.ErrInvalid) {
 		t.Errorf("got %v and %v", upserted, counted)
 	}
+	_, err := collection.DeletePayload(ctx, grape.DeletePayload{Points: grape.IDs{1}, Keys: []string{"a\xff"}})
+	checkInvalid(t, err, "not valid UTF-8")
 }
 
 func TestInvalidUTF8InPayloads(t *testing.T) {

@@ -112,6 +112,9 @@ func (m *message) string(text string) {
 	isPlain := func(c byte) bool { return c >= ' ' && c != '"' && c != '\\' && c < 0x80 }
 	for i := range len(text) {
 		if !isPlain(text[i]) {
+			if !utf8.ValidString(text) { // json.Marshal would replace the invalid bytes.
+				m.fail("%q is not valid UTF-8", text)
+			}
 			m.any(text)
 			return
 		}
@@ -124,8 +127,8 @@ func (m *message) any(value any) {
 	if err != nil {
 		m.fail("cannot be converted to JSON: %v", err)
 	}
-	// json.Marshal writes this escape for invalid bytes, but a JSON text in the value can also contain it.
-	if bytes.Contains(text, []byte(`\ufffd`)) {
+	// json.Marshal replaces invalid bytes by U+FFFD, escaped or not. A valid value can also contain it.
+	if bytes.Contains(text, []byte(`\ufffd`)) || bytes.Contains(text, []byte("\ufffd")) {
 		m.checkUTF8(reflect.ValueOf(value))
 	}
 	m.json = append(m.json, text...)
