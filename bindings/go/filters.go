@@ -15,8 +15,8 @@ import (
 //	grape.And(tall, grape.Not(grape.Field("name").Equals("yew")))
 //
 // nil selects all points, except in writes, where the empty filter Filter{} does. Writes also refuse
-// filters with parts that restrict nothing, such as And without filters, Or with a nil filter, or a
-// [Range] without bounds.
+// other filters that match all points, such as And without filters, and filters that contain a
+// [Range] without bounds, or a nil filter in Or, Not or MinShould. And ignores nil filters.
 type Filter map[string]any
 
 // Field is a payload field, for filters. Its path can lead into objects and arrays: "source.page",
@@ -54,7 +54,7 @@ type GeoPoint struct {
 
 // And matches points that match all filters.
 func And(filters ...Filter) Filter {
-	others := slices.DeleteFunc(slices.Clone(filters), isNil)
+	others := slices.DeleteFunc(append([]Filter{}, filters...), isNil)
 	if len(others) == 0 && len(filters) > 0 {
 		return nil
 	}
@@ -66,10 +66,7 @@ func Or(filters ...Filter) Filter {
 	if len(filters) == 0 {
 		return Not(Filter{}) // An empty clause would match all points.
 	}
-	if slices.ContainsFunc(filters, isNil) {
-		return nil
-	}
-	return Filter{"should": filters}
+	return Filter{"should": conditions(filters)}
 }
 
 // Not matches points that match none of the filters.
@@ -85,12 +82,13 @@ func MinShould(count int, filters ...Filter) Filter {
 
 func isNil(filter Filter) bool { return filter == nil }
 
-// conditions replaces nil filters by And(), which matches all points and is refused in writes.
+// conditions replaces nil filters by a null clause, which matches all points in reads. Writes refuse
+// it wherever it appears.
 func conditions(filters []Filter) []Filter {
 	all := append([]Filter{}, filters...)
 	for i := range all {
 		if all[i] == nil {
-			all[i] = And()
+			all[i] = Filter{"must": nil}
 		}
 	}
 	return all
@@ -219,16 +217,22 @@ func (f Field) Nested(filter Filter) Filter {
 	return Filter{"nested": map[string]any{"key": f, "filter": filter.whole()}}
 }
 
-// whole returns the filter with its condition in a clause.
-func (f Filter) whole() Filter {
+// hasOnlyClauses returns whether this is a whole filter, and not a single condition.
+func (f Filter) hasOnlyClauses() bool {
 	for name := range f {
-		switch name {
-		case "must", "should", "must_not", "min_should":
-		default:
-			return And(f)
+		if name != "must" && name != "should" && name != "must_not" && name != "min_should" {
+			return false
 		}
 	}
-	return f
+	return true
+}
+
+// whole returns the filter with its condition in a clause.
+func (f Filter) whole() Filter {
+	if f.hasOnlyClauses() {
+		return f
+	}
+	return And(f)
 }
 
 func (m *message) filter(name string, filter Filter) {
@@ -237,7 +241,7 @@ func (m *message) filter(name string, filter Filter) {
 	}
 }
 
-// selection writes the filter that selects the points of a write.
+// selection writes and checks the filter that selects the points of a write; see docs/languages.md.
 func (m *message) selection(name string, filter Filter) {
 	if filter == nil {
 		return
@@ -245,45 +249,70 @@ func (m *message) selection(name string, filter Filter) {
 	m.key(name)
 	start := len(m.json)
 	m.any(filter.whole())
-	var written any // Unlike the filter, it contains only maps, slices and simple values.
-	if err := json.Unmarshal(m.json[start:], &written); err != nil {
+	var plain any // Unlike the filter, it contains only maps, slices and simple values.
+	if err := json.Unmarshal(m.json[start:], &plain); err != nil {
 		m.fail("%s: %v", name, err)
 	}
-	if where, found := unrestricted(name, written); found {
-		m.fail("%s%s: has no value that restricts the points; use Filter{} to select all", name, where)
+	if where, found := missingValue(name, plain); found {
+		m.fail("%s%s: has no value that restricts the points", name, where)
+	} else if len(filter) > 0 && matches(plain, false) {
+		m.fail("%s: matches all points; use Filter{} if that is intended", name)
 	}
 }
 
-// unrestricted returns the path of an object whose bounds or conditions are all missing.
-func unrestricted(name string, part any) (where string, found bool) {
+// missingValue returns the path of an empty list of alternatives, a range without bounds, or an object
+// whose members are all null.
+func missingValue(name string, part any) (where string, found bool) {
 	switch part := part.(type) {
 	case []any:
+		found = len(part) == 0 && (name == "should" || name == "conditions")
 		for i, each := range part {
-			if where, found := unrestricted("", each); found {
+			if where, found := missingValue("", each); found {
 				return fmt.Sprintf("[%d]%s", i, where), true
 			}
 		}
 	case map[string]any:
 		found = len(part) > 0 || name == "range" || name == "values_count"
 		for member, value := range part {
-			if where, found := unrestricted(member, value); found {
+			if where, found := missingValue(member, value); found {
 				return "." + member + where, true
 			}
-			found = found && !restricts(member, value)
+			found = found && value == nil
 		}
 	}
 	return "", found
 }
 
-// restricts returns whether a member of an object in a filter can exclude points.
-func restricts(name string, value any) bool {
-	switch name {
-	case "must", "should", "must_not", "conditions":
-		if list, ok := value.([]any); ok {
-			return len(list) > 0
+// matches evaluates a filter as if each condition had the result `assumed`, and the opposite in
+// must_not. If a filter is true even when `assumed` is false, it matches all points.
+func matches(part any, assumed bool) bool {
+	filter, ok := part.(map[string]any)
+	if !ok || !Filter(filter).hasOnlyClauses() {
+		return assumed
+	}
+	minShould, _ := filter["min_should"].(map[string]any)
+	minCount, _ := minShould["min_count"].(float64)
+	return countMatches(filter["must"], assumed) == len(listed(filter["must"])) &&
+		countMatches(filter["must_not"], !assumed) == 0 &&
+		(filter["should"] == nil || countMatches(filter["should"], assumed) > 0) &&
+		(minShould == nil || countMatches(minShould["conditions"], assumed) >= max(int(minCount), 1))
+}
+
+func countMatches(clause any, assumed bool) (count int) {
+	for _, each := range listed(clause) {
+		if matches(each, assumed) {
+			count++
 		}
 	}
-	return value != nil && name != "min_count"
+	return count
+}
+
+// listed returns the conditions of a clause, which is null, a list or a single condition.
+func listed(clause any) []any {
+	if list, ok := clause.([]any); ok || clause == nil {
+		return list
+	}
+	return []any{clause}
 }
 
 // corpus writes the points that count for the frequency of an index of sparse vectors.

@@ -4,6 +4,7 @@ package grape_test
 
 import (
 	"errors"
+	"os"
 	"testing"
 
 	grape "github.com/grapedb/grape/bindings/go"
@@ -50,25 +51,55 @@ func TestNilAndSlicesInFilters(t *testing.T) {
 	}
 }
 
-func TestWritesRefuseFiltersThatRestrictNothing(t *testing.T) {
-	collection := words(t, open(t), 3)
-	must[grape.Written](t)(collection.SetPayload(ctx, grape.SetPayload{Filter: grape.Filter{}, Payload: grape.JSON(`{"n":1}`)}))
+// A writeCase is a filter with the error of a write, or with the number of points that it changes.
+type writeCase struct {
+	Filter grape.Filter
+	Error  string
+	Points uint64
+}
+
+func checkWrites(t *testing.T, cases []writeCase) {
+	collection := words(t, open(t), 2)
+	payload := grape.JSON(`{"n":1}`)
+	must[grape.Written](t)(collection.SetPayload(ctx, grape.SetPayload{Points: grape.IDs{1, 2}, Payload: payload}))
+	for _, each := range cases {
+		must[uint64](t)(collection.Count(ctx, each.Filter))
+		if each.Error != "" {
+			_, err := collection.Delete(ctx, grape.DeletePoints{Filter: each.Filter})
+			checkInvalid(t, err, each.Error)
+			continue
+		}
+		got, err := collection.SetPayload(ctx, grape.SetPayload{Filter: each.Filter, Payload: payload})
+		if err != nil || got.Points != each.Points {
+			t.Errorf("%v: got %d points and %v", each.Filter, got.Points, err)
+		}
+	}
+}
+
+func TestFiltersInWrites(t *testing.T) {
+	if _, err := os.Stat("../checks.sh"); err != nil {
+		t.Skip("the cases are only in the repository of the library")
+	}
+	var cases []writeCase
+	check(t, grape.JSON(must[[]byte](t)(os.ReadFile("../filters_in_writes.json"))).Decode(&cases))
+	checkWrites(t, cases)
+}
+
+func TestCombinedFiltersInWrites(t *testing.T) {
 	n, first := grape.Field("n"), grape.HasID(grape.ID(1))
-	for _, filter := range []grape.Filter{grape.And(), grape.Not(), grape.MinShould(1, nil, first),
-		grape.Or(first, grape.And()), n.Between(grape.Range{}), n.Between(grape.Range{AtMost: (*int)(nil)}),
-		n.ValuesCount(grape.Range{}), {"should": []grape.Filter{}},
-		{"min_should": grape.JSON(`{"conditions":[],"min_count":1}`)}} {
-		_, err := collection.Delete(ctx, grape.DeletePoints{Filter: filter})
-		checkInvalid(t, err, "has no value")
-		_, err = collection.ClearPayload(ctx, grape.ClearPayload{Filter: filter})
-		checkInvalid(t, err, "has no value")
-		if count := must[uint64](t)(collection.Count(ctx, filter)); count != 3 {
-			t.Errorf("%v: got %d points", filter, count)
-		}
-	}
-	for want, filter := range []grape.Filter{grape.HasID(), {"must": first, "should": nil}, n.Between(grape.Range{AtLeast: 0})} {
-		if got := must[grape.Written](t)(collection.Delete(ctx, grape.DeletePoints{Filter: filter})); got.Points != uint64(want) {
-			t.Errorf("%v: got %d points", filter, got.Points)
-		}
-	}
+	var keep []grape.Filter
+	checkWrites(t, []writeCase{
+		{Filter: grape.And(first, grape.Not(keep...)), Points: 1},
+		{Filter: grape.And(first, grape.And()), Points: 1},
+		{Filter: grape.And(first, nil), Points: 1},
+		{Filter: grape.And(first, grape.Or()), Points: 0},
+		{Filter: grape.And(), Error: "matches all points"},
+		{Filter: grape.Not(), Error: "matches all points"},
+		{Filter: grape.Not(grape.Or()), Error: "matches all points"},
+		{Filter: grape.Or(grape.And(), first), Error: "matches all points"},
+		{Filter: grape.And(grape.Or(nil, first), n.AtLeast(0)), Error: "filter.must[0].should[0]: has no value"},
+		{Filter: grape.And(first, grape.MinShould(1, nil, first)), Error: "has no value"},
+		{Filter: grape.And(first, n.Between(grape.Range{AtMost: (*int)(nil)})), Error: "has no value"},
+		{Filter: n.ValuesCount(grape.Range{}), Error: "has no value"},
+	})
 }

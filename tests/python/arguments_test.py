@@ -1,5 +1,6 @@
 """Tests unusual arguments, and that wrong ones raise an error that uses the names of the package."""
 
+import json
 import pathlib
 
 import grapedb
@@ -38,11 +39,26 @@ def test_a_missing_value_does_not_select_all_points():
         fail_without_changes(c, grapedb.InvalidError, [
             (lambda: c.delete(Field("rank").range(lt=None)), "filter.must[0].range: has no value"),
             (lambda: c.clear_payload({"must": [Field("rank").values_count(gt=None)]}), "values_count"),
-            (lambda: c.delete({"should": []}), "filter: has no value"),
-            (lambda: c.delete({"min_should": {"conditions": [], "min_count": 1}}), "has no value"),
+            (lambda: c.delete({"must": Field("rank") > 1, "should": ()}), "filter.should: has no value"),
+            (lambda: c.delete({"min_should": {"conditions": [{"has_id": [1]}]}}), "min_count"),
             (lambda: c.delete({"must": None}), "filter: has no value")])
         assert c.count(Field("rank").range(lt=None)) > 0
         assert c.delete({"must": [Field("rank").range(gt=None, lt=1)], "should": None}).points == 1
+        assert c.delete(Filter.min_should([], 1)).points == 0
+
+
+def test_filters_in_writes():
+    table = pathlib.Path(__file__).parents[2] / "bindings/filters_in_writes.json"
+    with grapedb.open(":memory:") as db:
+        c = db.create_collection("words", dim=2)
+        c.upsert([1, 2], [[1, 0], [0, 1]], [{"n": 1}, {"n": 1}])
+        for case in json.loads(table.read_text()):
+            c.count(case["filter"])
+            if "error" in case:
+                error = fails(grapedb.InvalidError, lambda: c.delete(case["filter"]), case["error"])
+                assert ("{}" in str(error)) == ("all points" in case["error"]), error
+            else:
+                assert c.set_payload(case["filter"], {"n": 1}).points == case["points"], case
 
 
 def test_a_missing_value_in_a_batch_does_not_select_all_points():
@@ -51,7 +67,7 @@ def test_a_missing_value_in_a_batch_does_not_select_all_points():
         c.upsert([1], [[1, 0]])
         fail_without_changes(c, grapedb.InvalidError, [
             (lambda: db.batch_update([{"delete": {"filter": {"must": []}}}], collection="words"),
-             "operations[0].delete.filter: has no value")])
+             "operations[0].delete.filter: matches all points")])
         assert db.batch_update([{"delete": {"filter": {}}}], collection="words").points == 1
 
 

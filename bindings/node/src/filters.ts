@@ -20,7 +20,7 @@ export interface GeoPoint { lon: number; lat: number }
 
 const CLAUSES = new Set(['must', 'should', 'must_not', 'min_should']);
 
-function isFilterJson(json: object): json is FilterJson {
+export function isFilterJson(json: object): json is FilterJson {
   return Object.keys(json).every((name) => CLAUSES.has(name));
 }
 

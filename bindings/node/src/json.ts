@@ -5,6 +5,7 @@
 import { randomUUID } from 'node:crypto';
 
 import { GrapeError } from './errors.js';
+import { isFilterJson } from './filters.js';
 
 /** Marks integers that are passed through JSON as strings. */
 const MARK = `bigint ${randomUUID()} `;
@@ -53,30 +54,48 @@ function isPlain(value: object): boolean {
   return Object.getPrototypeOf(Object.getPrototypeOf(value) ?? value) === null;
 }
 
-const LISTS_OF_CONDITIONS = new Set(['must', 'should', 'must_not', 'conditions']);
-
-/** Returns whether a member of an object in a filter can exclude points. */
-function restricts([name, value]: [string, unknown]): boolean {
-  if (LISTS_OF_CONDITIONS.has(name) && Array.isArray(value)) return value.length > 0;
-  return value != null && name !== 'min_count';
+/**
+ * A replacer for JSON.stringify() that refuses parts of a filter such as `{ should: [] }`,
+ * `{ lt: undefined }`, or an instance of a class that has only private fields.
+ */
+function refuseMissingValues(member: string, part: unknown): unknown {
+  if (typeof part !== 'object' || part === null) return null;
+  const [name] = Object.keys(part);
+  if (name === undefined && !Array.isArray(part) && !isPlain(part)) {
+    refuse('filter', part.constructor?.name);
+  }
+  const neverEmpty = Array.isArray(part) ? ['should', 'conditions'] : ['range', 'values_count'];
+  const needsValue = name !== undefined || neverEmpty.includes(member);
+  if (!needsValue || Object.values(part).some((each) => each != null)) return part;
+  throw new GrapeError('GRAPE_E_INVALID', `filter: ${name ?? member} has no value that restricts the points`);
 }
 
 /**
- * Refuses parts of a filter that would not restrict the points, such as `{ lt: undefined }`,
- * `{ should: [] }`, or an instance of a class that has only private fields.
+ * Evaluates a filter as if each condition had the result `assumed`, and the opposite in `must_not`. If a
+ * filter is true even when `assumed` is false, it matches all points.
  */
+function matches(part: unknown, assumed: boolean): boolean {
+  if (typeof part !== 'object' || part === null || !isFilterJson(part)) return assumed;
+  const count = (clause: unknown, result: boolean) =>
+    conditions(clause).filter((each) => matches(each, result)).length;
+  return count(part.must, assumed) === conditions(part.must).length
+    && count(part.must_not, !assumed) === 0
+    && (part.should == null || count(part.should, assumed) > 0)
+    && (part.min_should == null || count(part.min_should.conditions, assumed) >= part.min_should.min_count);
+}
+
+function conditions(clause: unknown): unknown[] {
+  return [clause ?? []].flat();
+}
+
+/** Checks the filter that selects the points of a write; see docs/languages.md. */
 export function checkConditions(filter: unknown): void {
-  JSON.stringify(filter, (member, part: unknown) => {
-    if (typeof part !== 'object' || part === null) return null;
-    const [name] = Object.keys(part);
-    if (name === undefined && !Array.isArray(part) && !isPlain(part)) {
-      refuse('filter', part.constructor?.name);
-    }
-    const needsValue = name !== undefined || member === 'range' || member === 'values_count';
-    if (!needsValue || Object.entries(part).some(restricts)) return part;
-    throw new GrapeError('GRAPE_E_INVALID',
-                         `filter: ${name ?? member} has no value that restricts the points; use {} to select all`);
-  });
+  if (filter == null) return;
+  JSON.stringify(filter, refuseMissingValues);
+  const plain = JSON.parse(stringify({ filter })).filter;
+  if (matches(plain, false) && Object.keys(plain).length > 0) {
+    throw new GrapeError('GRAPE_E_INVALID', 'filter: matches all points; use {} if that is intended');
+  }
 }
 
 export function stringify(value: unknown): string {

@@ -1,7 +1,7 @@
 // Tests what the conformance cases cannot express.
 import assert from 'node:assert/strict';
 import { execFileSync, spawnSync } from 'node:child_process';
-import { existsSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -280,16 +280,23 @@ test('values that JSON would lose are refused', async () => {
   await db.close();
 });
 
-test('writes refuse filters that restrict nothing', async () => {
+test('filters in writes', async () => {
   const { db, words } = await openWords();
-  for (const filter of [field('n').range({}), field('n').valuesCount({}), { should: [] },
-                        { min_should: { conditions: [], min_count: 1 } }, field('n').lt(undefined)]) {
-    await assert.rejects(words.delete(filter), /has no value/);
-    await assert.rejects(db.batchUpdate([{ delete: { filter } }], { collection_name: 'words' }), /has no value/);
-    assert.ok(await words.count(filter) > 0);
+  const table = JSON.parse(readFileSync(join(here, '../../filters_in_writes.json'), 'utf8'));
+  table.push({ filter: field('n').range({}), error: 'has no value' },
+             { filter: Filter.hasId([1n]).or(new Filter({ must: [] })), error: 'matches all points' },
+             { filter: Filter.hasId([1n]).and(), points: 1 },
+             { filter: Filter.minShould([], 1), points: 0 });
+  await words.setPayload({}, { n: 1 });
+  for (const { filter, error, points } of table) {
+    await words.count(filter);
+    if (error) {
+      await assert.rejects(words.delete(filter), RegExp(error));
+      await assert.rejects(db.batchUpdate([{ delete: { filter } }], { collection_name: 'words' }), RegExp(error));
+    } else {
+      assert.equal((await words.setPayload(filter, { n: 1 })).points, points);
+    }
   }
-  assert.equal((await words.delete(field('n').isIn([]))).points, 0);
-  assert.equal((await words.delete({})).points, 2);
   await db.close();
 });
 

@@ -74,12 +74,6 @@ impl Filter {
         Self(json!({"slice": {"total": total, "index": index}}))
     }
 
-    /// Returns whether this is a whole filter, and not a single condition.
-    fn has_clauses(&self) -> bool {
-        let clauses = ["must", "should", "must_not", "min_should"];
-        self.0.as_object().is_some_and(|all| all.keys().all(|key| clauses.contains(&key.as_str())))
-    }
-
     /// Returns the conditions of the clause if there is no other one, otherwise the filter.
     fn into_parts(mut self, clause: &str) -> Vec<Value> {
         match self.0.as_object_mut() {
@@ -127,7 +121,7 @@ impl Not for Filter {
 
 impl Encode for Filter {
     fn encode(&self, out: &mut Message) {
-        if self.has_clauses() {
+        if has_clauses(&self.0) {
             out.value(&self.0);
         } else {
             out.object(|out| out.member("must", &Condition(&self.0)));
@@ -135,42 +129,71 @@ impl Encode for Filter {
     }
 }
 
-/// The filter that selects the points of a write.
+/// Returns whether this is a whole filter, and not a single condition.
+fn has_clauses(filter: &Value) -> bool {
+    let clauses = ["must", "should", "must_not", "min_should"];
+    filter.as_object().is_some_and(|all| all.keys().all(|key| clauses.contains(&key.as_str())))
+}
+
+/// The filter that selects the points of a write; see docs/languages.md.
 #[derive(Clone, Debug)]
 pub(crate) struct SelectionFilter(pub(crate) Filter);
 
 impl Encode for SelectionFilter {
     fn encode(&self, out: &mut Message) {
-        if let Some(name) = unrestricted("the filter", &self.0.0) {
-            out.fail(format!(
-                "filter: {name} has no value that restricts the points; \
-                 use Filter::json(json!({{}})) to select all"
-            ));
+        let filter = &self.0.0;
+        if let Some(name) = missing_value("the filter", filter) {
+            out.fail(format!("filter: {name} has no value that restricts the points"));
+        } else if *filter != json!({}) && matches(filter, false) {
+            out.fail(
+                "filter: matches all points; use Filter::json(json!({})) if that is intended"
+                    .into(),
+            );
         }
         self.0.encode(out);
     }
 }
 
-/// Returns the name of an object whose bounds or conditions are all missing.
-fn unrestricted<'a>(name: &'a str, part: &'a Value) -> Option<&'a str> {
+/// Returns the name of an empty list of alternatives, a range without bounds, or an object whose
+/// members are all null.
+fn missing_value<'a>(name: &'a str, part: &'a Value) -> Option<&'a str> {
     match part {
-        Value::Array(items) => items.iter().find_map(|item| unrestricted(name, item)),
+        Value::Array(items) if items.is_empty() => {
+            matches!(name, "should" | "conditions").then_some(name)
+        }
+        Value::Array(items) => items.iter().find_map(|item| missing_value(name, item)),
         Value::Object(members) => {
             let needs_value = !members.is_empty() || matches!(name, "range" | "values_count");
-            if needs_value && !members.iter().any(|(name, value)| restricts(name, value)) {
+            if needs_value && members.values().all(Value::is_null) {
                 return Some(name);
             }
-            members.iter().find_map(|(name, value)| unrestricted(name, value))
+            members.iter().find_map(|(name, value)| missing_value(name, value))
         }
         _ => None,
     }
 }
 
-/// Returns whether a member of an object in a filter can exclude points.
-fn restricts(name: &str, value: &Value) -> bool {
-    match (name, value) {
-        ("must" | "should" | "must_not" | "conditions", Value::Array(list)) => !list.is_empty(),
-        _ => !value.is_null() && name != "min_count",
+/// Evaluates a filter as if each condition had the result `assumed`, and the opposite in `must_not`.
+/// If a filter is true even when `assumed` is false, it matches all points.
+fn matches(part: &Value, assumed: bool) -> bool {
+    if !has_clauses(part) {
+        return assumed;
+    }
+    let count =
+        |clause, result| conditions(clause).iter().filter(|each| matches(each, result)).count();
+    let some = &part["min_should"];
+    let min_count = some["min_count"].as_u64().unwrap_or(1);
+    count(&part["must"], assumed) == conditions(&part["must"]).len()
+        && count(&part["must_not"], !assumed) == 0
+        && (part["should"].is_null() || count(&part["should"], assumed) > 0)
+        && (some.is_null() || count(&some["conditions"], assumed) as u64 >= min_count)
+}
+
+fn conditions(clause: &Value) -> &[Value] {
+    match clause {
+        Value::Null => &[],
+        Value::Array(list) => list,
+        single => std::slice::from_ref(single),
     }
 }
 
@@ -322,7 +345,7 @@ impl Field {
     /// Matches points where the field is an array with at least one object that matches the whole
     /// filter. Paths in the filter start at the object.
     pub fn nested(&self, filter: Filter) -> Filter {
-        let filter = if filter.has_clauses() { filter.0 } else { json!({"must": [filter.0]}) };
+        let filter = if has_clauses(&filter.0) { filter.0 } else { json!({"must": [filter.0]}) };
         Filter(json!({"nested": {"key": self.0, "filter": filter}}))
     }
 }

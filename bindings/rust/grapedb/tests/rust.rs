@@ -393,23 +393,23 @@ fn no_alternatives_match_no_points() -> grapedb::Result<()> {
 }
 
 #[test]
-fn writes_refuse_filters_that_restrict_nothing() -> grapedb::Result<()> {
-    use grapedb::Filter;
+fn filters_in_writes() -> grapedb::Result<()> {
+    let table = include_str!("../../../filters_in_writes.json");
     let db = Database::open_in_memory()?;
     let words = words(&db);
-    let n = Field::new("n");
-    for filter in [
-        n.range::<u64>(..),
-        n.values_count(..),
-        Filter::json(json!({"should": []})),
-        Filter::json(json!({"key": "n", "range": {"lt": f64::NAN}})),
-        Filter::has_id([9])
-            | Filter::json(json!({"min_should": {"conditions": [], "min_count": 1}})),
-    ] {
+    words.set_payload([1, 2], json!({"n": 1})).run()?;
+    for case in serde_json::from_str::<Vec<serde_json::Value>>(table).unwrap() {
+        let filter = Filter::json(case["filter"].clone());
         words.count().filter(filter.clone()).run()?;
+        if let Some(error) = case["error"].as_str() {
+            assert!(words.delete(filter).run().unwrap_err().to_string().contains(error), "{case}");
+        } else {
+            let written = words.set_payload(filter, json!({"n": 1})).run()?;
+            assert_eq!(written.points, case["points"].as_u64(), "{case}");
+        }
+    }
+    for filter in [Field::new("n").range::<u64>(..), Field::new("n").values_count(..)] {
         assert!(words.delete(filter).run().unwrap_err().to_string().contains("has no value"));
     }
-    assert_eq!(words.delete(n.is_in([0; 0])).run()?.points, Some(0));
-    assert_eq!(words.delete(Filter::json(json!({}))).run()?.points, Some(2));
     Ok(())
 }

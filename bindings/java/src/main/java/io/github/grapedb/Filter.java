@@ -16,7 +16,7 @@ import java.util.Set;
  *
  *  <p>Filters are immutable. */
 public final class Filter {
-    private static final Set<String> CLAUSES = Set.of("must", "should", "must_not", "min_should");
+    static final Set<String> CLAUSES = Set.of("must", "should", "must_not", "min_should");
 
     private final Map<String, ?> json;
 

@@ -18,6 +18,13 @@ final class Json {
         return new JsonReader(text).read();
     }
 
+    /** Returns a value as the library receives it, with the types of {@link #parse}. */
+    static Object plain(Object value) {
+        Json json = new Json();
+        json.write(value);
+        return parse(json.out.toString());
+    }
+
     /** Writes a request: the operation with its members, and its options next to it. */
     Json request(Message message, long transaction) {
         if (message.operation == null) { // the members are the whole request

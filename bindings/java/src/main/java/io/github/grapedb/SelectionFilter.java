@@ -1,49 +1,62 @@
 package io.github.grapedb;
 
-import java.util.Arrays;
+import java.util.List;
 import java.util.Map;
-import java.util.Set;
+import java.util.Objects;
 
-/** Checks the filter that selects the points of a write. */
+/** Checks the filter that selects the points of a write; see docs/languages.md. */
 final class SelectionFilter {
-    private static final Set<String> LISTS_OF_CONDITIONS = Set.of("must", "should", "must_not", "conditions");
-
     private SelectionFilter() {}
 
-    /** Returns the filter, unless it has a part whose bounds or conditions are all missing. */
+    /** Returns the filter, or throws if writes refuse it. */
     static Filter checked(Filter filter) {
-        check(filter, "filter", 0);
+        if (Json.plain(filter) instanceof Map<?, ?> plain && !plain.isEmpty()) {
+            refuseMissingValues(plain, "filter");
+            if (matches(plain, false)) {
+                throw GrapeException.invalid("filter: matches all points; use Filter.of(Map.of()) if that is intended");
+            }
+        }
         return filter;
     }
 
-    private static void check(Object part, String where, int depth) {
-        if (depth > JsonReader.DEPTH_MAX) {
-            throw GrapeException.invalid("filter: too many nested values");
-        }
-        if (part instanceof Filter filter) {
-            check(filter.clauses(), where, depth);
-        } else if (part instanceof Map<?, ?> map) {
+    /** Refuses an empty list of alternatives, a range without bounds, and an object whose members are all null. */
+    private static void refuseMissingValues(Object part, String where) {
+        boolean isMissing = false;
+        if (part instanceof Map<?, ?> map) {
             boolean needsValue = !map.isEmpty() || where.endsWith(".range") || where.endsWith(".values_count");
-            if (needsValue && map.entrySet().stream().noneMatch(SelectionFilter::restricts)) {
-                throw GrapeException.invalid(
-                        where + ": has no value that restricts the points; use Filter.of(Map.of()) to select all");
-            }
-            map.forEach((name, value) -> check(value, where + "." + name, depth + 1));
-        } else if (listed(part) instanceof java.util.Collection<?> items) {
-            items.forEach(item -> check(item, where, depth + 1));
+            isMissing = needsValue && map.values().stream().allMatch(Objects::isNull);
+            map.forEach((name, value) -> refuseMissingValues(value, where + "." + name));
+        } else if (part instanceof List<?> items) {
+            isMissing = items.isEmpty() && (where.endsWith(".should") || where.endsWith(".conditions"));
+            items.forEach(item -> refuseMissingValues(item, where));
+        }
+        if (isMissing) {
+            throw GrapeException.invalid(where + ": has no value that restricts the points");
         }
     }
 
-    /** Returns whether a member of an object in a filter can exclude points. */
-    private static boolean restricts(Map.Entry<?, ?> member) {
-        String name = String.valueOf(member.getKey());
-        if (LISTS_OF_CONDITIONS.contains(name) && listed(member.getValue()) instanceof Iterable<?> items) {
-            return items.iterator().hasNext();
+    /** Evaluates a filter as if each condition had the result {@code assumed}, and the opposite in
+     *  {@code must_not}. If a filter is true even when {@code assumed} is false, it matches all points. */
+    private static boolean matches(Object part, boolean assumed) {
+        if (!(part instanceof Map<?, ?> filter) || !Filter.CLAUSES.containsAll(filter.keySet())) {
+            return assumed;
         }
-        return member.getValue() != null && !name.equals("min_count");
+        Map<?, ?> minShould = filter.get("min_should") instanceof Map<?, ?> map ? map : Map.of();
+        long minCount = minShould.get("min_count") instanceof Long number ? number : 1;
+        return count(filter.get("must"), assumed) == conditions(filter.get("must")).size()
+                && count(filter.get("must_not"), !assumed) == 0
+                && (filter.get("should") == null || count(filter.get("should"), assumed) > 0)
+                && (minShould.isEmpty() || count(minShould.get("conditions"), assumed) >= minCount);
     }
 
-    private static Object listed(Object value) {
-        return value instanceof Object[] items ? Arrays.asList(items) : value;
+    private static long count(Object clause, boolean assumed) {
+        return conditions(clause).stream().filter(each -> matches(each, assumed)).count();
+    }
+
+    private static List<?> conditions(Object clause) {
+        if (clause == null) {
+            return List.of();
+        }
+        return clause instanceof List<?> list ? list : List.of(clause);
     }
 }

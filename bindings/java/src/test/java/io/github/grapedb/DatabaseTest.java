@@ -19,7 +19,6 @@ import java.time.LocalDate;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
-import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -66,20 +65,25 @@ class DatabaseTest {
     }
 
     @Test
-    void writesRefuseFiltersThatRestrictNothing() {
+    @SuppressWarnings("unchecked")
+    void filtersInWrites() throws IOException {
+        Object table = Json.parse(Files.readString(Path.of("../filters_in_writes.json")));
         try (Database db = Database.inMemory()) {
             Collection words = db.createCollection("words", 2);
-            words.upsert(new long[] {1}, new float[][] {{1, 0}}, null);
-            Field n = Filter.field("n");
-            for (Filter filter : List.of(n.range(Map.of()), n.range(Collections.singletonMap("lt", null)),
-                    n.valuesCount(Map.of()), Filter.of(Map.of("should", List.of())),
-                    Filter.hasId(2).or(Filter.of(Map.of("min_should", Map.of("conditions", List.of(), "min_count", 1)))))) {
-                assertFails(Status.INVALID, () -> words.delete(o -> o.filter(filter)));
+            Map<String, Object> payload = Map.of("n", 1);
+            words.upsert(new long[] {1, 2}, new float[][] {{1, 0}, {0, 1}}, List.of(payload, payload));
+            for (Map<String, ?> each : (List<Map<String, ?>>) table) {
+                Filter filter = Filter.of((Map<String, ?>) each.get("filter"));
+                words.count(o -> o.filter(filter));
+                if (each.get("error") instanceof String error) {
+                    String message = assertFails(Status.INVALID, () -> words.delete(o -> o.filter(filter))).getMessage();
+                    assertTrue(message.contains(error), message);
+                } else {
+                    assertEquals(each.get("points"), words.setPayload(o -> o.filter(filter).payload(payload)).points());
+                }
             }
-            words.delete(o -> o.filter(n.in()));
-            assertEquals(1, words.count());
-            words.delete(o -> o.filter(Filter.of(Map.of())));
-            assertEquals(0, words.count());
+            assertFails(Status.INVALID, () -> words.delete(o -> o.filter(Filter.field("n").range(Map.of()))));
+            assertEquals(0, words.delete(o -> o.filter(Filter.minShould(1))).points());
         }
     }
 
