@@ -5,8 +5,8 @@
 //                      [--build-ef N] [--in-links N] [--self N] [--unindexed N] [--packing N]
 //                      [--block-bytes N] [--seed N]
 //
-// --packing is a value of vector::Packing (core/vector/codes/packing.h). --block-bytes limits the
-// size of a node; 0 selects the compact layout. --ef 0 is the default of the graph.
+// --packing is a value of vector::codes::Packing (core/vector/codes/packing.h). --block-bytes
+// limits the size of a node; 0 selects the compact layout. --ef 0 is the default of the graph.
 #include <ctime>
 
 #include <algorithm>

@@ -1,12 +1,10 @@
 #include "storage/crypto/key.h"
 
-#include <errno.h>
 #include <string.h>
 
 #include <algorithm>
 #include <memory>
 
-#include "core/base/file.h"
 #include "core/base/nomem.h"
 #include "core/base/random.h"
 #include "storage/crypto/libcrypto.h"

@@ -1,4 +1,4 @@
-// Code kernels for AVX2. Compiled with its own flags; see kernels.h for the rules.
+// Code kernels for AVX2. Compiled with its own flags; see ../kernels.h for the rules.
 #include <immintrin.h>
 
 #include "core/vector/codes/code_loops.h"

@@ -55,7 +55,7 @@ using Hadamard = void (*)(float* values, const float* factors, size_t size);
 Hadamard hadamard_kernel();
 Hadamard hadamard_kernel_for(CodeTarget target);
 
-// The kernels of one target. Constant data, as kernels.h requires.
+// The kernels of one target. Constant data, as ../kernels.h requires.
 struct CodeKernels {
     CodeDistances of[2];               // index: measure - 1
     CodeDistances bits[4];             // index: packing - 1 (packing.h)

@@ -11,7 +11,7 @@
 //   add_products(sums, a, b)       a is unsigned, b signed
 //   widen(sums, products)          adds them to sums
 //
-// In an anonymous namespace, and without calls to std functions, for the reason given in kernels.h.
+// In an anonymous namespace, and without calls to std functions, as ../kernels.h explains.
 // Thread-safe: pure functions.
 #pragma once
 

@@ -1,4 +1,4 @@
-// Code kernels for NEON on 64-bit ARM. See kernels.h for the rules.
+// Code kernels for NEON on 64-bit ARM. See ../kernels.h for the rules.
 #include <arm_neon.h>
 
 #include "core/vector/codes/code_loops.h"

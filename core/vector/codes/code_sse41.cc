@@ -1,4 +1,4 @@
-// Code kernels for SSE4.1. Compiled with its own flags; see kernels.h for the rules.
+// Code kernels for SSE4.1. Compiled with its own flags; see ../kernels.h for the rules.
 #include <smmintrin.h>
 
 #include "core/vector/codes/code_loops.h"

@@ -1,5 +1,5 @@
 // Lookup: registers of 32 bytes for the kernels in neighbour_loops.h. Included only by files that
-// are compiled for AVX2 or later. In an anonymous namespace for the reason given in kernels.h.
+// are compiled for AVX2 or later. In an anonymous namespace, as ../kernels.h explains.
 // Thread-safe: pure functions.
 #pragma once
 

@@ -8,7 +8,7 @@
 // All other operations use the vector types of the compiler, which knows the instructions of each
 // target.
 //
-// In an anonymous namespace, and without calls to std functions, for the reason given in kernels.h.
+// In an anonymous namespace, and without calls to std functions, as ../kernels.h explains.
 // Thread-safe: pure functions.
 #pragma once
 

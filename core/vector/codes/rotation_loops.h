@@ -1,7 +1,7 @@
 // The Walsh-Hadamard transformation for rotation.h, as a template over the class `Lookup` of each
 // target (neighbour_loops.h). All targets add the same numbers in the same order.
 //
-// In an anonymous namespace, and without calls to std functions, for the reason given in kernels.h.
+// In an anonymous namespace, and without calls to std functions, as ../kernels.h explains.
 // Thread-safe: pure functions.
 #pragma once
 
