@@ -11,8 +11,8 @@
 namespace grape::storage::env {
 namespace {
 
-constexpr FileIdentity kTable{test_database_id, 17, FileKind::table};
-constexpr FileIdentity kLog{test_database_id, 18, FileKind::log};
+const FileIdentity kTable{test_database_id, 17, FileKind::table};
+const FileIdentity kLog{test_database_id, 18, FileKind::log};
 
 TEST(FileNames, are_taken_for_what_they_are) {
     struct Case {
