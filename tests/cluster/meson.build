@@ -7,8 +7,10 @@ cluster_tests = {
   'shards': files('shards_test.py'),
   'snapshots': files('snapshots_test.py'),
 }
+# These send very large writes. With ThreadSanitizer, the requests time out if other tests share the cores.
+runs_alone = get_option('b_sanitize') == 'thread' ? ['nodes', 'resources'] : []
 foreach name, script : cluster_tests
-  test('cluster_' + name, python, args: ['-B', script, grape_server],
+  test('cluster_' + name, python, args: ['-B', script, grape_server], is_parallel: name not in runs_alone,
     suite: name in ['peers', 'shards'] ? 'server' : ['server', 'slow'], timeout: 200)
 endforeach
 test('cluster_layouts', python, args: ['-B', files('layouts_test.py')], suite: 'tree')
