@@ -30,7 +30,7 @@ def columns_have_types(folder):
             '"a ""b"", c\nd",-2,1e-05,FALSE,123,x,,123456789012345678901234567890\r\n'
             '"",,"3","true",5,true,,2\r\n')
     big = "123456789012345678901234567890"
-    for name in ("p.csv", "p.csv.gz"):
+    for name in ("p.csv", "p.csv.gz", "P.CSV"):
         assert import_payloads(folder, text, name=name) == [
             {"name": "oak", "n": 1, "x": 0.5, "yes": True, "zip": "007", "mixed": "1", "none": None,
              "big": "1"},
@@ -38,6 +38,16 @@ def columns_have_types(folder):
              "none": None, "big": big},
             {"name": "", "n": None, "x": 3, "yes": True, "zip": "5", "mixed": "true", "none": None,
              "big": "2"}]
+
+
+def numbers_that_become_text_cause_a_warning(folder):
+    text = 'v,price,title,n\n[1],1.5,1984,1\n[2],n/a,Emma,\n[3],2,Ulysses,3\n'
+    write_npy(folder, rows(3, 1))
+    write(folder, "P.CSV", text)
+    for words in (["P.CSV", "--vector-field", "v"], ["vectors.npy", "--payloads", "P.CSV"]):
+        done = grape(folder, "import", "db", "c", *words, "--create", "--replace",
+                     text='warning: P.CSV: line 3: "price" is not a number here, so the whole column')
+        assert done.err.count("warning") == 1, done.err
 
 
 def random_text_comes_back(folder):

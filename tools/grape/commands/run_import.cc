@@ -160,6 +160,7 @@ support::Exit run_import(const syntax::Arguments& arguments, support::Output& ou
             throw arguments.wrong(support::cat(argument.name, ": required (", argument.help, ")"));
     }
     const std::unique_ptr<PointSource> source = open_source(arguments);
+    for (const std::string& warning : source->warnings()) out.hint("warning: " + warning);
     const bool create = arguments.has("create");
     std::optional<support::Interrupts> interrupts(std::in_place);
     const transfer::NewCollection wanted =

@@ -89,13 +89,32 @@ void CsvReader::find_types() {
         ++rows_;
         for (size_t i = 0; i < columns_.size(); ++i) {
             check_text(cells_[i]);
-            Type& type = columns_[i].type;
-            if (type == Type::text || type == Type::json) continue;
-            const Type found = type_of(cells_[i]);
-            if (found == Type::empty) continue;
-            type = type == Type::empty || type == found ? found : Type::text;
+            if (columns_[i].type != Type::json) add_type(columns_[i], type_of(cells_[i]));
         }
     }
+}
+
+void CsvReader::add_type(Column& column, Type found) const {
+    if (found == Type::empty) return;
+    column.type = column.type == Type::empty || column.type == found ? found : Type::text;
+    if (found == Type::number) {
+        ++column.numbers;
+    } else if (column.others++ == 0) {
+        column.other_line = row_line_;
+    }
+}
+
+// A single cell such as "n/a" makes a column of numbers text, which no range matches.
+std::vector<std::string> CsvReader::warnings() const {
+    std::vector<std::string> found;
+    for (const Column& column : columns_) {
+        if (column.others == 0 || column.numbers <= column.others) continue;
+        found.push_back(cat(file_.path(), ": line ", std::to_string(column.other_line), ": ",
+                            column.name,
+                            " is not a number here, so the whole column is imported as text; to "
+                            "import numbers, correct such cells or leave them empty"));
+    }
+    return found;
 }
 
 bool CsvReader::read_row() {

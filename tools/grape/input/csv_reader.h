@@ -20,6 +20,7 @@ class CsvReader final : public ObjectReader {
     uint64_t bytes_read() const override { return bytes_read_ - (buffer_.size() - at_); }
     const InputFile& file() const override { return file_; }
     std::optional<uint64_t> count() const override { return rows_; }
+    std::vector<std::string> warnings() const override;
 
   private:
     enum class Type { empty, number, boolean, text, json };
@@ -30,6 +31,9 @@ class CsvReader final : public ObjectReader {
     struct Column {
         std::string name;  // in quotes, as a JSON string
         Type type = Type::empty;
+        uint64_t numbers = 0;     // cells that are numbers
+        uint64_t others = 0;      // cells that are neither numbers nor empty
+        uint64_t other_line = 0;  // line of the first of those
     };
 
     // Returns the next byte without skipping it, or -1 at the end.
@@ -38,6 +42,8 @@ class CsvReader final : public ObjectReader {
     void find_types();
     void check_text(const Cell& cell) const;
     static Type type_of(const Cell& cell);
+    // Updates the column for a cell of the type `found` in the last row.
+    void add_type(Column& column, Type found) const;
     // Reads a row with as many cells as the header. Skips empty lines. Returns false at the end.
     bool read_row();
     bool read_cells();

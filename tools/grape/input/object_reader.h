@@ -7,6 +7,7 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "core/base/json.h"
 #include "tools/grape/input/input_file.h"
@@ -27,6 +28,8 @@ class ObjectReader {
     virtual const InputFile& file() const = 0;
     // Number of objects in the file, or nothing for a pipe.
     virtual std::optional<uint64_t> count() const = 0;
+    // Messages about values that are probably not read as the user expects.
+    virtual std::vector<std::string> warnings() const { return {}; }
 
     // Returns an error "FILE: line 17: what" for the last object read.
     support::Failure wrong(const std::string& what) const;

@@ -26,13 +26,15 @@ void swap_bytes(void* data, uint64_t bytes, uint64_t element_bytes) {
 
 }  // namespace
 
+std::string format_name(const std::string& path) {
+    std::string name = support::lowered(path);
+    if (name.ends_with(".gz")) name.resize(name.size() - 3);
+    const size_t dot = name.rfind('.');
+    return dot == std::string::npos ? std::string() : name.substr(dot + 1);
+}
+
 FileFormat file_format(const std::string& path, const std::string& given) {
-    std::string name = given;
-    if (name.empty()) {
-        const std::string unpacked = path.ends_with(".gz") ? path.substr(0, path.size() - 3) : path;
-        const size_t dot = unpacked.rfind('.');
-        if (dot != std::string::npos) name = unpacked.substr(dot + 1);
-    }
+    const std::string name = given.empty() ? format_name(path) : given;
     if (name == "jsonl" || name == "ndjson") return FileFormat::jsonl;
     if (name == "csv") return FileFormat::csv;
     if (name == "npy") return FileFormat::npy;

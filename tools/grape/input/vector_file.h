@@ -37,6 +37,8 @@ struct NpyHeader {
 NpyHeader read_npy_header(const InputFile& file);
 
 enum class FileFormat { npy, fvecs, bvecs, jsonl, csv };
+// Returns the end of a file name in lower case, such as "csv" for "Words.CSV" and "words.csv.gz".
+std::string format_name(const std::string& path);
 // Returns the format given by --format, or else by the file name.
 FileFormat file_format(const std::string& path, const std::string& given);
 

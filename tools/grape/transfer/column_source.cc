@@ -91,10 +91,14 @@ class ColumnSource final : public PointSource {
         return lines_->file().path() + ": line " + std::to_string(places_[index]) + name;
     }
 
+    std::vector<std::string> warnings() const override {
+        return lines_ ? lines_->warnings() : std::vector<std::string>();
+    }
+
   private:
     void open_payloads(const syntax::Arguments& arguments) {
         const std::string path = arguments.text("payloads");
-        const bool csv = path.ends_with(".csv") || path.ends_with(".csv.gz");
+        const bool csv = input::format_name(path) == "csv";
         lines_ = input::open_objects(path, csv, csv_options(arguments));
         const std::optional<uint64_t> payloads = lines_->count();
         if (payloads && *payloads != vectors_->rows()) {

@@ -77,6 +77,8 @@ class LineSource final : public PointSource {
         return {support::cat("\"vectors\":", requests::vectors_json(found)), false, {}};
     }
 
+    std::vector<std::string> warnings() const override { return lines_->warnings(); }
+
     void check_end() const override {
         if (!header_ || !header_->points || left_ == 0 || points_ == *header_->points) return;
         throw lines_->file().wrong(

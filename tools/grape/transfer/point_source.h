@@ -47,6 +47,8 @@ class PointSource {
     // Describes a collection for these points, with the distance of the option --distance. Call it
     // before next().
     virtual NewCollection new_collection(const syntax::Arguments& arguments) = 0;
+    // Messages about values that are probably not read as the user expects.
+    virtual std::vector<std::string> warnings() const = 0;
     // Throws a Failure if points are missing at the end of the source.
     virtual void check_end() const {}
 
