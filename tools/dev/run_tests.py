@@ -115,7 +115,8 @@ def emulated(program, args):
 
 def is_program_chosen(test, wanted):
     """Whether to run the program. GoogleTest programs always run, and filter their own cases."""
-    return not wanted or wanted in test["name"] or "unit" in test["suites"]
+    is_google_test = "unit" in test["suites"] and not test["name"].startswith("fuzz_")
+    return not wanted or wanted in test["name"] or is_google_test
 
 
 def has_memory_folder():
