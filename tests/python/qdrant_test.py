@@ -5,7 +5,7 @@ import contextlib
 import unittest.mock
 
 import grapedb
-from qdrant_client import models
+from qdrant_client import AsyncQdrantClient, QdrantClient, models
 from qdrant_client.http.exceptions import UnexpectedResponse
 
 from collection_test import fails
@@ -151,10 +151,20 @@ def test_asynchronous_client():
         await asyncio.gather(*(client.upsert("words", [models.PointStruct(id=i, vector=[i, 1.0])])
                                for i in range(20)))
         assert (await client.count("words")).count == 20
+        await AsyncQdrantClient(**client.init_options).close()
+        assert (await client.count("words")).count == 20
         await client.close()
+        grapedb.open("a.grape", shared=False).close()
 
     asyncio.run(use())
-    grapedb.open("a.grape").close()  # the client has closed it
+
+
+def test_only_the_first_client_closes_the_database():
+    with words() as client:
+        client.upload_points("words", [models.PointStruct(id=6, vector=[6, 0])])
+        QdrantClient(**client.init_options).close()
+        assert client.count("words").count == 6
+    grapedb.open("a.grape", shared=False).close()
 
 
 def test_client_of_an_open_database():

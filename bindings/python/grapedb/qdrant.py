@@ -6,7 +6,7 @@ from __future__ import annotations
 import asyncio
 import importlib.util
 import os
-from typing import TYPE_CHECKING
+from typing import TYPE_CHECKING, Any
 
 from .database import Database
 
@@ -29,8 +29,15 @@ def qdrant_client(database: str | os.PathLike[str] | Database) -> QdrantClient:
     _check_installed()
     from qdrant_client import QdrantClient
 
-    # The check of the version would look for a server.
-    return QdrantClient(url="http://grape", transport=_transport(database), check_compatibility=False)
+    opened = database if isinstance(database, Database) else Database(database)
+
+    class Client(QdrantClient):
+        def close(self, *arguments: Any, **options: Any) -> None:
+            super().close(*arguments, **options)
+            if opened is not database:
+                opened.close()
+
+    return Client(**_client_options(opened))
 
 
 def async_qdrant_client(database: str | os.PathLike[str] | Database) -> AsyncQdrantClient:
@@ -38,8 +45,15 @@ def async_qdrant_client(database: str | os.PathLike[str] | Database) -> AsyncQdr
     _check_installed()
     from qdrant_client import AsyncQdrantClient
 
-    return AsyncQdrantClient(url="http://grape", transport=_transport(database),
-                             check_compatibility=False)
+    opened = database if isinstance(database, Database) else Database(database)
+
+    class Client(AsyncQdrantClient):
+        async def close(self, *arguments: Any, **options: Any) -> None:
+            await super().close(*arguments, **options)
+            if opened is not database:
+                await asyncio.to_thread(opened.close)
+
+    return Client(**_client_options(opened))
 
 
 def _check_installed() -> None:
@@ -47,32 +61,23 @@ def _check_installed() -> None:
         raise ImportError("the package qdrant-client is missing; run: pip install 'grapedb[qdrant]'")
 
 
-def _transport(database: str | os.PathLike[str] | Database) -> object:
+def _client_options(database: Database) -> dict[str, Any]:
     import httpx
 
     class Transport(httpx.BaseTransport, httpx.AsyncBaseTransport):
-        """Passes HTTP requests to the database."""
+        """Passes HTTP requests to the database.
 
-        def __init__(self, opened: Database, owned: bool) -> None:
-            self.database = opened
-            self.owned = owned
+        Closing it does nothing, because several clients share it: `upload_points()` and some
+        frameworks create further clients from the options of the first one, and close them.
+        """
 
         def handle_request(self, request: httpx.Request) -> httpx.Response:
             path, _, query = request.url.raw_path.partition(b"?")
-            status, reply = self.database._connection.native.rest(request.method, path, query,
-                                                                  request.read())
+            status, reply = database._connection.native.rest(request.method, path, query, request.read())
             return httpx.Response(status, content=reply)
 
         async def handle_async_request(self, request: httpx.Request) -> httpx.Response:
             return await asyncio.to_thread(self.handle_request, request)
 
-        def close(self) -> None:
-            if self.owned:
-                self.database.close()
-
-        async def aclose(self) -> None:
-            await asyncio.to_thread(self.close)
-
-    if isinstance(database, Database):
-        return Transport(database, owned=False)
-    return Transport(Database(database), owned=True)
+    # The check of the version would look for a server.
+    return {"url": "http://grape", "transport": Transport(), "check_compatibility": False}
