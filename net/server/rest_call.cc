@@ -198,6 +198,7 @@ class RestCall final : public call::Call {
         if (!size.ok()) return fail(rest::operation_error(size.status()));
         headers_.emplace_back("content-type", "application/octet-stream");
         headers_.emplace_back("content-disposition", "attachment");
+        headers_.emplace_back("x-request-id", request_id_);
         exchange_->begin_response({200, std::move(headers_), *size});
         const base::Status sent = snapshots::read_parts(*file, [this](std::string_view part) {
             return exchange_->write(part) ? base::Status() : base::Status::make_cancelled();

@@ -173,7 +173,9 @@ def a_snapshot_is_a_database_in_a_tar_file(folder):
             assert server.send("GET", start.replace("s/c", "s/e") + "/snapshots").result == [created]
             path = f"{start}/snapshots/{created['name']}"
             assert server.send("GET", f"/collections/d/snapshots/{created['name']}").status == 404
-            data = server.send("GET", path).body
+            download = server.send("GET", path, None, {"x-request-id": "r1"})
+            assert download.headers["x-request-id"] == "r1"
+            data = download.body
             assert (len(data), hashlib.sha256(data).hexdigest()) == (created["size"], created["checksum"])
             copy = f"{folder}/copy{len(names)}"
             with tarfile.open(fileobj=io.BytesIO(data)) as archive:
