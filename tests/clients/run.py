@@ -119,14 +119,31 @@ def framework(package, protocol, options):
         raise Skipped("pip could not download the package")
 
 
-def vectordb_bench(options):
-    if not os.path.exists(os.path.join(options.data, "gloss384-base-i8.npy")):
-        raise Skipped(f"the data set gloss is not in {options.data}")
-    folder = copy("vectordb-bench")
+def python_folder(name):
+    """Copies a folder, and installs its requirements.txt in its subfolder `venv`."""
+    folder = copy(name)
     if not os.path.exists(os.path.join(folder, "venv", "bin", "pip")):
         run([sys.executable, "-m", "venv", "venv"], folder)
     download(folder, "venv/bin/pip", "install", "--quiet", "--disable-pip-version-check", "--no-compile",
              "--requirement", "requirements.txt")
+    return folder
+
+
+def examples(options):
+    build = options.server.removesuffix("/net/server/grape-server")
+    package_parent = os.path.join(build, "bindings", "python")
+    if not os.path.isdir(package_parent):
+        raise Skipped("the server is not in a build folder with the Python package")
+    folder = python_folder("examples")
+    run(["venv/bin/python3", "-B", "-m", "pytest", "--quiet", "-p", "no:cacheprovider",
+         os.path.join(TESTS, "frameworks", "test_documentation.py")], folder,
+        PYTHONPATH=package_parent, MEM0_TELEMETRY="False", MEM0_DIR=folder)
+
+
+def vectordb_bench(options):
+    if not os.path.exists(os.path.join(options.data, "gloss384-base-i8.npy")):
+        raise Skipped(f"the data set gloss is not in {options.data}")
+    folder = python_folder("vectordb-bench")
     # The command `qdrantlocal` has no option for a key.
     with tempfile.TemporaryDirectory(prefix="grape-clients-") as data, \
             Server(data, command=[options.server]) as server:
@@ -144,6 +161,7 @@ CASES = {
     **{f"{name}-{protocol}": functools.partial(framework, package, protocol)
        for name, package in (("langchain", "langchain-qdrant"), ("haystack", "qdrant-haystack"))
        for protocol in ("rest", "grpc")},
+    "examples": examples,
     "vectordb-bench": vectordb_bench,
 }
 

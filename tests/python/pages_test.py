@@ -25,12 +25,12 @@ from documentation_test import MODELS, PACKAGE, ROOT
 NOT_HERE = {
     "docs/c.md": ("c cpp", "tests/examples/readme_test.py"),
     "docs/changes.md": ("sh", "nothing, because the stream never ends"),
-    "docs/cli.md": ("sh python", "tests/integration/cli/pages_test.py runs the commands"),
-    "docs/cluster.md": ("sh python json", "nothing, because they need a cluster"),
+    "docs/cli.md": ("sh python", "tests/integration/cli/pages_test.py runs the commands; embed.py is tested below"),
+    "docs/cluster.md": ("sh python json", "tests/cluster/page_test.py runs the commands"),
     "docs/frameworks.md": ("python", "tests/frameworks/test_documentation.py"),
     "docs/languages.md": ("python c cpp", "tests/examples/readme_test.py"),
     "docs/requests.md": ("json", "tests/unit/core/request/decode/requests_page_test.cc"),
-    "docs/server.md": ("sh python json", "tests/server/operations_test.py runs the commands"),
+    "docs/server.md": ("sh python json", "operations_test.py and client_test.py in tests/server; JSON is not tested"),
     "docs/transactions.md": ("cpp", "tests/examples/readme_test.py"),
 }
 PROGRAMS = {
@@ -103,6 +103,13 @@ def run_page(page):
             send_json(text)
         else:
             compile_fragment(language, text)
+
+
+def test_the_embedder_for_the_command_line():
+    with open(os.path.join(ROOT, "docs", "cli.md"), encoding="utf-8") as file:
+        [program] = re.findall(r"^```python\n(.*?)^```$", file.read(), re.M | re.S)
+    vectors = json.loads(run(sys.executable, "-c", program, text='["a ship", "a bee"]'))
+    assert [len(vector) for vector in vectors] == [384, 384]
 
 
 def add_test(page):

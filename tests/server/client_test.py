@@ -350,6 +350,18 @@ def an_idle_reflection_stream_ends_with_its_key(folder):
         assert code not in ("OK", "DEADLINE_EXCEEDED"), code
 
 
+def the_example_of_the_documentation_works(folder):
+    with open(os.path.join(ROOT, "docs", "server.md"), encoding="utf-8") as file:
+        [program] = re.findall(r"^```python\n(.*?)^```", file.read(), re.M | re.S)
+    with Server(folder) as server:
+        server.fill("words", 6038)
+        server.send("POST", "/collections/words/points/payload", {"payload": {"words": "oak"}, "points": [6037]})
+        printed = []
+        ports = {"port": server.port, "grpc_port": server.grpc_port}
+        exec(program.replace('"localhost"', '"127.0.0.1", **ports'), {"ports": ports, "print": printed.append})
+    assert printed == ["oak"]
+
+
 def large_messages_pass_flow_control(folder):
     with Server(folder) as server:
         server.fill()

@@ -102,7 +102,7 @@ verb_test() {
 verb_clients() {
     need_packages "${TEST_PACKAGES[@]}"
     configure_test
-    build test net/server/grape-server
+    build test net/server/grape-server python_package
     /usr/bin/env python3 tests/clients/run.py "$BUILD/test/net/server/grape-server" "$@"
 }
 
