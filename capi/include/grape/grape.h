@@ -761,7 +761,7 @@ GRAPE_API GRAPE_CHECKED grape_status grape_register_embedder(grape_db* db, const
 
 /** Returns the next commits of a collection in order, with the ids of the points that they changed.
  *  It does not wait for new commits. The collection needs the setting `change_feed_commits`;
- *  docs/changes.md explains the feed. Added in version 0.2.
+ *  docs/changes.md explains the feed. Added in version 0.3.
  *
  *  @param from_version  the version of the first commit to return; 0: that of the next commit
  *  @param position      NULL, or `position` of an earlier reply, to continue after it; overrides
