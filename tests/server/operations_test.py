@@ -22,9 +22,9 @@ import threading
 from server_support import ROOT, Server, program, read_to_end, run_cases, wait_until
 
 
-def run(*words, code=0, **environment):
+def run(*words, code=0, stdin="", **environment):
     done = subprocess.run([program(), *words], env={**os.environ, **environment}, capture_output=True,
-                          text=True, timeout=60, check=False)
+                          input=stdin, text=True, timeout=60, check=False)
     assert done.returncode == code, done
     return done.stdout + done.stderr
 
@@ -51,6 +51,13 @@ def only_a_server_with_a_key_listens_on_all_addresses(folder):
     assert 'host: "127.0.0.1"' in run("--print-config", folder)
     printed = run("--print-config", folder, QDRANT__SERVICE__API_KEY="s3cret")
     assert printed.count('host: "0.0.0.0"') == 2 and "s3cret" not in printed  # service and cluster.p2p
+
+
+def a_configuration_from_a_pipe_keeps_its_keys(folder):
+    words, key = ("--print-config", "--config", "/dev/stdin"), "service: {api_key: s3cret}"
+    assert "# api_key: set" in run(*words, stdin=key)
+    assert "more than one document" in run(*words, stdin="log_level: info\n---\n" + key, code=2)
+    assert "cannot be read" in run("--print-config", "--config", folder, code=2)
 
 
 def empty_keys_are_errors(folder):

@@ -7,6 +7,7 @@
 #include <charconv>
 #include <filesystem>
 #include <fstream>
+#include <sstream>
 #include <variant>
 
 #include "core/base/json.h"
@@ -238,25 +239,29 @@ struct IgnoreEvents final : YAML::EventHandler {
     void OnMapEnd() override {}
 };
 
-// YAML::LoadFile() ignores everything after the first document, which may be a key. YAML::LoadAll()
+// YAML::Load() ignores everything after the first document, which may be a key. YAML::LoadAll()
 // is no alternative: in yaml-cpp 0.7, it never returns if there is a stray comma.
-bool has_one_document(const std::string& path) {
-    std::ifstream file(path);
-    YAML::Parser parser(file);
+bool has_one_document(const std::string& text) {
+    std::istringstream stream(text);
+    YAML::Parser parser(stream);
     IgnoreEvents events;
     return !parser.HandleNextDocument(events) || !parser.HandleNextDocument(events);
 }
 
 Status read_file(const std::string& path, Loaded& out) {
+    std::ifstream file(path);
+    if (!file) return Status::make_invalid(path, ": cannot be read");
     try {
-        const YAML::Node document = YAML::LoadFile(path);
-        if (!has_one_document(path)) {
+        // The file may be a pipe, which can be read only once.
+        const std::string text(std::istreambuf_iterator<char>(file), {});
+        const YAML::Node document = YAML::Load(text);
+        if (!has_one_document(text)) {
             return Status::make_invalid(
                 path, ": has more than one document; look for `---` or a stray comma");
         }
         const Status status = read_node(document, "", out);
         return status.ok() ? status : status.with_context(path);
-    } catch (const YAML::BadFile&) {
+    } catch (const std::ios_base::failure&) {
         return Status::make_invalid(path, ": cannot be read");
     } catch (const std::exception& error) {
         return Status::make_invalid(path, ": ", error.what());
