@@ -347,7 +347,7 @@ def an_idle_reflection_stream_ends_with_its_key(folder):
         server.process.send_signal(signal.SIGHUP)
         code = code_of(next, answers)
         questions.put(None)
-        assert code not in ("OK", "DEADLINE_EXCEEDED"), code
+        assert code == "UNAUTHENTICATED", code
 
 
 def the_example_of_the_documentation_works(folder):

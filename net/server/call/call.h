@@ -46,6 +46,8 @@ class Call : public std::enable_shared_from_this<Call> {
 
     // For run(). Returns the body if it was not compressed, and otherwise decompresses it.
     std::optional<std::string> decompress(std::string_view encoding, std::string body);
+    // For run(), with a stream. Checks at most once per second that the key is still valid.
+    base::Status check_access_if_due();
     // For run(), with a stream. Waits until the exchange can be read. Fails if the key is no longer
     // valid, so that an idle stream cannot keep its thread.
     base::Status wait_for_input();
@@ -86,8 +88,6 @@ class Call : public std::enable_shared_from_this<Call> {
     void work();
     // Checks that the key or token still has `rights_`, and that its condition holds. May block.
     base::Status check_access();
-    // For streams. Calls check_access() at most once per second.
-    base::Status check_access_if_due();
     base::Status check_condition();
     base::Result<reply::Reply> execute(request::Request request);
     base::Result<reply::Reply> execute_as_is(const request::Request& request,

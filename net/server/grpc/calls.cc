@@ -60,6 +60,12 @@ std::string encode_percent(std::string_view text) {
     return out;
 }
 
+// Ends a response whose headers were already sent.
+void end_stream(http::Exchange& exchange, const rest::HttpReply& error) {
+    exchange.finish({{"grpc-status", base::cat(status_of(error.status))},
+                     {"grpc-message", encode_percent(error.error.substr(0, kErrorBytesMax))}});
+}
+
 // Reads a timeout such as "250m", and returns when it ends. Ignores an invalid one.
 std::optional<uint64_t> deadline_of(std::string_view timeout) {
     constexpr std::string_view kUnits = "numSMH";
@@ -261,7 +267,7 @@ class ChangesCall final : public GrpcCall {
             if (field->number == 3 && !field->bytes.empty()) request.position = field->bytes;
         }
         if (!authorize(permission_, request.collection)) return;
-        stream_changes(std::move(request), {kOk, response_headers(), encode, end});
+        stream_changes(std::move(request), {kOk, response_headers(), encode, end_stream});
     }
 
     void refuse(std::string_view reason) {
@@ -272,11 +278,6 @@ class ChangesCall final : public GrpcCall {
         WireWriter out;
         write_changes(std::get<reply::ChangesReply>(reply.body), out);
         return out.take_frame();
-    }
-
-    static void end(http::Exchange& exchange, const rest::HttpReply& error) {
-        exchange.finish({{"grpc-status", base::cat(status_of(error.status))},
-                         {"grpc-message", encode_percent(error.error.substr(0, kErrorBytesMax))}});
     }
 
     const access::Permission& permission_ = *access::find_permission("stream_changes");
@@ -307,7 +308,7 @@ class OtherCall final : public GrpcCall {
         exchange_->begin_response({200, response_headers(), std::nullopt});
         std::string input;
         while (true) {
-            if (!wait_for_input().ok()) return exchange_->abort();
+            if (!may_continue(wait_for_input())) return;
             const std::optional<std::string> part = exchange_->read();
             if (!part) return;
             if (part->empty()) {
@@ -317,11 +318,24 @@ class OtherCall final : public GrpcCall {
             input += *part;
             std::string_view rest = input;
             while (const std::optional<Frame> frame = take_frame(rest)) {
+                // A client can send many questions at once, and read the answers slowly.
+                if (!may_continue(check_access_if_due())) return;
                 if (!exchange_->write(reflect(frame->message))) return;
             }
             if (rest.size() > kReflectionBytesMax) return exchange_->abort();
             input.erase(0, input.size() - rest.size());
         }
+    }
+
+    // Ends the stream if the check of its key has failed.
+    bool may_continue(const base::Status& access) {
+        if (access.ok()) return true;
+        const rest::HttpReply error = rest::error_reply(401, access.message());
+        error_status_ = error.status;
+        error_ = error.error;
+        record(status_of(error.status));
+        end_stream(*exchange_, error);
+        return false;
     }
 };
 
