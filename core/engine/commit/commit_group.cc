@@ -86,7 +86,7 @@ void CommitGroup::take(Change& change, std::unique_ptr<StagedCommit> staged) {
     batch_.append(staged->batch());
     staged->batch().clear();
     for (const uint64_t file : staged->files()) batch_.remove(storage::file_key(file));
-    for (const uint64_t file : staged->dropped_files()) batch_.put(storage::file_key(file), "");
+    for (const uint64_t file : staged->deleted_files()) batch_.put(storage::file_key(file), "");
     vector_bytes_ += staged->vector_bytes();
     if (spilled_) batch_.remove(storage::undo_key());
     if (change.is_commit && !change.idempotency_key.empty()) {
@@ -281,7 +281,7 @@ void CommitGroup::remove_dead_logs() {
 
 bool CommitGroup::wants_sync() const {
     return repeated_sync_ || std::any_of(applied_.begin(), applied_.end(), [](const Applied& each) {
-               return each.change->sync || !each.staged->dropped_files().empty();
+               return each.change->sync || !each.staged->deleted_files().empty();
            });
 }
 

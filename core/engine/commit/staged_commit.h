@@ -153,8 +153,8 @@ class StagedCommit {
     const std::vector<uint64_t>& files() const { return files_; }
     // Registers a file that no record refers to after this commit. The commit is then always
     // synced. After it, the caller must delete the file with FileTable::delete_when_unused().
-    void delete_file(uint64_t file_number) { dropped_files_.push_back(file_number); }
-    const std::vector<uint64_t>& dropped_files() const { return dropped_files_; }
+    void delete_file(uint64_t file_number) { deleted_files_.push_back(file_number); }
+    const std::vector<uint64_t>& deleted_files() const { return deleted_files_; }
 
   private:
     uint32_t take_row(snapshot::ShardState& state, bool* found) const;
@@ -186,7 +186,7 @@ class StagedCommit {
     std::vector<VectorWrite> writes_;
     uint64_t vector_bytes_ = 0;
     storage::CommitRecord record_;
-    std::vector<uint64_t> files_, dropped_files_;
+    std::vector<uint64_t> files_, deleted_files_;
     std::vector<uint32_t> deleted_collections_;
     std::vector<std::pair<uint64_t, storage::ShardKey>> released_logs_;
 };
