@@ -260,8 +260,8 @@ func (m *message) selection(name string, filter Filter) {
 	}
 }
 
-// missingValue returns the path of an empty list of alternatives, a range without bounds, or an object
-// whose members are all null.
+// missingValue returns the path of an empty list of alternatives, a range without bounds, an object
+// whose members are all null, or a nested filter that is always true.
 func missingValue(name string, part any) (where string, found bool) {
 	switch part := part.(type) {
 	case []any:
@@ -278,6 +278,9 @@ func missingValue(name string, part any) (where string, found bool) {
 				return "." + member + where, true
 			}
 			found = found && value == nil
+		}
+		if inner, _ := part["filter"].(map[string]any); name == "nested" && len(inner) > 0 {
+			found = matches(inner, false)
 		}
 	}
 	return "", found

@@ -66,7 +66,9 @@ function refuseMissingValues(member: string, part: unknown): unknown {
   }
   const neverEmpty = Array.isArray(part) ? ['should', 'conditions'] : ['range', 'values_count'];
   const needsValue = name !== undefined || neverEmpty.includes(member);
-  if (!needsValue || Object.values(part).some((each) => each != null)) return part;
+  // Only `nested` has a member `filter`. Its conditions may still be instances of Filter.
+  const isAlwaysTrue = member === 'filter' && matches(JSON.parse(stringify(part)), false);
+  if (!needsValue || (!isAlwaysTrue && Object.values(part).some((each) => each != null))) return part;
   throw new GrapeError('GRAPE_E_INVALID', `filter: ${name ?? member} has no value that restricts the points`);
 }
 

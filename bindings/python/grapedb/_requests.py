@@ -137,7 +137,8 @@ def _refuse_missing_values(part: object, where: str) -> None:
     """Refuses parts of a filter such as `{"should": []}`, `{"must": None}` or `range(lt=None)`."""
     if isinstance(part, dict):
         needs_value = bool(part) or where.endswith((".range", ".values_count"))
-        is_missing = needs_value and all(each is None for each in part.values())
+        is_missing = needs_value and (all(each is None for each in part.values())
+                                      or (where.endswith(".nested.filter") and _matches(part, False)))
     else:
         is_missing = part == [] and where.endswith((".should", ".conditions"))
     if is_missing:

@@ -154,8 +154,8 @@ impl Encode for SelectionFilter {
     }
 }
 
-/// Returns the name of an empty list of alternatives, a range without bounds, or an object whose
-/// members are all null.
+/// Returns the name of an empty list of alternatives, a range without bounds, an object whose
+/// members are all null, or a nested filter that is always true.
 fn missing_value<'a>(name: &'a str, part: &'a Value) -> Option<&'a str> {
     match part {
         Value::Array(items) if items.is_empty() => {
@@ -164,7 +164,8 @@ fn missing_value<'a>(name: &'a str, part: &'a Value) -> Option<&'a str> {
         Value::Array(items) => items.iter().find_map(|item| missing_value(name, item)),
         Value::Object(members) => {
             let needs_value = !members.is_empty() || matches!(name, "range" | "values_count");
-            if needs_value && members.values().all(Value::is_null) {
+            let is_always_true = name == "filter" && matches(part, false);
+            if needs_value && (is_always_true || members.values().all(Value::is_null)) {
                 return Some(name);
             }
             members.iter().find_map(|(name, value)| missing_value(name, value))

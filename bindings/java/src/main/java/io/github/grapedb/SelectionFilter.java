@@ -19,12 +19,14 @@ final class SelectionFilter {
         return filter;
     }
 
-    /** Refuses an empty list of alternatives, a range without bounds, and an object whose members are all null. */
+    /** Refuses an empty list of alternatives, a range without bounds, an object whose members are all null,
+     *  and a nested filter that is always true. */
     private static void refuseMissingValues(Object part, String where) {
         boolean isMissing = false;
         if (part instanceof Map<?, ?> map) {
             boolean needsValue = !map.isEmpty() || where.endsWith(".range") || where.endsWith(".values_count");
-            isMissing = needsValue && map.values().stream().allMatch(Objects::isNull);
+            boolean isAlwaysTrue = where.endsWith(".nested.filter") && matches(map, false);
+            isMissing = needsValue && (isAlwaysTrue || map.values().stream().allMatch(Objects::isNull));
             map.forEach((name, value) -> refuseMissingValues(value, where + "." + name));
         } else if (part instanceof List<?> items) {
             isMissing = items.isEmpty() && (where.endsWith(".should") || where.endsWith(".conditions"));
