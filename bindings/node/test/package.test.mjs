@@ -286,6 +286,7 @@ test('filters in writes', async () => {
   table.push({ filter: field('n').range({}), error: 'has no value' },
              { filter: Filter.hasId([1n]).or(new Filter({ must: [] })), error: 'matches all points' },
              { filter: Filter.hasId([1n]).and(), points: 1 },
+             { filter: field('n').nested(field('a').eq(1).and(field('b').eq(2n))), points: 0 },
              { filter: Filter.minShould([], 1), points: 0 });
   await words.setPayload({}, { n: 1 });
   for (const { filter, error, points } of table) {
