@@ -17,9 +17,8 @@ test_rust() {
 [package]
 name = "first"
 edition = "2024"
-$(block bindings/rust/README.md toml)
+$(block bindings/rust/README.md toml | sed "s,CLONE/bindings/rust/grapedb,../grapedb-$VERSION,")
 [patch.crates-io]
-grapedb = { path = "../grapedb-$VERSION" }
 grapedb-sys = { path = "../grapedb-sys-$VERSION" }
 END
     in_debian gcc,libc6-dev,pkg-config "copy-in $toolchain/bin $toolchain/lib /usr/local" <<'END'
