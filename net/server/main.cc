@@ -7,6 +7,7 @@
 #include <csignal>
 #include <cstdio>
 #include <cstdlib>
+#include <filesystem>
 
 #include "core/base/split.h"
 #include "net/server/server.h"
@@ -101,6 +102,9 @@ int report_error(const Status& status, int exit_code) {
 }
 
 Status reload(Server& server, const settings::Sources& sources) {
+    // A second read of a pipe would block, or return a configuration without its keys.
+    if (std::error_code ignored; std::filesystem::is_fifo(sources.file, ignored))
+        return Status::make_invalid(sources.file, ": a pipe cannot be read again");
     GRAPE_ASSIGN(const settings::Loaded loaded, settings::load(sources));
     return server.reload(loaded.settings);
 }

@@ -13,6 +13,7 @@ import json
 import os
 import random
 import re
+import signal
 import socket
 import subprocess
 import sys
@@ -58,6 +59,15 @@ def a_configuration_from_a_pipe_keeps_its_keys(folder):
     assert "# api_key: set" in run(*words, stdin=key)
     assert "more than one document" in run(*words, stdin="log_level: info\n---\n" + key, code=2)
     assert "cannot be read" in run("--print-config", "--config", folder, code=2)
+
+
+def a_pipe_is_not_reloaded(folder):
+    os.mkfifo(pipe := folder + "/pipe")
+    threading.Thread(target=write, args=(pipe, "service: {api_key: s3cret}"), daemon=True).start()
+    with Server(folder, "--config", pipe) as server:
+        server.process.send_signal(signal.SIGHUP)
+        wait_until(lambda: server.events("not reloaded"))
+        assert server.send("GET", "/collections").status == 401
 
 
 def empty_keys_are_errors(folder):

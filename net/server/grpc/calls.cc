@@ -318,7 +318,7 @@ class OtherCall final : public GrpcCall {
             input += *part;
             std::string_view rest = input;
             while (const std::optional<Frame> frame = take_frame(rest)) {
-                // A client can send many questions at once, and read the answers slowly.
+                // A client can send many requests at once, and read the responses slowly.
                 if (!may_continue(check_access_if_due())) return;
                 if (!exchange_->write(reflect(frame->message))) return;
             }
