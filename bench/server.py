@@ -111,13 +111,13 @@ def upload(server, api, vectors):
 def main():
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("--server", required=True, help="the program grape-server")
-    parser.add_argument("--library", help="libgrape.so of the same build; default: next to the program")
+    parser.add_argument("--library", help="libgrape.so of the same build; default: in its build folder")
     parser.add_argument("--searches", type=int, default=50_000, help="for each measurement")
     parser.add_argument("--connections", type=int, default=32, help="for the searches per second")
     parser.add_argument("--points", type=int, default=50_000, help="for each upload")
     options = parser.parse_args()
     command = [os.path.abspath(options.server)]
-    library = os.path.abspath(options.library or os.path.join(os.path.dirname(command[0]), "libgrape.so"))
+    library = os.path.abspath(options.library or os.path.dirname(command[0]) + "/../../capi/libgrape.so")
     with tempfile.TemporaryDirectory(prefix="grape-bench-") as folder:
         with Server(folder, command=command) as server:
             time.sleep(1)

@@ -110,7 +110,7 @@ class Worker:
         return {**spent, **milliseconds(times), "how": how}
 
     def read_each(self, count):
-        ids = numpy.random.default_rng(5).integers(0, len(self.workload.vectors), count)
+        ids = numpy.random.default_rng(5).integers(0, len(self.workload.vectors), count).tolist()
         seen, spent = timed(self.peer.read_each, ids)
         if seen < count:
             raise RuntimeError(f"read {count} points, but got only {seen} bytes or rows")

@@ -119,7 +119,7 @@ class Peer:
         raise RuntimeError("the collection did not become green")
 
     def read_each(self, ids):
-        numbers = array.array("Q", [int(id) for id in ids])
+        numbers = array.array("Q", ids)
         seen = ctypes.c_size_t()
         self.call("engine_read_each", ctypes.c_void_p(address(numbers)),
                   ctypes.c_size_t(len(numbers)), ctypes.byref(seen))

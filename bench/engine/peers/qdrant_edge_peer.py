@@ -80,7 +80,7 @@ class Peer:
         self.shard.flush()
 
     def read_each(self, ids):
-        return sum(len(self.shard.retrieve([int(id)], with_payload=True, with_vector=False))
+        return sum(len(self.shard.retrieve([id], with_payload=True, with_vector=False))
                    for id in ids)
 
     @staticmethod

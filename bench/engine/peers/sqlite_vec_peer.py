@@ -105,7 +105,7 @@ class Peer:
 
     def read_each(self, ids):
         return sum(len(self.db.execute("select payload from payloads where id = ?",
-                                       (int(id),)).fetchall()) for id in ids)
+                                       (id,)).fetchall()) for id in ids)
 
     def prepare_searches(self, queries, k, wanted, repeat=1):
         text = "select rowid from gloss where vector match ? and k = ?"
