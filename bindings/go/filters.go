@@ -16,7 +16,8 @@ import (
 //
 // nil selects all points, except in writes, where the empty filter Filter{} does. Writes also refuse
 // other filters that match all points, such as And without filters, and filters that contain a
-// [Range] without bounds, or a nil filter in Or, Not or MinShould. And ignores nil filters.
+// [Range] without bounds, Nested(And()), or a nil filter in Or, Not or MinShould. And ignores nil
+// filters.
 type Filter map[string]any
 
 // Field is a payload field, for filters. Its path can lead into objects and arrays: "source.page",

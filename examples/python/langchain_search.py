@@ -1,6 +1,6 @@
 """Searches the dictionary of examples/demo with LangChain, without a server or a network.
 
-Install: pip install 'grapedb[qdrant]' langchain-qdrant
+Besides grapedb, it needs: pip install langchain-qdrant
 """
 
 import json

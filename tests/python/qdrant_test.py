@@ -39,7 +39,7 @@ def ids(points):
 
 def test_a_missing_package():
     with unittest.mock.patch.dict("sys.modules", {"qdrant_client": None}):
-        fails(ImportError, lambda: grapedb.qdrant_client("a.grape"), "pip install 'grapedb[qdrant]'")
+        fails(ImportError, lambda: grapedb.qdrant_client("a.grape"), "pip install qdrant-client")
 
 
 def test_collections():

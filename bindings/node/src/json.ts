@@ -69,7 +69,8 @@ function refuseMissingValues(member: string, part: unknown): unknown {
   // Only `nested` has a member `filter`. Its conditions may still be instances of Filter.
   const isAlwaysTrue = member === 'filter' && matches(JSON.parse(stringify(part)), false);
   if (!needsValue || (!isAlwaysTrue && Object.values(part).some((each) => each != null))) return part;
-  throw new GrapeError('GRAPE_E_INVALID', `filter: ${name ?? member} has no value that restricts the points`);
+  const where = isAlwaysTrue ? 'nested.filter' : name ?? member;
+  throw new GrapeError('GRAPE_E_INVALID', `filter: ${where} has no value that restricts the points`);
 }
 
 /**

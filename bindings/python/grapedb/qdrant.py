@@ -1,5 +1,5 @@
 """Runs the official Qdrant client on a database, without a server. docs/rest.md lists what the client
-can do. Needs the package `qdrant-client`: pip install 'grapedb[qdrant]'"""
+can do. Needs the package `qdrant-client`."""
 
 from __future__ import annotations
 
@@ -58,7 +58,7 @@ def async_qdrant_client(database: str | os.PathLike[str] | Database) -> AsyncQdr
 
 def _check_installed() -> None:
     if importlib.util.find_spec("qdrant_client") is None:
-        raise ImportError("the package qdrant-client is missing; run: pip install 'grapedb[qdrant]'")
+        raise ImportError("the package qdrant-client is missing; run: pip install qdrant-client")
 
 
 def _client_options(database: Database) -> dict[str, Any]:

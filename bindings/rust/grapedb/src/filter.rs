@@ -164,8 +164,10 @@ fn missing_value<'a>(name: &'a str, part: &'a Value) -> Option<&'a str> {
         Value::Array(items) => items.iter().find_map(|item| missing_value(name, item)),
         Value::Object(members) => {
             let needs_value = !members.is_empty() || matches!(name, "range" | "values_count");
-            let is_always_true = name == "filter" && matches(part, false);
-            if needs_value && (is_always_true || members.values().all(Value::is_null)) {
+            if needs_value && name == "filter" && matches(part, false) {
+                return Some("nested.filter");
+            }
+            if needs_value && members.values().all(Value::is_null) {
                 return Some(name);
             }
             members.iter().find_map(|(name, value)| missing_value(name, value))
