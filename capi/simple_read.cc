@@ -88,7 +88,9 @@ Status Search::run(shared::Runner& runner) {
     GRAPE_TRY(set_collection(collection, "collection", request.collection));
     GRAPE_TRY(check());
     if (limit == 0) return Status::make_invalid("limit: must be at least 1");
-    GRAPE_TRY(request::check_count(limit, base::limits::result_count_max, "limit"));
+    // Never raise this: above it, compiled copies of grape.hpp pass arrays of one element.
+    constexpr uint64_t kLimitMax = 1'000'000;
+    GRAPE_TRY(request::check_count(limit, kLimitMax, "limit"));
     GRAPE_ASSIGN(request.filter, read_filter(filter));
     request::VectorData data;
     data.data = vector;

@@ -27,7 +27,9 @@ inline constexpr size_t message_bytes_max = 1u << 30;  // a FlatBuffers request 
 inline constexpr size_t points_per_request_max = 4'000'000;
 inline constexpr size_t operations_per_batch_max = 100'000;
 inline constexpr size_t queries_per_batch_max = 10'000;
-inline constexpr uint64_t result_count_max = 1'000'000;         // offset + limit of a query
+// More than a shard can hold. Larger limits and offsets of reads are reduced to this, so the
+// product of two of them cannot overflow.
+inline constexpr uint64_t result_count_max = 0xFFFF'FFFFu;
 inline constexpr uint64_t batch_result_count_max = 10'000'000;  // sum of a batch of queries
 inline constexpr size_t idempotency_key_bytes_max = 64;
 inline constexpr uint64_t idempotency_key_commits_max = 100'000;
@@ -46,7 +48,6 @@ inline constexpr size_t prefetch_depth_max = 16;              // prefetches in p
 inline constexpr size_t examples_max = 10'000;                // per query
 inline constexpr uint64_t matrix_sample_max = 10'000;         // points of a distance matrix
 inline constexpr uint64_t mmr_candidates_max = 16'384;        // same as in Qdrant
-inline constexpr uint64_t facet_limit_max = 100'000;          // values per facet
 inline constexpr uint64_t reply_bytes_max = 4ull << 30;       // estimated memory of its points
 inline constexpr uint64_t rewritten_bytes_max = 256u << 20;   // by repeated changes in one request
 inline constexpr size_t group_delay_ms_max = 10'000;          // with group durability

@@ -41,6 +41,7 @@ std::string quoted(std::string_view name) {
 }
 
 bool asks_for_nothing(const JsonValue& value) {
+    if (value.is(JsonKind::boolean)) return !value.as_bool();
     return value.is(JsonKind::null) || (value.is(JsonKind::object) && value.members().empty()) ||
            (value.is(JsonKind::array) && value.items().empty());
 }

@@ -17,7 +17,7 @@ namespace grape::request {
 using Names = std::initializer_list<std::string_view>;
 
 // Returns an error unless the value is an object with only the `allowed` members. A member in
-// `not_supported` is refused as unsupported, unless it is null, {} or [].
+// `not_supported` is refused as unsupported, unless it is null, false, {} or [].
 base::Status check_members(const base::JsonValue& object, const FieldPath& at, Names allowed,
                            Names not_supported = {});
 // Returns null if the member is missing or null.

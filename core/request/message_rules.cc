@@ -21,7 +21,16 @@ Status finish_strict_mode(std::optional<base::JsonValue>& config) {
     return read_strict_mode(*config).status();
 }
 
+// Programs ask for all results with a limit such as 2^63 - 1.
+void saturate(auto&... counts) {
+    ((counts = std::min(counts, limits::result_count_max)), ...);
+}
+
 }  // namespace
+
+Status finish(CreateCollection& request, const FieldPath& at) {
+    return check_new_collection_name(request.collection, FieldPath(at, "collection_name").text());
+}
 
 Status finish(UpdateCollection& request, const FieldPath&) {
     return finish_strict_mode(request.strict_mode_config);
@@ -52,7 +61,18 @@ Status finish(QuantizationParams& params, const FieldPath& at) {
     return Status::make_invalid(FieldPath(at, "oversampling").say("must be at least 1"));
 }
 
+Status finish(FacetPoints& request, const FieldPath&) {
+    saturate(request.limit);
+    return {};
+}
+
+Status finish(SearchMatrix& request, const FieldPath&) {
+    saturate(request.sample, request.limit);
+    return {};
+}
+
 Status finish(ScrollPoints& request, const FieldPath& at) {
+    saturate(request.limit);
     if (!request.order_by || !request.offset) return {};
     return Status::make_invalid(FieldPath(at, "offset")
                                     .say("not allowed with order_by; continue with "
@@ -81,22 +101,24 @@ Status check_search(const Search& search, const FieldPath& at) {
 }  // namespace
 
 Status finish(Prefetch& prefetch, const FieldPath& at) {
+    saturate(prefetch.limit);
     return check_search(prefetch, at);
 }
 
 Status finish(ExplainQuery& request, const FieldPath& at) {
+    saturate(request.limit, request.offset);
     return check_search(request, at);
 }
 
 Status finish(QueryGroups& request, const FieldPath& at) {
+    saturate(request.group_size);
     if (request.search.offset == 0) return {};
     return Status::make_invalid(FieldPath(at, "offset").say("not allowed with groups"));
 }
 
 Status finish(QueryPoints& request, const FieldPath& at) {
-    GRAPE_TRY(check_search(request, at));
-    return check_count(request.offset + request.limit, limits::result_count_max,
-                       FieldPath(at, "offset + limit"));
+    saturate(request.limit, request.offset);
+    return check_search(request, at);
 }
 
 }  // namespace grape::request

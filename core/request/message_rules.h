@@ -9,9 +9,12 @@
 namespace grape::request {
 
 base::Status finish(CollectionConfig& config, const FieldPath& at);
+base::Status finish(CreateCollection& request, const FieldPath& at);
 base::Status finish(UpdateCollection& request, const FieldPath& at);
 base::Status finish(PointSelection& selection, const FieldPath& at);
 base::Status finish(ScrollPoints& request, const FieldPath& at);
+base::Status finish(FacetPoints& request, const FieldPath& at);
+base::Status finish(SearchMatrix& request, const FieldPath& at);
 base::Status finish(QuantizationParams& params, const FieldPath& at);
 base::Status finish(QueryPoints& request, const FieldPath& at);
 base::Status finish(Prefetch& prefetch, const FieldPath& at);

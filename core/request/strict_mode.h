@@ -18,7 +18,7 @@ struct StrictMode {
 
     bool enabled = false;
     bool unindexed_filtering_retrieve = true, unindexed_filtering_update = true;
-    bool search_allow_exact = true;
+    bool search_allow_exact = true, require_tenant_filter = false;
     uint64_t max_query_limit = kNoLimit, max_timeout = kNoLimit;
     uint64_t search_max_hnsw_ef = kNoLimit, search_max_batchsize = kNoLimit;
     double search_max_oversampling = std::numeric_limits<double>::infinity();
@@ -29,6 +29,7 @@ struct StrictMode {
     uint64_t max_points_count = kNoLimit, max_payload_index_count = kNoLimit;
     uint64_t max_collection_vector_size_bytes = kNoLimit;
     uint64_t max_collection_payload_size_bytes = kNoLimit;
+    uint64_t max_resident_memory_percent = kNoLimit, max_disk_usage_percent = kNoLimit;
 };
 
 // Refuses unknown members, because a misspelled limit would protect nothing.

@@ -25,7 +25,10 @@ std::string shortened(std::string_view field) {
     return cat(field.substr(0, end), "...");
 }
 
-Status check_name(std::string_view name, size_t bytes_max, std::string_view field) {
+constexpr std::string_view kNotInFileNames = "<>:\"/\\|?*";
+
+Status check_name(std::string_view name, size_t bytes_max, std::string_view forbidden,
+                  std::string_view field) {
     if (name.size() > bytes_max) {
         return Status::make_limit(shortened(field), ": ", name.size(),
                                   " bytes are over the limit of ", bytes_max);
@@ -36,7 +39,7 @@ Status check_name(std::string_view name, size_t bytes_max, std::string_view fiel
         if (byte < 0x20 || byte == 0x7F) {
             return Status::make_invalid(field, ": must not contain control characters");
         }
-        if (std::string_view("<>:\"/\\|?*").find(c) != std::string_view::npos) {
+        if (forbidden.find(c) != std::string_view::npos) {
             return Status::make_invalid(field, ": must not contain '", c, "'");
         }
     }
@@ -100,11 +103,16 @@ size_t blob_element_bytes(BlobType type) {
 
 Status check_collection_name(std::string_view name, std::string_view field) {
     if (name.empty()) return Status::make_invalid(field, ": must not be empty");
-    return check_name(name, limits::name_bytes_max, field);
+    return check_name(name, limits::name_bytes_max, "/", field);
+}
+
+Status check_new_collection_name(std::string_view name, std::string_view field) {
+    GRAPE_TRY(check_collection_name(name, field));
+    return check_name(name, limits::name_bytes_max, kNotInFileNames, field);
 }
 
 Status check_vector_name(std::string_view name, std::string_view field) {
-    return check_name(name, limits::vector_name_bytes_max, field);
+    return check_name(name, limits::vector_name_bytes_max, kNotInFileNames, field);
 }
 
 Status check_count(uint64_t count, uint64_t limit, std::string_view field) {

@@ -14,9 +14,11 @@
 
 namespace grape::request {
 
-// Names of collections and aliases: 1 to 255 bytes of UTF-8, without control characters and
-// < > : " / \ | ? *, as in Qdrant. Names of vectors: the same characters, 0 to 200 bytes.
+// Names of collections and aliases: 1 to 255 bytes of UTF-8, without control characters and /.
 base::Status check_collection_name(std::string_view name, std::string_view field);
+// As in Qdrant, only an alias can contain < > : " \ | ? *.
+base::Status check_new_collection_name(std::string_view name, std::string_view field);
+// Names of vectors: the characters of new collections, 0 to 200 bytes.
 base::Status check_vector_name(std::string_view name, std::string_view field);
 // Returns Code::limit if `count` is greater: "points: 5000000 is over the limit of 4000000".
 base::Status check_count(uint64_t count, uint64_t limit, std::string_view field);

@@ -4,8 +4,6 @@
 #include <cstdint>
 #include <utility>
 
-#include "core/base/limits.h"
-
 namespace grape::rest {
 
 using base::JsonKind;
@@ -99,19 +97,13 @@ Status convert_batch(Call& call) {
     if (operations == nullptr || !operations->is(JsonKind::array)) return {};
     for (JsonValue& operation : operations->items()) {
         if (JsonValue* update = operation.find("update_vectors")) remove_payloads(*update);
+        if (JsonValue* overwrite = operation.find("overwrite_payload")) take(*overwrite, "key");
     }
     return {};
 }
 
-Status convert_query(Call& call) {
-    constexpr uint64_t kMax = base::limits::result_count_max;
-    JsonValue* limit = call.body.find("limit");
-    const JsonValue* offset = call.body.find("offset");
-    const uint64_t skipped = offset == nullptr ? 0 : offset->as_unsigned();
-    if (limit != nullptr && limit->is_integer() && limit->as_real() > kMax && skipped < kMax) {
-        *limit = JsonValue::of_unsigned(kMax - skipped);
-        call.reduced_limit = kMax - skipped;
-    }
+Status convert_overwrite(Call& call) {
+    take(call.body, "key");
     return {};
 }
 

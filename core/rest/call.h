@@ -20,18 +20,14 @@ struct Call {
     // For `qdrant_settings` in the request, which JSON cannot set: see qdrant_settings.h.
     base::JsonValue collection_settings = {};
     base::JsonValue vector_settings = base::JsonValue::make_object();  // by the name of the vector
-    // Not 0: a reply with this many points may lack some that the request asked for.
-    uint64_t reduced_limit = 0;
-    bool is_in_cluster = false;  // see Match
 };
 
 // GET /points/{id}: changes {"id": "7"} to the ids of get_points.
 base::Status convert_point_id(Call& call);
-// Removes the payloads of the points in update_vectors, which Qdrant ignores.
+// These remove what Qdrant ignores: payloads in update_vectors, and `key` in overwrite_payload.
 base::Status convert_vector_update(Call& call);
 base::Status convert_batch(Call& call);
-// Reduces a `limit` that means "all points" to the maximum.
-base::Status convert_query(Call& call);
+base::Status convert_overwrite(Call& call);
 // The others are for routes of older versions of Qdrant. These name a vector as {"vector":
 // {"name": "image", "vector": [0.1, 0.2]}} and accept `top` for `limit`.
 base::Status convert_search(Call& call);

@@ -29,7 +29,6 @@ Result<Call> make_call(const Match& match, JsonValue body) {
         set_member(body, name, JsonValue::of_string(value));
     }
     Call call{route.operation, std::move(body), route.result};
-    call.is_in_cluster = match.is_in_cluster;
     if (route.convert != nullptr) GRAPE_TRY(route.convert(call));
     return call;
 }
@@ -106,12 +105,6 @@ Outcome run_route(const Match& match, JsonValue body, const Execute& execute) {
     if (call->result == ResultForm::first && points != nullptr && points->points.empty()) {
         return operation_error(Status::make_not_found("Point with id ", match.parts.back().second,
                                                       " does not exists!"));
-    }
-    const auto* found = std::get_if<reply::QueryReply>(&reply->body);
-    if (call->reduced_limit != 0 && found != nullptr &&
-        found->points.size() == call->reduced_limit) {
-        return validation_error(
-            base::cat("limit: too many points match (maximum ", call->reduced_limit, ")"));
     }
     if (parameter(match.query, "with_version") != "true") remove_versions(reply->body);
     return Answer{std::move(reply).value(), call->result, operations};

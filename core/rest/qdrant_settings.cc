@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "core/request/json_object.h"
+#include "core/request/validate.h"
 
 namespace grape::rest {
 
@@ -19,6 +20,7 @@ struct SettingRule {
     enum class Kind : uint8_t {
         flag,
         count,
+        count32,
         share,
         threads,
         memory,
@@ -38,7 +40,7 @@ using Is = SettingRule::Kind;
 constexpr SettingRule kHnswRules[] = {
     {"m"},
     {"ef_construct", Is::count, 4},
-    {"full_scan_threshold", Is::count, 10},
+    {"full_scan_threshold"},
     {"max_indexing_threads"},
     {"payload_m"},
     {"on_disk", Is::flag},
@@ -64,13 +66,10 @@ constexpr SettingRule kCollectionRules[] = {
     {"payload", Is::object, 0, kPayloadRules},
     {"read_fan_out_factor"},
     {"read_fan_out_delay_ms"},
-    {"shard_number", Is::count, 1},
-    {"replication_factor", Is::count, 1},
-    {"write_consistency_factor", Is::count, 1},
+    {"shard_number", Is::count32, 1},
+    {"replication_factor", Is::count32, 1},
+    {"write_consistency_factor", Is::count32, 1},
 };
-// These are stored only in a cluster.
-constexpr std::string_view kClusterSettings[] = {"shard_number", "replication_factor",
-                                                 "write_consistency_factor"};
 // Grape has its own `memory`, `datatype` and `modifier`. These record only that they were given.
 constexpr SettingRule kVectorRules[] = {
     {"on_disk", Is::flag},
@@ -105,6 +104,9 @@ Status check_setting(const SettingRule& rule, const JsonValue& value, const Fiel
             [[fallthrough]];
         case Is::count:
             return request::read_integer(value, at, rule.min).status();
+        case Is::count32:
+            GRAPE_TRY(request::read_integer(value, at, rule.min).status());
+            return request::check_count(value.as_unsigned(), UINT32_MAX, at);
         case Is::share:
             GRAPE_TRY(request::read_number(value, at).status());
             if (value.as_real() >= 0 && value.as_real() <= 1) return {};
@@ -212,10 +214,6 @@ Status convert_new_collection(Call& call) {
     const FieldPath root;
     GRAPE_TRY(convert_common_settings(call));
     GRAPE_ASSIGN(call.collection_settings, known_settings(call.body, kCollectionRules, root));
-    // The decoder refuses values other than 1.
-    for (const std::string_view name : kClusterSettings)
-        take(call.is_in_cluster ? call.body : call.collection_settings, name);
-    take(call.body, "payload");
     JsonValue* vectors = call.body.find("vectors");
     if (vectors != nullptr && request::is_unnamed_vector(*vectors)) {
         return convert_vector(call, "", *vectors, kVectorRules, FieldPath(root, "vectors"));
@@ -231,10 +229,6 @@ Status convert_collection_update(Call& call) {
     const FieldPath root, at(root, "params");
     take(params, "shard_number");  // Qdrant ignores it here
     GRAPE_ASSIGN(call.collection_settings, known_settings(params, kCollectionRules, at));
-    for (const std::string_view name : kClusterSettings) {
-        if (call.is_in_cluster || take(call.collection_settings, name).as_unsigned() <= 1) continue;
-        return request::unsupported(FieldPath(at, name), "values other than 1");
-    }
     return {};
 }
 

@@ -33,8 +33,7 @@ struct Route {
 struct Match {
     const Route* route;
     std::vector<std::pair<std::string_view, std::string>> parts;  // name in the pattern, value
-    std::string query = {};      // of the URL; the caller of find_route() sets it
-    bool is_in_cluster = false;  // the settings for shards and replicas have an effect
+    std::string query = {};  // of the URL; the caller of find_route() sets it
 
     // Returns the part of the path in the place of {name}, or "".
     std::string_view part(std::string_view name) const;

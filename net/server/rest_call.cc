@@ -61,7 +61,6 @@ class RestCall final : public call::Call {
           match_(std::move(match)) {
         if (!match_) return;
         match_->query = head.query;
-        match_->is_in_cluster = services.cluster != nullptr;
     }
 
     void start(const http::Head& head) {

@@ -12,28 +12,40 @@ using base::Status;
 
 namespace {
 
-// Settings that have only one possible value in an embedded database.
-Status check_fixed(std::string_view name, const JsonValue& value, const FieldPath& at) {
-    if (name == "sharding_method") {
-        GRAPE_ASSIGN(const size_t index, read_word(value, at, {"auto", "custom"}));
-        return index == 0 ? Status() : unsupported(at, "custom");
-    }
-    GRAPE_ASSIGN(const uint64_t number, read_integer(value, at, 1));
-    return number == 1 ? Status() : unsupported(at, "values other than 1");
+// Checks a member with two values, of which Grape supports only the default.
+Status check_default(const JsonValue& value, const FieldPath& at, std::string_view usual,
+                     std::string_view other) {
+    GRAPE_ASSIGN(const size_t index, read_word(value, at, {usual, other}));
+    return index == 0 ? Status() : unsupported(at, other);
+}
+
+// ACORN helps Qdrant's graphs with selective filters. Grape chooses its own method for these.
+Status check_acorn(const JsonValue& value, const FieldPath& at) {
+    GRAPE_TRY(expect_kind(value, JsonKind::object, at));
+    if (const JsonValue* enable = find_member(value, "enable"))
+        GRAPE_TRY(read_bool(*enable, FieldPath(at, "enable")).status());
+    const JsonValue* selectivity = find_member(value, "max_selectivity");
+    if (selectivity == nullptr) return {};
+    const FieldPath here(at, "max_selectivity");
+    GRAPE_ASSIGN(const double share, read_number(*selectivity, here));
+    return share >= 0 && share <= 1 ? Status()
+                                    : Status::make_limit(here.say("must be from 0 to 1"));
 }
 
 // Checks a member that has no effect on the operation: an embedded database replies when the work
-// is done. decode_request() reads `timeout`.
+// is done. decode_request() reads `timeout` and the numbers of shards and replicas.
 Status check_ignored(std::string_view name, const JsonValue& value, const FieldPath& at) {
-    if (name == "timeout") return read_integer(value, at, 1).status();
     // Settings of Qdrant for speed and memory.
     if (name.ends_with("_config") || name == "index") return {};
+    if (name == "payload" || name == "params") return expect_kind(value, JsonKind::object, at);
+    if (name == "acorn") return check_acorn(value, at);
     if (name == "datatype") return read_word(value, at, {"float32", "float16", "uint8"}).status();
     if (name == "wait" || name == "exact" || name == "on_disk_payload")
         return read_bool(value, at).status();
     if (name == "ordering") return read_word(value, at, {"weak", "medium", "strong"}).status();
-    if (name != "consistency") return check_fixed(name, value, at);
-    if (value.is_integer()) return read_integer(value, at, 1).status();
+    if (name == "sharding_method") return check_default(value, at, "auto", "custom");
+    if (name == "on_error") return check_default(value, at, "fail_batch", "fail_query");
+    if (name != "consistency" || value.is_integer()) return read_integer(value, at, 1).status();
     return read_word(value, at, {"majority", "quorum", "all"}).status();
 }
 

@@ -160,10 +160,11 @@ Status read_kind(const Json& value, const Place& place, Fusion& out) {
         out.kind = static_cast<Fusion::Kind>(index);
         return {};
     }
+    constexpr uint64_t kRrfKMax = 1'000'000;
     GRAPE_TRY(check_members(value, place.at, {"k", "weights"}));
     if (const Json* k = find_member(value, "k")) {
         GRAPE_ASSIGN(const uint64_t number,
-                     read_integer(*k, FieldPath(place.at, "k"), 1, limits::result_count_max));
+                     read_integer(*k, FieldPath(place.at, "k"), 1, kRrfKMax));
         out.k = static_cast<uint32_t>(number);
     }
     const Json* weights = find_member(value, "weights");

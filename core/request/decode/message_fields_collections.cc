@@ -158,8 +158,7 @@ const MessageType& type_of<CreateCollection>() {
         .fields = kCreateCollection,
         .ignored =
             "timeout shard_number replication_factor write_consistency_factor on_disk_payload "
-            "sharding_method",
-        .unsupported = "payload",
+            "sharding_method payload",
         .finish = finisher<CreateCollection>()};
     return type;
 }
@@ -181,8 +180,7 @@ const MessageType& type_of<SparseVectorDiff>() {
 template <>
 const MessageType& type_of<UpdateCollection>() {
     static constexpr MessageType type{.fields = kUpdateCollection,
-                                      .ignored = "timeout",
-                                      .unsupported = "params",
+                                      .ignored = "timeout params",
                                       .finish = finisher<UpdateCollection>()};
     return type;
 }

@@ -19,7 +19,7 @@ constexpr Field kGetPoints[] = {
 constexpr Field kScrollPoints[] = {
     field<&ScrollPoints::collection, as::CollectionName>("collection_name", 0, {.mandatory = true}),
     field<&ScrollPoints::offset>("offset", 1),
-    field<&ScrollPoints::limit>("limit", 2, {.min = 1, .max = limits::result_count_max}),
+    field<&ScrollPoints::limit>("limit", 2, {.min = 1}),
     field<&ScrollPoints::with_payload>("with_payload", 3),
     field<&ScrollPoints::with_vectors>("with_vector", 4, {.alias = "with_vectors"}),
     field<&ScrollPoints::filter, as::Filter>("filter", 5),
@@ -49,7 +49,7 @@ constexpr Field kPrefetch[] = {
     field<&Prefetch::prefetch>("prefetch", 0),
     field<&Prefetch::query>("query", 2),
     field<&Prefetch::using_vector, as::Using>("using", 3),
-    field<&Prefetch::limit>("limit", 4, {.min = 1, .max = limits::result_count_max}),
+    field<&Prefetch::limit>("limit", 4, {.min = 1}),
     field<&Prefetch::score_threshold>("score_threshold", 5),
     field<&Prefetch::params>("params", 6),
     field<&Prefetch::filter, as::Filter>("filter", 7),
@@ -59,8 +59,8 @@ constexpr Field kQueryPoints[] = {
     field<&QueryPoints::collection, as::CollectionName>("collection_name", 0, {.mandatory = true}),
     field<&QueryPoints::query>("query", 2),
     field<&QueryPoints::using_vector, as::Using>("using", 3),
-    field<&QueryPoints::limit>("limit", 4, {.min = 1, .max = limits::result_count_max}),
-    field<&QueryPoints::offset>("offset", 5, {.max = limits::result_count_max}),
+    field<&QueryPoints::limit>("limit", 4, {.min = 1}),
+    field<&QueryPoints::offset>("offset", 5),
     field<&QueryPoints::score_threshold>("score_threshold", 6),
     field<&QueryPoints::params>("params", 7),
     field<&QueryPoints::filter, as::Filter>("filter", 8),
@@ -77,16 +77,16 @@ constexpr Field kQueryBatch[] = {
 constexpr Field kFacetPoints[] = {
     field<&FacetPoints::collection, as::CollectionName>("collection_name", 0, {.mandatory = true}),
     field<&FacetPoints::key, as::Path>("key", 1, {.mandatory = true}),
-    field<&FacetPoints::limit>("limit", 2, {.min = 1, .max = limits::facet_limit_max}),
+    field<&FacetPoints::limit>("limit", 2, {.min = 1}),
     field<&FacetPoints::filter, as::Filter>("filter", 3),
 };
 constexpr Field kExplainQuery[] = {
     field<&ExplainQuery::collection, as::CollectionName>("collection_name", 0, {.mandatory = true}),
     field<&ExplainQuery::filter, as::Filter>("filter", 1),
     field<&ExplainQuery::using_vector, as::Using>("using", 2),
-    field<&ExplainQuery::limit>("limit", 3, {.min = 1, .max = limits::result_count_max}),
+    field<&ExplainQuery::limit>("limit", 3, {.min = 1}),
     field<&ExplainQuery::params>("params", 4),
-    field<&ExplainQuery::offset>("offset", 5, {.max = limits::result_count_max}),
+    field<&ExplainQuery::offset>("offset", 5),
     field<&ExplainQuery::query>("query", 7),
     field<&ExplainQuery::prefetch>("prefetch", 8),
     field<&ExplainQuery::score_threshold>("score_threshold", 9),
@@ -100,13 +100,13 @@ constexpr Field kWithLookup[] = {
 constexpr Field kQueryGroups[] = {
     inlined<&QueryGroups::search>("search", 0),
     field<&QueryGroups::group_by, as::Path>("group_by", 1, {.mandatory = true}),
-    field<&QueryGroups::group_size>("group_size", 2, {.min = 1, .max = limits::result_count_max}),
+    field<&QueryGroups::group_size>("group_size", 2, {.min = 1}),
     field<&QueryGroups::with_lookup>("with_lookup", 3),
 };
 constexpr Field kSearchMatrix[] = {
     field<&SearchMatrix::collection, as::CollectionName>("collection_name", 0, {.mandatory = true}),
-    field<&SearchMatrix::sample>("sample", 1, {.min = 2, .max = limits::matrix_sample_max}),
-    field<&SearchMatrix::limit>("limit", 2, {.min = 1, .max = limits::matrix_sample_max}),
+    field<&SearchMatrix::sample>("sample", 1, {.min = 2}),
+    field<&SearchMatrix::limit>("limit", 2, {.min = 1}),
     field<&SearchMatrix::using_vector, as::VectorName>("using", 3),
     field<&SearchMatrix::filter, as::Filter>("filter", 4),
 };
@@ -155,8 +155,10 @@ const MessageType& type_of<QuantizationParams>() {
 
 template <>
 const MessageType& type_of<SearchParams>() {
-    static constexpr MessageType type{
-        .fields = kSearchParams, .unsupported = "acorn", .finish = finisher<SearchParams>()};
+    static constexpr MessageType type{.fields = kSearchParams,
+                                      .ignored = "acorn",
+                                      .unsupported = "max_sparse_dims",
+                                      .finish = finisher<SearchParams>()};
     return type;
 }
 
@@ -177,7 +179,7 @@ template <>
 const MessageType& type_of<QueryPoints>() {
     static constexpr MessageType type{.fields = kQueryPoints,
                                       .ignored = "timeout consistency",
-                                      .unsupported = "shard_key",
+                                      .unsupported = "shard_key with_prefetch_scores",
                                       .finish = finisher<QueryPoints>()};
     return type;
 }
@@ -185,7 +187,7 @@ const MessageType& type_of<QueryPoints>() {
 template <>
 const MessageType& type_of<QueryBatch>() {
     static constexpr MessageType type{.fields = kQueryBatch,
-                                      .ignored = "timeout consistency",
+                                      .ignored = "timeout consistency on_error",
                                       .is_batch = true,
                                       .finish = finisher<QueryBatch>()};
     return type;
@@ -219,6 +221,7 @@ template <>
 const MessageType& type_of<QueryGroups>() {
     static constexpr MessageType type{.fields = kQueryGroups,
                                       .ignored = "timeout consistency",
+                                      .unsupported = "shard_key",
                                       .finish = finisher<QueryGroups>()};
     return type;
 }

@@ -122,6 +122,37 @@ uint64_t timeout_of(const JsonValue& operation) {
     return timeout != nullptr && timeout->is_integer() ? timeout->as_unsigned() : 0;
 }
 
+// The numbers of shards and replicas have an effect only in a cluster, but programs read them back.
+Status keep_numbers(const JsonValue& object, const FieldPath& at, std::string_view names,
+                    std::optional<JsonValue>& settings) {
+    for (const std::string_view name : words_of(names)) {
+        const JsonValue* number = find_member(object, name);
+        if (number == nullptr) continue;
+        GRAPE_TRY(read_integer(*number, FieldPath(at, name), 1, UINT32_MAX).status());
+        if (!settings) settings = JsonValue::make_object();
+        settings->members().emplace_back(name, *number);
+    }
+    return {};
+}
+
+Status read_layout(const JsonValue& operation, RequestBody& body) {
+    const FieldPath root, at(root, "params");
+    if (auto* create = std::get_if<CreateCollection>(&body)) {
+        return keep_numbers(operation, root,
+                            "shard_number replication_factor write_consistency_factor",
+                            create->config.qdrant_settings);
+    }
+    auto* update = std::get_if<UpdateCollection>(&body);
+    const JsonValue* params = update == nullptr ? nullptr : find_member(operation, "params");
+    if (params == nullptr) return {};
+    GRAPE_TRY(
+        check_members(*params, at,
+                      {"replication_factor", "write_consistency_factor", "read_fan_out_factor",
+                       "read_fan_out_delay_ms", "on_disk_payload", "payload"}));
+    return keep_numbers(*params, at, "replication_factor write_consistency_factor",
+                        update->qdrant_settings);
+}
+
 }  // namespace
 
 Result<Request> decode_request_json(std::string_view json, std::span<const RequestBlob> blobs,
@@ -145,6 +176,7 @@ Result<Request> decode_request(const JsonValue& root, std::span<const RequestBlo
         .blobs = checked, .ignores_unknown = unknown == UnknownMembers::ignored, .memory = memory};
     GRAPE_TRY(read_message(*envelope.body, FieldPath(), envelope.operation->type(), context,
                            envelope.operation->emplace(&request.body)));
+    GRAPE_TRY(read_layout(*envelope.body, request.body));
     request.timeout_s = timeout_of(*envelope.body);
     GRAPE_TRY(check_transaction(request, envelope.transaction.has_value()));
     return request;

@@ -72,11 +72,11 @@ Result<reply::CountReply> read(const Sharded& shards, request::CountPoints reque
     return out;
 }
 
-// A value that is frequent overall may be rare in one shard, so each sends as many as it can.
+// A value that is frequent overall may be rare in one shard, so each sends all its values.
 Result<reply::FacetReply> read(const Sharded& shards, request::FacetPoints request) {
     request.collection = shards.name();
     const uint64_t limit = request.limit;
-    if (shards.count() > 1) request.limit = base::limits::facet_limit_max;
+    if (shards.count() > 1) request.limit = base::limits::result_count_max;
     GRAPE_ASSIGN(Sharded::Replies replies, shards.read<reply::FacetReply>(shards.to_all(request)));
     if (replies.size() == 1) return std::move(body_of<reply::FacetReply>(replies[0]));
     std::map<query::MatchScalar, uint64_t> counts;

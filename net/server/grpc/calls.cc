@@ -139,7 +139,6 @@ class RouteCall : public GrpcCall {
     // These two return nothing if they have called fail().
     std::optional<rest::Outcome> run_body(JsonValue body) {
         rest::Match match = method_.match;
-        match.is_in_cluster = services_.cluster != nullptr;
         for (auto& [name, value] : match.parts) value = body.find(name)->as_string();
         if (!authorize(permission_, match.part("collection_name"))) return std::nullopt;
         std::optional<rest::HttpReply> own = call::run_own_route(services_, match, "", executor());
