@@ -1,5 +1,7 @@
 # Runs lint on the repository, and the tests of lint and of the test runner.
 python = find_program('python3')
-test('lint', python, args: files('../../tools/lint/lint.py'), suite: 'tree', timeout: 60)
+test('lint', python, args: files('../../tools/lint/lint.py'), suite: 'tree', timeout: 300,
+  env: {'GRAPE_LINT_BUILD': meson.project_build_root()})
 test('lint_rules', python, args: files('lint_test.py'), suite: 'tree', timeout: 60)
 test('test_runner', python, args: files('runner_test.py'), suite: 'tree', timeout: 60)
+test('linters', python, args: files('linters_test.py'), suite: 'tree', timeout: 60)

@@ -8,9 +8,12 @@ BUILD_PACKAGES=(g++ ccache meson ninja-build pkg-config python3-minimal python3
     libflatbuffers-dev flatbuffers-compiler libcli11-dev libbenchmark-dev zlib1g-dev)
 SERVER_PACKAGES=("${BUILD_PACKAGES[@]}" libuv1-dev libnghttp2-dev libboost1.81-dev libssl-dev libprotobuf-dev
     protobuf-compiler libyaml-cpp-dev libarchive-dev libcurl4-openssl-dev libzstd-dev libraft-dev)
-LINT_PACKAGES=(python3 git clang-format-14 flatbuffers-compiler)
-TEST_PACKAGES=("${SERVER_PACKAGES[@]}" "${LINT_PACKAGES[@]}" libgtest-dev libjson-c-dev binutils mandoc abigail-tools
-    curl openssl softhsm2 iproute2 nftables chromium-driver python3-venv python3-dev)
+FORMAT_PACKAGES=(git clang-format-14)
+# clang-tidy reads the headers of all libraries.
+LINT_PACKAGES=("${SERVER_PACKAGES[@]}" "${FORMAT_PACKAGES[@]}" clang-tidy-22 shellcheck libgtest-dev libjson-c-dev
+    python3-venv python3-dev)
+TEST_PACKAGES=("${LINT_PACKAGES[@]}" binutils mandoc abigail-tools curl openssl softhsm2 iproute2 nftables
+    chromium-driver)
 # The engines that Grape is compared with are compiled in a Python virtual environment.
 BENCH_PACKAGES=("${BUILD_PACKAGES[@]}" python3-venv python3-dev)
 CLANG_PACKAGES=(clang-14 libclang-rt-14-dev llvm-14)

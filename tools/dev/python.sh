@@ -1,6 +1,7 @@
 # Installs Python packages for the tests into a virtual environment, build/python. Sourced by ./dev.
 #
-# Without network the installation fails, and only the tests that need these packages are skipped.
+# Without network the installation fails, and only the tests that need these packages are skipped. In CI,
+# ./dev fails instead.
 
 # need_python FILE: installs the packages in a pip requirements file into build/python. Does nothing if
 # the file has not changed since the last installation.
@@ -11,8 +12,8 @@ need_python() {
     say "installing the Python packages in $file into build/python"
     mkdir -p "$BUILD"
     [ -x "$folder/bin/pip" ] || /usr/bin/env python3 -m venv "$folder" >&2 ||
-        { say "python3 -m venv failed; tests that need $file will be skipped"; return 0; }
+        { not_installed "python3 -m venv could not create build/python"; return 0; }
     "$folder/bin/pip" install --quiet --disable-pip-version-check --requirement "$file" >&2 ||
-        { say "pip could not install $file; tests that need it will be skipped"; return 0; }
+        { not_installed "pip could not install $file"; return 0; }
     cp "$file" "$stamp"
 }

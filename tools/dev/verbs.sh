@@ -37,7 +37,9 @@ usage: ./dev COMMAND [OPTION...]
   wheel                build the Python package for distribution, in build/wheel
   packages [NAME...]   build all packages for distribution, in build/packages, and test them, or
                        only some of: tarball, debian, python, node, java, rust, go
-  lint                 check layers, includes, sizes, forbidden calls, formatting, commit subjects
+  lint                 check layers, includes, sizes, forbidden calls, formatting, commit subjects;
+                       run clang-tidy, ruff, mypy, shellcheck and eslint
+    --only CHECK         run one of these checks
   format               run clang-format over all C and C++ files
   asan | tsan | ubsan | asan+ubsan
                        run the tests with these sanitizers; same options as `test`. With
@@ -92,8 +94,7 @@ verb_cluster() {
 
 verb_test() {
     need_packages "${TEST_PACKAGES[@]}"
-    need_python tests/differential/requirements.txt
-    need_python tests/python/requirements.txt
+    need_python_and_eslint
     configure_test
     build test
     run_tests test 4 "$@"
@@ -143,13 +144,8 @@ verb_bench() {
     [ "$ran" -gt 0 ] || fail "no benchmark ${name:+named $name }in bench/"
 }
 
-verb_lint() {
-    need_packages "${LINT_PACKAGES[@]}"
-    /usr/bin/env python3 tools/lint/lint.py "$@"
-}
-
 verb_format() {
-    need_packages "${LINT_PACKAGES[@]}"
+    need_packages "${FORMAT_PACKAGES[@]}"
     git ls-files -z --cached --others --exclude-standard -- \
         '*.h' '*.hpp' '*.c' '*.cc' | xargs -0 -r ls -d 2>/dev/null | xargs -d '\n' -r clang-format-14 -i
     say "formatted all C and C++ files"

@@ -24,3 +24,5 @@ def check(tree):
         if path not in told:
             told.add(path)
             yield Problem(path, int(line), "not formatted; run ./dev format")
+    if run.returncode != 0 and not told:
+        yield Problem(".clang-format", 1, f"{PROGRAM} failed: {run.stderr.decode('utf-8', 'replace')}")

@@ -16,9 +16,11 @@ import formatting
 import generated
 import includes
 import layers
+import linters
 import locks
 import marks
 import sizes
+import tidy
 import unused
 from tree import Tree
 
@@ -35,6 +37,11 @@ CHECKS = {
     "commits": commits.check,
     "formatting": formatting.check,
     "generated": generated.check,
+    "ruff": linters.ruff,
+    "mypy": linters.mypy,
+    "shellcheck": linters.shellcheck,
+    "eslint": linters.eslint,
+    "clang-tidy": tidy.check,
 }
 ROOT = os.path.dirname(os.path.dirname(os.path.dirname(os.path.abspath(__file__))))
 
@@ -50,18 +57,23 @@ def main():
     parser.add_argument("--only", choices=sorted(CHECKS), help="run only this check")
     args = parser.parse_args()
     tree = Tree(args.root)
-    failed = 0
+    failed = skipped = 0
     chosen = [args.only] if args.only else list(CHECKS)
     for name in chosen:
-        problems = sorted(set(CHECKS[name](tree)))
+        try:
+            problems = sorted(set(CHECKS[name](tree)))
+        except linters.NotInstalledError as error:
+            print(f"skipped: {name}: {error}")
+            skipped += 1
+            continue
         for problem in problems:
             show(name, problem)
         failed += bool(problems)
     for problem in sizes.warnings(tree):
         show("warning", problem)
     print(sizes.summary(tree))
-    print(f"{len(chosen) - failed} passed, {failed} failed, 0 skipped")
-    return 1 if failed else 0
+    print(f"{len(chosen) - failed - skipped} passed, {failed} failed, {skipped} skipped")
+    return 1 if failed or (skipped and os.environ.get("CI")) else 0
 
 
 if __name__ == "__main__":

@@ -16,6 +16,8 @@ HEADER_ENDINGS = (".h", ".hpp")
 SCRIPT_ENDINGS = (".py", ".sh")
 # Copies of the headers and schemas of older versions, which never change.
 OLD_VERSIONS = "tests/abi/0."
+# The folders that git ignores.
+IGNORED = re.compile(r"\.git|build[^/]*|out|bindings/\w+/(build|dist|target)|(.*/)?(__pycache__|node_modules)")
 
 # Comments and literals. A quote after a digit is not a literal but a digit separator, as in 1'000.
 TOKEN = re.compile(
@@ -47,7 +49,8 @@ class Tree:
     def _walk(self):
         found = []
         for folder, folders, files in os.walk(self.root):
-            folders[:] = [f for f in folders if not f.startswith((".git", "build", "__pycache__"))]
+            folders[:] = [f for f in folders if not IGNORED.fullmatch(
+                os.path.relpath(os.path.join(folder, f), self.root))]
             found += [os.path.relpath(os.path.join(folder, f), self.root) for f in files]
         return found
 
