@@ -9,6 +9,7 @@
 #include "core/index/unindexed/segment_partitions.h"
 #include "core/index/unindexed/unindexed_search.h"
 #include "core/query/row_filter.h"
+#include "core/vector/convert.h"
 
 namespace grape::query {
 namespace {
@@ -96,8 +97,8 @@ class Search {
         if (space_.graph == nullptr && uses_partitions()) return SearchWay::partitions;
         // A search that keeps many of the vectors as candidates is slower than a scan.
         const bool uses_graph = space_.graph != nullptr && !space_.graph->is_damaged() &&
-                                !has_coarse_codes(*space_.graph) && !query_.effort.exact &&
-                                kept() * 4 <= space_.graph->count();
+                                !has_coarse_codes(*space_.graph) && !is_exact() &&
+                                kept() * 4 <= space_.graph->linked_nodes();
         if (!uses_graph) return few_rows(kScanPerRow) ? SearchWay::rows : SearchWay::scan;
         if (query_.filter == nullptr) return SearchWay::graph;
         const uint64_t rows = query_.filter->count_max();
@@ -123,6 +124,15 @@ class Search {
     uint64_t kept() const {
         return index::graph::candidates_kept(*space_.graph, wanted(), ef(), query_.effort.codes);
     }
+    // With cosine, all scores of a zero query are 0, so the ids decide. Only a scan finds these.
+    bool is_exact() const {
+        const index::FlatShape& shape = space_.shape;
+        const auto type =
+            shape.datatype == vector::Datatype::u8 ? shape.datatype : vector::Datatype::f32;
+        return query_.effort.exact ||
+               (shape.distance == vector::Distance::cosine && !query_.vector.empty() &&
+                vector::is_zero(query_.vector.data(), type, shape.dim));
+    }
     bool has_codes() const { return space_.graph->memory() != nullptr; }
     // The number of visits of a graph search that cost as much as comparing all rows that may
     // match.
@@ -130,7 +140,7 @@ class Search {
         return static_cast<double>(matching()) / costs_of(*space_.graph).rows_per_visit;
     }
     bool uses_partitions() const {
-        return space_.partitions != nullptr && !query_.effort.exact && query_.filter == nullptr &&
+        return space_.partitions != nullptr && !is_exact() && query_.filter == nullptr &&
                space_.partitions->can_search(space_.segments);
     }
     uint64_t wanted() const { return candidates_wanted(query_, current_); }
@@ -280,7 +290,8 @@ base::Result<bool> Search::search_graph(bool by_rows) {
     // vectors: they could fill the heap although nearer rows are missing.
     if (reply.full && reply.candidates < needed) return false;
     GRAPE_TRY(search_unindexed());
-    return has_enough();
+    // Zero nodes are not found, and belong to the results unless these all have positive scores.
+    return has_enough() && (space_.graph->zero_nodes() == 0 || top_.bound() < 0);
 }
 
 uint64_t current_of(const SearchSpace& space) {

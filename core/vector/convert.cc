@@ -52,8 +52,7 @@ double squared_length(std::span<const float> values) {
 double scale_for(std::span<const float> values, Datatype type, Distance distance) {
     if (distance != Distance::cosine || type == Datatype::u8) return 1.0;
     const double squared = squared_length(values);
-    GRAPE_DCHECK(squared > 0.0);
-    if (std::fabs(squared - 1.0) <= kUnitTolerance) return 1.0;
+    if (squared == 0.0 || std::fabs(squared - 1.0) <= kUnitTolerance) return 1.0;
     return 1.0 / std::sqrt(squared);
 }
 
@@ -115,7 +114,7 @@ bool is_inside(float value, Range range) {
     return value >= range.low && value <= range.high;
 }
 
-// This loop and the one in has_length() have no branches, so that the compiler can vectorise them.
+// This loop has no branches, so that the compiler can vectorise it.
 bool all_inside(std::span<const float> values, Range range) {
     int outside = 0;
     for (const float value : values) {
@@ -125,12 +124,16 @@ bool all_inside(std::span<const float> values, Range range) {
     return outside == 0;
 }
 
-bool has_length(std::span<const float> values, Datatype type) {
-    // u8 elements below 1 are stored as 0 and do not add to the length.
-    const float smallest = type == Datatype::u8 ? 1.0f : std::numeric_limits<float>::denorm_min();
-    int found = 0;
-    for (const float value : values) found |= std::fabs(value) >= smallest;
-    return found != 0;
+// `magnitude` has all bits of an element except its sign.
+template <typename Bits>
+bool all_zero(const void* stored, size_t dim, Bits magnitude) {
+    for (size_t i = 0; i < dim; ++i) {
+        Bits bits = 0;
+        std::memcpy(&bits, static_cast<const unsigned char*>(stored) + i * sizeof(bits),
+                    sizeof(bits));
+        if ((bits & magnitude) != 0) return false;
+    }
+    return true;
 }
 
 }  // namespace
@@ -142,7 +145,6 @@ Check check(std::span<const float> values, Datatype type, Distance distance, siz
         while (is_inside(values[*position], range)) ++*position;
         return std::isfinite(values[*position]) ? Check::out_of_range : Check::not_finite;
     }
-    if (distance == Distance::cosine && !has_length(values, type)) return Check::zero_length;
     return Check::ok;
 }
 
@@ -175,6 +177,12 @@ void decode(const void* stored, Datatype type, std::span<float> out) {
             for (size_t i = 0; i < out.size(); ++i) out[i] = static_cast<float>(from[i]);
             return;
     }
+}
+
+bool is_zero(const void* stored, Datatype type, size_t dim) {
+    if (type == Datatype::f32) return all_zero<uint32_t>(stored, dim, 0x7FFFFFFFu);
+    if (type == Datatype::f16) return all_zero<uint16_t>(stored, dim, 0x7FFFu);
+    return all_zero<uint8_t>(stored, dim, 0xFFu);
 }
 
 void encode_query(std::span<const float> values, Datatype type, Distance distance, void* out) {

@@ -10,24 +10,24 @@
 
 namespace grape::vector {
 
-enum class Check : uint8_t { ok, not_finite, out_of_range, zero_length };
+enum class Check : uint8_t { ok, not_finite, out_of_range };
 
 // Checks whether a vector can be stored with this type and distance:
 //   not_finite     an element is NaN or infinite
 //   out_of_range   for u8, an element is outside 0 to 255.99; for f16, it rounds to more than
 //                  65504 (allowed with cosine, which normalises the vector before it is stored)
-//   zero_length    cosine only: all elements are zero, or for u8 all are below 1
-// Sets `position` to the index of the first invalid element, or to 0 if no single element is at
-// fault.
+// Sets `position` to the index of the first invalid element, or to 0.
 Check check(std::span<const float> values, Datatype type, Distance distance, size_t* position);
 
 // Converts a vector that passed check() to its stored form. Cosine vectors are normalised, except
-// for u8. Values are rounded to nearest even for f16 and truncated for u8, as in Qdrant. Vectors
-// from decode() are stored unchanged, so that copies are exact. `out` must have room for dim *
-// element_bytes(type) bytes.
+// for u8 and zero vectors. Values are rounded to nearest even for f16 and truncated for u8, as in
+// Qdrant. Vectors from decode() are stored unchanged, so that copies are exact. `out` must have
+// room for dim * element_bytes(type) bytes.
 void encode(std::span<const float> values, Datatype type, Distance distance, void* out);
 // Converts stored elements to floats. Does not undo normalisation or rounding.
 void decode(const void* stored, Datatype type, std::span<float> out);
+// Whether all stored elements are zero. With cosine, all scores of such a vector are 0.
+bool is_zero(const void* stored, Datatype type, size_t dim);
 // Converts a query to the form that score_block() kernels expect: u8 elements for u8 vectors,
 // otherwise f32 elements, normalised for cosine. `out` must have room for dim *
 // query_element_bytes(type) bytes.

@@ -82,15 +82,14 @@ def vectors_out_of_range_of_their_type_are_refused(folder):
     expect("-1 as uint8", "INVALID", lambda: upsert_floats(db, [-1, 1]))
 
 
-def zero_vectors_are_refused_with_cosine(folder):
+def zero_vectors_score_zero_with_cosine(folder):
     del folder
-    db = open_memory(3, "Cosine")
-    db.upsert("a", [(1, [1, 0, 0], {})])
-    expect("upsert of -0", "INVALID", lambda: db.upsert("a", [(2, [-0.0, 0.0, -0.0], {})]))
-    expect("update", "INVALID", lambda: db.ask("update_vectors", {
-        "collection_name": "a", "points": [{"id": 1, "vector": [0, 0, 0]}]}))
-    db = open_memory(3, "Cosine", datatype="uint8")
-    expect("upsert of uint8", "INVALID", lambda: db.upsert("a", [(2, [0, 0, 0], {})]))
+    for datatype in ("float32", "uint8"):
+        db = open_memory(3, "Cosine", datatype=datatype)
+        db.upsert("a", [(1, [1, 0, 0], {}), (2, [-0.0, 0.0, -0.0], {})])
+        db.ask("update_vectors", {"collection_name": "a", "points": [{"id": 1, "vector": [0, 0, 0]}]})
+        found = db.ask("query_points", {"collection_name": "a", "query": [1, 2, 3]})["points"]
+        assert [each["score"] for each in found] == [0, 0], found
 
 
 def cosine(first, second):

@@ -22,19 +22,20 @@ struct NewNodes {
         uint32_t segment = 0, position = 0;  // `segment`: index in segments().all
     };
     std::vector<Source> sources;
+    std::vector<index::VectorEntry> zeros;  // of all zero nodes, also those of the old graph
 };
 
 class GraphBuild {
   public:
     GraphBuild(snapshot::Services& services, commit::CommitQueue& commit_queue,
-               const GraphPlan& plan)
-        : services_(services), commit_queue_(commit_queue), plan_(plan) {}
+               const GraphPlan& plan, const std::function<bool()>& stop)
+        : services_(services), commit_queue_(commit_queue), plan_(plan), stop_(stop) {}
     ~GraphBuild();
 
     // Returns false if there are no vectors to add. `anew`: build from scratch instead of extending
     // the old graph.
     Result<bool> prepare(bool anew);
-    Status build(const std::function<bool()>& stop, GraphCounts& counts);
+    Status build(GraphCounts& counts);
     Status write();
     Status enter();
     void release_partitions() const { segments().partitions->release(current_segments()); }
@@ -45,6 +46,8 @@ class GraphBuild {
     const snapshot::VectorSegments& segments() const { return shard_->vectors[vector_]; }
     std::optional<uint32_t> vector_in(const snapshot::CollectionState* collection) const;
     Status gather(bool reuse);
+    Status separate_zeros();
+    Result<index::graph::GraphReuse> reuse_old();
     Result<bool> gather_new();
     uint64_t block_bytes_max() const;
     std::vector<index::SegmentView> current_segments() const;
@@ -57,6 +60,7 @@ class GraphBuild {
     snapshot::Services& services_;
     commit::CommitQueue& commit_queue_;
     const GraphPlan& plan_;
+    const std::function<bool()>& stop_;
     std::shared_ptr<const snapshot::Snapshot> snapshot_;
     std::shared_ptr<const snapshot::Collection> collection_;
     std::shared_ptr<const snapshot::ShardState> shard_;
@@ -85,6 +89,7 @@ GraphBuild::~GraphBuild() {
 
 // Collects the current vectors in files. With `reuse`, only those that are not in the old graph.
 Status GraphBuild::gather(bool reuse) {
+    reuses_ = reuse;
     const std::vector<index::SegmentView>& all = segments().all;
     std::vector<index::VectorEntry> entries;
     for (uint32_t i = 0; i < all.size(); ++i) {
@@ -99,7 +104,47 @@ Status GraphBuild::gather(bool reuse) {
             new_nodes_.sources.push_back({i, position});
         }
     }
+    return separate_zeros();
+}
+
+// Moves the vectors that become zero nodes to their own list.
+Status GraphBuild::separate_zeros() {
+    auto& [entries, sources, zeros] = new_nodes_;
+    GRAPE_ASSIGN(std::vector<bool> is_zero,
+                 index::graph::find_zero_vectors(collection_->graph_shape(vector_),
+                                                 static_cast<uint32_t>(entries.size()),
+                                                 std::bind_front(&GraphBuild::read, this), stop_));
+    // A graph needs one ordinary node.
+    if (!reuses_ && !is_zero.empty() &&
+        std::find(is_zero.begin(), is_zero.end(), false) == is_zero.end())
+        is_zero[0] = false;
+    size_t kept = 0;
+    for (size_t i = 0; i < is_zero.size(); ++i) {
+        if (is_zero[i]) {
+            zeros.push_back(entries[i]);
+        } else {
+            entries[kept] = entries[i];
+            sources[kept++] = sources[i];
+        }
+    }
+    entries.resize(kept);
+    sources.resize(kept);
     return {};
+}
+
+// The builder does not know zero nodes, so it removes them, and write() adds them again.
+Result<index::graph::GraphReuse> GraphBuild::reuse_old() {
+    index::graph::GraphReuse out{segments().graph->segment, segments().graph->deleted};
+    const uint32_t first = out.graph->linked_nodes();
+    std::vector<index::VectorEntry> entries(out.graph->zero_nodes());
+    GRAPE_TRY(out.graph->entries(first, entries));
+    const uint64_t writer = base::next_writer();
+    for (uint32_t i = 0; i < entries.size(); ++i) {
+        if (out.dead.test(first + i)) continue;
+        out.dead.set(first + i, writer);
+        new_nodes_.zeros.push_back(entries[i]);
+    }
+    return out;
 }
 
 // Copies adjacent vectors together: neighbours in the list are mostly neighbours in a file too.
@@ -127,7 +172,10 @@ Status GraphBuild::read(uint32_t first, uint32_t count, uint8_t* out) const {
 // must be built from scratch.
 Result<bool> GraphBuild::gather_new() {
     const std::optional<snapshot::GraphState>& old = segments().graph;
-    if (!old || needs_rebuild(*old) || old->deleted.count() >= old->segment->count()) return false;
+    if (!old || needs_rebuild(*old)) return false;
+    // A single node can be a zero vector; see separate_zeros().
+    const uint32_t linked = old->segment->linked_nodes();
+    if (linked == 1 || uint64_t{old->deleted.count()} * 5 > linked) return false;
     GRAPE_TRY(gather(true));
     const auto count = static_cast<uint32_t>(new_nodes_.entries.size());
     GRAPE_ASSIGN(const bool fits, index::graph::scale_fits(
@@ -160,16 +208,19 @@ Result<bool> GraphBuild::prepare(bool anew) {
     }
     GRAPE_ASSIGN(const bool reuse, anew ? Result<bool>(false) : gather_new());
     if (!reuse) GRAPE_TRY(gather(false));
-    reuses_ = reuse;
     const vector::codes::Packing packing = collection_->packing(vector_);
     // A graph without new nodes is only written to pack its codes differently.
-    if (new_nodes_.entries.empty() && (!reuse || old->segment->packing() == packing)) return false;
+    if (new_nodes_.entries.empty() && new_nodes_.zeros.empty() &&
+        (!reuse || old->segment->packing() == packing))
+        return false;
     index::graph::GraphReuse from;
-    if (reuse) from = {old->segment, old->deleted};
+    if (reuse) {
+        GRAPE_ASSIGN(from, reuse_old());
+    }
     index::graph::GraphBuildOptions options;
     options.threads = plan_.threads;
     options.packing = packing;
-    kept_ = reuse ? old->segment->count() - old->deleted.count() : 0;
+    kept_ = reuse ? from.graph->count() - from.dead.count() : 0;
     options.block_bytes_max = block_bytes_max();
     GRAPE_ASSIGN(index::graph::ScratchMaker scratch, hold_memory(options));
     GRAPE_ASSIGN(builder_, index::graph::GraphBuilder::create(
@@ -207,8 +258,8 @@ Result<index::graph::ScratchMaker> GraphBuild::hold_memory(
     const uint64_t nodes = kept_ + new_nodes_.entries.size();
     const index::graph::GraphShape shape = collection_->graph_shape(vector_);
     const bool may_map = collection_->vector(vector_).placement != storage::Placement::cold;
-    const uint64_t sources =
-        new_nodes_.entries.size() * (2 * sizeof(index::VectorEntry) + sizeof(NewNodes::Source));
+    const uint64_t sources = (new_nodes_.entries.size() + new_nodes_.zeros.size()) *
+                             (2 * sizeof(index::VectorEntry) + sizeof(NewNodes::Source));
     memory_ = base::MemoryHold(services_.build_memory);
     const auto least_bytes = [&] {
         const auto needed = index::graph::GraphBuilder::memory(shape, options, nodes);
@@ -234,7 +285,7 @@ Result<index::graph::ScratchMaker> GraphBuild::hold_memory(
         [this](size_t size_bytes) { return services_.blobs->scratch(size_bytes); });
 }
 
-Status GraphBuild::build(const std::function<bool()>& stop, GraphCounts& counts) {
+Status GraphBuild::build(GraphCounts& counts) {
     const index::graph::GraphProgress& progress = builder_->progress();
     counts.building = new_nodes_.entries.size();
     const Status built = builder_->run([&] {
@@ -242,20 +293,21 @@ Status GraphBuild::build(const std::function<bool()>& stop, GraphCounts& counts)
         counts.building_linked = linked - std::min(linked, kept_);
         if (segments().partitions->take_request()) {
             segments().partitions->build(current_segments(), collection_->graph_shape(vector_),
-                                         services_.pinned_memory, stop);
+                                         services_.pinned_memory, stop_);
         }
-        return stop();
+        return stop_();
     });
     counts.building = 0;
     counts.building_linked = 0;
     GRAPE_TRY(built);
     linked_ = new_nodes_.entries.size();
-    new_nodes_ = {};
+    new_nodes_ = {{}, {}, std::move(new_nodes_.zeros)};
     return {};
 }
 
 Status GraphBuild::write() {
-    const index::graph::BuiltGraph graph = builder_->take();
+    index::graph::BuiltGraph graph = builder_->take();
+    for (const index::VectorEntry& each : new_nodes_.zeros) graph.add_zero_node(each);
     builder_.reset();
     GRAPE_ASSIGN(const uint64_t number, services_.next_file_number());
     GRAPE_ASSIGN(const std::unique_ptr<storage::BlobWriter> out,
@@ -366,15 +418,15 @@ Status GraphBuild::apply(commit::StagedCommit& staged) {
 Status build_graph(snapshot::Services& services, commit::CommitQueue& commit_queue,
                    base::Mutex& work_mutex, const GraphPlan& plan,
                    const std::function<bool()>& stop, GraphCounts& counts) {
-    GraphBuild build(services, commit_queue, plan);
+    GraphBuild build(services, commit_queue, plan, stop);
     GRAPE_ASSIGN(bool any, build.prepare(false));
     if (!any) return {};
     ++counts.started;
-    Status built = build.build(stop, counts);
+    Status built = build.build(counts);
     // The old graph is damaged. Build from scratch, which needs only the vectors.
     if (built.code() == base::Code::corrupt && build.reuses()) {
         GRAPE_ASSIGN(any, build.prepare(true));
-        built = any ? build.build(stop, counts) : Status();
+        built = any ? build.build(counts) : Status();
     }
     GRAPE_TRY(built);
     if (!any) return {};

@@ -1,6 +1,7 @@
 #include "core/engine/read/example_reader.h"
 
 #include <algorithm>
+#include <cmath>
 #include <map>
 
 #include "core/engine/read/idf_weights.h"
@@ -142,33 +143,11 @@ Result<std::vector<ExampleReader::Plain>> ExampleReader::read_plains(
     return out;
 }
 
-Status ExampleReader::check_defined(const Plain& plain, const FieldPath& at) const {
-    const std::span<const float> values = plain.values;
-    const bool sparse = field_.shape.kind == VectorKind::sparse;
-    const size_t dim = sparse ? values.size() : field_.shape.dim;
-    // Cosine distances of u8 vectors to a zero vector are defined as 0.
-    const bool has_direction = field_.distance == vector::Distance::cosine &&
-                               field_.shape.datatype != vector::Datatype::u8;
-    const vector::Distance distance =
-        has_direction ? vector::Distance::cosine : vector::Distance::dot;
-    for (size_t i = 0; i < values.size(); i += dim) {
-        size_t position = 0;
-        switch (vector::check(values.subspan(i, dim), vector::Datatype::f32, distance, &position)) {
-            case vector::Check::ok:
-                continue;
-            case vector::Check::zero_length:
-                return Status::make_invalid(
-                    at.say("the examples result in a zero vector, which has no cosine distance"));
-            default:
-                return Status::make_invalid(
-                    at.say("the examples result in a vector with infinite elements"));
-        }
-    }
-    return {};
-}
-
 Result<query::Example> ExampleReader::encode(Plain plain, const FieldPath& at) const {
-    GRAPE_TRY(check_defined(plain, at));
+    // An average can overflow.
+    if (!std::ranges::all_of(plain.values, [](float value) { return std::isfinite(value); }))
+        return Status::make_invalid(
+            at.say("the examples result in a vector with infinite elements"));
     if (field_.shape.kind == VectorKind::sparse) {
         query::Example out;
         out.indices = std::move(plain.indices);

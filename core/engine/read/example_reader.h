@@ -60,9 +60,6 @@ class ExampleReader {
     base::Result<Plain> read_point(const payload::PointId& id, const request::FieldPath& at);
     base::Result<std::vector<Plain>> read_plains(std::span<const request::Example> examples,
                                                  const request::FieldPath& at);
-    // Fails if distances to the example are undefined. This is possible if it is an average or
-    // comes from another collection.
-    base::Status check_defined(const Plain& plain, const request::FieldPath& at) const;
     base::Result<query::Example> encode(Plain plain, const request::FieldPath& at) const;
 
     const ShardReader& reader_;

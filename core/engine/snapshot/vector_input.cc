@@ -75,10 +75,6 @@ Status check_vector(const Collection& collection, uint32_t number, std::span<con
                 path, "[", position, "]: ", values[position],
                 " does not fit the vector's datatype ", vector::datatype_name(record.datatype),
                 record.datatype == vector::Datatype::u8 ? " (0 to 255)" : " (-65504 to 65504)");
-        case vector::Check::zero_length:
-            return Status::make_invalid(
-                path, ": a zero vector is not allowed with cosine distance (vector '", record.name,
-                "')");
     }
     return Status::make_internal("unexpected result of a vector check");
 }

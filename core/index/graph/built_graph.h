@@ -34,6 +34,11 @@ struct BuiltGraph {
     vector::codes::Packing packing() const {
         return packer == nullptr ? vector::codes::Packing::none : packer->packing();
     }
+    // Adds a zero node (graph_segment.h) to the finished graph. It has no block in `blocks`.
+    void add_zero_node(const VectorEntry& entry) {
+        order.push_back(static_cast<uint32_t>(entries.size()));
+        entries.push_back(entry);
+    }
     // Returns the codes of up to `count_max` evenly spaced nodes.
     std::vector<const uint8_t*> sample_codes(uint32_t count_max) const {
         const uint64_t count = blocks.shape.count;

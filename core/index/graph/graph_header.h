@@ -33,6 +33,7 @@ struct GraphHeader {
     NeighbourFormat neighbours;
     float projection_factor = 0;
     SearchDefaults defaults;
+    uint32_t zero_nodes = 0;  // included in `count`
 
     bool has_shape(const GraphShape& shape) const;
     // Whether all counts are within their limits. GraphLayout cannot overflow then.

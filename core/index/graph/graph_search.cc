@@ -140,6 +140,9 @@ template <typename Nodes>
 Status compare_rows(const GraphSegment& segment, const GraphQuery& query, const BeamQuery& beam,
                     Nodes& nodes, BeamScratch& scratch, GraphReply* reply) {
     GRAPE_ASSIGN(std::vector<uint32_t> found, segment.find_all(*query.rows));
+    if (segment.zero_nodes() != 0) {
+        std::erase_if(found, [&](uint32_t node) { return node >= segment.linked_nodes(); });
+    }
     if (query.deleted != nullptr && !query.deleted->empty()) {
         std::erase_if(found, [&](uint32_t node) { return query.deleted->test(node); });
     }

@@ -17,7 +17,7 @@ using base::Status;
 namespace {
 
 constexpr uint32_t kMagic = 0x31524747;  // "GGR1"
-constexpr uint32_t kVersion = 4;
+constexpr uint32_t kVersion = 4, kVersionWithZeroNodes = 5;
 constexpr uint32_t kStoredEntryPointsMax = 4096;
 constexpr uint32_t kDegreeMaxStored = 64;
 constexpr size_t kBufferBytes = 64u << 10;
@@ -99,7 +99,13 @@ Status append_blocks(storage::BlobWriter& out, const BuiltGraph& graph,
     AlignedBytes roots = encoder.roots(), block(stride);
     for (size_t at = 0; at < roots.size(); at += stride) GRAPE_TRY(append(roots.data() + at));
     for (const uint32_t node : graph.order) {
-        encoder.encode(node, block.data());
+        if (node < graph.blocks.shape.count) {
+            encoder.encode(node, block.data());
+        } else {
+            std::fill_n(block.data(), stride, uint8_t{0});
+            for (uint32_t i = 0; i < graph.degree; ++i)
+                set_link(block.data() + encoder.shape().links_at(), i, kNoNode);
+        }
         GRAPE_TRY(append(block.data()));
     }
     return {};
@@ -110,8 +116,10 @@ Status append_blocks(storage::BlobWriter& out, const BuiltGraph& graph,
 Status append_codes(storage::BlobWriter& out, const BuiltGraph& graph) {
     if (graph.packer == nullptr) return {};
     GRAPE_TRY(out.align(kGraphAlignment));
+    const std::vector<uint8_t> blank(graph.blocks.shape.code_bytes);
     for (const uint32_t node : graph.order) {
-        GRAPE_TRY(out.append({graph.blocks.code(node), graph.blocks.shape.code_bytes}));
+        const bool has_code = node < graph.blocks.shape.count;
+        GRAPE_TRY(out.append({has_code ? graph.blocks.code(node) : blank.data(), blank.size()}));
     }
     return {};
 }
@@ -133,7 +141,7 @@ bool GraphHeader::has_shape(const GraphShape& shape) const {
 }
 
 bool GraphHeader::is_sane() const {
-    return count > 0 && count < kNoNode && entry_points > 0 &&
+    return count > zero_nodes && count < kNoNode && entry_points > 0 &&
            entry_points <= kStoredEntryPointsMax && degree > 0 && degree <= kDegreeMaxStored &&
            degree % kDegreeStep == 0 && packing <= vector::codes::kPackingMax &&
            has_sane_neighbours(*this) && defaults.ef > 0 && defaults.ef <= SearchDefaults::ef_max &&
@@ -168,9 +176,10 @@ GraphLayout::GraphLayout(const GraphHeader& header, const GraphShape& shape) {
 }
 
 std::string encode_header(const GraphHeader& header) {
+    const uint32_t version = header.zero_nodes == 0 ? kVersion : kVersionWithZeroNodes;
     std::string out;
     for (const uint32_t number :
-         {kMagic, kVersion, header.vector, header.datatype, header.distance, header.dim,
+         {kMagic, version, header.vector, header.datatype, header.distance, header.dim,
           header.code_bytes, header.degree, header.count, header.entry_points,
           std::bit_cast<uint32_t>(header.step), std::bit_cast<uint32_t>(header.norm_max),
           std::bit_cast<uint32_t>(header.query_norm), header.packing, header.neighbours.bits,
@@ -178,13 +187,15 @@ std::string encode_header(const GraphHeader& header) {
           header.defaults.ef, std::bit_cast<uint32_t>(header.defaults.slack)}) {
         base::append_le(out, number);
     }
+    base::append_le(out, header.zero_nodes);
     out.resize(kGraphHeaderBytes, '\0');
     return out;
 }
 
 bool decode_header(base::Bytes bytes, GraphHeader* header) {
     base::ByteReader in(base::as_text(bytes));
-    if (in.le<uint32_t>() != kMagic || in.le<uint32_t>() != kVersion) return false;
+    if (in.le<uint32_t>() != kMagic) return false;
+    const auto version = in.le<uint32_t>();
     for (uint32_t* const number :
          {&header->vector, &header->datatype, &header->distance, &header->dim, &header->code_bytes,
           &header->degree, &header->count, &header->entry_points}) {
@@ -199,7 +210,8 @@ bool decode_header(base::Bytes bytes, GraphHeader* header) {
     header->projection_factor = std::bit_cast<float>(in.le<uint32_t>());
     header->defaults.ef = in.le<uint32_t>();
     header->defaults.slack = std::bit_cast<float>(in.le<uint32_t>());
-    return in.ok();
+    header->zero_nodes = in.le<uint32_t>();
+    return in.ok() && version == (header->zero_nodes == 0 ? kVersion : kVersionWithZeroNodes);
 }
 
 Result<SectionLocation> write_graph_section(storage::BlobWriter& out, const BuiltGraph& graph) {
@@ -214,7 +226,8 @@ Result<SectionLocation> write_graph_section(storage::BlobWriter& out, const Buil
     header.dim = graph.shape.dim;
     header.code_bytes = static_cast<uint32_t>(graph.shape.code_bytes());
     header.degree = graph.degree;
-    header.count = graph.blocks.shape.count;
+    header.count = static_cast<uint32_t>(graph.order.size());
+    header.zero_nodes = header.count - graph.blocks.shape.count;
     header.entry_points = static_cast<uint32_t>(graph.entry_points.size());
     header.step = scale.step;
     header.norm_max = scale.norm_max;

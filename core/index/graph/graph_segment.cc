@@ -70,6 +70,7 @@ Result<std::shared_ptr<GraphSegment>> GraphSegment::open(std::shared_ptr<storage
     const GraphLayout layout(header, shape);
     if (layout.end != location.length) return segment->malformed("wrong length");
     segment->block_shape_ = layout.block;
+    segment->zero_nodes_ = header.zero_nodes;
     segment->rows_at_ = location.offset + layout.rows;
     segment->versions_at_ = location.offset + layout.versions;
     segment->sorted_at_ = location.offset + layout.sorted;
@@ -101,7 +102,8 @@ Status GraphSegment::read_small(uint64_t offset, const GraphHeader& header) {
     // Also fails if a node is there twice.
     const bool ascend = std::adjacent_find(entry_points_.begin(), entry_points_.end(),
                                            std::greater_equal<>()) == entry_points_.end();
-    return ascend && entry_points_.back() < count() ? Status() : malformed("invalid entry points");
+    return ascend && entry_points_.back() < linked_nodes() ? Status()
+                                                           : malformed("invalid entry points");
 }
 
 Status GraphSegment::read_packer(uint64_t offset, const GraphHeader& header) {
@@ -287,7 +289,7 @@ Status GraphSegment::verify_piece(uint32_t first, uint32_t size) const {
         const uint32_t linked = link_count(links, block_shape_.degree);
         for (uint32_t l = 0; l < block_shape_.degree; ++l) {
             const uint32_t link = link_at(links, l);
-            if (l < linked ? link >= count() : link != kNoNode) return bad_link();
+            if (l < linked ? link >= linked_nodes() : link != kNoNode) return bad_link();
         }
     }
     return {};
@@ -312,7 +314,7 @@ Status GraphSegment::verify_reach() const {
         const uint32_t linked = link_count(links, block_shape_.degree);
         for (uint32_t i = 0; i < linked; ++i) meet(link_at(links, i));
     }
-    return reached == count() ? Status() : malformed("some nodes are unreachable");
+    return reached == linked_nodes() ? Status() : malformed("some nodes are unreachable");
 }
 
 Status GraphSegment::verify_file() const {

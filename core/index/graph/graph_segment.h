@@ -8,6 +8,9 @@
 // If the codes in the blocks are packed (code_packer.h), the parameters of the packer follow the
 // entry points, and the codes themselves follow the blocks.
 //
+// The last nodes can be zero nodes, which stand for zero vectors with the cosine distance. They
+// have neither codes nor links, so no graph search finds them.
+//
 // open() checks only the small parts and the rows, so that large graphs open quickly. Searches
 // check each link before they follow it, and verify() checks everything. Deleted nodes stay in the
 // segment; each snapshot has its own set of them.
@@ -44,6 +47,8 @@ class GraphSegment {
                                                             const GraphShape& shape);
 
     uint32_t count() const { return block_shape_.count; }
+    uint32_t zero_nodes() const { return zero_nodes_; }
+    uint32_t linked_nodes() const { return count() - zero_nodes_; }
     const GraphShape& shape() const { return shape_; }
     const BlockShape& block_shape() const { return block_shape_; }
     const CodeScale& scale() const { return scale_; }
@@ -78,7 +83,7 @@ class GraphSegment {
     base::Result<uint32_t> find(uint32_t row) const;
     // Reads the whole file again and verifies its checksums.
     base::Status verify_file() const;
-    // Checks all codes, links and rows, and that every node is reachable from the entry points.
+    // Checks all codes, links and rows, and that all nodes except zero nodes are reachable.
     base::Status verify() const;
     // The error for a link to a node that does not exist.
     base::Status bad_link() const;
@@ -129,7 +134,7 @@ class GraphSegment {
     const uint8_t* memory_ = nullptr;
     const uint8_t* rows_ = nullptr;  // verified; null with placement `cold`
     mutable std::atomic<bool> damaged_{false};
-    uint32_t piece_nodes_ = 1;
+    uint32_t piece_nodes_ = 1, zero_nodes_ = 0;
     mutable std::unique_ptr<std::atomic<uint8_t>[]> checked_;
     mutable std::atomic<uint32_t> unchecked_{0};
 };

@@ -30,6 +30,19 @@ Status read_vectors(const VectorSegment& segment, uint32_t first, uint32_t count
     return {};
 }
 
+// Reads adjacent positions together.
+Status read_positions(const VectorSegment& segment, std::span<const uint32_t> positions,
+                      uint8_t* out) {
+    while (!positions.empty()) {
+        uint32_t count = 1;
+        while (count < positions.size() && positions[count] == positions[0] + count) ++count;
+        GRAPE_TRY(read_vectors(segment, positions[0], count, out));
+        out += count * segment.row_bytes();
+        positions = positions.subspan(count);
+    }
+    return {};
+}
+
 // Returns code number `index` of `count` evenly spaced ones.
 const uint8_t* spaced_code(const graph::Blocks& codes, uint64_t index, uint64_t count) {
     return codes.code(static_cast<uint32_t>(index * codes.shape.count / count));
@@ -52,35 +65,47 @@ Result<std::shared_ptr<const Partitions>> Partitions::build(const SegmentView& s
     base::MemoryHold kept(memory), temporary(memory);
     GRAPE_TRY(kept.grow(bytes, "partitions"));
     GRAPE_TRY(temporary.grow(bytes, "partitions"));
+    GRAPE_ASSIGN(
+        const std::vector<bool> is_zero,
+        graph::find_zero_vectors(shape, segment.length,
+                                 std::bind_front(read_vectors, std::cref(*segment.data)), stop));
+    std::vector<uint32_t> positions, zeros;
+    for (uint32_t i = 0; i < segment.length; ++i) (is_zero[i] ? zeros : positions).push_back(i);
+    if (positions.empty()) return Status::make_invalid("partitions: all vectors are zero");
     std::shared_ptr<Partitions> out(
-        new Partitions(shape, static_cast<uint32_t>(std::sqrt(segment.length))));
+        new Partitions(shape, static_cast<uint32_t>(std::sqrt(positions.size()))));
     out->hold_ = std::move(kept);
-    GRAPE_ASSIGN(const graph::Blocks codes, out->encode(segment));
+    out->zeros_ = std::move(zeros);
+    GRAPE_ASSIGN(const graph::Blocks codes, out->encode(*segment.data, positions));
     out->cluster(codes);
-    std::vector<uint32_t> partition_of(segment.length);
-    for (uint32_t position = 0; position < segment.length; ++position) {
-        if (position % 1024 == 0 && stop()) return Status::make_cancelled("partitions: stopped");
-        partition_of[position] = out->nearest(codes.code(position));
+    std::vector<uint32_t> partition_of(positions.size());
+    for (uint32_t i = 0; i < positions.size(); ++i) {
+        if (i % 1024 == 0 && stop()) return Status::make_cancelled("partitions: stopped");
+        partition_of[i] = out->nearest(codes.code(i));
     }
-    out->fill(codes, partition_of);
+    out->fill(codes, positions, partition_of);
     GRAPE_TRY(out->choose_probes(codes, partition_of, stop));
     return std::shared_ptr<const Partitions>(std::move(out));
 }
 
 // Includes deleted vectors, because older snapshots may still contain them.
-Result<graph::Blocks> Partitions::encode(const SegmentView& segment) {
-    const VectorSegment& data = *segment.data;
-    GRAPE_ASSIGN(scale_, graph::train_scale(shape_, segment.length,
-                                            std::bind_front(read_vectors, std::cref(data))));
-    graph::Blocks codes{{segment.length, 0, shape_.code_bytes()}, {}};
+Result<graph::Blocks> Partitions::encode(const VectorSegment& data,
+                                         std::span<const uint32_t> positions) {
+    const auto count = static_cast<uint32_t>(positions.size());
+    const auto read = [&](uint32_t first, uint32_t size, uint8_t* out) {
+        return read_positions(data, positions.subspan(first, size), out);
+    };
+    GRAPE_ASSIGN(scale_, graph::train_scale(shape_, count, read));
+    graph::Blocks codes{{count, 0, shape_.code_bytes()}, {}};
     GRAPE_TRY(codes.memory.allocate(codes.shape.bytes()));
     std::vector<float> scratch;
-    for (uint32_t position = 0; position < segment.length;) {
+    for (uint32_t i = 0; i < count;) {
+        const uint32_t first = positions[i];
         const uint32_t wanted =
-            std::min(block_positions(data.row_bytes()), segment.length - position);
-        GRAPE_ASSIGN(const VectorBlock block, data.block(position, wanted));
-        for (uint32_t i = 0; i < block.count; ++i, ++position) {
-            scale_.encode(block.at(position).data(), codes.code(position), scratch);
+            std::min(block_positions(data.row_bytes()), positions.back() + 1 - first);
+        GRAPE_ASSIGN(const VectorBlock block, data.block(first, wanted));
+        for (; i < count && positions[i] < first + block.count; ++i) {
+            scale_.encode(block.at(positions[i]).data(), codes.code(i), scratch);
         }
     }
     return codes;
@@ -109,17 +134,21 @@ void Partitions::cluster(const graph::Blocks& codes) {
     }
 }
 
-void Partitions::fill(const graph::Blocks& codes, std::span<const uint32_t> partition_of) {
-    for (uint32_t position = 0; position < partition_of.size(); ++position) {
-        lists_[partition_of[position]].positions.push_back(position);
+void Partitions::fill(const graph::Blocks& codes, std::span<const uint32_t> positions,
+                      std::span<const uint32_t> partition_of) {
+    // At first, the lists contain the numbers of the codes.
+    for (uint32_t i = 0; i < partition_of.size(); ++i) {
+        lists_[partition_of[i]].positions.push_back(i);
     }
     const size_t bytes = shape_.code_bytes();
     for (CodeList& list : lists_) {
         list.positions.shrink_to_fit();
         list.codes.resize(list.positions.size() * bytes);
         uint8_t* out = list.codes.data();
-        for (const uint32_t position : list.positions)
-            out = std::copy_n(codes.code(position), bytes, out);
+        for (uint32_t& each : list.positions) {
+            out = std::copy_n(codes.code(each), bytes, out);
+            each = positions[each];
+        }
     }
 }
 
@@ -181,11 +210,14 @@ Status Partitions::search(const SegmentView& segment, const FlatQuery& query,
         if (std::none_of(list.positions.begin(), list.positions.end(), is_live)) continue;
         if (++scanned == probes) break;
     }
+    if (query.top->bound() < 0) return {};  // all results have positive scores
+    for (const uint32_t position : zeros_)
+        GRAPE_TRY(search_unindexed(segment, position, position + 1, shape, query));
     return {};
 }
 
 size_t Partitions::heap_bytes() const {
-    size_t sum = sizeof(*this) + centroid_codes_.size();
+    size_t sum = sizeof(*this) + centroid_codes_.size() + zeros_.capacity() * sizeof(uint32_t);
     for (const CodeList& list : lists_) sum += sizeof(list) + list.heap_bytes();
     return sum;
 }

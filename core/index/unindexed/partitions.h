@@ -32,9 +32,11 @@ class Partitions {
 
   private:
     Partitions(const graph::GraphShape& shape, uint32_t count);
-    base::Result<graph::Blocks> encode(const SegmentView& segment);
+    base::Result<graph::Blocks> encode(const VectorSegment& data,
+                                       std::span<const uint32_t> positions);
     void cluster(const graph::Blocks& codes);
-    void fill(const graph::Blocks& codes, std::span<const uint32_t> partition_of);
+    void fill(const graph::Blocks& codes, std::span<const uint32_t> positions,
+              std::span<const uint32_t> partition_of);
     base::Status choose_probes(const graph::Blocks& codes, std::span<const uint32_t> partition_of,
                                const std::function<bool()>& stop);
     std::vector<uint32_t> distances(const uint8_t* code) const;
@@ -45,6 +47,7 @@ class Partitions {
     base::MemoryHold hold_;
     graph::CodeScale scale_;
     std::vector<CodeList> lists_;
+    std::vector<uint32_t> zeros_;  // positions of zero vectors, which are in no list
     graph::AlignedBytes centroid_codes_;
     std::vector<uint8_t*> centroids_;  // in centroid_codes_, one for each list
     uint32_t probes_ = 1;              // the number of lists to scan

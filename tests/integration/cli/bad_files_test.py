@@ -107,8 +107,7 @@ def a_file_of_another_kind(folder):
 def a_wrong_row_is_named_and_the_requests_before_stay(folder):
     make(folder, distance="cosine")
     for bad, text in (([1, float("nan"), 3], "vector[1]: NaN"),
-                      ([1, 2, float("inf")], "vector[2]: NaN and infinity are not allowed"),
-                      ([0, 0, 0], "vector: a zero vector is not allowed")):
+                      ([1, 2, float("inf")], "vector[2]: NaN and infinity are not allowed")):
         grape(folder, "delete", "db", "c", "--collection")
         make(folder, distance="cosine")
         values = rows(2600, 3)

@@ -93,10 +93,6 @@ std::vector<float> Generator::numbers(const request::VectorParams& params) {
             value = (static_cast<float>(random_.below(1u << 20)) - float{1u << 19}) / 65536.0f;
         }
     }
-    // Cosine distance does not allow zero vectors.
-    if (std::all_of(values.begin(), values.end(), [](float v) { return v < 1 && v > -1; })) {
-        values[random_.below(values.size())] = 1;
-    }
     return values;
 }
 

@@ -21,17 +21,13 @@ std::string query(std::string_view name, std::string_view members) {
     return cat(R"({"query_points": {"collection_name": ")", name, R"(", )", members, "}}");
 }
 
-TEST(HostileQueries, examples_need_a_direction_for_cosine_distance) {
+TEST(HostileQueries, the_average_of_examples_must_be_finite) {
     TestDatabase database;
     database.run(create("angles", "Cosine"));
     database.run(create("plain", "Dot"));
     database.run(upsert("angles", R"({"id": 1, "vector": [1, 2]})"));
     database.run(upsert("plain", R"({"id": 1, "vector": [0, 0]}, {"id": 2, "vector": [3e38, 1]})"));
     const std::pair<const char*, const char*> cases[] = {
-        {R"("query": {"recommend": {"positive": [[1, 0]], "negative": [[2, 0]]}})",
-         "query.recommend: the examples result in a zero vector"},
-        {R"("query": 1, "lookup_from": {"collection": "plain"})",
-         "query: the examples result in a zero vector"},
         {R"("query": {"recommend": {"positive": [2], "negative": [1]}},
             "lookup_from": {"collection": "plain"})",
          "query.recommend: the examples result in a vector with infinite elements"},

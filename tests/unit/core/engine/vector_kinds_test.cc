@@ -79,7 +79,6 @@ TEST(VectorKinds, are_checked_before_anything_changes) {
         {R"("": [[1, 2]])", "is a single vector, not a multi-vector"},
         {R"("parts": [[1, 2, 3]])",
          "points[0].vector.parts[0]: vector 'parts' of collection 'c' has 2 dimensions, got 3"},
-        {R"("parts": [[1, 2], [0, 0]])", "points[0].vector.parts[1]: a zero vector"},
         {R"("bytes": [[1, 2, 3], [4, 300, 6]])", "points[0].vector.bytes[1][1]: 300"},
         {R"("parts": {"text": "oak", "model": "m"})",
          "no embedder is registered for the model 'm'"},

@@ -166,23 +166,17 @@ TEST(Check, refuses_what_a_byte_cannot_hold) {
     }
 }
 
-TEST(Check, refuses_vectors_without_a_length_under_cosine_only) {
-    size_t position = 9;
+TEST(Encode, keeps_zero_vectors_under_cosine) {
+    size_t position = 0;
+    float stored[2];
     for (const Datatype type : converted_types) {
-        const std::vector<float> zeros = {0.0f, -0.0f, 0.0f};
-        EXPECT_EQ(check(zeros, type, Distance::cosine, &position), Check::zero_length);
-        EXPECT_EQ(position, 0u);
-        for (const Distance distance : {Distance::dot, Distance::euclid, Distance::manhattan}) {
-            EXPECT_EQ(check(zeros, type, distance, &position), Check::ok);
-        }
+        const std::vector<float> zeros = {0.0f, -0.0f}, tiny = {0.0f, denormal};
+        EXPECT_EQ(check(zeros, type, Distance::cosine, &position), Check::ok);
+        encode(zeros, type, Distance::cosine, stored);
+        EXPECT_TRUE(is_zero(stored, type, 2));
+        encode(tiny, type, Distance::cosine, stored);
+        EXPECT_EQ(is_zero(stored, type, 2), type == Datatype::u8);
     }
-    const std::vector<float> tiny = {0.0f, denormal};
-    EXPECT_EQ(check(tiny, Datatype::f32, Distance::cosine, &position), Check::ok);
-    EXPECT_EQ(check(tiny, Datatype::f16, Distance::cosine, &position), Check::ok);
-    // Stored as bytes, these values become zero.
-    const std::vector<float> below_one = {0.5f, 0.99f};
-    EXPECT_EQ(check(below_one, Datatype::u8, Distance::cosine, &position), Check::zero_length);
-    EXPECT_EQ(check(below_one, Datatype::u8, Distance::dot, &position), Check::ok);
 }
 
 TEST(Encode, keeps_f32_bits_when_the_distance_is_not_cosine) {

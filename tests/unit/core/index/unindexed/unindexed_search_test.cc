@@ -151,6 +151,21 @@ TEST(UnindexedVectors, come_first_for_their_own_values_among_near_duplicates) {
     }
 }
 
+TEST(UnindexedVectors, are_found_among_zero_vectors) {
+    for (const size_t step : {2u, 1000u}) {  // with 1000, zero vectors are among the results
+        TestVectors vectors = make_vectors(graph_shape(70, Distance::cosine), 6000, 4);
+        const size_t bytes = vectors.shape.row_bytes();
+        for (size_t i = 500; i < 6000; ++i) {
+            if (i % step != 1) std::memset(vectors.stored.data() + i * bytes, 0, bytes);
+        }
+        base::MemoryBudget memory(base::MemoryBudget::kUnlimited);
+        World world(std::move(vectors));
+        EXPECT_GE(world.recall(), 0.995);
+        world.partition(memory);
+        EXPECT_GE(world.recall(), 0.95) << step;
+    }
+}
+
 TEST(UnindexedVectors, of_later_commits_are_not_found) {
     World world(make_vectors(graph_shape(8), 3000, 3));
     ASSERT_TRUE(world.unindexed().encode(world.segments).ok());
