@@ -34,7 +34,7 @@ Status CallRest::run(shared::Runner& runner) {
     base::MemoryHold memory = runner.database().hold_memory();
     const Message message{GRAPE_JSON, body, body_bytes, nullptr, 0};
     GRAPE_TRY(memory.grow(decoded_bytes(message, MessageLife::outlives_request), "request"));
-    const auto execute = [&](request::Request request) -> Result<reply::Reply> {
+    const auto execute = [&](request::Request&& request) -> Result<reply::Reply> {
         GRAPE_ASSIGN(const bool is_ready, texts.fill(request.body, memory));
         if (!is_ready) return Status::make_cancelled("not run");
         return runner.execute(request);
@@ -49,7 +49,7 @@ Status CallRest::run(shared::Runner& runner) {
 // If a model fails, the reply is the same as if this process had the database open.
 Result<bool> CallRest::compute_vectors() {
     Status computed;
-    const auto compute = [&](request::Request request) -> Result<reply::Reply> {
+    const auto compute = [&](request::Request&& request) -> Result<reply::Reply> {
         computed = texts.compute(request.body);
         return computed.ok() ? Status::make_cancelled("not run") : computed;
     };

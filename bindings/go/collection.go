@@ -12,8 +12,8 @@ import (
 const (
 	// pageSize is how many points Scroll reads at once.
 	pageSize = 1000
-	// limitMax is the maximum of all members `limit`.
-	limitMax = 1_000_000
+	// limitMax asks for all points.
+	limitMax = 1<<31 - 1
 )
 
 // Collection is a collection of points. [Database.CreateCollection], [Database.Collection] and

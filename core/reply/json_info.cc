@@ -70,9 +70,12 @@ void write_config(const request::CollectionConfig& config, JsonWriter& out) {
         }
         out.end_object();
     }
-    out.key("shard_number").value(uint64_t{1});
-    out.key("replication_factor").value(uint64_t{1});
-    out.key("write_consistency_factor").value(uint64_t{1});
+    for (const std::string_view name :
+         {"shard_number", "replication_factor", "write_consistency_factor"}) {
+        const auto* given = config.qdrant_settings ? config.qdrant_settings->find(name) : nullptr;
+        out.key(name).value(given != nullptr && given->is_integer() ? given->as_unsigned()
+                                                                    : uint64_t{1});
+    }
     out.key("on_disk_payload").value(true);
     out.end_object();
     const auto write = [&out](std::string_view name, const auto& setting) {

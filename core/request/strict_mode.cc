@@ -20,6 +20,7 @@ struct LimitSetting {
         member;
     uint64_t min = 0;
     std::string_view inner_name = {};  // of the limit in the object of each vector
+    uint64_t max = UINT64_MAX;
 };
 
 constexpr LimitSetting kLimitSettings[] = {
@@ -43,6 +44,9 @@ constexpr LimitSetting kLimitSettings[] = {
     {"max_payload_index_count", &StrictMode::max_payload_index_count},
     {"max_collection_vector_size_bytes", &StrictMode::max_collection_vector_size_bytes},
     {"max_collection_payload_size_bytes", &StrictMode::max_collection_payload_size_bytes},
+    {"max_resident_memory_percent", &StrictMode::max_resident_memory_percent, 1, {}, 100},
+    {"max_disk_usage_percent", &StrictMode::max_disk_usage_percent, 1, {}, 100},
+    {"require_tenant_filter", &StrictMode::require_tenant_filter},
 };
 
 struct LimitReader {
@@ -56,7 +60,7 @@ struct LimitReader {
         return {};
     }
     Status operator()(uint64_t StrictMode::*member) const {
-        GRAPE_ASSIGN(out.*member, read_integer(value, at, setting.min));
+        GRAPE_ASSIGN(out.*member, read_integer(value, at, setting.min, setting.max));
         return {};
     }
     Status operator()(double StrictMode::*member) const {
@@ -80,7 +84,6 @@ struct LimitReader {
 Status read_limit(std::string_view name, const JsonValue& value, const FieldPath& at,
                   StrictMode& out) {
     const FieldPath here(at, name);
-    if (name == "max_resident_memory_percent") return unsupported(here);
     for (const LimitSetting& setting : kLimitSettings) {
         if (setting.name == name)
             return std::visit(LimitReader{setting, value, here, out}, setting.member);

@@ -33,11 +33,16 @@ void convert_dense(const request::VectorParams& vector, JsonValue& out) {
     take(out, "model");
     if (given.find("datatype") == nullptr && vector.datatype == vector::Datatype::f32)
         take(out, "datatype");
-    const bool has_memory = given.find("memory") != nullptr || vector.memory == Placement::pinned;
+    if (has_turbo_datatype(given) && vector.datatype == vector::Datatype::f32)
+        set_member(out, "datatype", *given.find("datatype"));
+    const JsonValue* memory = given.find("memory");
+    const JsonValue* on_disk = given.find("on_disk");
     const bool is_cold = vector.memory == Placement::cold;
-    if (!has_memory) take(out, "memory");
-    if (given.find("on_disk") != nullptr || (is_cold && !has_memory))
-        set_member(out, "on_disk", JsonValue::of(is_cold));
+    if (memory == nullptr && vector.memory != Placement::pinned) take(out, "memory");
+    if (memory != nullptr && memory->as_string() == "cold" && vector.memory == Placement::cached)
+        set_member(out, "memory", *memory);
+    if (on_disk != nullptr || (is_cold && memory == nullptr))
+        set_member(out, "on_disk", JsonValue::of(is_cold || on_disk->as_bool()));
     if (const JsonValue* hnsw = given.find("hnsw_config")) set_member(out, "hnsw_config", *hnsw);
 }
 
@@ -87,20 +92,25 @@ void convert_field(const request::FieldSchema& schema, JsonValue& out) {
     if (text_of(schema) == text_of(plain)) take(out, "params");
 }
 
-// Qdrant warns where it cannot apply `inline_storage`.
+// Warns of settings that are not applied. Qdrant does so for `inline_storage`.
 JsonValue warnings_of(const request::CollectionConfig& config) {
     JsonValue warnings = JsonValue::make_array();
     for (const request::VectorParams& each : config.vectors) {
         JsonValue own = valid_settings(SettingsOf::vector, each.qdrant_settings);
+        const auto warn = [&](std::string_view what) {
+            const std::string text = base::cat("vector '", each.name, "': ", what);
+            warnings.items().push_back(object_of({{"message", JsonValue::of_string(text)}}));
+        };
+        if (has_turbo_datatype(own))
+            warn("is stored as float32; use quantization_config to save memory");
         JsonValue hnsw =
             overlay(valid_settings(SettingsOf::hnsw, config.hnsw_config), take(own, "hnsw_config"));
         const bool is_possible =
             !each.multi && (each.quantization_config || config.quantization_config);
         if (!take(hnsw, "inline_storage").as_bool() || is_possible) continue;
-        const std::string text = base::cat(
-            "vector '", each.name, "': hnsw_config.inline_storage is ignored; it requires ",
-            "quantization_config and a vector that is not a multi-vector");
-        warnings.items().push_back(object_of({{"message", JsonValue::of_string(text)}}));
+        warn(
+            "hnsw_config.inline_storage is ignored; it requires quantization_config and a vector "
+            "that is not a multi-vector");
     }
     return warnings;
 }

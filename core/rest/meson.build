@@ -1,4 +1,5 @@
 rest_lib = static_library('grape_rest',
+  'byte_vectors.cc',
   'call.cc', 'collection_form.cc', 'errors.cc', 'json_tree.cc', 'metrics.cc', 'operation.cc', 'parameters.cc',
   'qdrant_rules.cc', 'qdrant_settings.cc', 'rest.cc', 'result_form.cc', 'routes.cc', 'service.cc',
   'telemetry.cc', 'url.cc', 'wording.cc',

@@ -6,6 +6,7 @@
 #include "core/base/utf8.h"
 #include "core/reply/reply_json.h"
 #include "core/request/decode/request_json.h"
+#include "core/rest/byte_vectors.h"
 #include "core/rest/collection_form.h"
 #include "core/rest/errors.h"
 #include "core/rest/parameters.h"
@@ -98,7 +99,7 @@ Outcome run_route(const Match& match, JsonValue body, const Execute& execute) {
     attach_settings(*call, request->body);
     const auto* batch = std::get_if<request::BatchUpdate>(&request->body);
     const size_t operations = batch == nullptr ? 0 : batch->operations.size();
-    Result<reply::Reply> reply = execute(std::move(request).value());
+    Result<reply::Reply> reply = execute_with_clamping(std::move(request).value(), execute);
     if (!reply.ok()) return explain(reply.status(), match, execute);
 
     const auto* points = std::get_if<reply::PointsReply>(&reply->body);

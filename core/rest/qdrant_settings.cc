@@ -70,7 +70,7 @@ constexpr SettingRule kCollectionRules[] = {
     {"replication_factor", Is::count32, 1},
     {"write_consistency_factor", Is::count32, 1},
 };
-// Grape has its own `memory`, `datatype` and `modifier`. These record only that they were given.
+// Grape has its own `memory`, `datatype` and `modifier`. These record what was given.
 constexpr SettingRule kVectorRules[] = {
     {"on_disk", Is::flag},
     {"memory", Is::word},
@@ -138,11 +138,9 @@ Result<JsonValue> known_settings(const JsonValue& given, SettingRules rules, con
         const FieldPath here(at, rule.name);
         GRAPE_TRY(check_setting(rule, *value, here));
         // The decoder checks words.
-        JsonValue& kept = out.members().emplace_back(rule.name, JsonValue::of(true)).second;
+        JsonValue& kept = out.members().emplace_back(rule.name, *value).second;
         if (rule.kind == Is::object) {
             GRAPE_ASSIGN(kept, known_settings(*value, rule.inner, here));
-        } else if (rule.kind != Is::word) {
-            kept = *value;
         }
     }
     return out;
@@ -156,12 +154,22 @@ void rename_quantization(JsonValue& settings) {
     set_member(settings, "quantization_config", take(settings, "quantization"));
 }
 
+// In Qdrant, `on_disk` and `cold` mean mapped files, which Grape calls `cached`. The datatypes of
+// TurboQuant only save space, so such vectors are stored exactly.
+void convert_storage(JsonValue& vector) {
+    if (JsonValue* on_disk = find_value(vector, "on_disk")) *on_disk = JsonValue::of(false);
+    if (JsonValue* memory = find_value(vector, "memory")) {
+        if (is_word(*memory, "cold")) *memory = JsonValue::of_string("cached");
+        take(vector, "on_disk");  // `memory` overrides it
+    }
+    if (has_turbo_datatype(vector)) take(vector, "datatype");
+}
+
 Status convert_vector(Call& call, std::string_view name, JsonValue& vector, SettingRules rules,
                       const FieldPath& at) {
     GRAPE_ASSIGN(JsonValue kept, known_settings(vector, rules, at));
     rename_quantization(vector);
-    // In Qdrant, `memory` overrides `on_disk`.
-    if (kept.find("memory") != nullptr) take(vector, "on_disk");
+    if (rules.data() == kVectorRules) convert_storage(vector);
     if (!kept.members().empty()) call.vector_settings.members().emplace_back(name, std::move(kept));
     return {};
 }
@@ -251,6 +259,12 @@ void attach_settings(const Call& call, request::RequestBody& body) {
         (vector->dense ? vector->dense->qdrant_settings : vector->sparse->qdrant_settings) =
             unless_empty(call.vector_settings.find(""));
     }
+}
+
+bool has_turbo_datatype(const JsonValue& vector) {
+    const JsonValue* type = vector.find("datatype");
+    return type != nullptr &&
+           (is_word(*type, "turbo4") || is_word(*type, "turbo8") || is_word(*type, "turbo16"));
 }
 
 JsonValue valid_settings(SettingsOf kind, const std::optional<JsonValue>& stored) {

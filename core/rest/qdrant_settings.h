@@ -17,6 +17,9 @@ base::Status convert_new_vector(Call& call);
 // Adds the settings to the request that was decoded from the call.
 void attach_settings(const Call& call, request::RequestBody& body);
 
+// Whether the settings of a vector ask for `turbo4`, `turbo8` or `turbo16`.
+bool has_turbo_datatype(const base::JsonValue& vector);
+
 enum class SettingsOf : uint8_t { collection, vector, sparse_vector, hnsw, optimizers, wal };
 // Returns the members that clients of Qdrant know, or an empty object if one of them is invalid.
 // Grape's other interfaces store settings without checking them.

@@ -26,8 +26,8 @@ struct HttpReply {
     uint64_t retry_after_s = 0;  // with status 429; 0: waiting does not help
 };
 
-// Runs a request on a database.
-using Execute = std::function<base::Result<reply::Reply>(request::Request request)>;
+// Runs a request on a database. It may change the request, but must leave it ready to run again.
+using Execute = std::function<base::Result<reply::Reply>(request::Request&& request)>;
 
 // Invalid requests and failed operations are HTTP errors, with Qdrant's status codes and texts.
 HttpReply respond(const HttpRequest& request, const Execute& execute);

@@ -89,6 +89,9 @@ void write_result(std::string_view result, ResultForm form, size_t operations, J
         case ResultForm::collection:  // written by collection_form.h
             out.raw(result);
             break;
+        case ResultForm::shard_keys:
+            out.raw("{}");
+            break;
         case ResultForm::first:
             out.raw(split(result).parts.at(0).value.text);
             break;

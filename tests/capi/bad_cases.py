@@ -30,8 +30,6 @@ bad("infinity", FROM_BLOB, FROM_BLOB_FB, "INVALID", ["points[1]", "infinity"],
     [blob("f32", 3, 1, 2, INF)])
 bad("half_infinity", FROM_BLOB, FROM_BLOB_FB, "INVALID", "points[1]",
     [blob("f16", 3, 0x3C00, 0x7C00, 0)])
-bad("a_zero_vector_with_cosine", upsert_json(GOOD, {"id": 2, "vector": [0, 0, 0]}),
-    upsert_fb(GOOD_FB, point(number(2), 0, 0, 0)), "INVALID", ["points[1]", "cosine"])
 bad("another_dimension_in_the_third_point",
     upsert_json(GOOD, {"id": 2, "vector": [4, 5, 6]}, {"id": 3, "vector": [1, 2]}),
     upsert_fb(GOOD_FB, point(number(2), 4, 5, 6), point(number(3), 1, 2)),
@@ -168,13 +166,6 @@ bad("a_query_with_nan", query_json({"blob": 0}),
     body("QueryPoints", {"collection": "words", "query_type": "DenseVector",
                          "query": {"blob": {"blob": 0}}}), "INVALID", "query",
     [blob("f32", 3, 1, NAN, 3)])
-bad("a_zero_query_with_cosine", query_json([0, 0, 0]), query_fb(0, 0, 0), "INVALID", "query")
-bad("a_huge_limit", query_json([1, 2, 3], limit=1000001), query_fb(1, 2, 3, limit=1000001),
-    "LIMIT", ["limit", "1000000"])
-bad("the_hugest_limit", query_json([1, 2, 3], limit=2**64 - 1),
-    query_fb(1, 2, 3, limit=2**64 - 1), "LIMIT", "limit")
-bad("a_limit_and_an_offset_that_overflow", query_json([1, 2, 3], limit=2, offset=2**64 - 1),
-    query_fb(1, 2, 3, limit=2, offset=2**64 - 1), "LIMIT", "offset")
 bad("a_limit_of_zero", query_json([1, 2, 3], limit=0), None, "INVALID", "limit")
 bad("a_negative_limit", query_json([1, 2, 3], limit=-1), None, "INVALID", "limit")
 bad("a_limit_over_64_bits", '{"query_points": {"collection_name": "words", "query": [1, 2, 3], '
@@ -198,12 +189,6 @@ bad("a_batch_whose_second_query_fails",
     body("QueryBatch", {"collection": "words", "searches": [
         {"query_type": "DenseVector", "query": {"data": f32(1, 0, 0)}},
         {"query_type": "DenseVector", "query": {"data": f32(1, 0)}}]}), "INVALID", "searches[1]")
-bad("a_batch_that_wants_too_much_together",
-    {"query_batch_points": {"collection_name": "words", "searches": [
-        {"query": [1, 0, 0], "limit": 1000000}] * 11}},
-    body("QueryBatch", {"collection": "words", "searches": [
-        {"query_type": "DenseVector", "query": {"data": f32(1, 0, 0)}, "limit": 1000000}] * 11}),
-    "LIMIT", ("searches", "10000000"))
 
 bad("a_prefetch_of_another_dimension", query_json([1, 2, 3], prefetch=[{"query": [1, 2]}]), None,
     "INVALID", ["prefetch[0].query", "3 dimensions, got 2"])

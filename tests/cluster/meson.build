@@ -1,5 +1,6 @@
 # Tests of clusters of real processes. tests/simulation/ tests the same decisions with far more faults.
 cluster_tests = {
+  'accepted': files('accepted_in_shards_test.py'),
   'faults': files('faults_test.py'),
   'nodes': files('nodes_test.py'),
   'peers': files('peers_test.py'),

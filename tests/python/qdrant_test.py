@@ -173,3 +173,19 @@ def test_client_of_an_open_database():
         client.create_collection("words", models.VectorParams(size=2, distance=models.Distance.DOT))
         client.close()
         assert db.collections() == ["words"]
+
+
+def test_settings_of_qdrant_in_the_library():
+    def params_of(db, name):
+        return db.request({"get_collection": {"collection_name": name}})["config"]["params"]
+
+    with grapedb.open("db") as db:
+        vectors = {"a": models.VectorParams(size=2, distance="Dot", on_disk=True),
+                   "b": models.VectorParams(size=2, distance="Dot", memory="cold")}
+        grapedb.qdrant_client(db).create_collection("mapped", vectors)
+        db.request({"create_collection": {"collection_name": "own", "shard_number": 8}})
+        db.request({"update_collection": {"collection_name": "own", "params": {"replication_factor": 2}}})
+    with grapedb.open("db") as db:
+        assert grapedb.qdrant_client(db).get_collection("mapped").config.params.vectors == vectors
+        assert [each["memory"] for each in params_of(db, "mapped")["vectors"].values()] == ["cached"] * 2
+        assert [params_of(db, "own")[name] for name in ("shard_number", "replication_factor")] == [8, 2]

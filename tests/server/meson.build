@@ -1,6 +1,7 @@
 # Tests of grape-server, through its sockets.
 python = find_program('python3')
 server_tests = {
+  'accepted': files('accepted_test.py'),
   'access': files('access_test.py'),
   'changes': files('changes_test.py'),
   'client': files('client_test.py'),

@@ -5,6 +5,7 @@
 
 #include "core/engine/snapshot/vector_input.h"
 #include "core/engine/strict/filter_limits.h"
+#include "core/engine/strict/machine_usage.h"
 #include "core/request/for_each_example.h"
 
 namespace grape::engine::strict {
@@ -27,6 +28,26 @@ Status check_quota(std::string_view setting, uint64_t used, uint64_t max) {
     if (used < max) return {};
     return Status::make_limit(
         setting, ": the collection has reached its limit in strict mode (maximum ", max, ")");
+}
+
+// If the collection has fields with `is_tenant`, `must` has to select values of one of them.
+Status require_tenant(const snapshot::Collection& collection, const query::Filter* filter) {
+    const std::string* tenant = nullptr;
+    const auto selects_tenants = [&tenant](const query::Condition& condition) {
+        const auto* field = std::get_if<query::FieldCondition>(&condition);
+        return field != nullptr && field->key.to_string() == *tenant &&
+               (std::holds_alternative<query::MatchValue>(field->check) ||
+                std::holds_alternative<query::MatchAny>(field->check));
+    };
+    for (size_t i = 0; i < collection.fields().size(); ++i) {
+        if (!collection.fields()[i].schema.is_tenant.value_or(false)) continue;
+        tenant = &collection.record().fields[i].path;
+        if (filter != nullptr && std::ranges::any_of(filter->must, selects_tenants)) return {};
+    }
+    if (tenant == nullptr) return {};
+    return Status::make_limit(
+        "filter.must: strict mode requires a match of a tenant field such as '", *tenant,
+        "' (require_tenant_filter)");
 }
 
 // Checks the parts of one request that concern one collection, and counts their tokens.
@@ -85,6 +106,16 @@ class CollectionCheck {
         return {};
     }
     Status check(const request::CreateFieldIndex& r);
+    // Only reads have the member `filter`. That of a search also applies to its prefetches.
+    template <typename Part>
+    Status check_tenant(const Part& part) const {
+        if constexpr (requires { part.search; }) {
+            return check_tenant(part.search);
+        } else if constexpr (requires { part.filter; }) {
+            if (mode_.require_tenant_filter) return require_tenant(collection_, part.filter.get());
+        }
+        return {};
+    }
 
     // Call this after all parts have passed.
     Status finish(uint64_t timeout_s, RateLimits& rates) const;
@@ -114,6 +145,7 @@ class CollectionCheck {
     const snapshot::Collection& collection_;
     const StrictMode& mode_;
     uint64_t read_tokens_ = 0, write_tokens_ = 0, searches_ = 0;
+    bool adds_data_ = false;
     // At most this was added by the earlier operations of a batch.
     uint64_t added_points_ = 0, added_vector_bytes_ = 0, added_payload_bytes_ = 0;
     std::optional<uint64_t> payload_bytes_;  // the estimate is too slow for each operation
@@ -212,6 +244,7 @@ Status CollectionCheck::check_points(std::string_view size_name,
 }
 
 Status CollectionCheck::check_quotas(Growing growing) {
+    adds_data_ = true;
     GRAPE_ASSIGN(const std::shared_ptr<const snapshot::ShardState> state, shard_.get());
     if (growing.points)
         GRAPE_TRY(check_quota("max_points_count", state->rows.live() + added_points_,
@@ -246,6 +279,7 @@ Status CollectionCheck::check(const request::CreateFieldIndex& r) {
 
 Status CollectionCheck::finish(uint64_t timeout_s, RateLimits& rates) const {
     GRAPE_TRY(check_max("timeout", timeout_s, mode_.max_timeout));
+    if (adds_data_) GRAPE_TRY(check_machine_usage(services_, mode_));
     const bool is_write = write_tokens_ != 0;
     const uint64_t rate = is_write ? mode_.write_rate_limit : mode_.read_rate_limit;
     const uint64_t tokens = is_write ? write_tokens_ : read_tokens_;
@@ -283,7 +317,9 @@ struct RequestCheck {
         const base::Result<const snapshot::CollectionState*> found = snapshot.find(name);
         if (!found.ok() || (*found)->collection->strict_mode() == nullptr) return {};
         const uint32_t number = (*found)->collection->number();
-        return collections.try_emplace(number, services, **found).first->second.check(part);
+        CollectionCheck& check = collections.try_emplace(number, services, **found).first->second;
+        GRAPE_TRY(check.check_tenant(part));
+        return check.check(part);
     }
 };
 

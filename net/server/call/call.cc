@@ -235,10 +235,10 @@ bool Call::reserve(uint64_t bytes) {
 }
 
 rest::Execute Call::executor() {
-    return [this](request::Request request) { return execute(std::move(request)); };
+    return [this](request::Request&& request) { return execute(std::move(request)); };
 }
 
-Result<reply::Reply> Call::execute(request::Request request) {
+Result<reply::Reply> Call::execute(request::Request&& request) {
     GRAPE_TRY(access::check_request(rights_, permission_, request.body));
     if (embed::Documents documents(request.body); !documents.empty()) {
         GRAPE_ASSIGN(const std::vector<embed::Vector> vectors, documents.embed(services_.models));

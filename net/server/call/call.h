@@ -89,7 +89,7 @@ class Call : public std::enable_shared_from_this<Call> {
     // Checks that the key or token still has `rights_`, and that its condition holds. May block.
     base::Status check_access();
     base::Status check_condition();
-    base::Result<reply::Reply> execute(request::Request request);
+    base::Result<reply::Reply> execute(request::Request&& request);
     base::Result<reply::Reply> execute_as_is(const request::Request& request,
                                              ClusterHeaders& headers);
     rest::HttpReply body_error(const base::Status& status) const;

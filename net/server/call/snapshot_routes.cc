@@ -42,7 +42,7 @@ struct SnapshotCall {
     }
     // Backups accept names that requests cannot contain. To them, "" means all collections.
     Status check_subject() const {
-        return subject ? request::check_collection_name(*subject, "collection_name") : Status();
+        return subject ? request::check_new_collection_name(*subject, "collection_name") : Status();
     }
     HttpReply reply_true(const Status& status) const {
         return status.ok() ? reply(JsonValue::of(true)) : rest::operation_error(status);

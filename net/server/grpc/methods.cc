@@ -22,6 +22,7 @@ constexpr MethodRoute kMethodRoutes[] = {
     {"Collections", "Delete", "DELETE", "~"},
     {"Collections", "CollectionExists", "GET", "~/exists"},
     {"Collections", "CollectionClusterInfo", "GET", "~/cluster"},
+    {"Collections", "ListShardKeys", "GET", "~/shards"},
     {"Collections", "UpdateAliases", "POST", "/collections/aliases"},
     {"Collections", "ListCollectionAliases", "GET", "~/aliases"},
     {"Collections", "ListAliases", "GET", "/aliases"},

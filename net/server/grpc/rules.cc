@@ -30,6 +30,7 @@ constexpr std::string_view kWrappers[] = {
     "StartFrom",
     "VectorsSelector",
     "WithVectorsSelector",
+    "WithPrefetchScoresSelector",
     "PayloadIncludeSelector",
     "PayloadExcludeSelector",
     "RepeatedStrings",

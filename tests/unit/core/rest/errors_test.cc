@@ -87,9 +87,8 @@ TEST_F(Rest, features_that_grape_lacks_are_refused) {
     EXPECT_EQ(
         error("POST", "/collections/words/points/query", R"({"query":[1,0],"shard_key":"a"})"),
         "501 shard_key: not supported");
-    EXPECT_EQ(error("PUT", "/collections/strict",
-                    R"({"strict_mode_config":{"max_resident_memory_percent":80}})"),
-              "501 strict_mode_config.max_resident_memory_percent: not supported");
+    EXPECT_EQ(error("PUT", "/collections/strict", R"({"sharding_method":"custom"})"),
+              "501 sharding_method: custom: not supported");
     EXPECT_EQ(result("GET", "/collections/strict/exists"), R"({"exists":false})");
 }
 

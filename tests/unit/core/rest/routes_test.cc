@@ -12,6 +12,7 @@ struct Line {
 
 // The operations in the OpenAPI description of Qdrant 1.19.
 constexpr Line kSupported[] = {
+    {"GET", "/collections/c/shards"},
     {"POST", "/collections/c/points/query/groups"},
     {"POST", "/collections/c/points/search/matrix/pairs"},
     {"POST", "/collections/c/points/search/matrix/offsets"},
@@ -58,7 +59,6 @@ constexpr Line kSupported[] = {
 };
 constexpr Line kMissing[] = {
     {"PUT", "/collections/c/shards"},
-    {"GET", "/collections/c/shards"},
     {"POST", "/collections/c/shards/delete"},
     {"GET", "/cluster/telemetry"},
     {"POST", "/cluster/recover"},

@@ -36,7 +36,7 @@ TEST_F(RestSettings, are_reported_only_if_they_were_given) {
         R"({"vectors":{"a":{"memory":"cold","on_disk":false},"b":{"hnsw_config":{"ef_construct":9}}},)"
         R"("sparse_vectors":{"s":{"modifier":"idf"}},"params":{"on_disk_payload":true}})");
     EXPECT_EQ(part({"config", "params", "vectors", "a"}),
-              R"({"size":2,"distance":"Dot","memory":"cold","on_disk":true})");
+              R"({"size":2,"distance":"Dot","memory":"cold","on_disk":false})");
     EXPECT_EQ(part({"config", "params", "vectors", "b", "hnsw_config"}),
               R"({"m":20,"ef_construct":9})");
     EXPECT_EQ(part({"config", "params", "sparse_vectors"}),
@@ -54,7 +54,7 @@ TEST_F(RestSettings, invalid_ones_change_nothing) {
         {R"({"vectors":{"":{"hnsw_config":{"ef_construct":3}}}})", 422},
         {R"({"optimizers_config":{"deleted_threshold":2}})", 422},
         {R"({"params":{"payload":{"memory":"pinned"}}})", 422},
-        {R"({"params":{"replication_factor":2}})", 501},
+        {R"({"params":{"replication_factor":0}})", 422},
         {R"({"hnsw_config":{"m":8},"sparse_vectors":{"none":{"modifier":"idf"}}})", 400},
     };
     for (const auto& [body, status] : changes)

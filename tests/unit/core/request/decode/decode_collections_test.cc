@@ -83,11 +83,9 @@ TEST(DecodeCollections, names_what_later_versions_bring) {
     EXPECT_EQ(vector_error(base::cat(vector, R"("datatype":"turbo4"})")),
               "GRAPE_E_UNSUPPORTED: vectors.a.datatype: turbo4: not supported");
     const std::string_view vectors = R"("vectors":{"size":4,"distance":"Dot"},)";
-    EXPECT_EQ(create_error(base::cat(vectors, R"("payload":{"x":{}})")),
-              "GRAPE_E_UNSUPPORTED: payload: not supported");
+    EXPECT_EQ(create_error(base::cat(vectors, R"("payload":{"memory":"cold"})")), "ok");
     EXPECT_EQ(create_error(base::cat(vectors, R"("payload":{})")), "ok");
-    EXPECT_EQ(create_error(base::cat(vectors, R"("shard_number":2)")),
-              "GRAPE_E_UNSUPPORTED: shard_number: values other than 1: not supported");
+    EXPECT_EQ(create_error(base::cat(vectors, R"("shard_number":2)")), "ok");
     EXPECT_EQ(create_error(base::cat(vectors, R"("shard_number":0)")).substr(0, 29),
               "GRAPE_E_INVALID: shard_number");
     EXPECT_EQ(create_error(base::cat(vectors, R"("sharding_method":"custom")")),
@@ -127,7 +125,12 @@ TEST(DecodeCollections, checks_names) {
     EXPECT_EQ(exists("").substr(0, 32), "GRAPE_E_INVALID: collection_name");
     for (const std::string_view bad : {"a/b", "a<", ">", "a:b", "a\\\"", "a\\\\b", "|", "?", "a*",
                                        "a\\u0000b", "\\u001f", "..\\/x"}) {
-        EXPECT_EQ(exists(bad).substr(0, 32), "GRAPE_E_INVALID: collection_name") << bad;
+        EXPECT_EQ(error_of(base::cat(R"({"create_collection":{"collection_name":")", bad, R"("}})"))
+                      .substr(0, 32),
+                  "GRAPE_E_INVALID: collection_name")
+            << bad;
+        const bool is_alias = bad.find_first_of("/u") == bad.npos;
+        EXPECT_EQ(exists(bad) == "ok", is_alias) << bad;
     }
     EXPECT_EQ(error_of(R"({"get_collection":{}})"),
               "GRAPE_E_INVALID: collection_name: is required");
@@ -217,8 +220,9 @@ TEST(DecodeCollections, updates_what_is_given) {
     EXPECT_EQ(json_of(*body.metadata), R"({"a":null,"b":2})");
     EXPECT_FALSE(body_of<UpdateCollection>(R"({"update_collection":{"collection_name":"c"}})")
                      .metadata.has_value());
-    EXPECT_EQ(error_of(R"({"update_collection":{"collection_name":"c","params":{"x":1}}})"),
-              "GRAPE_E_UNSUPPORTED: params: not supported");
+    EXPECT_EQ(
+        error_of(R"({"update_collection":{"collection_name":"c","params":{"x":1}}})").substr(0, 39),
+        "GRAPE_E_INVALID: params: unknown member");
     EXPECT_EQ(
         error_of(R"({"update_collection":{"collection_name":"c","vectors":{"a":{"size":4}}}})")
             .substr(0, 52),

@@ -83,13 +83,8 @@ TEST(DecodeQueries, refuses_wrong_members) {
     EXPECT_EQ(query_error(R"("query":true)").substr(0, 45),
               "GRAPE_E_INVALID: query: expected a point id (");
     EXPECT_EQ(query_error(R"("query":[1],"limit":0)").substr(0, 23), "GRAPE_E_INVALID: limit:");
-    EXPECT_EQ(query_error(R"("query":[1],"limit":1000001)"),
-              "GRAPE_E_LIMIT: limit: 1000001 is over the limit of 1000000");
-    EXPECT_EQ(query_error(R"("query":[1],"limit":18446744073709551615)").substr(0, 21),
-              "GRAPE_E_LIMIT: limit:");
+    EXPECT_EQ(query_error(R"("query":[1],"limit":18446744073709551615)"), "ok");
     EXPECT_EQ(query_error(R"("query":[1],"limit":1e30)").substr(0, 23), "GRAPE_E_INVALID: limit:");
-    EXPECT_EQ(query_error(R"("query":[1],"offset":999991)"),
-              "GRAPE_E_LIMIT: offset + limit: 1000001 is over the limit of 1000000");
     EXPECT_EQ(query_error(R"("query":[1],"score_threshold":"x")"),
               "GRAPE_E_INVALID: score_threshold: expected a number, got a string");
     EXPECT_EQ(query_error(R"("query":[1],"params":{"hnsw_ef":0})").substr(0, 32),
@@ -105,8 +100,8 @@ TEST(DecodeQueries, refuses_wrong_members) {
 TEST(DecodeQueries, refuses_what_only_qdrant_has) {
     EXPECT_EQ(query_error(R"("query":[1],"shard_key":{"x":1})"),
               "GRAPE_E_UNSUPPORTED: shard_key: not supported");
-    EXPECT_EQ(query_error(R"("query":[1],"params":{"acorn":{"enable":true}})"),
-              "GRAPE_E_UNSUPPORTED: params.acorn: not supported");
+    EXPECT_EQ(query_error(R"("query":[1],"params":{"acorn":{"max_selectivity":2}})"),
+              "GRAPE_E_LIMIT: params.acorn.max_selectivity: must be from 0 to 1");
 }
 
 TEST(DecodeQueries, reads_how_to_use_quantised_vectors) {
@@ -173,8 +168,7 @@ TEST(DecodeQueries, gets_scrolls_and_counts) {
     EXPECT_EQ(scroll.limit, 100u);
     EXPECT_EQ(error_of(R"({"scroll_points":{"collection_name":"c","limit":0}})"),
               "GRAPE_E_INVALID: limit: expected an integer from 1 to 1000000, got 0");
-    EXPECT_EQ(error_of(R"({"scroll_points":{"collection_name":"c","limit":1000001}})"),
-              "GRAPE_E_LIMIT: limit: 1000001 is over the limit of 1000000");
+    EXPECT_EQ(error_of(R"({"scroll_points":{"collection_name":"c","limit":1000001}})"), "ok");
     EXPECT_EQ(error_of(R"({"scroll_points":{"collection_name":"c","offset":-1}})").substr(0, 24),
               "GRAPE_E_INVALID: offset:");
     EXPECT_EQ(body_of<CountPoints>(R"({"count_points":{"collection_name":"c","exact":false}})")
@@ -190,8 +184,8 @@ TEST(DecodeQueries, reads_batches) {
     EXPECT_EQ(body.searches[0].collection, "c");
     EXPECT_EQ(body.searches[1].collection, "d");
     EXPECT_EQ(error_of(R"({"query_batch_points":{"collection_name":"c","searches":[{"query":[1]},
-                           {"query":[1],"limit":2000000}]}})"),
-              "GRAPE_E_LIMIT: searches[1].limit: 2000000 is over the limit of 1000000");
+                           {"query":[1],"params":{"hnsw_ef":2000000}}]}})"),
+              "GRAPE_E_LIMIT: searches[1].params.hnsw_ef: 2000000 is over the limit of 1000000");
     EXPECT_EQ(error_of(R"({"query_batch_points":{"searches":[{"query":[1]}]}})"),
               "GRAPE_E_INVALID: searches[0].collection_name: is required");
     EXPECT_EQ(error_of(R"({"query_batch_points":{"collection_name":"c"}})"),

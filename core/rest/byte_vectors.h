@@ -1,0 +1,13 @@
+// Qdrant clamps the elements of `uint8` vectors to the range from 0 to 255, where Grape's own
+// requests refuse them. Thread-safe: no shared state.
+#pragma once
+
+#include "core/rest/rest.h"
+
+namespace grape::rest {
+
+// Runs the request. If it is invalid and has such elements, clamps them and runs it again. So valid
+// requests need not look up their collections.
+base::Result<reply::Reply> execute_with_clamping(request::Request request, const Execute& execute);
+
+}  // namespace grape::rest

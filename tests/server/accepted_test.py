@@ -1,0 +1,158 @@
+#!/usr/bin/env python3
+"""Sends unusual requests that a single Qdrant accepts, over REST and gRPC: accepted_test.py GRAPE_SERVER [CASE]."""
+
+import shutil
+import sys
+
+from client_test import QdrantClient, grpc, m, messages
+from server_support import Server, run_cases
+
+VECTORS = m.VectorParams(size=2, distance="Cosine")
+
+
+def connect(server, **options):
+    return QdrantClient(server.host, port=server.port, grpc_port=server.grpc_port, check_compatibility=False,
+                        timeout=120, **options)
+
+
+def with_both_apis(folder, check):
+    with Server(folder) as server:
+        for prefer_grpc in (False, True):
+            client = connect(server, prefer_grpc=prefer_grpc)
+            check(client)
+            client.delete_collection("c")
+            client.close()
+
+
+def check_large_limits(client):
+    client.create_collection("c", VECTORS, shard_number=2)
+    client.create_payload_index("c", "n", "integer")
+    client.upsert("c", [m.PointStruct(id=i, vector=[i, i * i], payload={"n": i % 3}) for i in range(9)])
+
+    def answers(limit):
+        page = min(limit, 2**32 - 1)  # the maximum of a scroll in gRPC
+        inner = [m.Prefetch(query=[1, 0], limit=limit), m.Prefetch(query=[0, 0], limit=limit)]
+        searches = [{}, {"query": [1, 0]}, {"query": m.OrderByQuery(order_by="n")},
+                    {"query": m.NearestQuery(nearest=[1, 0], mmr=m.Mmr())},
+                    {"query": m.FusionQuery(fusion="rrf"), "prefetch": inner}]
+        return [client.scroll("c", limit=page), client.scroll("c", limit=page, order_by="n"),
+                client.facet("c", "n", limit=limit), client.search_matrix_pairs("c", sample=limit, limit=limit),
+                client.query_batch_points("c", [m.QueryRequest(limit=limit, **each) for each in searches * 3]),
+                [client.query_points("c", limit=limit, offset=offset, **each)
+                 for each in searches for offset in (2, limit)],
+                [client.query_points_groups("c", "n", limit=limit, group_size=limit, **each)
+                 for each in (searches[1], searches[4])]]
+
+    expected = answers(100)
+    assert len(expected[0][0]) == 9
+    for limit in (999_999_999, 2**32, 2**63 - 1, 2**64 - 1):
+        assert answers(limit) == expected, limit
+
+
+def check_bytes(client):
+    client.create_collection("c", {"b": m.VectorParams(size=2, distance="Dot", datatype="uint8"),
+                                   "f": m.VectorParams(size=2, distance="Dot")}, shard_number=2)
+    client.upsert("c", [m.PointStruct(id=i, vector={"b": [-3, 256.2], "f": [-3, 300]}) for i in range(4)])
+    assert [each.vector for each in client.scroll("c", with_vectors=True)[0]] == [{"b": [0, 255], "f": [-3, 300]}] * 4
+    assert client.query_points("c", [-1, 999], using="b").points[0].score == 255 * 255
+
+
+def large_limits_return_everything(folder):
+    with_both_apis(folder, check_large_limits)
+
+
+def bytes_are_clamped(folder):
+    with_both_apis(folder, check_bytes)
+
+
+def settings_are_reported_back(folder):
+    def check(client):
+        client.create_collection("c", m.VectorParams(size=2, distance="Dot", on_disk=True, datatype="turbo4"),
+                                 shard_number=2**32 - 1, replication_factor=3, write_consistency_factor=3,
+                                 hnsw_config=m.HnswConfigDiff(full_scan_threshold=0))
+        client.update_collection("c", collection_params=m.CollectionParamsDiff(replication_factor=5))
+        info = client.get_collection("c")
+        params = info.config.params
+        assert (params.shard_number, params.replication_factor, params.write_consistency_factor) == (2**32 - 1, 5, 3)
+        assert (params.vectors.on_disk, params.vectors.datatype) == (True, "turbo4")
+        assert info.config.hnsw_config.full_scan_threshold == 0
+        assert not client.list_shard_keys("c").shard_keys
+
+    with_both_apis(folder, check)
+
+
+def aliases_hints_and_zero_vectors(folder):
+    def check(client):
+        client.create_collection("c", VECTORS)
+        alias = m.CreateAlias(collection_name="c", alias_name="c:prod")
+        client.update_collection_aliases([m.CreateAliasOperation(create_alias=alias)])
+        client.upsert("c:prod", [m.PointStruct(id=1, vector=[0, 0], payload={"old": 1})])
+        change = m.SetPayload(points=[1], payload={"new": 2}, key="ignored")
+        client.batch_update_points("c:prod", [m.OverwritePayloadOperation(overwrite_payload=change)])
+        hint = m.SearchParams(acorn=m.AcornSearchParams(enable=True, max_selectivity=0.5))
+        [point] = client.query_points("c:prod", [-1, -1], search_params=hint).points
+        assert (str(point.score), point.payload) == ("0.0", {"new": 2})
+        assert client.create_snapshot("c:prod").name
+
+    with_both_apis(folder, check)
+
+
+def call(server, method, message):
+    with grpc.insecure_channel(f"127.0.0.1:{server.grpc_port}") as channel:
+        return channel.unary_unary(f"/qdrant.{method}").future(message).code()
+
+
+def options_that_change_results_are_refused(folder):
+    with Server(folder) as server:
+        server.fill()
+        for path, body, status in [("", {"with_prefetch_scores": False}, 200),
+                                   ("", {"with_prefetch_scores": True}, 501),
+                                   ("", {"params": {"max_sparse_dims": 1}}, 501),
+                                   ("/groups", {"group_by": "n", "shard_key": "a"}, 501),
+                                   ("/batch", {"searches": [], "on_error": "fail_batch"}, 200),
+                                   ("/batch", {"searches": [], "on_error": "fail_query"}, 501)]:
+            assert server.send("POST", f"/collections/c/points/query{path}", body).status == status, body
+        # The same three options as fields, which older clients do not know.
+        for method, field in (("Query", b"\x82\x01\x02\x08\x01"), ("Query", b"\x32\x02\x38\x01"),
+                              ("QueryBatch", b"\x28\x01")):
+            assert call(server, f"Points/{method}", b"\x0a\x01c" + field) == grpc.StatusCode.UNIMPLEMENTED
+
+
+def reads_need_a_tenant(folder):
+    with Server(folder) as server:
+        server.fill()
+        # `enabled` and `require_tenant_filter`
+        mode = messages.StrictModeConfig.FromString(b"\x08\x01\xb8\x01\x01")
+        update = messages.UpdateCollection(collection_name="c", strict_mode_config=mode)
+        assert call(server, "Collections/Update", update.SerializeToString()) == grpc.StatusCode.OK
+        assert server.count() == 3
+        index = {"field_name": "t", "field_schema": {"type": "keyword", "is_tenant": True}}
+        assert server.send("PUT", "/collections/c/index", index).result
+        one = {"key": "t", "match": {"value": "a"}}
+        for condition, status in [(None, 400), ({"must": [one]}, 200), ({"must_not": [one]}, 400),
+                                  ({"must": [{"key": "t", "match": {"any": ["a"]}}]}, 200),
+                                  ({"must": [{"key": "t", "match": {"except": ["a"]}}]}, 400),
+                                  ({"must": [{"key": "n", "match": {"value": 1}}]}, 400)]:
+            body = {"filter": condition, "key": "n", "group_by": "n", "searches": [{"filter": condition}]}
+            for path in ("facet", "points/scroll", "points/count", "points/query", "points/query/batch",
+                         "points/query/groups", "points/search/matrix/pairs"):
+                reply = server.send("POST", f"/collections/c/{path}", body)
+                assert reply.status == status, (path, condition, reply)
+        assert server.send("GET", "/collections/c/points/1").result["id"] == 1
+
+
+def limits_of_memory_and_disk(folder):
+    disk = shutil.disk_usage(folder)
+    used = 100 * (disk.total - disk.free) // disk.total
+    with Server(folder) as server:
+        server.fill()
+        for percent in (100, 1):
+            mode = {"enabled": True, "max_resident_memory_percent": 100, "max_disk_usage_percent": percent}
+            assert server.send("PATCH", "/collections/c", {"strict_mode_config": mode}).result
+            reply = server.send("PUT", "/collections/c/points", {"points": [{"id": 9, "vector": [1, 1]}]})
+            assert reply.status == (200 if used < percent else 400), reply
+            assert server.send("POST", "/collections/c/points/delete", {"points": [9]}).result
+
+
+if __name__ == "__main__":
+    run_cases(sys.modules[__name__])
