@@ -667,6 +667,8 @@ type Prefetch struct {
 	Filter Filter
 	// Where the points are whose ids are in Query. Default: in this collection.
 	LookupFrom *LookupFrom
+	// Raise Limit for pages beyond it, without changing earlier pages.
+	Expand bool
 }
 
 func (r Prefetch) encode(m *message) {
@@ -679,6 +681,7 @@ func (r Prefetch) encode(m *message) {
 	optional(m, "params", r.Params)
 	m.filter("filter", r.Filter)
 	optional(m, "lookup_from", r.LookupFrom)
+	m.flag("expand", r.Expand)
 	m.close()
 }
 

@@ -78,26 +78,9 @@ class JsonPath {
     std::vector<Step> steps_;
 };
 
-// The next functions change payload trees with the same results as Qdrant. `payload` and `values`
-// must be objects. The result can exceed the limits of payloads, which encode_payload() checks.
-//
-// Copies the members of `values` into `payload`, at the top level only. Existing keys are replaced,
-// and keys whose new value is null are removed.
+// Copies the members of the object `values` into the object `payload`, at the top level only. As in
+// Qdrant, existing keys are replaced, and keys whose new value is null are removed. The result can
+// exceed the limits of payloads, which encode_payload() checks.
 void merge_payload(base::JsonValue& payload, const base::JsonValue& values);
-// Merges `values` into the object at `path`. Missing objects on the path are created, and values of
-// other kinds are replaced by objects. `[]` applies to every element. Where the path needs an
-// array, any other value is replaced by an empty array. An index beyond the end of an array changes
-// nothing.
-void set_payload_at(base::JsonValue& payload, const JsonPath& path, const base::JsonValue& values);
-// Removes the value at `path` and returns whether there was one. `a[]` removes all elements of an
-// array. `a[3]` removes nothing: the other elements would move, and repeating the request would
-// remove another one.
-bool remove_payload_at(base::JsonValue& payload, const JsonPath& path);
-// Returns a copy of the payload with only the values at the `include` paths, and without those at
-// the `exclude` paths. An empty `include` selects everything. `a[]` and `a[3]` select elements.
-// Objects and arrays on an included path are kept even if nothing in them is selected. If a path
-// continues below a scalar, the scalar is kept: `a.b` selects all of {"a": 5}.
-base::JsonValue select_payload(PayloadView payload, const std::vector<JsonPath>& include,
-                               const std::vector<JsonPath>& exclude);
 
 }  // namespace grape::payload

@@ -1,15 +1,12 @@
-// Merges, sets, removes and selects parts of payload trees.
+// Merges payload trees, and selects parts of payloads.
 #include <algorithm>
-#include <span>
 #include <unordered_map>
 
-#include "core/payload/payload.h"
+#include "core/payload/path_tree.h"
 
 namespace grape::payload {
 namespace {
 
-using Step = JsonPath::Step;
-using Steps = std::span<const Step>;
 using Members = std::vector<base::JsonValue::Member>;
 
 // A merge that needs more comparisons than this uses hash tables.
@@ -41,102 +38,39 @@ void merge_large(Members& members, const Members& values) {
     }
 }
 
-void set_at(base::JsonValue& target, Steps path, const base::JsonValue& values);
-
-void set_member(base::JsonValue& target, Steps path, const base::JsonValue& values) {
-    if (!target.is(base::JsonKind::object)) target = base::JsonValue::make_object();
-    base::JsonValue* next = target.find(path[0].key);
-    if (next == nullptr) {
-        next = &target.members().emplace_back(path[0].key, base::JsonValue()).second;
-    }
-    set_at(*next, path.subspan(1), values);
-}
-
-void set_items(base::JsonValue& target, Steps path, const base::JsonValue& values) {
-    if (!target.is(base::JsonKind::array)) target = base::JsonValue::make_array();
-    std::vector<base::JsonValue>& items = target.items();
-    for (size_t i = 0; i < items.size(); ++i) {
-        const bool named = path[0].kind == Step::Kind::every || path[0].index == i;
-        if (named) set_at(items[i], path.subspan(1), values);
-    }
-}
-
-void set_at(base::JsonValue& target, Steps path, const base::JsonValue& values) {
-    if (path.empty()) {
-        if (!target.is(base::JsonKind::object)) target = base::JsonValue::make_object();
-        merge_payload(target, values);
-    } else if (path[0].kind == Step::Kind::key) {
-        set_member(target, path, values);
-    } else {
-        set_items(target, path, values);
-    }
-}
-
-// Removes the members or elements that the last step of a path selects.
-bool remove_here(base::JsonValue& target, const Step& step) {
-    if (step.kind == Step::Kind::key && target.is(base::JsonKind::object)) {
-        const size_t before = target.members().size();
-        erase_member(target.members(), step.key);
-        return target.members().size() != before;
-    }
-    if (step.kind == Step::Kind::every && target.is(base::JsonKind::array)) {
-        const bool any = !target.items().empty();
-        target.items().clear();
-        return any;
-    }
-    return false;
-}
-
-bool remove_at(base::JsonValue& target, Steps path) {
-    if (path.size() == 1) return remove_here(target, path[0]);
-    if (path[0].kind == Step::Kind::key) {
-        base::JsonValue* next = target.find(path[0].key);
-        return next != nullptr && remove_at(*next, path.subspan(1));
-    }
-    if (!target.is(base::JsonKind::array)) return false;
-    std::vector<base::JsonValue>& items = target.items();
-    bool removed = false;
-    for (size_t i = 0; i < items.size(); ++i) {
-        const bool named = path[0].kind == Step::Kind::every || path[0].index == i;
-        if (named && remove_at(items[i], path.subspan(1))) removed = true;
-    }
-    return removed;
-}
-
 // The part of each selected path that lies below one value of the payload. For the payload itself,
 // these are the whole paths; below_key() and below_item() remove one step.
 class PathSet {
   public:
     PathSet() = default;
-    explicit PathSet(const std::vector<JsonPath>& paths) {
-        for (const JsonPath& path : paths) rest_.emplace_back(path.steps());
+    explicit PathSet(const PathTree& paths) {
+        if (!paths.empty()) rest_.push_back(&paths);
     }
     bool empty() const { return rest_.empty(); }
     // Returns whether a path ends at this value.
-    bool ends() const {
-        return std::any_of(rest_.begin(), rest_.end(), [](Steps rest) { return rest.empty(); });
-    }
+    bool ends() const { return std::ranges::any_of(rest_, &PathTree::ends); }
     PathSet below_key(std::string_view key) const {
-        return below([&](const Step& s) { return s.kind == Step::Kind::key && s.key == key; });
+        PathSet out;
+        for (const PathTree* rest : rest_) out.add(rest->keys, key);
+        return out;
     }
     PathSet below_item(size_t index) const {
-        return below([&](const Step& step) {
-            return step.kind == Step::Kind::every ||
-                   (step.kind == Step::Kind::index && step.index == index);
-        });
-    }
-
-  private:
-    template <typename Matches>
-    PathSet below(const Matches& matches) const {
         PathSet out;
-        for (const Steps rest : rest_) {
-            if (!rest.empty() && matches(rest[0])) out.rest_.push_back(rest.subspan(1));
+        for (const PathTree* rest : rest_) {
+            out.add(rest->indexes, index);
+            if (rest->every != nullptr) out.rest_.push_back(rest->every.get());
         }
         return out;
     }
 
-    std::vector<Steps> rest_;
+  private:
+    template <typename Branches, typename Step>
+    void add(const Branches& branches, const Step& step) {
+        const auto found = branches.find(step);
+        if (found != branches.end()) rest_.push_back(found->second.get());
+    }
+
+    std::vector<const PathTree*> rest_;
 };
 
 // What to keep of a value. `all` is true if the whole value is included: because an included path
@@ -190,7 +124,8 @@ base::JsonValue select(PayloadView value, const Selection& selection) {
 
 void merge_payload(base::JsonValue& payload, const base::JsonValue& values) {
     Members& members = payload.members();
-    if (members.size() * values.members().size() > kManyComparisons) {
+    const uint64_t count = values.members().size();
+    if ((members.size() + count) * count > kManyComparisons) {
         return merge_large(members, values.members());
     }
     for (const base::JsonValue::Member& value : values.members()) {
@@ -205,16 +140,21 @@ void merge_payload(base::JsonValue& payload, const base::JsonValue& values) {
     }
 }
 
-void set_payload_at(base::JsonValue& payload, const JsonPath& path, const base::JsonValue& values) {
-    set_at(payload, path.steps(), values);
+void PathTree::add(const JsonPath& path) {
+    using Kind = JsonPath::Step::Kind;
+    PathTree* at = this;
+    for (const JsonPath::Step& step : path.steps()) {
+        std::unique_ptr<PathTree>& next = step.kind == Kind::key     ? at->keys[step.key]
+                                          : step.kind == Kind::index ? at->indexes[step.index]
+                                                                     : at->every;
+        if (next == nullptr) next = std::make_unique<PathTree>();
+        at = next.get();
+    }
+    at->ends = true;
 }
 
-bool remove_payload_at(base::JsonValue& payload, const JsonPath& path) {
-    return !path.steps().empty() && remove_at(payload, path.steps());
-}
-
-base::JsonValue select_payload(PayloadView payload, const std::vector<JsonPath>& include,
-                               const std::vector<JsonPath>& exclude) {
+base::JsonValue select_payload(PayloadView payload, const PathTree& include,
+                               const PathTree& exclude) {
     return select(payload, {PathSet(include), PathSet(exclude), include.empty()});
 }
 

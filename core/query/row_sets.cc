@@ -2,6 +2,7 @@
 // match and none matches for certain.
 #include "core/query/row_sets.h"
 
+#include "core/index/field/field_overlay.h"
 #include "core/index/field/field_segment.h"
 #include "core/query/field_condition.h"
 #include "core/query/row_counts.h"
@@ -99,7 +100,9 @@ class Finder {
 // Adds the rows to `out` whose current index entry matches the lookup.
 Status Finder::add_entries(const FieldIndex& field, const index::field::FieldLookup& lookup,
                            RowBitset& out) const {
+    if (field.overlay != nullptr) field.overlay->find(lookup, out);
     for (const auto& source : field.sources) {
+        if (field.overlay_replaces_memory && source->as_memory() != nullptr) continue;
         const index::field::FieldSegment* segment = source->as_segment();
         std::shared_ptr<const RowBitset> known;
         if (segment != nullptr && rows_.answers() != nullptr) {
@@ -159,7 +162,7 @@ Result<std::optional<RowBitset>> Finder::open_rows(const FieldIndex& field,
     RowBitset out(rows_.high());
     if (question.unknown) GRAPE_TRY(add_entries(field, *question.unknown, out));
     if (field.covered_after != 0) out.or_with(rows_.written_in({0, field.covered_after}));
-    if (field.covered_until != UINT64_MAX) {
+    if (field.covered_until != UINT64_MAX && field.overlay == nullptr) {
         out.or_with(rows_.written_in({field.covered_until, UINT64_MAX}));
     }
     return out.any() ? std::optional(std::move(out)) : std::nullopt;

@@ -17,6 +17,10 @@
 #include "core/index/top_k.h"
 #include "core/query/payload_check.h"
 
+namespace grape::index::field {
+class FieldOverlay;
+}
+
 namespace grape::query {
 
 // The index of one payload field in a snapshot.
@@ -29,6 +33,9 @@ struct FieldIndex {
     // transaction or a staged commit has such payloads.
     uint64_t covered_until = UINT64_MAX;
     std::vector<std::shared_ptr<const index::field::FieldSource>> sources;
+    // For filters: the entries of the payloads after `covered_until`. May be null.
+    const index::field::FieldOverlay* overlay = nullptr;
+    bool overlay_replaces_memory = false;  // it also has the entries of the sources in memory
 };
 
 class ShardSource : public index::RowOrder {

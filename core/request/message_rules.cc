@@ -79,11 +79,24 @@ Status finish(ScrollPoints& request, const FieldPath& at) {
                                          "order_by.start_from"));
 }
 
+bool sorts_by_score(const Query& query) {
+    if (const auto* nearest = std::get_if<Nearest>(&query)) return !nearest->mmr;
+    return !std::holds_alternative<OrderBy>(query) && !std::holds_alternative<RandomSample>(query);
+}
+
 namespace {
+
+bool has_expand(const Prefetch& prefetch) {
+    return prefetch.expand || std::ranges::any_of(prefetch.prefetch, has_expand);
+}
 
 // The rules that queries and prefetches share.
 template <typename Search>
 Status check_search(const Search& search, const FieldPath& at) {
+    if (!sorts_by_score(search.query) && std::ranges::any_of(search.prefetch, has_expand)) {
+        return Status::make_invalid(
+            FieldPath(at, "prefetch").say("expand is not allowed with order_by, sample or mmr"));
+    }
     const auto* fusion = std::get_if<Fusion>(&search.query);
     if (fusion == nullptr && !std::holds_alternative<FormulaQuery>(search.query)) return {};
     const size_t prefetches = search.prefetch.size();

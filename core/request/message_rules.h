@@ -21,4 +21,7 @@ base::Status finish(Prefetch& prefetch, const FieldPath& at);
 base::Status finish(ExplainQuery& request, const FieldPath& at);
 base::Status finish(QueryGroups& request, const FieldPath& at);
 
+// Returns whether the results of a query are in the order of their scores.
+bool sorts_by_score(const Query& query);
+
 }  // namespace grape::request

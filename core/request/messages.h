@@ -351,6 +351,8 @@ struct Prefetch {
     FilterPtr filter = nullptr;
     // where the points are whose ids are in `query`; missing: in this collection
     std::optional<LookupFrom> lookup_from = std::nullopt;
+    // raise `limit` for pages beyond it, without changing earlier pages
+    bool expand = false;
 };
 
 // Finds points and sorts them by their score.

@@ -23,7 +23,9 @@ void Router::start(Call call, bool has_caller) {
     Running running;
     running.has_caller = has_caller;
     running.started_ms = view_.now_ms;
-    running.turn = id;
+    // The reads of a node prefer one replica, because replicas have different graphs, and the pages
+    // of a search fit together only if they use the same one.
+    running.turn = is_write(call.level) ? id : view_.self + call.group;
     if (view_.catalogue->find_shard(call.group) != nullptr) {
         const Hint& hint = hints_[call.group];
         if (is_write(call.level)) call.index = hint.commit;

@@ -3,6 +3,7 @@ cluster_tests = {
   'accepted': files('accepted_in_shards_test.py'),
   'faults': files('faults_test.py'),
   'nodes': files('nodes_test.py'),
+  'paging': files('paging_test.py'),
   'peers': files('peers_test.py'),
   'resources': files('resources_test.py'),
   'shards': files('shards_test.py'),

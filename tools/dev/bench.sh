@@ -97,12 +97,20 @@ bench_server() {
     "$BUILD/python/bin/python" -B bench/server.py "$@"
 }
 
-bench_encryption() {
+run_with_package() {
     need_packages python3-dev
     need_python tests/python/requirements.txt
     configure python-release gcc "${RELEASE[@]}" -Dpython=true
     build python-release
-    PYTHONPATH=$BUILD/python-release/bindings/python "$BUILD/python/bin/python" -B bench/encryption.py "$@"
+    PYTHONPATH=$BUILD/python-release/bindings/python "$BUILD/python/bin/python" -B "$@"
+}
+
+bench_encryption() {
+    run_with_package bench/encryption.py "$@"
+}
+
+bench_scaling() {
+    run_with_package bench/scaling.py "$@"
 }
 
 bench_cluster() {

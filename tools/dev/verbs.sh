@@ -32,6 +32,7 @@ usage: ./dev COMMAND [OPTION...]
   bench relevance      measure how well searches by text and by vectors find relevant texts
   bench cluster        measure requests, failover and idle shards in a cluster of three processes
   bench encryption     measure imports, searches and the size of payloads with and without a key
+  bench scaling        measure how the cost of batches, transactions and lists of keys grows
   bench server [--server PROGRAM]
                        measure what the server adds to a search, its memory, and uploads
   wheel                build the Python package for distribution, in build/wheel
@@ -123,7 +124,7 @@ verb_bench() {
         shift
     fi
     [ "${1:-}" = -- ] && shift
-    if [[ $name =~ ^(cluster|encryption|python|relevance|server)$ ]]; then
+    if [[ $name =~ ^(cluster|encryption|python|relevance|scaling|server)$ ]]; then
         "bench_$name" "$@"
         return
     fi

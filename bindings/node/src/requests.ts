@@ -399,6 +399,8 @@ export interface Prefetch {
   filter?: FilterLike;
   /** Where the points are whose ids are in `query`. Default: in this collection. */
   lookup_from?: LookupFrom;
+  /** Raise `limit` for pages beyond it, without changing earlier pages. Default: `false`. */
+  expand?: boolean;
 }
 
 /** Finds points and sorts them by their score. */

@@ -72,7 +72,8 @@ def _by_words(search: dict[str, Any], text: Mapping[str, str], candidates: int) 
     searches += [{"query": {"text": words}, "using": field} for field, words in text.items()]
     if len(searches) == 1:
         return searches[0]
-    return {"query": {"fusion": "rrf"}, "prefetch": [{**each, "limit": candidates} for each in searches]}
+    return {"query": {"fusion": "rrf"},
+            "prefetch": [{**each, "limit": candidates, "expand": True} for each in searches]}
 
 
 def search_body(query: Query | None, text: Mapping[str, str] | None, prefetch: Prefetch | None, *,
@@ -84,7 +85,7 @@ def search_body(query: Query | None, text: Mapping[str, str] | None, prefetch: P
               "prefetch": None if prefetch is None else _prefetch_json(prefetch),
               "params": {"exact": exact, "hnsw_ef": ef}}
     if text is not None:
-        search = _by_words(search, text, max(limit + offset, CANDIDATES))
+        search = _by_words(search, text, max(limit, CANDIDATES))
     return {**search, "limit": limit, "offset": offset, "filter": filter_json(filter),
             "score_threshold": score_threshold}
 

@@ -4,6 +4,7 @@
 
 #include "core/base/checksum.h"
 #include "core/engine/commit/change_feed.h"
+#include "core/engine/snapshot/staged_fields.h"
 
 namespace grape::engine::commit {
 
@@ -121,6 +122,7 @@ Result<uint32_t> StagedCommit::insert(StagedShard& shard, const payload::PointId
 
 void StagedCommit::remove(StagedShard& shard, uint32_t row) {
     snapshot::ShardState& state = *shard.state;
+    shard.unwritten.take(row);
     shard.removed.push_back(state.rows.id(row));
     private_bytes_ += kRowChangeBytes;
     for (uint32_t vector = 0; vector < state.vectors.size(); ++vector) {
@@ -151,6 +153,7 @@ Status StagedCommit::forget_row(storage::ShardKey shard, const payload::PointId&
 Status StagedCommit::put_point(StagedShard& shard, uint32_t row, std::string_view payload,
                                bool inserted) {
     snapshot::RowTable& rows = shard.state->rows;
+    if (!inserted) shard.unwritten.take(row);
     const Status readable = payload::validate_payload(payload);
     if (!readable.ok()) {
         return Status::make_internal("point ", rows.id(row).to_string(), ": ", readable.message());
@@ -166,6 +169,42 @@ Status StagedCommit::put_point(StagedShard& shard, uint32_t row, std::string_vie
     rows.set_payload_version(row, shard.next_version, writer_);
     rows.set_version(row, shard.next_version, writer_);
     return maybe_spill();
+}
+
+Status StagedCommit::put_draft(StagedShard& shard, uint32_t row, payload::PayloadDraft draft) {
+    GRAPE_DCHECK(shard.state->rows.payload_version(row) == shard.next_version);
+    StagedPayloads& unwritten = shard.unwritten;
+    unwritten.keep(row, std::move(draft));
+    const bool fits =
+        unwritten.drafts.size() == 1 || unwritten.bytes <= services_.sizes.batch_bytes;
+    return fits ? Status() : write_drafts(shard);
+}
+
+Status StagedCommit::write_drafts(StagedShard& shard) {
+    const StagedPayloads unwritten = std::exchange(shard.unwritten, {});
+    for (const auto& [row, draft] : unwritten.drafts) {
+        GRAPE_ASSIGN(const std::string payload, draft.encode());
+        GRAPE_TRY(put_point(shard, row, payload, false));
+    }
+    return {};
+}
+
+Status StagedCommit::prepare_reads(StagedShard& shard, const query::Filter* filter) {
+    if (filter == nullptr || shard.unwritten.may_affect(*filter)) GRAPE_TRY(write_drafts(shard));
+    const std::array lists = {&shard.change.inserted, &shard.change.put, &shard.change.deleted};
+    std::vector<uint32_t> changed;
+    for (size_t i = 0; i < lists.size(); ++i) {
+        const auto rows = std::span(*lists[i]).subspan(shard.prepared_rows[i]);
+        changed.insert(changed.end(), rows.begin(), rows.end());
+        shard.prepared_rows[i] = lists[i]->size();
+    }
+    std::ranges::sort(changed);
+    changed.erase(std::unique(changed.begin(), changed.end()), changed.end());
+    snapshot::ShardState& state = *shard.state;
+    state.row_sets.update(state.rows, changed);
+    if (state.staged_fields == nullptr)
+        state.staged_fields = std::make_shared<snapshot::StagedFields>();
+    return state.staged_fields->update(services_, source(shard), changed);
 }
 
 index::SegmentView& StagedCommit::open_segment(StagedShard& shard, uint32_t vector) {
@@ -326,6 +365,9 @@ void StagedCommit::create_version(StagedShard& shard, ChangeHash& hash) {
 
 Status StagedCommit::seal() {
     for (auto& [key, shard] : shards_) {
+        GRAPE_TRY(write_drafts(shard));
+        shard.state->staged_fields.reset();
+        shard.state->row_sets.clear();
         ChangeHash hash;
         GRAPE_TRY(seal_vectors(shard, hash));
         GRAPE_TRY(index_payloads(shard));

@@ -13,7 +13,7 @@
 #include <vector>
 
 #include "core/engine/commit/change_hash.h"
-#include "core/engine/snapshot/shard_snapshot.h"
+#include "core/engine/commit/staged_shard.h"
 
 namespace grape::engine::commit {
 
@@ -25,29 +25,6 @@ struct VectorWrite {
     uint32_t row = 0;
     uint64_t version = 0;
     base::Bytes stored;
-};
-
-// A shard with the changes of the request.
-struct StagedShard {
-    std::shared_ptr<const snapshot::Collection> collection;
-    std::shared_ptr<snapshot::ShardState> state;
-    uint64_t next_version = 0;  // the version that this commit creates if it changes any point
-    storage::ShardChange change;
-    std::vector<std::pair<uint32_t, uint32_t>> touched;  // (vector number, row)
-    std::vector<payload::PointId> removed;               // ids of deleted points
-    std::optional<uint32_t> deleted_vector;              // id of a vector that all points lost
-    // (row, checksum) of each payload, in the order in which they were written.
-    std::vector<std::pair<uint32_t, uint64_t>> payloads;
-    // Whether seal() has to store the record of `collection`. It does so in the last batch, because
-    // recovery does not undo this change if a large commit was not completed.
-    bool has_new_record = false;
-
-    // Returns the ids of all points that were inserted, changed or deleted, possibly with
-    // duplicates. Must be called after seal().
-    std::vector<payload::PointId> changed_ids() const;
-    size_t changed_ids_max() const {
-        return removed.size() + change.inserted.size() + change.put.size() + change.vectors.size();
-    }
 };
 
 class StagedCommit {
@@ -87,7 +64,10 @@ class StagedCommit {
     // Returns the collection's shard, ready to be changed. Loads it if necessary.
     base::Result<StagedShard*> shard(const snapshot::CollectionState& collection);
 
-    // Reads a shard with the changes staged so far.
+    // Prepares source() for a filter, or for any read if `filter` is null. The time depends on the
+    // changes since the last call, not on earlier ones.
+    base::Status prepare_reads(StagedShard& shard, const query::Filter* filter);
+    // Reads a shard with the changes staged so far, except those in drafts.
     snapshot::ShardSnapshot source(const StagedShard& shard) const {
         return source(*shard.collection, *shard.state);
     }
@@ -116,6 +96,10 @@ class StagedCommit {
     // Writes the payload of a point. Fails if it is malformed, because it could not be read again.
     base::Status put_point(StagedShard& shard, uint32_t row, std::string_view payload,
                            bool inserted);
+    // Changes a payload that this commit has written before. It is encoded as late as possible. The
+    // caller must add the changed keys to `shard.unwritten` before the next filter.
+    base::Status put_draft(StagedShard& shard, uint32_t row, payload::PayloadDraft draft);
+    base::Status write_drafts(StagedShard& shard);
     // Adds a vector of the row to the in-memory segment and returns the memory for its stored form
     // of `size_bytes` bytes, which the caller must fill in immediately.
     uint8_t* put_vector(StagedShard& shard, uint32_t vector, uint32_t row, uint32_t size_bytes);

@@ -1,6 +1,6 @@
 #include "core/engine/read/explain_query.h"
 
-#include "core/engine/read/query_planner.h"
+#include "core/engine/read/pages.h"
 #include "core/engine/read/search_points.h"
 #include "core/engine/read/shard_reader.h"
 #include "core/query/explain_filter.h"
@@ -53,9 +53,12 @@ Result<reply::ExplainReply::Stage> run_query(const snapshot::Services& services,
     search.prefetch = request.prefetch;
     search.lookup_from = request.lookup_from;
     QueryPlanner planner(services, view, reader);
-    GRAPE_ASSIGN(const query::Stage stage, planner.plan(search, {}));
+    const query::StageSource source = stage_source(services, reader.shard());
     query::StageTrace trace;
-    GRAPE_TRY(query::run_stage(stage_source(services, reader.shard()), stage, &trace).status());
+    const auto run = [&](const auto& round) { return run_round(source, planner, round, &trace); };
+    // The trace is that of the last round, whose prefetches have their final limits.
+    const bool expands = !search.prefetch.empty() && needs_rounds(search);
+    GRAPE_TRY((expands ? find_page(search, run) : run(search)).status());
     return stage_reply(trace);
 }
 

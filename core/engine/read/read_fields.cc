@@ -4,7 +4,7 @@
 #include <map>
 
 #include "core/engine/read/order_field.h"
-#include "core/engine/read/shard_reader.h"
+#include "core/engine/read/reply_points.h"
 #include "core/query/field_order.h"
 
 namespace grape::engine::read {
@@ -78,17 +78,19 @@ Result<reply::ScrollReply> scroll_in_order(const snapshot::Services& services, c
     if (order.start_from) {
         from = field.key_of(*order.start_from, order.descending);
     }
-    reply::ScrollReply out;
+    PointList list{*reader, request.with_payload, request.with_vectors};
+    std::vector<request::OrderValue> values;
     const auto take = [&](uint32_t row, std::string_view key) -> Result<bool> {
-        if (out.points.size() == request.limit) return false;
-        GRAPE_ASSIGN(reply::ReplyPoint point,
-                     reader->read(row, request.with_payload, request.with_vectors));
-        point.order_value = field.value_of(key);
-        out.points.push_back(std::move(point));
+        if (list.rows.size() == request.limit) return false;
+        list.rows.push_back(row);
+        values.push_back(field.value_of(key));
         return true;
     };
     GRAPE_TRY(query::visit_in_order({reader->shard(), order.key, field.index(), filter.get()},
                                     order.descending, std::move(from), take));
+    reply::ScrollReply out;
+    GRAPE_ASSIGN(out.points, read_list(services, list));
+    for (size_t i = 0; i < values.size(); ++i) out.points[i].order_value = values[i];
     out.payload_reads = filter == nullptr ? 0 : filter->payload_reads();
     out.memory = reader->memory();
     return out;

@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "core/engine/read/shard_reader.h"
+#include "core/engine/read/reply_points.h"
 
 namespace grape::engine::read {
 
@@ -15,7 +15,10 @@ namespace {
 class Page {
   public:
     Page(const ShardReader& reader, const request::ScrollPoints& request, query::RowFilter* filter)
-        : reader_(reader), request_(request), filter_(filter) {}
+        : reader_(reader),
+          request_(request),
+          filter_(filter),
+          list_{reader, request.with_payload, request.with_vectors} {}
 
     // Returns false if the page was already full. This point is then the first one of the next
     // page.
@@ -26,16 +29,15 @@ class Page {
             GRAPE_ASSIGN(const bool matches, filter_->matches(row));
             if (!matches) return true;
         }
-        if (reply_.points.size() == request_.limit) {
+        if (list_.rows.size() == request_.limit) {
             reply_.next_page_offset = id;
             return false;
         }
-        GRAPE_ASSIGN(reply::ReplyPoint point,
-                     reader_.read(row, request_.with_payload, request_.with_vectors));
-        reply_.points.push_back(std::move(point));
+        list_.rows.push_back(row);
         return true;
     }
-    reply::ScrollReply reply() {
+    Result<reply::ScrollReply> reply(const snapshot::Services& services) {
+        GRAPE_ASSIGN(reply_.points, read_list(services, list_));
         if (filter_ != nullptr) reply_.payload_reads = filter_->payload_reads();
         reply_.memory = reader_.memory();
         return std::move(reply_);
@@ -45,6 +47,7 @@ class Page {
     const ShardReader& reader_;
     const request::ScrollPoints& request_;
     query::RowFilter* filter_;
+    PointList list_;
     reply::ScrollReply reply_;
 };
 
@@ -117,14 +120,13 @@ Result<reply::PointsReply> get_points(const snapshot::Services& services, const 
     GRAPE_ASSIGN(const std::unique_ptr<ShardReader> reader,
                  ShardReader::open(services, view, request.collection));
     GRAPE_TRY(reader->check(request.with_vectors));
-    reply::PointsReply out;
+    PointList list{*reader, request.with_payload, request.with_vectors};
     for (const payload::PointId& id : request.ids) {
         GRAPE_ASSIGN(const std::optional<uint32_t> row, reader->shard().find_row(id));
-        if (!row) continue;
-        GRAPE_ASSIGN(reply::ReplyPoint point,
-                     reader->read(*row, request.with_payload, request.with_vectors));
-        out.points.push_back(std::move(point));
+        if (row) list.rows.push_back(*row);
     }
+    reply::PointsReply out;
+    GRAPE_ASSIGN(out.points, read_list(services, list));
     out.memory = reader->memory();
     return out;
 }
@@ -147,7 +149,7 @@ Result<reply::ScrollReply> scroll_points(const snapshot::Services& services, con
     } else {
         GRAPE_TRY(scroll_ids(services, *reader, request.offset, page));
     }
-    return page.reply();
+    return page.reply(services);
 }
 
 Result<reply::CountReply> count_points(const snapshot::Services& services, const ReadView& view,

@@ -70,10 +70,17 @@ Result<reply::MatrixReply> search_matrix(const snapshot::Services& services, con
     QueryPlanner planner(services, view, *reader);
     GRAPE_ASSIGN(const std::vector<uint32_t> rows,
                  sample_rows(services, planner, *reader, request));
-    const uint64_t bytes = rows.size() * std::min<uint64_t>(request.limit, rows.size()) *
-                           sizeof(reply::MatrixReply::Pair);
-    GRAPE_TRY(check_reply_bytes(services, bytes));
-    GRAPE_TRY(reader->take_memory(bytes));
+    if (rows.size() > base::limits::matrix_sample_max) {
+        return Status::make_limit("sample: ", rows.size(), " points are too many (maximum ",
+                                  base::limits::matrix_sample_max, ")");
+    }
+    const uint64_t pairs = rows.size() * std::min<uint64_t>(request.limit, rows.size());
+    const uint64_t pairs_max = services.sizes.reply_bytes_max / sizeof(reply::MatrixReply::Pair);
+    if (pairs > pairs_max) {
+        return Status::make_limit("reply: too large (maximum ", pairs_max,
+                                  " pairs); lower sample or limit");
+    }
+    GRAPE_TRY(reader->take_memory(pairs * sizeof(reply::MatrixReply::Pair)));
     reply::MatrixReply out;
     for (const uint32_t row : rows) {
         GRAPE_TRY(add_nearest(*reader, field, row, rows, request.limit, out));

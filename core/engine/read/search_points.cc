@@ -1,7 +1,8 @@
 #include "core/engine/read/search_points.h"
 
 #include "core/engine/read/order_field.h"
-#include "core/engine/read/query_planner.h"
+#include "core/engine/read/pages.h"
+#include "core/engine/read/reply_points.h"
 
 namespace grape::engine::read {
 
@@ -10,63 +11,157 @@ using base::Status;
 
 namespace {
 
-Result<reply::QueryReply> make_reply(const ShardReader& reader, const request::QueryPoints& request,
-                                     const query::StageResult& result) {
-    std::optional<OrderField> field;
-    if (const auto* order = std::get_if<request::OrderBy>(&request.query)) {
-        GRAPE_ASSIGN(field, OrderField::find(reader, order->key, {}));
-    }
-    const std::vector<query::Hit>& hits = result.ranking.hits;
-    reply::QueryReply reply;
-    // Larger replies grow step by step, while their memory is reserved.
-    reply.points.reserve(std::min<size_t>(hits.size(), 128));
-    for (size_t i = static_cast<size_t>(request.offset); i < hits.size(); ++i) {
-        GRAPE_ASSIGN(reply::ReplyPoint point,
-                     reader.read(hits[i].row, request.with_payload, request.with_vectors));
-        if (field) point.order_value = field->value_of(result.keys[i]);
-        reply.points.push_back({std::move(point), hits[i].score});
-    }
-    reply.memory = reader.memory();
-    return reply;
-}
-
 // Maximum memory for the query vectors and filters that are prepared at the same time. A filter
 // takes two bits per row of the shard, so a small batch request could otherwise need gigabytes.
 constexpr uint64_t kPreparedBytesMax = 64u << 20;
 
-// Runs the first searches of `requests`, as many as fit into kPreparedBytesMax. All requests must
-// be for the same collection. After an error, `failed` is the index of the request that caused it,
-// or empty if that is not known.
-// `reply_bytes` is the size of all replies of the batch so far.
-Status run_batch_part(const snapshot::Services& services, const ReadView& view,
-                      std::span<const request::QueryPoints> requests, reply::QueryBatchReply& out,
-                      std::optional<size_t>* failed, uint64_t* reply_bytes) {
-    *failed = 0;
-    GRAPE_ASSIGN(const std::unique_ptr<ShardReader> reader,
-                 ShardReader::open(services, view, requests.front().collection));
-    std::vector<std::unique_ptr<QueryPlanner>> planners;
+// If the first page of a search without prefetches is exact, all pages can be, without rounds.
+// Makes the stage exact in this case, and returns true.
+bool make_exact_like_first_page(const query::StageSource& source, uint64_t limit,
+                                query::Stage& stage) {
+    auto* const order = std::get_if<query::ByDistance>(&stage.order);
+    if (order == nullptr || !stage.inputs.empty()) return false;
+    if (order->field.shape.kind != vector::VectorKind::dense) return true;
+    const query::Nearest first{order->example.elements, limit + stage.excluded.size(),
+                               stage.score_threshold, stage.filter, order->effort};
+    const query::SearchWay way = query::way_of(source.space(order->field.number), first);
+    order->effort.exact = way == query::SearchWay::scan || way == query::SearchWay::rows;
+    return order->effort.exact;
+}
+
+// Runs searches, and reads their points after all of them are known.
+class SearchBatch {
+  public:
+    SearchBatch(const snapshot::Services& services, const ReadView& view,
+                std::span<const request::QueryPoints> requests)
+        : services_(services), view_(view), requests_(requests) {}
+
+    Result<reply::QueryBatchReply> run();
+    // After an error, the index of the request that caused it, if that is known.
+    std::optional<size_t> failed() const { return failed_; }
+
+  private:
+    struct Search {
+        std::shared_ptr<const ShardReader> reader;
+        std::unique_ptr<QueryPlanner> planner;  // until the search has run
+        std::optional<query::StageResult> result = std::nullopt;
+        uint64_t skipped = 0;  // hits of `result` before the page
+    };
+
+    // Runs the next searches of one collection, as many as fit into kPreparedBytesMax.
+    Status run_part();
+    // Adds the stage of the last search to `stages`, or runs it now if it needs rounds.
+    Status start(const query::StageSource& source, std::vector<query::Stage>& stages);
+    // Prepares the reply of the next search that has a result.
+    void list_points();
+    Status add_order_values(size_t index);
+
+    const snapshot::Services& services_;
+    const ReadView view_;
+    const std::span<const request::QueryPoints> requests_;
+    std::vector<Search> searches_;
+    std::vector<PointList> lists_;
+    reply::QueryBatchReply out_;
+    std::optional<size_t> failed_;
+};
+
+Status SearchBatch::start(const query::StageSource& source, std::vector<query::Stage>& stages) {
+    const request::QueryPoints& request = requests_[searches_.size() - 1];
+    Search& search = searches_.back();
+    GRAPE_TRY(search.reader->check(request.with_vectors));
+    GRAPE_ASSIGN(query::Stage stage, search.planner->plan(request, {}));
+    if (!needs_rounds(request) || make_exact_like_first_page(source, request.limit, stage)) {
+        stages.push_back(std::move(stage));
+        search.skipped = request.offset;
+        return {};
+    }
+    const auto run = [&](const auto& round) { return run_round(source, *search.planner, round); };
+    GRAPE_ASSIGN(const Round page, find_page(request, run));
+    std::vector<query::Hit>& hits = search.result.emplace().ranking.hits;
+    for (const RoundHit& hit : page.hits) hits.push_back({hit.row, hit.score});
+    return {};
+}
+
+void SearchBatch::list_points() {
+    const request::QueryPoints& request = requests_[lists_.size()];
+    Search& search = searches_[lists_.size()];
+    std::span<const query::Hit> hits = search.result->ranking.hits;
+    hits = hits.subspan(static_cast<size_t>(std::min<uint64_t>(search.skipped, hits.size())));
+    std::vector<uint32_t> rows(hits.size());
+    std::ranges::transform(hits, rows.begin(), &query::Hit::row);
+    lists_.push_back({*search.reader, request.with_payload, request.with_vectors, std::move(rows)});
+    reply::QueryReply& reply = out_.results.emplace_back();
+    reply.payload_reads = search.planner->payload_reads();
+    reply.memory = search.reader->memory();
+    search.planner.reset();
+}
+
+Status SearchBatch::run_part() {
+    const size_t first = searches_.size();
+    const std::string& collection = requests_[first].collection;
+    failed_ = first;
+    GRAPE_ASSIGN(const std::shared_ptr<const ShardReader> reader,
+                 ShardReader::open(services_, view_, collection));
+    const query::StageSource source = stage_source(services_, reader->shard());
     std::vector<query::Stage> stages;
     uint64_t bytes = 0;
-    for (size_t i = 0; i < requests.size() && bytes < kPreparedBytesMax; ++i) {
-        *failed = i;
-        GRAPE_TRY(reader->check(requests[i].with_vectors));
-        auto planner = std::make_unique<QueryPlanner>(services, view, *reader);
-        GRAPE_ASSIGN(query::Stage stage, planner->plan(requests[i], {}));
-        bytes += planner->prepared_bytes();
-        planners.push_back(std::move(planner));
-        stages.push_back(std::move(stage));
+    for (const request::QueryPoints& request : requests_.subspan(first)) {
+        if (bytes >= kPreparedBytesMax || request.collection != collection) break;
+        failed_ = searches_.size();
+        searches_.push_back({reader, std::make_unique<QueryPlanner>(services_, view_, *reader)});
+        GRAPE_TRY(start(source, stages));
+        bytes += searches_.back().planner->prepared_bytes();
     }
-    failed->reset();  // run_stages() does not say which search failed
-    GRAPE_ASSIGN(const std::vector<query::StageResult> results,
-                 query::run_stages(stage_source(services, reader->shard()), stages));
-    for (size_t i = 0; i < results.size(); ++i) {
-        *failed = i;
-        GRAPE_ASSIGN(reply::QueryReply reply, make_reply(*reader, requests[i], results[i]));
-        reply.payload_reads = planners[i]->payload_reads();
-        out.results.push_back(std::move(reply));
+    failed_.reset();  // run_stages() does not say which search failed
+    GRAPE_ASSIGN(std::vector<query::StageResult> results, query::run_stages(source, stages));
+    auto next = results.begin();
+    for (Search& search : std::span(searches_).subspan(first)) {
+        if (!search.result) search.result = std::move(*next++);
+        list_points();
     }
-    *reply_bytes += reader->reply_bytes();
-    return check_reply_bytes(services, *reply_bytes);
+    GRAPE_DCHECK(next == results.end());
+    return {};
+}
+
+Status SearchBatch::add_order_values(size_t index) {
+    const auto* order = std::get_if<request::OrderBy>(&requests_[index].query);
+    if (order == nullptr) return {};
+    const Search& search = searches_[index];
+    GRAPE_ASSIGN(const OrderField field, OrderField::find(*search.reader, order->key, {}));
+    auto place = static_cast<size_t>(search.skipped);
+    for (reply::ScoredPoint& each : out_.results[index].points) {
+        each.point.order_value = field.value_of(search.result->keys[place++]);
+    }
+    return {};
+}
+
+Result<reply::QueryBatchReply> SearchBatch::run() {
+    while (searches_.size() < requests_.size()) GRAPE_TRY(run_part());
+    const auto take = [this](size_t index, reply::ReplyPoint&& point) {
+        std::vector<reply::ScoredPoint>& points = out_.results[index].points;
+        // Larger replies grow step by step, while their memory is reserved.
+        if (points.empty()) points.reserve(std::min<size_t>(lists_[index].rows.size(), 128));
+        const Search& search = searches_[index];
+        const size_t place = static_cast<size_t>(search.skipped) + points.size();
+        points.push_back({std::move(point), search.result->ranking.hits[place].score});
+    };
+    GRAPE_TRY(read_lists(services_, lists_, take));
+    for (size_t i = 0; i < requests_.size(); ++i) GRAPE_TRY(add_order_values(i));
+    return std::move(out_);
+}
+
+// Limits the number of hits, which all stay in memory until the reply is built.
+Status check_batch_results(const ReadView& view, std::span<const request::QueryPoints> requests) {
+    uint64_t wanted = 0;
+    for (const request::QueryPoints& request : requests) {
+        const auto found = view.pinned.find(request.collection);
+        if (!found.ok()) continue;  // the search reports it
+        GRAPE_ASSIGN(const auto shard, (*found)->shard->get());
+        wanted += std::min<uint64_t>(request.offset + request.limit, shard->rows.live());
+    }
+    if (wanted <= base::limits::batch_result_count_max) return {};
+    return Status::make_limit("searches: the offsets and limits add up to ", wanted,
+                              " points (maximum ", base::limits::batch_result_count_max, ")");
 }
 
 }  // namespace
@@ -99,38 +194,33 @@ query::StageSource stage_source(const snapshot::Services& services,
     return {shard, space_of, *services.clock};
 }
 
+Result<Round> run_round(const query::StageSource& source, QueryPlanner& planner,
+                        const request::QueryPoints& search, query::StageTrace* trace) {
+    if (trace != nullptr) *trace = {};
+    GRAPE_ASSIGN(const query::Stage stage, planner.plan(search, {}));
+    GRAPE_ASSIGN(const query::StageResult result, query::run_stage(source, stage, trace));
+    Round out{{}, result.ranking.lower_is_better};
+    out.hits.reserve(result.ranking.hits.size());
+    for (const query::Hit& hit : result.ranking.hits) {
+        out.hits.push_back({source.shard.id(hit.row), hit.score, hit.row});
+    }
+    return out;
+}
+
 Result<reply::QueryReply> query_points(const snapshot::Services& services, const ReadView& view,
                                        const request::QueryPoints& request) {
-    reply::QueryBatchReply out;
-    std::optional<size_t> failed;
-    uint64_t reply_bytes = 0;
-    GRAPE_TRY(run_batch_part(services, view, std::span(&request, 1), out, &failed, &reply_bytes));
+    GRAPE_ASSIGN(reply::QueryBatchReply out,
+                 SearchBatch(services, view, std::span(&request, 1)).run());
     return std::move(out.results.front());
 }
 
 Result<reply::QueryBatchReply> query_batch(const snapshot::Services& services, const ReadView& view,
                                            std::span<const request::QueryPoints> requests) {
-    uint64_t wanted = 0;
-    for (const request::QueryPoints& request : requests) wanted += request.offset + request.limit;
-    if (wanted > base::limits::batch_result_count_max) {
-        return Status::make_limit("searches: the offsets and limits add up to ", wanted,
-                                  " (maximum ", base::limits::batch_result_count_max, ")");
-    }
-    reply::QueryBatchReply out;
-    uint64_t reply_bytes = 0;
-    while (out.results.size() < requests.size()) {
-        const size_t first = out.results.size();
-        size_t end = first + 1;
-        while (end < requests.size() && requests[first].collection == requests[end].collection) {
-            ++end;
-        }
-        std::optional<size_t> failed;
-        const Status status = run_batch_part(services, view, requests.subspan(first, end - first),
-                                             out, &failed, &reply_bytes);
-        if (status.ok()) continue;
-        return failed ? status.with_context(base::cat("searches[", first + *failed, "]")) : status;
-    }
-    return out;
+    GRAPE_TRY(check_batch_results(view, requests));
+    SearchBatch batch(services, view, requests);
+    Result<reply::QueryBatchReply> out = batch.run();
+    if (out.ok() || !batch.failed()) return out;
+    return out.status().with_context(base::cat("searches[", *batch.failed(), "]"));
 }
 
 }  // namespace grape::engine::read

@@ -3,7 +3,8 @@
 
 #include <span>
 
-#include "core/engine/read/shard_reader.h"
+#include "core/engine/read/query_planner.h"
+#include "core/engine/read/rounds.h"
 #include "core/query/run_stage.h"
 
 namespace grape::engine::read {
@@ -15,6 +16,11 @@ base::Result<reply::QueryReply> query_points(const snapshot::Services& services,
 base::Result<reply::QueryBatchReply> query_batch(const snapshot::Services& services,
                                                  const ReadView& view,
                                                  std::span<const request::QueryPoints> requests);
+
+// Runs one round of a page or of groups. Overwrites `trace` unless it is null.
+base::Result<Round> run_round(const query::StageSource& source, QueryPlanner& planner,
+                              const request::QueryPoints& search,
+                              query::StageTrace* trace = nullptr);
 
 // Describes one vector of the shard, given by its number in the collection, for searches.
 // `shard` must outlive the result.

@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "core/base/check.h"
+
 namespace grape::engine::snapshot {
 
 using index::field::RowBitset;
@@ -83,8 +85,8 @@ class RowSetCache::Shared {
     Rows get(Key key, const RowTable& rows, bool published) GRAPE_EXCLUDES(mutex_) {
         const std::shared_ptr<const MadeSet> last = find(key);
         const bool usable = last != nullptr && last->has_files_of(rows);
-        auto made = std::make_shared<const RowBitset>(usable ? update_set(rows, key, *last)
-                                                             : make_set(rows, key));
+        auto made = std::make_shared<RowBitset>(usable ? update_set(rows, key, *last)
+                                                       : make_set(rows, key));
         if (published) {
             put(key, std::make_shared<const MadeSet>(MadeSet{rows.base(), rows.overlay(), made}));
         }
@@ -136,6 +138,23 @@ const RowBitset& RowSetCache::get(Key key, const RowTable& rows, bool published)
     const base::MutexLock lock(mutex_);
     if (const auto found = sets_.find(key); found != sets_.end()) return *found->second;
     return *sets_.emplace(key, shared_->get(key, rows, published)).first->second;
+}
+
+void RowSetCache::update(const RowTable& rows, std::span<const uint32_t> changed) {
+    const base::MutexLock lock(mutex_);
+    for (const auto& [key, set] : sets_) {
+        GRAPE_DCHECK(set.use_count() == 1);
+        set->resize(rows.high());
+        for (const uint32_t row : changed) {
+            set->clear(row);
+            if (rows.alive(row) && is_wanted(key, rows.payload_version(row))) set->set(row);
+        }
+    }
+}
+
+void RowSetCache::clear() {
+    const base::MutexLock lock(mutex_);
+    sets_.clear();
 }
 
 size_t RowSetCache::heap_bytes() const {

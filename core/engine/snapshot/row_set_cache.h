@@ -37,12 +37,15 @@ class RowSetCache {
     const index::field::RowBitset& written_in(index::field::VersionInterval interval,
                                               const RowTable& rows, bool published) const
         GRAPE_EXCLUDES(mutex_);
+    // Brings the sets of an unpublished table up to date after these rows have changed.
+    void update(const RowTable& rows, std::span<const uint32_t> changed) GRAPE_EXCLUDES(mutex_);
+    void clear() GRAPE_EXCLUDES(mutex_);
     size_t heap_bytes() const GRAPE_EXCLUDES(mutex_);
 
   private:
     class Shared;
     using Key = std::pair<uint64_t, uint64_t>;  // low and high of a VersionInterval
-    using Rows = std::shared_ptr<const index::field::RowBitset>;
+    using Rows = std::shared_ptr<index::field::RowBitset>;
 
     const index::field::RowBitset& get(Key key, const RowTable& rows, bool published) const
         GRAPE_EXCLUDES(mutex_);

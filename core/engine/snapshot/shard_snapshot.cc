@@ -1,5 +1,7 @@
 #include "core/engine/snapshot/shard_snapshot.h"
 
+#include "core/engine/snapshot/staged_fields.h"
+
 namespace grape::engine::snapshot {
 
 using base::Result;
@@ -56,6 +58,7 @@ const query::FieldIndex* ShardSnapshot::field(const payload::JsonPath& path) con
     if (found != fields_.end()) return &found->second;
     query::FieldIndex index = segments->index();
     index.covered_until = indexed_until_;
+    if (state_.staged_fields != nullptr) state_.staged_fields->use(wanted->number, index);
     return &fields_.emplace(wanted->number, std::move(index)).first->second;
 }
 

@@ -55,6 +55,8 @@ struct LogUse {
     uint64_t first_commit = 0, last_commit = 0;
 };
 
+class StagedFields;
+
 struct ShardState {
     explicit ShardState(uint32_t vector_count) : rows(vector_count), vectors(vector_count) {}
 
@@ -81,6 +83,8 @@ struct ShardState {
     std::vector<LogUse> log_files;      // those with vectors that are in no vector file yet
     std::vector<FieldSegments> fields;  // payload indexes, ordered by field number
     RowSetCache row_sets;               // cached for filters
+    // Only in a staged commit, after StagedCommit::prepare_reads().
+    std::shared_ptr<StagedFields> staged_fields;
 
     uint64_t live_vector_bytes() const;
     uint64_t file_vector_bytes() const;

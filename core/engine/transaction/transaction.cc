@@ -19,6 +19,16 @@ std::string operation_path(bool batch, size_t index) {
     return batch ? base::cat("operations[", index, "].") : std::string();
 }
 
+// Returns true if failed operations have certainly changed nothing, so that the earlier ones need
+// not be applied again. A missing point and a wrong version are found before that point is changed.
+bool is_intact_after(const Status& failure, const commit::StagedCommit& staged,
+                     uint64_t changed_before) {
+    const auto has_new_record = [](const auto& each) { return each.second.has_new_record; };
+    return (failure.code() == base::Code::not_found || failure.code() == base::Code::conflict) &&
+           staged.changed_points() == changed_before &&
+           std::ranges::none_of(staged.shards(), has_new_record);
+}
+
 }  // namespace
 
 Transaction::Transaction(snapshot::Services& services, ConflictRing& ring,
@@ -122,7 +132,11 @@ Status Transaction::write(const std::vector<write::OperationRef>& operations, bo
     // Keep `staged_` null until all operations are applied. If one fails or throws, the next
     // request rebuilds the private staged commit from `operations_`.
     std::unique_ptr<commit::StagedCommit> staged = std::move(staged_);
-    GRAPE_TRY(apply(*staged, taken, batch));
+    const uint64_t changed_before = staged->changed_points();
+    if (const Status applied = apply(*staged, taken, batch); !applied.ok()) {
+        if (is_intact_after(applied, *staged, changed_before)) staged_ = std::move(staged);
+        return applied;
+    }
     for (Buffered& each : taken) {
         // The `if_version` condition was true, and any later change of the point by another request
         // is a conflict, so the condition is not checked again at commit.
@@ -139,12 +153,16 @@ Status Transaction::write(const std::vector<write::OperationRef>& operations, bo
 Result<const snapshot::Snapshot*> Transaction::read_snapshot() {
     if (operations_.empty()) return snapshot_.get();
     GRAPE_TRY(rebuild());
+    // As in write(), a failure leaves `staged_` null.
+    std::unique_ptr<commit::StagedCommit> staged = std::move(staged_);
+    for (auto& [key, shard] : staged->shards()) GRAPE_TRY(staged->prepare_reads(shard, nullptr));
+    staged_ = std::move(staged);
     if (read_snapshot_ != nullptr) return read_snapshot_.get();
+    // The snapshot shares the states of the shards, so it must be deleted before each write.
     snapshot::DatabaseState state = staged_->state();
     const uint64_t writer = base::next_writer();
     for (const auto& [key, shard] : staged_->shards()) {
-        auto lazy_shard = std::make_shared<snapshot::LazyShard>(
-            std::make_shared<const snapshot::ShardState>(*shard.state));
+        auto lazy_shard = std::make_shared<snapshot::LazyShard>(shard.state);
         state.collections.set(key.collection,
                               std::make_shared<snapshot::CollectionState>(snapshot::CollectionState{
                                   shard.collection, std::move(lazy_shard)}),

@@ -9,7 +9,7 @@ namespace {
 
 using PathStep = payload::JsonPath::Step;
 
-// Returns an upper bound for the number of objects that set_payload_at() changes.
+// Returns an upper bound for the number of objects that PayloadDraft::set() changes.
 uint64_t count_targets(payload::PayloadView value, std::span<const PathStep> path) {
     if (path.empty()) return 1;
     if (path[0].kind == PathStep::Kind::key) {

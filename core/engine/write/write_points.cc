@@ -56,6 +56,13 @@ std::vector<size_t> last_of_each_id(const std::vector<request::PointInput>& poin
     return out;
 }
 
+// What an operation does with each selected payload.
+struct PayloadEdit {
+    std::function<void(payload::PayloadDraft&)> apply;
+    std::vector<std::string_view> keys = {};  // of the top level; nothing else changes
+    std::optional<PayloadCopies> copies = std::nullopt;
+};
+
 class PointWriter {
   public:
     PointWriter(commit::StagedCommit& staged, commit::StagedShard& shard, const std::string& path)
@@ -65,15 +72,14 @@ class PointWriter {
     Status update_vectors(const request::UpdateVectors& operation);
     Status delete_points(const request::DeletePoints& operation);
     Status delete_vectors(const request::DeleteVectors& operation);
-    // Passes the payload of each selected point to `change` and stores the result.
-    Status change_payloads(const request::PointSelection& selection, bool must_exist,
-                           const std::function<Result<std::string>(const std::string&)>& change);
+    Status change_payloads(const request::PointSelection& selection, const PayloadEdit& edit);
     // Stores the same payload for each selected point.
     Status replace_payloads(const request::PointSelection& selection, bool must_exist,
                             std::string_view payload);
 
   private:
-    Status check_rewrite(uint32_t row, size_t payload_bytes);
+    Status check_rewrite(size_t payload_bytes);
+    Status change_payload(uint32_t row, const PayloadEdit& edit);
     Status upsert_one(const request::UpsertPoints& operation, size_t index, bool is_skipped);
     void store_vector(uint32_t number, uint32_t row, const request::VectorInput& input);
     // Returns the rows of the selected points. Missing ids are an error if `must_exist` is true;
@@ -131,8 +137,8 @@ Result<std::vector<bool>> PointWriter::find_skipped(const std::vector<request::P
                                                     const request::FilterPtr& filter) {
     std::vector<bool> skipped(points.size(), false);
     if (filter == nullptr || points.empty()) return skipped;
-    const snapshot::ShardState state = *shard_.state;  // a copy has no outdated row sets
-    const snapshot::ShardSnapshot source = staged_.source(*shard_.collection, state);
+    GRAPE_TRY(staged_.prepare_reads(shard_, filter.get()));
+    const snapshot::ShardSnapshot source = staged_.source(shard_);
     GRAPE_ASSIGN(const std::unique_ptr<query::RowFilter> matching,
                  query::RowFilter::make(*filter, source));
     for (size_t i = 0; i < points.size(); ++i) {
@@ -175,8 +181,8 @@ Status PointWriter::update_vectors(const request::UpdateVectors& operation) {
 }
 
 Result<std::vector<uint32_t>> PointWriter::rows_that_match(const query::Filter& filter) {
-    const snapshot::ShardState state = *shard_.state;  // a copy has no outdated row sets
-    const snapshot::ShardSnapshot source = staged_.source(*shard_.collection, state);
+    GRAPE_TRY(staged_.prepare_reads(shard_, &filter));
+    const snapshot::ShardSnapshot source = staged_.source(shard_);
     GRAPE_ASSIGN(const std::unique_ptr<query::RowFilter> matching,
                  query::RowFilter::make(filter, source));
     GRAPE_TRY(matching->settle());
@@ -219,7 +225,7 @@ Status PointWriter::delete_vectors(const request::DeleteVectors& operation) {
         GRAPE_ASSIGN(const uint32_t number,
                      shard_.collection->require_vector(operation.names[i],
                                                        base::cat(path_, "vector[", i, "]")));
-        numbers.push_back(number);
+        if (std::ranges::count(numbers, number) == 0) numbers.push_back(number);
     }
     GRAPE_ASSIGN(const std::vector<uint32_t> rows, rows_of(operation.selection, false));
     for (const uint32_t row : rows) {
@@ -229,11 +235,9 @@ Status PointWriter::delete_vectors(const request::DeleteVectors& operation) {
     return {};
 }
 
-// Returns Code::limit if a request changes payloads again that it has already changed, and these
-// add up to too many bytes. Each change reads and writes the whole payload while other writers
-// wait.
-Status PointWriter::check_rewrite(uint32_t row, size_t payload_bytes) {
-    if (shard_.state->rows.payload_version(row) != shard_.next_version) return {};
+// Returns Code::limit if a request reads payloads again that it has already written, and these add
+// up to too many bytes, because other writers wait. Drafts avoid this for most requests.
+Status PointWriter::check_rewrite(size_t payload_bytes) {
     const uint64_t max = staged_.services().sizes.rewritten_bytes_max;
     if (staged_.count_rewritten(payload_bytes) <= max) return {};
     return Status::make_limit(path_,
@@ -241,15 +245,39 @@ Status PointWriter::check_rewrite(uint32_t row, size_t payload_bytes) {
                               max, " bytes); use fewer operations per point");
 }
 
-Status PointWriter::change_payloads(
-    const request::PointSelection& selection, bool must_exist,
-    const std::function<Result<std::string>(const std::string&)>& change) {
-    GRAPE_ASSIGN(const std::vector<uint32_t> rows, rows_of(selection, must_exist));
-    for (const uint32_t row : rows) {
-        GRAPE_ASSIGN(const std::string before, staged_.source(shard_).payload(row));
-        GRAPE_TRY(check_rewrite(row, before.size()));
-        GRAPE_ASSIGN(const std::string after, change(before));
-        GRAPE_TRY(staged_.put_point(shard_, row, after, false));
+// The copies could exhaust the memory before encode_payload() refuses the result.
+Status check_copies(const PayloadCopies& copies, const std::string& before) {
+    constexpr uint64_t kBytesMax = base::limits::payload_bytes_max;
+    if (copies.bytes_for(payload::PayloadView(before)) <= 4 * kBytesMax) return {};
+    return Status::make_limit("payload: too large with a copy for each element (maximum ",
+                              kBytesMax, " bytes)");
+}
+
+Status PointWriter::change_payload(uint32_t row, const PayloadEdit& edit) {
+    constexpr uint64_t kDraftBytesMin = 256;  // a smaller payload is cheap to write again
+    const bool is_repeated = shard_.state->rows.payload_version(row) == shard_.next_version;
+    std::optional<payload::PayloadDraft> draft = shard_.unwritten.take(row);
+    if (!draft || edit.copies) {
+        GRAPE_ASSIGN(std::string before,
+                     draft ? draft->encode() : staged_.source(shard_).payload(row));
+        if (is_repeated) GRAPE_TRY(check_rewrite(before.size()));
+        if (edit.copies) GRAPE_TRY(check_copies(*edit.copies, before));
+        draft.emplace(std::move(before));
+    }
+    edit.apply(*draft);
+    if (is_repeated && draft->bytes_max() >= kDraftBytesMin && draft->surely_fits()) {
+        return staged_.put_draft(shard_, row, std::move(*draft));
+    }
+    GRAPE_ASSIGN(const std::string after, draft->encode());
+    return staged_.put_point(shard_, row, after, false);
+}
+
+Status PointWriter::change_payloads(const request::PointSelection& selection,
+                                    const PayloadEdit& edit) {
+    GRAPE_ASSIGN(const std::vector<uint32_t> rows, rows_of(selection, true));
+    for (const uint32_t row : rows) GRAPE_TRY(change_payload(row, edit));
+    if (!shard_.unwritten.drafts.empty()) {
+        for (const std::string_view key : edit.keys) shard_.unwritten.changed_keys.emplace(key);
     }
     staged_.count_changed(rows.size());
     return {};
@@ -261,21 +289,6 @@ Status PointWriter::replace_payloads(const request::PointSelection& selection, b
     for (const uint32_t row : rows) GRAPE_TRY(staged_.put_point(shard_, row, payload, false));
     staged_.count_changed(rows.size());
     return {};
-}
-
-// The copies could exhaust the memory before encode_payload() refuses the result.
-Status check_copies(const PayloadCopies& copies, const std::string& before) {
-    constexpr uint64_t kBytesMax = base::limits::payload_bytes_max;
-    if (copies.bytes_for(payload::PayloadView(before)) <= 4 * kBytesMax) return {};
-    return Status::make_limit("payload: too large with a copy for each element (maximum ",
-                              kBytesMax, " bytes)");
-}
-
-Result<std::string> with_tree(const std::string& payload,
-                              const std::function<void(base::JsonValue&)>& change) {
-    base::JsonValue tree = payload::decode_payload(payload::PayloadView(payload));
-    change(tree);
-    return payload::encode_payload(tree, "payload");
 }
 
 Status apply(PointWriter& writer, const request::UpsertPoints& o) {
@@ -291,29 +304,25 @@ Status apply(PointWriter& writer, const request::DeleteVectors& o) {
     return writer.delete_vectors(o);
 }
 Status apply(PointWriter& writer, const request::SetPayload& o) {
-    const std::optional<PayloadCopies> copies = PayloadCopies::of(o);
-    return writer.change_payloads(o.selection, true,
-                                  [&](const std::string& before) -> Result<std::string> {
-                                      if (copies) GRAPE_TRY(check_copies(*copies, before));
-                                      return with_tree(before, [&](base::JsonValue& tree) {
-                                          if (o.key) {
-                                              payload::set_payload_at(tree, *o.key, o.payload);
-                                          } else {
-                                              payload::merge_payload(tree, o.payload);
-                                          }
-                                      });
-                                  });
+    const payload::JsonPath path = o.key.value_or(payload::JsonPath());
+    PayloadEdit edit{[&](payload::PayloadDraft& draft) { draft.set(path, o.payload); }};
+    edit.copies = PayloadCopies::of(o);
+    if (o.key) {
+        edit.keys.push_back(path.steps().front().key);
+    } else {
+        for (const auto& [key, value] : o.payload.members()) edit.keys.push_back(key);
+    }
+    return writer.change_payloads(o.selection, edit);
 }
 Status apply(PointWriter& writer, const request::OverwritePayload& o) {
     GRAPE_ASSIGN(const std::string payload, payload::encode_payload(o.payload, "payload"));
     return writer.replace_payloads(o.selection, true, payload);
 }
 Status apply(PointWriter& writer, const request::DeletePayload& o) {
-    return writer.change_payloads(o.selection, true, [&](const std::string& before) {
-        return with_tree(before, [&](base::JsonValue& tree) {
-            for (const payload::JsonPath& key : o.keys) payload::remove_payload_at(tree, key);
-        });
-    });
+    const payload::PathTree paths(o.keys);
+    PayloadEdit edit{[&](payload::PayloadDraft& draft) { draft.remove(paths); }};
+    for (const auto& [key, rest] : paths.keys) edit.keys.push_back(key);
+    return writer.change_payloads(o.selection, edit);
 }
 Status apply(PointWriter& writer, const request::ClearPayload& o) {
     return writer.replace_payloads(o.selection, false, payload::empty_payload());

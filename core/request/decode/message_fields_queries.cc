@@ -54,6 +54,7 @@ constexpr Field kPrefetch[] = {
     field<&Prefetch::params>("params", 6),
     field<&Prefetch::filter, as::Filter>("filter", 7),
     field<&Prefetch::lookup_from>("lookup_from", 8),
+    field<&Prefetch::expand>("expand", 9),
 };
 constexpr Field kQueryPoints[] = {
     field<&QueryPoints::collection, as::CollectionName>("collection_name", 0, {.mandatory = true}),

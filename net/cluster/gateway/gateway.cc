@@ -1,5 +1,6 @@
 #include "net/cluster/gateway/gateway.h"
 
+#include "core/engine/read/reply_size.h"
 #include "net/cluster/gateway/examples.h"
 #include "net/cluster/gateway/groups.h"
 #include "net/cluster/gateway/reads.h"
@@ -51,13 +52,26 @@ Body query_batch(const Context& context, request::QueryBatch batch) {
         batch.collection = shards->name();
         GRAPE_TRY(shards->check_read(batch));
     }
-    reply::QueryBatchReply out;
-    for (request::QueryPoints& each : batch.searches) {
+    using engine::read::ReplySize;
+    const auto run = [&](size_t index, ReplySize& sum) -> Result<reply::QueryReply> {
+        const request::QueryPoints& each = batch.searches[index];
         const bool is_checked = shards.ok() && each.collection == batch.collection;
-        Result<reply::QueryReply> reply = query_points(context, std::move(each), is_checked);
-        if (!reply.ok())
-            return reply.status().with_context(base::cat("searches[", out.results.size(), "]"));
-        out.results.push_back(std::move(reply).value());
+        Result<reply::QueryReply> reply = query_points(context, each, is_checked);
+        if (!reply.ok()) return reply.status().with_context(base::cat("searches[", index, "]"));
+        uint64_t bytes = 0;
+        for (const reply::ScoredPoint& hit : reply->points) bytes += ReplySize::bytes_of(hit.point);
+        GRAPE_TRY(sum.add(bytes));
+        return reply;
+    };
+    const size_t count = batch.searches.size();
+    ReplySize size(base::limits::reply_bytes_max, count);
+    reply::QueryBatchReply out;
+    for (size_t i = 0; i < count; ++i) {
+        if (size.should_measure()) {
+            ReplySize whole = size;
+            for (size_t rest = i; rest < count; ++rest) GRAPE_TRY(run(rest, whole).status());
+        }
+        GRAPE_ASSIGN(out.results.emplace_back(), run(i, size));
     }
     return reply::ReplyBody(std::move(out));
 }

@@ -1,9 +1,6 @@
 #include "net/cluster/gateway/groups.h"
 
-#include <algorithm>
-#include <set>
-
-#include "core/base/limits.h"
+#include "core/engine/read/group_search.h"
 #include "core/engine/read/query_groups.h"
 #include "net/cluster/gateway/examples.h"
 #include "net/cluster/gateway/reads.h"
@@ -17,82 +14,44 @@ using Groups = std::vector<reply::GroupsReply::Group>;
 
 namespace {
 
-uint64_t within_limit(uint64_t results) {
-    return std::min(results, base::limits::result_count_max);
+// Reads the points of all groups at once, and leaves out those that were deleted meanwhile.
+Result<Groups> fill_groups(const Sharded& shards, const request::QueryPoints& request,
+                           const std::vector<engine::read::FoundGroup>& found) {
+    request::GetPoints get = {"", {}, request.with_payload, request.with_vectors};
+    for (const auto& group : found) {
+        for (const auto& hit : group.hits) get.ids.push_back(hit.id);
+    }
+    GRAPE_ASSIGN(reply::PointsReply points, read(shards, std::move(get)));
+    Groups groups;
+    auto next = points.points.begin();
+    for (const auto& group : found) {
+        groups.push_back({group.value, {}, {}});
+        for (const auto& hit : group.hits) {
+            if (next != points.points.end() && next->id == hit.id)
+                groups.back().points.push_back({std::move(*next++), hit.score});
+        }
+    }
+    return groups;
 }
 
-// Returns the search without its limit. Its results have only the field that contains the groups.
-Result<request::QueryPoints> ranking_of(const request::QueryGroups& request) {
+Result<Groups> group_over_shards(const Sharded& shards, const request::QueryGroups& request) {
     const std::string& key = request.group_by.steps().front().key;
     GRAPE_ASSIGN(const payload::JsonPath field,
                  payload::JsonPath::parse(base::cat('"', key, '"'), "group_by"));
-    request::QueryPoints ranking = request.search;
-    ranking.with_payload = {request::WithPayload::Kind::include, {field}};
-    ranking.with_vectors = {};
-    for (request::Prefetch& each : ranking.prefetch)
-        each.limit = within_limit(each.limit * request.group_size);
-    return ranking;
-}
-
-// Reads more and more of the ranking, and adds its points to the groups, until `is_done` returns
-// true or no points are left. New groups are added while there are fewer than `groups_max`.
-Status fill_groups(const Sharded& shards, const request::QueryGroups& request, size_t groups_max,
-                   const std::function<bool()>& is_done, Groups& groups) {
-    GRAPE_ASSIGN(request::QueryPoints ranking, ranking_of(request));
-    std::map<query::MatchScalar, size_t> numbers;  // of the groups
-    std::set<std::pair<size_t, payload::PointId>> members;
-    for (size_t number = 0; number < groups.size(); ++number) {
-        numbers[groups[number].value] = number;
-        for (const auto& each : groups[number].points) members.emplace(number, each.point.id);
-    }
-    const auto add = [&](const reply::ScoredPoint& hit, const query::MatchScalar& value) {
-        if (groups.size() == groups_max && !numbers.contains(value)) return;
-        const size_t number = numbers.try_emplace(value, groups.size()).first->second;
-        if (number == groups.size()) groups.push_back({value, {}, {}});
-        std::vector<reply::ScoredPoint>& points = groups[number].points;
-        if (points.size() < request.group_size && members.emplace(number, hit.point.id).second)
-            points.push_back(hit);
+    Found latest;
+    const auto run = [&](request::QueryPoints round) -> Result<engine::read::Round> {
+        round.with_payload = {request::WithPayload::Kind::include, {field}};
+        round.with_vectors = {};
+        GRAPE_ASSIGN(latest, search_once(shards, std::move(round)));
+        return latest.as_round();
     };
-    for (uint64_t limit = std::max<uint64_t>(100, ranking.limit * request.group_size);;
-         limit *= 8) {
-        ranking.limit = within_limit(limit);
-        GRAPE_ASSIGN(Found found, search(shards, ranking));
-        for (reply::ScoredPoint& hit : found.points) {
-            // A point can be in many groups, so it must not keep its payload.
-            const std::string payload = std::exchange(hit.point.payload, std::nullopt)
-                                            .value_or(std::string(payload::empty_payload()));
-            for (const auto& value : engine::read::group_values(payload, request.group_by))
-                add(hit, value);
-        }
-        if (is_done() || found.points.size() < limit) return {};
-    }
-}
-
-// The first step finds the groups. The second searches only for the points that they still lack.
-Result<Groups> group_over_shards(const Sharded& shards, request::QueryGroups request) {
-    Groups groups;
-    const auto limit = static_cast<size_t>(request.search.limit);
-    GRAPE_TRY(fill_groups(
-        shards, request, limit, [&] { return groups.size() == limit; }, groups));
-    const auto is_full = [&request](const auto& group) {
-        return group.points.size() == request.group_size;
+    const auto groups_of = [&](const engine::read::RoundHit& hit) {
+        const std::optional<std::string>& stored = latest.points[hit.row].point.payload;
+        return engine::read::group_values(stored ? *stored : payload::empty_payload(),
+                                          request.group_by);
     };
-    query::MatchAny open;
-    for (const auto& each : groups) {
-        if (!is_full(each)) open.values.push_back(each.value);
-    }
-    if (!open.values.empty()) {
-        auto filter = std::make_shared<query::Filter>();
-        filter->must.emplace_back(query::FieldCondition{request.group_by, std::move(open)});
-        // A filter would change what the prefetches find, and with it the ranks and scores.
-        if (request.search.prefetch.empty())
-            request.search.filter = both(request.search.filter, filter);
-        GRAPE_TRY(fill_groups(
-            shards, request, groups.size(), [&] { return std::ranges::all_of(groups, is_full); },
-            groups));
-    }
-    for (auto& each : groups) GRAPE_TRY(fill_in(shards, request.search, each.points));
-    return groups;
+    GRAPE_ASSIGN(const auto found, engine::read::find_groups(request, run, groups_of));
+    return fill_groups(shards, request.search, found);
 }
 
 Status look_up_groups(const Context& context, const request::WithLookup& with, Groups& groups) {
@@ -124,7 +83,7 @@ Result<reply::GroupsReply> search_groups(const Context& context, request::QueryG
         GRAPE_ASSIGN(Sharded::Replies replies, shards.read<reply::GroupsReply>({{0, request}}));
         out = std::move(body_of<reply::GroupsReply>(replies[0]));
     } else {
-        GRAPE_ASSIGN(out.groups, group_over_shards(shards, std::move(request)));
+        GRAPE_ASSIGN(out.groups, group_over_shards(shards, request));
     }
     if (lookup) GRAPE_TRY(look_up_groups(context, *lookup, out.groups));
     return out;

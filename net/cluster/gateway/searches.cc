@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <random>
 
+#include "core/engine/read/pages.h"
 #include "core/query/fusion.h"
 #include "net/cluster/gateway/examples.h"
 #include "net/cluster/gateway/reads.h"
@@ -167,9 +168,38 @@ Result<Found> diversify(const Sharded& shards, const QueryPoints& request,
     return out;
 }
 
+// The rounds cover all shards, and only the points of the page get payloads and vectors.
+Result<Found> search_in_rounds(const Sharded& shards, const QueryPoints& request) {
+    const auto run = [&shards](QueryPoints round) -> Result<engine::read::Round> {
+        round.with_payload = {};
+        round.with_vectors = {};
+        GRAPE_ASSIGN(const Found found, search_once(shards, std::move(round)));
+        return found.as_round();
+    };
+    GRAPE_ASSIGN(const engine::read::Round page, engine::read::find_page(request, run));
+    Found out{{}, page.lower_is_better};
+    for (const auto& hit : page.hits) out.points.push_back({{hit.id, 0, {}, {}}, hit.score});
+    GRAPE_TRY(fill_in(shards, request, out.points));
+    return out;
+}
+
 }  // namespace
 
+engine::read::Round Found::as_round() const {
+    engine::read::Round out{{}, lower_is_better};
+    for (const ScoredPoint& each : points)
+        out.hits.push_back({each.point.id, each.score, static_cast<uint32_t>(out.hits.size())});
+    return out;
+}
+
 Result<Found> search(const Sharded& shards, QueryPoints request) {
+    if (engine::read::needs_rounds(request)) return search_in_rounds(shards, request);
+    return search_once(shards, std::move(request));
+}
+
+Result<Found> search_once(const Sharded& shards, QueryPoints request) {
+    // The stages below run as searches of their own, which must not start rounds again.
+    engine::read::fix_limits(request.prefetch);
     const auto* nearest = std::get_if<request::Nearest>(&request.query);
     if (nearest != nullptr && nearest->mmr) return diversify(shards, request, *nearest);
     // A formula needs the scores of its prefetches and the payloads together. Without a query, the
@@ -182,6 +212,7 @@ Result<Found> search(const Sharded& shards, QueryPoints request) {
         return fuse(shards, request, *fusion);
     GRAPE_ASSIGN(Inputs inputs, run_prefetches(shards, request));
     request.prefetch.clear();
+    request.params.exact = true;  // as in one database, all candidates get their scores
     request.filter = filter_of_ids(std::move(inputs.ids), false);
     return scatter(shards, std::move(request));
 }

@@ -3,6 +3,7 @@
 // docs/cluster.md#shards. Not thread-safe: uses the context.
 #pragma once
 
+#include "core/engine/read/rounds.h"
 #include "net/cluster/gateway/sharded.h"
 
 namespace grape::net::cluster::gateway {
@@ -11,10 +12,15 @@ namespace grape::net::cluster::gateway {
 struct Found {
     std::vector<reply::ScoredPoint> points;
     bool lower_is_better = false;
+
+    // The row of a hit is its position in `points`.
+    engine::read::Round as_round() const;
 };
 
 // The examples must be resolved (examples.h).
 base::Result<Found> search(const Sharded& shards, request::QueryPoints request);
+// Runs one round, with the limits that the request has.
+base::Result<Found> search_once(const Sharded& shards, request::QueryPoints request);
 base::Result<reply::MatrixReply> search_matrix(const Sharded& shards,
                                                request::SearchMatrix request);
 // Gives the points the payloads and vectors that the request asks for. Removes deleted points.

@@ -55,26 +55,47 @@ Result<uint64_t> count_points(engine::Database& database, const Change& change,
     return std::get<reply::CountReply>(reply.body).count;
 }
 
-// Reads the payloads of the selected points, until the sum exceeds `bytes_max`.
+// Reads the payloads of these points, until the sum exceeds `bytes_max`.
+Result<uint64_t> sum_points(engine::Database& database, const Change& change,
+                            std::span<const payload::PointId> ids, uint64_t bytes_max,
+                            const auto& bytes_for) {
+    constexpr size_t kAtOnce = 64;
+    request::GetPoints get = {*change.collection, {}, {request::WithPayload::Kind::all, {}}, {}};
+    uint64_t bytes = 0;
+    for (; !ids.empty() && bytes <= bytes_max; ids = ids.subspan(get.ids.size())) {
+        const auto part = ids.first(std::min(kAtOnce, ids.size()));
+        get.ids.assign(part.begin(), part.end());
+        GRAPE_ASSIGN(const reply::Reply reply, read_shard(database, get));
+        for (const reply::ReplyPoint& each : std::get<reply::PointsReply>(reply.body).points)
+            bytes += bytes_for(*each.payload);
+    }
+    return bytes;
+}
+
+// Does the same for the selected points.
 Result<uint64_t> sum_payloads(engine::Database& database, const Change& change, uint64_t bytes_max,
                               const auto& bytes_for) {
-    request::ScrollPoints scroll;
-    scroll.collection = *change.collection;
-    scroll.limit = 64;
-    scroll.filter = change.selection->filter;
-    if (scroll.filter == nullptr) {
-        std::vector<payload::PointId> ids = change.selection->ids;
+    std::vector<payload::PointId> ids = change.selection->ids;
+    if (change.selection->filter == nullptr) {
         std::ranges::sort(ids);
         ids.erase(std::unique(ids.begin(), ids.end()), ids.end());
-        auto filter = std::make_shared<query::Filter>();
-        filter->must.emplace_back(query::HasId{std::move(ids)});
-        scroll.filter = std::move(filter);
+        return sum_points(database, change, ids, bytes_max, bytes_for);
     }
+    request::ScrollPoints scroll;
+    scroll.collection = *change.collection;
+    scroll.limit =
+        4096;  // each page evaluates the filter again, so it has many ids and no payloads
+    scroll.with_payload = {};
+    scroll.filter = change.selection->filter;
     uint64_t bytes = 0;
     do {
         GRAPE_ASSIGN(const reply::Reply reply, read_shard(database, scroll));
         const auto& page = std::get<reply::ScrollReply>(reply.body);
-        for (const reply::ReplyPoint& each : page.points) bytes += bytes_for(*each.payload);
+        ids.clear();
+        for (const reply::ReplyPoint& each : page.points) ids.push_back(each.id);
+        GRAPE_ASSIGN(const uint64_t part,
+                     sum_points(database, change, ids, bytes_max - bytes, bytes_for));
+        bytes += part;
         scroll.offset = page.next_page_offset;
     } while (scroll.offset && bytes <= bytes_max);
     return bytes;

@@ -232,6 +232,15 @@ def search_by_a_named_vector(folder):
     grape(folder, "search", "db", "c", "--vector", "[5, 4]", code=4, text="no vector named ''")
 
 
+def pages_of_a_hybrid_search_have_each_point_once(folder):
+    lines = [{"id": i, "vector": [1, i / 300], "payload": {"word": "oak" + " elm" * (i * 7 % 30)}} for i in range(300)]
+    grape(folder, "import", "db", "c", write_lines(folder, lines), "--create")
+    grape(folder, "create-index", "db", "c", "word", "--type", "text")
+    search = ["search", "db", "c", "--text", "oak", "--vector", "[1, 0]", "--json", "-k", 50, "--offset"]
+    found = [p["id"] for offset in range(0, 300, 50) for p in grape(folder, *search, offset).points()]
+    assert sorted(found) == list(range(300))
+
+
 def search_for_words(folder):
     fill(folder)
     words = ["search", "db", "c", "--text", "OAK", "--json"]

@@ -36,7 +36,8 @@ Mismatch compare_ranks(const std::vector<reply::ScoredPoint>& all,
                        uint64_t* found) {
     std::map<payload::PointId, size_t> ranks;
     for (size_t i = 0; i < all.size(); ++i) ranks.emplace(all[i].point.id, i);
-    size_t next = request.offset;
+    // A later page also has the points that earlier pages have missed. They do not count as found.
+    size_t next = 0;
     for (const reply::ScoredPoint& each : got.points) {
         const auto rank = ranks.find(each.point.id);
         if (rank == ranks.end()) {
@@ -48,7 +49,8 @@ Mismatch compare_ranks(const std::vector<reply::ScoredPoint>& all,
         if (!mismatch.empty()) return mismatch;
         // A point with the same score as the model's last one counts as found.
         const size_t last = std::min<uint64_t>(all.size(), request.offset + request.limit) - 1;
-        *found += rank->second <= last || each.score == all[last].score ? 1 : 0;
+        const bool is_on_page = rank->second >= request.offset && rank->second <= last;
+        *found += is_on_page || each.score == all[last].score ? 1 : 0;
         next = rank->second + 1;
     }
     return "";

@@ -4,6 +4,7 @@
 #include "core/base/bytes.h"
 #include "core/index/flat_search.h"
 #include "core/index/sparse/sparse_index.h"
+#include "core/payload/path_tree.h"
 #include "core/vector/convert.h"
 #include "core/vector/distance.h"
 #include "tests/integration/model/world.h"
@@ -29,9 +30,9 @@ std::string chosen(const base::JsonValue& payload, const request::WithPayload& w
     std::string encoded = payload::encode_payload_value(payload);
     if (with.kind == request::WithPayload::Kind::all) return encoded;
     const bool include = with.kind == request::WithPayload::Kind::include;
-    const std::vector<payload::JsonPath> none;
+    const payload::PathTree paths(with.paths), none;
     return payload::encode_payload_value(payload::select_payload(
-        payload::PayloadView(encoded), include ? with.paths : none, include ? none : with.paths));
+        payload::PayloadView(encoded), include ? paths : none, include ? none : paths));
 }
 
 // `params` is null for a sparse vector.

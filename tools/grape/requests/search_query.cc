@@ -134,9 +134,8 @@ std::string query_members(const syntax::Arguments& arguments, const SearchQuery&
         cat("\"query\":{\"text\":", support::quote(arguments.text("text")),
             "},\"using\":", support::quote(field_to_rank(arguments, session)));
     if (query.vector == "null") return by_words + limit_member;
-    const uint64_t candidates =
-        std::max(limit + arguments.number("offset").value_or(0), kCandidates);
-    const std::string each = cat(",\"limit\":", std::to_string(candidates), "}");
+    const uint64_t candidates = std::max(limit, kCandidates);
+    const std::string each = cat(",\"limit\":", std::to_string(candidates), ",\"expand\":true}");
     return cat("\"query\":{\"fusion\":\"rrf\"},\"prefetch\":[{", by_vector, each, ",{", by_words,
                each, "]", limit_member);
 }

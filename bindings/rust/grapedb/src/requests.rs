@@ -1099,6 +1099,7 @@ pub struct Prefetch<'a> {
     pub(crate) params: Option<SearchParams>,
     pub(crate) filter: Option<Filter>,
     pub(crate) lookup_from: Option<LookupFrom>,
+    pub(crate) expand: Option<bool>,
 }
 
 impl Members for Prefetch<'_> {
@@ -1111,6 +1112,7 @@ impl Members for Prefetch<'_> {
         out.member("params", &self.params);
         out.member("filter", &self.filter);
         out.member("lookup_from", &self.lookup_from);
+        out.member("expand", &self.expand);
     }
 }
 
@@ -1160,6 +1162,12 @@ impl<'a> Prefetch<'a> {
     /// Where the points are whose ids are in `query`. Default: in this collection.
     pub fn lookup_from(mut self, value: impl Into<LookupFrom>) -> Self {
         self.lookup_from = Some(value.into());
+        self
+    }
+
+    /// Raise `limit` for pages beyond it, without changing earlier pages. Default: `false`.
+    pub fn expand(mut self, value: bool) -> Self {
+        self.expand = Some(value);
         self
     }
 }

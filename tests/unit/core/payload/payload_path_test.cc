@@ -4,7 +4,7 @@
 #include <random>
 
 #include "core/base/limits.h"
-#include "core/payload/payload.h"
+#include "core/payload/payload_draft.h"
 #include "tests/unit/core/payload/payload_testing.h"
 
 namespace grape::payload {
@@ -16,10 +16,17 @@ std::string text_of(const base::JsonValue& value) {
     return out;
 }
 
-std::string set(std::string_view payload, std::string_view at, std::string_view values) {
-    base::JsonValue tree = json(payload);
-    set_payload_at(tree, path(at), json(values));
+std::string text_of(const PayloadDraft& draft) {
+    const std::string encoded = *draft.encode();
+    const base::JsonValue tree = decode_payload(PayloadView(encoded));
+    EXPECT_EQ(encoded, encode_payload_value(tree));
     return text_of(tree);
+}
+
+std::string set(std::string_view payload, std::string_view at, std::string_view values) {
+    PayloadDraft draft(encode_payload_value(json(payload)));
+    draft.set(path(at), json(values));
+    return text_of(draft);
 }
 
 std::string merge(std::string_view payload, std::string_view values) {
@@ -30,16 +37,17 @@ std::string merge(std::string_view payload, std::string_view values) {
 
 // Returns the payload after the removal, preceded by "!" if something was removed.
 std::string remove(std::string_view payload, std::string_view at) {
-    base::JsonValue tree = json(payload);
-    const bool removed = remove_payload_at(tree, path(at));
-    return base::cat(removed ? "!" : "", text_of(tree));
+    PayloadDraft draft(encode_payload_value(json(payload)));
+    const std::string before = text_of(draft);
+    draft.remove(PathTree(std::vector{path(at)}));
+    return base::cat(text_of(draft) != before ? "!" : "", text_of(draft));
 }
 
 std::string select(std::string_view payload, const std::vector<std::string_view>& include,
                    const std::vector<std::string_view>& exclude) {
     const auto paths = [](const std::vector<std::string_view>& texts) {
-        std::vector<JsonPath> out;
-        for (const std::string_view text : texts) out.push_back(path(text));
+        PathTree out;
+        for (const std::string_view text : texts) out.add(path(text));
         return out;
     };
     const std::string encoded = encode_payload_value(json(payload));
@@ -145,7 +153,7 @@ TEST(PayloadChange, set_merges_into_the_object_at_the_path) {
     EXPECT_EQ(set(tree, "a.b[1]", R"({"c":5})"),
               R"({"a":{"b":[{"c":1},{"c":5},{"d":{"e":3}}]},"f":3})");
     EXPECT_EQ(set(tree, "a.b[]", R"({"x":null,"c":9})"),
-              R"({"a":{"b":[{"c":9},{"c":9},{"d":{"e":3},"c":9}]},"f":3})");
+              R"({"a":{"b":[{"c":9},{"c":9},{"c":9,"d":{"e":3}}]},"f":3})");
     EXPECT_EQ(set(tree, "a.b[].d", R"({"e":4})"),
               R"({"a":{"b":[{"c":1,"d":{"e":4}},{"c":2,"d":{"e":4}},{"d":{"e":4}}]},"f":3})");
     EXPECT_EQ(set(R"({"a":{"b":1}})", "a", R"({"b":null})"), R"({"a":{}})");

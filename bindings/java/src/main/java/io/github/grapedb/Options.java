@@ -1296,6 +1296,13 @@ public final class Options {
             set("lookup_from", new LookupFrom(), options);
             return this;
         }
+
+        /** Raise {@code limit} for pages beyond it, without changing earlier pages. Default:
+         *  {@code false}. */
+        public Prefetch expand(boolean value) {
+            set("expand", value);
+            return this;
+        }
     }
 
     /** Finds points and sorts them by their score. */

@@ -1,0 +1,23 @@
+// Finds the groups of a search (docs/design/0019). After the first round, it searches only points
+// that can still change the result, until all groups are full or no such points are left.
+// Thread-safe: no shared state.
+#pragma once
+
+#include "core/engine/read/rounds.h"
+
+namespace grape::engine::read {
+
+struct FoundGroup {
+    query::MatchScalar value;
+    std::vector<RoundHit> hits;  // best first, and at least one
+};
+
+// Returns the groups of a point that the latest round has found, each once.
+using GroupsOfHit = std::function<base::Result<std::vector<query::MatchScalar>>(const RoundHit&)>;
+
+// Returns the groups in the order of their best points.
+base::Result<std::vector<FoundGroup>> find_groups(const request::QueryGroups& request,
+                                                  const RunRound& run,
+                                                  const GroupsOfHit& groups_of);
+
+}  // namespace grape::engine::read

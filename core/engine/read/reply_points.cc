@@ -1,0 +1,121 @@
+#include "core/engine/read/reply_points.h"
+
+#include <bitset>
+
+#include "core/engine/read/reply_size.h"
+#include "core/engine/read/stored_vector.h"
+#include "core/payload/path_tree.h"
+
+namespace grape::engine::read {
+
+using base::Result;
+using base::Status;
+
+namespace {
+
+// Resolves the paths and names of a list once, and then reads its points.
+class ListReader {
+  public:
+    explicit ListReader(const PointList& list) : list_(list), shard_(list.reader.shard()) {
+        const bool includes = list.with_payload.kind == request::WithPayload::Kind::include;
+        for (const payload::JsonPath& each : list.with_payload.paths) {
+            (includes ? included_ : excluded_).add(each);
+        }
+        if (list.with_vectors.kind == request::WithVectors::Kind::all) vectors_.set();
+        for (const std::string& name : list.with_vectors.names) {
+            if (const auto number = shard_.collection().find_vector(name)) vectors_.set(*number);
+        }
+    }
+
+    Result<reply::ReplyPoint> read(uint32_t row) const {
+        reply::ReplyPoint out;
+        out.id = shard_.id(row);
+        out.version = shard_.state().rows.version(row);
+        if (list_.with_payload.kind != request::WithPayload::Kind::none) {
+            GRAPE_ASSIGN(out.payload, read_payload(row));
+        }
+        if (list_.with_vectors.kind != request::WithVectors::Kind::none) {
+            GRAPE_ASSIGN(out.vectors, read_vectors(row));
+        }
+        return out;
+    }
+
+  private:
+    Result<std::string> read_payload(uint32_t row) const {
+        GRAPE_ASSIGN(std::string whole, shard_.payload(row));
+        if (list_.with_payload.kind == request::WithPayload::Kind::all) return whole;
+        return payload::encode_payload_value(
+            payload::select_payload(payload::PayloadView(whole), included_, excluded_));
+    }
+    Result<std::vector<reply::ReplyVector>> read_vectors(uint32_t row) const;
+
+    const PointList& list_;
+    const snapshot::ShardSnapshot& shard_;
+    payload::PathTree included_, excluded_;
+    std::bitset<base::limits::vectors_per_collection_max> vectors_;
+};
+
+Result<std::vector<reply::ReplyVector>> ListReader::read_vectors(uint32_t row) const {
+    const snapshot::Collection& collection = shard_.collection();
+    std::vector<reply::ReplyVector> out;
+    for (uint32_t number = 0; number < collection.vectors(); ++number) {
+        if (!vectors_[number]) continue;
+        GRAPE_ASSIGN(const index::VectorBlock block, shard_.vector(number, row));
+        if (block.vectors == nullptr) continue;
+        const storage::VectorRecord& record = collection.vector(number);
+        std::optional<reply::ReplyVector> vector = decode_vector(record, block.at(block.first));
+        if (!vector) {
+            return Status::make_corrupt("collection '", collection.name(), "': point ",
+                                        shard_.id(row).to_string(), ": vector '", record.name,
+                                        "' is malformed; to fix this, upsert or delete the point");
+        }
+        out.push_back(std::move(*vector));
+    }
+    return out;
+}
+
+// Adds the points to `size`, except the first `done` ones of the first list.
+Status measure_lists(std::span<const PointList> lists, size_t done, ReplySize size) {
+    for (const PointList& list : lists) {
+        const ListReader reader(list);
+        for (const uint32_t row : std::span(list.rows).subspan(std::exchange(done, 0))) {
+            GRAPE_ASSIGN(const reply::ReplyPoint point, reader.read(row));
+            GRAPE_TRY(size.add(ReplySize::bytes_of(point)));
+        }
+    }
+    return {};
+}
+
+}  // namespace
+
+Status read_lists(const snapshot::Services& services, std::span<const PointList> lists,
+                  const TakePoint& take) {
+    uint64_t count = 0;
+    for (const PointList& list : lists) count += list.rows.size();
+    ReplySize size(services.sizes.reply_bytes_max, count);
+    for (size_t number = 0; number < lists.size(); ++number) {
+        const PointList& list = lists[number];
+        const ListReader reader(list);
+        for (size_t i = 0; i < list.rows.size(); ++i) {
+            if (size.should_measure()) GRAPE_TRY(measure_lists(lists.subspan(number), i, size));
+            GRAPE_ASSIGN(reply::ReplyPoint point, reader.read(list.rows[i]));
+            const uint64_t bytes = ReplySize::bytes_of(point);
+            GRAPE_TRY(list.reader.take_memory(bytes));
+            GRAPE_TRY(size.add(bytes));
+            take(number, std::move(point));
+        }
+    }
+    return {};
+}
+
+Result<std::vector<reply::ReplyPoint>> read_list(const snapshot::Services& services,
+                                                 const PointList& list) {
+    std::vector<reply::ReplyPoint> out;
+    const auto take = [&out](size_t, reply::ReplyPoint&& point) {
+        out.push_back(std::move(point));
+    };
+    GRAPE_TRY(read_lists(services, std::span(&list, 1), take));
+    return out;
+}
+
+}  // namespace grape::engine::read

@@ -1,0 +1,69 @@
+#!/usr/bin/env python3
+"""Seeded property tests of pages and groups over several shards. GRAPE_SEED repeats a run."""
+
+import os
+import random
+import sys
+
+from cluster_support import Cluster
+from server_support import Server, run_cases, wait_until
+
+SEED = int(os.environ.get("GRAPE_SEED", random.SystemRandom().randrange(1 << 32)))
+VECTORS = {"size": 48, "distance": "Euclid"}
+
+
+def some_vector(rng):
+    return [round(rng.gauss(0, 1), 2) for _ in range(VECTORS["size"])]
+
+
+def fill(nodes, rng, count):
+    points = [{"id": i, "vector": some_vector(rng), "payload": {"doc": "long" if i % 10 else i % 130}}
+              for i in range(count)]
+    for node in nodes:
+        assert node.send("PUT", "/collections/c/points", {"points": points}).result
+
+
+def hits_of(points):
+    return [(each["id"], each["score"], each.get("payload")) for each in points]
+
+
+def read_pages(node, search, limit, end):
+    return [hit for offset in range(0, end, limit) for hit in hits_of(node.send(
+        "POST", "/collections/c/points/query", {**search, "limit": limit, "offset": offset}).result["points"])]
+
+
+def pages_of_graph_searches_have_each_point_once(folder):
+    rng = random.Random(SEED)
+    with Cluster(folder, 1) as cluster:
+        node = cluster[1]
+        cluster.create(shard_number=2, vectors=VECTORS, optimizers_config={"indexing_threshold": 1})
+        fill([node], rng, 1500)
+        wait_until(lambda: node.send("GET", "/collections/c").result["indexed_vectors_count"] == 1500)
+        for limit, end in [(3, 30)] * 10 + [(100, 1500)]:
+            found = read_pages(node, {"query": some_vector(rng), "params": {"hnsw_ef": 1}}, limit, end)
+            assert len({hit[0] for hit in found}) == len(found) == end
+
+
+def hybrid_pages_and_groups_are_those_of_one_database(folder):
+    rng = random.Random(SEED)
+    with Server(folder) as single, Cluster(folder, 1) as cluster:
+        assert single.send("PUT", "/collections/c", {"vectors": VECTORS}).result
+        cluster.create(shard_number=3, vectors=VECTORS)
+        nodes = (single, cluster[1])
+        fill(nodes, rng, 300)
+        for query in ({"fusion": "rrf"}, {"fusion": "dbsf"}, some_vector(rng)):
+            parts = [{"query": some_vector(rng), "limit": rng.randint(3, 9), "expand": True} for _ in range(2)]
+            nested = {"query": {"fusion": "rrf"}, "prefetch": parts, "limit": 12, "expand": True}
+            search = {"query": query, "prefetch": [parts[0], nested], "with_payload": True}
+            expected, got = (read_pages(each, search, 37, 300) for each in nodes)
+            assert got == expected and sorted(hit[0] for hit in got) == list(range(300))
+            for limit in (5, 20):
+                body = {**search, "group_by": "doc", "limit": limit, "group_size": 2}
+                expected, got = ([(group["id"], hits_of(group["hits"])) for group in each.send(
+                    "POST", "/collections/c/points/query/groups", body).result["groups"]] for each in nodes)
+                assert got == expected and [len(hits) for _, hits in got] == [2] * min(limit, 14)
+
+
+if __name__ == "__main__":
+    print(f"GRAPE_SEED={SEED}")
+    run_cases(sys.modules[__name__])
