@@ -35,7 +35,7 @@ constexpr Translation kTranslations[] = {
      "defining a query."},
 
     // Values outside of their range
-    {Code::invalid, "limit: expected an integer from 1 to #, got 0", 422,
+    {Code::invalid, "limit: expected an integer of at least 1, got 0", 422,
      "internal.limit: value 0 invalid, must be 1 or larger"},
     {Code::invalid, "*: expected an integer from # to #, got #", 422,
      "$1: value $4 invalid, must be from $2 to $3"},

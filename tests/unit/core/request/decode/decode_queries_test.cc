@@ -167,7 +167,7 @@ TEST(DecodeQueries, gets_scrolls_and_counts) {
     EXPECT_EQ(scroll.offset->as_string(), "w");
     EXPECT_EQ(scroll.limit, 100u);
     EXPECT_EQ(error_of(R"({"scroll_points":{"collection_name":"c","limit":0}})"),
-              "GRAPE_E_INVALID: limit: expected an integer from 1 to 1000000, got 0");
+              "GRAPE_E_INVALID: limit: expected an integer of at least 1, got 0");
     EXPECT_EQ(error_of(R"({"scroll_points":{"collection_name":"c","limit":1000001}})"), "ok");
     EXPECT_EQ(error_of(R"({"scroll_points":{"collection_name":"c","offset":-1}})").substr(0, 24),
               "GRAPE_E_INVALID: offset:");
