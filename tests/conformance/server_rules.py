@@ -120,9 +120,9 @@ def unknown_member(step, earlier):
     return None
 
 
-def large_limit(step, earlier):
-    """convert_query() in core/rest/call.cc refuses such a search only if that many points match."""
-    if step["call"] == "query_points" and step["arguments"].get("limit", 0) > 1_000_000:
+def clamped_bytes(step, earlier):
+    if step["call"] == "upsert_points" and any("'uint8'" in str(each["arguments"]) for each in earlier
+                                               if each["call"] == "create_collection"):
         return {name: value for name, value in step.items() if name != "error"}
     return None
 
@@ -145,7 +145,7 @@ DIFFERENCES = [
     Difference(REST, "as in Qdrant, get_collection has no model of a vector", model_of_vector),
     Difference(BOTH, "as in Qdrant, the name of an alias is invalid for a new collection", name_of_alias),
     Difference(REST, "as in Qdrant, unknown members of a body are ignored", unknown_member),
-    Difference(BOTH, "as in Qdrant, the limit of a search has no maximum", large_limit),
+    Difference(BOTH, "as in Qdrant, the elements of uint8 vectors are clamped", clamped_bytes),
     Difference(GRPC, "the result of a write has no number of points", count_of_points),
     Difference(GRPC, "an upsert has no columns, so errors name the id of a point", column_of_ids),
 ]

@@ -308,7 +308,7 @@ def search_says_what_is_wrong(folder):
     grape(folder, "search", "db", "c", "--vector", '[1, 2, "x"]', code=4, text="expected a number")
     grape(folder, "search", "db", "c", "--vector", "[1,2,3],\"limit\":[1]", code=4, text="unexpected text")
     grape(folder, "search", "db", "c", "--id", 77, code=3, text="no point 77")
-    grape(folder, "search", "db", "c", "--id", 1, "-k", 0, code=4, text="limit: expected an integer from 1")
+    grape(folder, "search", "db", "c", "--id", 1, "-k", 0, code=4, text="limit: expected an integer of at least 1")
     grape(folder, "search", "db", "c", "--id", 1, "-k", 999999999)
     grape(folder, "search", "db", "c", "--id", 1, "--row", 1, code=2, text="--row: requires --file")
     grape(folder, "search", "db", "c", "--id", 1, "--threshold", "nan", code=2, text="a number")
