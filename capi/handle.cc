@@ -8,6 +8,7 @@
 
 #include "capi/guard.h"
 #include "core/base/fork.h"
+#include "core/base/utf8.h"
 
 namespace grape::capi {
 namespace {
@@ -121,7 +122,7 @@ base::Logger LogSink::logger() const {
     if (log_ == nullptr) return {};
     return [log = log_, ctx = ctx_](base::LogLevel level, std::string_view message) {
         try {
-            log(ctx, static_cast<int32_t>(level), std::string(message).c_str());
+            log(ctx, static_cast<int32_t>(level), base::printable(message).c_str());
         } catch (const std::bad_alloc&) {
             return;  // losing a log message is better than failing the call
         }

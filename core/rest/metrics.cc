@@ -5,6 +5,7 @@
 #include <variant>
 #include <vector>
 
+#include "core/base/utf8.h"
 #include "core/rest/service.h"
 #include "core/rest/telemetry.h"
 
@@ -56,9 +57,9 @@ std::string metric_head(std::string_view name, std::string_view type, std::strin
 
 std::string metric_label(std::string_view name, std::string_view value) {
     std::string out = base::cat(name, "=\"");
-    for (const char each : value) {
-        if (each == '\\' || each == '"' || each == '\n') out += '\\';
-        out += each == '\n' ? 'n' : each;
+    for (const char each : base::printable(value)) {
+        if (each == '\\' || each == '"') out += '\\';
+        out += each;
     }
     return out + '"';
 }

@@ -10,6 +10,7 @@
 #include <filesystem>
 
 #include "core/base/split.h"
+#include "core/base/utf8.h"
 #include "net/server/server.h"
 
 namespace grape::net::server {
@@ -97,7 +98,7 @@ Result<CommandLine> read_command_line(int count, char** words) {
 }
 
 int report_error(const Status& status, int exit_code) {
-    std::fprintf(stderr, "grape-server: %s\n", status.message().c_str());
+    std::fprintf(stderr, "grape-server: %s\n", base::printable(status.message()).c_str());
     return exit_code;
 }
 
@@ -138,6 +139,10 @@ Status serve(const settings::Loaded& loaded, const settings::Sources& sources) {
     const report::Log log(loaded.settings);
     for (const std::string& key : loaded.ignored) {
         log.write(LogLevel::warning, "unknown setting ignored", {{"key", key}});
+    }
+    if (loaded.has_guessable_key) {
+        log.write(LogLevel::warning,
+                  "the encryption key is an unexpanded variable; replace it with grape change-key");
     }
     Server server(loaded.settings);
     GRAPE_TRY(server.start());

@@ -1,9 +1,11 @@
 """Tests databases, aliases, transactions, backups and errors."""
 
 import asyncio
+import glob
 import logging
 import os
 import pickle
+import unittest
 
 import grapedb
 from grapedb import Field
@@ -178,6 +180,17 @@ def test_errors_can_be_pickled():
         error = fails(grapedb.NotFoundError, db.collection("words").count, "words")
     again = pickle.loads(pickle.dumps(error))
     assert (type(again), str(again), again.what) == (grapedb.NotFoundError, str(error), "collection")
+
+
+def test_names_in_messages_are_escaped():
+    with grapedb.open("a.grape") as db:
+        db.create_collection("a\u202e\x9b", dim=64).upsert(range(5000), [[1] * 64] * 5000)
+        db.optimize()
+    for file in glob.glob("a.grape/files/**/*.row*", recursive=True):
+        os.truncate(file, 10)
+    with unittest.TestCase().assertLogs("grapedb") as logs, grapedb.open("a.grape") as db:
+        db.collection("a\u202e\x9b").get(1)
+    assert r"'a\u202e\u009b'" in "".join(logs.output), logs.output
 
 
 def test_messages_go_to_the_logger():

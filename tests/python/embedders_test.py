@@ -7,6 +7,7 @@ import json
 import os
 import sys
 import threading
+from unittest import mock
 
 import grapedb
 import numpy as np
@@ -172,6 +173,56 @@ def test_errors_of_a_service():
     closed = embedders.Service(server.url, "small", retries=0)
     fails(grapedb.IoError, lambda: closed.embed(["a"]), server.url)
     fails(grapedb.InvalidError, lambda: embedders.Service("localhost", "small"), "url")
+
+
+class Echo(Handler):
+    """Sends the text that stands in the place of a status."""
+
+    def do_POST(self):
+        self.rfile.read(int(self.headers["Content-Length"] or 0))
+        self.server.requests.append(self.headers["Authorization"])
+        self.wfile.write(self.server.statuses[0].encode())
+
+    do_GET = do_POST
+
+
+def echo(answer):
+    server = Server(answer)
+    server.RequestHandlerClass = Echo
+    return server
+
+
+def test_a_service_sends_its_key_to_no_other_host():
+    with echo("HTTP/1.0 400 No\r\n\r\n") as other:
+        for status in (301, 302, 303, 307, 308):
+            with echo(f"HTTP/1.0 {status} Moved\r\nLocation: {other.url}\r\n\r\n") as server:
+                fails(grapedb.IoError, lambda: embedders.Service(server.url, "m", "s3cret").embed(["a"]),
+                      f"status {status}", other.url)
+                assert len(server.requests) == 1
+        with Server() as server, mock.patch.dict(os.environ, http_proxy=other.url, no_proxy=""):
+            embedders.Service(server.url, "m", " s3cret\r\n").embed(["a"])
+            assert server.requests[0][1] == "Bearer s3cret"
+        assert not other.requests
+
+
+def test_errors_of_a_service_do_not_contain_its_key():
+    def check(kind, url, key):
+        error = fails(kind, lambda: embedders.Service(url, "m", key, retries=0).embed(["a"]))
+        assert "s3c" not in repr(error) + str(error) and error.__context__ is None, error
+
+    key = "s3cret/a+b"
+    bodies = [key, r"s3cret\/a\u002Bb", "s3cret%2Fa%2bb", *("." * size + key for size in (983, 995))]
+    for answer in [*(f"HTTP/1.0 401 {key}\r\n\r\n{body}" for body in bodies), key + "\r\n",
+                   f"HTTP/1.0 302 Moved\r\nLocation: /?{key}\r\n\r\n",
+                   "HTTP/1.0 200 OK\r\n\r\n" + json.dumps({"data": [{"index": 0, "embedding": [key]}]})]:
+        with echo(answer) as server:
+            check(grapedb.IoError, server.url, key)
+    with Server(404) as server:
+        check(grapedb.IoError, server.url + "?key=s3cret", None)
+        for wrong in ("s3cret\nb", "s3cret\0", "s3cret\u20ac", b"s3cret"):
+            check(grapedb.InvalidError, server.url, wrong)
+        for url in ("s3cret", server.url.replace("//", "//me:s3cret@"), server.url + "?key=s3cret\n"):
+            check(grapedb.InvalidError, url, None)
 
 
 def test_callbacks_cannot_close_the_database():

@@ -191,6 +191,20 @@ def an_entry_without_a_value_has_the_default_message(folder):
         assert server.send("GET", "/collections/c").result["config"]["params"]["sparse_vectors"] == {"s": {}}
 
 
+def unknown_members_of_strict_mode_are_refused(folder):
+    with Server(folder) as server:
+        server.fill()
+        collections = connect(server, prefer_grpc=True).grpc_collections
+        for part in (lambda c: c, lambda c: c.sparse_config, lambda c: c.sparse_config.sparse_config["s"],
+                     lambda c: c.multivector_config, lambda c: c.multivector_config.multivector_config["m"]):
+            limits = messages.StrictModeConfig(enabled=True)
+            part(limits).MergeFromString(b"\x98\x06\x01")
+            for call, kind, name in ((collections.Update, messages.UpdateCollection, "c"),
+                                     (collections.Create, messages.CreateCollection, "d")):
+                refused = call.future(kind(collection_name=name, strict_mode_config=limits))
+                assert refused.code().name == "INVALID_ARGUMENT" and "unknown field 99" in refused.details(), refused
+
+
 def strict_mode_has_its_status_codes(folder):
     limits = m.StrictModeConfig(enabled=True, max_timeout=1, max_query_limit=2, read_rate_limit=1,
                                 sparse_config={"s": m.StrictModeSparse(max_length=3)})

@@ -5,10 +5,10 @@
 #include <exception>
 #include <new>
 
+#include "core/base/utf8.h"
 #include "tools/grape/command_table.h"
 #include "tools/grape/pages/pages.h"
 #include "tools/grape/support/output.h"
-#include "tools/grape/support/terminal.h"
 #include "tools/grape/syntax/arguments.h"
 
 namespace grape::cli {
@@ -57,7 +57,7 @@ bool wants_json(const std::vector<std::string>& words) {
 
 support::Exit report(const support::Failure& failure, bool json) {
     const std::string text = json ? failure.to_json() : "grape: " + failure.message();
-    std::fprintf(stderr, "%s\n", support::for_terminal(text).c_str());
+    std::fprintf(stderr, "%s\n", grape::base::printable(text).c_str());
     return failure.code();
 }
 

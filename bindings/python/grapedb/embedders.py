@@ -12,10 +12,12 @@ import http.client
 import importlib
 import json
 import os
+import re
 import time
 import urllib.error
 import urllib.request
 from collections.abc import Callable
+from email.message import Message
 from typing import Any, Protocol, TypeAlias, runtime_checkable
 
 import numpy as np
@@ -80,12 +82,13 @@ class Service:
     """A model on a server with OpenAI's interface (`/v1/embeddings`).
 
     Texts are sent in batches. After the status 429 or 5xx, or a broken connection, a batch is sent
-    again, up to `retries` times, with growing pauses.
+    again, up to `retries` times, with growing pauses. Redirects are not followed, because they could
+    lead the key to another host, and errors never contain the key.
 
     Args:
         url: The address up to `/v1`, such as "https://api.openai.com/v1" or "http://localhost:11434/v1".
         model: The name of the model on the server.
-        key: The API key, if the server needs one.
+        key: The API key, if the server needs one. Spaces and line breaks around it are ignored.
         dimensions: Ask for shorter vectors, if the model can make them.
         query_prefix: Put before each text that is searched for, as some models need it.
         document_prefix: Put before each text that is stored.
@@ -95,11 +98,16 @@ class Service:
     def __init__(self, url: str, model: str, key: str | None = None, *, dimensions: int | None = None,
                  query_prefix: str = "", document_prefix: str = "", batch_size: int = 256,
                  timeout: float = 60, retries: int = 5) -> None:
-        if not url.startswith(("http://", "https://")):
-            raise InvalidError(f"url: expected http:// or https://, got {url!r}")
+        # These errors do not repeat the argument, which may be or contain a key.
+        if not re.match(r"https?://[^/?#@\s]+([/?#][!-~]*)?\Z", url):
+            raise InvalidError("url: expected http:// or https:// and an address without spaces, user or password")
+        if key is not None and not (isinstance(key, str) and re.fullmatch("[ -~]*", key := key.strip())):
+            raise InvalidError("key: expected a string of printable ASCII characters")
         if batch_size < 1:
             raise InvalidError(f"batch_size: must be at least 1, got {batch_size}")
         self._url = url.rstrip("/") + "/embeddings"
+        self._name = _hide(key, self._url.partition("?")[0])
+        self._key = key
         self._headers = {"Content-Type": "application/json"}
         if key is not None:
             self._headers["Authorization"] = f"Bearer {key}"
@@ -112,7 +120,7 @@ class Service:
         self._retries = retries
 
     def __repr__(self) -> str:
-        return f"<grapedb.embedders.Service {self._body['model']!r} at {self._url!r}>"
+        return f"<grapedb.embedders.Service {self._body['model']!r} at {self._name!r}>"
 
     def embed(self, documents: list[str], /) -> npt.NDArray[np.float32]:
         """Returns the vectors of texts to be stored."""
@@ -129,23 +137,51 @@ class Service:
 
     def _send(self, texts: list[str]) -> npt.NDArray[np.float32]:
         body = json.dumps({**self._body, "input": texts}).encode()
-        request = urllib.request.Request(self._url, body, self._headers)
         for attempt in range(self._retries + 1):
             pause = min(0.5 * 2 ** attempt, 30.0)
             try:
-                with urllib.request.urlopen(request, timeout=self._timeout) as answer:
-                    return _read_vectors(answer.read(), len(texts), self._url)
-            except urllib.error.HTTPError as error:
-                text = error.read(1000).decode(errors="replace")
-                problem = IoError(f"{self._url}: status {error.code}: {text}")
-                if error.code != 429 and error.code < 500:
-                    raise problem from None
-                pause = _retry_after(error.headers.get("Retry-After"), pause)
+                status, headers, answer = _post(urllib.request.Request(self._url, body, self._headers), self._timeout)
             except (OSError, http.client.HTTPException) as error:  # includes timeouts
-                problem = IoError(f"{self._url}: {error or type(error).__name__}")
+                problem = str(error) or type(error).__name__
+            else:
+                if status < 300:
+                    return _read_vectors(answer, len(texts), self._name)
+                problem = f"status {status}: " + (answer.decode(errors="replace") if status >= 400 else
+                                                  f"the redirect to {headers['Location']} is not followed")
+                if status != 429 and status < 500:
+                    break
+                pause = _retry_after(headers.get("Retry-After"), pause)
             if attempt < self._retries:
                 time.sleep(pause)
-        raise problem
+        raise IoError(f"{self._name}: {_hide(self._key, problem)[:1000]}")
+
+
+class _NoRedirects(urllib.request.HTTPRedirectHandler):
+    def http_error_302(self, *_: Any, **__: Any) -> None:
+        """Leaves the answer to the next handler, which raises HTTPError."""
+
+    http_error_301 = http_error_303 = http_error_307 = http_error_308 = http_error_302
+
+
+def _post(request: urllib.request.Request, timeout: float) -> tuple[int, Message, bytes]:
+    """Returns the status, the headers and the body of the answer."""
+    # A proxy could read the key, and would pass the request to its own machine.
+    is_local = re.fullmatch(r"(localhost|127(\.\d+){3}|\[::1\])(:\d+)?", request.host, re.I)
+    opener = urllib.request.build_opener(_NoRedirects, urllib.request.ProxyHandler({} if is_local else None))
+    try:
+        with opener.open(request, timeout=timeout) as answer:
+            return answer.status, answer.headers, answer.read()
+    except urllib.error.HTTPError as error:
+        with error:
+            return error.code, error.headers, error.read(1 << 20)
+
+
+def _hide(key: str | None, text: str) -> str:
+    """Removes the key from a text, also if it is escaped for JSON or a URL. Servers repeat keys that they refuse."""
+    if not key:
+        return text
+    forms = (rf"(?:\\?{re.escape(each)}|(?i:%|\\u00)(?i:{ord(each):02x}))" for each in key)
+    return re.sub("".join(forms), "***", text)
 
 
 def _retry_after(asked: str | None, pause: float) -> float:
@@ -160,8 +196,10 @@ def _read_vectors(answer: bytes, count: int, url: str) -> npt.NDArray[np.float32
     try:
         items = sorted(json.loads(answer)["data"], key=lambda item: item["index"])
         vectors = np.array([item["embedding"] for item in items], np.float32)
-    except (ValueError, KeyError, TypeError) as error:
-        raise IoError(f"{url}: the answer contains no vectors") from error
+    except (ValueError, KeyError, TypeError):
+        vectors = None  # the exception may quote the answer, so it must not become the context of ours
+    if vectors is None:
+        raise IoError(f"{url}: the answer contains no vectors")
     if vectors.ndim != 2 or len(vectors) != count:
         raise IoError(f"{url}: the answer does not contain {count} vectors of the same length")
     return vectors

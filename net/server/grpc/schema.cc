@@ -53,7 +53,8 @@ class Schema {
         form.type = type;
         form.is_choice = type->real_oneof_decl_count() == 1 &&
                          type->oneof_decl(0)->field_count() == type->field_count();
-        form.selects_points = type->file()->name() == "qdrant_common.proto";
+        form.refuses_unknown = type->file()->name() == "qdrant_common.proto" ||
+                               type->full_name().starts_with("qdrant.StrictMode");
         form.adapters = adapters_of(type->full_name());
         for (int i = 0; i < type->field_count(); ++i) form.fields.push_back(add(type->field(i)));
         return &form;

@@ -29,8 +29,9 @@ struct MessageForm {
     const protobuf::Descriptor* type = nullptr;
     std::vector<FieldForm> fields;  // in the order of `type`
     bool is_choice = false;         // consists of one `oneof`
-    // A part of a filter. Ignoring an unknown field could make a deletion match more points.
-    bool selects_points = false;
+    // A part of a filter or of strict mode. Ignoring an unknown field could make a deletion match
+    // more points, or leave a collection without a limit.
+    bool refuses_unknown = false;
     Adapters adapters;
 };
 

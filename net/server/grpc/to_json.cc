@@ -91,7 +91,7 @@ class MessageReader {
             const std::optional<WireField> wire = take_field(bytes);
             if (!wire) return damaged();
             const Field* field = form.type->FindFieldByNumber(wire->number);
-            if (field == nullptr && form.selects_points) {
+            if (field == nullptr && form.refuses_unknown) {
                 return Status::make_invalid("unknown field ", std::to_string(wire->number));
             }
             if (field == nullptr) continue;

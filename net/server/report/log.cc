@@ -5,6 +5,7 @@
 
 #include "core/base/clock.h"
 #include "core/base/json.h"
+#include "core/base/utf8.h"
 
 namespace grape::net::server::report {
 
@@ -58,7 +59,9 @@ void Log::write(LogLevel level, std::string_view event, const Fields& fields) co
         all.insert(all.end(), fields.begin(), fields.end());
         line = json_line(all);
     } else {
-        line = base::cat(now, ' ', level_name(level), ' ', event, text_of(fields), '\n');
+        line =
+            base::printable(base::cat(now, ' ', level_name(level), ' ', event, text_of(fields))) +
+            '\n';
     }
     std::fwrite(line.data(), 1, line.size(), stderr);  // one call, so that lines do not mix
 }
@@ -80,7 +83,7 @@ std::string json_line(const Fields& fields) {
         if (!is_empty(field)) write_field(field, out.key(field.first));
     }
     out.end_object();
-    return line + '\n';
+    return base::printable(line) + '\n';
 }
 
 }  // namespace grape::net::server::report

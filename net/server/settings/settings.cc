@@ -12,6 +12,7 @@
 
 #include "core/base/json.h"
 #include "core/base/split.h"
+#include "net/server/settings/placeholder.h"
 
 namespace grape::net::server::settings {
 
@@ -200,12 +201,29 @@ Status set_or_ignore(const std::string& key, std::string_view text, Loaded& out)
     return {};
 }
 
+// Returns null if the setting is no secret.
+const Text* as_secret(const Setting& setting) {
+    const Text* text = std::get_if<Text>(&setting.value);
+    return text != nullptr && text->is_secret ? text : nullptr;
+}
+
+// `api_key: !env KEY` would make `KEY` the key. An ordinary value has the tag `?` or `!`.
+bool is_tagged_secret(const YAML::Node& node, std::string_view key) {
+    const Setting* setting = std::ranges::find(kSettings, key, &Setting::key);
+    return setting != std::end(kSettings) && as_secret(*setting) != nullptr &&
+           node.Tag().size() > 1 && node.Tag().starts_with('!');
+}
+
 Status read_node(const YAML::Node& node, const std::string& key, Loaded& out) {
     if (node.IsNull()) {
         if (key == "service.grpc_port") out.settings.enable_grpc = false;  // as in Qdrant
         if (!is_meant_as_key(key, "")) return {};
         // `{api_key:text}` is a name without a value. The error must not show the text.
         return set(key.substr(0, key.find_first_of(":= ")), "", out.settings);
+    }
+    if (is_tagged_secret(node, key)) {
+        return Status::make_invalid(
+            key, ": has a YAML tag, which is not evaluated; set the secret itself, in quotes");
     }
     if (node.IsScalar() && !key.empty()) return set_or_ignore(key, node.Scalar(), out);
     if (std::ranges::find(kSettings, key, &Setting::key) != std::end(kSettings)) {
@@ -301,6 +319,34 @@ std::string beside(const std::string& database, std::string_view suffix) {
     return cat(path, suffix);
 }
 
+// Anyone could guess a secret such as `${KEY}`. This runs after all sources were read, because a
+// later one may replace it.
+Status check_secrets(Loaded& out) {
+    for (const Setting& setting : kSettings) {
+        const Text* secret = as_secret(setting);
+        if (secret == nullptr) continue;
+        std::string_view text = out.settings.*secret->member;
+        const bool is_passphrase =
+            secret->member == &Settings::encryption_key && text.starts_with("passphrase:");
+        if (is_passphrase) base::take_until(':', text);
+        if (!has_placeholder(text)) continue;
+        if (std::error_code ignored;
+            is_passphrase &&
+            std::filesystem::exists(out.settings.storage_path + "/KEYS", ignored)) {
+            out.has_guessable_key = true;
+            continue;
+        }
+        std::string variable = "GRAPE__";
+        for (const char each : setting.key)
+            variable += each == '.' ? "__" : cat(static_cast<char>(std::toupper(each)));
+        return Status::make_invalid(setting.key,
+                                    ": looks like a variable, which the server does not expand; "
+                                    "set the secret itself, for example in ",
+                                    variable);
+    }
+    return {};
+}
+
 Status complete(Settings& out) {
     if (out.accept_tokens && out.api_key.empty() && out.alternative_key.empty()) {
         return Status::make_invalid("service.jwt_rbac: requires service.api_key");
@@ -323,8 +369,7 @@ Status complete(Settings& out) {
 }
 
 std::string value_line(std::string_view name, const Setting& setting, const Settings& settings) {
-    const Text* text = std::get_if<Text>(&setting.value);
-    if (text != nullptr && text->is_secret) {
+    if (const Text* text = as_secret(setting)) {
         return cat("# ", name, (settings.*text->member).empty() ? ": not set" : ": set, not shown");
     }
     std::string line = cat(name, ": ");
@@ -342,6 +387,7 @@ Result<Loaded> load(const Sources& sources) {
     GRAPE_TRY(read_database_key(sources.environment, out.settings));
     GRAPE_TRY(read_environment(sources.environment, "GRAPE__", out));
     for (const auto& [key, value] : sources.command_line) GRAPE_TRY(set(key, value, out.settings));
+    GRAPE_TRY(check_secrets(out));
     GRAPE_TRY(complete(out.settings));
     return out;
 }

@@ -8,6 +8,7 @@
 #include <cstdio>
 #include <numeric>
 
+#include "core/base/utf8.h"
 #include "tools/grape/support/failure.h"
 #include "tools/grape/support/terminal.h"
 
@@ -25,7 +26,7 @@ std::vector<size_t> widths_of(const Rows& rows) {
     for (const std::vector<std::string>& row : rows) {
         widths.resize(std::max(widths.size(), row.size()));
         for (size_t i = 0; i < row.size(); ++i) {
-            widths[i] = std::max(widths[i], display_width(for_terminal(row[i])));
+            widths[i] = std::max(widths[i], display_width(base::printable(row[i])));
         }
     }
     return widths;
@@ -46,7 +47,7 @@ void narrow(std::vector<size_t>& widths, size_t columns) {
 std::string aligned(const std::vector<std::string>& row, const std::vector<size_t>& widths) {
     std::string text;
     for (size_t i = 0; i < row.size(); ++i) {
-        const std::string cell = cut(for_terminal(row[i]), widths[i]);
+        const std::string cell = cut(base::printable(row[i]), widths[i]);
         text += cell;
         if (i + 1 < row.size()) text.append(widths[i] - display_width(cell) + kGap, ' ');
     }
@@ -59,7 +60,7 @@ std::string aligned(const std::vector<std::string>& row, const std::vector<size_
 Output::Output(bool json) : json_(json), columns_(terminal_columns(STDOUT_FILENO)) {}
 
 void Output::line(std::string_view text) {
-    waiting_ += for_terminal(text);
+    waiting_ += base::printable(text);
     waiting_ += '\n';
     if (waiting_.size() > kWaitingBytesMax) write_out();
 }
@@ -69,7 +70,7 @@ void Output::page(std::string_view text) {
 }
 
 void Output::hint(std::string_view text) const {
-    if (!json_) std::fprintf(stderr, "%s\n", for_terminal(text).c_str());
+    if (!json_) std::fprintf(stderr, "%s\n", base::printable(text).c_str());
 }
 
 void Output::table(const Rows& rows) {

@@ -4,8 +4,6 @@
 #include <unistd.h>
 #include <utf8proc.h>
 
-#include <cstdio>
-
 namespace grape::cli::support {
 namespace {
 
@@ -20,12 +18,6 @@ size_t read_character(std::string_view text, utf8proc_int32_t& code) {
     if (size > 0) return static_cast<size_t>(size);
     code = -1;
     return 1;
-}
-
-// Control characters, line separators, and marks that reorder the text after them.
-bool is_dangerous(utf8proc_int32_t code) {
-    return code < 0x20 || (code >= 0x7F && code < 0xA0) || (code >= 0x2028 && code <= 0x202E) ||
-           (code >= 0x2066 && code <= 0x2069);
 }
 
 // Returns the length of the longest beginning of `text` that takes at most `columns` columns.
@@ -49,26 +41,6 @@ size_t terminal_columns(int descriptor) {
     struct winsize size = {};
     if (::ioctl(descriptor, TIOCGWINSZ, &size) != 0 || size.ws_col == 0) return kColumnsDefault;
     return size.ws_col;
-}
-
-std::string for_terminal(std::string_view text) {
-    std::string out;
-    out.reserve(text.size());
-    while (!text.empty()) {
-        utf8proc_int32_t code = 0;
-        const size_t size = read_character(text, code);
-        if (code < 0) {
-            out += "\uFFFD";
-        } else if (is_dangerous(code)) {
-            char escape[12];
-            std::snprintf(escape, sizeof(escape), "\\u%04x", static_cast<unsigned>(code));
-            out += escape;
-        } else {
-            out += text.substr(0, size);
-        }
-        text.remove_prefix(size);
-    }
-    return out;
 }
 
 size_t display_width(std::string_view text) {

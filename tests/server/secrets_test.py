@@ -1,0 +1,79 @@
+"""Tests that no variable becomes a secret, and that names cannot forge logs: secrets_test.py GRAPE_SERVER [CASE]."""
+
+import json
+import os
+import signal
+import subprocess
+import sys
+from pathlib import Path
+from urllib.parse import quote
+
+from operations_test import run, write
+from server_support import Server, run_cases, wait_until
+
+SECRETS = {"service.api_key": "", "service.alt_api_key": "", "service.read_only_api_key": "", "cluster.token": "",
+           "storage.encryption_key": "passphrase:"}
+UNSAFE = "\x80\x85\x9b\u061c\u200e\u200f\u2028\u2029\u202a\u202e\u2066\u2069"
+
+
+def no_source_makes_a_variable_a_secret(folder):
+    for name, prefix in SECRETS.items():
+        value, variable = prefix + "${KEY}", name.replace(".", "__").upper()
+        file = write(folder + "/a.yaml", name.replace(".", ":\n  ") + f": {value}\n")
+        for words, environment in [(["--config", file], {}), (["--set", f"{name}={value}"], {}),
+                                   ([], {"QDRANT__" + variable: value})]:
+            error = run("--print-config", *words, code=2, KEY="s3cret", **environment)
+            assert f"{name}: looks like a variable" in error and "GRAPE__" + variable in error
+        run("--print-config", "--config", file, **{"GRAPE__" + variable: prefix + "s3cret"})
+
+
+def variables_are_refused_but_passwords_are_not(folder):
+    def check(value, code):
+        file = write(folder + "/a.yaml", f"service:\n  api_key: {value}\n")
+        assert "s3cret" not in run("--print-config", "--config", file, code=code)
+
+    for value in ("$KEY", "$api_key", "${apiKey}", "a-${KEY:-s3cret}", "$${KEY}", "$(cat my.key)", "'`cat my.key`'",
+                  "'{{ key }}'", "${{ secrets.KEY }}", "'%KEY%'", "'\"$KEY\"'", "|\n    $KEY", "!env KEY"):
+        check(value, 2)
+    for value in ("pa$$word", "$2b$12$aBc", "$xK9mQ2", "a${9}b", "a${b", "$", "'%'", "'%aB%'", "!!str 123", "'!a b'"):
+        check(value, 0)
+
+
+def a_reload_with_a_variable_keeps_the_old_key(folder):
+    with Server(folder, "--config", write(folder + "/a.yaml", "service: {api_key: s3cret}")) as server:
+        write(folder + "/a.yaml", "service: {api_key: '${KEY}'}")
+        server.process.send_signal(signal.SIGHUP)
+        wait_until(lambda: "reloaded" in server.log())
+        for key, status in (("${KEY}", 401), ("s3cret", 200)):
+            assert server.send("GET", "/collections", headers={"api-key": key}).status == status
+
+
+def a_database_that_is_encrypted_with_a_variable_still_opens(folder):
+    key = "passphrase:${KEY}"
+    subprocess.run([os.environ["GRAPE_PROGRAM"], "create", folder + "/db", "c", "--dim", "2"], check=True,
+                   env={**os.environ, "GRAPE_KEY": key})
+    with Server(folder, storage__encryption_key=key) as server:
+        assert server.count() == 0 and "grape change-key" in server.log()
+
+
+def names_are_escaped_in_logs_and_metrics(folder):
+    name = f"ü{UNSAFE}😀"
+    escaped = f"ü{json.dumps(UNSAFE)[1:-1]}😀"
+    with Server(folder, log_level="debug", audit__enabled="true") as server:
+        server.fill(quote(name))
+        server.send("GET", "/collections/a%7f%1b%0a%ff")
+        metrics = server.send("GET", "/metrics?per_collection=true").body.decode()
+        assert server.send("GET", "/collections").result["collections"] == [{"name": name}]
+    audit = "".join(file.read_text("utf-8") for file in Path(folder, "db-audit").iterdir())
+    assert name in [json.loads(line).get("collection") for line in audit.splitlines()]
+    for label in ("id", "collection"):
+        assert f"{label}={json.dumps(escaped, ensure_ascii=False)}" in metrics
+    # A warning in the text format, then an error, because the directory is a file.
+    file = write(f"{folder}/{name}", json.dumps({name: 1}, ensure_ascii=False))
+    warning, *_, error = run(file, "--config", file, "--port", "0", "--grpc-port", "0", code=1).splitlines()
+    for text in (Path(server.log_path).read_text("utf-8"), audit, warning, error, metrics.replace("\\\\", "\\")):
+        assert escaped in text and not set(text) & set(UNSAFE + "\x7f\x1b"), text
+
+
+if __name__ == "__main__":
+    run_cases(sys.modules[__name__])
