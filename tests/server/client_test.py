@@ -192,9 +192,9 @@ def an_entry_without_a_value_has_the_default_message(folder):
 
 
 def unknown_members_of_strict_mode_are_refused(folder):
-    with Server(folder) as server:
+    with Server(folder) as server, grpc.insecure_channel(f"127.0.0.1:{server.grpc_port}") as channel:
         server.fill()
-        collections = connect(server, prefer_grpc=True).grpc_collections
+        collections = messages.CollectionsStub(channel)
         for part in (lambda c: c, lambda c: c.sparse_config, lambda c: c.sparse_config.sparse_config["s"],
                      lambda c: c.multivector_config, lambda c: c.multivector_config.multivector_config["m"]):
             limits = messages.StrictModeConfig(enabled=True)
@@ -202,7 +202,8 @@ def unknown_members_of_strict_mode_are_refused(folder):
             for call, kind, name in ((collections.Update, messages.UpdateCollection, "c"),
                                      (collections.Create, messages.CreateCollection, "d")):
                 refused = call.future(kind(collection_name=name, strict_mode_config=limits))
-                assert refused.code().name == "INVALID_ARGUMENT" and "unknown field 99" in refused.details(), refused
+                assert refused.code().name == "INVALID_ARGUMENT", refused.code()
+                assert "unknown field 99" in refused.details(), refused.details()
 
 
 def strict_mode_has_its_status_codes(folder):
