@@ -1,5 +1,9 @@
 # Configures build folders with Meson and builds them with ninja. Sourced by ./dev.
 
+# Lets build/server, where warnings are not errors, share compiled files with the other release builds. The flag
+# does not change the code.
+export CCACHE_IGNOREOPTIONS=-Werror
+
 # configure NAME COMPILER OPTION...: creates build/NAME, or creates it again if COMPILER (gcc or clang)
 # or the options have changed.
 configure() {
