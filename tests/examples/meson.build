@@ -7,3 +7,7 @@ test('readme', python,
   args: ['-B', files('readme_test.py'), meson.project_build_root(),
          page_examples],
   depends: [grape_lib, grape_program], suite: 'tree', timeout: 120)
+if get_option('python')
+  test('real_model', python, args: ['-B', files('model_test.py'), package_parent],
+    depends: [package_lib, package_module, package_files], suite: ['integration', 'slow'], timeout: 120)
+endif

@@ -96,6 +96,8 @@ verb_cluster() {
 verb_test() {
     need_packages "${TEST_PACKAGES[@]}"
     need_python_and_eslint
+    # Qdrant's client behaves differently if it finds fastembed.
+    need_python tests/examples/requirements.txt python-model
     configure_test
     build test
     run_tests test 4 "$@"

@@ -8,6 +8,7 @@ Any other function that takes a list of strings and returns their vectors will d
 
 from __future__ import annotations
 
+import functools
 import http.client
 import importlib
 import json
@@ -18,7 +19,7 @@ import urllib.error
 import urllib.request
 from collections.abc import Callable
 from email.message import Message
-from typing import Any, Protocol, TypeAlias, runtime_checkable
+from typing import Any, Literal, Protocol, TypeAlias, runtime_checkable
 
 import numpy as np
 import numpy.typing as npt
@@ -59,12 +60,16 @@ def as_function(embedder: Embedder) -> Callable[[list[str], bool], npt.NDArray[n
     return embed
 
 
-def local_model(name: str, path: str | os.PathLike[str] | None = None, **options: Any) -> TextModel:
+def local_model(name: str, path: str | os.PathLike[str] | None = None, *,
+                pooling: Literal["mean", "cls"] | None = None, **options: Any) -> TextModel:
     """Loads a model that runs on this machine. Needs the package fastembed (`pip install fastembed`).
 
     Args:
-        name: One of `fastembed.TextEmbedding.list_supported_models()`.
+        name: One of `fastembed.TextEmbedding.list_supported_models()`. With `pooling`, a repository on
+            Hugging Face that has the file onnx/model.onnx.
         path: A folder with the files of the model. Default: they are downloaded at the first use.
+        pooling: Whether the vector of a text is the mean of its tokens or the first token, as the description
+            of the model says. The vectors are normalised.
         options: Other arguments of fastembed's TextEmbedding, such as `threads`.
     """
     try:
@@ -72,10 +77,25 @@ def local_model(name: str, path: str | os.PathLike[str] | None = None, **options
     except ModuleNotFoundError as error:
         error.add_note("Install it with: pip install fastembed")
         raise
+    if pooling is not None:
+        name = _add_model(fastembed.TextEmbedding, name, pooling)
     if path is not None:
         options["specific_model_path"] = os.fspath(path)
     model: TextModel = fastembed.TextEmbedding(name, **options)
     return model
+
+
+@functools.cache
+def _add_model(models: Any, repository: str, pooling: str) -> str:
+    """Adds a model to the list of fastembed, which allows that only once, and returns its name there."""
+    if pooling not in ("mean", "cls"):
+        raise InvalidError(f"pooling: expected 'mean' or 'cls', got {pooling!r}")
+    types = importlib.import_module("fastembed.common.model_description")
+    name = f"{repository}-{pooling}"
+    # fastembed does not need `dim` to compute vectors.
+    models.add_custom_model(name, types.PoolingType[pooling.upper()], normalization=True,
+                            sources=types.ModelSource(hf=repository), dim=0)
+    return name
 
 
 class Service:

@@ -1,13 +1,21 @@
 """Takes the place of the package fastembed in tests: a vector counts the words of a text."""
 
 import re
+import sys
+import types
 import zlib
 
 import numpy as np
 
+sys.modules["fastembed.common.model_description"] = types.SimpleNamespace(PoolingType={"MEAN": 0}, ModelSource=dict)
+
 
 class TextEmbedding:
     def __init__(self, model_name, specific_model_path=None):
+        pass
+
+    @classmethod
+    def add_custom_model(cls, model, pooling, normalization, sources, dim):
         pass
 
     def embed(self, texts):
