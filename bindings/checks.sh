@@ -48,6 +48,15 @@ check() {
     passed=$((passed + 1))
 }
 
+# without_skips PATTERN COMMAND...: runs a test runner, and fails if it prints PATTERN, its report of a skipped test.
+without_skips() {
+    "${@:2}" 2>&1 | tee "$work/runner.txt" || return
+    if grep -E -e "$1" "$work/runner.txt"; then
+        echo "FAILED a test was skipped"
+        return 1
+    fi
+}
+
 # conformance COMMAND...: runs the cases in tests/conformance. The command prints their number.
 conformance() {
     local status=0 more worse

@@ -52,7 +52,7 @@ all_called() {
 
 check formatting
 check go vet ./...
-check go test -race .
+check without_skips '--- SKIP' go test -v -race .
 go build -o "$work/memory" ./internal/memory
 check ../memory.sh "$libraries" "$work/memory"
 mkdir "$work/coverage"

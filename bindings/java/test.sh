@@ -46,4 +46,6 @@ for home in $(realpath /usr/lib/jvm/*/ | sort -u); do
     conformance cases
     check jni_errors
 done
+# This also fails if no JDK was found.
+check without_skips 'Skipped: [1-9]' cat target/surefire-reports/*.txt
 check memory

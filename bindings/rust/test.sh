@@ -41,4 +41,4 @@ check cargo clippy --all-targets --quiet -- -D warnings
 check cargo doc --no-deps --quiet
 check readme
 check ../memory.sh "$libraries" cargo test --quiet --test memory --
-conformance cargo test --quiet # with all other tests
+conformance without_skips '; [1-9][0-9]* ignored' cargo test --quiet # with all other tests

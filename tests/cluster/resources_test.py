@@ -8,6 +8,7 @@ import random
 import resource
 import subprocess
 import sys
+import unittest
 
 from cluster_support import Cluster
 from server_support import run_cases, wait_until
@@ -119,7 +120,7 @@ def leave_free(folder, size):
 
 def a_follower_with_too_little_room_stays_up_and_fetches_a_copy(folder):
     if "GRAPE_IS_ISOLATED" not in os.environ:
-        return print("skipped: cannot mount a file system")
+        raise unittest.SkipTest("cannot mount a file system")
     os.mkdir(disk := f"{folder}/node3")
     mount(disk, "size=4g")
     try:
@@ -154,7 +155,7 @@ def copies_and_snapshots_leave_room_for_the_log(folder):
         return reply.status == 507 and cause in reply.body
 
     if "GRAPE_IS_ISOLATED" not in os.environ:
-        return print("skipped: cannot mount a file system")
+        raise unittest.SkipTest("cannot mount a file system")
     os.makedirs(snapshots := f"{folder}/node2/db-snapshots")
     os.mkdir(disk := f"{folder}/node1")
     try:
@@ -180,7 +181,7 @@ def copies_and_snapshots_leave_room_for_the_log(folder):
 
 def a_full_disk_refuses_writes_until_it_has_room(folder):
     if "GRAPE_IS_ISOLATED" not in os.environ:
-        return print("skipped: cannot mount a file system")
+        raise unittest.SkipTest("cannot mount a file system")
     mount(folder, "size=4g")
     try:
         with Cluster(folder) as cluster:

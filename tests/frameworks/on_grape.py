@@ -129,5 +129,8 @@ def pytest_terminal_summary(terminalreporter):
     waiting = collections.Counter(report.wasxfail for report in terminalreporter.stats.get("xfailed", []))
     for feature, count in waiting.items():
         terminalreporter.write_line(f"{count} tests need {feature}")
+    skipped = terminalreporter.stats.get("skipped", [])
+    for report in skipped:
+        terminalreporter.write_line(f"skipped: {report.nodeid.rpartition('::')[2]}: {report.longrepr[2]}")
     failed = counts.get("failed", 0) + counts.get("error", 0)
-    terminalreporter.write_line(f"{counts.get('passed', 0)} passed, {failed} failed, 0 skipped")
+    terminalreporter.write_line(f"{counts.get('passed', 0)} passed, {failed} failed, {len(skipped)} skipped")

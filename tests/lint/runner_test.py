@@ -5,11 +5,13 @@ import subprocess
 import sys
 import tempfile
 import unittest
+from unittest import mock
 
 HERE = os.path.dirname(os.path.abspath(__file__))
 ROOT = os.path.dirname(os.path.dirname(HERE))
 sys.path[:0] = [HERE, os.path.join(ROOT, "tools", "dev")]
 
+import run_tests  # noqa: E402
 import summary  # noqa: E402
 import test_results  # noqa: E402
 
@@ -87,8 +89,30 @@ class Skips(unittest.TestCase):
             skips, problems = self.read(line)
             self.assertEqual((skips, len(problems)), ({}, 1), line)
 
+    def test_ci_does_not_excuse_missing_tools(self):
+        found = test_results.Outcome()
+        found.skipped = ["differential.oracle", "python_documentation.packages", "langchain-qdrant.package",
+                         "conformance go.tools", "lint.mypy", "real_model.a", "conformance rest.inexpressible/a"]
+        for ci, errors in (("", 0), ("true", 6)):
+            with mock.patch.dict(os.environ, CI=ci):
+                self.assertEqual(len(run_tests.unlisted_skips([found])), errors)
+
+    def test_a_skip_that_is_counted_as_passed_is_a_failure(self):
+        self.assertEqual(outcome("skipped: cannot mount it\n1 passed, 0 failed, 0 skipped\n").failed, 1)
+
 
 class Dev(unittest.TestCase):
+    def test_a_failed_installation_is_an_error_only_in_ci(self):
+        script = ". tools/dev/common.sh; . tools/dev/python.sh; need_python tests/python/requirements.txt"
+        with tempfile.TemporaryDirectory() as build:
+            os.makedirs(build + "/python/bin")
+            os.symlink("/bin/false", build + "/python/bin/pip")
+            for ci, code in (("", 0), ("true", 1)):
+                run = subprocess.run(["bash", "-ec", script], cwd=ROOT, capture_output=True, text=True,
+                                     env=dict(os.environ, CI=ci, GRAPE_BUILD=build), check=False)
+                self.assertEqual(run.returncode, code)
+                self.assertIn("pip could not install", run.stderr)
+
     def dev(self, *arguments):
         return subprocess.run([os.path.join(ROOT, "dev"), *arguments], check=False, text=True,
                               stdout=subprocess.PIPE, stderr=subprocess.PIPE)

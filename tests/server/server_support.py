@@ -17,6 +17,7 @@ import sys
 import tempfile
 import time
 import traceback
+import unittest
 
 ROOT = os.path.dirname(os.path.dirname(os.path.dirname(os.path.abspath(__file__))))
 # Sanitizers need much memory of their own.
@@ -137,16 +138,19 @@ def run_cases(module):
     cases = [value for value in vars(module).values()
              if inspect.isfunction(value) and value.__module__ == module.__name__
              and list(inspect.signature(value).parameters) == ["folder"] and wanted in value.__name__]
-    failed = 0
+    failed = skipped = 0
     for case in cases:
         started = time.monotonic()
         with tempfile.TemporaryDirectory(prefix="grape-server-") as folder:
             try:
                 case(folder)
+            except unittest.SkipTest as reason:
+                print(f"skipped: {case.__name__}: {reason}")
+                skipped += 1
             except Exception:  # pylint: disable=broad-except
                 traceback.print_exc(file=sys.stdout)
                 print(f"FAILED {case.__name__}")
                 failed += 1
         print(f"{case.__name__}: {time.monotonic() - started:.1f} s", flush=True)
-    print(f"{len(cases) - failed} passed, {failed} failed, 0 skipped")
+    print(f"{len(cases) - failed - skipped} passed, {failed} failed, {skipped} skipped")
     sys.exit(1 if failed else 0)

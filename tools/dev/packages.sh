@@ -14,6 +14,8 @@ LINT_PACKAGES=("${SERVER_PACKAGES[@]}" "${FORMAT_PACKAGES[@]}" clang-tidy-22 she
     python3-venv python3-dev)
 TEST_PACKAGES=("${LINT_PACKAGES[@]}" binutils mandoc abigail-tools curl openssl softhsm2 iproute2 nftables
     chromium-driver)
+# Without these, some tests are skipped.
+[ -z "${CI:-}" ] || TEST_PACKAGES+=(clang-14 zsh fish)
 # The engines that Grape is compared with are compiled in a Python virtual environment.
 BENCH_PACKAGES=("${BUILD_PACKAGES[@]}" python3-venv python3-dev)
 CLANG_PACKAGES=(clang-14 libclang-rt-14-dev llvm-14)
@@ -93,6 +95,6 @@ install_missing() {
     as_root apt-get update -qq || say "apt-get update failed; continuing with the existing package lists"
     apt_install "${missing[@]}" || fail "apt-get could not install: ${missing[*]}"
     if [[ " ${missing[*]} " == *" libraft-dev "* ]] && ! has_safe_libraft; then
-        install_libraft || say "libraft 0.22.1 is not available, so the server will have no cluster mode"
+        install_libraft || not_installed "the server will have no cluster mode, because libraft 0.22.1 is not available"
     fi
 }

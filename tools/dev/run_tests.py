@@ -205,12 +205,15 @@ def unlisted_skips(outcomes):
 
     For the other skipped cases, prints the reason given there.
     """
-    skips, problems = read_skips(os.path.join(ROOT, SKIPS))
+    in_ci = bool(os.environ.get("CI"))
+    skips, problems = read_skips(os.path.join(ROOT, SKIPS), in_ci)
     for outcome in outcomes:
         for name in outcome.skipped:
             listed = [key for key in skips if fnmatch.fnmatchcase(name, key)]
             if listed:
                 print(f"skipped {name}: {skips[listed[0]]}")
+            elif in_ci:
+                problems.append(f"{name} was skipped, which {SKIPS} does not allow in CI")
             else:
                 problems.append(f"{name} was skipped but is not listed in {SKIPS}; "
                                 "make it run, or add a line `suite.case | reason`")
@@ -232,13 +235,13 @@ def main():
     for problem in problems:
         print("FAILED " + problem)
     passed = sum(outcome.passed for outcome in outcomes)
-    failed = sum(outcome.failed for outcome in outcomes)
+    failed = sum(outcome.failed for outcome in outcomes) + len(problems)
     skipped = sum(len(outcome.skipped) for outcome in outcomes)
     if passed == 0:
         print("FAILED no case passed: " + (f"no name contains {args.filter!r}" if args.filter else
                                            "there are no tests"))
     print(f"{passed} passed, {failed} failed, {skipped} skipped", flush=True)
-    return 0 if passed and not failed and not problems else 1
+    return 0 if passed and not failed else 1
 
 
 if __name__ == "__main__":

@@ -10,7 +10,8 @@ import re
 import signal
 
 SUMMARY = re.compile(r"^(\d+) passed, (\d+) failed, (\d+) skipped\s*$", re.M)
-SKIPPED = re.compile(r"^skipped: ([^:\s]+): *(.*)$", re.M)
+SKIPPED = re.compile(r"^skipped: ([^:\n]+):? *(.*)$", re.M)
+NOT_IN_CI = "[not in CI]"
 
 
 class Outcome:
@@ -101,17 +102,20 @@ def read_headlines(name, output):
     return list(dict.fromkeys(line for line in output.splitlines() if line.startswith(name + ": ")))
 
 
-def read_skips(path):
+def read_skips(path, in_ci=False):
     """Reads tests/skips.txt, the list of cases that may be skipped.
 
     Each line is `suite.case | reason`; `*` stands for any characters. Returns a dictionary from
-    patterns to reasons, and a list of errors for malformed lines.
+    patterns to reasons, and a list of errors for malformed lines. In CI, the list ends at the line
+    `[not in CI]`.
     """
     skips, problems = {}, []
     with open(path, encoding="utf-8") as file:
         for number, line in enumerate(file, 1):
             line = line.strip()
-            if not line or line.startswith("#"):
+            if line == NOT_IN_CI and in_ci:
+                break
+            if not line or line.startswith("#") or line == NOT_IN_CI:
                 continue
             pattern, bar, reason = (part.strip() for part in line.partition("|"))
             if not (pattern and bar and reason) or pattern == "*":

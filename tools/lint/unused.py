@@ -20,6 +20,7 @@ def check(tree):
     yield from check_headers(tree)
     yield from check_pages(tree)
     yield from check_scripts(tree)
+    yield from check_tests(tree)
 
 
 def check_sources(tree):
@@ -28,6 +29,14 @@ def check_sources(tree):
     for path in tree.having((".cc", ".c")):
         if not path.startswith(FOREIGN_BUILDS) and not is_named(path, builds):
             yield Problem(path, 1, "this source is not in any meson.build; add it, or delete the file")
+
+
+def check_tests(tree):
+    for path in tree.having("_test.py"):
+        build = os.path.join(os.path.dirname(path), "meson.build")
+        stem = re.escape(os.path.basename(path).removesuffix("_test.py"))
+        if not (tree.exists(build) and re.search(rf"'{stem}(_test(\.py)?)?'", tree.text(build))):
+            yield Problem(path, 1, f"this test never runs; add it to {build}")
 
 
 def is_named(path, builds):

@@ -80,6 +80,8 @@ def the_completions_of_other_shells_are_well_formed(folder):
         if shutil.which(shell) is not None:
             subprocess.run([shell, "-n"], input=text, text=True, check=True)
     grape(folder, "completions", "csh", code=2, text="bash, zsh or fish")
+    if not (shutil.which("zsh") and shutil.which("fish")):
+        raise Skip("zsh or fish is not installed")
 
 
 def prepare(folder):
