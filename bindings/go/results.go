@@ -22,8 +22,8 @@ type Point struct {
 	Vectors NamedVectors
 	// Only from searches: how near the vector of the point is.
 	Score float32
-	// Only from scrolls with OrderBy: the value of the field, an int64 or a float64. Dates are
-	// microseconds since 1970.
+	// Only from scrolls with OrderBy: the value of the field, an int64, a uint64 if it is too large for
+	// that, or a float64. Dates are microseconds since 1970.
 	OrderValue any
 }
 
@@ -102,6 +102,10 @@ func readScalar(value *fb.Scalar) any {
 		return string(value.Text())
 	case fb.ScalarKindBOOLEAN:
 		return value.Boolean()
+	case fb.ScalarKindUNSIGNED:
+		return value.UnsignedInteger()
+	case fb.ScalarKindREAL:
+		return value.Real()
 	}
 	return value.Integer()
 }
@@ -143,7 +147,11 @@ func readPoints(columns *fb.Points) []Point {
 		if hasScores {
 			point.Score = columns.Scores(i)
 		}
-		if i < columns.OrderIntegersLength() {
+		if i < columns.OrderValuesLength() {
+			var value fb.Scalar
+			columns.OrderValues(&value, i)
+			point.OrderValue = readScalar(&value)
+		} else if i < columns.OrderIntegersLength() {
 			point.OrderValue = columns.OrderIntegers(i)
 		} else if i < columns.OrderRealsLength() {
 			point.OrderValue = columns.OrderReals(i)

@@ -1,7 +1,7 @@
 // Converts text to microseconds since 1970-01-01 UTC, for filters and payload indexes.
 // Thread-safe: pure functions.
-// Accepts RFC 3339 and the shorter forms that Qdrant accepts: `YYYY-MM-DD` and
-// `YYYY-MM-DD[ T]HH:MM[:SS[.f]]`. Times without a time zone are in UTC.
+// docs/filters.md lists the accepted forms. Times without a time zone are in UTC.
+// Invariants: datetime indexes store what this accepts, so a change needs a new version of them.
 #pragma once
 
 #include <cstdint>
@@ -10,8 +10,7 @@
 
 namespace grape::base {
 
-// Truncates to microseconds. Returns nullopt if the text is not a date or the year is not between
-// 0001 and 9999.
+// Truncates to microseconds. Returns nullopt if the text is not a date.
 std::optional<int64_t> parse_datetime_us(std::string_view text);
 
 }  // namespace grape::base

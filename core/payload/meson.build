@@ -1,5 +1,5 @@
 payload_lib = static_library('grape_payload',
-  'payload.cc', 'payload_change.cc', 'payload_draft.cc', 'payload_encode.cc',
+  'number.cc', 'payload.cc', 'payload_change.cc', 'payload_draft.cc', 'payload_encode.cc',
   'payload_path.cc', 'payload_text.cc',
   'payload_values.cc', 'point_id.cc',
   include_directories: root_inc,

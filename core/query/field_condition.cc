@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "core/query/scalars.h"
+
 namespace grape::query {
 namespace {
 
@@ -24,22 +26,13 @@ Answer no_help() {
     return std::nullopt;
 }
 
-// Returns the index key of the value, or nothing if this kind of index cannot contain it.
-std::optional<std::string> key_of(const MatchScalar& value, FieldKind kind) {
-    if (const auto* text = std::get_if<std::string>(&value)) {
-        if (kind == FieldKind::keyword) return *text;
-        if (kind == FieldKind::uuid) return index::field::uuid_key(*text);
-    } else if (const auto* number = std::get_if<int64_t>(&value)) {
-        if (kind == FieldKind::integer) return index::field::integer_key(*number);
-    } else if (kind == FieldKind::boolean) {
-        return index::field::boolean_key(std::get<bool>(value));
-    }
-    return std::nullopt;
+bool has_numbers(FieldKind kind) {
+    return kind == FieldKind::integer || kind == FieldKind::floating;
 }
 
 // Whether equal keys always mean equal values.
 bool keys_are_exact(FieldKind kind) {
-    return kind == FieldKind::keyword || kind == FieldKind::integer || kind == FieldKind::boolean ||
+    return kind == FieldKind::keyword || has_numbers(kind) || kind == FieldKind::boolean ||
            kind == FieldKind::uuid;
 }
 
@@ -51,7 +44,8 @@ bool strings_are_other(FieldKind kind) {
 
 class Asker {
   public:
-    explicit Asker(const index::field::FieldType& type) : type_(type) {}
+    Asker(const index::field::FieldType& type, index::field::UuidSpellings spellings)
+        : type_(type), spellings_(spellings) {}
 
     Answer operator()(const MatchValue& match) const { return in_list({match.value}, false); }
     Answer operator()(const MatchAny& match) const { return in_list(match.values, false); }
@@ -69,16 +63,12 @@ class Asker {
     }
 
     Answer operator()(const Range& range) const {
-        const index::field::Bounds<double> bounds{range.lt, range.gt, range.lte, range.gte};
-        if (type_.kind == FieldKind::integer) return question(index::field::integer_range(bounds));
-        if (type_.kind == FieldKind::floating)
-            return question(index::field::floating_range(bounds));
-        return only_others();
+        if (!has_numbers(type_.kind)) return only_others();
+        return question(index::field::number_range({range.lt, range.gt, range.lte, range.gte}));
     }
     Answer operator()(const DatetimeRange& range) const {
         if (type_.kind == FieldKind::datetime) {
-            return question(
-                index::field::datetime_range({range.lt, range.gt, range.lte, range.gte}));
+            return question(index::field::number_range({range.lt, range.gt, range.lte, range.gte}));
         }
         return strings_are_other(type_.kind) ? only_others() : no_help();
     }
@@ -100,10 +90,23 @@ class Asker {
     Answer in_list(const std::vector<MatchScalar>& values, bool except) const {
         if (!keys_are_exact(type_.kind)) return no_help();
         std::vector<std::string> keys;
-        for (const MatchScalar& value : values) {
-            if (auto key = key_of(value, type_.kind)) keys.push_back(std::move(*key));
-        }
+        for (const MatchScalar& value : values) add_keys(value, keys);
         return question(KeySet::of(std::move(keys), except));
+    }
+    // Appends the keys that values equal to `value` have in the index.
+    void add_keys(const MatchScalar& value, std::vector<std::string>& keys) const {
+        const auto* text = std::get_if<std::string>(&value);
+        const auto* flag = std::get_if<bool>(&value);
+        if (text != nullptr && type_.kind == FieldKind::keyword) {
+            const std::optional<payload::UuidBytes> uuid = payload::parse_uuid(*text);
+            uuid ? index::field::spell_uuid(*uuid, spellings_, keys) : keys.push_back(*text);
+        } else if (text != nullptr && type_.kind == FieldKind::uuid) {
+            if (auto key = index::field::uuid_key(*text)) keys.push_back(std::move(*key));
+        } else if (flag != nullptr && type_.kind == FieldKind::boolean) {
+            keys.push_back(index::field::boolean_key(*flag));
+        } else if (const auto number = scalar_number(value); number && has_numbers(type_.kind)) {
+            keys.push_back(index::field::number_key(*number));
+        }
     }
     Answer in_area(index::field::GeoArea area) const {
         return type_.kind == FieldKind::geo ? question(std::move(area)) : only_others();
@@ -127,13 +130,15 @@ class Asker {
     }
 
     const index::field::FieldType& type_;
+    const index::field::UuidSpellings spellings_;
 };
 
 }  // namespace
 
 std::optional<FieldQuestion> ask(const FieldCondition& condition,
-                                 const index::field::FieldType& type) {
-    return std::visit(Asker(type), condition.check);
+                                 const index::field::FieldType& type,
+                                 index::field::UuidSpellings spellings) {
+    return std::visit(Asker(type, spellings), condition.check);
 }
 
 namespace {
@@ -154,7 +159,7 @@ std::optional<IndexQuestion> ask(const FieldCondition& condition, const ShardSou
     const bool by_array = field == nullptr && array && is_about_elements(condition);
     if (by_array) field = rows.field(*array);
     if (field == nullptr) return std::nullopt;
-    std::optional<FieldQuestion> question = ask(condition, field->type);
+    std::optional<FieldQuestion> question = ask(condition, field->type, field->uuid_spellings());
     if (!question) return std::nullopt;
     // The index of `a` has the same entry for "x" and ["x"], but `a[]` matches only elements of
     // arrays. A row with two or more values certainly has an array; the payloads of the others are

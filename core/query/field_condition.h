@@ -21,9 +21,10 @@ struct FieldQuestion {
     bool negated = false;  // rows match if `lookup` does not find them
 };
 
-// Returns nothing if the index cannot help.
-std::optional<FieldQuestion> ask(const FieldCondition& condition,
-                                 const index::field::FieldType& type);
+// Returns nothing if the index cannot help. `spellings` are those that a keyword index contains.
+std::optional<FieldQuestion> ask(
+    const FieldCondition& condition, const index::field::FieldType& type,
+    index::field::UuidSpellings spellings = index::field::kAllUuidSpellings);
 
 // The index that helps to answer a condition, and the lookup to run on it.
 struct IndexQuestion {

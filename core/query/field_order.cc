@@ -1,7 +1,6 @@
 #include "core/query/field_order.h"
 
 #include <algorithm>
-#include <map>
 #include <utility>
 
 namespace grape::query {
@@ -173,31 +172,13 @@ Result<uint64_t> count_rows_with_values(const FieldRows& of) {
                 }
             }));
     }
-    return uint64_t{found.count()};
-}
-
-Result<std::vector<std::pair<std::string, uint64_t>>> count_values(const FieldRows& of) {
-    std::map<std::string, uint64_t, std::less<>> counts;
-    const auto add = [&counts](std::string_view key, uint64_t count) {
-        const auto found = counts.find(key);
-        if (found != counts.end()) {
-            found->second += count;
-        } else {
-            counts.emplace(std::string(key), count);
-        }
-    };
-    for (const auto& source : of.field.sources) {
-        GRAPE_TRY(source->count_values(
-            [&of](uint32_t row, index::field::VersionInterval interval) {
-                return is_wanted(of, row, interval);
-            },
-            [&add, stop = of.rows.stop()](std::string_view key, uint64_t count) {
-                add(key, count);
-                return stop.check();
-            }));
+    constexpr uint32_t kPayloadReadsMax = 50'000;
+    const uint64_t after = of.field.covered_after;
+    if (after != 0 && of.rows.written_in({0, after}).count() <= kPayloadReadsMax) {
+        GRAPE_TRY(visit_payloads(of, {0, after},
+                                 [&](uint32_t row, std::string_view) { found.set(row); }));
     }
-    GRAPE_TRY(visit_uncovered(of, [&add](uint32_t, std::string_view key) { add(key, 1); }));
-    return std::vector<std::pair<std::string, uint64_t>>(counts.begin(), counts.end());
+    return uint64_t{found.count()};
 }
 
 }  // namespace grape::query

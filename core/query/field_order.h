@@ -1,4 +1,4 @@
-// Visits rows in the order of an indexed field's values, and counts the rows that have each value.
+// Visits rows in the order of an indexed field's values, and counts the rows that have a value.
 // Not thread-safe: the ShardSource belongs to the calling thread.
 #pragma once
 
@@ -27,10 +27,8 @@ using OrderedVisit = std::function<base::Result<bool>(uint32_t row, std::string_
 base::Status visit_in_order(const FieldRows& of, bool descending, std::optional<std::string> from,
                             const OrderedVisit& visit);
 
-// Returns each value of the field and the number of rows that have it, ordered by key.
-base::Result<std::vector<std::pair<std::string, uint64_t>>> count_values(const FieldRows& of);
-
-// Counts the rows that have an indexed value. Rows that the index does not cover yet are left out.
+// Counts the rows that have an indexed value. Rows that the index does not cover yet are left out
+// if there are too many to read their payloads quickly.
 base::Result<uint64_t> count_rows_with_values(const FieldRows& of);
 
 }  // namespace grape::query

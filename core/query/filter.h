@@ -13,6 +13,7 @@
 #include <vector>
 
 #include "core/index/field/geo.h"
+#include "core/payload/number.h"
 #include "core/payload/payload.h"
 #include "core/payload/point_id.h"
 
@@ -20,8 +21,9 @@ namespace grape::query {
 
 struct Filter;
 
-// A value for `match`. Only payload values of the same type can be equal to it.
-using MatchScalar = std::variant<bool, int64_t, std::string>;
+// A value for `match`, of a facet or of a group. It is a uint64_t only if it does not fit int64_t.
+// scalars.h says which values are equal.
+using MatchScalar = std::variant<bool, int64_t, std::string, uint64_t>;
 
 struct MatchValue {
     MatchScalar value;
@@ -41,7 +43,7 @@ struct MatchText {
     std::string text;
 };
 struct Range {
-    std::optional<double> lt, gt, lte, gte;
+    std::optional<payload::Number> lt, gt, lte, gte;
 };
 struct DatetimeRange {
     std::optional<int64_t> lt, gt, lte, gte;  // microseconds since 1970, UTC

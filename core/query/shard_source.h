@@ -36,6 +36,13 @@ struct FieldIndex {
     // For filters: the entries of the payloads after `covered_until`. May be null.
     const index::field::FieldOverlay* overlay = nullptr;
     bool overlay_replaces_memory = false;  // it also has the entries of the sources in memory
+
+    index::field::UuidSpellings uuid_spellings() const {
+        if (overlay != nullptr) return index::field::kAllUuidSpellings;
+        index::field::UuidSpellings out = 0;
+        for (const auto& source : sources) out |= source->uuid_spellings();
+        return out;
+    }
 };
 
 class ShardSource : public index::RowOrder {

@@ -3,6 +3,8 @@
 #include <algorithm>
 
 #include "core/base/datetime.h"
+#include "core/index/field/field_key.h"
+#include "core/query/scalars.h"
 #include "core/query/text_check.h"
 
 namespace grape::query {
@@ -11,39 +13,42 @@ namespace {
 using base::JsonKind;
 using payload::PayloadView;
 
-bool is_number(PayloadView value) {
-    return value.kind() >= JsonKind::integer && value.kind() <= JsonKind::real;
-}
-
 // The values of a list, sorted for binary search.
 class ScalarSet {
   public:
     explicit ScalarSet(const std::vector<MatchScalar>& values) {
         for (const MatchScalar& value : values) {
             if (const auto* flag = std::get_if<bool>(&value)) flags_[*flag ? 1 : 0] = true;
-            if (const auto* number = std::get_if<int64_t>(&value)) numbers_.push_back(*number);
-            if (const auto* text = std::get_if<std::string>(&value)) texts_.push_back(*text);
+            if (const auto number = scalar_number(value))
+                numbers_.push_back(payload::exact(*number));
+            if (const auto* text = std::get_if<std::string>(&value)) {
+                const std::optional<payload::UuidBytes> uuid = payload::parse_uuid(*text);
+                uuid ? uuids_.push_back(*uuid) : texts_.push_back(*text);
+            }
         }
         std::sort(numbers_.begin(), numbers_.end());
         std::sort(texts_.begin(), texts_.end());
+        std::sort(uuids_.begin(), uuids_.end());
     }
     bool contains(PayloadView value) const {
-        switch (value.kind()) {
-            case JsonKind::boolean:
-                return flags_[value.as_bool() ? 1 : 0];
-            case JsonKind::integer:
-                return std::binary_search(numbers_.begin(), numbers_.end(), value.as_integer());
-            case JsonKind::string:
-                return std::binary_search(texts_.begin(), texts_.end(), value.as_string(),
-                                          std::less<std::string_view>());
-            default:
-                return false;
-        }
+        if (value.kind() == JsonKind::boolean) return flags_[value.as_bool() ? 1 : 0];
+        if (value.kind() == JsonKind::string) return contains(value.as_string());
+        const std::optional<payload::Number> number = payload::number_in(value);
+        return number &&
+               std::binary_search(numbers_.begin(), numbers_.end(), payload::exact(*number));
     }
 
   private:
+    bool contains(std::string_view text) const {
+        if (const auto uuid = uuids_.empty() ? std::nullopt : payload::parse_uuid(text)) {
+            return std::binary_search(uuids_.begin(), uuids_.end(), *uuid);
+        }
+        return std::binary_search(texts_.begin(), texts_.end(), text, std::less<>());
+    }
+
     bool flags_[2] = {false, false};
-    std::vector<int64_t> numbers_;
+    std::vector<payload::ExactNumber> numbers_;
+    std::vector<payload::UuidBytes> uuids_;
     std::vector<std::string> texts_;
 };
 
@@ -72,9 +77,10 @@ bool within(const Bounds& bounds, Value value) {
 }
 
 struct InRange {
-    Range range;
+    index::field::Bounds<payload::ExactNumber> range;
     bool operator()(PayloadView value) const {
-        return is_number(value) && within(range, value.as_real());
+        const std::optional<payload::Number> number = payload::number_in(value);
+        return number && within(range, payload::exact(*number));
     }
 };
 struct InDatetimeRange {
@@ -183,7 +189,11 @@ struct CheckCompiler {
         return some_element(key, MeetsText{compile_text(match, text)});
     }
     std::unique_ptr<const FieldCheck> operator()(const Range& range) const {
-        return some_element(key, InRange{range});
+        const auto exact = [](const std::optional<payload::Number>& bound) {
+            return bound ? std::optional(payload::exact(*bound)) : std::nullopt;
+        };
+        return some_element(
+            key, InRange{{exact(range.lt), exact(range.gt), exact(range.lte), exact(range.gte)}});
     }
     std::unique_ptr<const FieldCheck> operator()(const DatetimeRange& range) const {
         return some_element(key, InDatetimeRange{range});

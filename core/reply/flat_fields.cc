@@ -14,6 +14,9 @@ Offset<fb::Scalar> encode_scalar(Builder& builder, const query::MatchScalar& val
     if (const auto* number = std::get_if<int64_t>(&value)) {
         return fb::CreateScalar(builder, fb::ScalarKind::INTEGER, 0, *number);
     }
+    if (const auto* large = std::get_if<uint64_t>(&value)) {
+        return fb::CreateScalar(builder, fb::ScalarKind::UNSIGNED, 0, 0, false, *large);
+    }
     return fb::CreateScalar(builder, fb::ScalarKind::BOOLEAN, 0, 0, std::get<bool>(value));
 }
 

@@ -95,6 +95,7 @@ struct ReplyColumns {
     Offset<flatbuffers::Vector<Offset<fb::ReplyVectorColumn>>> vectors;
     Offset<flatbuffers::Vector<int64_t>> order_integers;
     Offset<flatbuffers::Vector<double>> order_reals;
+    Offset<flatbuffers::Vector<Offset<fb::Scalar>>> order_values;
 };
 
 template <typename Item>
@@ -155,27 +156,42 @@ Status add_vectors(Builder& builder, size_t bytes_max, std::span<const Item> ite
     return {};
 }
 
-// Writes integers if all values are integers, otherwise floating-point numbers.
+Offset<fb::Scalar> encode_number(Builder& builder, const payload::Number& value) {
+    if (const auto* number = std::get_if<int64_t>(&value)) {
+        return fb::CreateScalar(builder, fb::ScalarKind::INTEGER, 0, *number);
+    }
+    if (const auto* large = std::get_if<uint64_t>(&value)) {
+        return fb::CreateScalar(builder, fb::ScalarKind::UNSIGNED, 0, 0, false, *large);
+    }
+    return fb::CreateScalar(builder, fb::ScalarKind::REAL, 0, 0, false, 0, std::get<double>(value));
+}
+
+// schema/reply.fbs says which columns are written.
 template <typename Item>
 void add_order_values(Builder& builder, std::span<const Item> items, ReplyColumns& columns) {
     if (items.empty()) return;
     std::vector<int64_t> integers;
     std::vector<double> reals;
+    bool all_real = true;
     for (const Item& item : items) {
         const ReplyPoint& point = point_of(item);
         if (!point.order_value.has_value()) return;
         if (const auto* integer = std::get_if<int64_t>(&*point.order_value)) {
             integers.push_back(*integer);
-            reals.push_back(static_cast<double>(*integer));
-        } else {
-            reals.push_back(std::get<double>(*point.order_value));
         }
+        reals.push_back(payload::rounded(*point.order_value));
+        all_real = all_real && std::holds_alternative<double>(*point.order_value);
     }
     if (integers.size() == items.size()) {
         columns.order_integers = builder.CreateVector(integers);
-    } else {
-        columns.order_reals = builder.CreateVector(reals);
+        return;
     }
+    columns.order_reals = builder.CreateVector(reals);
+    if (all_real) return;
+    std::vector<Offset<fb::Scalar>> values;
+    for (const Item& item : items)
+        values.push_back(encode_number(builder, *point_of(item).order_value));
+    columns.order_values = builder.CreateVector(values);
 }
 
 template <typename Item>
@@ -220,7 +236,7 @@ Result<Offset<fb::Points>> encode_points(Builder& builder, size_t bytes_max,
     GRAPE_ASSIGN(const ReplyColumns columns, encode_columns(builder, bytes_max, points));
     return fb::CreatePoints(builder, points.size(), columns.numbers, columns.ids, columns.versions,
                             0, columns.payloads, columns.vectors, columns.order_integers,
-                            columns.order_reals);
+                            columns.order_reals, columns.order_values);
 }
 
 Result<Offset<fb::Points>> encode_hits(Builder& builder, size_t bytes_max,
@@ -232,7 +248,7 @@ Result<Offset<fb::Points>> encode_hits(Builder& builder, size_t bytes_max,
     const auto column = builder.CreateVector(scores);
     return fb::CreatePoints(builder, hits.size(), columns.numbers, columns.ids, columns.versions,
                             column, columns.payloads, columns.vectors, columns.order_integers,
-                            columns.order_reals);
+                            columns.order_reals, columns.order_values);
 }
 
 }  // namespace grape::reply

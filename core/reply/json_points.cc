@@ -100,6 +100,8 @@ void write_scalar(const query::MatchScalar& value, JsonWriter& out) {
         out.value(std::string_view(*text));
     } else if (const auto* number = std::get_if<int64_t>(&value)) {
         out.value(*number);
+    } else if (const auto* large = std::get_if<uint64_t>(&value)) {
+        out.value(*large);
     } else {
         out.value(std::get<bool>(value));
     }

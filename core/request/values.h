@@ -86,7 +86,7 @@ struct FieldSchema {
 };
 
 // The values of a payload field by which points are sorted. Dates are microseconds since 1970.
-using OrderValue = std::variant<int64_t, double>;
+using OrderValue = payload::Number;
 struct OrderBy {
     payload::JsonPath key;
     bool descending = false;

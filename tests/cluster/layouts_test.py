@@ -16,7 +16,8 @@ import sys
 HERE = os.path.dirname(os.path.abspath(__file__))
 ROOT = os.path.dirname(os.path.dirname(HERE))
 HEADERS = ["core/request/*.h", "core/reply/*.h", "core/query/**/*.h", "core/index/field/*.h", "core/index/text/*.h",
-           "core/vector/**/*.h", "core/base/status.h", "storage/blob.h", "net/raft/types.h", "net/cluster/**/*.h"]
+           "core/vector/**/*.h", "core/base/status.h", "core/payload/number.h", "storage/blob.h",
+           "net/raft/types.h", "net/cluster/**/*.h"]
 ROOTS = ["request::Request", "net::raft::Entry", "net::raft::Header", "net::cluster::Catalogue", "net::cluster::Command",
          "net::cluster::Level", "net::cluster::Answer::Kind", "net::raft::Message::Type", "net::cluster::host::ShardReply",
          "net::cluster::host::Question", "net::cluster::host::Identity", "net::cluster::host::CopiedFile",

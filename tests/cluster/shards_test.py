@@ -124,6 +124,27 @@ def five_shards_answer_like_one_database(folder):
         cluster.check_agreement()
 
 
+def shards_merge_numbers_and_uuids_by_value(folder):
+    values = [-1, 0.5, 2, 2.0, 2**53 + 1, -2**62 - 1, 2**64 - 1, 2**64 - 2, 1e30, IDS[-1], IDS[-1].replace("-", "")]
+    points = [{"id": i, "vector": [i], "payload": {"v": each}} for i, each in enumerate(values * 2)]
+    config = {"vectors": {"size": 1, "distance": "Dot"}}
+    with Server(folder) as single, Cluster(folder) as cluster:
+        assert single.send("PUT", "/collections/c", config).result
+        cluster.create("c", shard_number=5, **config)
+        for method, path, body in [
+                ("PUT", "points", {"points": points}),
+                ("PUT", "index", {"field_name": "v", "field_schema": "float"}),
+                ("POST", "points/delete", {"filter": {"must": {"key": "v", "range": {"gt": 2**64 - 2, "lt": 1e20}}}}),
+                ("POST", "points/scroll", {"order_by": "v", "limit": 50}),
+                ("POST", "points/query", {"query": {"order_by": {"key": "v", "direction": "desc"}}, "limit": 50}),
+                ("POST", "facet", {"key": "v"}),
+                ("POST", "points/query/groups", {"query": [1], "group_by": "v"})]:
+            expected, got = (each.send(method, f"/collections/c/{path}", body).result
+                             for each in (single, cluster.any()))
+            assert is_same(expected, got), (path, expected, got)
+        assert single.count() == len(points) - 2
+
+
 def a_batch_must_stay_within_one_shard(folder):
     with Cluster(folder) as cluster:
         cluster.create(shard_number=5)

@@ -53,6 +53,8 @@ std::optional<Condition> with_value(json_object* value, const Use& use) {
         case json_type_boolean:
             return use(json_object_get_boolean(value) != 0);
         case json_type_int:
+            if (json_object_get_int64(value) == INT64_MAX)
+                return use(json_object_get_uint64(value));
             return use(json_object_get_int64(value));
         case json_type_string:
             return use(text_of(value));
@@ -97,8 +99,8 @@ std::optional<Condition> make_range(const Field& field, json_object* range) {
         if (type == json_type_double) {
             return make_bound(field, bound, json_object_get_double(value));
         }
-        if (type == json_type_int) return make_bound(field, bound, json_object_get_int64(value));
-        if (type == json_type_string) return make_bound(field, bound, text_of(value));
+        const std::string name = bound;
+        return with_value(value, [&](const auto& each) { return make_bound(field, name, each); });
     }
     return {};
 }

@@ -7,7 +7,7 @@
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { tmpdir } from 'node:os';
-import { basename, join, resolve } from 'node:path';
+import { join, resolve } from 'node:path';
 
 import { Calls } from './node_calls.mjs';
 
@@ -26,12 +26,9 @@ const UNCALLED = {
 };
 const TOLERANCE = 1e-5;
 
-/** Returns the content of a file. JavaScript writes the real number 1.0 as the integer 1, so 1.5 replaces it. */
+/** Returns the content of a file. */
 function readCases(path) {
-  const text = readFileSync(path, 'utf8');
-  const changed = text.replace(/\b1\.0\b/g, '1.5');
-  if (changed !== text) console.log(`${basename(path)}: JavaScript cannot write 1.0; the cases use 1.5`);
-  return parse(changed);
+  return parse(readFileSync(path, 'utf8'));
 }
 
 // --- public functions ---

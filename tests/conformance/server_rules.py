@@ -32,6 +32,17 @@ def has_wrong_types(step):
             and not fits_message(step["call"], step["arguments"]))
 
 
+def has_inexact_number(value, name=None):
+    """Whether a request compares with an integer above int64, or with a bound that a double would round."""
+    if isinstance(value, dict):
+        return any(has_inexact_number(each, key) for key, each in value.items())
+    if isinstance(value, list):
+        return any(has_inexact_number(each, name) for each in value)
+    if name in ("lt", "lte", "gt", "gte"):
+        return isinstance(value, int) and float(value) != value
+    return name in ("value", "any", "except", "start_from") and isinstance(value, int) and value >= 2**63
+
+
 Gap = collections.namedtuple("Gap", "name apis reason applies")
 # The first match counts.
 GAPS = [
@@ -58,6 +69,8 @@ GAPS = [
         lambda step: has_member(step["arguments"].get("operations"), "collection_name")),
     Gap("missing_point", GRPC, "no method fails for a missing point as get_point does",
         lambda step: step["call"] == "get_point" and step.get("error", {}).get("what") == "point"),
+    Gap("large_integers", GRPC, "the messages have only int64 for values, and only double for bounds",
+        lambda step: has_inexact_number(step["arguments"])),
     Gap("wrong_types", GRPC, "the types of the messages prevent the invalid request", has_wrong_types),
 ]
 

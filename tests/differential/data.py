@@ -72,7 +72,7 @@ def one_uuid(rng):
 
 
 def odd_uuid(rng):
-    """Returns a UUID in one of several spellings, which filters treat as different strings."""
+    """Returns a UUID in one of several spellings."""
     spelled = one_uuid(rng)
     draw = rng.random()
     if draw < 0.6:

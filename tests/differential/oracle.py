@@ -5,11 +5,13 @@ points that match a filter.
 """
 
 import functools
+import uuid
 import warnings
+from unittest import mock
 
 from qdrant_client import QdrantClient
 from qdrant_client.http import models
-from qdrant_client.local import datetime_utils, local_collection, order_by, payload_value_extractor
+from qdrant_client.local import datetime_utils, local_collection, order_by, payload_filters, payload_value_extractor
 
 import data
 from differences import translate
@@ -43,6 +45,25 @@ payload_value_extractor.parse_json_path = functools.lru_cache(4096)(
     payload_value_extractor.parse_json_path)
 datetime_utils.parse = order_by.parse = functools.lru_cache(4096)(datetime_utils.parse)
 MASKS = Masks()
+USUAL_UUIDS = {spelled: each for each in data.UUIDS for spelled in (each.upper(), uuid.UUID(each).hex)}
+
+
+def meaning(value):
+    """Grape compares 1.0 as 1, and all spellings of a UUID as one. Local mode does not."""
+    if isinstance(value, float) and value.is_integer():
+        return int(value)
+    return USUAL_UUIDS.get(value, value) if isinstance(value, str) else value
+
+
+def values_match(first, second, original=payload_filters.values_match):
+    return original(meaning(first), meaning(second))
+
+
+def meanings_by_key(payload, key):
+    return [meaning(each) for each in payload_value_extractor.value_by_key(payload, key) or []]
+
+
+payload_filters.values_match = values_match
 
 
 class Oracle:
@@ -115,7 +136,8 @@ class Oracle:
         return [(point.id, point.order_value) for point in found]
 
     def facet(self, tree, key):
-        found = self.client.facet(NAME, key=key, facet_filter=self.filter(tree), limit=EVERYTHING)
+        with mock.patch.object(local_collection, "value_by_key", meanings_by_key):
+            found = self.client.facet(NAME, key=key, facet_filter=self.filter(tree), limit=EVERYTHING)
         return [(hit.value, hit.count) for hit in found.hits]
 
     def get(self, ids):

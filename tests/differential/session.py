@@ -23,17 +23,12 @@ INDEXES = {"kw": "keyword", "num": "integer", "fl": "float", "flag": "bool", "wh
            "parts[].made": "datetime", "parts[].at": "geo", "rank": "integer", "level": "float",
            "day": "datetime", "e": "keyword", "plain": "keyword", "parts[].note": TEXT_INDEX}
 # The index types that support facets. FACETS omits uid2, which has several spellings of each UUID.
-COUNTED = {"keyword": str, "integer": int, "bool": bool, "uuid": str}
+COUNTED = ("keyword", "integer", "bool", "uuid")
 FACETS = [field for field, kind in INDEXES.items()
           if isinstance(kind, str) and kind in COUNTED and field != "uid2"]
 ORDERS = {"rank": data.number, "level": data.real, "day": data.clean_moment}
 WAYS = ("none", "some", "all")
 START_POINTS = 350
-
-
-def counts(index, value):
-    """Returns whether a facet on an index of this type counts the value."""
-    return type(value) is COUNTED[index] and (index != "uuid" or value in data.UUIDS)
 
 
 class Fault(Exception):
@@ -232,7 +227,7 @@ class Session:
         rng = self.rng
         key = rng.choice(self.facet_keys())
         limit = rng.choice([1, 3, 10, 100])
-        hits = [hit for hit in self.oracle.facet(tree, key) if counts(INDEXES[key], hit[0])]
+        hits = self.oracle.facet(tree, key)
         result, request = self.ask("facet", tree, key=key, limit=limit, exact=True)
         return compare.facet(result["hits"], hits, limit), request
 

@@ -91,8 +91,10 @@ void find_names(JNIEnv* env) {
     names.embed = method("embed", "(Lio/github/grapedb/Embedder;[[BZ)Ljava/lang/Object;");
     names.report = method("report", "(Lio/github/grapedb/Progress;JJ)Z");
     names.make_columns = checked(
-        env, env->GetMethodID(names.columns, "<init>",
-                              "([J[B[I[J[F[B[I[J[D[Lio/github/grapedb/Columns$VectorColumn;)V"));
+        env,
+        env->GetMethodID(
+            names.columns, "<init>",
+            "([J[B[I[J[F[B[I[J[D[Ljava/lang/Object;[Lio/github/grapedb/Columns$VectorColumn;)V"));
     names.make_vector_column =
         checked(env, env->GetMethodID(names.vector_column, "<init>", "([BI[F[I[I[I)V"));
 }

@@ -72,6 +72,10 @@ std::string id_text(const fb::PointId& id) {
 
 std::string value_text(const fb::Scalar& value) {
     if (value.kind() == fb::ScalarKind::TEXT) return kText + value.text()->str();
+    if (value.kind() == fb::ScalarKind::REAL) return {};  // Java reads it from `order_reals`
+    if (value.kind() == fb::ScalarKind::UNSIGNED) {
+        return kNumber + std::to_string(value.unsigned_integer());
+    }
     return kNumber + std::to_string(value.integer());
 }
 
@@ -120,13 +124,18 @@ jobject make_columns(JNIEnv* env, const fb::Points* points) {
     const jintArray payload_ends = payloads.make_ends(env);
     const jlongArray order_integers = make_longs(env, points->order_integers());
     const jdoubleArray order_reals = make_doubles(env, points->order_reals());
+    const auto* exact = points->order_values();
+    const jobjectArray order_texts =
+        exact == nullptr ? nullptr : make_objects(env, names.object, exact->size(), [&](auto i) {
+            return make_bytes(env, value_text(*exact->Get(i)));
+        });
     const jobjectArray vectors =
         make_objects(env, names.vector_column, columns == nullptr ? 0 : columns->size(),
                      [&](auto i) { return make_vector_column(env, *columns->Get(i)); });
-    return frame.keep(checked(
-        env,
-        env->NewObject(names.columns, names.make_columns, numbers, id_text, id_ends, versions,
-                       scores, payload_text, payload_ends, order_integers, order_reals, vectors)));
+    return frame.keep(
+        checked(env, env->NewObject(names.columns, names.make_columns, numbers, id_text, id_ends,
+                                    versions, scores, payload_text, payload_ends, order_integers,
+                                    order_reals, order_texts, vectors)));
 }
 
 jobjectArray make_page(JNIEnv* env, const fb::ScrollReply& reply) {

@@ -81,9 +81,11 @@ void Writer::id(const fb::PointId& id) {
     raw(uuid);
 }
 
-// The values of groups are strings and integers.
+// The values of groups and orders are strings and numbers.
 void Writer::value(const fb::Scalar& value) {
     if (value.kind() == fb::ScalarKind::TEXT) return text(value.text()->string_view());
+    if (value.kind() == fb::ScalarKind::REAL) return number(value.real());
+    if (value.kind() == fb::ScalarKind::UNSIGNED) return number(value.unsigned_integer());
     number(value.integer());
 }
 
@@ -98,7 +100,10 @@ void Writer::point(const fb::Points& points, flatbuffers::uoffset_t i) {
         raw(",\"score\":");
         number(points.scores()->Get(i));
     }
-    if (points.order_integers() != nullptr) {
+    if (points.order_values() != nullptr) {
+        raw(",\"order_value\":");
+        value(*points.order_values()->Get(i));
+    } else if (points.order_integers() != nullptr) {
         raw(",\"order_value\":");
         number(points.order_integers()->Get(i));
     } else if (points.order_reals() != nullptr) {

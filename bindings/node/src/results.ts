@@ -27,7 +27,7 @@ export interface Hit<P = Payload> extends Point<P> {
 
 /** A point from `Collection.scrollBy()`. */
 export interface OrderedPoint<P = Payload> extends Point<P> {
-  /** The value of the field. Dates are microseconds since 1970. */
+  /** The value of the field; a `bigint` at run time beyond 2^53. Dates are microseconds since 1970. */
   order_value: number;
 }
 

@@ -65,7 +65,7 @@ export type FieldSchema = FieldType | { type: FieldType; [setting: string]: unkn
 export type FieldType =
   'keyword' | 'integer' | 'float' | 'bool' | 'datetime' | 'uuid' | 'geo' | 'text';
 export type OrderBy = string
-  | { key: string; direction?: 'asc' | 'desc'; start_from?: number | string | undefined };
+  | { key: string; direction?: 'asc' | 'desc'; start_from?: number | bigint | Date | string | undefined };
 
 /** A change of an alias. */
 export type AliasOperation =

@@ -92,7 +92,19 @@ Ref make_vector_column(const fb::ReplyVectorColumn& column, const char* reply) {
         offset_of(*column.data(), reply), counts.release(), indices_offset.release()));
 }
 
+// The values of groups and orders are strings and numbers.
+Ref make_value(const fb::Scalar& value) {
+    if (value.kind() == fb::ScalarKind::TEXT) return make_text(*value.text());
+    if (value.kind() == fb::ScalarKind::REAL) return Ref(PyFloat_FromDouble(value.real()));
+    if (value.kind() == fb::ScalarKind::INTEGER) return Ref(PyLong_FromLongLong(value.integer()));
+    return Ref(PyLong_FromUnsignedLongLong(value.unsigned_integer()));
+}
+
 Ref make_order_values(const fb::Points& points) {
+    if (points.order_values() != nullptr) {
+        return convert(points.order_values(),
+                       [](const fb::Scalar* value) { return make_value(*value).release(); });
+    }
     if (points.order_integers() != nullptr) {
         return convert(points.order_integers(), PyLong_FromLongLong);
     }
@@ -140,12 +152,6 @@ Ref make_lists(const fb::Reply& reply, const char* data) {
             PyErr_SetString(PyExc_TypeError, "the reply contains no points");
             return {};
     }
-}
-
-// The values of groups are strings and integers.
-Ref make_value(const fb::Scalar& value) {
-    if (value.kind() == fb::ScalarKind::TEXT) return make_text(*value.text());
-    return Ref(PyLong_FromLongLong(value.integer()));
 }
 
 Ref make_group(const fb::Group& group, const char* reply) {

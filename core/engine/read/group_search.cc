@@ -6,6 +6,8 @@
 #include "core/base/check.h"
 #include "core/request/message_rules.h"
 
+#include "core/query/scalars.h"
+
 namespace grape::engine::read {
 
 using base::Result;
@@ -95,10 +97,11 @@ Status GroupCollector::add(Round& round) {
 }
 
 void GroupCollector::add_to_group(const query::MatchScalar& value, const RoundHit& hit) {
-    auto place = places_.find(value);
+    query::MatchScalar key = query::canonical(value);
+    auto place = places_.find(key);
     if (place == places_.end()) {
         if (groups_.size() == request_.search.limit) return;
-        place = places_.emplace(value, groups_.size()).first;
+        place = places_.emplace(std::move(key), groups_.size()).first;
         groups_.push_back({value, {}});
     }
     std::vector<RoundHit>& hits = groups_[place->second].hits;

@@ -17,24 +17,12 @@ Result<OrderField> OrderField::find(const ShardReader& reader, const payload::Js
         "field '", path.to_string(), "' has no integer, float or datetime index"));
 }
 
-// In an integer field, a fractional start value is rounded in the direction of the order.
-std::string OrderField::key_of(const request::OrderValue& value, bool descending) const {
-    if (index_->type.kind == FieldKind::floating) {
-        return index::field::floating_key(
-            std::visit([](auto number) { return static_cast<double>(number); }, value));
-    }
-    if (const auto* whole = std::get_if<int64_t>(&value)) return index::field::integer_key(*whole);
-    constexpr double kBeyond = 9223372036854775808.0;  // 2^63
-    const double real = std::get<double>(value);
-    const double rounded = descending ? std::floor(real) : std::ceil(real);
-    if (rounded >= kBeyond) return index::field::integer_key(INT64_MAX);
-    if (rounded < -kBeyond) return index::field::integer_key(INT64_MIN);
-    return index::field::integer_key(static_cast<int64_t>(rounded));
-}
-
+// A float field has integers only beyond 2^53, where a double could not continue a page exactly.
 request::OrderValue OrderField::value_of(std::string_view key) const {
-    if (index_->type.kind == FieldKind::floating) return index::field::floating_of_key(key);
-    return index::field::integer_of_key(key);
+    const payload::Number value = index::field::number_of_key(key);
+    const double real = payload::rounded(value);
+    if (index_->type.kind == FieldKind::floating && std::abs(real) < 0x1p53) return real;
+    return value;
 }
 
 }  // namespace grape::engine::read

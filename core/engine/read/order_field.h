@@ -19,8 +19,6 @@ class OrderField {
                                          const request::FieldPath& at);
 
     const query::FieldIndex& index() const { return *index_; }
-    // Returns the index key at which an order that begins with `value` starts.
-    std::string key_of(const request::OrderValue& value, bool descending) const;
     request::OrderValue value_of(std::string_view key) const;
 
   private:

@@ -3,12 +3,12 @@
 #include "core/engine/read/group_search.h"
 #include "core/engine/read/reply_points.h"
 #include "core/engine/read/search_points.h"
+#include "core/query/scalars.h"
 
 namespace grape::engine::read {
 
 using base::Result;
 using base::Status;
-using index::field::FieldKind;
 
 namespace {
 
@@ -66,14 +66,8 @@ Result<reply::GroupsReply> read_groups(const snapshot::Services& services, const
 
 std::vector<query::MatchScalar> group_values(std::string_view payload,
                                              const payload::JsonPath& path) {
-    std::vector<query::MatchScalar> out;
-    index::field::FieldValues values;
-    index::field::extract_field(payload::PayloadView(payload), path, {FieldKind::integer}, values);
-    for (size_t i = 0; i < values.size(); ++i) {
-        out.emplace_back(index::field::integer_of_key(values[i]));
-    }
-    index::field::extract_field(payload::PayloadView(payload), path, {FieldKind::keyword}, values);
-    for (size_t i = 0; i < values.size(); ++i) out.emplace_back(std::string(values[i]));
+    std::vector<query::MatchScalar> out = query::scalars_at(payload::PayloadView(payload), path);
+    std::erase_if(out, [](const auto& each) { return std::holds_alternative<bool>(each); });
     return out;
 }
 
@@ -82,6 +76,7 @@ std::optional<payload::PointId> id_of_group(const query::MatchScalar& value) {
         if (*number < 0) return std::nullopt;
         return payload::PointId::number(static_cast<uint64_t>(*number));
     }
+    if (const auto* large = std::get_if<uint64_t>(&value)) return payload::PointId::number(*large);
     const auto* text = std::get_if<std::string>(&value);
     if (text == nullptr) return std::nullopt;
     const Result<payload::PointId> id = payload::PointId::from_text(*text, "");

@@ -120,9 +120,9 @@ struct VectorPlanner {
 
 Status plan_field(const Search& search, const request::OrderBy& order) {
     const FieldPath here(search.at, "order_by");
-    GRAPE_ASSIGN(const OrderField field, OrderField::find(search.reader, order.key, here));
+    GRAPE_TRY(OrderField::find(search.reader, order.key, here).status());
     query::ByField out{order.key, order.descending, std::nullopt};
-    if (order.start_from) out.from = field.key_of(*order.start_from, order.descending);
+    if (order.start_from) out.from = index::field::number_key(*order.start_from);
     search.stage.order = std::move(out);
     return {};
 }

@@ -1,10 +1,10 @@
 #include "core/engine/read/read_fields.h"
 
 #include <algorithm>
-#include <map>
 
 #include "core/engine/read/order_field.h"
 #include "core/engine/read/reply_points.h"
+#include "core/query/facet.h"
 #include "core/query/field_order.h"
 
 namespace grape::engine::read {
@@ -17,50 +17,6 @@ namespace {
 
 constexpr std::initializer_list<FieldKind> kFacetKinds = {FieldKind::keyword, FieldKind::integer,
                                                           FieldKind::boolean, FieldKind::uuid};
-
-query::MatchScalar facet_value(std::string_view key, FieldKind kind) {
-    switch (kind) {
-        case FieldKind::integer:
-            return index::field::integer_of_key(key);
-        case FieldKind::boolean:
-            return index::field::boolean_of_key(key);
-        case FieldKind::uuid:
-            return index::field::uuid_of_key(key);
-        default:
-            return std::string(key);
-    }
-}
-
-// Counts the values in the index. The result is sorted by value.
-Result<std::vector<reply::FacetHit>> count_in_index(const query::FieldRows& of) {
-    GRAPE_ASSIGN(const auto counts, query::count_values(of));
-    std::vector<reply::FacetHit> out;
-    out.reserve(counts.size());
-    for (const auto& [key, count] : counts) {
-        out.push_back({facet_value(key, of.field.type.kind), count});
-    }
-    return out;
-}
-
-// Counts values without an index: the strings, integers and booleans in the payloads of `rows`. The
-// result is sorted by value.
-Result<std::vector<reply::FacetHit>> count_in_payloads(const ShardReader& reader,
-                                                       const payload::JsonPath& path,
-                                                       const index::field::RowBitset& rows) {
-    std::map<query::MatchScalar, uint64_t> counts;
-    index::field::FieldValues values;
-    for (uint32_t row = rows.next(0); row < rows.size(); row = rows.next(row + 1)) {
-        GRAPE_ASSIGN(const std::string payload, reader.shard().payload(row));
-        for (const FieldKind kind : {FieldKind::keyword, FieldKind::integer, FieldKind::boolean}) {
-            index::field::extract_field(payload::PayloadView(payload), path, {kind}, values);
-            for (size_t i = 0; i < values.size(); ++i) ++counts[facet_value(values[i], kind)];
-        }
-    }
-    std::vector<reply::FacetHit> out;
-    out.reserve(counts.size());
-    for (const auto& [value, count] : counts) out.push_back({value, count});
-    return out;
-}
 
 }  // namespace
 
@@ -75,9 +31,7 @@ Result<reply::ScrollReply> scroll_in_order(const snapshot::Services& services, c
     GRAPE_ASSIGN(const std::unique_ptr<query::RowFilter> filter, reader->filter(request.filter));
     if (filter != nullptr) GRAPE_TRY(filter->settle());
     std::optional<std::string> from;
-    if (order.start_from) {
-        from = field.key_of(*order.start_from, order.descending);
-    }
+    if (order.start_from) from = index::field::number_key(*order.start_from);
     PointList list{*reader, request.with_payload, request.with_vectors};
     std::vector<request::OrderValue> values;
     const auto take = [&](uint32_t row, std::string_view key) -> Result<bool> {
@@ -104,14 +58,15 @@ Result<reply::FacetReply> facet_points(const snapshot::Services& services, const
     if (filter != nullptr) GRAPE_TRY(filter->settle());
     reply::FacetReply out;
     if (filter != nullptr) out.payload_reads = filter->payload_reads();
-    if (const query::FieldIndex* field = find_own_index(*reader, request.key, kFacetKinds)) {
-        GRAPE_ASSIGN(out.hits,
-                     count_in_index({reader->shard(), request.key, *field, filter.get()}));
-    } else {
-        const index::field::RowBitset& rows =
-            filter != nullptr ? filter->possible() : reader->shard().live_rows();
-        GRAPE_ASSIGN(out.hits, count_in_payloads(*reader, request.key, rows));
-        out.payload_reads = out.payload_reads.value_or(0) + rows.count();
+    const query::FieldIndex* field = find_own_index(*reader, request.key, kFacetKinds);
+    const index::field::RowBitset& rows =
+        filter != nullptr ? filter->possible() : reader->shard().live_rows();
+    GRAPE_ASSIGN(query::Facet facet, query::count_facet(reader->shard(), request.key, field, rows));
+    if (field == nullptr || facet.payload_reads > 0) {
+        out.payload_reads = out.payload_reads.value_or(0) + facet.payload_reads;
+    }
+    for (auto& [value, count] : std::move(facet.counts).sorted()) {
+        out.hits.push_back({std::move(value), count});
     }
     // The sort is stable, so that values with equal counts stay sorted by value.
     std::stable_sort(

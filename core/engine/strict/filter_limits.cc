@@ -68,7 +68,7 @@ struct Supports {
 
     bool operator()(const query::MatchScalar& value) const {
         if (std::holds_alternative<bool>(value)) return is(FieldKind::boolean);
-        if (std::holds_alternative<int64_t>(value))
+        if (!std::holds_alternative<std::string>(value))
             return is(FieldKind::integer) && schema.lookup.value_or(true);
         return is(FieldKind::keyword) || is(FieldKind::uuid);
     }

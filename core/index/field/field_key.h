@@ -2,17 +2,16 @@
 // order of the values. Keys are stored in files: docs/formats/field_section.md.
 //
 //   keyword, text   the bytes of the string or token
-//   integer         8 bytes, big-endian, with the sign bit flipped
+//   integer,        10 bytes, big-endian, of a payload::ExactNumber: the bits of `floor`, flipped
+//   floating        so that they sort, then `rest`; -0 is stored as 0
 //   datetime        microseconds since 1970 UTC, encoded as an integer
-//   floating        8 bytes, big-endian: the bits of the double, flipped so that they sort; -0 is
-//                   stored as 0
 //   boolean         1 byte
 //   uuid            16 bytes
 //   geo             8 bytes Z-order code (z_order.h), big-endian, then longitude and latitude as
 //                   little-endian doubles
 //
-// Invariants: the encoding never changes. Decoding accepts keys from damaged files: a key that is
-// too short gives an arbitrary value, but no read beyond its end.
+// Invariants: a new encoding needs a new version in field_layout.cc. Decoding accepts keys from
+// damaged files: a key that is too short gives an arbitrary value, but no read beyond its end.
 //
 // Thread-safe: pure functions.
 #pragma once
@@ -23,6 +22,7 @@
 
 #include "core/index/field/field_kind.h"
 #include "core/index/field/geo.h"
+#include "core/payload/number.h"
 
 namespace grape::index::field {
 
@@ -30,21 +30,14 @@ namespace grape::index::field {
 std::string key_of_bits(uint64_t bits);
 uint64_t bits_of_key(std::string_view key);
 
-uint64_t integer_bits(int64_t value);
-int64_t integer_of_bits(uint64_t bits);
-uint64_t floating_bits(double value);
-double floating_of_bits(uint64_t bits);
-
-std::string integer_key(int64_t value);  // also for datetimes
-std::string floating_key(double value);
+std::string number_key(const payload::Number& value);  // also for datetimes
 std::string boolean_key(bool value);
-// Returns nullopt unless `text` is a UUID in lower case with hyphens. Filters compare UUIDs as
-// strings, so the index must not treat other spellings as equal.
+// Returns nullopt unless `text` is a UUID. All its spellings have the same key.
 std::optional<std::string> uuid_key(std::string_view text);
 std::string geo_key(const GeoPoint& point);
 
-int64_t integer_of_key(std::string_view key);
-double floating_of_key(std::string_view key);
+// Returns an integer if the value is one.
+payload::Number number_of_key(std::string_view key);
 bool boolean_of_key(std::string_view key);
 std::string uuid_of_key(std::string_view key);
 GeoPoint geo_of_key(std::string_view key);
@@ -58,7 +51,6 @@ struct KeyRange {
         return key >= low && (!high.has_value() || key < *high);
     }
     bool empty() const { return high.has_value() && *high <= low; }
-    static KeyRange nothing() { return {"", ""}; }
 };
 
 template <typename Number>
@@ -67,10 +59,7 @@ struct Bounds {
                           gte = std::nullopt;
 };
 
-// The bounds are doubles because the filter condition `range` compares integers as doubles.
-KeyRange integer_range(const Bounds<double>& bounds);
-KeyRange floating_range(const Bounds<double>& bounds);
-KeyRange datetime_range(const Bounds<int64_t>& bounds);
+KeyRange number_range(const Bounds<payload::Number>& bounds);
 KeyRange prefix_range(std::string_view prefix);
 
 }  // namespace grape::index::field

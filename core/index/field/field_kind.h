@@ -30,7 +30,7 @@ constexpr size_t key_width(FieldKind kind) {
         case FieldKind::integer:
         case FieldKind::floating:
         case FieldKind::datetime:
-            return 8;
+            return 10;
         case FieldKind::boolean:
             return 1;
         case FieldKind::uuid:

@@ -9,7 +9,6 @@ namespace grape::index::field {
 namespace {
 
 constexpr uint32_t kMagic = 0x31534647;  // "GFS1"
-constexpr uint32_t kVersion = 1;
 // Limit for counts in a header, so that sums of sizes in FieldLayout cannot overflow.
 constexpr uint64_t kItemsMax = uint64_t{1} << 48;
 
@@ -20,6 +19,11 @@ constexpr uint64_t align_up(uint64_t value) {
 bool is_kind(uint32_t value) {
     return value >= static_cast<uint32_t>(FieldKind::keyword) &&
            value <= static_cast<uint32_t>(FieldKind::text);
+}
+
+// Each kind has its own version, so that a change does not rebuild the indexes of other kinds.
+uint32_t format_version_of(FieldKind kind) {
+    return kind == FieldKind::boolean || kind == FieldKind::geo || kind == FieldKind::text ? 1 : 2;
 }
 
 // Returns false if a count exceeds its limit or contradicts another count.
@@ -39,7 +43,7 @@ bool is_sound(const FieldHeader& header) {
 std::string encode_field_header(const FieldHeader& header) {
     std::string out;
     base::append_le(out, kMagic);
-    base::append_le(out, kVersion);
+    base::append_le(out, format_version_of(header.kind));
     base::append_le(out, static_cast<uint32_t>(header.kind));
     base::append_le(out, uint32_t{0});
     for (const uint64_t number :
@@ -54,17 +58,20 @@ std::string encode_field_header(const FieldHeader& header) {
     }
     for (const uint32_t number : header.counts) base::append_le(out, number);
     base::append_le(out, header.text_length);
+    base::append_le(out, header.uuid_spellings);
     out.resize(kFieldHeaderBytes, '\0');
     return out;
 }
 
 std::optional<FieldHeader> decode_field_header(std::string_view bytes) {
     base::ByteReader in(bytes);
-    if (in.le<uint32_t>() != kMagic || in.le<uint32_t>() != kVersion) return std::nullopt;
+    if (in.le<uint32_t>() != kMagic) return std::nullopt;
+    const auto version = in.le<uint32_t>();
     const auto kind = in.le<uint32_t>();
     if (!is_kind(kind) || in.le<uint32_t>() != 0) return std::nullopt;
     FieldHeader header;
     header.kind = static_cast<FieldKind>(kind);
+    if (version != format_version_of(header.kind)) return std::nullopt;
     for (uint64_t* number :
          {&header.interval.low, &header.interval.high, &header.rows, &header.values,
           &header.postings, &header.forward, &header.key_bytes}) {
@@ -77,6 +84,7 @@ std::optional<FieldHeader> decode_field_header(std::string_view bytes) {
     }
     for (uint32_t& number : header.counts) number = in.le<uint32_t>();
     header.text_length = in.le<uint64_t>();
+    header.uuid_spellings = in.le<UuidSpellings>();
     if (!in.ok() || !is_sound(header)) return std::nullopt;
     return header;
 }

@@ -88,6 +88,7 @@ void FieldMemorySegment::copy_keys(const KeyList& keys, Entry& entry) {
         end += static_cast<uint32_t>(keys[i].size());
         if (!is_fixed) ends[i] = end;
         if (is_text) ends[keys.size() + i] = token_hash(keys[i]);
+        if (type_.kind == FieldKind::keyword) uuid_spellings_ |= uuid_spelling_of(keys[i]);
     }
     entry.key_count = static_cast<uint32_t>(keys.size());
     entry.ends = is_fixed ? nullptr : ends;
@@ -104,6 +105,7 @@ void FieldMemorySegment::put(uint32_t position, uint32_t row, uint64_t version,
     made.version = version;
     copy_keys(values.keys(), made);
     made.used_bytes = used_bytes_;
+    made.uuid_spellings = uuid_spellings_;
     new (chunks_[index].entries + (position - chunks_[index].first)) Entry(made);
 }
 

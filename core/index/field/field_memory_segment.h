@@ -34,7 +34,8 @@ class FieldMemorySegment {
         uint32_t facts = 0;  // see FieldFacts::pack()
         uint64_t version = 0;
         uint32_t key_count = 0;
-        const uint32_t* ends = nullptr;  // of the keys; null if all have the same size
+        UuidSpellings uuid_spellings = 0;  // of this entry and all earlier ones
+        const uint32_t* ends = nullptr;    // of the keys; null if all have the same size
         // For text: token_hash() of each key, after the ends. Comparing hashes finds a token
         // faster.
         std::span<const uint32_t> hashes() const { return {ends + key_count, key_count}; }
@@ -77,6 +78,7 @@ class FieldMemorySegment {
     char* free_ = nullptr;
     size_t free_bytes_ = 0;
     size_t used_bytes_ = 0;
+    UuidSpellings uuid_spellings_ = 0;
 };
 
 // The part of an in-memory segment that one snapshot covers: its first `length` entries. Immutable.
@@ -92,6 +94,9 @@ class FieldMemoryView final : public FieldSource {
     FieldKind kind() const override { return memory_->type().kind; }
     uint64_t entry_count() const override { return length_; }
     size_t heap_bytes() const override { return memory_->heap_bytes(length_); }
+    UuidSpellings uuid_spellings() const override {
+        return length_ == 0 ? UuidSpellings{0} : memory_->entry(length_ - 1).uuid_spellings;
+    }
     // Tests a sample of a few hundred entries.
     base::Result<FieldEstimate> estimate(const FieldLookup& lookup) const override;
     base::Status find(const FieldLookup& lookup, const EntrySink& sink) const override;

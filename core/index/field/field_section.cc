@@ -38,7 +38,8 @@ Result<FieldSection> FieldSection::open(std::shared_ptr<storage::Blob> blob, Fie
     }
     GRAPE_ASSIGN(const storage::BlobView bytes, section.read(location.offset, kFieldHeaderBytes));
     const std::optional<FieldHeader> header = decode_field_header(base::as_text(bytes.bytes()));
-    if (!header.has_value()) return section.damaged("the header is malformed");
+    if (!header.has_value())
+        return section.damaged("the header is malformed or has another version");
     if (header->kind != kind) return section.damaged("wrong index type");
     section.header_ = *header;
     GRAPE_TRY(section.place_parts(location));

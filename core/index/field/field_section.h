@@ -50,6 +50,7 @@ struct FieldHeader {
     // Number of rows by values_count: 0, 1, 2-3, 4-7 and so on. Rows with has_several are left out.
     std::array<uint32_t, kCountBuckets> counts{};
     uint64_t text_length = 0;  // for text: the sum of the rows' lengths, each after round_count()
+    UuidSpellings uuid_spellings = 0;  // for keywords
 };
 
 // The items [begin, end) of a part: numbers, or bytes of keys.

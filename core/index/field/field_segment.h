@@ -29,6 +29,7 @@ class FieldSegment final : public FieldSource {
     const FieldSegment* as_segment() const override { return this; }
     FieldKind kind() const override { return section_.header().kind; }
     uint64_t entry_count() const override { return section_.header().rows; }
+    UuidSpellings uuid_spellings() const override { return header().uuid_spellings; }
     size_t heap_bytes() const override { return section_.heap_bytes() + totals_.heap_bytes(); }
     base::Result<FieldEstimate> estimate(const FieldLookup& lookup) const override;
     base::Status find(const FieldLookup& lookup, const EntrySink& sink) const override;

@@ -19,6 +19,7 @@
 #include "core/base/result.h"
 #include "core/index/field/field_lookup.h"
 #include "core/index/field/row_bitset.h"
+#include "core/index/field/uuid_spellings.h"
 
 namespace grape::index::field {
 
@@ -54,6 +55,8 @@ class FieldSource {
     virtual FieldKind kind() const = 0;
     virtual uint64_t entry_count() const = 0;
     virtual size_t heap_bytes() const = 0;
+    // For keywords: includes the spellings of all keys that are UUIDs.
+    virtual UuidSpellings uuid_spellings() const = 0;
     // One of these returns the object itself, the other null.
     virtual const FieldSegment* as_segment() const { return nullptr; }
     virtual const FieldMemoryView* as_memory() const { return nullptr; }

@@ -6,6 +6,7 @@
 #include "core/base/datetime.h"
 #include "core/index/field/field_key.h"
 #include "core/index/field/geo.h"
+#include "core/index/field/uuid_spellings.h"
 #include "core/payload/payload_values.h"
 
 namespace grape::index::field {
@@ -14,34 +15,19 @@ namespace {
 using base::JsonKind;
 using payload::PayloadView;
 
-// A double represents all integers up to this one exactly.
-constexpr int64_t kExactIntegerMax = int64_t{1} << 53;
-
-// Returns true if a double represents the integer exactly.
-bool is_exact(int64_t value) {
-    if (value >= -kExactIntegerMax && value <= kExactIntegerMax) return true;
-    const auto rounded = static_cast<double>(value);
-    return rounded < 9223372036854775808.0 && static_cast<int64_t>(rounded) == value;
-}
-
-bool is_exact(uint64_t value) {
-    const auto rounded = static_cast<double>(value);
-    return rounded < 18446744073709551616.0 && static_cast<uint64_t>(rounded) == value;
-}
-
-bool add_floating(PayloadView value, FieldValues& out) {
-    const JsonKind kind = value.kind();
-    const bool fits = kind == JsonKind::real ||
-                      (kind == JsonKind::integer && is_exact(value.as_integer())) ||
-                      (kind == JsonKind::unsigned_integer && is_exact(value.as_unsigned()));
-    if (fits) out.add(floating_key(value.as_real()));
-    return fits;
+bool add_number(PayloadView value, FieldKind kind, FieldValues& out) {
+    const std::optional<payload::Number> number = payload::number_in(value);
+    if (!number) return false;
+    const auto* real = std::get_if<double>(&*number);
+    if (kind == FieldKind::integer && real != nullptr && !payload::whole({*real})) return false;
+    out.add(number_key(*number));
+    return true;
 }
 
 bool add_datetime(PayloadView value, FieldValues& out) {
     if (value.kind() != JsonKind::string) return false;
     const std::optional<int64_t> datetime_us = base::parse_datetime_us(value.as_string());
-    if (datetime_us.has_value()) out.add(integer_key(*datetime_us));
+    if (datetime_us.has_value()) out.add(number_key(*datetime_us));
     return datetime_us.has_value();
 }
 
@@ -69,18 +55,16 @@ bool add_value(PayloadView value, const FieldType& type, FieldValues& out) {
     switch (type.kind) {
         case FieldKind::keyword:
             if (value.kind() != JsonKind::string) return false;
+            if (is_mixed_case_uuid(value.as_string())) return false;
             out.add(value.as_string());
-            return true;
-        case FieldKind::integer:
-            if (value.kind() != JsonKind::integer) return false;
-            out.add(integer_key(value.as_integer()));
             return true;
         case FieldKind::boolean:
             if (value.kind() != JsonKind::boolean) return false;
             out.add(boolean_key(value.as_bool()));
             return true;
+        case FieldKind::integer:
         case FieldKind::floating:
-            return add_floating(value, out);
+            return add_number(value, type.kind, out);
         case FieldKind::datetime:
             return add_datetime(value, out);
         case FieldKind::uuid:

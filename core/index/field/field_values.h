@@ -2,12 +2,12 @@
 //
 // Invariants: only this code decides which JSON values an index stores:
 //
-//   keyword   strings
-//   integer   JSON integers that fit int64_t; 1.0 is not an integer
-//   floating  numbers that a double represents exactly
+//   keyword   strings, except UUIDs in mixed case (uuid_spellings.h)
+//   integer   whole numbers that fit int64_t or uint64_t, such as 1 and 1.0
+//   floating  numbers
 //   boolean   true and false
 //   datetime  strings that base::parse_datetime_us() accepts
-//   uuid      UUIDs in lower case with hyphens
+//   uuid      strings that payload::parse_uuid() accepts
 //   geo       objects {"lon", "lat"}
 //   text      the tokens of strings; all strings of a row form one document, as in Qdrant
 //

@@ -106,6 +106,10 @@ Status Verifier::check_values() {
         if (scan.ordinal() > 0 && scan.key() <= before)
             return section_.damaged("keys are not ascending");
         before = scan.key();
+        if (section_.header().kind == FieldKind::keyword &&
+            (uuid_spelling_of(scan.key()) & ~section_.header().uuid_spellings) != 0) {
+            return section_.damaged("the header lacks the spelling of a UUID");
+        }
         if (section_.header().kind == FieldKind::geo &&
             bits_of_key(scan.key()) != z_order_code(geo_of_key(scan.key()))) {
             return section_.damaged("the key of a geo point does not match its coordinates");

@@ -57,6 +57,7 @@ Status SectionWriter::count() {
         ++header_.values;
         header_.key_bytes += key.size();
         header_.postings += postings;
+        if (header_.kind == FieldKind::keyword) header_.uuid_spellings |= uuid_spelling_of(key);
         return Status();
     }));
     GRAPE_TRY(content_.rows([&](uint32_t, FieldFacts facts, uint64_t forward) {

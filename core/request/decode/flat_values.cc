@@ -278,6 +278,12 @@ Status read(const FlatField& value, const Place& place, OrderBy& out) {
     GRAPE_TRY(from_text(key, FieldPath(place.at, "key"), out.key, as::Path{}));
     out.descending = in.descending();
     if (in.start_integer().has_value()) out.start_from = *in.start_integer();
+    if (in.start_unsigned().has_value()) {
+        if (out.start_from.has_value() || in.start_real().has_value()) {
+            return Status::make_invalid(place.at.say("start_unsigned: give only one start value"));
+        }
+        out.start_from = payload::whole(payload::exact(*in.start_unsigned()));
+    }
     if (!in.start_real().has_value()) return {};
     if (out.start_from.has_value()) {
         return Status::make_invalid(

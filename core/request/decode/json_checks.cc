@@ -15,9 +15,26 @@ namespace {
 
 using Check = decltype(FieldCondition::check);
 
+// Also accepts whole numbers such as 2020.0, except -2^63: smaller integers are parsed as this
+// double.
+std::optional<MatchScalar> integer_in(const JsonValue& value) {
+    std::optional<payload::Number> number = payload::number_in(value);
+    if (value.is(JsonKind::real)) {
+        number = value.as_real() > -0x1p63 ? payload::whole({value.as_real()}) : std::nullopt;
+    }
+    if (!number) return std::nullopt;
+    if (const auto* large = std::get_if<uint64_t>(&*number)) return *large;
+    return std::get<int64_t>(*number);
+}
+
+Result<payload::Number> read_bound(const JsonValue& value, const FieldPath& at) {
+    if (const std::optional<payload::Number> number = payload::number_in(value)) return *number;
+    return wrong_kind(value, "a number", at);
+}
+
 Result<MatchScalar> read_scalar(const JsonValue& value, const FieldPath& at) {
     if (value.is(JsonKind::string)) return MatchScalar(value.as_string());
-    if (value.is(JsonKind::integer)) return MatchScalar(value.as_integer());
+    if (std::optional<MatchScalar> integer = integer_in(value)) return std::move(*integer);
     if (value.is(JsonKind::boolean)) return MatchScalar(value.as_bool());
     return wrong_kind(value, "a string, a 64-bit integer or a boolean", at);
 }
@@ -30,7 +47,7 @@ Result<std::vector<MatchScalar>> read_scalars(const JsonValue& value, const Fiel
     std::vector<MatchScalar> out;
     out.reserve(items.size());
     for (size_t i = 0; i < items.size(); ++i) {
-        if (!items[i].is(JsonKind::string) && !items[i].is(JsonKind::integer)) {
+        if (!items[i].is(JsonKind::string) && !integer_in(items[i])) {
             return wrong_kind(items[i], "a string or a 64-bit integer", FieldPath(at, i));
         }
         GRAPE_ASSIGN(MatchScalar scalar, read_scalar(items[i], FieldPath(at, i)));
@@ -106,7 +123,7 @@ Result<Check> read_range(const JsonValue& value, const FieldPath& at) {
         GRAPE_ASSIGN(const auto range, read_bounds<query::DatetimeRange>(value, at, read));
         return Check(range);
     }
-    GRAPE_ASSIGN(const auto range, read_bounds<query::Range>(value, at, read_number));
+    GRAPE_ASSIGN(const auto range, read_bounds<query::Range>(value, at, read_bound));
     return Check(range);
 }
 

@@ -67,8 +67,7 @@ Result<OrderValue> read_start(const Json& value, const FieldPath& at) {
         GRAPE_ASSIGN(const int64_t moment, parse_moment(value.as_string(), at.text()));
         return OrderValue(moment);
     }
-    if (value.is(JsonKind::integer)) return OrderValue(value.as_integer());
-    if (value.is_number()) return OrderValue(value.as_real());
+    if (const std::optional<OrderValue> number = payload::number_in(value)) return *number;
     return wrong_kind(value, "a number or a date", at);
 }
 

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "core/base/limits.h"
+#include "core/query/scalars.h"
 
 namespace grape::net::cluster::gateway {
 
@@ -12,7 +13,9 @@ using base::Status;
 bool is_ordered_before(const reply::ReplyPoint& a, const reply::ReplyPoint& b,
                        const request::OrderBy* order) {
     if (order == nullptr || a.order_value == b.order_value) return a.id < b.id;
-    return order->descending ? b.order_value < a.order_value : a.order_value < b.order_value;
+    const payload::ExactNumber first = payload::exact(a.order_value.value_or(0.0));
+    const payload::ExactNumber second = payload::exact(b.order_value.value_or(0.0));
+    return order->descending ? second < first : first < second;
 }
 
 Result<reply::PointsReply> read(const Sharded& shards, request::GetPoints request) {
@@ -79,13 +82,14 @@ Result<reply::FacetReply> read(const Sharded& shards, request::FacetPoints reque
     if (shards.count() > 1) request.limit = base::limits::result_count_max;
     GRAPE_ASSIGN(Sharded::Replies replies, shards.read<reply::FacetReply>(shards.to_all(request)));
     if (replies.size() == 1) return std::move(body_of<reply::FacetReply>(replies[0]));
-    std::map<query::MatchScalar, uint64_t> counts;
+    query::ScalarCounts counts;
     for (host::ShardReply& each : replies) {
         for (const reply::FacetHit& hit : body_of<reply::FacetReply>(each).hits)
-            counts[hit.value] += hit.count;
+            counts.add(hit.value, hit.count);
     }
     reply::FacetReply out;
-    for (const auto& [value, count] : counts) out.hits.push_back({value, count});
+    for (const auto& [value, count] : std::move(counts).sorted())
+        out.hits.push_back({value, count});
     std::ranges::stable_sort(out.hits, std::greater(), &reply::FacetHit::count);
     if (out.hits.size() > limit) out.hits.resize(limit);
     return out;

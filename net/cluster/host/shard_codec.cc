@@ -37,6 +37,35 @@ struct grape::net::cluster::Form<float> {
     }
 };
 
+// Each bound begins with its kind. Without integers, these are the bytes of a struct of four
+// optional doubles, which logs of version 0.3 contain.
+template <>
+struct grape::net::cluster::Form<grape::query::Range> {
+    static constexpr uint64_t kBounds = 4, kNone = 0, kReal = 1, kNumber = 2;
+
+    static void write(Writer& out, const query::Range& range) {
+        out.put(kBounds);
+        for (const auto& bound : {range.lt, range.gt, range.lte, range.gte}) {
+            if (!bound) {
+                out.put(kNone);
+            } else if (payload::exact(*bound).rest == 0) {
+                out.put_all(kReal, payload::rounded(*bound));
+            } else {
+                out.put_all(kNumber, *bound);
+            }
+        }
+    }
+    static void read(Reader& in, query::Range& range) {
+        if (in.take<uint64_t>() != kBounds) return in.bytes.fail();
+        for (auto* bound : {&range.lt, &range.gt, &range.lte, &range.gte}) {
+            const auto kind = in.take<uint64_t>();
+            if (kind == kReal) *bound = in.take<double>();
+            if (kind == kNumber) *bound = in.take<payload::Number>();
+            if (kind > kNumber) return in.bytes.fail();
+        }
+    }
+};
+
 // The elements are as in memory: Grape runs only on little-endian machines.
 template <>
 struct grape::net::cluster::Form<grape::request::VectorData> {

@@ -194,6 +194,12 @@ JsonValue stopwords_from_rest(const JsonValue& value) {
     return object_with("languages", std::move(languages));
 }
 
+// The message has no type for integers above 2^63 - 1. As text, they keep their value.
+JsonValue facet_value_from_rest(const JsonValue& value) {
+    if (!value.is(JsonKind::unsigned_integer)) return value;
+    return JsonValue::of_string(std::to_string(value.as_unsigned()));
+}
+
 JsonValue optimizer_status_from_rest(const JsonValue& value) {
     return value.is(JsonKind::object) ? value : object_with("ok", JsonValue::of(true));
 }

@@ -25,6 +25,7 @@ base::JsonValue timestamp_from_rest(const base::JsonValue& value);
 base::JsonValue index_params_from_rest(const base::JsonValue& value);
 base::JsonValue stemmer_from_rest(const base::JsonValue& value);
 base::JsonValue stopwords_from_rest(const base::JsonValue& value);
+base::JsonValue facet_value_from_rest(const base::JsonValue& value);
 base::JsonValue optimizer_status_from_rest(const base::JsonValue& value);
 
 }  // namespace grape::net::server::grpc

@@ -108,7 +108,7 @@ void write_point_fields(const reply::ReplyPoint& point, int vectors_number, int 
     out.nested(order_number, [&] {
         const auto* integer = std::get_if<int64_t>(&*point.order_value);
         integer != nullptr ? out.varint(1, static_cast<uint64_t>(*integer))
-                           : out.real(2, std::get<double>(*point.order_value));
+                           : out.real(2, payload::rounded(*point.order_value));
     });
 }
 
@@ -132,6 +132,7 @@ void write_hits(int number, const std::vector<reply::ScoredPoint>& hits, WireWri
 void write_group(const reply::GroupsReply::Group& group, WireWriter& out) {
     out.nested(1, [&] {
         if (const auto* text = std::get_if<std::string>(&group.value)) return out.bytes(3, *text);
+        if (const auto* large = std::get_if<uint64_t>(&group.value)) return out.varint(1, *large);
         const int64_t integer = std::get<int64_t>(group.value);
         out.varint(integer < 0 ? 2 : 1, static_cast<uint64_t>(integer));
     });

@@ -142,6 +142,7 @@ constexpr std::pair<std::string_view, Adapters> kAdapters[] = {
     {"StemmingAlgorithm", {stemmer_to_rest, stemmer_from_rest}},
     {"StopwordsSet", {nullptr, stopwords_from_rest}},
     {"Disabled", {disabled_to_rest}},
+    {"FacetValue", {nullptr, facet_value_from_rest}},
     {"OptimizerStatus", {nullptr, optimizer_status_from_rest}},
 };
 

@@ -116,8 +116,6 @@ def facet_says_what_it_does_not_count(folder):
     assert grape(folder, *facet, "n", "--where", "n > 100").err == "no values\n"
     assert grape(folder, *facet, "time", "--json").err == ""
     grape(folder, "create-index", "db", "c", "n", "--type", "keyword")
-    grape(folder, *facet, "n", text="the index of 'n' has the type keyword, which does not fit")
-    grape(folder, "create-index", "db", "c", "n")
     assert len(grape(folder, *facet, "n").points()) == 9
 
 

@@ -47,6 +47,13 @@ def expect_same(old, new, where):
         assert same, f"{where}: {new!r} instead of {old!r}"
 
 
+def correct_counts_of_uuids(results):
+    """Each point with a `word` has a `key`, a UUID without hyphens. Indexes up to version 0.3 left those out."""
+    for result in results:
+        if isinstance(result, dict) and "key" in (fields := result.get("payload_schema", {})):
+            fields["key"]["points"] = fields["word"]["points"]
+
+
 def old_databases_give_the_same_answers_and_accept_writes(folder):
     archives = sorted(ARCHIVES.glob("*.tar.xz"))
     assert archives
@@ -55,6 +62,7 @@ def old_databases_give_the_same_answers_and_accept_writes(folder):
         version = pathlib.Path(folder, archive.name)
         shutil.unpack_archive(archive, version)
         requests, results = json.loads((version / "answers.json").read_text())
+        correct_counts_of_uuids(results)
         for state in STATES:
             for each, old, new in zip(requests, results, request(version / state, *requests), strict=True):
                 expect_same(old, new, f"{archive.name}, {state}, {each!s:.200}: result")

@@ -1,6 +1,7 @@
 // Filters, facets and ordering of the model, implemented independently of the engine on payload
 // trees. Supports only the conditions that the generator creates.
 #include <algorithm>
+#include <cmath>
 
 #include "tests/integration/model/world.h"
 
@@ -44,12 +45,23 @@ Values elements_of(const JsonValue& payload, const payload::JsonPath& path) {
     return out;
 }
 
+payload::ExactNumber exact_of(const JsonValue& number) {
+    return payload::exact(*payload::number_in(number));
+}
+std::optional<payload::Number> whole_of(const JsonValue& value) {
+    return value.is_number() ? payload::whole(exact_of(value)) : std::nullopt;
+}
+bool is_in_range(payload::ExactNumber value, const query::Range& of) {
+    using payload::exact;
+    return (!of.lt || value < exact(*of.lt)) && (!of.gt || value > exact(*of.gt)) &&
+           (!of.lte || value <= exact(*of.lte)) && (!of.gte || value >= exact(*of.gte));
+}
 bool equals(const JsonValue& value, const query::MatchScalar& wanted) {
     if (const auto* text = std::get_if<std::string>(&wanted)) {
         return value.is(JsonKind::string) && value.as_string() == *text;
     }
     if (const auto* number = std::get_if<int64_t>(&wanted)) {
-        return value.is(JsonKind::integer) && value.as_integer() == *number;
+        return whole_of(value) == payload::Number(*number);
     }
     return value.is(JsonKind::boolean) && value.as_bool() == std::get<bool>(wanted);
 }
@@ -95,7 +107,7 @@ struct Matcher {
         }
         if (const auto* range = std::get_if<query::Range>(&of.check)) {
             return any(key, [&](const JsonValue& each) {
-                return each.is_number() && is_within(each.as_real(), *range);
+                return each.is_number() && is_in_range(exact_of(each), *range);
             });
         }
         return counts(key, std::get<query::ValuesCount>(of.check));
@@ -161,31 +173,14 @@ bool has_index(const ModelCollection& collection, const payload::JsonPath& path,
            std::count(kinds.begin(), kinds.end(), found->second) != 0;
 }
 
-// Whether a facet counts the value. With an index, only values of its type count; without one,
-// strings, integers and booleans do.
-bool is_counted(const JsonValue& value, std::optional<index::field::FieldKind> kind) {
-    if (!kind) {
-        return value.is(JsonKind::string) || value.is(JsonKind::integer) ||
-               value.is(JsonKind::boolean);
-    }
-    if (kind == index::field::FieldKind::keyword) return value.is(JsonKind::string);
-    if (kind == index::field::FieldKind::integer) return value.is(JsonKind::integer);
-    return kind == index::field::FieldKind::boolean && value.is(JsonKind::boolean);
-}
-// Whether the value is a number that a double represents exactly.
-bool is_double(const JsonValue& value) {
-    const auto exact = [](auto number) {
-        return static_cast<long double>(static_cast<double>(number)) ==
-               static_cast<long double>(number);
-    };
-    if (value.is(JsonKind::integer)) return exact(value.as_integer());
-    if (value.is(JsonKind::unsigned_integer)) return exact(value.as_unsigned());
-    return value.is(JsonKind::real);
-}
-query::MatchScalar scalar_of(const JsonValue& value) {
+// Returns nullopt if facets do not count the value.
+std::optional<query::MatchScalar> scalar_of(const JsonValue& value) {
     if (value.is(JsonKind::string)) return value.as_string();
     if (value.is(JsonKind::boolean)) return value.as_bool();
-    return value.as_integer();
+    const std::optional<payload::Number> whole = whole_of(value);
+    if (!whole) return std::nullopt;
+    if (const auto* large = std::get_if<uint64_t>(&*whole)) return *large;
+    return std::get<int64_t>(*whole);
 }
 
 }  // namespace
@@ -197,22 +192,20 @@ bool matches(const payload::PointId& id, const ModelPoint& point,
 
 Result<reply::ReplyBody> facet(const ModelCollection& collection,
                                const request::FacetPoints& request) {
-    using Kind = index::field::FieldKind;
-    std::optional<Kind> kind;
-    if (has_index(collection, request.key, {Kind::keyword, Kind::integer, Kind::boolean})) {
-        kind = collection.fields.at(request.key.to_string());
-    }
     std::map<query::MatchScalar, uint64_t> counts;
     for (const auto& [id, point] : collection.points) {
         if (!matches(id, *point, request.filter)) continue;
         std::map<query::MatchScalar, bool> seen;
         for (const JsonValue* each : elements_of(point->payload, request.key)) {
-            if (is_counted(*each, kind)) seen[scalar_of(*each)] = true;
+            if (const auto value = scalar_of(*each)) seen[*value] = true;
         }
         for (const auto& [value, yes] : seen) ++counts[value];
     }
     reply::FacetReply out;
     for (const auto& [value, count] : counts) out.hits.push_back({value, count});
+    std::stable_partition(out.hits.begin(), out.hits.end(), [](const auto& each) {
+        return !std::holds_alternative<std::string>(each.value);
+    });
     std::stable_sort(out.hits.begin(), out.hits.end(),
                      [](const auto& a, const auto& b) { return a.count > b.count; });
     if (out.hits.size() > request.limit) out.hits.resize(request.limit);
@@ -231,20 +224,24 @@ Result<Ordered> ordered(const ModelCollection& collection, const request::Scroll
         if (!matches(id, *point, request.filter)) continue;
         std::map<request::OrderValue, bool> seen;
         for (const JsonValue* each : elements_of(point->payload, order.key)) {
-            if (whole && each->is(JsonKind::integer)) seen[each->as_integer()] = true;
-            if (!whole && is_double(*each)) seen[each->as_real()] = true;
+            const std::optional<payload::Number> integer = whole_of(*each);
+            if (integer && (whole || std::abs(each->as_real()) >= 0x1p53)) {
+                seen[*integer] = true;
+            } else if (!whole && each->is_number()) {
+                seen[each->as_real()] = true;
+            }
         }
         for (const auto& [value, yes] : seen) all.emplace_back(value, id);
     }
     std::sort(all.begin(), all.end(), [&order](const auto& a, const auto& b) {
         if (a.first == b.first) return a.second < b.second;
-        return order.descending ? b.first < a.first : a.first < b.first;
+        return (payload::exact(a.first) < payload::exact(b.first)) != order.descending;
     });
     if (order.start_from) {
-        request::OrderValue from = *order.start_from;
-        if (!whole) from = static_cast<double>(std::get<int64_t>(from));
+        const payload::ExactNumber from = payload::exact(*order.start_from);
         std::erase_if(all, [&](const auto& each) {
-            return order.descending ? each.first > from : each.first < from;
+            const payload::ExactNumber value = payload::exact(each.first);
+            return order.descending ? value > from : value < from;
         });
     }
     if (all.size() > request.limit)

@@ -45,13 +45,6 @@ void hint_at_uncounted(const syntax::Arguments& arguments, Session& session,
     const std::string field = arguments.text("FIELD");
     const std::set<std::string> types = requests::index_types(collection, field, session);
     if (types.empty()) return;
-    const support::Json info = session.request(request_text("get_collection", collection));
-    const std::string index = info["payload_schema"][field]["data_type"].text();
-    if ((index == "keyword" || index == "integer" || index == "bool") && types.count(index) == 0) {
-        out.hint(support::cat("the index of '", field, "' has the type ", index,
-                              ", which does not fit; `grape create-index` replaces it"));
-        return;
-    }
     const bool numbers = types.count("float") == types.size();
     if (!numbers && types.count("geo") + types.count("object") != types.size()) return;
     out.hint(support::cat("'", field, "' contains ", numbers ? "fractional numbers" : "objects",

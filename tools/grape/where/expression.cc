@@ -20,7 +20,7 @@ using support::cat;
 // Each level adds at most two levels to the filter, which may have 32.
 constexpr int kDepthMax = 14;
 
-// Integers up to this size are exact when they are compared as floating point numbers.
+// Larger integers are usually ids, and not values of a float field.
 constexpr int64_t kExactMax = int64_t{1} << 53;
 
 std::string joined(const std::vector<std::string>& parts) {
@@ -34,8 +34,8 @@ std::string clause(const char* name, const std::vector<std::string>& conditions)
     return cat("{\"", name, "\":[", joined(conditions), "]}");
 }
 
-// Returns whether a match of the value must use `match` and not `range`. `match` compares types,
-// too: 5 does not match 5.0.
+// Returns whether a match of the value must use `match` and not `range`. `match` refuses fractions,
+// and strict mode does not allow it with a float index.
 bool needs_match(const base::JsonValue& value) {
     if (!value.is_number()) return true;
     if (value.is(base::JsonKind::real)) return false;

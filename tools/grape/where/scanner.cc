@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <cmath>
 
+#include "core/base/datetime.h"
 #include "tools/grape/support/text.h"
 
 namespace grape::cli::where {
@@ -26,14 +27,6 @@ bool is_reserved(std::string_view word) {
     constexpr std::string_view kWords[] = {"and", "or", "not", "in", "is", "null", "empty"};
     const std::string lower = support::lowered(word);
     return std::find(std::begin(kWords), std::end(kWords), lower) != std::end(kWords);
-}
-
-// Whether the text begins like 2024-02-29. The library checks the rest.
-bool is_date(std::string_view text) {
-    constexpr std::string_view kForm = "dddd-dd-dd";
-    if (text.size() < kForm.size()) return false;
-    return std::equal(kForm.begin(), kForm.end(), text.begin(),
-                      [](char form, char c) { return form == 'd' ? is_digit(c) : form == c; });
 }
 
 }  // namespace
@@ -159,7 +152,7 @@ base::JsonValue Scanner::number_or_date() {
     skip_blanks();
     const size_t begin = at_;
     base::JsonValue read = value();
-    if (read.is_number() || is_date(read.as_string())) return read;
+    if (read.is_number() || base::parse_datetime_us(read.as_string())) return read;
     throw error_at(begin, "expected a number, or a date such as '2024-02-29'");
 }
 

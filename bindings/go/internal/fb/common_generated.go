@@ -167,24 +167,30 @@ func (v IdKind) String() string {
 type ScalarKind byte
 
 const (
-	ScalarKindUNSET   ScalarKind = 0
-	ScalarKindTEXT    ScalarKind = 1
-	ScalarKindINTEGER ScalarKind = 2
-	ScalarKindBOOLEAN ScalarKind = 3
+	ScalarKindUNSET    ScalarKind = 0
+	ScalarKindTEXT     ScalarKind = 1
+	ScalarKindINTEGER  ScalarKind = 2
+	ScalarKindBOOLEAN  ScalarKind = 3
+	ScalarKindUNSIGNED ScalarKind = 4
+	ScalarKindREAL     ScalarKind = 5
 )
 
 var EnumNamesScalarKind = map[ScalarKind]string{
-	ScalarKindUNSET:   "UNSET",
-	ScalarKindTEXT:    "TEXT",
-	ScalarKindINTEGER: "INTEGER",
-	ScalarKindBOOLEAN: "BOOLEAN",
+	ScalarKindUNSET:    "UNSET",
+	ScalarKindTEXT:     "TEXT",
+	ScalarKindINTEGER:  "INTEGER",
+	ScalarKindBOOLEAN:  "BOOLEAN",
+	ScalarKindUNSIGNED: "UNSIGNED",
+	ScalarKindREAL:     "REAL",
 }
 
 var EnumValuesScalarKind = map[string]ScalarKind{
-	"UNSET":   ScalarKindUNSET,
-	"TEXT":    ScalarKindTEXT,
-	"INTEGER": ScalarKindINTEGER,
-	"BOOLEAN": ScalarKindBOOLEAN,
+	"UNSET":    ScalarKindUNSET,
+	"TEXT":     ScalarKindTEXT,
+	"INTEGER":  ScalarKindINTEGER,
+	"BOOLEAN":  ScalarKindBOOLEAN,
+	"UNSIGNED": ScalarKindUNSIGNED,
+	"REAL":     ScalarKindREAL,
 }
 
 func (v ScalarKind) String() string {
@@ -923,8 +929,34 @@ func (rcv *Scalar) MutateBoolean(n bool) bool {
 	return rcv._tab.MutateBoolSlot(10, n)
 }
 
+// / only for integers that do not fit `integer`
+func (rcv *Scalar) UnsignedInteger() uint64 {
+	o := flatbuffers.UOffsetT(rcv._tab.Offset(12))
+	if o != 0 {
+		return rcv._tab.GetUint64(o + rcv._tab.Pos)
+	}
+	return 0
+}
+
+// / only for integers that do not fit `integer`
+func (rcv *Scalar) MutateUnsignedInteger(n uint64) bool {
+	return rcv._tab.MutateUint64Slot(12, n)
+}
+
+func (rcv *Scalar) Real() float64 {
+	o := flatbuffers.UOffsetT(rcv._tab.Offset(14))
+	if o != 0 {
+		return rcv._tab.GetFloat64(o + rcv._tab.Pos)
+	}
+	return 0.0
+}
+
+func (rcv *Scalar) MutateReal(n float64) bool {
+	return rcv._tab.MutateFloat64Slot(14, n)
+}
+
 func ScalarStart(builder *flatbuffers.Builder) {
-	builder.StartObject(4)
+	builder.StartObject(6)
 }
 func ScalarAddKind(builder *flatbuffers.Builder, kind ScalarKind) {
 	builder.PrependByteSlot(0, byte(kind), 0)
@@ -937,6 +969,12 @@ func ScalarAddInteger(builder *flatbuffers.Builder, integer int64) {
 }
 func ScalarAddBoolean(builder *flatbuffers.Builder, boolean bool) {
 	builder.PrependBoolSlot(3, boolean, false)
+}
+func ScalarAddUnsignedInteger(builder *flatbuffers.Builder, unsignedInteger uint64) {
+	builder.PrependUint64Slot(4, unsignedInteger, 0)
+}
+func ScalarAddReal(builder *flatbuffers.Builder, real float64) {
+	builder.PrependFloat64Slot(5, real, 0.0)
 }
 func ScalarEnd(builder *flatbuffers.Builder) flatbuffers.UOffsetT {
 	return builder.EndObject()

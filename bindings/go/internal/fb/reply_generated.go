@@ -520,8 +520,28 @@ func (rcv *Points) MutateOrderReals(j int, n float64) bool {
 	return false
 }
 
+func (rcv *Points) OrderValues(obj *Scalar, j int) bool {
+	o := flatbuffers.UOffsetT(rcv._tab.Offset(22))
+	if o != 0 {
+		x := rcv._tab.Vector(o)
+		x += flatbuffers.UOffsetT(j) * 4
+		x = rcv._tab.Indirect(x)
+		obj.Init(rcv._tab.Bytes, x)
+		return true
+	}
+	return false
+}
+
+func (rcv *Points) OrderValuesLength() int {
+	o := flatbuffers.UOffsetT(rcv._tab.Offset(22))
+	if o != 0 {
+		return rcv._tab.VectorLen(o)
+	}
+	return 0
+}
+
 func PointsStart(builder *flatbuffers.Builder) {
-	builder.StartObject(9)
+	builder.StartObject(10)
 }
 func PointsAddCount(builder *flatbuffers.Builder, count uint64) {
 	builder.PrependUint64Slot(0, count, 0)
@@ -573,6 +593,12 @@ func PointsAddOrderReals(builder *flatbuffers.Builder, orderReals flatbuffers.UO
 }
 func PointsStartOrderRealsVector(builder *flatbuffers.Builder, numElems int) flatbuffers.UOffsetT {
 	return builder.StartVector(8, numElems, 8)
+}
+func PointsAddOrderValues(builder *flatbuffers.Builder, orderValues flatbuffers.UOffsetT) {
+	builder.PrependUOffsetTSlot(9, flatbuffers.UOffsetT(orderValues), 0)
+}
+func PointsStartOrderValuesVector(builder *flatbuffers.Builder, numElems int) flatbuffers.UOffsetT {
+	return builder.StartVector(4, numElems, 4)
 }
 func PointsEnd(builder *flatbuffers.Builder) flatbuffers.UOffsetT {
 	return builder.EndObject()

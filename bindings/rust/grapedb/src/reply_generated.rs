@@ -502,14 +502,16 @@ impl flatbuffers::SimpleToVerifyInSlice for IdKind {}
 #[deprecated(since = "2.0.0", note = "Use associated constants instead. This will no longer be generated in 2021.")]
 pub const ENUM_MIN_SCALAR_KIND: u8 = 0;
 #[deprecated(since = "2.0.0", note = "Use associated constants instead. This will no longer be generated in 2021.")]
-pub const ENUM_MAX_SCALAR_KIND: u8 = 3;
+pub const ENUM_MAX_SCALAR_KIND: u8 = 5;
 #[deprecated(since = "2.0.0", note = "Use associated constants instead. This will no longer be generated in 2021.")]
 #[allow(non_camel_case_types)]
-pub const ENUM_VALUES_SCALAR_KIND: [ScalarKind; 4] = [
+pub const ENUM_VALUES_SCALAR_KIND: [ScalarKind; 6] = [
   ScalarKind::UNSET,
   ScalarKind::TEXT,
   ScalarKind::INTEGER,
   ScalarKind::BOOLEAN,
+  ScalarKind::UNSIGNED,
+  ScalarKind::REAL,
 ];
 
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Default)]
@@ -521,14 +523,18 @@ impl ScalarKind {
   pub const TEXT: Self = Self(1);
   pub const INTEGER: Self = Self(2);
   pub const BOOLEAN: Self = Self(3);
+  pub const UNSIGNED: Self = Self(4);
+  pub const REAL: Self = Self(5);
 
   pub const ENUM_MIN: u8 = 0;
-  pub const ENUM_MAX: u8 = 3;
+  pub const ENUM_MAX: u8 = 5;
   pub const ENUM_VALUES: &'static [Self] = &[
     Self::UNSET,
     Self::TEXT,
     Self::INTEGER,
     Self::BOOLEAN,
+    Self::UNSIGNED,
+    Self::REAL,
   ];
   /// Returns the variant's name or "" if unknown.
   pub fn variant_name(self) -> Option<&'static str> {
@@ -537,6 +543,8 @@ impl ScalarKind {
       Self::TEXT => Some("TEXT"),
       Self::INTEGER => Some("INTEGER"),
       Self::BOOLEAN => Some("BOOLEAN"),
+      Self::UNSIGNED => Some("UNSIGNED"),
+      Self::REAL => Some("REAL"),
       _ => None,
     }
   }
@@ -1733,6 +1741,8 @@ impl<'a> Scalar<'a> {
   pub const VT_TEXT: flatbuffers::VOffsetT = 6;
   pub const VT_INTEGER: flatbuffers::VOffsetT = 8;
   pub const VT_BOOLEAN: flatbuffers::VOffsetT = 10;
+  pub const VT_UNSIGNED_INTEGER: flatbuffers::VOffsetT = 12;
+  pub const VT_REAL: flatbuffers::VOffsetT = 14;
 
   #[inline]
   pub unsafe fn init_from_table(table: flatbuffers::Table<'a>) -> Self {
@@ -1744,6 +1754,8 @@ impl<'a> Scalar<'a> {
     args: &'args ScalarArgs<'args>
   ) -> flatbuffers::WIPOffset<Scalar<'bldr>> {
     let mut builder = ScalarBuilder::new(_fbb);
+    builder.add_real(args.real);
+    builder.add_unsigned_integer(args.unsigned_integer);
     builder.add_integer(args.integer);
     if let Some(x) = args.text { builder.add_text(x); }
     builder.add_boolean(args.boolean);
@@ -1780,6 +1792,21 @@ impl<'a> Scalar<'a> {
     // which contains a valid value in this slot
     unsafe { self._tab.get::<bool>(Scalar::VT_BOOLEAN, Some(false)).unwrap()}
   }
+  /// only for integers that do not fit `integer`
+  #[inline]
+  pub fn unsigned_integer(&self) -> u64 {
+    // Safety:
+    // Created from valid Table for this object
+    // which contains a valid value in this slot
+    unsafe { self._tab.get::<u64>(Scalar::VT_UNSIGNED_INTEGER, Some(0)).unwrap()}
+  }
+  #[inline]
+  pub fn real(&self) -> f64 {
+    // Safety:
+    // Created from valid Table for this object
+    // which contains a valid value in this slot
+    unsafe { self._tab.get::<f64>(Scalar::VT_REAL, Some(0.0)).unwrap()}
+  }
 }
 
 impl flatbuffers::Verifiable for Scalar<'_> {
@@ -1793,6 +1820,8 @@ impl flatbuffers::Verifiable for Scalar<'_> {
      .visit_field::<flatbuffers::ForwardsUOffset<&str>>("text", Self::VT_TEXT, false)?
      .visit_field::<i64>("integer", Self::VT_INTEGER, false)?
      .visit_field::<bool>("boolean", Self::VT_BOOLEAN, false)?
+     .visit_field::<u64>("unsigned_integer", Self::VT_UNSIGNED_INTEGER, false)?
+     .visit_field::<f64>("real", Self::VT_REAL, false)?
      .finish();
     Ok(())
   }
@@ -1802,6 +1831,8 @@ pub struct ScalarArgs<'a> {
     pub text: Option<flatbuffers::WIPOffset<&'a str>>,
     pub integer: i64,
     pub boolean: bool,
+    pub unsigned_integer: u64,
+    pub real: f64,
 }
 impl<'a> Default for ScalarArgs<'a> {
   #[inline]
@@ -1811,6 +1842,8 @@ impl<'a> Default for ScalarArgs<'a> {
       text: None,
       integer: 0,
       boolean: false,
+      unsigned_integer: 0,
+      real: 0.0,
     }
   }
 }
@@ -1837,6 +1870,14 @@ impl<'a: 'b, 'b> ScalarBuilder<'a, 'b> {
     self.fbb_.push_slot::<bool>(Scalar::VT_BOOLEAN, boolean, false);
   }
   #[inline]
+  pub fn add_unsigned_integer(&mut self, unsigned_integer: u64) {
+    self.fbb_.push_slot::<u64>(Scalar::VT_UNSIGNED_INTEGER, unsigned_integer, 0);
+  }
+  #[inline]
+  pub fn add_real(&mut self, real: f64) {
+    self.fbb_.push_slot::<f64>(Scalar::VT_REAL, real, 0.0);
+  }
+  #[inline]
   pub fn new(_fbb: &'b mut flatbuffers::FlatBufferBuilder<'a>) -> ScalarBuilder<'a, 'b> {
     let start = _fbb.start_table();
     ScalarBuilder {
@@ -1858,6 +1899,8 @@ impl core::fmt::Debug for Scalar<'_> {
       ds.field("text", &self.text());
       ds.field("integer", &self.integer());
       ds.field("boolean", &self.boolean());
+      ds.field("unsigned_integer", &self.unsigned_integer());
+      ds.field("real", &self.real());
       ds.finish()
   }
 }
@@ -2168,6 +2211,7 @@ impl<'a> Points<'a> {
   pub const VT_VECTORS: flatbuffers::VOffsetT = 16;
   pub const VT_ORDER_INTEGERS: flatbuffers::VOffsetT = 18;
   pub const VT_ORDER_REALS: flatbuffers::VOffsetT = 20;
+  pub const VT_ORDER_VALUES: flatbuffers::VOffsetT = 22;
 
   #[inline]
   pub unsafe fn init_from_table(table: flatbuffers::Table<'a>) -> Self {
@@ -2180,6 +2224,7 @@ impl<'a> Points<'a> {
   ) -> flatbuffers::WIPOffset<Points<'bldr>> {
     let mut builder = PointsBuilder::new(_fbb);
     builder.add_count(args.count);
+    if let Some(x) = args.order_values { builder.add_order_values(x); }
     if let Some(x) = args.order_reals { builder.add_order_reals(x); }
     if let Some(x) = args.order_integers { builder.add_order_integers(x); }
     if let Some(x) = args.vectors { builder.add_vectors(x); }
@@ -2255,6 +2300,13 @@ impl<'a> Points<'a> {
     // which contains a valid value in this slot
     unsafe { self._tab.get::<flatbuffers::ForwardsUOffset<flatbuffers::Vector<'a, f64>>>(Points::VT_ORDER_REALS, None)}
   }
+  #[inline]
+  pub fn order_values(&self) -> Option<flatbuffers::Vector<'a, flatbuffers::ForwardsUOffset<Scalar<'a>>>> {
+    // Safety:
+    // Created from valid Table for this object
+    // which contains a valid value in this slot
+    unsafe { self._tab.get::<flatbuffers::ForwardsUOffset<flatbuffers::Vector<'a, flatbuffers::ForwardsUOffset<Scalar>>>>(Points::VT_ORDER_VALUES, None)}
+  }
 }
 
 impl flatbuffers::Verifiable for Points<'_> {
@@ -2273,6 +2325,7 @@ impl flatbuffers::Verifiable for Points<'_> {
      .visit_field::<flatbuffers::ForwardsUOffset<flatbuffers::Vector<'_, flatbuffers::ForwardsUOffset<ReplyVectorColumn>>>>("vectors", Self::VT_VECTORS, false)?
      .visit_field::<flatbuffers::ForwardsUOffset<flatbuffers::Vector<'_, i64>>>("order_integers", Self::VT_ORDER_INTEGERS, false)?
      .visit_field::<flatbuffers::ForwardsUOffset<flatbuffers::Vector<'_, f64>>>("order_reals", Self::VT_ORDER_REALS, false)?
+     .visit_field::<flatbuffers::ForwardsUOffset<flatbuffers::Vector<'_, flatbuffers::ForwardsUOffset<Scalar>>>>("order_values", Self::VT_ORDER_VALUES, false)?
      .finish();
     Ok(())
   }
@@ -2287,6 +2340,7 @@ pub struct PointsArgs<'a> {
     pub vectors: Option<flatbuffers::WIPOffset<flatbuffers::Vector<'a, flatbuffers::ForwardsUOffset<ReplyVectorColumn<'a>>>>>,
     pub order_integers: Option<flatbuffers::WIPOffset<flatbuffers::Vector<'a, i64>>>,
     pub order_reals: Option<flatbuffers::WIPOffset<flatbuffers::Vector<'a, f64>>>,
+    pub order_values: Option<flatbuffers::WIPOffset<flatbuffers::Vector<'a, flatbuffers::ForwardsUOffset<Scalar<'a>>>>>,
 }
 impl<'a> Default for PointsArgs<'a> {
   #[inline]
@@ -2301,6 +2355,7 @@ impl<'a> Default for PointsArgs<'a> {
       vectors: None,
       order_integers: None,
       order_reals: None,
+      order_values: None,
     }
   }
 }
@@ -2347,6 +2402,10 @@ impl<'a: 'b, 'b> PointsBuilder<'a, 'b> {
     self.fbb_.push_slot_always::<flatbuffers::WIPOffset<_>>(Points::VT_ORDER_REALS, order_reals);
   }
   #[inline]
+  pub fn add_order_values(&mut self, order_values: flatbuffers::WIPOffset<flatbuffers::Vector<'b , flatbuffers::ForwardsUOffset<Scalar<'b >>>>) {
+    self.fbb_.push_slot_always::<flatbuffers::WIPOffset<_>>(Points::VT_ORDER_VALUES, order_values);
+  }
+  #[inline]
   pub fn new(_fbb: &'b mut flatbuffers::FlatBufferBuilder<'a>) -> PointsBuilder<'a, 'b> {
     let start = _fbb.start_table();
     PointsBuilder {
@@ -2373,6 +2432,7 @@ impl core::fmt::Debug for Points<'_> {
       ds.field("vectors", &self.vectors());
       ds.field("order_integers", &self.order_integers());
       ds.field("order_reals", &self.order_reals());
+      ds.field("order_values", &self.order_values());
       ds.finish()
   }
 }

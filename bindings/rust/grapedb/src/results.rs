@@ -219,6 +219,9 @@ pub(crate) fn ordered(reply: fb::Reply<'_>) -> Vec<OrderedPoint> {
     let columns = reply.body_as_scroll_reply().and_then(|body| body.points());
     let value = |index: usize| {
         let columns = columns?;
+        if let Some(values) = columns.order_values() {
+            return Some(scalar(values.get(index)));
+        }
         match columns.order_integers() {
             Some(values) => Some(values.get(index).into()),
             None => Some(columns.order_reals()?.get(index).into()),
@@ -253,6 +256,8 @@ fn scalar(value: fb::Scalar<'_>) -> Value {
     match value.kind() {
         fb::ScalarKind::TEXT => value.text().into(),
         fb::ScalarKind::INTEGER => value.integer().into(),
+        fb::ScalarKind::UNSIGNED => value.unsigned_integer().into(),
+        fb::ScalarKind::REAL => value.real().into(),
         _ => value.boolean().into(),
     }
 }

@@ -40,6 +40,43 @@ TEST(Datetime, reads_the_shorter_forms_as_utc) {
     EXPECT_EQ(parse_datetime_us("1970-01-01 01:00:00+01"), 0);
 }
 
+TEST(Datetime, reads_what_other_programs_print) {
+    for (const std::string_view text :
+         {"2024-03-01T12:00Z",
+          "2024-03-01T13:00+01:00",
+          "2024-03-01 13:00 +01",
+          "2024-03-01T12:00Z[UTC]",
+          "2024-03-01T13:00+01:00[Europe/Paris]",
+          "2024-03-01T12:53:28+00:53:28",
+          "2024-03-01 12:00:00.0 +00:00:00",
+          "2024-03-01 12:00:00 +0000 UTC",
+          "2024-03-01 13:00:00 +0100 CET m=+0.000012",
+          "2024-03-01 15:00:00 +0300 +03",
+          "2024-03-01 12:00:00,000",
+          "2024-03-01T12:00:00utc",
+          "2024-03-01 12:00:00 Z ",
+          "2024 - 3 - 1T 13 : 0 : 0 +01 00",
+          "2024-03-01T11:00:00\u221201:00",
+          "+002024-03-01T12:00:00.000Z",
+          "20240301T120000Z",
+          "Fri, 01 Mar 2024 12:00:00 GMT",
+          "1 Mar 2024 07:00 -0500",
+          "Fri Mar 01 2024 13:00:00 GMT+0100 (Central European Standard Time)",
+          "Fri Mar  1 12:00:00 2024",
+          "Fri Mar 01 12:00:00 UTC 2024",
+          "Fri Mar 1 15:00:00 +03 2024",
+          "Fri Mar 1 13:00:00 2024 +0100"}) {
+        EXPECT_EQ(parse_datetime_us(text), 1'709'294'400 * kSecond) << text;
+    }
+}
+
+TEST(Datetime, reads_years_with_a_sign) {
+    EXPECT_EQ(parse_datetime_us("0000-01-01"), -719'528 * kDay);
+    EXPECT_EQ(parse_datetime_us("-0001-12-31"), -719'529 * kDay);
+    EXPECT_EQ(parse_datetime_us("+10000-01-01"), 2'932'897 * kDay);
+    EXPECT_GT(parse_datetime_us("+262143-12-31"), 0);
+}
+
 TEST(Datetime, cuts_what_is_finer_than_microseconds) {
     EXPECT_EQ(parse_datetime_us("1970-01-01T00:00:00.1234567899Z"), 123'456);
     EXPECT_EQ(parse_datetime_us("1970-01-01T00:00:00.0000009Z"), 0);
@@ -60,7 +97,6 @@ TEST(Datetime, refuses_what_is_no_date) {
                                         "1970-01-32",
                                         "1970-02-29",
                                         "1900-02-29",
-                                        "0000-01-01",
                                         "10000-01-01",
                                         "70-01-01",
                                         "1970-01-01T24:00:00Z",
@@ -72,16 +108,19 @@ TEST(Datetime, refuses_what_is_no_date) {
                                         "1970-01-01T00:00:00+24:00",
                                         "1970-01-01T00:00:00+01:60",
                                         "1970-01-01T00:00:00+01:",
-                                        "1970-01-01T00:00:00 ",
-                                        "1970-01-01 ",
                                         "1970-01-01x",
                                         "1970-01-01T00:00:00Zx",
-                                        "1970-01-01T00:00Z",
                                         "1970-01-01Z",
-                                        "-970-01-01",
-                                        "1970-01-01T00:00:00UTC",
                                         "1970/01/01",
-                                        "1970-01-01T00:00:00,5Z"}) {
+                                        "19700101",
+                                        "+262144-01-01",
+                                        "1970-01-01 00:00:00 CET",
+                                        "1970-01-01T00:00[Europe/Paris]",
+                                        "1970-01-01T00:00Z[UTC",
+                                        "1970-01-01 01:00:00 +0000 PM",
+                                        "Thu Jan 01 01:00:00 CET 1970",
+                                        "Jan 1 00:00:00",
+                                        "30 Feb 1970"}) {
         EXPECT_FALSE(parse_datetime_us(text).has_value()) << text;
     }
 }

@@ -57,7 +57,7 @@ TEST(FieldCondition, each_kind_answers_what_its_values_can) {
          "oooo"
          "xoox"},
         {FieldKind::floating, false,
-         "......"
+         "oxooox"
          "oooo"
          "xoox"},
         {FieldKind::boolean, false,

@@ -3,6 +3,7 @@
 
 #include <algorithm>
 
+#include "core/query/facet.h"
 #include "core/request/decode/json_filter.h"
 #include "tests/unit/core/query/plain_shard.h"
 #include "tests/unit/core/query/random_filters.h"
@@ -22,10 +23,12 @@ std::set<int64_t> integers_of(const PlainShard& rows, uint32_t row) {
     std::set<int64_t> out;
     const base::JsonValue* at = tree.find("n");
     if (at == nullptr) return out;
-    if (at->is(base::JsonKind::integer)) out.insert(at->as_integer());
-    for (const base::JsonValue& each : at->items()) {
-        if (each.is(base::JsonKind::integer)) out.insert(each.as_integer());
-    }
+    const auto add = [&out](const base::JsonValue& value) {
+        const auto whole = static_cast<int64_t>(value.as_real());
+        if (value.is_number() && static_cast<double>(whole) == value.as_real()) out.insert(whole);
+    };
+    add(*at);
+    for (const base::JsonValue& each : at->items()) add(each);
     return out;
 }
 
@@ -86,12 +89,12 @@ class Ordered {
 
 Entries visited(const FieldRows& of, bool descending, std::optional<std::string> from = {}) {
     Entries out;
-    const base::Status done =
-        visit_in_order(of, descending, std::move(from),
-                       [&out](uint32_t row, std::string_view key) -> base::Result<bool> {
-                           out.emplace_back(index::field::integer_of_key(key), row);
-                           return true;
-                       });
+    const base::Status done = visit_in_order(
+        of, descending, std::move(from),
+        [&out](uint32_t row, std::string_view key) -> base::Result<bool> {
+            out.emplace_back(std::get<int64_t>(index::field::number_of_key(key)), row);
+            return true;
+        });
     EXPECT_TRUE(done.ok()) << done.to_string();
     return out;
 }
@@ -108,7 +111,7 @@ TEST(FieldOrder, visits_each_value_of_each_row_once_and_in_order) {
             for (const auto& each : wanted) {
                 if (descending ? each.first <= from : each.first >= from) rest.push_back(each);
             }
-            ASSERT_EQ(visited(of.field(), descending, index::field::integer_key(from)), rest)
+            ASSERT_EQ(visited(of.field(), descending, index::field::number_key(from)), rest)
                 << from;
         }
     }
@@ -129,13 +132,18 @@ TEST(FieldOrder, leaves_out_what_the_filter_does_not_let_through) {
         ASSERT_EQ(visited(of.field(made->get()), false), wanted);
         std::map<int64_t, uint64_t> counted;
         for (const auto& [value, row] : wanted) ++counted[value];
-        const auto counts = count_values(of.field(made->get()));
-        ASSERT_TRUE(counts.ok());
+        const FieldRows field = of.field();
+        auto facet = count_facet(of.rows, field.path, &field.field, (*made)->possible());
+        auto plain = count_facet(of.rows, field.path, nullptr, (*made)->possible());
+        ASSERT_TRUE(facet.ok() && plain.ok());
+        const auto counts = std::move(facet->counts).sorted();
+        ASSERT_EQ(counts, std::move(plain->counts).sorted());
         std::map<int64_t, uint64_t> found;
-        for (const auto& [key, count] : *counts) found[index::field::integer_of_key(key)] = count;
+        for (const auto& [value, count] : counts) {
+            if (const auto* number = std::get_if<int64_t>(&value)) found[*number] = count;
+        }
         ASSERT_EQ(found, counted);
-        ASSERT_EQ(counts->size(), found.size());
-        ASSERT_TRUE(std::is_sorted(counts->begin(), counts->end()));
+        ASSERT_TRUE(std::is_sorted(counts.begin(), counts.end()));
     }
 }
 
@@ -160,7 +168,7 @@ TEST(FieldOrder, reads_only_payloads_that_the_index_does_not_cover) {
     const FieldRows of{rows, path, *rows.field(path), nullptr};
     EXPECT_EQ(visited(of, false), (Entries{{1, 1}, {3, 2}, {3, 0}, {3, 1}}));
     EXPECT_EQ(rows.reads, 2u);
-    EXPECT_EQ(count_rows_with_values(of).value(), 1u);
+    EXPECT_EQ(count_rows_with_values(of).value(), 3u);
     rows.seal("n", false);
     rows.publish();
     rows.reads = 0;
@@ -178,7 +186,8 @@ TEST(FieldOrder, a_payload_that_cannot_be_read_is_an_error) {
     rows.failure = base::Status::make_corrupt("damaged");
     const payload::JsonPath path = index::field::path_of("n");
     const FieldRows of{rows, path, *rows.field(path), nullptr};
-    EXPECT_EQ(count_values(of).status().code(), base::Code::corrupt);
+    EXPECT_EQ(count_facet(rows, path, &of.field, rows.live_rows()).status().code(),
+              base::Code::corrupt);
 }
 
 }  // namespace

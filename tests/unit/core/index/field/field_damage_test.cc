@@ -34,7 +34,7 @@ std::vector<Sample> samples() {
                    {GeoArea{GeoRadius{{0, 0}, 1e6}}, GeoArea{GeoBox{{0, 3}, {2, 0}}}}});
     out.push_back({type_of(FieldKind::floating),
                    {"1.5", "[2,3]", "7"},
-                   {floating_range({.gt = 1.6}), KeySet::of({floating_key(7)})}});
+                   {number_range({.gt = 1.6}), KeySet::of({number_key(7)})}});
     return out;
 }
 

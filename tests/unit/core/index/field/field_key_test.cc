@@ -58,71 +58,68 @@ const std::vector<double>& doubles() {
 
 TEST(FieldKey, sorts_integers_as_numbers) {
     for (const int64_t a : integers()) {
-        EXPECT_EQ(integer_of_key(integer_key(a)), a);
+        EXPECT_EQ(number_of_key(number_key(a)), payload::Number(a));
         for (const int64_t b : integers()) {
-            EXPECT_EQ(integer_key(a) < integer_key(b), a < b) << a << " " << b;
+            EXPECT_EQ(number_key(a) < number_key(b), a < b) << a << " " << b;
         }
     }
 }
 
 TEST(FieldKey, sorts_doubles_as_numbers) {
     for (const double a : doubles()) {
-        EXPECT_EQ(floating_of_key(floating_key(a)), a);
+        EXPECT_EQ(payload::rounded(number_of_key(number_key(a))), a);
         for (const double b : doubles()) {
-            EXPECT_EQ(floating_key(a) < floating_key(b), a < b) << a << " " << b;
+            EXPECT_EQ(number_key(a) < number_key(b), a < b) << a << " " << b;
         }
     }
-    EXPECT_EQ(floating_key(-0.0), floating_key(0.0));
+    EXPECT_EQ(number_key(-0.0), number_key(0.0));
 }
 
-TEST(FieldKey, takes_only_uuids_in_their_usual_form) {
+TEST(FieldKey, takes_uuids_in_every_spelling) {
     const std::string uuid = "6f9619ff-8b86-d011-b42d-00c04fc964ff";
     const auto key = uuid_key(uuid);
     ASSERT_TRUE(key.has_value());
     EXPECT_EQ(key->size(), 16u);
     EXPECT_EQ(uuid_of_key(*key), uuid);
-    EXPECT_FALSE(uuid_key("6F9619FF-8b86-d011-b42d-00c04fc964ff").has_value());
-    EXPECT_FALSE(uuid_key("6f9619ff8b86d011b42d00c04fc964ff").has_value());
+    EXPECT_EQ(uuid_key("6F9619FF-8b86-d011-b42d-00c04fc964ff"), key);
+    EXPECT_EQ(uuid_key("6f9619ff8b86d011b42d00c04fc964ff"), key);
     EXPECT_FALSE(uuid_key("6f9619ff-8b86-d011-b42d-00c04fc964f").has_value());
     EXPECT_FALSE(uuid_key("6f9619ff-8b86-d011-b42d000c04fc964ff").has_value());
     EXPECT_FALSE(uuid_key("6f9619ff-8b86-d011-b42d-00c04fc964fg").has_value());
     EXPECT_FALSE(uuid_key("").has_value());
 }
 
-// Compares the key ranges of all combinations of bounds with plain comparisons.
-template <typename Number, typename Value, typename RangeOf, typename KeyOf>
-void check_ranges(const std::vector<Number>& bounds, const std::vector<Value>& values,
-                  RangeOf range_of, KeyOf key_of) {
+// Compares the key ranges of all combinations of bounds with positions in an ascending list.
+TEST(FieldKey, turns_bounds_into_ranges) {
+    const std::vector<payload::Number> numbers = {-kLargest,  kMin,
+                                                  kMin + 1,   -(int64_t{1} << 53) - 1,
+                                                  -0x1p53,    -1.5,
+                                                  -1,         -kSmallest,
+                                                  0,          kSmallest,
+                                                  0.5,        1,
+                                                  0x1p53,     (int64_t{1} << 53) + 1,
+                                                  kMax - 1,   kMax,
+                                                  0x1p63,     uint64_t{kMax} + 2,
+                                                  UINT64_MAX, 0x1p64,
+                                                  kLargest};
     for (int used = 0; used < 16; ++used) {
-        for (const Number a : bounds) {
-            for (const Number b : bounds) {
-                Bounds<Number> made;
-                if ((used & 1) != 0) made.gt = a;
-                if ((used & 2) != 0) made.gte = a;
-                if ((used & 4) != 0) made.lt = b;
-                if ((used & 8) != 0) made.lte = b;
-                const KeyRange range = range_of(made);
-                for (const Value each : values) {
-                    const auto value = static_cast<Number>(each);
-                    const bool inside = (!made.gt || value > a) && (!made.gte || value >= a) &&
-                                        (!made.lt || value < b) && (!made.lte || value <= b);
-                    ASSERT_EQ(range.contains(key_of(each)), inside)
-                        << each << " " << used << " " << a << " " << b;
+        for (size_t a = 0; a < numbers.size(); ++a) {
+            for (size_t b = 0; b < numbers.size(); ++b) {
+                Bounds<payload::Number> made;
+                if ((used & 1) != 0) made.gt = numbers[a];
+                if ((used & 2) != 0) made.gte = numbers[a];
+                if ((used & 4) != 0) made.lt = numbers[b];
+                if ((used & 8) != 0) made.lte = numbers[b];
+                const KeyRange range = number_range(made);
+                for (size_t i = 0; i < numbers.size(); ++i) {
+                    const bool inside = (!made.gt || i > a) && (!made.gte || i >= a) &&
+                                        (!made.lt || i < b) && (!made.lte || i <= b);
+                    ASSERT_EQ(range.contains(number_key(numbers[i])), inside)
+                        << i << " " << used << " " << a << " " << b;
                 }
             }
         }
     }
-}
-
-TEST(FieldKey, turns_bounds_into_ranges) {
-    check_ranges(doubles(), integers(), integer_range, integer_key);
-    check_ranges(doubles(), doubles(), floating_range, floating_key);
-    check_ranges(integers(), integers(), datetime_range, integer_key);
-}
-
-TEST(FieldKey, gives_nothing_for_bounds_that_are_no_numbers) {
-    EXPECT_FALSE(floating_range({.gt = NAN}).contains(floating_key(1)));
-    EXPECT_FALSE(integer_range({.lt = NAN}).contains(integer_key(1)));
 }
 
 TEST(FieldKey, covers_a_prefix_with_a_range) {
@@ -137,8 +134,7 @@ TEST(FieldKey, covers_a_prefix_with_a_range) {
 
 TEST(FieldKey, reads_keys_of_the_wrong_length) {
     for (const std::string key : {"", "x", "1234567", "12345678901234567"}) {
-        static_cast<void>(integer_of_key(key));
-        static_cast<void>(floating_of_key(key));
+        static_cast<void>(number_of_key(key));
         static_cast<void>(boolean_of_key(key));
         static_cast<void>(uuid_of_key(key));
         EXPECT_EQ(geo_of_key(key).lon, 0);

@@ -86,14 +86,18 @@ bool has_count(const JsonValue& payload, const payload::JsonPath& path, uint64_t
 }
 
 bool same(const JsonValue& a, const JsonValue& b) {
+    if (a.is_number() && b.is_number()) {
+        return payload::exact(*payload::number_in(a)) == payload::exact(*payload::number_in(b));
+    }
+    if (const auto uuid = payload::parse_uuid(a.as_string())) {
+        return uuid == payload::parse_uuid(b.as_string());
+    }
     if (a.kind() != b.kind()) return false;
     switch (a.kind()) {
         case JsonKind::boolean:
             return a.as_bool() == b.as_bool();
         case JsonKind::string:
             return a.as_string() == b.as_string();
-        case JsonKind::integer:
-            return a.as_integer() == b.as_integer();
         default:
             return false;
     }

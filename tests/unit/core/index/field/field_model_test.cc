@@ -201,7 +201,7 @@ std::optional<std::string> FieldModel::key_of(const JsonValue& value) const {
             if (value.is(base::JsonKind::string)) return value.as_string();
             break;
         case FieldKind::integer:
-            if (value.is(base::JsonKind::integer)) return integer_key(value.as_integer());
+            if (const auto number = payload::number_in(value)) return number_key(*number);
             break;
         case FieldKind::boolean:
             if (value.is(base::JsonKind::boolean)) return boolean_key(value.as_bool());
@@ -221,6 +221,8 @@ Question FieldModel::ask_values() {
     for (size_t i = random_.below(5); i > 0; --i) {
         condition.values.push_back(random_.scalar());
         if (const auto key = key_of(condition.values.back())) keys.push_back(*key);
+        const auto uuid = payload::parse_uuid(condition.values.back().as_string());
+        if (uuid && type_.kind == FieldKind::keyword) spell_uuid(*uuid, kAllUuidSpellings, keys);
     }
     return {condition, KeySet::of(keys, condition.kind == Kind::except)};
 }
@@ -231,12 +233,12 @@ Question FieldModel::ask_range() {
     if (random_.chance(80)) (random_.chance(50) ? condition.bounds.gt : condition.bounds.gte) = low;
     if (random_.chance(80))
         (random_.chance(50) ? condition.bounds.lt : condition.bounds.lte) = high;
-    if (type_.kind == FieldKind::integer) return {condition, integer_range(condition.bounds)};
-    if (type_.kind == FieldKind::floating) return {condition, floating_range(condition.bounds)};
+    const auto range = [](const auto& of) { return number_range({of.lt, of.gt, of.lte, of.gte}); };
+    if (type_.kind != FieldKind::datetime) return {condition, range(condition.bounds)};
     condition.kind = Kind::datetimes;
     condition.times.gte = base::parse_datetime_us(random_.time());
     if (random_.chance(70)) condition.times.lt = base::parse_datetime_us(random_.time());
-    return {condition, datetime_range(condition.times)};
+    return {condition, range(condition.times)};
 }
 
 Question FieldModel::ask_text() {

@@ -58,18 +58,18 @@ TEST_F(FieldSegmentTest, finds_keywords) {
     EXPECT_EQ(find(prefix_range("a")), (Rows{5}));
     EXPECT_EQ(find(prefix_range("")), (Rows{0, 1, 5, 6}));
     EXPECT_EQ(find(prefix_range("oaks")), Rows{});
-    EXPECT_EQ(find(KeyRange::nothing()), Rows{});
+    EXPECT_EQ(find(KeyRange{"", ""}), Rows{});
 }
 
 TEST_F(FieldSegmentTest, finds_numbers_in_ranges) {
     make(type_of(FieldKind::integer), {"5", "[-1,10]", "2.5", "7", "9007199254740993", "null"});
-    EXPECT_EQ(find(integer_range({.gte = 5})), (Rows{0, 1, 3, 4}));
-    EXPECT_EQ(find(integer_range({.lt = 7, .gt = 5})), Rows{});
-    EXPECT_EQ(find(integer_range({.lt = 0})), (Rows{1}));
-    // As a double, 9007199254740993 equals 9007199254740992.
-    EXPECT_EQ(find(integer_range({.gt = 9007199254740992.0})), Rows{});
-    EXPECT_EQ(find(integer_range({.gte = 9007199254740992.0})), (Rows{4}));
-    EXPECT_EQ(find(KeySet::of({integer_key(10), integer_key(7)})), (Rows{1, 3}));
+    EXPECT_EQ(find(number_range({.gte = 5})), (Rows{0, 1, 3, 4}));
+    EXPECT_EQ(find(number_range({.lt = 7, .gt = 5})), Rows{});
+    EXPECT_EQ(find(number_range({.lt = 0})), (Rows{1}));
+    EXPECT_EQ(find(number_range({.gt = 9007199254740993})), Rows{});
+    EXPECT_EQ(find(number_range({.gt = 9007199254740992.0})), (Rows{4}));
+    EXPECT_EQ(find(number_range({.gte = 9007199254740992.0})), (Rows{4}));
+    EXPECT_EQ(find(KeySet::of({number_key(10), number_key(7)})), (Rows{1, 3}));
 }
 
 TEST_F(FieldSegmentTest, finds_places) {

@@ -20,10 +20,12 @@ TEST(FieldValues, takes_the_strings_for_keywords) {
     EXPECT_TRUE(values.facts.has_other);
 }
 
-TEST(FieldValues, takes_only_integers_that_are_written_so) {
+TEST(FieldValues, takes_whole_numbers_of_64_bits) {
     const FieldType type = type_of(FieldKind::integer);
-    EXPECT_EQ(keys_of(values_of(R"({"f":-3})", type)), Keys{integer_key(-3)});
-    for (const char* json : {R"({"f":1.0})", R"({"f":18446744073709551615})", R"({"f":"1"})",
+    EXPECT_EQ(keys_of(values_of(R"({"f":-3})", type)), Keys{number_key(-3)});
+    EXPECT_EQ(keys_of(values_of(R"({"f":[1.0,1,18446744073709551615]})", type)),
+              (Keys{number_key(1), number_key(UINT64_MAX)}));
+    for (const char* json : {R"({"f":1.5})", R"({"f":18446744073709551616})", R"({"f":"1"})",
                              R"({"f":true})", R"({"f":{}})", R"({"f":[[1]]})"}) {
         const FieldValues values = values_of(json, type);
         EXPECT_EQ(values.size(), 0u) << json;
@@ -31,16 +33,16 @@ TEST(FieldValues, takes_only_integers_that_are_written_so) {
     }
 }
 
-TEST(FieldValues, takes_numbers_that_a_double_holds) {
+TEST(FieldValues, takes_all_numbers) {
     const FieldType type = type_of(FieldKind::floating);
     for (const char* json : {"1.5", "-2", "9007199254740992", "9007199254740994", "-0.0",
-                             "9223372036854775808", "-9223372036854775808"}) {
+                             "9223372036854775808", "-9223372036854775808", "9007199254740993",
+                             "9223372036854775807", "18446744073709551615"}) {
         const FieldValues values = values_of(std::string(R"({"f":)") + json + "}", type);
         EXPECT_EQ(values.size(), 1u) << json;
         EXPECT_FALSE(values.facts.has_other) << json;
     }
-    for (const char* json :
-         {"9007199254740993", "9223372036854775807", "18446744073709551615", "\"1\""}) {
+    for (const char* json : {"true", "\"1\""}) {
         const FieldValues values = values_of(std::string(R"({"f":)") + json + "}", type);
         EXPECT_EQ(values.size(), 0u) << json;
         EXPECT_TRUE(values.facts.has_other) << json;
@@ -52,14 +54,14 @@ TEST(FieldValues, takes_booleans_datetimes_uuids_and_places) {
               (Keys{boolean_key(false), boolean_key(true)}));
     const FieldValues times =
         values_of(R"({"f":["1970-01-01T00:00:01Z","later"]})", type_of(FieldKind::datetime));
-    EXPECT_EQ(keys_of(times), Keys{integer_key(1000000)});
+    EXPECT_EQ(keys_of(times), Keys{number_key(1000000)});
     EXPECT_TRUE(times.facts.has_other);
     const std::string uuid = "6f9619ff-8b86-d011-b42d-00c04fc964ff";
     const FieldValues uuids =
         values_of(R"({"f":[")" + uuid + R"(","6F9619FF-8B86-D011-B42D-00C04FC964FF"]})",
                   type_of(FieldKind::uuid));
     EXPECT_EQ(keys_of(uuids), Keys{*uuid_key(uuid)});
-    EXPECT_TRUE(uuids.facts.has_other);
+    EXPECT_FALSE(uuids.facts.has_other);
     const FieldValues places =
         values_of(R"({"f":[{"lon":1,"lat":2.5},{"lon":1}]})", type_of(FieldKind::geo));
     EXPECT_EQ(keys_of(places), Keys{geo_key({1, 2.5})});

@@ -69,8 +69,8 @@ TEST(DecodeFilter, reads_matches) {
 
 TEST(DecodeFilter, reads_ranges_of_numbers_and_dates) {
     const auto range = check<query::Range>(R"("range":{"gt":1,"lte":2.5,"lt":null})");
-    EXPECT_EQ(range.gt, 1.0);
-    EXPECT_EQ(range.lte, 2.5);
+    EXPECT_EQ(range.gt, payload::Number(1));
+    EXPECT_EQ(range.lte, payload::Number(2.5));
     EXPECT_FALSE(range.lt.has_value() || range.gte.has_value());
     const auto dates = check<query::DatetimeRange>(R"("range":{"gte":"2024-01-02"})");
     EXPECT_EQ(dates.gte, base::parse_datetime_us("2024-01-02"));
@@ -138,7 +138,7 @@ TEST(DecodeFilter, refuses_wrong_conditions_by_their_place) {
         {R"({"key":"a","match":{}})", "must[0].match: one of value, any, except,"},
         {R"({"key":"a","match":{"value":1,"any":[1]}})",
          "must[0].match: value and any: give only one of them"},
-        {R"({"key":"a","match":{"value":18446744073709551615}})", "must[0].match.value: expected"},
+        {R"({"key":"a","match":{"value":18446744073709551616}})", "must[0].match.value: expected"},
         {R"({"key":"a","match":{"any":[1,true]}})", "must[0].match.any[1]: expected a string or"},
         {R"({"key":"a","match":{"any":"x"}})", "must[0].match.any: expected an array"},
         {R"({"key":"a","match":{"text":1}})", "must[0].match.text: expected a string, got 1"},

@@ -309,6 +309,23 @@ TEST(DecodeRequest, reads_the_settings_of_an_index_as_json) {
     EXPECT_EQ(create("keyword").status().code(), Code::invalid);
 }
 
+TEST(DecodeRequest, reads_one_unsigned_start_of_an_order) {
+    for (const bool twice : {false, true}) {
+        Builder builder;
+        const auto name = builder.CreateString("c");
+        const auto other = twice ? flatbuffers::Optional<int64_t>(1) : flatbuffers::nullopt;
+        const auto order = fb::CreateOrderByDirect(builder, "a", true, other, {}, UINT64_MAX);
+        finish(builder, fb::RequestBody::ScrollPoints,
+               fb::CreateScrollPoints(builder, name, 0, 10, 0, 0, 0, order));
+        AlignedMessage message;
+        const auto request = decode_flat(builder, message);
+        ASSERT_EQ(request.ok(), !twice);
+        if (twice) continue;
+        EXPECT_EQ(std::get<ScrollPoints>(request->body).order_by->start_from,
+                  OrderValue(UINT64_MAX));
+    }
+}
+
 TEST(DecodeRequest, reads_orders_and_search_parameters) {
     Builder builder;
     auto name = builder.CreateString("c");

@@ -11,9 +11,11 @@ import java.util.Map;
  *  them. Columns that were not requested are null, or have no elements.
  *
  *  @param numbers  the ids, if all of them are numbers
- *  @param ids      the ids otherwise: strings one after another, of which number i ends at idEnds[i] */
+ *  @param ids      the ids otherwise: strings one after another, of which number i ends at idEnds[i]
+ *  @param orderTexts  the exact text of each integer in orderReals, as bytes; empty for other numbers */
 record Columns(long[] numbers, byte[] ids, int[] idEnds, long[] versions, float[] scores, byte[] payloads,
-               int[] payloadEnds, long[] orderIntegers, double[] orderReals, VectorColumn[] vectors) {
+               int[] payloadEnds, long[] orderIntegers, double[] orderReals, Object[] orderTexts,
+               VectorColumn[] vectors) {
 
     /** The vectors with one name.
      *
@@ -42,6 +44,9 @@ record Columns(long[] numbers, byte[] ids, int[] idEnds, long[] versions, float[
     }
 
     private Number orderValue(int i) {
+        if (orderTexts != null && orderTexts[i] instanceof byte[] text && text.length > 0) {
+            return (Number) value(new String(text, StandardCharsets.UTF_8));
+        }
         if (orderIntegers != null) {
             return orderIntegers[i];
         }

@@ -1,0 +1,44 @@
+// The values that matches, facets and groups distinguish: booleans, whole numbers and strings.
+// 2020.0 is the same value as 2020, and all spellings of a UUID are the same value.
+// Not thread-safe: pure functions, and a plain container.
+#pragma once
+
+#include <map>
+#include <optional>
+#include <utility>
+#include <vector>
+
+#include "core/query/filter.h"
+
+namespace grape::query {
+
+// Returns nullopt if the number has a fraction or needs more than 64 bits.
+std::optional<MatchScalar> whole_scalar(const payload::Number& number);
+// Returns nullopt for booleans and strings.
+std::optional<payload::Number> scalar_number(const MatchScalar& value);
+// Returns the same result for equal values: a UUID is spelled in lower case with hyphens.
+MatchScalar canonical(MatchScalar value);
+
+// Counts equal values together. A UUID keeps its spelling unless it is added in several; it then
+// gets the canonical one. So the result does not depend on the order of the calls.
+class ScalarCounts {
+  public:
+    void add(MatchScalar value, uint64_t count);
+    // Returns booleans, then numbers, then strings, each ascending by their canonical form.
+    std::vector<std::pair<MatchScalar, uint64_t>> sorted() &&;
+
+  private:
+    struct Before {
+        bool operator()(const MatchScalar& a, const MatchScalar& b) const;
+    };
+    struct Entry {
+        uint64_t count = 0;
+        std::string spelling;  // of a UUID; empty if it is canonical
+    };
+    std::map<MatchScalar, Entry, Before> entries_;
+};
+
+// Returns the distinct values at the path, ordered and spelled as by ScalarCounts.
+std::vector<MatchScalar> scalars_at(payload::PayloadView payload, const payload::JsonPath& path);
+
+}  // namespace grape::query
