@@ -1,6 +1,7 @@
 #include "net/cluster/host/shard_codec.h"
 
 #include "net/cluster/codec.h"
+#include "net/cluster/host/zero_vectors.h"
 
 // The forms specialise a template of the enclosing namespace, so they cannot be in this one.
 #define GRAPE_ENUM_FORM(Type, lowest, highest)                            \
@@ -138,10 +139,13 @@ struct grape::net::cluster::Form<grape::reply::ReplyMemory> {
 namespace grape::net::cluster::host {
 
 raft::Data encode_request(const request::Request& request) {
-    return std::make_shared<const std::string>(encode(request));
+    std::string bytes = encode(request);
+    if (needs_zero_vector_mark(request)) bytes.insert(bytes.begin(), kZeroVectorMark);
+    return std::make_shared<const std::string>(std::move(bytes));
 }
 
 base::Result<request::Request> decode_request(std::string_view bytes) {
+    if (bytes.starts_with(kZeroVectorMark)) bytes.remove_prefix(1);
     return decode<request::Request>(bytes);
 }
 
