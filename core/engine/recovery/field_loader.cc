@@ -15,12 +15,16 @@ namespace {
 
 using Input = std::pair<storage::SegmentKey, storage::SegmentRecord>;
 
+// Returns null if the segment has an earlier format.
 Result<std::shared_ptr<const index::field::FieldSegment>> open_segment(
     const Input& input, snapshot::FileTable& files, const index::field::FieldType& type,
     storage::Placement placement) {
     const storage::SegmentRecord& record = input.second;
     GRAPE_ASSIGN(std::shared_ptr<storage::Blob> blob,
                  files.open(record.blob, storage::BlobKind::fields, placement));
+    if (snapshot::has_earlier_format(*blob, record.offset)) {
+        return std::shared_ptr<const index::field::FieldSegment>();
+    }
     GRAPE_ASSIGN(std::shared_ptr<index::field::FieldSegment> segment,
                  index::field::FieldSegment::open(std::move(blob), {record.offset, record.length},
                                                   type, record.segment_id));
@@ -31,7 +35,7 @@ Result<std::shared_ptr<const index::field::FieldSegment>> open_segment(
 }
 
 // Opens the segments of a field's index, oldest first. Returns Code::corrupt if one is damaged or
-// if they do not cover all versions from 0 on.
+// if they do not cover all versions from 0 on. Returns none if they have an earlier format.
 Result<std::vector<std::shared_ptr<const index::field::FieldSegment>>> open_segments(
     const std::vector<Input>& inputs, const snapshot::Collection::Field& schema,
     snapshot::FileTable& files, storage::Placement placement) {
@@ -46,6 +50,7 @@ Result<std::vector<std::shared_ptr<const index::field::FieldSegment>>> open_segm
     for (const Input* each : mine) {
         GRAPE_ASSIGN(std::shared_ptr<const index::field::FieldSegment> segment,
                      open_segment(*each, files, schema.type, placement));
+        if (segment == nullptr) return decltype(out)();
         const uint64_t high = out.empty() ? 0 : out.back()->interval().high;
         if (segment->interval().low != high) {
             return Status::make_corrupt("no segment covers the versions after ", high);

@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "core/index/field/field_layout.h"
+
 namespace grape::engine::snapshot {
 
 using base::Result;
@@ -35,6 +37,11 @@ Status index_payloads(const Collection::Field& schema, VersionInterval interval,
               base::cat("payload index of '", schema.path.to_string(), "': skipped ", damaged,
                         " points with damaged payloads; first error: ", first_damage.message()));
     return {};
+}
+
+bool has_earlier_format(const storage::Blob& file, uint64_t offset) {
+    const auto header = file.read(offset, index::field::kFieldHeaderBytes);
+    return header.ok() && index::field::is_outdated_field_header(base::as_text(header->bytes()));
 }
 
 }  // namespace grape::engine::snapshot

@@ -21,4 +21,7 @@ base::Status index_payloads(const Collection::Field& schema, index::field::Versi
                             const RowTable& rows, const ReadPayload& payload,
                             const base::Logger& logger, FieldSegments& out);
 
+// Whether the segment of a payload index at `offset` was written in an earlier format.
+bool has_earlier_format(const storage::Blob& file, uint64_t offset);
+
 }  // namespace grape::engine::snapshot

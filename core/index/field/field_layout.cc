@@ -63,6 +63,15 @@ std::string encode_field_header(const FieldHeader& header) {
     return out;
 }
 
+bool is_outdated_field_header(std::string_view bytes) {
+    base::ByteReader in(bytes);
+    if (in.le<uint32_t>() != kMagic) return false;
+    const auto version = in.le<uint32_t>();
+    const auto kind = in.le<uint32_t>();
+    return is_kind(kind) && version != 0 &&
+           version < format_version_of(static_cast<FieldKind>(kind));
+}
+
 std::optional<FieldHeader> decode_field_header(std::string_view bytes) {
     base::ByteReader in(bytes);
     if (in.le<uint32_t>() != kMagic) return std::nullopt;

@@ -25,6 +25,8 @@ std::string encode_field_header(const FieldHeader& header);
 // Returns nullopt if the bytes are not a valid header. The counts in a valid header are small
 // enough that the sums in FieldLayout cannot overflow.
 std::optional<FieldHeader> decode_field_header(std::string_view bytes);
+// Whether the bytes are a header of an earlier version of the format.
+bool is_outdated_field_header(std::string_view bytes);
 
 constexpr size_t offset_width(uint64_t total) {
     return total > UINT32_MAX ? 8 : 4;
