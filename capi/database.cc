@@ -29,11 +29,17 @@ Status set_path(const char* path, uint64_t flags, engine::OpenOptions& options) 
         return Status::make_invalid(
             "options.flags: GRAPE_OPEN_SHARED is not possible with GRAPE_OPEN_IN_MEMORY");
     }
+    const bool read_only = (flags & GRAPE_OPEN_READ_ONLY) != 0;
+    if (in_memory && read_only) {
+        return Status::make_invalid(
+            "options.flags: a database in memory cannot be opened read-only");
+    }
     if (in_memory) return {};
     GRAPE_TRY(check_path(path));
-    options.path = path;
+    options.path = read_only ? base::Path(path).read_only() : path;
+    if (read_only) options.shared = false;  // each reader opens the files itself
     if (!options.shared) return {};
-    // The directory may be opened much later, when the working directory has changed.
+    // Other processes get messages with this path, and may have another working directory.
     GRAPE_ASSIGN(options.path, absolute_path(path));
     return {};
 }

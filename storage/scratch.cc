@@ -1,12 +1,14 @@
 #include "storage/scratch.h"
 
 #include <fcntl.h>
-#include <stdlib.h>
 #include <sys/mman.h>
 #include <unistd.h>
 
 #include <cerrno>
 #include <cstring>
+
+#include "core/base/file.h"
+#include "core/base/random.h"
 
 namespace grape::storage {
 namespace {
@@ -14,26 +16,28 @@ namespace {
 using base::Result;
 using base::Status;
 
-Status failed(const std::string& directory, const char* what, int error) {
+Status failed(const base::Path& directory, const char* what, int error) {
     return Status::make_io("scratch file in '", directory, "': ", what, ": ", std::strerror(error));
 }
 
 // Opens a file without a name. If the file system does not support O_TMPFILE, creates a named file
 // and unlinks it at once.
-int open_nameless(const std::string& directory) {
+int open_nameless(const base::Path& directory) {
 #ifdef O_TMPFILE
-    const int file = ::open(directory.c_str(), O_TMPFILE | O_RDWR | O_CLOEXEC, 0600);
+    const int file = base::open_descriptor(directory, O_TMPFILE | O_RDWR, 0600);
     if (file >= 0) return file;
 #endif
-    std::string name = directory + "/scratch-XXXXXX";
-    const int named = ::mkostemp(name.data(), O_CLOEXEC);
-    if (named >= 0) ::unlink(name.c_str());
+    const Result<uint64_t> number = base::random_id();
+    if (!number.ok()) return -1;
+    const base::Path name = directory / base::cat("scratch-", *number);
+    const int named = base::open_descriptor(name, O_CREAT | O_EXCL | O_RDWR, 0600);
+    if (named >= 0) ::unlinkat(name.descriptor(), name.relative(), 0);
     return named;
 }
 
 }  // namespace
 
-Result<std::unique_ptr<ScratchMemory>> ScratchMemory::create(const std::string& directory,
+Result<std::unique_ptr<ScratchMemory>> ScratchMemory::create(const base::Path& directory,
                                                              size_t size_bytes) {
     const int file = open_nameless(directory);
     if (file < 0) return failed(directory, "open", errno);

@@ -11,6 +11,7 @@
 #include <memory>
 #include <string>
 
+#include "core/base/path.h"
 #include "core/base/result.h"
 
 namespace grape::storage {
@@ -18,7 +19,7 @@ namespace grape::storage {
 class ScratchMemory {
   public:
     // Creates the file in `directory`; its bytes are zero. Returns Code::io if the disk is full.
-    static base::Result<std::unique_ptr<ScratchMemory>> create(const std::string& directory,
+    static base::Result<std::unique_ptr<ScratchMemory>> create(const base::Path& directory,
                                                                size_t size_bytes);
     // Uses ordinary memory instead, for data that must not reach the disk.
     static base::Result<std::unique_ptr<ScratchMemory>> create_without_file(size_t size_bytes);

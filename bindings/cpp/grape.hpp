@@ -389,7 +389,8 @@ struct OpenOptions {
     std::function<void(std::int32_t level, const char* message)> log;
     // Encrypts the database (docs/encryption.md). An empty string is an error.
     std::optional<std::string> key = {};
-    bool warm_up = false;  // read all collections while opening
+    bool warm_up = false;    // read all collections while opening
+    bool read_only = false;  // write nothing; see GRAPE_OPEN_READ_ONLY
 };
 
 // The result of Database::health(); docs/reliability.md describes the report.
@@ -429,6 +430,7 @@ class Database {
         grape_open_options raw = GRAPE_OPEN_OPTIONS_INIT;
         raw.key = text_of(options.key);
         if (options.warm_up) raw.flags |= GRAPE_OPEN_WARM_UP;
+        if (options.read_only) raw.flags |= GRAPE_OPEN_READ_ONLY;
         if (!options.create_if_missing) raw.flags |= GRAPE_OPEN_MUST_EXIST;
         if (options.in_memory) raw.flags |= GRAPE_OPEN_IN_MEMORY;
         if (!options.background) raw.flags |= GRAPE_OPEN_NO_BACKGROUND;

@@ -43,6 +43,9 @@ type Options struct {
 	Key Key
 	// Read all collections before Open returns, so that the first searches are fast.
 	WarmUp bool
+	// Write nothing, so that the directory may be read-only.
+	// Many processes can do this at once, but none can open the database for writing meanwhile.
+	ReadOnly bool
 }
 
 // Database is an open database. It is closed by Close, or by the garbage collector when the program no
@@ -71,7 +74,8 @@ func Open(path string, options ...Options) (*Database, error) {
 	native.key = key
 	flags := map[C.uint64_t]bool{C.GRAPE_OPEN_MUST_EXIST: o.MustExist, C.GRAPE_OPEN_NO_BACKGROUND: o.NoBackground,
 		C.GRAPE_OPEN_NO_AUTOMATIC_INDEXES: o.NoAutomaticIndexes, C.GRAPE_OPEN_IN_MEMORY: path == ":memory:",
-		C.GRAPE_OPEN_SHARED: path != ":memory:" && !o.Exclusive, C.GRAPE_OPEN_WARM_UP: o.WarmUp}
+		C.GRAPE_OPEN_SHARED: path != ":memory:" && !o.Exclusive, C.GRAPE_OPEN_WARM_UP: o.WarmUp,
+		C.GRAPE_OPEN_READ_ONLY: o.ReadOnly}
 	for flag, isSet := range flags {
 		if isSet {
 			native.flags |= flag

@@ -8,7 +8,7 @@ using base::Result;
 using base::Status;
 
 // Sends the greeting and returns the owner's.
-Result<Greeting> greet(const Socket& socket, const std::string& directory) {
+Result<Greeting> greet(const Socket& socket, const base::Path& directory) {
     const Waiting give_up = [&] {
         return Status::make_busy(directory, ": in use by process ", socket.process(),
                                  ", which does not answer; is it stopped?");
@@ -27,7 +27,7 @@ Result<Greeting> greet(const Socket& socket, const std::string& directory) {
 // Returns an error if the owner is stopped. Its thread for new connections answers even while a
 // long operation runs. Other failures, such as a missing file or descriptor, say nothing about the
 // owner: if it ends, so does the connection with the operation.
-Status check_alive(const std::string& directory) {
+Status check_alive(const base::Path& directory) {
     const Result<Socket> socket = connect_in(directory);
     const Status answer = socket.ok() ? greet(*socket, directory).status() : socket.status();
     return answer.code() == Code::busy ? answer : Status();
@@ -35,7 +35,7 @@ Status check_alive(const std::string& directory) {
 
 }  // namespace
 
-Result<Connection> Connection::open(const std::string& directory) {
+Result<Connection> Connection::open(const base::Path& directory) {
     GRAPE_ASSIGN(Socket socket, connect_in(directory));
     GRAPE_ASSIGN(const Greeting greeting, greet(socket, directory));
     if (!is_same_version(greeting)) {

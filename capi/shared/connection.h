@@ -6,6 +6,7 @@
 
 #include "capi/shared/operation.h"
 #include "capi/shared/protocol.h"
+#include "core/base/path.h"
 
 namespace grape::capi::shared {
 
@@ -13,7 +14,7 @@ class Connection {
   public:
     // Returns Code::closed if no process answers in the directory, and Code::cancelled if the
     // process that has the database open is closing it.
-    static base::Result<Connection> open(const std::string& directory);
+    static base::Result<Connection> open(const base::Path& directory);
 
     // Runs the operation in the other process. Returns Code::closed if that process has ended or is
     // closing the database: the operation may or may not have been run.
@@ -26,7 +27,7 @@ class Connection {
   private:
     enum class State : uint8_t { idle, sending, waiting };
 
-    Connection(Socket socket, std::string directory)
+    Connection(Socket socket, base::Path directory)
         : socket_(std::move(socket)), directory_(std::move(directory)) {}
     base::Status receive_reply(Operation& operation, const Waiting& waiting);
     base::Status receive_result(Operation& operation, const MessageHeader& header,
@@ -35,7 +36,7 @@ class Connection {
                                  const Waiting& waiting);
 
     Socket socket_;
-    std::string directory_;
+    base::Path directory_;
     State state_ = State::idle;
 };
 

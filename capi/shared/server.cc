@@ -106,7 +106,7 @@ bool report(const Socket& socket, uint64_t done, uint64_t total) {
 
 }  // namespace
 
-Status Server::start(const std::string& directory) {
+Status Server::start(const base::Path& directory) {
     directory_ = directory;
     GRAPE_ASSIGN(spare_, make_socket());
     GRAPE_ASSIGN(listener_, listen_in(directory));

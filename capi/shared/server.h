@@ -13,6 +13,7 @@
 #include "capi/shared/operation.h"
 #include "capi/shared/protocol.h"
 #include "core/base/mutex.h"
+#include "core/base/path.h"
 #include "core/base/thread.h"
 
 namespace grape::capi::shared {
@@ -28,7 +29,7 @@ class Server {
     Server& operator=(const Server&) = delete;
 
     // Creates the socket in the directory. Returns an error if the file system has no sockets.
-    base::Status start(const std::string& directory);
+    base::Status start(const base::Path& directory);
     // Accepts no more operations. Clients are told that the database is being closed.
     void refuse_clients() GRAPE_EXCLUDES(mutex_);
     // Finishes running operations and ends all connections.
@@ -65,7 +66,7 @@ class Server {
 
     engine::Database& database_;
     const MakeOperation make_operation_;
-    std::string directory_;
+    base::Path directory_;
     std::optional<Socket> listener_;
     std::optional<Socket> spare_;  // only its descriptor is needed, to answer that there is none
     base::Thread thread_;

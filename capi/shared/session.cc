@@ -7,6 +7,7 @@
 #include "core/base/clock.h"
 #include "core/base/nomem.h"
 #include "core/base/random.h"
+#include "storage/directory/directory.h"
 #include "storage/directory/directory_keys.h"
 #include "storage/directory/directory_lock.h"
 
@@ -53,13 +54,15 @@ Result<std::unique_ptr<Session>> Session::open(engine::OpenOptions options,
                                                MakeOperation make_operation) {
     std::unique_ptr<Session> session(new Session(std::move(options), make_operation));
     if (session->options_.shared) {
+        // A client may open the database much later, when its name belongs to another one.
+        GRAPE_ASSIGN(session->options_.path,
+                     storage::directory::bind_directory(session->options_.path,
+                                                        session->options_.create_if_missing));
         GRAPE_ASSIGN(session->key_prefix_, base::random_id());
         GRAPE_ASSIGN(std::optional<Connection> owner, session->find_owner());
         if (owner)
             GRAPE_TRY(storage::directory::check_key(session->options_.path, session->options_.key));
         if (owner) session->keep_connection(*std::move(owner));
-        // If the directory disappears later, do not create an empty database in its place.
-        session->options_.create_if_missing = false;
         return session;
     }
     GRAPE_ASSIGN(session->database_, engine::Database::open(session->options_));
@@ -140,6 +143,7 @@ Status Session::try_to_open() {
         const storage::directory::LockHolder holder =
             found.ok() ? found->value_or(storage::directory::LockHolder())
                        : storage::directory::LockHolder();
+        if (holder.is_read_only_handle) return opened.status();
         // Without a process id, the directory is locked only for a moment.
         return holder.process != 0 && !holder.shares ? opened.status() : Status();
     }

@@ -1,7 +1,6 @@
 #include "capi/shared/socket.h"
 
 #include <errno.h>
-#include <fcntl.h>
 #include <sys/socket.h>
 #include <sys/stat.h>
 #include <sys/time.h>
@@ -13,6 +12,7 @@
 #include "core/base/clock.h"
 #include "core/base/file.h"
 #include "core/base/fork.h"
+#include "core/base/nomem.h"
 
 namespace grape::capi::shared {
 namespace {
@@ -20,7 +20,7 @@ namespace {
 using base::Result;
 using base::Status;
 
-constexpr const char* kName = "/socket";
+constexpr const char* kName = "socket";
 
 Status failure(int error, const char* context, const std::string& path) {
     const bool gone = error == EPIPE || error == ECONNRESET || error == ECONNREFUSED ||
@@ -29,31 +29,35 @@ Status failure(int error, const char* context, const std::string& path) {
     return base::errno_status(error, context, path);
 }
 
-// The address of a directory's socket. Addresses have at most 107 bytes, so a longer path is
-// replaced by a short one that leads through a descriptor of the directory.
+// Returns a name of the socket for bind() and connect(), which take no descriptor of a directory
+// and at most 107 bytes. The name leads through /proc. Without /proc, the directory must still have
+// its original name.
+Result<std::string> name_of_socket(const base::Path& directory) {
+    struct stat wanted = {}, found = {};
+    if (!base::read_attributes(directory, &wanted))
+        return base::errno_status(errno, "stat", directory.text());
+    for (const std::string& each :
+         {base::cat("/proc/self/fd/", directory.descriptor()), directory.text()}) {
+        std::string name = base::cat(each, "/", kName);
+        if (name.size() < sizeof(sockaddr_un::sun_path) && base::read_attributes(each, &found) &&
+            found.st_dev == wanted.st_dev && found.st_ino == wanted.st_ino)
+            return name;
+    }
+    return Status::make_unsupported(directory, ": its socket cannot be reached without /proc");
+}
+
 class Address {
   public:
-    explicit Address(const std::string& directory) {
-        std::string path = directory + kName;
-        if (path.size() >= sizeof(address_.sun_path)) {
-            directory_ = ::open(directory.c_str(), O_PATH | O_DIRECTORY | O_CLOEXEC);
-            path = base::cat("/proc/self/fd/", directory_, kName);
-        }
+    explicit Address(const std::string& name) {
         address_.sun_family = AF_UNIX;
-        std::memcpy(address_.sun_path, path.c_str(), path.size() + 1);
+        std::memcpy(address_.sun_path, name.c_str(), name.size() + 1);
     }
-    ~Address() {
-        if (directory_ >= 0) ::close(directory_);
-    }
-    Address(const Address&) = delete;
-    Address& operator=(const Address&) = delete;
 
     const sockaddr* get() const { return reinterpret_cast<const sockaddr*>(&address_); }
     static constexpr socklen_t kSize = sizeof(sockaddr_un);
 
   private:
     sockaddr_un address_ = {};
-    int directory_ = -1;
 };
 
 void set_timeout(int descriptor, int option, uint32_t timeout_ms) {
@@ -157,11 +161,11 @@ int Socket::process() const {
     return peer(descriptor_).pid;
 }
 
-Status Socket::check_user(const std::string& directory) const {
+Status Socket::check_user(const base::Path& directory) const {
     const uid_t user = peer(descriptor_).uid;
     if (user == ::geteuid() || user == 0) return {};
     struct stat attributes = {};
-    if (::stat(directory.c_str(), &attributes) == 0 && attributes.st_uid == user) return {};
+    if (base::read_attributes(directory, &attributes) && attributes.st_uid == user) return {};
     return Status::make_busy(directory, ": in use by process ", process(), " of user ", user,
                              ", which this user cannot share it with");
 }
@@ -172,20 +176,22 @@ Result<Socket> make_socket() {
     return Socket(descriptor);
 }
 
-Result<Socket> listen_in(const std::string& directory) {
+Result<Socket> listen_in(const base::Path& directory) {
     GRAPE_ASSIGN(Socket socket, make_socket());
+    GRAPE_TRY(directory.check_marker());
     remove_socket(directory);
-    const Address address(directory);
+    GRAPE_ASSIGN(const std::string name, name_of_socket(directory));
+    const Address address(name);
     // bind() gives the file the mode of the socket, so there is no moment at which others may
     // connect.
     constexpr int kWaitingMax = 128;
     if (::fchmod(socket.descriptor(), S_IRUSR | S_IWUSR) != 0 ||
         ::bind(socket.descriptor(), address.get(), Address::kSize) != 0) {
         return Status::make_unsupported(
-            base::errno_status(errno, "bind", directory + kName).message());
+            base::errno_status(errno, "bind", (directory / kName).text()).message());
     }
     if (::listen(socket.descriptor(), kWaitingMax) != 0) {
-        return base::errno_status(errno, "listen", directory + kName);
+        return base::errno_status(errno, "listen", (directory / kName).text());
     }
     return socket;
 }
@@ -196,25 +202,29 @@ Result<Socket> accept_from(const Socket& listener) {
     return Socket(descriptor);
 }
 
-Result<Socket> connect_in(const std::string& directory) {
+Result<Socket> connect_in(const base::Path& directory) {
     GRAPE_ASSIGN(Socket socket, make_socket());
     constexpr uint32_t kTimeoutMs = 2000;
     socket.set_timeouts(kTimeoutMs, kTimeoutMs);
-    const Address address(directory);
+    const Result<std::string> name = name_of_socket(directory);
+    if (!name.ok()) return Status::make_closed(name.status().message());
+    const Address address(*name);
     Interruptions interruptions(socket.descriptor(), SO_SNDTIMEO);
     while (::connect(socket.descriptor(), address.get(), Address::kSize) != 0) {
         const bool interrupted = errno == EINTR;
         if (interrupted && !interruptions.is_over()) continue;
         if (interrupted || errno == EAGAIN)
             return Status::make_busy(directory, ": too many processes connect");
-        return failure(errno, "connect", directory + kName);
+        return failure(errno, "connect", (directory / kName).text());
     }
+    GRAPE_TRY(directory.check_marker());  // otherwise the socket is that of another database
     GRAPE_TRY(socket.check_user(directory));
     return socket;
 }
 
-void remove_socket(const std::string& directory) {
-    ::unlink((directory + kName).c_str());
+void remove_socket(const base::Path& directory) {
+    static_cast<void>(
+        base::catch_nomem([&] { return base::remove_file(directory / kName, nullptr); }));
 }
 
 }  // namespace grape::capi::shared

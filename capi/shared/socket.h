@@ -10,6 +10,7 @@
 #include <string>
 #include <utility>
 
+#include "core/base/path.h"
 #include "core/base/result.h"
 
 namespace grape::capi::shared {
@@ -39,7 +40,7 @@ class Socket {
     int process() const;
     // Returns an error unless the other process belongs to the same user, to the owner of the
     // directory, or to root.
-    base::Status check_user(const std::string& directory) const;
+    base::Status check_user(const base::Path& directory) const;
 
   private:
     int descriptor_;
@@ -50,9 +51,9 @@ base::Result<Socket> make_socket();
 // Creates the socket of the directory, replacing that of a process that has ended. The caller must
 // hold the lock on the directory. Only the user of this process, and root, can connect. Returns
 // Code::unsupported if the file system has no sockets.
-base::Result<Socket> listen_in(const std::string& directory);
+base::Result<Socket> listen_in(const base::Path& directory);
 base::Result<Socket> accept_from(const Socket& listener);
-base::Result<Socket> connect_in(const std::string& directory);
-void remove_socket(const std::string& directory);
+base::Result<Socket> connect_in(const base::Path& directory);
+void remove_socket(const base::Path& directory);
 
 }  // namespace grape::capi::shared

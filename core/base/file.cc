@@ -3,10 +3,10 @@
 #include <dirent.h>
 #include <errno.h>
 #include <fcntl.h>
-#include <ftw.h>
 #include <stdio.h>
 #include <string.h>
 #include <sys/stat.h>
+#include <sys/statvfs.h>
 #include <sys/uio.h>
 #include <unistd.h>
 
@@ -50,12 +50,24 @@ int asked(FileFaults* faults, FileOperation operation, const std::string& path, 
     return faults->before(operation, path, bytes == nullptr ? &ignored : bytes);
 }
 
-int open_again(const char* path, int flags, mode_t mode) {
-    int descriptor = -1;
-    do {
-        descriptor = ::open(path, flags, mode);
-    } while (descriptor < 0 && errno == EINTR);
-    return descriptor;
+// Checks that the operation may use the path.
+Status allow(FileFaults* faults, FileOperation operation, const char* context, const Path& path) {
+    const bool reads = operation == FileOperation::open || operation == FileOperation::list;
+    const int error =
+        path.is_read_only() && !reads ? EROFS : asked(faults, operation, path.text(), nullptr);
+    return error == 0 ? path.check_marker() : errno_status(error, context, path.text());
+}
+
+bool may_remove(const Path& path) {
+    return !path.is_read_only() && !path.is_deleted();
+}
+
+int link_name(const Path& from, const Path& to) {
+    return ::linkat(from.descriptor(), from.relative(), to.descriptor(), to.relative(), 0);
+}
+
+int move_name(const Path& from, const Path& to) {
+    return ::renameat(from.descriptor(), from.relative(), to.descriptor(), to.relative());
 }
 
 int sync_again(int descriptor, bool data_only) {
@@ -98,12 +110,26 @@ struct CloseDirectory {
     void operator()(DIR* directory) const { ::closedir(directory); }
 };
 
-std::string parent_of(const std::string& path) {
-    const size_t end = path.find_last_not_of('/');
-    if (end == std::string::npos) return path.empty() ? "." : "/";
-    const size_t slash = path.find_last_of('/', end);
-    if (slash == std::string::npos) return ".";
-    return slash == 0 ? "/" : path.substr(0, slash);
+// Takes over the descriptor. Returns null and keeps errno if that is -1.
+std::unique_ptr<DIR, CloseDirectory> open_entries(int descriptor) {
+    if (descriptor < 0) return nullptr;
+    std::unique_ptr<DIR, CloseDirectory> entries(::fdopendir(descriptor));
+    if (entries == nullptr) ::close(descriptor);
+    return entries;
+}
+
+bool is_entry(std::string_view name) {
+    return name != "." && name != "..";
+}
+
+void remove_entry(int directory, const char* name) {
+    if (::unlinkat(directory, name, 0) == 0) return;
+    const auto entries =
+        open_entries(::openat(directory, name, O_RDONLY | O_DIRECTORY | O_NOFOLLOW | O_CLOEXEC));
+    while (const dirent* entry = entries == nullptr ? nullptr : ::readdir(entries.get())) {
+        if (is_entry(entry->d_name)) remove_entry(::dirfd(entries.get()), entry->d_name);
+    }
+    ::unlinkat(directory, name, AT_REMOVEDIR);
 }
 
 }  // namespace
@@ -138,20 +164,19 @@ Status File::fault(FileOperation operation, const char* context, size_t* bytes) 
     return error == 0 ? Status() : errno_status(error, context, path_);
 }
 
-Result<File> File::open(const std::string& path, Mode mode, FileFaults* faults) {
+Result<File> File::open(const Path& path, Mode mode, FileFaults* faults) {
     const bool create = mode == Mode::create;
     const char* context = create ? "create" : "open";
     const FileOperation operation = create ? FileOperation::create : FileOperation::open;
-    if (const int error = asked(faults, operation, path, nullptr); error != 0) {
-        return errno_status(error, context, path);
-    }
-    int flags = O_CLOEXEC | O_NOFOLLOW | O_NONBLOCK | (mode == Mode::read ? O_RDONLY : O_RDWR);
+    GRAPE_TRY(allow(faults, operation, context, path));
+    if (path.is_read_only() && mode != Mode::read) return errno_status(EROFS, context, path.text());
+    int flags = O_NOFOLLOW | O_NONBLOCK | (mode == Mode::read ? O_RDONLY : O_RDWR);
     if (create) flags |= O_CREAT | O_EXCL;
     File file;
-    file.path_ = path;
+    file.path_ = path.text();
     file.faults_ = faults;
-    file.descriptor_ = open_again(path.c_str(), flags, kFileMode);
-    if (file.descriptor_ < 0) return errno_status(errno, context, path);
+    file.descriptor_ = open_descriptor(path, flags, kFileMode);
+    if (file.descriptor_ < 0) return errno_status(errno, context, path.text());
     // Nothing may fail after a file was created, because the caller would not delete it.
     if (!create) GRAPE_TRY(file.size().status());
     return file;
@@ -290,108 +315,132 @@ void File::close() {
     descriptor_ = -1;
 }
 
-Status remove_file(const std::string& path, FileFaults* faults) {
-    if (const int error = asked(faults, FileOperation::remove, path, nullptr); error != 0) {
-        return errno_status(error, "remove", path);
-    }
-    if (::unlink(path.c_str()) == 0 || errno == ENOENT) return {};
-    return errno_status(errno, "remove", path);
+int open_descriptor(const Path& path, int flags, mode_t mode) {
+    int descriptor = -1;
+    do {
+        descriptor = ::openat(path.descriptor(), path.relative(), flags | O_CLOEXEC, mode);
+    } while (descriptor < 0 && errno == EINTR);
+    return descriptor;
 }
 
-Status link_file(const std::string& from, const std::string& to, FileFaults* faults) {
-    if (const int error = asked(faults, FileOperation::link, to, nullptr); error != 0) {
-        return errno_status(error, "link", to);
-    }
-    return ::link(from.c_str(), to.c_str()) == 0 ? Status() : errno_status(errno, "link", to);
+bool read_attributes(const Path& path, struct stat* attributes) {
+    return ::fstatat(path.descriptor(), path.relative(), attributes, 0) == 0;
 }
 
-Status rename_to_new(const std::string& from, const std::string& to) {
-    if (::renameat2(AT_FDCWD, from.c_str(), AT_FDCWD, to.c_str(), RENAME_NOREPLACE) == 0) return {};
+bool exists(const Path& path) {
+    return ::faccessat(path.descriptor(), path.relative(), F_OK, 0) == 0;
+}
+
+Status check_not_deleted(const Path& path) {
+    if (exists(path) || (errno != ENOENT && errno != ESTALE)) return {};
+    return Status::make_io(path, ": the file was deleted while the database was open");
+}
+
+Result<uint64_t> free_disk_bytes(const Path& directory) {
+    struct statvfs disk;
+    const int descriptor = open_descriptor(directory, O_PATH);
+    const int error = descriptor >= 0 && ::fstatvfs(descriptor, &disk) == 0 ? 0 : errno;
+    if (descriptor >= 0) ::close(descriptor);
+    if (error != 0) return errno_status(error, "stat", directory.text());
+    return uint64_t{disk.f_bavail} * disk.f_frsize;
+}
+
+Status remove_file(const Path& path, FileFaults* faults) {
+    GRAPE_TRY(allow(faults, FileOperation::remove, "remove", path));
+    if (::unlinkat(path.descriptor(), path.relative(), 0) == 0 || errno == ENOENT) return {};
+    return errno_status(errno, "remove", path.text());
+}
+
+Status link_file(const Path& from, const Path& to, FileFaults* faults) {
+    GRAPE_TRY(allow(faults, FileOperation::link, "link", to));
+    return link_name(from, to) == 0 ? Status() : errno_status(errno, "link", to.text());
+}
+
+Status rename_to_new(const Path& from, const Path& to) {
+    GRAPE_TRY(allow(nullptr, FileOperation::link, "rename", to));
+    if (::renameat2(from.descriptor(), from.relative(), to.descriptor(), to.relative(),
+                    RENAME_NOREPLACE) == 0)
+        return {};
     // Some file systems do not support RENAME_NOREPLACE. link() does not replace a file either.
-    if ((errno == EINVAL || errno == ENOSYS) && ::link(from.c_str(), to.c_str()) == 0) {
-        return ::unlink(from.c_str()) == 0 ? Status() : errno_status(errno, "remove", from);
+    if ((errno == EINVAL || errno == ENOSYS) && link_name(from, to) == 0) {
+        return remove_file(from, nullptr);
     }
     // Some of these file systems have no hard links either.
     const bool no_links = errno == EPERM || errno == ENOSYS || errno == EOPNOTSUPP;
-    if (no_links && ::access(to.c_str(), F_OK) != 0 && ::rename(from.c_str(), to.c_str()) == 0) {
-        return {};
-    }
-    return errno == EEXIST ? Status::make_exists(to) : errno_status(errno, "rename", to);
+    if (no_links && !exists(to) && move_name(from, to) == 0) return {};
+    return errno == EEXIST ? Status::make_exists(to) : errno_status(errno, "rename", to.text());
 }
 
-Status rename_directory(const std::string& from, const std::string& to) {
-    return ::rename(from.c_str(), to.c_str()) == 0 ? Status() : errno_status(errno, "rename", to);
+Status replace_file(const Path& from, const Path& to) {
+    GRAPE_TRY(allow(nullptr, FileOperation::link, "rename", to));
+    return move_name(from, to) == 0 ? Status() : errno_status(errno, "rename", to.text());
 }
 
-void remove_tree(const std::string& path) noexcept {
-    constexpr int kDescriptorsMax = 8;
-    const auto remove_one = [](const char* name, const struct stat*, int, FTW*) {
-        ::remove(name);
-        return 0;
-    };
-    ::nftw(path.c_str(), remove_one, kDescriptorsMax, FTW_DEPTH | FTW_PHYS);
+Status rename_directory(const Path& from, const Path& to) {
+    return replace_file(from, to);
 }
 
-Status sync_directory(const std::string& path, FileFaults* faults) {
-    if (const int error = asked(faults, FileOperation::sync_directory, path, nullptr); error != 0) {
-        return errno_status(error, "sync directory", path);
-    }
-    const int descriptor = open_again(path.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC, 0);
-    if (descriptor < 0) return errno_status(errno, "open directory", path);
+void remove_empty_directory(const Path& path) noexcept {
+    if (may_remove(path)) ::unlinkat(path.descriptor(), path.relative(), AT_REMOVEDIR);
+}
+
+void remove_tree(const Path& path) noexcept {
+    if (may_remove(path)) remove_entry(path.descriptor(), path.relative());
+}
+
+Status sync_directory(const Path& path, FileFaults* faults) {
+    GRAPE_TRY(allow(faults, FileOperation::sync_directory, "sync directory", path));
+    const int descriptor = open_descriptor(path, O_RDONLY | O_DIRECTORY);
+    if (descriptor < 0) return errno_status(errno, "open directory", path.text());
     const int error = sync_again(descriptor, false) == 0 ? 0 : errno;
     ::close(descriptor);
-    return error == 0 ? Status() : errno_status(error, "sync directory", path);
+    return error == 0 ? Status() : errno_status(error, "sync directory", path.text());
 }
 
-Status make_new_directory(const std::string& path, FileFaults* faults) {
+Status make_new_directory(const Path& path, FileFaults* faults) {
     const FileOperation operation = FileOperation::make_directory;
-    if (const int error = asked(faults, operation, path, nullptr); error != 0) {
-        return errno_status(error, "make directory", path);
-    }
-    if (::mkdir(path.c_str(), kDirectoryMode) == 0) {
-        const Status synced = catch_nomem([&] { return sync_directory(parent_of(path), faults); });
-        if (!synced.ok()) ::rmdir(path.c_str());
+    GRAPE_TRY(allow(faults, operation, "make directory", path));
+    if (::mkdirat(path.descriptor(), path.relative(), kDirectoryMode) == 0) {
+        const Status synced = catch_nomem([&] { return sync_directory(path.parent(), faults); });
+        if (!synced.ok()) remove_empty_directory(path);
         return synced;
     }
     if (errno == EEXIST) return Status::make_exists(path, ": exists already");
-    return errno_status(errno, "make directory", path);
+    return errno_status(errno, "make directory", path.text());
 }
 
-Status make_directory(const std::string& path, FileFaults* faults) {
+Status make_directory(const Path& path, FileFaults* faults) {
     const Status made = make_new_directory(path, faults);
     if (made.code() != Code::exists) return made;
     // The directory exists, but its name may not be durable: the process that created it may have
     // been killed before it synced the parent. Callers add files only after this function has
     // succeeded, so sync the parent only if the directory is empty.
     GRAPE_ASSIGN(const std::vector<std::string> names, list_directory(path, faults));
-    return names.empty() ? sync_directory(parent_of(path), faults) : Status();
+    return names.empty() ? sync_directory(path.parent(), faults) : Status();
 }
 
-Result<File> create_in(const std::string& directory, const std::string& name, FileFaults* faults) {
-    const std::string path = directory + "/" + name;
+Result<File> create_in(const Path& directory, const std::string& name, FileFaults* faults) {
+    const Path path = directory / name;
     Result<File> file = File::open(path, File::Mode::create, faults);
     if (file.ok() || file.status().code() != Code::not_found) return file;
     GRAPE_TRY(make_directory(directory, faults));
     return File::open(path, File::Mode::create, faults);
 }
 
-Result<std::vector<std::string>> list_directory(const std::string& path, FileFaults* faults) {
-    if (const int error = asked(faults, FileOperation::list, path, nullptr); error != 0) {
-        return errno_status(error, "list", path);
-    }
+Result<std::vector<std::string>> list_directory(const Path& path, FileFaults* faults) {
+    GRAPE_TRY(allow(faults, FileOperation::list, "list", path));
     std::vector<std::string> names;
-    const std::unique_ptr<DIR, CloseDirectory> directory(::opendir(path.c_str()));
+    const auto directory = open_entries(open_descriptor(path, O_RDONLY | O_DIRECTORY));
     if (directory == nullptr) {
         if (errno == ENOENT) return names;
-        return errno_status(errno, "list", path);
+        return errno_status(errno, "list", path.text());
     }
     errno = 0;
     while (const dirent* entry = ::readdir(directory.get())) {
-        const std::string_view name = entry->d_name;
-        if (name != "." && name != "..") names.emplace_back(name);
+        if (is_entry(entry->d_name)) names.emplace_back(entry->d_name);
         errno = 0;
     }
-    if (errno != 0) return errno_status(errno, "list", path);
+    if (errno != 0) return errno_status(errno, "list", path.text());
     return names;
 }
 
@@ -410,7 +459,7 @@ uint64_t number_of_name(std::string_view name, std::string_view suffix) {
     return numbered_name(number, suffix) == name ? number : 0;
 }
 
-Result<std::vector<uint64_t>> list_numbered(const std::string& directory, std::string_view suffix,
+Result<std::vector<uint64_t>> list_numbered(const Path& directory, std::string_view suffix,
                                             FileFaults* faults) {
     GRAPE_ASSIGN(const std::vector<std::string> names, list_directory(directory, faults));
     std::vector<uint64_t> numbers;

@@ -1,9 +1,12 @@
 // File: access to files and directories through POSIX calls. It repeats interrupted and partial
 // calls, names the path and the system's reason in errors, and lets tests inject faults.
 //
-// Invariants: opening a file never truncates it, and creating a file never replaces one.
+// Invariants: opening a file never truncates it, and creating a file never replaces one. No file
+// is opened, created or deleted through a path whose marker is gone (path.h).
 // Only read_at() and size() are thread-safe. Other functions of a File need exclusive access.
 #pragma once
+
+#include <sys/stat.h>
 
 #include <cstddef>
 #include <cstdint>
@@ -12,6 +15,7 @@
 #include <vector>
 
 #include "core/base/bytes.h"
+#include "core/base/path.h"
 #include "core/base/result.h"
 
 namespace grape::base {
@@ -56,7 +60,7 @@ class File {
     };
     // Returns an error if the path is not a regular file. Does not follow a symbolic link and does
     // not block on a FIFO.
-    static Result<File> open(const std::string& path, Mode mode, FileFaults* faults);
+    static Result<File> open(const Path& path, Mode mode, FileFaults* faults);
 
     File() = default;
     ~File() { close(); }
@@ -65,6 +69,7 @@ class File {
 
     bool is_open() const { return descriptor_ >= 0; }
     int descriptor() const { return descriptor_; }
+    // For messages only.
     const std::string& path() const { return path_; }
 
     Result<uint64_t> size() const;
@@ -100,34 +105,47 @@ class File {
     bool bypasses_cache_ = false;
 };
 
+// Like open(), for files that File does not cover. Returns -1 and sets errno if it fails.
+int open_descriptor(const Path& path, int flags, mode_t mode = 0);
+// Like stat(). Returns false and sets errno if it fails.
+bool read_attributes(const Path& path, struct stat* attributes);
+bool exists(const Path& path);
+// Returns Code::io if a file that is being written has lost its name, and so all its data.
+Status check_not_deleted(const Path& path);
+// Returns the space of the file system that this process may still use.
+Result<uint64_t> free_disk_bytes(const Path& directory);
 // Deletes a file. Succeeds if the file does not exist.
-Status remove_file(const std::string& path, FileFaults* faults);
+Status remove_file(const Path& path, FileFaults* faults);
 // Gives a file a second name in the same file system (a hard link). Never replaces another file.
-Status link_file(const std::string& from, const std::string& to, FileFaults* faults);
+Status link_file(const Path& from, const Path& to, FileFaults* faults);
 // Renames a file, but never replaces another: returns Code::exists if the new name is taken. On
 // file systems without RENAME_NOREPLACE and hard links, the check and the rename are two steps.
-Status rename_to_new(const std::string& from, const std::string& to);
+Status rename_to_new(const Path& from, const Path& to);
+// Renames a file, and replaces any file with the new name.
+Status replace_file(const Path& from, const Path& to);
 // Renames a directory. The new name must be free, or that of an empty directory.
-Status rename_directory(const std::string& from, const std::string& to);
+Status rename_directory(const Path& from, const std::string& to);
+// Deletes a directory if it is empty.
+void remove_empty_directory(const Path& path) noexcept;
 // Deletes a directory with all that it contains, as far as possible. Follows no symbolic links.
-void remove_tree(const std::string& path) noexcept;
+void remove_tree(const Path& path) noexcept;
 // Makes created, renamed and deleted names in a directory durable.
-Status sync_directory(const std::string& path, FileFaults* faults);
+Status sync_directory(const Path& path, FileFaults* faults);
 // Creates a directory if it does not exist, and makes its name durable.
-Status make_directory(const std::string& path, FileFaults* faults);
+Status make_directory(const Path& path, FileFaults* faults);
 // Returns Code::exists if something exists at `path`.
-Status make_new_directory(const std::string& path, FileFaults* faults);
+Status make_new_directory(const Path& path, FileFaults* faults);
 // Creates the file `name` in a directory, and the directory if it does not exist.
-Result<File> create_in(const std::string& directory, const std::string& name, FileFaults* faults);
+Result<File> create_in(const Path& directory, const std::string& name, FileFaults* faults);
 // Returns the names in a directory without "." and "..", or an empty list if it does not exist.
-Result<std::vector<std::string>> list_directory(const std::string& path, FileFaults* faults);
+Result<std::vector<std::string>> list_directory(const Path& path, FileFaults* faults);
 
 // Returns the name of a numbered file: at least six digits and a suffix, such as "000017.vec".
 std::string numbered_name(uint64_t number, std::string_view suffix);
 // Returns the number in such a name, or 0 if numbered_name() would not create this name.
 uint64_t number_of_name(std::string_view name, std::string_view suffix);
 // Returns the numbers of all files with this suffix, in ascending order.
-Result<std::vector<uint64_t>> list_numbered(const std::string& directory, std::string_view suffix,
+Result<std::vector<uint64_t>> list_numbered(const Path& directory, std::string_view suffix,
                                             FileFaults* faults);
 
 }  // namespace grape::base

@@ -15,6 +15,7 @@
 #include "core/base/clock.h"
 #include "core/base/log.h"
 #include "core/base/memory_budget.h"
+#include "core/base/path.h"
 #include "core/base/result.h"
 #include "core/engine/backup/backup.h"
 #include "core/engine/health.h"
@@ -25,7 +26,9 @@
 namespace grape::engine {
 
 struct OpenOptions {
-    std::string path;  // "" = in memory, lost at close
+    // Empty: in memory, lost at close. With Path::read_only(), the database must exist, refuses
+    // writes and does no background work.
+    base::Path path;
     bool create_if_missing = true;
     bool shared = false;     // this process also runs requests of others (capi/shared/)
     bool background = true;  // flush and compact in the background

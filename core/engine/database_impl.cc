@@ -27,7 +27,6 @@ DatabaseImpl::DatabaseImpl(const OpenOptions& options)
       calls_(options.clock == nullptr ? base::Clock::system() : *options.clock) {
     services_.sizes = options.sizes;
     services_.is_in_memory = options.path.empty();
-    services_.directory = options.path;
     services_.clock = options.clock == nullptr ? &base::Clock::system() : options.clock;
     services_.logger = options.logger;
 }
@@ -54,18 +53,22 @@ Result<std::unique_ptr<DatabaseImpl>> DatabaseImpl::open(const OpenOptions& opti
     std::unique_ptr<DatabaseImpl> impl(new DatabaseImpl(options));
     GRAPE_TRY(impl->open_stores());
     GRAPE_TRY(impl->start());
-    impl->destroy_deleted_keys(storage::Sync::no);  // opening has made the store durable
-    // A failure does not prevent opening: the next restore or open tries again.
-    if (const Status deleted = impl->delete_staging(); !deleted.ok()) {
-        base::log(options.logger, base::LogLevel::warning,
-                  base::cat("cannot delete a partly restored collection: ", deleted.to_string()));
-    }
+    if (!options.path.is_read_only()) impl->finish_deletions();
     if (options.warm_up) {
         impl->enter(State::warming_up);
         GRAPE_TRY(impl->warm_up());
     }
     impl->enter(State::ready);
     return impl;
+}
+
+void DatabaseImpl::finish_deletions() {
+    destroy_deleted_keys(storage::Sync::no);  // opening has made the store durable
+    // A failure does not prevent opening: the next restore or open tries again.
+    if (const Status deleted = delete_staging(); !deleted.ok()) {
+        base::log(options_.logger, base::LogLevel::warning,
+                  base::cat("cannot delete a partly restored collection: ", deleted.to_string()));
+    }
 }
 
 Status DatabaseImpl::plan_memory(storage::stores::StoreOptions& store) {
@@ -82,14 +85,20 @@ Status DatabaseImpl::plan_memory(storage::stores::StoreOptions& store) {
 // Reports `opening` only after the directory is locked. A shared handle may try to open it many
 // times, and must report the state once.
 Status DatabaseImpl::open_directory(storage::stores::StoreOptions& store) {
-    const std::string& path = options_.path;
-    GRAPE_TRY(storage::directory::prepare_directory(path, options_.create_if_missing)
-                  .with_detail(base::Detail::database));
-    GRAPE_ASSIGN(lock_, storage::directory::lock_directory(path, options_.shared));
+    const bool writes = !options_.path.is_read_only();
+    GRAPE_ASSIGN(services_.directory, storage::directory::bind_directory(
+                                          options_.path, writes && options_.create_if_missing));
+    const base::Path& path = services_.directory;
+    GRAPE_ASSIGN(lock_, writes ? storage::directory::lock_directory(path, options_.shared)
+                               : storage::directory::take_read_lock(path));
     enter(State::opening);
     GRAPE_ASSIGN(storage::directory::Identity identity, storage::directory::read_identity(path));
+    if (!writes && !identity.has_store) {
+        return Status::make_not_found(path, ": the creation of the database was interrupted")
+            .with_detail(base::Detail::database);
+    }
     GRAPE_ASSIGN(services_.keys, storage::directory::open_keys(path, identity, options_.key));
-    store.directory = path + "/store";
+    GRAPE_ASSIGN(store.directory, storage::directory::bind_folder(path / "store"));
     store.database_id = identity.database_id;
     store.keys = services_.keys;
     store.must_exist = identity.has_store;
@@ -116,7 +125,8 @@ Status DatabaseImpl::open_stores() {
             storage::vlog::make_memory_vector_log(services_.sizes.log_file_bytes, next_file);
     } else {
         GRAPE_TRY(open_directory(store));
-        const std::string files = options_.path + "/files";
+        GRAPE_ASSIGN(const base::Path files,
+                     storage::directory::bind_folder(services_.directory / "files"));
         services_.blobs =
             storage::blobs::make_disk_blob_store(files, store.database_id, store.keys);
         services_.log =
@@ -170,7 +180,7 @@ Status DatabaseImpl::start() {
         services_, [this](const request::DeletePoints& points, const std::string& ttl_field) {
             return delete_expired(points, ttl_field);
         });
-    if (!options_.background) return {};
+    if (!options_.background || services_.is_read_only()) return {};
     graphs_->start();
     services_.on_damaged_graph = [this](uint32_t collection) { graphs_->schedule(collection); };
     services_.on_load = [this](uint32_t collection, const snapshot::ShardState& shard) {
@@ -240,7 +250,7 @@ Status DatabaseImpl::back_up(const backup::BackupOptions& options) {
     GRAPE_TRY(check_opener());
     const RunningCalls::Call call(calls_, CallKind::backup, options.collection);
     GRAPE_TRY(call.status());
-    return backup::write_backup(services_, options_.path, options);
+    return backup::write_backup(services_, options);
 }
 
 Status DatabaseImpl::restore_collection(DatabaseImpl& source, const RestoreOptions& options) {
@@ -314,12 +324,14 @@ Status DatabaseImpl::close() {
     timer_->stop();
     // First make acknowledged commits durable. The rest only makes the next open faster.
     Status outcome = base::catch_nomem([this]() -> Status {
+        if (services_.is_read_only()) return {};
         GRAPE_TRY(commit_queue_->health());
         GRAPE_TRY(services_.store->sync());
         GRAPE_TRY(drain(false));
         GRAPE_TRY(services_.store->sync());
         return services_.store->settle();
     });
+    if (!outcome.ok() && services_.directory.is_deleted()) outcome = {};  // nothing is left to save
     services_.snapshots.clear();
     graphs_.reset();
     background_.reset();
@@ -331,6 +343,7 @@ Status DatabaseImpl::close() {
     services_.store.reset();
     services_.keys.reset();
     lock_.reset();
+    services_.directory = {};
     enter(State::closed);
     return outcome;
 }

@@ -76,6 +76,7 @@ class DatabaseImpl {
     base::Status start();
     base::Status warm_up() const;
     void enter(State state);
+    void finish_deletions();
     void destroy_deleted_keys(storage::Sync sync = storage::Sync::yes);
     base::Status check_opener() const;
 
@@ -107,6 +108,7 @@ class DatabaseImpl {
                                                      const request::WriteOptions& options);
     base::Result<reply::ReplyBody> write_vector_name(const request::RequestBody& body,
                                                      const request::WriteOptions& options);
+    base::Result<reply::WriteReply> confirm_collection(const request::CreateCollection& wanted);
     base::Status load_shard(const std::string& collection) const;
     void note_changed_settings(const std::string& collection);
     void note_graphs(uint32_t collection, const snapshot::ShardState& shard);

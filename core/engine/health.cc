@@ -1,8 +1,5 @@
 #include "core/engine/health.h"
 
-#include <errno.h>
-#include <sys/statvfs.h>
-
 #include <algorithm>
 #include <numeric>
 
@@ -32,10 +29,14 @@ Status known_damage(const snapshot::Services& services, const snapshot::Collecti
 
 Health::Check check_store(const snapshot::Services& services, const Status& writable,
                           const Status& recent_damage) {
-    if (!writable.ok()) {
+    if (const Status present = services.directory.check_marker(); !present.ok()) {
+        return {HealthLevel::critical, present.message()};
+    }
+    if (!writable.ok() && !services.is_read_only()) {
         return {HealthLevel::critical, cat("read-only until it is reopened: ", writable.message())};
     }
-    Health::Check check{HealthLevel::healthy, "writable, and no damage is known"};
+    Health::Check check{HealthLevel::healthy, cat(writable.ok() ? "writable" : "opened read-only",
+                                                  ", and no damage is known")};
     services.snapshots.current()->state().collections.for_each(
         [&](uint32_t, const std::shared_ptr<const snapshot::CollectionState>& state) {
             const Status damage = known_damage(services, *state);
@@ -70,12 +71,10 @@ Health::Check check_memory_use(const snapshot::Services& services) {
 Health::Check check_disk(const snapshot::Services& services) {
     constexpr uint64_t kCriticalBytes = 128u << 20, kWarningBytes = 1u << 30;
     if (services.is_in_memory) return {HealthLevel::healthy, "the database is in memory"};
-    struct statvfs disk;
-    if (::statvfs(services.directory.c_str(), &disk) != 0) {
-        return {HealthLevel::critical,
-                base::errno_status(errno, "stat", services.directory).message()};
-    }
-    const uint64_t free_bytes = uint64_t{disk.f_bavail} * disk.f_frsize;
+    if (services.is_read_only()) return {HealthLevel::healthy, "the database is read-only"};
+    const Result<uint64_t> room = base::free_disk_bytes(services.directory);
+    if (!room.ok()) return {HealthLevel::critical, room.status().message()};
+    const uint64_t free_bytes = *room;
     Health::Check check{HealthLevel::healthy, cat(free_bytes >> 20, " MiB free")};
     if (free_bytes < std::max(kWarningBytes, services.files->totals().file_bytes / 4)) {
         check.level = free_bytes < kCriticalBytes ? HealthLevel::critical : HealthLevel::warning;

@@ -67,6 +67,7 @@ Status DatabaseImpl::load(std::optional<uint32_t> only) const {
 }
 
 Status DatabaseImpl::optimize(const std::string& collection) {
+    if (services_.is_read_only()) return commit_queue_->health();
     std::optional<uint32_t> only;
     if (!collection.empty()) {
         const std::shared_ptr<const snapshot::Snapshot> snapshot = services_.snapshots.current();
@@ -89,7 +90,7 @@ Result<reply::ReplyBody> DatabaseImpl::maintain(const request::RequestBody& body
         background_->resume();
         graphs_->resume();
     }
-    if (std::holds_alternative<request::Flush>(body)) {
+    if (std::holds_alternative<request::Flush>(body) && !services_.is_read_only()) {
         GRAPE_TRY(load({}));
         GRAPE_TRY(drain(false));
         GRAPE_TRY(services_.store->sync());

@@ -57,6 +57,7 @@ Status DatabaseImpl::check_memory(uint64_t bytes) const {
 Result<reply::WriteReply> DatabaseImpl::commit(commit::Change& change,
                                                const request::WriteOptions& options,
                                                std::optional<CommitBytes> points) {
+    if (services_.is_read_only()) return commit_queue_->health();
     const request::Durability durability = options.durability.value_or(options_.durability);
     change.sync = durability == request::Durability::full;
     change.idempotency_key = options.idempotency_key;
@@ -85,7 +86,7 @@ Result<reply::WriteReply> DatabaseImpl::commit(commit::Change& change,
 
 Result<reply::WriteReply> DatabaseImpl::repeat_or_refuse(const Status& refused,
                                                          const request::WriteOptions& options) {
-    if (options.idempotency_key.empty()) return refused;
+    if (options.idempotency_key.empty() || services_.is_read_only()) return refused;
     commit::Change change;  // the commit queue looks up the key first
     change.apply = [&](commit::StagedCommit&) { return refused; };
     return commit(change, options);
@@ -159,7 +160,11 @@ Result<reply::ReplyBody> DatabaseImpl::write_catalogue(const request::RequestBod
             return write::apply_aliases(staged, *r);
         return write::apply_delete(staged, std::get<request::DeleteCollection>(body), &existed);
     };
-    GRAPE_ASSIGN(reply::WriteReply reply, commit(change, options));
+    const auto* const created = std::get_if<request::CreateCollection>(&body);
+    const bool only_checks =
+        services_.is_read_only() && created != nullptr && created->if_not_exists;
+    GRAPE_ASSIGN(reply::WriteReply reply,
+                 only_checks ? confirm_collection(*created) : commit(change, options));
     for (const uint64_t file : old_files) services_.files->delete_when_unused(file);
     if (std::holds_alternative<request::DeleteCollection>(body)) destroy_deleted_keys();
     finish_committed(services_.logger, [&]() -> Status {
@@ -171,6 +176,20 @@ Result<reply::ReplyBody> DatabaseImpl::write_catalogue(const request::RequestBod
     reply.existed = existed;
     reply.boolean_result = true;
     return reply::ReplyBody(reply);
+}
+
+// Programs often begin with `if_not_exists`, which a read-only database can answer if the
+// collection exists.
+Result<reply::WriteReply> DatabaseImpl::confirm_collection(
+    const request::CreateCollection& wanted) {
+    const std::shared_ptr<const snapshot::Snapshot> snapshot = services_.snapshots.current();
+    if (!snapshot->find(wanted.collection).ok()) return commit_queue_->health();
+    commit::StagedCommit discarded(services_, snapshot->state(), nullptr, snapshot->commit() + 1,
+                                   false);
+    GRAPE_TRY(write::apply_create(discarded, wanted));
+    reply::WriteReply reply;
+    reply.commit = snapshot->commit();
+    return reply;
 }
 
 // Other quantisation needs new graphs. A running build may still use the old settings.

@@ -67,6 +67,7 @@ Result<reply::ReplyBody> DatabaseImpl::transact(const request::Request& request,
         return reply::ReplyBody(reply_of(*transaction));
     }
     if (is_write_of_points(request.body)) {
+        if (services_.is_read_only()) return commit_queue_->health();
         const bool batch = std::holds_alternative<request::BatchUpdate>(request.body);
         GRAPE_TRY(transaction->write(operations_of(request.body), batch));
         reply::WriteReply reply;

@@ -28,7 +28,7 @@ namespace grape::storage::blobs {
 inline constexpr uint64_t kMappedBytesMax = sizeof(void*) == 8 ? UINT64_MAX : uint64_t{1} << 30;
 
 struct DiskBlobOptions {
-    std::string directory;  // the database's folder `files`
+    base::Path directory;  // the database's folder `files`
     uint64_t database_id = 0;
     std::shared_ptr<const crypto::Keyring> keys;  // null: not encrypted
     // When one of these limits is reached, further cached blobs are treated as cold.
@@ -46,7 +46,7 @@ class DescriptorCache {
     DescriptorCache(size_t descriptors_max, base::FileFaults* faults)
         : descriptors_max_(descriptors_max), faults_(faults) {}
 
-    base::Result<std::shared_ptr<const base::File>> open(const std::string& path);
+    base::Result<std::shared_ptr<const base::File>> open(const base::Path& path);
     void forget(const std::string& path);
     size_t size() const;
 
@@ -73,7 +73,7 @@ struct BlobDirectory {
     explicit BlobDirectory(const DiskBlobOptions& with)
         : options(with), descriptors(with.descriptors_max, with.faults) {}
 
-    std::string path_of(uint64_t file_number, BlobKind kind) const;
+    base::Path path_of(uint64_t file_number, BlobKind kind) const;
 
     const DiskBlobOptions options;
     DescriptorCache descriptors;

@@ -23,8 +23,8 @@ std::string blob_file_name(uint64_t file_number, BlobKind kind) {
     return {};
 }
 
-std::string BlobDirectory::path_of(uint64_t file_number, BlobKind kind) const {
-    return options.directory + "/" + blob_file_name(file_number, kind);
+base::Path BlobDirectory::path_of(uint64_t file_number, BlobKind kind) const {
+    return options.directory / blob_file_name(file_number, kind);
 }
 
 DescriptorCache::Entry DescriptorCache::find(const std::string& path) {
@@ -40,8 +40,8 @@ void DescriptorCache::drop(Entries::iterator entry) {
     entries_.erase(entry);
 }
 
-Result<std::shared_ptr<const base::File>> DescriptorCache::open(const std::string& path) {
-    if (Entry kept = find(path)) return kept;
+Result<std::shared_ptr<const base::File>> DescriptorCache::open(const base::Path& path) {
+    if (Entry kept = find(path.text())) return kept;
     GRAPE_ASSIGN(base::File file, base::File::open(path, base::File::Mode::read, faults_));
     auto opened = std::make_shared<const base::File>(std::move(file));
     const base::MutexLock lock(mutex_);
@@ -178,7 +178,7 @@ Status BlobFile::read_all(const base::File& file) const {
 Result<OpenedBlobFile> open_blob_file(const BlobDirectory& directory, const BlobIdentity& identity,
                                       BlobKind kind) {
     const BlobName name{directory.options.database_id, identity.file_number, kind};
-    const std::string path = directory.path_of(identity.file_number, kind);
+    const base::Path path = directory.path_of(identity.file_number, kind);
     Result<base::File> file =
         base::File::open(path, base::File::Mode::read, directory.options.faults);
     if (!file.ok()) {

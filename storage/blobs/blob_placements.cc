@@ -50,7 +50,9 @@ class PinnedBlob final : public Blob {
 class ColdBlob final : public Blob {
   public:
     ColdBlob(std::shared_ptr<BlobDirectory> directory, BlobFile file)
-        : directory_(std::move(directory)), file_(std::move(file)) {}
+        : directory_(std::move(directory)),
+          file_(std::move(file)),
+          path_(directory_->path_of(file_.name().file_number, file_.name().kind)) {}
 
     uint64_t content_bytes() const override { return file_.layout().content_bytes; }
     Placement placement() const override { return Placement::cold; }
@@ -65,12 +67,13 @@ class ColdBlob final : public Blob {
   private:
     const std::shared_ptr<BlobDirectory> directory_;
     const BlobFile file_;
+    const base::Path path_;
 };
 
 Result<BlobView> ColdBlob::read(uint64_t offset, uint64_t size) const {
     GRAPE_TRY(check_blob_range(file_.path(), content_bytes(), offset, size));
     if (size == 0) return BlobView();
-    auto descriptor = directory_->descriptors.open(file_.path());
+    auto descriptor = directory_->descriptors.open(path_);
     if (!descriptor.ok()) {
         if (descriptor.status().code() != base::Code::not_found) return descriptor.status();
         return Status::make_corrupt(file_.path(), ": the file is missing");
@@ -116,7 +119,7 @@ Result<std::shared_ptr<Blob>> open_damaged_blob(std::shared_ptr<BlobDirectory> d
                                                 uint32_t collection) {
     const DiskBlobOptions& options = directory->options;
     GRAPE_ASSIGN(BlobFile file,
-                 BlobFile::assume(directory->path_of(identity.file_number, kind),
+                 BlobFile::assume(directory->path_of(identity.file_number, kind).text(),
                                   {options.database_id, identity.file_number, kind, collection},
                                   identity, options.keys.get()));
     return std::shared_ptr<Blob>(std::make_shared<ColdBlob>(std::move(directory), std::move(file)));

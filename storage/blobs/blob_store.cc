@@ -39,7 +39,7 @@ class DiskBlobStore final : public BlobStore {
 
   private:
     bool is_encrypted() const { return directory_->options.keys != nullptr; }
-    std::string unnamed_folder() const { return directory_->options.directory + "/unnamed"; }
+    base::Path unnamed_folder() const { return directory_->options.directory / "unnamed"; }
 
     const std::shared_ptr<BlobDirectory> directory_;  // shared with the blobs
 };
@@ -57,8 +57,8 @@ Result<std::shared_ptr<Blob>> DiskBlobStore::open(const BlobIdentity& identity, 
 
 Status DiskBlobStore::remove(uint64_t file_number) {
     for (const BlobSuffix& each : kBlobSuffixes) {
-        const std::string path = directory_->path_of(file_number, each.kind);
-        directory_->descriptors.forget(path);
+        const base::Path path = directory_->path_of(file_number, each.kind);
+        directory_->descriptors.forget(path.text());
         GRAPE_TRY(base::remove_file(path, directory_->options.faults));
     }
     return {};
@@ -79,16 +79,16 @@ Result<std::vector<uint64_t>> DiskBlobStore::list() const {
 
 Status DiskBlobStore::set_aside(uint64_t file_number) {
     const DiskBlobOptions& options = directory_->options;
-    const std::string folder = unnamed_folder();
+    const base::Path folder = unnamed_folder();
     GRAPE_TRY(base::make_directory(folder, options.faults));
     GRAPE_ASSIGN(const std::vector<std::string> names,
                  base::list_directory(options.directory, options.faults));
     for (const std::string& name : names) {
         if (!name.starts_with(base::numbered_name(file_number, "."))) continue;
-        const std::string from = options.directory + "/" + name;
-        Status moved = base::rename_to_new(from, folder + "/" + name);
+        const base::Path from = options.directory / name;
+        Status moved = base::rename_to_new(from, folder / name);
         for (int copy = 2; moved.code() == base::Code::exists; ++copy) {
-            moved = base::rename_to_new(from, base::cat(folder, "/", name, ".", copy));
+            moved = base::rename_to_new(from, folder / base::cat(name, ".", copy));
         }
         GRAPE_TRY(moved);
     }
@@ -102,13 +102,13 @@ std::unique_ptr<BlobStore> make_disk_blob_store(const DiskBlobOptions& options) 
     return std::make_unique<DiskBlobStore>(options);
 }
 
-Status link_blob_file(const std::string& from, const std::string& to, uint64_t file_number,
+Status link_blob_file(const base::Path& from, const base::Path& to, uint64_t file_number,
                       BlobKind kind, base::FileFaults* faults) {
-    const std::string name = base::cat("/", blob_file_name(file_number, kind));
-    return base::link_file(from + name, to + name, faults);
+    const std::string name = blob_file_name(file_number, kind);
+    return base::link_file(from / name, to / name, faults);
 }
 
-std::unique_ptr<BlobStore> make_disk_blob_store(const std::string& directory, uint64_t database_id,
+std::unique_ptr<BlobStore> make_disk_blob_store(const base::Path& directory, uint64_t database_id,
                                                 std::shared_ptr<const crypto::Keyring> keys) {
     DiskBlobOptions options;
     options.keys = std::move(keys);

@@ -13,12 +13,12 @@ namespace grape::storage::blobs {
 // `directory` is the database's folder `files`; it is created if missing. Remove a file only when
 // no blob of it is open.
 std::unique_ptr<BlobStore> make_disk_blob_store(
-    const std::string& directory, uint64_t database_id,
+    const base::Path& directory, uint64_t database_id,
     std::shared_ptr<const crypto::Keyring> keys = nullptr);
 std::unique_ptr<BlobStore> make_memory_blob_store();
 // Adds a blob file from the folder `files` of one database to that of another with the same id, as
 // a hard link. Fails if the file system does not allow this; the caller then copies the file.
-base::Status link_blob_file(const std::string& from, const std::string& to, uint64_t file_number,
+base::Status link_blob_file(const base::Path& from, const base::Path& to, uint64_t file_number,
                             BlobKind kind, base::FileFaults* faults);
 
 }  // namespace grape::storage::blobs

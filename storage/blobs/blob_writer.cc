@@ -29,6 +29,7 @@ class DiskBlobWriter final : public BlobWriter {
                    const std::optional<crypto::Key>& key, base::File file)
         : directory_(std::move(directory)),
           name_(name),
+          path_(directory_->path_of(name.file_number, name.kind)),
           key_(key),
           file_(std::move(file)),
           sends_on_(file_.can_begin_writing()) {
@@ -52,6 +53,7 @@ class DiskBlobWriter final : public BlobWriter {
 
     const std::shared_ptr<BlobDirectory> directory_;
     const BlobName name_;
+    const base::Path path_;
     const std::optional<crypto::Key> key_;
     base::File file_;
     const bool sends_on_;
@@ -70,7 +72,7 @@ DiskBlobWriter::~DiskBlobWriter() {
     if (finished_) return;
     file_.close();
     // If this fails, the next open of the database removes the file.
-    static_cast<void>(base::remove_file(file_.path(), directory_->options.faults));
+    static_cast<void>(base::remove_file(path_, directory_->options.faults));
 }
 
 Status DiskBlobWriter::usable() const {

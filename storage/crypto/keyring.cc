@@ -27,7 +27,7 @@ Result<std::shared_ptr<const CollectionKey>> collection_key_of(const Key& stored
 
 }  // namespace
 
-Result<std::shared_ptr<Keyring>> Keyring::create(const std::string& directory,
+Result<std::shared_ptr<Keyring>> Keyring::create(const base::Path& directory,
                                                  std::string_view user_key) {
     GRAPE_ASSIGN(const MasterKey master, MasterKey::create(user_key));
     GRAPE_ASSIGN(const Key store_key, Key::random());
@@ -35,7 +35,7 @@ Result<std::shared_ptr<Keyring>> Keyring::create(const std::string& directory,
     return std::shared_ptr<Keyring>(new Keyring(directory, master, store_key, {}));
 }
 
-Result<std::shared_ptr<Keyring>> Keyring::open(const std::string& directory,
+Result<std::shared_ptr<Keyring>> Keyring::open(const base::Path& directory,
                                                std::string_view user_key) {
     Secret secret;
     GRAPE_ASSIGN(const MasterKey master, read_keys_file(directory, user_key, secret));
@@ -52,7 +52,7 @@ Result<std::shared_ptr<Keyring>> Keyring::open(const std::string& directory,
     return std::shared_ptr<Keyring>(new Keyring(directory, master, store_key, std::move(keys)));
 }
 
-Result<std::shared_ptr<Keyring>> Keyring::copy(const std::string& directory,
+Result<std::shared_ptr<Keyring>> Keyring::copy(const base::Path& directory,
                                                const std::set<uint32_t>& collections) const {
     Keys keys;
     for (const uint32_t collection : collections) {

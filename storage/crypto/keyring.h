@@ -14,6 +14,7 @@
 #include <string>
 
 #include "core/base/mutex.h"
+#include "core/base/path.h"
 #include "storage/crypto/master_key.h"
 
 namespace grape::storage::crypto {
@@ -26,13 +27,13 @@ struct CollectionKey {
 class Keyring {
   public:
     // Returns new keys that are not stored yet. Call save() before using them.
-    static base::Result<std::shared_ptr<Keyring>> create(const std::string& directory,
+    static base::Result<std::shared_ptr<Keyring>> create(const base::Path& directory,
                                                          std::string_view user_key);
     // Returns Code::key if `user_key` is wrong. Writes nothing.
-    static base::Result<std::shared_ptr<Keyring>> open(const std::string& directory,
+    static base::Result<std::shared_ptr<Keyring>> open(const base::Path& directory,
                                                        std::string_view user_key);
     // Returns the same master key and the keys of `collections` for another directory. Call save().
-    base::Result<std::shared_ptr<Keyring>> copy(const std::string& directory,
+    base::Result<std::shared_ptr<Keyring>> copy(const base::Path& directory,
                                                 const std::set<uint32_t>& collections) const;
 
     const Key& store_key() const { return store_key_; }
@@ -56,7 +57,7 @@ class Keyring {
 
   private:
     using Keys = std::map<uint32_t, std::shared_ptr<const CollectionKey>>;
-    Keyring(std::string directory, const MasterKey& master, const Key& store_key, Keys keys)
+    Keyring(base::Path directory, const MasterKey& master, const Key& store_key, Keys keys)
         : directory_(std::move(directory)),
           store_key_(store_key),
           master_(master),
@@ -64,7 +65,7 @@ class Keyring {
           usable_(std::move(keys)) {}
     base::Status write(const MasterKey& master, Keys keys) GRAPE_REQUIRES(file_mutex_);
 
-    const std::string directory_;
+    const base::Path directory_;
     const Key store_key_;
     mutable base::Mutex file_mutex_;  // locked before mutex_
     MasterKey master_ GRAPE_GUARDED_BY(file_mutex_);

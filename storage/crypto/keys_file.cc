@@ -43,7 +43,7 @@ std::string_view intact_copy(std::string_view bytes) {
     return is_intact ? bytes.substr(0, size) : std::string_view();
 }
 
-Result<std::string> read_whole(const std::string& path) {
+Result<std::string> read_whole(const base::Path& path) {
     const Result<File> file = File::open(path, File::Mode::read, nullptr);
     if (file.status().code() == base::Code::not_found) {
         return Status::make_corrupt(path, ": the file is missing; restore its latest version");
@@ -84,18 +84,18 @@ Status overwrite(File& file) {
 
 // If root changes the key, the owner must still be able to open the database. Failures are ignored,
 // because some file systems have no permissions.
-void keep_permissions(const std::string& old_path, const File& file) {
+void keep_permissions(const base::Path& old_path, const File& file) {
     struct stat old;
-    const bool is_kept = ::stat(old_path.c_str(), &old) == 0 &&
+    const bool is_kept = base::read_attributes(old_path, &old) &&
                          ::fchown(file.descriptor(), old.st_uid, old.st_gid) == 0;
     ::fchmod(file.descriptor(), is_kept ? old.st_mode & 0666 : 0600);
 }
 
 }  // namespace
 
-Result<MasterKey> read_keys_file(const std::string& directory, std::string_view user_key,
+Result<MasterKey> read_keys_file(const base::Path& directory, std::string_view user_key,
                                  Secret& out) {
-    const std::string path = directory + "/KEYS";
+    const base::Path path = directory / "KEYS";
     GRAPE_ASSIGN(const std::string bytes, read_whole(path));
     std::string_view copy = intact_copy(bytes);
     if (copy.empty()) copy = intact_copy(std::string_view(bytes).substr(bytes.size() / 2));
@@ -117,9 +117,8 @@ Result<MasterKey> read_keys_file(const std::string& directory, std::string_view 
     return master;
 }
 
-Status write_keys_file(const std::string& directory, const MasterKey& master,
-                       const Secret& secret) {
-    const std::string path = directory + "/KEYS", temporary = path + ".tmp";
+Status write_keys_file(const base::Path& directory, const MasterKey& master, const Secret& secret) {
+    const base::Path path = directory / "KEYS", temporary = directory / "KEYS.tmp";
     GRAPE_ASSIGN(const std::string copy, encode_copy(master, secret));
     GRAPE_TRY(base::remove_file(temporary, nullptr));
     GRAPE_ASSIGN(File file, File::open(temporary, File::Mode::create, nullptr));
@@ -128,9 +127,7 @@ Status write_keys_file(const std::string& directory, const MasterKey& master,
     GRAPE_TRY(file.write_at(0, copies));
     GRAPE_TRY(file.sync());
     Result<File> old = File::open(path, File::Mode::change, nullptr);
-    if (::rename(temporary.c_str(), path.c_str()) != 0) {
-        return base::errno_status(errno, "rename", path);
-    }
+    GRAPE_TRY(base::replace_file(temporary, path));
     Status synced = base::catch_nomem([&] { return base::sync_directory(directory, nullptr); });
     if (!synced.ok()) return Status::make_unknown_outcome(synced.message());
     // This is only a precaution, which cannot work on all disks anyway.
@@ -138,8 +135,8 @@ Status write_keys_file(const std::string& directory, const MasterKey& master,
     return {};
 }
 
-Status verify_keys_file(const std::string& directory) {
-    const std::string path = directory + "/KEYS";
+Status verify_keys_file(const base::Path& directory) {
+    const base::Path path = directory / "KEYS";
     GRAPE_ASSIGN(const std::string bytes, read_whole(path));
     const std::string_view first = intact_copy(bytes);
     if (!first.empty() && first == std::string_view(bytes).substr(first.size())) return {};

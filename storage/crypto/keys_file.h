@@ -6,6 +6,7 @@
 
 #include <string>
 
+#include "core/base/path.h"
 #include "storage/crypto/master_key.h"
 
 namespace grape::storage::crypto {
@@ -17,13 +18,13 @@ struct Secret {
 };
 
 // Decrypts the first intact copy. Returns Code::key if `user_key` is wrong.
-base::Result<MasterKey> read_keys_file(const std::string& directory, std::string_view user_key,
+base::Result<MasterKey> read_keys_file(const base::Path& directory, std::string_view user_key,
                                        Secret& out);
 // Replaces the file atomically, and then overwrites the old one. Returns Code::unknown_outcome if
 // either file may be there after a crash.
-base::Status write_keys_file(const std::string& directory, const MasterKey& master,
+base::Status write_keys_file(const base::Path& directory, const MasterKey& master,
                              const Secret& secret);
 // Returns Code::corrupt unless both copies are intact.
-base::Status verify_keys_file(const std::string& directory);
+base::Status verify_keys_file(const base::Path& directory);
 
 }  // namespace grape::storage::crypto

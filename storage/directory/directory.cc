@@ -7,7 +7,6 @@
 
 #include <errno.h>
 #include <sys/stat.h>
-#include <unistd.h>
 
 #include <array>
 
@@ -29,16 +28,16 @@ constexpr std::string_view kTemporaryPrefix = "GRAPE.tmp.";
 constexpr std::string_view kUnfinishedName = "GRAPE.unfinished";
 constexpr std::array<std::string_view, 2> kFolders = {"store", "files"};
 
-bool has_identity(const std::string& directory) {
-    return ::access(base::cat(directory, "/", kName).c_str(), F_OK) == 0;
+bool has_identity(const base::Path& directory) {
+    return base::exists(directory / kName);
 }
 
 // Checks that a directory without GRAPE may become a database: it must be empty or contain only the
 // remains of an interrupted creation.
-Status check_empty(const std::string& directory) {
+Status check_empty(const base::Path& directory) {
     GRAPE_ASSIGN(const std::vector<std::string> names, base::list_directory(directory, nullptr));
     for (const std::string& name : names) {
-        const std::string path = base::cat(directory, "/", name);
+        const base::Path path = directory / name;
         const bool folder = name == kFolders[0] || name == kFolders[1];
         // Accept GRAPE too: another process may have created it since the caller checked.
         const bool ours = name == kName || name.starts_with(kTemporaryPrefix);
@@ -57,24 +56,24 @@ Status check_empty(const std::string& directory) {
 // Removes the temporary files of interrupted creations. Call this only when GRAPE exists: another
 // process that is still creating the database may lose its temporary file, and then uses the
 // existing GRAPE instead.
-Status remove_leftovers(const std::string& directory) {
+Status remove_leftovers(const base::Path& directory) {
     GRAPE_ASSIGN(const std::vector<std::string> names, base::list_directory(directory, nullptr));
     for (const std::string& name : names) {
         if (!name.starts_with(kTemporaryPrefix)) continue;
-        GRAPE_TRY(base::remove_file(base::cat(directory, "/", name), nullptr));
+        GRAPE_TRY(base::remove_file(directory / name, nullptr));
     }
     return {};
 }
 
-Status write_identity(const std::string& directory, uint64_t database_id) {
+Status write_identity(const base::Path& directory, uint64_t database_id) {
     GRAPE_ASSIGN(const uint64_t tail, base::random_id());
-    const std::string temporary = base::cat(directory, "/", kTemporaryPrefix, tail);
+    const base::Path temporary = directory / base::cat(kTemporaryPrefix, tail);
     GRAPE_ASSIGN(base::File file, base::File::open(temporary, base::File::Mode::create, nullptr));
     const IdentityBytes bytes = encode_identity({database_id, false});
     Status status = file.write_at(0, base::Bytes(bytes));
     if (status.ok()) status = file.sync();
     file.close();
-    if (status.ok()) status = base::rename_to_new(temporary, base::cat(directory, "/", kName));
+    if (status.ok()) status = base::rename_to_new(temporary, directory / kName);
     if (!status.ok()) {
         static_cast<void>(base::remove_file(temporary, nullptr));
         return status;
@@ -82,16 +81,16 @@ Status write_identity(const std::string& directory, uint64_t database_id) {
     return {};
 }
 
-Status make_identity(const std::string& directory) {
+Status make_identity(const base::Path& directory) {
     if (const Status empty = check_empty(directory); !empty.ok()) {
         // Another process may have created the database since the caller looked for GRAPE.
         return has_identity(directory) ? Status() : empty;
     }
     for (const std::string_view folder : kFolders) {
-        GRAPE_TRY(base::make_directory(base::cat(directory, "/", folder), nullptr));
+        GRAPE_TRY(base::make_directory(directory / folder, nullptr));
     }
     // A NewDirectory may have created the folders, and deletes them if it fails.
-    if (::access(base::cat(directory, "/", kUnfinishedName).c_str(), F_OK) == 0) {
+    if (base::exists(directory / kUnfinishedName)) {
         return Status::make_busy(directory, ": another process is creating a database here");
     }
     GRAPE_ASSIGN(const uint64_t database_id, base::random_id());
@@ -99,18 +98,18 @@ Status make_identity(const std::string& directory) {
     // If another process created GRAPE in the meantime, use that one.
     if (!written.ok() && !has_identity(directory)) return written;
     GRAPE_TRY(base::sync_directory(directory, nullptr));
-    GRAPE_TRY(base::sync_directory(directory + "/..", nullptr));
+    GRAPE_TRY(base::sync_directory(directory / "..", nullptr));
     return written.ok() ? remove_leftovers(directory) : Status();
 }
 
 }  // namespace
 
-Status prepare_directory(const std::string& directory, bool create) {
+Status prepare_directory(const base::Path& directory, bool create) {
     struct stat attributes;
-    if (::stat(directory.c_str(), &attributes) != 0) {
+    if (!base::read_attributes(directory, &attributes)) {
         const int error = errno;
         if (error != ENOENT || !create)
-            return base::errno_status(error, "open database", directory);
+            return base::errno_status(error, "open database", directory.text());
         GRAPE_TRY(base::make_directory(directory, nullptr));
     } else if (!S_ISDIR(attributes.st_mode)) {
         return Status::make_invalid(directory, ": not a directory");
@@ -120,8 +119,19 @@ Status prepare_directory(const std::string& directory, bool create) {
     return Status::make_not_found(directory, ": not a database (no file GRAPE)");
 }
 
-Result<Identity> read_identity(const std::string& directory) {
-    const std::string path = base::cat(directory, "/", kName);
+Result<base::Path> bind_directory(const base::Path& directory, bool create) {
+    GRAPE_TRY(directory.check_marker());
+    if (directory.is_bound_directory()) return directory;
+    GRAPE_TRY(prepare_directory(directory, create).with_detail(base::Detail::database));
+    return directory.bind(std::string(kName));
+}
+
+Result<base::Path> bind_folder(const base::Path& folder) {
+    return base::exists(folder) ? folder.bind() : folder;
+}
+
+Result<Identity> read_identity(const base::Path& directory) {
+    const base::Path path = directory / kName;
     GRAPE_ASSIGN(const base::File file, base::File::open(path, base::File::Mode::read, nullptr));
     GRAPE_ASSIGN(const uint64_t size, file.size());
     IdentityBytes bytes;
@@ -130,47 +140,43 @@ Result<Identity> read_identity(const std::string& directory) {
                                     bytes.size());
     }
     GRAPE_TRY(file.read_at(0, bytes));
-    return decode_identity(bytes, path);
+    return decode_identity(bytes, path.text());
 }
 
 // Overwrites GRAPE in place. Its 64 bytes lie within one disk sector, which is written atomically.
-Status write_identity(const std::string& directory, const Identity& identity) {
-    const std::string path = base::cat(directory, "/", kName);
+Status write_identity(const base::Path& directory, const Identity& identity) {
+    const base::Path path = directory / kName;
     GRAPE_ASSIGN(base::File file, base::File::open(path, base::File::Mode::change, nullptr));
     const IdentityBytes bytes = encode_identity(identity);
     GRAPE_TRY(file.write_at(0, base::Bytes(bytes)));
     return file.sync();
 }
 
-bool is_inside(const std::string& path, const std::string& directory) {
+bool is_inside(const base::Path& path, const base::Path& directory) {
     struct stat wanted, found;
-    if (::stat(directory.c_str(), &wanted) != 0) return false;
-    std::string each = path;
-    if (::stat(each.c_str(), &found) != 0) {
-        const size_t slash = path.find_last_of('/', path.find_last_not_of('/'));
-        each = slash == std::string::npos ? "." : path.substr(0, slash + 1);
-    }
+    if (!base::read_attributes(directory, &wanted)) return false;
+    base::Path each = base::exists(path) ? path : path.parent();
     // Every directory is compared with its parent, and the root is its own parent.
     struct stat last = {};
-    while (::stat(each.c_str(), &found) == 0) {
+    while (base::read_attributes(each, &found)) {
         if (found.st_dev == wanted.st_dev && found.st_ino == wanted.st_ino) return true;
         if (found.st_dev == last.st_dev && found.st_ino == last.st_ino) return false;
         last = found;
-        each += "/..";
+        each = each / "..";
     }
     return false;
 }
 
-NewDirectory::NewDirectory(const std::string& path, base::FileFaults* faults)
+NewDirectory::NewDirectory(const base::Path& path, base::FileFaults* faults)
     : path_(path),
-      contents_{base::cat(path, "/", kUnfinishedName), base::cat(path, "/", kFolders[0]),
-                base::cat(path, "/", kFolders[1]), path + "/KEYS", path + "/KEYS.tmp"},
+      contents_{path / kUnfinishedName, path / kFolders[0], path / kFolders[1], path / "KEYS",
+                path / "KEYS.tmp"},
       faults_(faults) {}
 
-Result<std::unique_ptr<NewDirectory>> NewDirectory::create(const std::string& path,
+Result<std::unique_ptr<NewDirectory>> NewDirectory::create(const base::Path& path,
                                                            base::FileFaults* faults) {
     struct stat attributes;
-    const bool exists = ::stat(path.c_str(), &attributes) == 0;
+    const bool exists = base::read_attributes(path, &attributes);
     if (exists) {
         if (!S_ISDIR(attributes.st_mode)) {
             return Status::make_exists(path, ": exists and is not a directory")
@@ -198,19 +204,19 @@ Result<std::unique_ptr<NewDirectory>> NewDirectory::create(const std::string& pa
 
 NewDirectory::~NewDirectory() {
     while (owned_ > 0) base::remove_tree(contents_[--owned_]);
-    if (created_) ::rmdir(path_.c_str());
+    if (created_) base::remove_empty_directory(path_);
 }
 
 Status NewDirectory::complete(const Identity& identity) {
     for (const std::string_view folder : kFolders) {
-        GRAPE_TRY(base::sync_directory(base::cat(path_, "/", folder), faults_));
+        GRAPE_TRY(base::sync_directory(path_ / folder, faults_));
     }
-    const std::string& unfinished = contents_[0];
+    const base::Path& unfinished = contents_[0];
     GRAPE_ASSIGN(base::File file, base::File::open(unfinished, base::File::Mode::change, faults_));
     const IdentityBytes bytes = encode_identity(identity);
     GRAPE_TRY(file.write_at(0, base::Bytes(bytes)));
     GRAPE_TRY(file.sync());
-    const std::string name = base::cat(path_, "/", kName);
+    const base::Path name = path_ / kName;
     GRAPE_TRY(base::rename_to_new(unfinished, name));
     const Status synced = base::catch_nomem([&] { return base::sync_directory(path_, faults_); });
     if (!synced.ok()) {

@@ -22,12 +22,18 @@ namespace grape::storage::directory {
 // Checks that `directory` contains a database. If it does not and `create` is true, creates one, or
 // returns Code::invalid if the directory is not empty. If `create` is false, returns
 // Code::not_found.
-base::Status prepare_directory(const std::string& directory, bool create);
+base::Status prepare_directory(const base::Path& directory, bool create);
+
+// Prepares the directory and binds it, with GRAPE as its marker (core/base/path.h). Only checks a
+// path that this function has returned.
+base::Result<base::Path> bind_directory(const base::Path& directory, bool create);
+// Binds `store` or `files`, if it exists: some tools do not copy empty folders.
+base::Result<base::Path> bind_folder(const base::Path& folder);
 
 // Reads the file GRAPE; returns Code::not_found if it is missing. The caller must hold the lock.
-base::Result<Identity> read_identity(const std::string& directory);
+base::Result<Identity> read_identity(const base::Path& directory);
 // Replaces the file GRAPE and syncs it. The caller must hold the lock.
-base::Status write_identity(const std::string& directory, const Identity& identity);
+base::Status write_identity(const base::Path& directory, const Identity& identity);
 
 // A database directory that is being filled. It becomes a database only when complete() creates its
 // file GRAPE. Until then, opening it fails. Not thread-safe.
@@ -35,7 +41,7 @@ class NewDirectory {
   public:
     // Creates the directory, or uses it if it is empty. Otherwise returns Code::exists. `faults`
     // may be null.
-    static base::Result<std::unique_ptr<NewDirectory>> create(const std::string& path,
+    static base::Result<std::unique_ptr<NewDirectory>> create(const base::Path& path,
                                                               base::FileFaults* faults);
     // Deletes everything that was written, unless complete() succeeded. All files must be closed.
     ~NewDirectory();
@@ -47,17 +53,17 @@ class NewDirectory {
     base::Status complete(const Identity& identity);
 
   private:
-    NewDirectory(const std::string& path, base::FileFaults* faults);
+    NewDirectory(const base::Path& path, base::FileFaults* faults);
 
-    const std::string path_;
+    const base::Path path_;
     // The paths that it may contain, in the order of their creation. They are prepared in advance,
     // because the destructor also runs when memory has run out.
-    const std::vector<std::string> contents_;
+    const std::vector<base::Path> contents_;
     size_t owned_ = 0;      // how many of `contents_` the destructor deletes
     bool created_ = false;  // the destructor also deletes the directory
     base::FileFaults* const faults_;
 };
 // Whether `path`, which may be missing, is `directory` or lies inside it.
-bool is_inside(const std::string& path, const std::string& directory);
+bool is_inside(const base::Path& path, const base::Path& directory);
 
 }  // namespace grape::storage::directory

@@ -10,7 +10,7 @@ using base::Result;
 using base::Status;
 using crypto::Keyring;
 
-Result<std::shared_ptr<Keyring>> read_keys(const std::string& directory, const Identity& identity,
+Result<std::shared_ptr<Keyring>> read_keys(const base::Path& directory, const Identity& identity,
                                            std::string_view user_key) {
     if (identity.is_encrypted) {
         if (!user_key.empty()) return Keyring::open(directory, user_key);
@@ -23,12 +23,12 @@ Result<std::shared_ptr<Keyring>> read_keys(const std::string& directory, const I
 
 }  // namespace
 
-Result<std::shared_ptr<Keyring>> open_keys(const std::string& directory, Identity& identity,
+Result<std::shared_ptr<Keyring>> open_keys(const base::Path& directory, Identity& identity,
                                            std::string_view user_key) {
     if (user_key.empty() || identity.is_encrypted || identity.has_store) {
         return read_keys(directory, identity, user_key);
     }
-    GRAPE_ASSIGN(const auto store_files, base::list_directory(directory + "/store", nullptr));
+    GRAPE_ASSIGN(const auto store_files, base::list_directory(directory / "store", nullptr));
     if (!store_files.empty()) return read_keys(directory, identity, user_key);
     GRAPE_ASSIGN(std::shared_ptr<Keyring> keys, Keyring::create(directory, user_key));
     // A killed process may have created GRAPE without syncing its name. KEYS must not outlive it.
@@ -40,7 +40,7 @@ Result<std::shared_ptr<Keyring>> open_keys(const std::string& directory, Identit
 }
 
 // The owner may replace and overwrite KEYS while it is being read, which looks like damage.
-Status check_key(const std::string& directory, std::string_view user_key) {
+Status check_key(const base::Path& directory, std::string_view user_key) {
     constexpr int kAttemptsMax = 10;
     for (int attempt = 1;; ++attempt) {
         const Result<Identity> identity = read_identity(directory);
@@ -50,9 +50,9 @@ Status check_key(const std::string& directory, std::string_view user_key) {
     }
 }
 
-Status change_key(const std::string& directory, std::string_view user_key,
+Status change_key(const base::Path& path, std::string_view user_key,
                   std::string_view new_user_key) {
-    GRAPE_TRY(prepare_directory(directory, false).with_detail(base::Detail::database));
+    GRAPE_ASSIGN(const base::Path directory, bind_directory(path, false));
     GRAPE_ASSIGN(const std::unique_ptr<DirectoryLock> lock, lock_directory(directory));
     GRAPE_ASSIGN(const Identity identity, read_identity(directory));
     GRAPE_ASSIGN(const std::shared_ptr<Keyring> keys, read_keys(directory, identity, user_key));

@@ -35,6 +35,7 @@ using base::Result;
 using base::Status;
 
 constexpr off_t kLengthMin = 64;
+constexpr off_t kReadOnlyLength = 32;
 
 // Calls fcntl() and returns 0 or an errno value.
 int change_lock(const base::File& file, int command, struct flock& range) {
@@ -53,12 +54,19 @@ Result<std::optional<LockHolder>> find_holder(const base::File& file) {
     if (error != 0) return base::errno_status(error, "lock", file.path());
     if (range.l_type == F_UNLCK) return std::optional<LockHolder>();
     // A tool that only reads the files locks the whole file, which has the length 0 here.
-    if (range.l_type != F_WRLCK || range.l_len < kLengthMin) return std::optional(LockHolder());
+    if (range.l_type != F_WRLCK || range.l_len < kLengthMin) {
+        return std::optional(LockHolder{0, false, range.l_len == kReadOnlyLength});
+    }
     const off_t about = range.l_len - kLengthMin;
     return std::optional(LockHolder{static_cast<int>(about / 2), about % 2 == 1});
 }
 
-Status in_use(const std::string& directory, const LockHolder& holder, bool shares) {
+Status in_use(const base::Path& directory, const LockHolder& holder, bool shares) {
+    if (holder.is_read_only_handle) {
+        return Status::make_busy(directory,
+                                 ": open read-only in this or another process; close it there "
+                                 "first, or open it read-only, too");
+    }
     const std::string who = holder.process == 0          ? "another process"
                             : holder.process == getpid() ? "this process"
                                                          : base::cat("process ", holder.process);
@@ -89,13 +97,19 @@ class HeldDirectory final : public DirectoryLock {
     const int process_;
 };
 
-Result<base::File> open_lock_file(const std::string& directory) {
-    return base::File::open(directory + "/GRAPE", base::File::Mode::change, nullptr);
+Result<base::File> open_lock_file(const base::Path& directory) {
+    const base::Path path = directory / "GRAPE";
+    Result<base::File> file = base::File::open(path, base::File::Mode::change, nullptr);
+    const auto allows = [&path](int mode) {
+        return ::faccessat(path.descriptor(), path.relative(), mode, AT_EACCESS) == 0;
+    };
+    if (file.ok() || allows(W_OK) || !allows(R_OK)) return file;
+    return Status::make_io(file.status().message(), "; the database can be opened read-only");
 }
 
 }  // namespace
 
-Result<std::unique_ptr<DirectoryLock>> lock_directory(const std::string& directory, bool shares) {
+Result<std::unique_ptr<DirectoryLock>> lock_directory(const base::Path& directory, bool shares) {
     GRAPE_ASSIGN(base::File file, open_lock_file(directory));
     auto held = std::make_unique<HeldDirectory>(std::move(file));
     struct flock range = {};
@@ -111,8 +125,8 @@ Result<std::unique_ptr<DirectoryLock>> lock_directory(const std::string& directo
     return std::unique_ptr<DirectoryLock>(std::move(held));
 }
 
-Result<std::unique_ptr<DirectoryLock>> take_read_lock(const std::string& directory) {
-    auto file = base::File::open(directory + "/GRAPE", base::File::Mode::read, nullptr);
+Result<std::unique_ptr<DirectoryLock>> take_read_lock(const base::Path& directory) {
+    auto file = base::File::open(directory / "GRAPE", base::File::Mode::read, nullptr);
     if (file.status().code() == base::Code::not_found) {
         return Status::make_not_found(directory, ": not a database (no file GRAPE)");
     }
@@ -121,15 +135,20 @@ Result<std::unique_ptr<DirectoryLock>> take_read_lock(const std::string& directo
     struct flock range = {};
     range.l_type = F_RDLCK;
     range.l_whence = SEEK_SET;
+    range.l_len = directory.is_read_only() ? kReadOnlyLength : 0;
     const int error = change_lock(held->file(), F_OFD_SETLK, range);
     if (error == EAGAIN || error == EACCES) {
-        return Status::make_busy(directory, ": in use by another process");
+        return Status::make_busy(
+            directory,
+            directory.is_read_only()
+                ? ": open for writing in this or another process, so it cannot be opened read-only"
+                : ": in use by another process");
     }
     if (error != 0) return base::errno_status(error, "lock", held->file().path());
     return std::unique_ptr<DirectoryLock>(std::move(held));
 }
 
-Result<std::optional<LockHolder>> find_lock_holder(const std::string& directory) {
+Result<std::optional<LockHolder>> find_lock_holder(const base::Path& directory) {
     GRAPE_ASSIGN(const base::File file, open_lock_file(directory));
     return find_holder(file);
 }

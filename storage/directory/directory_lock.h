@@ -5,6 +5,7 @@
 #include <optional>
 #include <string>
 
+#include "core/base/path.h"
 #include "core/base/result.h"
 
 namespace grape::storage::directory {
@@ -18,18 +19,20 @@ class DirectoryLock {
     virtual ~DirectoryLock() = default;  // releases the lock
 };
 // `shares` tells other processes that this one answers their requests (capi/shared/).
-base::Result<std::unique_ptr<DirectoryLock>> lock_directory(const std::string& directory,
+base::Result<std::unique_ptr<DirectoryLock>> lock_directory(const base::Path& directory,
                                                             bool shares = false);
 
-// The lock of tools that only read. While it is held, the database cannot be opened, but other
-// tools can read it. Returns Code::busy if it is open. Needs no permission to write.
-base::Result<std::unique_ptr<DirectoryLock>> take_read_lock(const std::string& directory);
+// The lock of tools that only read, and of read-only handles, whose path is read-only. Many can
+// hold it, and the database cannot be opened for writing meanwhile. Returns Code::busy if it is
+// open for writing. Needs no permission to write.
+base::Result<std::unique_ptr<DirectoryLock>> take_read_lock(const base::Path& directory);
 
 struct LockHolder {
-    int process = 0;  // 0: a tool that reads the files for a short time
+    int process = 0;  // 0: it only reads
     bool shares = false;
+    bool is_read_only_handle = false;  // other readers are tools, which need only a short time
 };
 // Returns nothing if the directory is not locked.
-base::Result<std::optional<LockHolder>> find_lock_holder(const std::string& directory);
+base::Result<std::optional<LockHolder>> find_lock_holder(const base::Path& directory);
 
 }  // namespace grape::storage::directory

@@ -1,8 +1,5 @@
 #include "storage/env/current_file.h"
 
-#include <errno.h>
-#include <stdio.h>
-
 #include <cstring>
 
 #include "storage/env/page_file.h"
@@ -16,13 +13,14 @@ using base::Status;
 constexpr std::string_view kManifestPrefix = "MANIFEST-";
 constexpr uint64_t kClosed = 1;
 
-Status rename_over(EnvContext& context, const std::string& from, const std::string& to) {
+Status rename_over(EnvContext& context, const base::Path& from, const base::Path& to) {
     size_t ignored = 0;
-    const int fault = context.faults == nullptr
-                          ? 0
-                          : context.faults->before(base::FileOperation::create, to, &ignored);
-    if (fault != 0) return base::errno_status(fault, "rename", to);
-    if (::rename(from.c_str(), to.c_str()) != 0) return base::errno_status(errno, "rename", to);
+    const int fault =
+        context.faults == nullptr
+            ? 0
+            : context.faults->before(base::FileOperation::create, to.text(), &ignored);
+    if (fault != 0) return base::errno_status(fault, "rename", to.text());
+    GRAPE_TRY(base::replace_file(from, to));
     return base::sync_directory(context.directory, context.faults);
 }
 
@@ -39,7 +37,7 @@ Status write_page(EnvContext& context, const StoreRoot& root) {
     GRAPE_TRY(encrypt_page(page, identity));
     // LevelDB may just have written its own version of CURRENT to a temporary file with this name.
     // Delete that version, because it lacks Grape's data.
-    const std::string temporary = context.path_of(base::numbered_name(root.manifest, ".dbtmp"));
+    const base::Path temporary = context.path_of(base::numbered_name(root.manifest, ".dbtmp"));
     GRAPE_TRY(base::remove_file(temporary, context.faults));
     GRAPE_ASSIGN(base::File file,
                  base::File::open(temporary, base::File::Mode::create, context.faults));
@@ -63,7 +61,7 @@ std::string manifest_name(uint64_t number) {
 }
 
 Result<StoreRoot> read_current(const EnvContext& context) {
-    const std::string path = context.path_of("CURRENT");
+    const std::string path = context.path_of("CURRENT").text();
     GRAPE_ASSIGN(const std::unique_ptr<PageReader> reader, open_page_reader(context, path));
     char bytes[kStorePagePayloadBytes];
     GRAPE_ASSIGN(const size_t size, reader->read(0, sizeof(bytes), bytes));

@@ -7,6 +7,7 @@
 
 #include <atomic>
 #include <chrono>
+#include <map>
 #include <set>
 #include <string>
 
@@ -60,7 +61,7 @@ struct StoreRoot {
 };
 
 struct EnvContext {
-    std::string directory;
+    base::Path directory;
     uint64_t database_id = 0;
     std::optional<crypto::Key> key;  // of an encrypted store
     // Whether the store can go on without the keys from `first` to `last`. Empty: it never can.
@@ -72,6 +73,8 @@ struct EnvContext {
     LogTracker logs;
     ManifestEnd manifest_end;
     StoreRoot root;  // as last written; manifest is 0 before that
+    // Where the torn tails start, by file number, if the directory is read-only. Set by recovery.
+    std::map<uint64_t, uint64_t> torn_tails;
     std::atomic<uint64_t> open_table_bytes{0};
     // Set when memory ran out inside LevelDB, which is compiled without exceptions and may have
     // left a change unfinished. No LevelDB function may be called after that, not even a
@@ -86,7 +89,10 @@ struct EnvContext {
         release_leveldb_mutex();
     }
 
-    std::string path_of(const std::string& name) const { return directory + "/" + name; }
+    // Also takes the paths of LevelDB, which start with the text of `directory`.
+    base::Path path_of(std::string_view name) const {
+        return directory / name.substr(name.rfind('/') + 1);
+    }
     base::Result<FileIdentity> identity(const FileName& name) const;
 };
 

@@ -38,7 +38,7 @@ Result<std::unique_ptr<leveldb::WritableFile>> FrameWriter::create(EnvContext& c
     GRAPE_ASSIGN(const FileIdentity identity, context.identity(parse_file_name(path)));
     uint8_t head[kAppendHeaderBytes];
     const uint64_t checksum = encode_append_header(head, identity);
-    GRAPE_ASSIGN(base::File file, create_file(context, path, head));
+    GRAPE_ASSIGN(base::File file, create_file(context, context.path_of(path), head));
     if (identity.kind == FileKind::log) context.logs.created(identity.number);
     return std::unique_ptr<leveldb::WritableFile>(
         new FrameWriter(context, std::move(file), identity, checksum));
@@ -179,9 +179,9 @@ namespace {
 
 class FrameSequentialFile final : public leveldb::SequentialFile {
   public:
-    FrameSequentialFile(base::File file, const FileIdentity& identity)
-        : reader_(std::move(file), identity) {}
-    Status open() { return reader_.open(); }
+    FrameSequentialFile(base::File file, const FileIdentity& identity, uint64_t end)
+        : reader_(std::move(file), identity), end_(end) {}
+    Status open() { return end_ == 0 ? Status() : reader_.open(); }
 
     leveldb::Status Read(size_t n, leveldb::Slice* result, char* scratch) override {
         size_t done = 0;
@@ -207,6 +207,7 @@ class FrameSequentialFile final : public leveldb::SequentialFile {
     // Moves to the next payload if rest_ is empty. Returns false at the end of the file.
     Result<bool> fill() {
         while (rest_.empty()) {
+            if (reader_.offset() >= end_) return false;
             GRAPE_ASSIGN(const std::optional<Frame> frame, reader_.next());
             if (!frame) return false;
             if (!frame->header.seal()) rest_ = frame->payload;
@@ -226,16 +227,20 @@ class FrameSequentialFile final : public leveldb::SequentialFile {
     }
 
     FrameReader reader_;
-    Bytes rest_;  // unread part of the current frame's payload
+    const uint64_t end_;  // the start of a torn tail
+    Bytes rest_;          // unread part of the current frame's payload
 };
 
 }  // namespace
 
 Result<std::unique_ptr<leveldb::SequentialFile>> open_frame_sequence(EnvContext& context,
                                                                      const std::string& path) {
-    GRAPE_ASSIGN(base::File file, base::File::open(path, base::File::Mode::read, context.faults));
+    GRAPE_ASSIGN(base::File file,
+                 base::File::open(context.path_of(path), base::File::Mode::read, context.faults));
     GRAPE_ASSIGN(const FileIdentity identity, context.identity(parse_file_name(path)));
-    auto sequence = std::make_unique<FrameSequentialFile>(std::move(file), identity);
+    const auto torn = context.torn_tails.find(identity.number);
+    auto sequence = std::make_unique<FrameSequentialFile>(
+        std::move(file), identity, torn == context.torn_tails.end() ? UINT64_MAX : torn->second);
     GRAPE_TRY(sequence->open());
     return std::unique_ptr<leveldb::SequentialFile>(std::move(sequence));
 }

@@ -122,7 +122,7 @@ Result<std::optional<Frame>> FrameReader::next() {
     return std::optional<Frame>(Frame{*header, payload});
 }
 
-Result<FrameScan> scan_frames(const std::string& path, const FileIdentity& identity,
+Result<FrameScan> scan_frames(const base::Path& path, const FileIdentity& identity,
                               base::FileFaults* faults) {
     GRAPE_ASSIGN(base::File file, base::File::open(path, base::File::Mode::read, faults));
     FrameReader reader(std::move(file), identity);

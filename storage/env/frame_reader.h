@@ -84,7 +84,7 @@ struct FrameScan {
 
 // Returns Code::corrupt if the file is damaged. The message names the damaged frame and the intact
 // one after it that rules out an interrupted write.
-base::Result<FrameScan> scan_frames(const std::string& path, const FileIdentity& identity,
+base::Result<FrameScan> scan_frames(const base::Path& path, const FileIdentity& identity,
                                     base::FileFaults* faults);
 
 }  // namespace grape::storage::env

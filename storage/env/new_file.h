@@ -5,11 +5,12 @@
 // Thread-safe.
 #pragma once
 
+#include "core/base/path.h"
 #include "storage/env/env_context.h"
 
 namespace grape::storage::env {
 
-inline base::Result<base::File> create_file(EnvContext& context, const std::string& path,
+inline base::Result<base::File> create_file(EnvContext& context, const base::Path& path,
                                             base::Bytes head = {}) {
     GRAPE_TRY(context.latch.status());
     GRAPE_TRY(context.latch.keep(base::remove_file(path, context.faults)));

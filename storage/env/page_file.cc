@@ -177,7 +177,7 @@ class PageSequentialFile final : public leveldb::SequentialFile {
 
 }  // namespace
 
-Result<std::unique_ptr<PageReader>> PageReader::open(const std::string& path,
+Result<std::unique_ptr<PageReader>> PageReader::open(const base::Path& path,
                                                      const FileIdentity& identity,
                                                      base::FileFaults* faults) {
     GRAPE_ASSIGN(base::File file, base::File::open(path, base::File::Mode::read, faults));
@@ -189,9 +189,9 @@ Result<std::unique_ptr<PageReader>> PageReader::open(const std::string& path,
     const uint64_t last = file_bytes / kStorePageBytes - 1;
     uint8_t page[kStorePageBytes];
     GRAPE_TRY(file.read_at(last * kStorePageBytes, page));
-    GRAPE_ASSIGN(const PageHeader header, check_page(page, identity, last, path));
+    GRAPE_ASSIGN(const PageHeader header, check_page(page, identity, last, path.text()));
     if (!header.last) return Status::make_corrupt(path, ": the last pages are missing");
-    GRAPE_TRY(decrypt_page(page, identity, path));
+    GRAPE_TRY(decrypt_page(page, identity, path.text()));
     std::unique_ptr<PageReader> reader(new PageReader(std::move(file), identity));
     reader->size_bytes_ = last * kStorePagePayloadBytes + header.payload_bytes;
     return reader;
@@ -244,13 +244,13 @@ Result<size_t> PageReader::read(uint64_t offset, size_t size, char* out) const {
 Result<std::unique_ptr<PageReader>> open_page_reader(const EnvContext& context,
                                                      const std::string& path) {
     GRAPE_ASSIGN(const FileIdentity identity, context.identity(parse_file_name(path)));
-    return PageReader::open(path, identity, context.faults);
+    return PageReader::open(context.path_of(path), identity, context.faults);
 }
 
 Result<std::unique_ptr<leveldb::WritableFile>> make_page_writer(EnvContext& context,
                                                                 const std::string& path) {
     GRAPE_ASSIGN(const FileIdentity identity, context.identity(parse_file_name(path)));
-    GRAPE_ASSIGN(base::File file, create_file(context, path));
+    GRAPE_ASSIGN(base::File file, create_file(context, context.path_of(path)));
     return std::unique_ptr<leveldb::WritableFile>(
         new PageWriter(context, std::move(file), identity));
 }

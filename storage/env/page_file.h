@@ -8,6 +8,7 @@
 
 #include <memory>
 
+#include "core/base/path.h"
 #include "storage/env/env_context.h"
 #include "storage/env/page_codec.h"
 
@@ -18,7 +19,7 @@ class PageReader {
   public:
     // Checks that the file is complete: it consists of whole pages, and the last one is marked as
     // the last.
-    static base::Result<std::unique_ptr<PageReader>> open(const std::string& path,
+    static base::Result<std::unique_ptr<PageReader>> open(const base::Path& path,
                                                           const FileIdentity& identity,
                                                           base::FileFaults* faults);
     // Does not check that. The size is then that of full pages.

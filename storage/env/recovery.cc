@@ -13,7 +13,7 @@ using base::Result;
 using base::Status;
 
 struct Scanned {
-    std::string path;
+    base::Path path;
     FrameScan scan;
 };
 using Logs = std::map<uint64_t, Scanned>;
@@ -89,6 +89,10 @@ Status check_logs(const EnvContext& context, const StoreRoot& root, const Logs& 
 
 Status cut_tail(EnvContext& context, const Scanned& file) {
     if (file.scan.good_bytes == file.scan.file_bytes) return {};
+    if (file.path.is_read_only()) {
+        context.torn_tails[parse_file_name(file.path.text()).number] = file.scan.good_bytes;
+        return {};
+    }
     GRAPE_ASSIGN(base::File open,
                  base::File::open(file.path, base::File::Mode::change, context.faults));
     GRAPE_TRY(open.truncate(file.scan.good_bytes));
@@ -122,7 +126,9 @@ Result<uint64_t> recover_append_files(EnvContext& context, bool must_exist) {
     GRAPE_TRY(check_logs(context, root, logs));
     // A killed process may have renamed CURRENT without syncing the directory. That must be durable
     // before LevelDB adds files that depend on it.
-    GRAPE_TRY(base::sync_directory(context.directory, context.faults));
+    if (!context.directory.is_read_only()) {
+        GRAPE_TRY(base::sync_directory(context.directory, context.faults));
+    }
     uint64_t cut = manifest.scan.torn_bytes;
     GRAPE_TRY(cut_tail(context, manifest));
     for (const auto& [number, log] : logs) {

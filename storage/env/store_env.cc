@@ -2,8 +2,8 @@
 
 #include <leveldb/env.h>
 #include <stdio.h>
-#include <unistd.h>
 
+#include <algorithm>
 #include <string_view>
 #include <thread>
 
@@ -14,6 +14,7 @@
 #include "storage/env/env_status.h"
 #include "storage/env/frame_file.h"
 #include "storage/env/page_file.h"
+#include "storage/env/read_only_env.h"
 #include "storage/env/recovery.h"
 
 namespace grape::storage::env {
@@ -92,21 +93,25 @@ class StoreEnv::Impl final : public leveldb::Env {
             result, [&] { return make_writer(path); }, &context.latch);
     }
 
-    bool FileExists(const std::string& path) override { return ::access(path.c_str(), F_OK) == 0; }
+    // LevelDB creates an empty store if CURRENT is missing, so a lack of memory must not say so.
+    bool FileExists(const std::string& path) override {
+        return !guard([&] {
+                    return base::exists(context.path_of(path)) ? Status()
+                                                               : Status::make_not_found(path);
+                }).IsNotFound();
+    }
 
-    leveldb::Status GetChildren(const std::string& directory,
-                                std::vector<std::string>* result) override {
+    leveldb::Status GetChildren(const std::string&, std::vector<std::string>* result) override {
         return guard([&] {
-            Result<std::vector<std::string>> names =
-                base::catch_nomem([&] { return base::list_directory(directory, context.faults); });
-            if (names.ok()) {
-                *result = std::move(names).value();
-                return Status();
-            }
+            Result<std::vector<std::string>> names = base::catch_nomem(
+                [&] { return base::list_directory(context.directory, context.faults); });
+            if (names.ok()) *result = std::move(*names);
             // When LevelDB looks for obsolete files, it ignores the error. It must still find the
-            // old logs, because settle() waits for their removal.
+            // old logs, also those that another program has deleted, because settle() waits for
+            // their removal.
             for (uint64_t log = 0; (log = context.logs.first_after(log)) != 0;) {
-                result->push_back(base::numbered_name(log, ".log"));
+                std::string name = base::numbered_name(log, ".log");
+                if (std::ranges::count(*result, name) == 0) result->push_back(std::move(name));
             }
             return names.status();
         });
@@ -119,7 +124,7 @@ class StoreEnv::Impl final : public leveldb::Env {
                 const FileName name = parse_file_name(path);
                 Status status = context.latch.status();
                 if (status.ok()) status = allow_removal(context, name);
-                if (status.ok()) status = base::remove_file(path, context.faults);
+                if (status.ok()) status = base::remove_file(context.path_of(path), context.faults);
                 if (!status.ok())
                     base::log(context.logger, base::LogLevel::warning, status.message());
                 if (name.kind == FileKind::log) context.logs.removed(name.number);
@@ -128,8 +133,8 @@ class StoreEnv::Impl final : public leveldb::Env {
             &context.latch);
     }
 
-    leveldb::Status CreateDir(const std::string& path) override {
-        return guard([&] { return base::make_directory(path, context.faults); });
+    leveldb::Status CreateDir(const std::string&) override {
+        return guard([&] { return base::make_directory(context.directory, context.faults); });
     }
     leveldb::Status RemoveDir(const std::string& path) override {
         return guard([&] { return not_ours(path); });
@@ -188,6 +193,7 @@ class StoreEnv::Impl final : public leveldb::Env {
 
     EnvContext context;
     std::unique_ptr<EnvLogger> info_log;
+    ReadOnlyEnv read_only{this};
     Background background{context};  // last, because its thread uses the members above
 
   private:
@@ -227,12 +233,16 @@ void StoreEnv::forget_repaired_tables() {
         if (verify_table(range.table).ok()) lost().remove_table(range.table);
     }
 }
+bool StoreEnv::is_in_memory(uint64_t table) const {
+    return impl_->read_only.has_table(table);
+}
 Status StoreEnv::verify_table(uint64_t number) const {
-    const std::string path = impl_->context.path_of(base::numbered_name(number, ".ldb"));
+    const std::string path = base::numbered_name(number, ".ldb");
     GRAPE_ASSIGN(const std::unique_ptr<PageReader> reader, open_page_reader(impl_->context, path));
     return reader->verify();
 }
 leveldb::Env* StoreEnv::env() {
+    if (impl_->context.directory.is_read_only()) return &impl_->read_only;
     return impl_.get();
 }
 leveldb::Logger* StoreEnv::logger() {
@@ -255,9 +265,19 @@ bool StoreEnv::abandoned() const {
 }
 void StoreEnv::leave() {
     impl_->background.stop();
+    impl_->context.directory = {};  // closes its descriptors
 }
 void StoreEnv::run_without_thread() {
     impl_->background.run_without_thread();
+}
+void StoreEnv::prepare_close() {
+    run_without_thread();
+    impl_->read_only.cancel_compaction();
+}
+Status StoreEnv::check_log() const {
+    const uint64_t log = newest_log();
+    if (log == 0) return {};  // read-only
+    return base::check_not_deleted(impl_->context.path_of(base::numbered_name(log, ".log")));
 }
 uint64_t StoreEnv::newest_log() const {
     return impl_->context.logs.newest();

@@ -30,7 +30,7 @@ class StoreEnv {
   public:
     // See EnvContext for these.
     struct Options {
-        std::string directory;
+        base::Path directory;
         uint64_t database_id = 0;
         std::optional<crypto::Key> key;
         std::function<bool(std::string_view first, std::string_view last)> may_lose;
@@ -52,6 +52,8 @@ class StoreEnv {
     // Forgets the lost ranges of tables that still exist and are intact again, for example because
     // they were restored from a copy. Call this after DB::Open(), which removes obsolete tables.
     void forget_repaired_tables();
+    // Whether the table has no file, because the store is read-only.
+    bool is_in_memory(uint64_t table) const;
     // Reads and verifies every page of a table.
     base::Status verify_table(uint64_t number) const;
 
@@ -72,7 +74,11 @@ class StoreEnv {
 
     // See Background::run_without_thread().
     void run_without_thread();
+    // Runs a job that no thread will run, because the destructor of the DB waits for it.
+    void prepare_close();
 
+    // Returns an error if another program has deleted the current log. No write may be running.
+    base::Status check_log() const;
     uint64_t newest_log() const;
     bool wait_until_logs_gone(uint64_t number, std::chrono::milliseconds timeout);
     uint64_t open_table_bytes() const;

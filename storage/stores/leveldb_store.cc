@@ -49,6 +49,8 @@ using env::StoreEnv;
 
 constexpr int kBloomBitsPerKey = 10;
 constexpr size_t kTableBytes = 8u << 20;
+// A read-only store cannot empty its memtable, so LevelDB must never find it full.
+constexpr size_t kReadOnlyBytesMax = 512u << 20;
 constexpr int kOpenFilesMax = 256;
 // The index and filter of an open table stay in memory. They take about 1/32 of the table's size.
 constexpr uint64_t kTableOverheadDivisor = 32;
@@ -198,6 +200,7 @@ class LevelDbStore final : public Store {
     // memory, those queued behind it would never wake up.
     base::Mutex write_mutex_;
     const std::chrono::milliseconds settle_timeout_;
+    const bool is_read_only_;
     // db_ uses env_, filter_ and cache_, so they are declared before it and destroyed after it.
     std::unique_ptr<StoreEnv> env_;
     std::unique_ptr<const leveldb::FilterPolicy> filter_;
@@ -207,11 +210,15 @@ class LevelDbStore final : public Store {
 
 LevelDbStore::LevelDbStore(const StoreOptions& options, base::FileFaults* faults)
     : settle_timeout_(options.settle_timeout),
+      is_read_only_(options.directory.is_read_only()),
       env_(std::make_unique<StoreEnv>(env_options(options, faults))),
       filter_(leveldb::NewBloomFilterPolicy(kBloomBitsPerKey)),
       cache_(leveldb::NewLRUCache(options.block_cache_bytes)) {}
 
 LevelDbStore::~LevelDbStore() {
+    if (!inherited() && !env_->abandoned()) {
+        static_cast<void>(call_leveldb(*env_, [this] { env_->prepare_close(); }));
+    }
     // Invariants 4 and 5: leak the LevelDB objects instead of destroying them.
     if (inherited() || env_->abandoned()) {
         if (!inherited()) env_->leave();
@@ -221,9 +228,6 @@ LevelDbStore::~LevelDbStore() {
         static_cast<void>(env_.release());
         return;
     }
-    // LevelDB's destructor waits for its scheduled job. If no background thread could be started,
-    // run the job here.
-    env_->run_without_thread();
     db_.reset();
     try {
         env_->mark_closed();
@@ -234,14 +238,14 @@ LevelDbStore::~LevelDbStore() {
 
 Result<uint64_t> LevelDbStore::open(const StoreOptions& options) {
     GRAPE_ASSIGN(const uint64_t cut, env_->recover(options.must_exist));
-    GRAPE_TRY(base::make_directory(options.directory, nullptr));
+    if (!is_read_only_) GRAPE_TRY(base::make_directory(options.directory, nullptr));
     leveldb::Options settings;
     settings.create_if_missing = true;
     settings.paranoid_checks = true;
     settings.reuse_logs = false;  // always start a new log file
     settings.env = env_->env();
     settings.info_log = env_->logger();
-    settings.write_buffer_size = options.write_buffer_bytes;
+    settings.write_buffer_size = is_read_only_ ? 2 * kReadOnlyBytesMax : options.write_buffer_bytes;
     settings.max_open_files = kOpenFilesMax;
     settings.max_file_size = kTableBytes;
     settings.block_cache = cache_.get();
@@ -249,8 +253,8 @@ Result<uint64_t> LevelDbStore::open(const StoreOptions& options) {
     settings.compression = leveldb::kSnappyCompression;
     leveldb::DB* db = nullptr;
     leveldb::Status opened;
-    GRAPE_TRY(
-        call_leveldb(*env_, [&] { opened = leveldb::DB::Open(settings, options.directory, &db); }));
+    GRAPE_TRY(call_leveldb(
+        *env_, [&] { opened = leveldb::DB::Open(settings, options.directory.text(), &db); }));
     db_.reset(db);
     if (!opened.ok()) return from_leveldb(opened).with_context("open the store");
     env_->forget_repaired_tables();
@@ -313,6 +317,7 @@ Result<std::vector<uint64_t>> LevelDbStore::live_tables() const {
 Status LevelDbStore::verify_files(const std::function<Status(const Status&)>& report) const {
     GRAPE_ASSIGN(const std::vector<uint64_t> tables, live_tables());
     for (const uint64_t table : tables) {
+        if (env_->is_in_memory(table)) continue;
         const Status verified = env_->verify_table(table);
         if (verified.code() == base::Code::not_found) {  // a compaction may have replaced it
             GRAPE_ASSIGN(const std::vector<uint64_t> remaining, live_tables());
@@ -341,14 +346,20 @@ Status LevelDbStore::write_batch(leveldb::WriteBatch* batch, Sync sync) {
     leveldb::Status status;
     const Status called = call_leveldb(*env_, [&] { status = db_->Write(options, batch); });
     if (!called.ok()) return Status(base::Code::unknown_outcome, called.message());
-    if (status.ok()) return {};
-    const Status failure = from_leveldb(status);
+    const Status failure = status.ok() ? base::catch_nomem([this] { return env_->check_log(); })
+                                       : from_leveldb(status);
+    if (failure.ok() || failure.code() == base::Code::nomem) return {};
     env_->keep_failure(failure);
     return Status::make_unknown_outcome("write to the store: ", failure.to_string());
 }
 
 Status LevelDbStore::write(const WriteBatch& batch, Sync sync) {
     GRAPE_TRY(check_batch_limits(batch));
+    if (is_read_only_ && memory_bytes() > kReadOnlyBytesMax) {
+        return Status::make_readonly(
+            "an interrupted commit is too large to undo in memory; open the database once for "
+            "writing");
+    }
     leveldb::WriteBatch entries;
     GRAPE_TRY(base::catch_nomem([&]() -> Status {
         batch.for_each([&](std::string_view key,

@@ -14,7 +14,8 @@
 namespace grape::storage::stores {
 
 struct StoreOptions {
-    std::string directory;  // the folder `store` of the database
+    // The folder `store` of the database. If the path is read-only, writes stay in memory.
+    base::Path directory;
     uint64_t database_id = 0;
     std::shared_ptr<const crypto::Keyring> keys;  // null: not encrypted
     bool must_exist = false;  // if the store is missing, fail with Code::corrupt

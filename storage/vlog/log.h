@@ -14,7 +14,7 @@ namespace grape::storage::vlog {
 // `directory` is the database's folder `files`; it is created if missing. `next_file_number` must
 // return a number that no file of the database has ever had. Once a file has reached
 // `file_bytes_max`, the next append starts a new one.
-std::unique_ptr<VectorLog> make_vector_log(const std::string& directory, uint64_t database_id,
+std::unique_ptr<VectorLog> make_vector_log(const base::Path& directory, uint64_t database_id,
                                            uint64_t file_bytes_max,
                                            std::function<base::Result<uint64_t>()> next_file_number,
                                            base::FileFaults* faults = nullptr,

@@ -19,7 +19,7 @@ static_assert(kLogPageBytes % DirectWriter::kPageBytes == 0);
 
 class DiskVectorLog final : public VectorLog {
   public:
-    DiskVectorLog(std::string directory, uint64_t database_id, uint64_t file_bytes_max,
+    DiskVectorLog(base::Path directory, uint64_t database_id, uint64_t file_bytes_max,
                   std::function<base::Result<uint64_t>()> next_file_number,
                   base::FileFaults* faults, std::shared_ptr<const crypto::Keyring> keys)
         : directory_(std::move(directory)),
@@ -42,8 +42,8 @@ class DiskVectorLog final : public VectorLog {
     }
 
   private:
-    std::string path_of(uint64_t file_number) const {
-        return directory_ + "/" + base::numbered_name(file_number, kSuffix);
+    base::Path path_of(uint64_t file_number) const {
+        return directory_ / base::numbered_name(file_number, kSuffix);
     }
     bool can_extend() const { return file_.is_open() && tail_.length_bytes < file_bytes_max_; }
     Status open_new_file();
@@ -53,7 +53,7 @@ class DiskVectorLog final : public VectorLog {
     void abandon(bool new_file);
 
     // Constant after construction.
-    const std::string directory_;
+    const base::Path directory_;
     const uint64_t database_id_;
     const uint64_t file_bytes_max_;
     const std::function<base::Result<uint64_t>()> next_file_number_;
@@ -87,6 +87,7 @@ Status DiskVectorLog::write(bool to_new_file, std::span<const LogFrame> frames, 
     }
     GRAPE_TRY(writer_.write(file_, offset, pieces));
     GRAPE_TRY(file_.sync());
+    GRAPE_TRY(base::check_not_deleted(path_of(tail.name.file_number)));
     return to_new_file ? base::sync_directory(directory_, faults_) : Status();
 }
 
@@ -94,7 +95,7 @@ void DiskVectorLog::abandon(bool new_file) {
     // Errors are harmless here, because no record refers to these bytes.
     if (!new_file) static_cast<void>(file_.truncate(tail_.length_bytes));
     file_.close();
-    if (new_file) static_cast<void>(base::remove_file(file_.path(), faults_));
+    if (new_file) static_cast<void>(base::remove_file(path_of(tail_.name.file_number), faults_));
 }
 
 Result<LogPosition> DiskVectorLog::append(std::span<const LogFrame> frames) {
@@ -126,7 +127,7 @@ Status DiskVectorLog::remove(uint64_t file_number) {
 
 }  // namespace
 
-std::unique_ptr<VectorLog> make_vector_log(const std::string& directory, uint64_t database_id,
+std::unique_ptr<VectorLog> make_vector_log(const base::Path& directory, uint64_t database_id,
                                            uint64_t file_bytes_max,
                                            std::function<base::Result<uint64_t>()> next_file_number,
                                            base::FileFaults* faults,

@@ -200,7 +200,7 @@ Status LogScanner::run(const LogScan& scan) {
 
 }  // namespace
 
-Status scan_log_file(const std::string& path, const LogName& name, const LogPosition& committed,
+Status scan_log_file(const base::Path& path, const LogName& name, const LogPosition& committed,
                      const LogScan& scan, base::FileFaults* faults) {
     if (committed.length_bytes == 0) return {};
     Result<base::File> file = base::File::open(path, base::File::Mode::read, faults);

@@ -15,7 +15,7 @@ namespace grape::storage::vlog {
 // Implements VectorLog::scan() for the file at `path`. Calls `scan.damage` for each damaged part,
 // or if the file is missing, and continues. Returns an error if the file exists but cannot be
 // opened, if a frame does not fit into memory, or if a callback returns an error.
-base::Status scan_log_file(const std::string& path, const LogName& name,
+base::Status scan_log_file(const base::Path& path, const LogName& name,
                            const LogPosition& committed, const LogScan& scan,
                            base::FileFaults* faults);
 

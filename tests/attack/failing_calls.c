@@ -121,24 +121,25 @@ int open64(const char* path, int flags, ...) {
     return fails(CALLS_OPEN) ? -1 : next(path, flags, mode);
 }
 
-int mkostemp64(char* path, int flags) {
-    NEXT(int, "mkostemp64", char*, int)
-    return fails(CALLS_OPEN) ? -1 : next(path, flags);
+int openat64(int folder, const char* path, int flags, ...) {
+    MODE_ARGUMENT(mode, flags)
+    NEXT(int, "openat64", int, const char*, int, ...)
+    return fails(CALLS_OPEN) ? -1 : next(folder, path, flags, mode);
 }
 
-DIR* opendir(const char* path) {
-    NEXT(DIR*, "opendir", const char*)
-    return fails(CALLS_OPEN) ? NULL : next(path);
+DIR* fdopendir(int folder) {
+    NEXT(DIR*, "fdopendir", int)
+    return fails(CALLS_OPEN) ? NULL : next(folder);
 }
 
-int mkdir(const char* path, mode_t mode) {
-    NEXT(int, "mkdir", const char*, mode_t)
-    return fails(CALLS_NAME) ? -1 : next(path, mode);
+int mkdirat(int folder, const char* path, mode_t mode) {
+    NEXT(int, "mkdirat", int, const char*, mode_t)
+    return fails(CALLS_NAME) ? -1 : next(folder, path, mode);
 }
 
-int rename(const char* old_path, const char* new_path) {
-    NEXT(int, "rename", const char*, const char*)
-    return fails(CALLS_NAME) ? -1 : next(old_path, new_path);
+int renameat(int old_folder, const char* old_path, int new_folder, const char* new_path) {
+    NEXT(int, "renameat", int, const char*, int, const char*)
+    return fails(CALLS_NAME) ? -1 : next(old_folder, old_path, new_folder, new_path);
 }
 
 int renameat2(int old_folder, const char* old_path, int new_folder, const char* new_path,
@@ -147,14 +148,14 @@ int renameat2(int old_folder, const char* old_path, int new_folder, const char* 
     return fails(CALLS_NAME) ? -1 : next(old_folder, old_path, new_folder, new_path, flags);
 }
 
-int link(const char* old_path, const char* new_path) {
-    NEXT(int, "link", const char*, const char*)
-    return fails(CALLS_NAME) ? -1 : next(old_path, new_path);
+int linkat(int old_folder, const char* old_path, int new_folder, const char* new_path, int flags) {
+    NEXT(int, "linkat", int, const char*, int, const char*, int)
+    return fails(CALLS_NAME) ? -1 : next(old_folder, old_path, new_folder, new_path, flags);
 }
 
-int unlink(const char* path) {
-    NEXT(int, "unlink", const char*)
-    return fails(CALLS_NAME) ? -1 : next(path);
+int unlinkat(int folder, const char* path, int flags) {
+    NEXT(int, "unlinkat", int, const char*, int)
+    return fails(CALLS_NAME) ? -1 : next(folder, path, flags);
 }
 
 ssize_t read(int file, void* data, size_t size) {
@@ -203,9 +204,9 @@ int fstat64(int file, struct stat64* attributes) {
     return fails(CALLS_STAT) ? -1 : next(file, attributes);
 }
 
-int stat64(const char* path, struct stat64* attributes) {
-    NEXT(int, "stat64", const char*, struct stat64*)
-    return fails(CALLS_STAT) ? -1 : next(path, attributes);
+int fstatat64(int folder, const char* path, struct stat64* attributes, int flags) {
+    NEXT(int, "fstatat64", int, const char*, struct stat64*, int)
+    return fails(CALLS_STAT) ? -1 : next(folder, path, attributes, flags);
 }
 
 struct dirent64* readdir64(DIR* directory) {

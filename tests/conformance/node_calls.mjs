@@ -84,9 +84,9 @@ export class Calls {
 
   // Databases.
 
-  async open({ path, memory_bytes_max: memoryBytesMax, shared = false, ...options } = {}) {
+  async open({ path, memory_bytes_max: memoryBytesMax, read_only: readOnly, shared = false, ...options } = {}) {
     const place = path === undefined ? ':memory:' : join(this.#folder, path);
-    this.#databases.push(await this.#api.open(place, { ...options, shared, memoryBytesMax }));
+    this.#databases.push(await this.#api.open(place, { ...options, shared, memoryBytesMax, readOnly }));
   }
 
   close() { return this.#db.close(); }

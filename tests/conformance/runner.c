@@ -29,6 +29,8 @@ static void open_database(json_object* arguments, struct outcome* out) {
         options.flags |= GRAPE_OPEN_MUST_EXIST;
     }
     if (json_object_get_boolean(member(arguments, "shared"))) options.flags |= GRAPE_OPEN_SHARED;
+    if (json_object_get_boolean(member(arguments, "read_only")))
+        options.flags |= GRAPE_OPEN_READ_ONLY;
     options.memory_bytes_max = json_object_get_uint64(member(arguments, "memory_bytes_max"));
     const char* full_path = path == NULL ? NULL : path_in_case(json_object_get_string(path));
     if (CALL(grape_open)(full_path, &options, &opened, &out->error) < 0) return;

@@ -58,6 +58,10 @@ struct Journal {
     }
 } journal;
 
+std::string path_in(int folder, const char* name) {
+    return folder == AT_FDCWD ? name : "/proc/self/fd/" + std::to_string(folder) + "/" + name;
+}
+
 // Runs `call`, and `record` if it succeeds.
 template <typename Call, typename Record>
 auto recorded(Call call, Record record) {
@@ -91,27 +95,28 @@ std::vector<Event> stop_journal() {
 
 extern "C" {
 
-int __real_open64(const char* path, int flags, ...);
+int __real_openat64(int folder, const char* path, int flags, ...);
 ssize_t __real_pwritev64(int file, const iovec* pieces, int count, off64_t offset);
 int __real_ftruncate64(int file, off64_t size);
 int __real_fsync(int file);
 int __real_fdatasync(int file);
-int __real_mkdir(const char* path, mode_t mode);
-int __real_unlink(const char* path);
-int __real_rename(const char* from, const char* to);
+int __real_mkdirat(int folder, const char* path, mode_t mode);
+int __real_unlinkat(int folder, const char* path, int flags);
+int __real_renameat(int from_folder, const char* from, int to_folder, const char* to);
 int __real_renameat2(int from_folder, const char* from, int to_folder, const char* to,
                      unsigned flags);
 
-int __wrap_open64(const char* path, int flags, ...) {
+int __wrap_openat64(int folder, const char* path, int flags, ...) {
     va_list arguments;
     va_start(arguments, flags);
     const bool has_mode = (flags & O_CREAT) != 0 || (flags & O_TMPFILE) == O_TMPFILE;
     const mode_t mode = has_mode ? va_arg(arguments, mode_t) : 0;
     va_end(arguments);
     const auto record = [&](int) {
-        if ((flags & O_CREAT) != 0) journal.add_for_name(Event::Kind::create, path);
+        if ((flags & O_CREAT) != 0)
+            journal.add_for_name(Event::Kind::create, path_in(folder, path));
     };
-    return recorded([&] { return __real_open64(path, flags, mode); }, record);
+    return recorded([&] { return __real_openat64(folder, path, flags, mode); }, record);
 }
 
 ssize_t __wrap_pwritev64(int file, const iovec* pieces, int count, off64_t offset) {
@@ -143,25 +148,32 @@ int __wrap_fdatasync(int file) {
                     [&](int) { journal.add_for_file(file, {Event::Kind::sync}); });
 }
 
-int __wrap_mkdir(const char* path, mode_t mode) {
-    return recorded([&] { return __real_mkdir(path, mode); },
-                    [&](int) { journal.add_for_name(Event::Kind::make_folder, path); });
+int __wrap_mkdirat(int folder, const char* path, mode_t mode) {
+    return recorded(
+        [&] { return __real_mkdirat(folder, path, mode); },
+        [&](int) { journal.add_for_name(Event::Kind::make_folder, path_in(folder, path)); });
 }
 
-int __wrap_unlink(const char* path) {
-    return recorded([&] { return __real_unlink(path); },
-                    [&](int) { journal.add_for_name(Event::Kind::remove, path); });
+int __wrap_unlinkat(int folder, const char* path, int flags) {
+    return recorded([&] { return __real_unlinkat(folder, path, flags); },
+                    [&](int) { journal.add_for_name(Event::Kind::remove, path_in(folder, path)); });
 }
 
-int __wrap_rename(const char* from, const char* to) {
-    return recorded([&] { return __real_rename(from, to); },
-                    [&](int) { journal.add_for_name(Event::Kind::rename, from, to); });
+int __wrap_renameat(int from_folder, const char* from, int to_folder, const char* to) {
+    return recorded([&] { return __real_renameat(from_folder, from, to_folder, to); },
+                    [&](int) {
+                        journal.add_for_name(Event::Kind::rename, path_in(from_folder, from),
+                                             path_in(to_folder, to));
+                    });
 }
 
 int __wrap_renameat2(int from_folder, const char* from, int to_folder, const char* to,
                      unsigned flags) {
     return recorded([&] { return __real_renameat2(from_folder, from, to_folder, to, flags); },
-                    [&](int) { journal.add_for_name(Event::Kind::rename, from, to); });
+                    [&](int) {
+                        journal.add_for_name(Event::Kind::rename, path_in(from_folder, from),
+                                             path_in(to_folder, to));
+                    });
 }
 
 }  // extern "C"

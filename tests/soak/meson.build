@@ -6,7 +6,8 @@ endif
 
 # journal.cc records these calls.
 wrapped = []
-foreach name : ['open64', 'pwritev64', 'ftruncate64', 'fsync', 'fdatasync', 'mkdir', 'unlink', 'rename', 'renameat2']
+foreach name : ['openat64', 'pwritev64', 'ftruncate64', 'fsync', 'fdatasync', 'mkdirat', 'unlinkat',
+                'renameat', 'renameat2']
   wrapped += '-Wl,--wrap=' + name
 endforeach
 soak = executable('soak',

@@ -28,6 +28,9 @@ const Option kDurability = {
     .value = Value::choice,
     .shown = "LEVEL",
     .choices = {"full", "group", "none"}};
+const Option kReadOnly = {
+    .name = "read-only",
+    .help = "write nothing to the database, which may be on a read-only file system"};
 const Option kUsing = {.name = "using",
                        .help = "name of the vector; the default is the unnamed one",
                        .value = Value::text,

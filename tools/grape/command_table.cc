@@ -159,7 +159,7 @@ const Command kExport = {
                   {.name = "FILE",
                    .help = "file to create, which must not exist; - writes to stdout",
                    .value = Value::file}},
-    .options = {kWhere, kFilter, kQuiet},
+    .options = {kWhere, kFilter, kQuiet, kReadOnly},
     .examples = {{"", "grape export my.grape words words.jsonl.gz"},
                  {"restore it", "grape import my.grape restored words.jsonl.gz --create"}},
     .run = commands::run_export};
@@ -188,6 +188,7 @@ const Command kInfo = {
                   {.name = "COLLECTION",
                    .help = "name or alias of a collection",
                    .required = false}},
+    .options = {kReadOnly},
     .examples = {{"the database, with a list of its collections", "grape info my.grape"},
                  {"a collection", "grape info my.grape words"}},
     .run = commands::run_info};
@@ -259,6 +260,7 @@ const Command kVerify = {
     .text = {"Reads all files and lists any damage. The exit code is 7 if there is any. "
              "`grape salvage` then copies everything that is intact."},
     .arguments = {kDatabase},
+    .options = {kReadOnly},
     .examples = {{"", "grape verify my.grape"}},
     .run = commands::run_verify};
 
@@ -279,7 +281,8 @@ const Command kBackup = {
                  .value = Value::text,
                  .shown = "NAME"},
                 {.name = "encrypt", .help = "encrypt the copy with the key in GRAPE_NEW_KEY"},
-                kQuiet},
+                kQuiet,
+                kReadOnly},
     .examples = {{"", "grape backup my.grape /backup/monday.grape"}},
     .run = commands::run_backup};
 
@@ -289,6 +292,7 @@ const Command kHealth = {
     .text = {"Asks the process that shares the database, if there is one. It reads no data; for "
              "that, see `grape verify`. The exit code is 8 if a check is critical."},
     .arguments = {kDatabase},
+    .options = {kReadOnly},
     .examples = {{"", "grape health my.grape"}},
     .run = commands::run_health};
 
@@ -326,7 +330,7 @@ const Command kRequest = {
          "With - it reads requests from stdin, one per line, and prints one result per line. It "
          "stops at the first error."},
     .arguments = {kDatabase, {.name = "JSON", .help = "the request; - reads requests from stdin"}},
-    .options = {kDurability},
+    .options = {kDurability, kReadOnly},
     .examples = {{"delete a field of a payload",
                   "grape request my.grape '{\"delete_payload\": {\"collection_name\": \"words\", "
                   "\"points\": [1], \"keys\": [\"seen\"]}}'"},

@@ -93,7 +93,8 @@ const Command kSearch = {
                 kFilter,
                 kUsing,
                 kPayload,
-                kWithVectors},
+                kWithVectors,
+                kReadOnly},
     .examples = {{"by words", "grape search my.grape words --text \"red wine\""},
                  {"by a vector", "grape search my.grape words --vector '[0.1, 0.9, 0.3]'"},
                  {"points similar to point 17", "grape search my.grape words --id 17 -k 5"},
@@ -110,7 +111,7 @@ const Command kGet = {
     .text = {"Points are listed in the order of the given ids. If a point does not exist, the "
              "others are shown, and the exit code is 3."},
     .arguments = {kDatabase, kCollection, kIds},
-    .options = {kPayload, kWithVectors},
+    .options = {kPayload, kWithVectors, kReadOnly},
     .examples = {{"two points", "grape get my.grape words 1 17"},
                  {"a point and its vector", "grape get my.grape words 17 --vectors --json"}},
     .run = commands::run_get};
@@ -134,7 +135,8 @@ const Command kScroll = {
                 kWhere,
                 kFilter,
                 kPayload,
-                kWithVectors},
+                kWithVectors,
+                kReadOnly},
     .examples =
         {{"the first page", "grape scroll my.grape words"},
          {"some points with their vectors, as JSON lines",
@@ -146,7 +148,7 @@ const Command kCount = {
     .summary = "count the points of a collection",
     .text = {},
     .arguments = {kDatabase, kCollection},
-    .options = {kWhere, kFilter},
+    .options = {kWhere, kFilter, kReadOnly},
     .examples = {{"", "grape count my.grape words"},
                  {"some points", "grape count my.grape words --where \"kind in (tree, shrub)\""}},
     .run = commands::run_count};
@@ -166,7 +168,8 @@ const Command kFacet = {
                  .shown = "N",
                  .letter = 'k'},
                 kWhere,
-                kFilter},
+                kFilter,
+                kReadOnly},
     .examples = {{"", "grape facet my.grape words kind"}},
     .run = commands::run_facet};
 
@@ -196,7 +199,8 @@ const Command kExplain = {
                  .help = "maximum number of results of the search; the default is 10",
                  .value = Value::number,
                  .shown = "N",
-                 .letter = 'k'}},
+                 .letter = 'k'},
+                kReadOnly},
     .examples = {{"", "grape explain my.grape words --where \"height > 7\""},
                  {"a search", "grape explain my.grape words --text \"red wine\" --id 17"}},
     .run = commands::run_explain};

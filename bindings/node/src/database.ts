@@ -41,11 +41,16 @@ export interface OpenOptions {
   key?: string;
   /** True: read all collections while opening, so that the first searches are fast. */
   warmUp?: boolean;
+  /**
+   * True: write nothing, so that the directory may be read-only.
+   * Many processes can do this at once, but none can open the database for writing meanwhile.
+   */
+  readOnly?: boolean;
 }
 
 const OPEN_OPTIONS = {
   create: true, durability: true, background: true, automaticIndexes: true, shared: true,
-  memoryBytesMax: true, threadsMax: true, waitingMax: true, log: true, key: true, warmUp: true,
+  memoryBytesMax: true, threadsMax: true, waitingMax: true, log: true, key: true, warmUp: true, readOnly: true,
 } as const;
 
 export type HealthLevel = 'healthy' | 'warning' | 'critical';
@@ -70,6 +75,7 @@ const NO_BACKGROUND = 4;
 const NO_AUTOMATIC_INDEXES = 8;
 const SHARED = 16;
 const WARM_UP = 32;
+const READ_ONLY = 64;
 
 /** Returns the value of an option, or 0 for its default. */
 function integerOption(name: string, value: number | undefined, max = 2 ** 32 - 1): number {
@@ -102,6 +108,7 @@ export async function open(path: string, options: OpenOptions = {}): Promise<Dat
   if (options.background === false) flags |= NO_BACKGROUND;
   if (options.automaticIndexes === false) flags |= NO_AUTOMATIC_INDEXES;
   if (options.warmUp === true) flags |= WARM_UP;
+  if (options.readOnly === true) flags |= READ_ONLY;
   const connection = await Connection.open({
     path: isInMemory ? '' : path, flags, durability, groupDelayMs, log: options.log, key: options.key,
     threadsMax: integerOption('threadsMax', options.threadsMax),

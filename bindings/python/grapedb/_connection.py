@@ -26,7 +26,8 @@ _logger = logging.getLogger("grapedb")
 
 def open_native(path: str, *, create: bool, durability: Durability, background: bool,
                 automatic_indexes: bool, shared: bool, memory_bytes_max: int, threads_max: int,
-                waiting_max: int, key: str | None, warm_up: bool) -> _native.Database:
+                waiting_max: int, key: str | None, warm_up: bool,
+                read_only: bool) -> _native.Database:
     """Opens a database. All databases of the package are opened here."""
     flags = 0
     if path == ":memory:":
@@ -40,6 +41,8 @@ def open_native(path: str, *, create: bool, durability: Durability, background: 
         flags |= _native.OPEN_NO_BACKGROUND
     if not automatic_indexes:
         flags |= _native.OPEN_NO_AUTOMATIC_INDEXES
+    if read_only:
+        flags |= _native.OPEN_READ_ONLY
     if warm_up:
         flags |= _native.OPEN_WARM_UP
     level, delay_ms = _durability(durability)

@@ -18,6 +18,7 @@ OPEN_NO_BACKGROUND: int
 OPEN_NO_AUTOMATIC_INDEXES: int
 OPEN_SHARED: int
 OPEN_WARM_UP: int
+OPEN_READ_ONLY: int
 
 # name, index of the point that each vector belongs to (None: all points, in order), dimensions, number of
 # floats, and the offset of the first one in the reply. Only for multi-vectors and sparse vectors: how many

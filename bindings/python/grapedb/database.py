@@ -47,19 +47,22 @@ class Database:
         key: Encrypts a new database, or opens an encrypted one: "passphrase:TEXT", "file:PATH" or
             "pkcs11:..."; see docs/encryption.md. A missing or wrong key raises EncryptionKeyError.
         warm_up: True: read all collections now, so that the first searches are fast.
+        read_only: True: write nothing, so that the directory may be read-only. Many processes
+            can do this at once, but none can open the database for writing meanwhile.
     """
 
     def __init__(self, path: str | os.PathLike[str], *, create: bool = True,
                  durability: Durability = "full", background: bool = True,
                  automatic_indexes: bool = True, shared: bool = True, memory_bytes_max: int = 0,
                  threads_max: int = 0, waiting_max: int = 0, key: str | None = None,
-                 warm_up: bool = False) -> None:
+                 warm_up: bool = False, read_only: bool = False) -> None:
         #: The directory, or ":memory:".
         self.path = os.fspath(path)
         self._connection = Connection(open_native(
             self.path, create=create, durability=durability, background=background,
             automatic_indexes=automatic_indexes, shared=shared, memory_bytes_max=memory_bytes_max,
-            threads_max=threads_max, waiting_max=waiting_max, key=key, warm_up=warm_up))
+            threads_max=threads_max, waiting_max=waiting_max, key=key, warm_up=warm_up,
+            read_only=read_only))
 
     def __repr__(self) -> str:
         return f"<grapedb.{type(self).__name__} {self.path!r}>"

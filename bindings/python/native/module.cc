@@ -36,6 +36,7 @@ constexpr Constant kConstants[] = {
     {"OPEN_NO_AUTOMATIC_INDEXES", GRAPE_OPEN_NO_AUTOMATIC_INDEXES},
     {"OPEN_SHARED", GRAPE_OPEN_SHARED},
     {"OPEN_WARM_UP", GRAPE_OPEN_WARM_UP},
+    {"OPEN_READ_ONLY", GRAPE_OPEN_READ_ONLY},
 };
 
 PyMethodDef functions[] = {

@@ -177,7 +177,7 @@ enum {
     GRAPE_E_BUSY = -10,
     GRAPE_E_CLOSED = -11,   /* the handle was closed, or is being closed */
     GRAPE_E_FORKED = -12,   /* the handle belongs to the parent process */
-    GRAPE_E_READONLY = -13, /* an earlier failure stopped all writes; reopen the database */
+    GRAPE_E_READONLY = -13, /* opened read-only, or a failure stopped writes until reopening */
     GRAPE_E_FULL = -14,     /* the collection is full until background work has freed rows */
     /* The write may or may not have been committed; reopen the database to find out. */
     GRAPE_E_UNKNOWN_OUTCOME = -15,
@@ -272,7 +272,8 @@ enum {
     GRAPE_OPEN_NO_AUTOMATIC_INDEXES = 8, /* do not create payload indexes for frequent filters */
     GRAPE_OPEN_SHARED = 16, /* several processes use the directory at the same time; see below */
     /* Read all collections before grape_open() returns, so that the first searches are fast. */
-    GRAPE_OPEN_WARM_UP = 32
+    GRAPE_OPEN_WARM_UP = 32,
+    GRAPE_OPEN_READ_ONLY = 64 /* write nothing; see below */
 };
 
 /* The states of a database, in their order. */
@@ -321,6 +322,14 @@ typedef void (*grape_log_fn)(void* ctx, int32_t level, const char* message);
  *   - A request with its blobs, or a reply, can have at most 4 GiB.
  *   - Where the file system has no sockets, the first handle uses the database alone and logs a
  *     warning.
+ *
+ *  With GRAPE_OPEN_READ_ONLY, the database must exist, and no file is created or changed. So it may
+ *  be on a read-only file system. Writes return GRAPE_E_READONLY. Any number of processes can open
+ *  it in this way, and GRAPE_OPEN_SHARED has no effect. Such handles and those that can write
+ *  exclude each other: the later grape_open() returns GRAPE_E_BUSY.
+ *
+ *  A handle belongs to its directory, and follows it when it is renamed. After the database was
+ *  deleted or replaced, writes fail; close the handle.
  *
  *  With `memory_bytes_max`, the database limits its own memory: vectors that are not flushed
  *  yet, caches, requests and replies, pinned vectors and graph builds. Writes wait until there

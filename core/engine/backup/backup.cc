@@ -22,10 +22,9 @@ namespace {
 
 class Backup {
   public:
-    Backup(const snapshot::Services& source, const std::string& directory,
-           const BackupOptions& options)
+    Backup(const snapshot::Services& source, const BackupOptions& options)
         : source_(source),
-          directory_(directory),
+          directory_(source.directory),
           options_(options),
           snapshot_(source.snapshots.current()) {}
 
@@ -50,7 +49,7 @@ class Backup {
     Status report(uint64_t points);
 
     const snapshot::Services& source_;
-    const std::string& directory_;
+    const base::Path& directory_;
     const BackupOptions& options_;
     // While it is in use, nothing that the copy needs is deleted.
     const std::shared_ptr<const snapshot::Snapshot> snapshot_;
@@ -119,7 +118,7 @@ Status Backup::open_copy(uint64_t database_id, snapshot::Services& copy) const {
     copy.logger = source_.logger;
     copy.pinned_memory.set_bytes_max(0);  // opens all files of the copy as cached
     storage::stores::StoreOptions store;
-    store.directory = options_.path + "/store";
+    store.directory = options_.path / "store";
     store.database_id = database_id;
     store.keys = keys_;
     store.logger = source_.logger;
@@ -127,7 +126,7 @@ Status Backup::open_copy(uint64_t database_id, snapshot::Services& copy) const {
                  storage::stores::open_leveldb_store(store, options_.faults));
     copy.store = std::move(opened.store);
     storage::blobs::DiskBlobOptions blobs;
-    blobs.directory = options_.path + "/files";
+    blobs.directory = options_.path / "files";
     blobs.database_id = database_id;
     blobs.keys = keys_;
     blobs.faults = options_.faults;
@@ -150,10 +149,12 @@ Status Backup::write(uint64_t database_id) {
 }
 
 Status Backup::fill(snapshot::Services& copy) {
+    // A new link would change the attributes of a file.
+    const bool links = can_link() && !source_.is_read_only();
     const ShardCopy shard_copy{source_,
-                               can_link() ? directory_ + "/files" : "",
+                               links ? directory_ / "files" : base::Path(),
                                copy,
-                               options_.path + "/files",
+                               options_.path / "files",
                                snapshot_->commit(),
                                options_.faults,
                                [this](uint64_t points) { return report(points); }};
@@ -225,9 +226,8 @@ Status Backup::report(uint64_t points) {
 
 }  // namespace
 
-Status write_backup(const snapshot::Services& source, const std::string& directory,
-                    const BackupOptions& options) {
-    return Backup(source, directory, options).run();
+Status write_backup(const snapshot::Services& source, const BackupOptions& options) {
+    return Backup(source, options).run();
 }
 
 }  // namespace grape::engine::backup

@@ -16,7 +16,7 @@ struct Services;
 namespace grape::engine::backup {
 
 struct BackupOptions {
-    std::string path;        // of the copy; must not exist or be an empty directory
+    base::Path path;         // of the copy; must not exist or be an empty directory
     std::string collection;  // name or alias; empty: all collections
     // Called with the numbers of copied points and of all points. Returning false cancels the
     // backup. May be empty.
@@ -26,9 +26,7 @@ struct BackupOptions {
     std::string key = {};
 };
 
-// `directory` is that of the source, which must be locked; empty if the source is in memory. After
-// an error, nothing is left at `options.path`.
-base::Status write_backup(const snapshot::Services& source, const std::string& directory,
-                          const BackupOptions& options);
+// After an error, nothing is left at `options.path`.
+base::Status write_backup(const snapshot::Services& source, const BackupOptions& options);
 
 }  // namespace grape::engine::backup

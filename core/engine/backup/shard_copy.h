@@ -12,15 +12,16 @@
 #include <functional>
 #include <string>
 
+#include "core/base/path.h"
 #include "core/engine/snapshot/services.h"
 
 namespace grape::engine::backup {
 
 struct ShardCopy {
     const snapshot::Services& from;
-    std::string from_files;  // folder of the source's blob files; empty: they cannot be linked
+    base::Path from_files;  // folder of the source's blob files; empty: they cannot be linked
     snapshot::Services& to;
-    std::string to_files;
+    base::Path to_files;
     uint64_t commit = 0;  // of the snapshot
     base::FileFaults* faults = nullptr;
     // Called with the number of points copied since the last call. An error ends the copy.

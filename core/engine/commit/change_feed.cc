@@ -40,7 +40,7 @@ std::vector<FeedPart::Change> net_changes(const StagedShard& shard) {
 }  // namespace
 
 Status allow_feeds(StagedCommit& staged) {
-    const std::string& directory = staged.services().directory;
+    const base::Path& directory = staged.services().directory;
     if (directory.empty()) return {};
     GRAPE_ASSIGN(storage::directory::Identity identity,
                  storage::directory::read_identity(directory));

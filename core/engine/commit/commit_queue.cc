@@ -28,6 +28,8 @@ CommitQueue::CommitQueue(snapshot::Services& services, CommitQueueState state)
 }
 
 Status CommitQueue::health() const {
+    if (services_.is_read_only()) return Status::make_readonly("the database was opened read-only");
+    GRAPE_TRY(services_.directory.check_marker());
     const base::MutexLock lock(mutex_);
     return health_;
 }
@@ -85,9 +87,9 @@ void CommitQueue::latch(const Status& failure) {
 }
 
 Status CommitQueue::refused() {
-    const base::MutexLock lock(mutex_);
     try {
-        return Status::make_readonly("writes are disabled after an error: ", health_.message());
+        if (services_.is_read_only()) return health();
+        return Status::make_readonly("writes are disabled after an error: ", health().message());
     } catch (const std::bad_alloc&) {
         return Status(Code::readonly, "");
     }
@@ -116,7 +118,9 @@ void CommitQueue::lead_locked() {
     next_group();
     const bool healthy = health_.ok();
     mutex_.unlock();
-    const Status outcome = healthy ? lead() : refused();
+    const bool is_writable =
+        healthy && !services_.is_read_only() && !services_.directory.is_deleted();
+    const Status outcome = is_writable ? lead() : refused();
     mutex_.lock();
     leading_ = false;
     settle(outcome);

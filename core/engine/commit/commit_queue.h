@@ -30,7 +30,7 @@ class CommitQueue {
     // Must be called before the first commit. The observers must outlive the last one.
     void observe(std::vector<CommitObserver*> observers) { observers_ = std::move(observers); }
     base::Status run(Change& change) GRAPE_EXCLUDES(mutex_);
-    // Returns OK, or the error that made the database read-only.
+    // Returns OK, or the reason why the database is read-only.
     base::Status health() const GRAPE_EXCLUDES(mutex_);
     // Records that the shard needs this vector log file, which is then not deleted. For recovery.
     void add_log_use(uint64_t file_number, storage::ShardKey shard) {

@@ -390,7 +390,7 @@ Status Recovery::remove_unnamed_files() {
     GRAPE_ASSIGN(const std::vector<uint64_t> logs, services_.log->list());
     files.insert(files.end(), logs.begin(), logs.end());
     for (const uint64_t file : files) {
-        if (named_files_.contains(file)) continue;
+        if (named_files_.contains(file) || services_.is_read_only()) continue;
         if (removable.contains(file)) {
             GRAPE_TRY(services_.blobs->remove(file));
             GRAPE_TRY(services_.log->remove(file));

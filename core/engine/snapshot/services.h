@@ -12,6 +12,7 @@
 #include "core/base/log.h"
 #include "core/base/memory_budget.h"
 #include "core/base/mutex.h"
+#include "core/base/path.h"
 #include "core/engine/snapshot/file_table.h"
 #include "core/engine/snapshot/sizes.h"
 #include "core/engine/snapshot/snapshot.h"
@@ -30,7 +31,7 @@ struct Services {
     mutable base::MemoryBudget request_memory, build_memory, pinned_memory;
     uint64_t request_bytes_max = base::MemoryBudget::kUnlimited;  // for one request
     bool is_in_memory = false;
-    std::string directory;  // of the database; empty if it is in memory
+    base::Path directory;  // of the database, and bound to it; empty if it is in memory
     base::Clock* clock = nullptr;
     base::Logger logger;
     std::shared_ptr<storage::crypto::Keyring> keys;  // null: not encrypted
@@ -51,6 +52,7 @@ struct Services {
     // Cached results of filter conditions on segments of payload indexes.
     mutable index::field::BitsetCache field_answers{base::limits::field_answers_bytes};
 
+    bool is_read_only() const { return directory.is_read_only(); }
     bool memory_is_limited() const { return request_memory.limited(); }
     // Estimates the size of the payloads of a collection in the store.
     base::Result<uint64_t> payload_bytes(const Collection& collection) const {

@@ -54,7 +54,7 @@ class Temporary {
         };
     }
 
-    const std::string path;
+    const base::Path path;
     std::unique_ptr<engine::Database> database;
 };
 

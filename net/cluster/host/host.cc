@@ -3,7 +3,6 @@
 #include <fcntl.h>
 
 #include <algorithm>
-#include <filesystem>
 
 #include "core/base/nomem.h"
 #include "core/base/random.h"
@@ -31,8 +30,8 @@ uint64_t monotonic_ms() {
 // It is smaller than the reserve of check_room(), so replicas do not use the released space.
 constexpr int64_t kBallastBytes = 96 << 20;
 
-std::string ballast_path(const Options& options) {
-    return options.directory + "/ballast";
+base::Path ballast_path(const Options& options) {
+    return options.directory / "ballast";
 }
 
 // Does nothing if the file exists. Not all file systems can allocate it.
@@ -53,7 +52,7 @@ bool is_malformed_write(const Message& message) {
 
 // Keeps the log from using the reserve of the disk. The leader sends these entries again. Those
 // without a command are small, and a new leader needs one before it can confirm reads.
-void drop_writes_without_room(const std::string& directory, Message& message) {
+void drop_writes_without_room(const base::Path& directory, Message& message) {
     auto* received = std::get_if<GroupMessage>(&message);
     if (received == nullptr || received->group == kMetadataGroup) return;
     std::vector<raft::Entry>& entries = received->message.entries;
@@ -141,9 +140,8 @@ Host::Host(Options options)
           events_.put(std::move(event));
       }) {}
 
-bool Host::is_node_directory(const std::string& directory) {
-    std::error_code ignored;
-    return std::filesystem::exists(directory + "/log/GRAPE", ignored);
+bool Host::is_node_directory(const base::Path& directory) {
+    return base::exists(directory / "log/GRAPE");
 }
 
 Status Host::open_directory() {
@@ -158,7 +156,8 @@ Status Host::open_directory() {
     GRAPE_TRY(base::make_directory(options_.directory, nullptr));
     if (!check_room(options_.directory, 0).ok())
         GRAPE_TRY(base::remove_file(ballast_path(options_), nullptr));
-    GRAPE_ASSIGN(log_, LogStore::open(options_.directory + "/log", options_.logger));
+    GRAPE_ASSIGN(log_, LogStore::open(options_.directory / "log", options_.logger));
+    GRAPE_ASSIGN(options_.directory, options_.directory.bind("log/GRAPE"));
     return {};
 }
 
@@ -252,7 +251,7 @@ Outcome Host::change_catalogue(const Command& command, uint64_t timeout_ms) {
 }
 
 // Prefers this node. The read makes a replica wait until it has applied all acknowledged writes.
-Status Host::copy_shard(GroupId group, const std::string& directory) {
+Status Host::copy_shard(GroupId group, const base::Path& directory) {
     const std::shared_ptr<const View> current = view();
     const Shard* shard = current->catalogue->find_shard(group);
     if (shard == nullptr) return Status::make_not_found("the collection was deleted");

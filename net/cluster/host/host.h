@@ -5,6 +5,7 @@
 
 #include <set>
 
+#include "core/base/path.h"
 #include "core/base/thread.h"
 #include "net/cluster/host/log_store.h"
 #include "net/cluster/host/mailbox.h"
@@ -18,7 +19,7 @@ class Host {
     ~Host() { static_cast<void>(stop()); }
 
     // Returns whether a node has used the directory before.
-    static bool is_node_directory(const std::string& directory);
+    static bool is_node_directory(const base::Path& directory);
     // At the first start, waits until the node is a member of a cluster.
     base::Status start();
     base::Status stop();
@@ -32,12 +33,12 @@ class Host {
     // Returns null before the node is a member.
     std::shared_ptr<const View> view() const;
     // Fetches a copy of a shard, with all acknowledged writes, into a new directory.
-    base::Status copy_shard(GroupId group, const std::string& directory);
+    base::Status copy_shard(GroupId group, const base::Path& directory);
     // Returns Code::closed after stop().
     base::Status check_running() const;
     const Shards& shards() const { return shards_; }
     // Returns a new path for temporary files. They are deleted at the next start.
-    std::string scratch_path() { return shards_.scratch_path(); }
+    base::Path scratch_path() { return shards_.scratch_path(); }
     uint16_t port() const { return network_.port(); }
 
   private:
@@ -52,7 +53,7 @@ class Host {
     void run_log();
     void end_call(Outcome outcome) GRAPE_REQUIRES(mutex_);
 
-    const Options options_;
+    Options options_;  // constant once the directory is open
     std::unique_ptr<LogStore> log_;
     Mailbox<Event> events_;
     Mailbox<Batch> batches_;

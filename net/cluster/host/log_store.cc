@@ -40,15 +40,15 @@ ReplicaId replica_of_key(std::string_view key) {
 
 }  // namespace
 
-Result<std::unique_ptr<LogStore>> LogStore::open(const std::string& directory,
+Result<std::unique_ptr<LogStore>> LogStore::open(const base::Path& path,
                                                  const base::Logger& logger) {
     auto out = std::make_unique<LogStore>();
-    GRAPE_TRY(storage::directory::prepare_directory(directory, true));
+    GRAPE_ASSIGN(const base::Path directory, storage::directory::bind_directory(path, true));
     GRAPE_ASSIGN(out->lock_, storage::directory::lock_directory(directory));
     GRAPE_ASSIGN(const storage::directory::Identity identity,
                  storage::directory::read_identity(directory));
     storage::stores::StoreOptions options;
-    options.directory = directory + "/store";
+    GRAPE_ASSIGN(options.directory, storage::directory::bind_folder(directory / "store"));
     options.database_id = out->key_ = identity.database_id;
     options.must_exist = identity.has_store;
     options.write_buffer_bytes = 64u << 20;  // most entries are deleted before they reach a table

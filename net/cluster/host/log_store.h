@@ -6,6 +6,7 @@
 #include <span>
 
 #include "core/base/log.h"
+#include "core/base/path.h"
 #include "net/cluster/events.h"
 #include "storage/directory/directory_lock.h"
 #include "storage/store.h"
@@ -15,7 +16,7 @@ namespace grape::net::cluster::host {
 class LogStore {
   public:
     // Creates the directory if necessary, and locks it.
-    static base::Result<std::unique_ptr<LogStore>> open(const std::string& directory,
+    static base::Result<std::unique_ptr<LogStore>> open(const base::Path& directory,
                                                         const base::Logger& logger);
 
     // Returns a random number that was made with the directory.

@@ -4,12 +4,13 @@
 #include <functional>
 
 #include "core/base/log.h"
+#include "core/base/path.h"
 #include "net/cluster/node.h"
 
 namespace grape::net::cluster::host {
 
 struct Options {
-    std::string directory;
+    base::Path directory;
     std::string token;  // the secret of the cluster
     std::string host;   // to listen on
     uint16_t port = 0;

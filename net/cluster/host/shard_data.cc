@@ -3,7 +3,6 @@
 #include <algorithm>
 #include <cerrno>
 #include <cstdio>
-#include <filesystem>
 #include <utility>
 
 #include "net/cluster/host/growth.h"
@@ -18,7 +17,7 @@ using base::Status;
 
 namespace {
 
-engine::OpenOptions replica_options(const std::string& directory) {
+engine::OpenOptions replica_options(const base::Path& directory) {
     engine::OpenOptions options;
     options.path = directory;
     options.is_replica = true;
@@ -46,21 +45,20 @@ bool changes_settings(const request::RequestBody& body) {
            std::holds_alternative<request::DeleteVectorName>(body);
 }
 
-Status move_directory(const std::string& from, const std::string& to) {
-    if (std::rename(from.c_str(), to.c_str()) != 0)
-        return base::errno_status(errno, "rename", from);
-    return base::sync_directory(std::filesystem::path(to).parent_path(), nullptr);
+Status move_directory(const base::Path& from, const base::Path& to) {
+    GRAPE_TRY(base::rename_directory(from, to));
+    return base::sync_directory(to.parent(), nullptr);
 }
 
 constexpr uint64_t kReserveBytes = 128u << 20;
 
-uint64_t free_bytes_in(const std::string& directory) {
-    std::error_code unknown;  // the sizes are then the largest numbers
-    return std::filesystem::space(directory, unknown).available;
+uint64_t free_bytes_in(const base::Path& directory) {
+    const Result<uint64_t> bytes = base::free_disk_bytes(directory);
+    return bytes.ok() ? *bytes : UINT64_MAX;
 }
 
 // Checks the room for a request that adds `bytes`, and for the payloads that it writes again.
-Status check_room_for(engine::Database& database, const std::string& directory,
+Status check_room_for(engine::Database& database, const base::Path& directory,
                       const request::RequestBody& body, uint64_t bytes) {
     // A rough estimate may use only half of the room, because other replicas write meanwhile.
     const uint64_t free_bytes = free_bytes_in(directory);
@@ -74,7 +72,7 @@ Status check_room_for(engine::Database& database, const std::string& directory,
 
 }  // namespace
 
-Status check_room(const std::string& directory, uint64_t bytes) {
+Status check_room(const base::Path& directory, uint64_t bytes) {
     const uint64_t free_bytes = free_bytes_in(directory);
     if (free_bytes >= bytes + kReserveBytes) return {};
     return Status::make_full("the disk has ", free_bytes >> 20, " MiB free, but ",
@@ -125,7 +123,7 @@ Status ShardData::close() {
     return last == nullptr ? Status() : last->database->close();
 }
 
-Status ShardData::remove(const std::string& trash) {
+Status ShardData::remove(const base::Path& trash) {
     static_cast<void>(close());  // the data is no longer needed
     const Status moved = move_directory(directory_, trash);
     base::remove_tree(trash);
@@ -173,7 +171,7 @@ Status ShardData::sync() {
     return current()->database->sync();
 }
 
-Result<uint64_t> ShardData::check_copy(const std::string& directory) {
+Result<uint64_t> ShardData::check_copy(const base::Path& directory) {
     engine::OpenOptions options = replica_options(directory);
     options.create_if_missing = options.background = false;
     GRAPE_ASSIGN(const std::unique_ptr<engine::Database> copy, engine::Database::open(options));
@@ -185,7 +183,7 @@ Result<uint64_t> ShardData::check_copy(const std::string& directory) {
 }
 
 // After a crash between the two moves, the replica has no data and fetches it again.
-Status ShardData::replace(const std::string& copy, const std::string& trash) {
+Status ShardData::replace(const base::Path& copy, const base::Path& trash) {
     static_cast<void>(close());  // the data is no longer needed, and may have failed
     const Status moved = move_directory(directory_, trash);
     if (moved.code() != Code::not_found) GRAPE_TRY(moved);
@@ -251,7 +249,7 @@ std::optional<uint64_t> ShardData::visible_index() const {
     return commit.ok() ? std::optional(*commit) : std::nullopt;
 }
 
-Status ShardData::back_up(const std::string& path) const {
+Status ShardData::back_up(const base::Path& path) const {
     const std::shared_ptr<const Open> open = current();
     if (open == nullptr) return Status::make_closed("the replica has no data");
     // The payloads are written again; the other files are hard links. The check is repeated because

@@ -7,6 +7,7 @@
 #pragma once
 
 #include "core/base/mutex.h"
+#include "core/base/path.h"
 #include "core/engine/database.h"
 #include "net/cluster/events.h"
 
@@ -14,27 +15,27 @@ namespace grape::net::cluster::host {
 
 // Returns Code::full if the disk does not have room for this many bytes, and for a reserve. The log
 // of the node needs that: the node stops if it cannot write its log.
-base::Status check_room(const std::string& directory, uint64_t bytes);
+base::Status check_room(const base::Path& directory, uint64_t bytes);
 
 class ShardData {
   public:
-    ShardData(std::string directory, base::Logger logger)
+    ShardData(base::Path directory, base::Logger logger)
         : directory_(std::move(directory)), logger_(std::move(logger)) {}
 
     // Opens the database, or creates an empty one, unless it is open.
     base::Status open();
     base::Status close();
     // Closes the database and deletes it. It is first moved to `trash`, which must not exist.
-    base::Status remove(const std::string& trash);
+    base::Status remove(const base::Path& trash);
     uint64_t applied() const { return applied_; }
     // A refused command is only a result. After an error, the job can be repeated if the database
     // is closed first.
     base::Result<std::vector<raft::Data>> apply(const Job& job);
     base::Status sync();
     // Checks a copy of another replica, which nothing else uses. Returns its last applied index.
-    static base::Result<uint64_t> check_copy(const std::string& directory);
+    static base::Result<uint64_t> check_copy(const base::Path& directory);
     // Moves such a copy into the place of the database.
-    base::Status replace(const std::string& copy, const std::string& trash);
+    base::Status replace(const base::Path& copy, const base::Path& trash);
 
     // Returns nothing if the collection does not exist yet.
     std::optional<Measurement> measure();
@@ -46,7 +47,7 @@ class ShardData {
     // Returns the last entry that reads can see, or nothing if the database is closed.
     std::optional<uint64_t> visible_index() const;
     // Returns Code::full instead of using the reserve of the disk.
-    base::Status back_up(const std::string& path) const;
+    base::Status back_up(const base::Path& path) const;
     // Returns nothing if the database is closed.
     std::optional<engine::Health> health() const;
 
@@ -61,7 +62,7 @@ class ShardData {
     base::Status publish(std::shared_ptr<engine::Database> database);
     base::Result<raft::Data> run(const raft::Entry& entry);
 
-    const std::string directory_;
+    const base::Path directory_;
     const base::Logger logger_;
     uint64_t applied_ = 0;
     mutable base::Mutex mutex_;

@@ -1,8 +1,6 @@
 #include "net/cluster/host/shards.h"
 
 #include <algorithm>
-#include <filesystem>
-#include <fstream>
 #include <thread>
 
 #include "core/base/nomem.h"
@@ -32,10 +30,15 @@ uint64_t steady_ms() {
 }
 
 // The size of this file counts the attempts that have begun and never ended.
-uint64_t count_attempts(const std::string& path) {
-    std::error_code missing;
-    const uint64_t size = std::filesystem::file_size(path, missing);
-    return missing ? 0 : size;
+uint64_t count_attempts(const base::Path& path) {
+    struct stat attributes;
+    return base::read_attributes(path, &attributes) ? static_cast<uint64_t>(attributes.st_size) : 0;
+}
+
+Status add_attempt(const base::Path& path) {
+    const auto mode = base::exists(path) ? base::File::Mode::change : base::File::Mode::create;
+    GRAPE_ASSIGN(base::File file, base::File::open(path, mode, nullptr));
+    return file.truncate(count_attempts(path) + 1);
 }
 
 uint32_t cores() {
@@ -63,10 +66,10 @@ Shards::Shards(const Options& options, link::Network& network, std::function<voi
       fetching_({"grape-fetch", kFetchesMax, kJobsMax}) {}
 
 Status Shards::open(StoredNode& stored) {
-    const std::string folder = cat(options_.directory, "/shards");
-    base::remove_tree(cat(options_.directory, "/scratch"));
-    GRAPE_TRY(base::make_directory(cat(options_.directory, "/scratch"), nullptr));
-    GRAPE_TRY(base::make_directory(cat(options_.directory, "/attempts"), nullptr));
+    const base::Path folder = options_.directory / "shards";
+    base::remove_tree(options_.directory / "scratch");
+    GRAPE_TRY(base::make_directory(options_.directory / "scratch", nullptr));
+    GRAPE_TRY(base::make_directory(options_.directory / "attempts", nullptr));
     GRAPE_TRY(base::make_directory(folder, nullptr));
     GRAPE_ASSIGN(const std::vector<uint64_t> replicas, base::list_numbered(folder, "", nullptr));
     for (const ReplicaId id : replicas) {
@@ -102,7 +105,7 @@ Shards::LanePointer Shards::lane_of(ReplicaId replica) {
     LanePointer& lane = lanes_[replica];
     if (lane == nullptr)
         lane =
-            std::make_shared<Lane>(cat(options_.directory, "/shards/", replica), options_.logger);
+            std::make_shared<Lane>(options_.directory / cat("shards/", replica), options_.logger);
     return lane;
 }
 
@@ -113,12 +116,12 @@ std::shared_ptr<const ShardData> Shards::find(ReplicaId replica) const {
     return {found->second, &found->second->data};
 }
 
-std::string Shards::scratch_path() {
-    return cat(options_.directory, "/scratch/", ++scratches_);
+base::Path Shards::scratch_path() {
+    return options_.directory / cat("scratch/", ++scratches_);
 }
 
-std::string Shards::attempts_path(ReplicaId replica) const {
-    return cat(options_.directory, "/attempts/", replica);
+base::Path Shards::attempts_path(ReplicaId replica) const {
+    return options_.directory / cat("attempts/", replica);
 }
 
 void Shards::enqueue(const LanePointer& lane, std::function<Status()> work) {
@@ -207,8 +210,8 @@ Result<std::vector<raft::Data>> Shards::apply_again(Lane& lane, const Job& job) 
         GRAPE_TRY(opened);
         lane.must_reopen = false;
     }
-    const std::string path = attempts_path(job.replica.id);
-    std::ofstream(path, std::ios::app) << '.';
+    const base::Path path = attempts_path(job.replica.id);
+    static_cast<void>(add_attempt(path));
     Result<std::vector<raft::Data>> results =
         base::catch_nomem([&] { return lane.data.apply(job); });
     static_cast<void>(base::remove_file(path, nullptr));
@@ -259,7 +262,7 @@ void Shards::start(Job job, const Catalogue& catalogue) {
 }
 
 Status Shards::download(const AskForCopy& wanted, const std::string& address,
-                        const std::string& directory, const std::atomic<bool>& is_cancelled) {
+                        const base::Path& directory, const std::atomic<bool>& is_cancelled) {
     GRAPE_TRY(check_disk());
     GRAPE_ASSIGN(const std::unique_ptr<link::Conversation> source, network_.converse(address));
     return fetch_copy(*source, wanted, directory, [&](size_t bytes) {
@@ -270,7 +273,7 @@ Status Shards::download(const AskForCopy& wanted, const std::string& address,
 
 void Shards::fetch(const LanePointer& lane, ReplicaKey key, uint64_t cluster_id,
                    const std::string& address) {
-    const std::string copy = scratch_path();
+    const base::Path copy = scratch_path();
     const Result<uint64_t> index = base::catch_nomem([&]() -> Result<uint64_t> {
         GRAPE_TRY(download({cluster_id, key.group}, address, copy, lane->is_dropped));
         return ShardData::check_copy(copy);
@@ -296,11 +299,11 @@ void Shards::fetch(const LanePointer& lane, ReplicaKey key, uint64_t cluster_id,
 
 // Ends a fetch that has succeeded. Does nothing if there is none.
 Status Shards::install_copy(Lane& lane, ReplicaKey key) {
-    std::string copy;
+    base::Path copy;
     uint64_t index = 0;
     {
         const base::MutexLock lock(mutex_);
-        copy.swap(lane.copy);
+        std::swap(copy, lane.copy);
         index = lane.copy_index;
     }
     if (copy.empty()) return {};

@@ -7,6 +7,7 @@
 
 #include <deque>
 
+#include "core/base/path.h"
 #include "net/cluster/host/options.h"
 #include "net/cluster/host/questions.h"
 #include "net/cluster/host/shard_data.h"
@@ -38,16 +39,16 @@ class Shards {
     base::Status check_disk() const;
     // Fetches a copy of a shard into a new directory.
     base::Status download(const AskForCopy& wanted, const std::string& address,
-                          const std::string& directory, const std::atomic<bool>& is_cancelled);
+                          const base::Path& directory, const std::atomic<bool>& is_cancelled);
     // Returns null if there is no such replica.
     std::shared_ptr<const ShardData> find(ReplicaId replica) const;
     // Returns a new path for temporary files.
-    std::string scratch_path();
+    base::Path scratch_path();
 
   private:
     // Runs the work for one replica in order, and on one thread at a time.
     struct Lane {
-        Lane(std::string directory, base::Logger logger)
+        Lane(base::Path directory, base::Logger logger)
             : data(std::move(directory), std::move(logger)) {}
 
         ShardData data;
@@ -61,7 +62,7 @@ class Shards {
         std::deque<std::function<base::Status()>> work;
         std::optional<uint64_t> resume_ms;
         base::Status apply_failure, fetch_failure;
-        std::string copy;  // a fetched directory that waits for install_copy(), or empty
+        base::Path copy;  // a fetched directory that waits for install_copy(), or empty
         uint64_t copy_index = 0;
     };
     using LanePointer = std::shared_ptr<Lane>;
@@ -77,7 +78,7 @@ class Shards {
                const std::string& address);
     base::Status install_copy(Lane& lane, ReplicaKey key);
     base::Status pace(size_t bytes, const std::atomic<bool>& is_cancelled);
-    std::string attempts_path(ReplicaId replica) const;
+    base::Path attempts_path(ReplicaId replica) const;
 
     const Options& options_;
     link::Network& network_;

@@ -34,12 +34,11 @@ Result<std::vector<CopiedFile>> OfferedCopy::make(const ShardData& data) {
     GRAPE_TRY(data.back_up(directory_));
     std::vector<std::string> paths = {std::string(kIdentityFile)};
     for (const std::string_view folder : kFolders) {
-        GRAPE_ASSIGN(const auto names, base::list_directory(cat(directory_, "/", folder), nullptr));
+        GRAPE_ASSIGN(const auto names, base::list_directory(directory_ / folder, nullptr));
         for (const std::string& each : names) paths.push_back(cat(folder, each));
     }
     for (const std::string& each : paths) {
-        GRAPE_ASSIGN(const File file,
-                     File::open(cat(directory_, "/", each), File::Mode::read, nullptr));
+        GRAPE_ASSIGN(const File file, File::open(directory_ / each, File::Mode::read, nullptr));
         GRAPE_ASSIGN(const uint64_t size, file.size());
         files_.push_back({each, size});
     }
@@ -50,23 +49,22 @@ Result<std::string> OfferedCopy::read(const AskForPart& part) const {
     if (part.file >= files_.size() || part.offset >= files_[part.file].size_bytes)
         return Status::make_invalid("the copy has no such part");
     const auto& [name, size] = files_[part.file];
-    GRAPE_ASSIGN(const File file,
-                 File::open(cat(directory_, "/", name), File::Mode::read, nullptr));
+    GRAPE_ASSIGN(const File file, File::open(directory_ / name, File::Mode::read, nullptr));
     std::string bytes(std::min(size - part.offset, kCopyPartBytes), '\0');
     GRAPE_TRY(file.read_at(part.offset, {reinterpret_cast<uint8_t*>(bytes.data()), bytes.size()}));
     return bytes;
 }
 
-Status fetch_copy(link::Conversation& source, const AskForCopy& wanted,
-                  const std::string& directory, const std::function<Status(size_t bytes)>& pace) {
+Status fetch_copy(link::Conversation& source, const AskForCopy& wanted, const base::Path& directory,
+                  const std::function<Status(size_t bytes)>& pace) {
     GRAPE_ASSIGN(const auto files, ask<std::vector<CopiedFile>>(source, wanted, kBackupTimeoutMs));
     GRAPE_TRY(base::make_new_directory(directory, nullptr));
     for (const std::string_view folder : kFolders)
-        GRAPE_TRY(base::make_new_directory(cat(directory, "/", folder), nullptr));
+        GRAPE_TRY(base::make_new_directory(directory / folder, nullptr));
     for (uint64_t number = 0; number < files.size(); ++number) {
         const auto& [name, size] = files[number];
         if (!is_database_file(name)) return Status::make_invalid("the copy has a foreign file");
-        GRAPE_ASSIGN(File file, File::open(cat(directory, "/", name), File::Mode::create, nullptr));
+        GRAPE_ASSIGN(File file, File::open(directory / name, File::Mode::create, nullptr));
         for (uint64_t offset = 0; offset < size;) {
             GRAPE_ASSIGN(const auto bytes,
                          ask<std::string>(source, AskForPart{number, offset}, kPartTimeoutMs));
@@ -78,7 +76,7 @@ Status fetch_copy(link::Conversation& source, const AskForCopy& wanted,
         GRAPE_TRY(file.sync());
     }
     for (const std::string_view folder : kFolders)
-        GRAPE_TRY(base::sync_directory(cat(directory, "/", folder), nullptr));
+        GRAPE_TRY(base::sync_directory(directory / folder, nullptr));
     return base::sync_directory(directory, nullptr);
 }
 

@@ -2,6 +2,7 @@
 // graphs, so the new replica need not build them. Not thread-safe: belongs to one transfer.
 #pragma once
 
+#include "core/base/path.h"
 #include "net/cluster/host/questions.h"
 #include "net/cluster/host/shard_data.h"
 
@@ -10,7 +11,7 @@ namespace grape::net::cluster::host {
 // The sending side. It deletes the backup when it is destroyed.
 class OfferedCopy {
   public:
-    explicit OfferedCopy(std::string directory) : directory_(std::move(directory)) {}
+    explicit OfferedCopy(base::Path directory) : directory_(std::move(directory)) {}
     ~OfferedCopy() { base::remove_tree(directory_); }
     OfferedCopy(const OfferedCopy&) = delete;
     OfferedCopy& operator=(const OfferedCopy&) = delete;
@@ -19,14 +20,14 @@ class OfferedCopy {
     base::Result<std::string> read(const AskForPart& part) const;
 
   private:
-    const std::string directory_;
+    const base::Path directory_;
     std::vector<CopiedFile> files_;
 };
 
 // Stores the files durably in a new directory. `pace` is called with the size of each part. It may
 // wait, and its error ends the transfer.
 base::Status fetch_copy(link::Conversation& source, const AskForCopy& wanted,
-                        const std::string& directory,
+                        const base::Path& directory,
                         const std::function<base::Status(size_t bytes)>& pace);
 
 }  // namespace grape::net::cluster::host

@@ -256,7 +256,7 @@ TEST(Recovery, a_store_that_was_made_is_not_made_anew) {
     stores::StoreOptions options = options_for(directory.file("store"));
     options.must_exist = true;
     EXPECT_EQ(stores::open_leveldb_store(options).status().code(), Code::corrupt);
-    EXPECT_FALSE(std::filesystem::exists(options.directory));
+    EXPECT_FALSE(std::filesystem::exists(options.directory.text()));
 }
 
 TEST(Recovery, a_flip_in_an_unsynced_log_ends_it_there) {

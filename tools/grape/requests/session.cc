@@ -24,6 +24,7 @@ Database open(const syntax::Arguments& arguments, Access access) {
     options.create_if_missing = access == Access::create;
     options.background = access != Access::read;
     options.shared = true;
+    options.read_only = arguments.has("read-only");
     options.key = database_key();
     options.durability = durability_of(arguments.text("durability"));
     Result<Database> opened = Database::open(arguments.text("DATABASE"), options);

@@ -185,6 +185,7 @@ func open(c *calls, s step) (any, error) {
 		path = ":memory:"
 	}
 	options := grape.Options{MustExist: s.arguments["create"] == false, Exclusive: s.arguments["shared"] != true}
+	options.ReadOnly = s.arguments["read_only"] == true
 	if bytes := s.arguments["memory_bytes_max"]; bytes != nil {
 		decode(bytes, &options.MemoryBytesMax)
 	}

@@ -49,6 +49,7 @@ pub const GRAPE_OPEN_NO_BACKGROUND: u64 = 4;
 pub const GRAPE_OPEN_NO_AUTOMATIC_INDEXES: u64 = 8;
 pub const GRAPE_OPEN_SHARED: u64 = 16;
 pub const GRAPE_OPEN_WARM_UP: u64 = 32;
+pub const GRAPE_OPEN_READ_ONLY: u64 = 64;
 
 pub const GRAPE_STATE_OPENING: i32 = 1;
 pub const GRAPE_STATE_WARMING_UP: i32 = 2;

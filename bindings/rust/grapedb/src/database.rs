@@ -61,6 +61,9 @@ pub struct Options {
     pub key: Option<String>,
     /// True: read all collections while opening, so that the first searches are fast. Default: false.
     pub warm_up: bool,
+    /// True: write nothing, so that the directory may be read-only. Default: false.
+    /// Many processes can do this at once, but none can open the database for writing meanwhile.
+    pub read_only: bool,
 }
 
 /// Receives a message of the library with its level.
@@ -93,6 +96,7 @@ impl Default for Options {
             log: None,
             key: None,
             warm_up: false,
+            read_only: false,
         }
     }
 }
@@ -122,6 +126,7 @@ impl Options {
             (!self.background, sys::GRAPE_OPEN_NO_BACKGROUND),
             (!self.automatic_indexes, sys::GRAPE_OPEN_NO_AUTOMATIC_INDEXES),
             (self.warm_up, sys::GRAPE_OPEN_WARM_UP),
+            (self.read_only, sys::GRAPE_OPEN_READ_ONLY),
         ]
         .iter()
         .fold(flags, |all, (is_set, flag)| if *is_set { all | flag } else { all });

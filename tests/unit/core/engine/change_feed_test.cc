@@ -176,7 +176,7 @@ TEST(ChangeFeed, equals_a_model) {
             backup::BackupOptions options;
             options.path = base::cat(directory.path(), "/copy", step);
             ASSERT_TRUE(database.database().back_up(options).ok());
-            TestDatabase copy(options.path);
+            TestDatabase copy(options.path.text());
             model.compare(copy);
             EXPECT_EQ(copy.problems(), "");
         }
@@ -194,7 +194,7 @@ TEST(ChangeFeed, marks_the_database_and_its_backups) {
         backup::BackupOptions options;
         options.path = base::cat(directory.path(), "/copy", commits);
         ASSERT_TRUE(database.database().back_up(options).ok());
-        for (const std::string& path : {database.path(), options.path})
+        for (const std::string& path : {database.path(), options.path.text()})
             EXPECT_EQ(storage::directory::read_identity(path).value().has_feeds, commits != 0);
     }
 }

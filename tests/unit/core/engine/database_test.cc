@@ -46,7 +46,7 @@ TEST(Database, is_not_made_where_it_must_exist) {
     options.path = directory.file("db");
     options.create_if_missing = false;
     EXPECT_EQ(Database::open(options).status().code(), Code::not_found);
-    EXPECT_FALSE(std::filesystem::exists(options.path));
+    EXPECT_FALSE(std::filesystem::exists(options.path.text()));
 }
 
 TEST(Database, close_waits_for_requests_that_run) {

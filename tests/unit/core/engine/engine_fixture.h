@@ -61,8 +61,8 @@ class TestDatabase {
             const base::MutexLock lock(log_mutex_);
             logged_ += std::string(text) + "\n";
         };
-        if (!options_.path.empty() && !std::filesystem::exists(options_.path)) {
-            make_directory_with_fixed_id(options_.path);
+        if (!options_.path.empty() && !std::filesystem::exists(options_.path.text())) {
+            make_directory_with_fixed_id(options_.path.text());
         }
         open();
     }
@@ -109,7 +109,7 @@ class TestDatabase {
     }
 
     Database& database() { return *database_; }
-    const std::string& path() const { return options_.path; }
+    const std::string& path() const { return options_.path.text(); }
     std::string logged() const {
         const base::MutexLock lock(log_mutex_);
         return logged_;

@@ -113,6 +113,7 @@ impl Calls {
         let options = Options {
             create: arguments["create"] != false,
             shared: arguments["shared"] == true,
+            read_only: arguments["read_only"] == true,
             memory_bytes_max: arguments["memory_bytes_max"].as_u64().unwrap_or_default(),
             ..Options::default()
         };

@@ -156,7 +156,7 @@ TEST_F(Backups, contain_no_changes_made_meanwhile) {
         const base::Status copied = database.database().back_up(options);
         ASSERT_TRUE(copied.ok()) << copied.to_string();
         EXPECT_GT(reports, 0);
-        expect_copy(options.path, before);
+        expect_copy(options.path.text(), before);
         EXPECT_EQ(database.problems(), "");
     }
 }

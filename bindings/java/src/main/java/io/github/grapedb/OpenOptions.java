@@ -3,7 +3,7 @@ package io.github.grapedb;
 /** Options of {@link Database#open}. */
 public final class OpenOptions {
     private static final int MUST_EXIST = 1, IN_MEMORY = 2, NO_BACKGROUND = 4, NO_AUTOMATIC_INDEXES = 8,
-            SHARED = 16, WARM_UP = 32;
+            SHARED = 16, WARM_UP = 32, READ_ONLY = 64;
 
     private long flags = SHARED;
     private Durability durability = Durability.FULL;
@@ -75,6 +75,14 @@ public final class OpenOptions {
     /** With {@code true}, opening reads all collections, so that the first searches are fast. */
     public OpenOptions warmUp(boolean value) {
         return flag(WARM_UP, value);
+    }
+
+    /**
+     * With {@code true}, nothing is written, so the directory may be read-only.
+     * Many processes can do this at once, but none can open the database for writing meanwhile.
+     */
+    public OpenOptions readOnly(boolean value) {
+        return flag(READ_ONLY, value);
     }
 
     /** @param path  null: in memory */

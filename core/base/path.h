@@ -1,0 +1,65 @@
+// Path: the name of a file or directory. A plain path is resolved at each use. A bound path, and
+// every path that is derived from it, is resolved from the descriptor of one directory. So it
+// follows that directory when it is renamed, and never leads into another one with the same name.
+//
+// A Path does not convert to a string, because the string would lose the binding.
+// A plain value; copies share the descriptors and may be used by different threads.
+#pragma once
+
+#include <concepts>
+#include <cstddef>
+#include <memory>
+#include <string>
+#include <string_view>
+#include <utility>
+
+#include "core/base/result.h"
+
+namespace grape::base {
+
+class Path {
+  public:
+    Path() = default;
+    Path(std::string text) : text_(std::move(text)) {}
+    Path(const char* text) : text_(text) {}
+
+    // Binds an existing directory. A `marker` names a file in it that is never deleted or replaced.
+    // It reveals that the directory was deleted, or emptied and used again. Without one, the marker
+    // of this path stays in effect.
+    Result<Path> bind(const std::string& marker = {}) const;
+    // Returns a path through which the functions of file.h change nothing.
+    Path read_only() const;
+    // Whether the marker was deleted or replaced.
+    bool is_deleted() const;
+    // Returns Code::io if it was.
+    Status check_marker() const;
+
+    Path operator/(std::string_view name) const;
+    Path parent() const;
+
+    bool empty() const { return text_.empty(); }
+    // Whether this is the result of bind() itself.
+    bool is_bound_directory() const { return anchor_ != nullptr && start_ > text_.size(); }
+    bool is_read_only() const { return is_read_only_; }
+    // For messages. A bound directory may have another name by now.
+    const std::string& text() const { return text_; }
+    // The first two arguments of openat() and similar calls.
+    int descriptor() const;
+    const char* relative() const { return is_bound_directory() ? "." : text_.c_str() + start_; }
+
+  private:
+    struct Anchor;
+    const Anchor* marked_anchor() const;
+
+    std::string text_;
+    std::shared_ptr<const Anchor> anchor_;
+    size_t start_ = 0;  // of the part of `text_` that is below the anchor
+    bool is_read_only_ = false;
+};
+
+// A template, so that strings are not converted to paths for it.
+void cat_append(std::string& out, const std::same_as<Path> auto& path) {
+    out.append(path.text());
+}
+
+}  // namespace grape::base
