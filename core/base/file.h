@@ -124,7 +124,7 @@ Status rename_to_new(const Path& from, const Path& to);
 // Renames a file, and replaces any file with the new name.
 Status replace_file(const Path& from, const Path& to);
 // Renames a directory. The new name must be free, or that of an empty directory.
-Status rename_directory(const Path& from, const std::string& to);
+Status rename_directory(const Path& from, const Path& to);
 // Deletes a directory if it is empty.
 void remove_empty_directory(const Path& path) noexcept;
 // Deletes a directory with all that it contains, as far as possible. Follows no symbolic links.

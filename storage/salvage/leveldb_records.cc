@@ -32,7 +32,7 @@ std::vector<std::string> join_fragments(std::string_view bytes) {
 }
 
 // Appends the payloads of the frames before the first bad one.
-Status read_payloads(const std::string& path, const env::FileIdentity& identity, std::string& out) {
+Status read_payloads(const base::Path& path, const env::FileIdentity& identity, std::string& out) {
     GRAPE_ASSIGN(base::File file, base::File::open(path, base::File::Mode::read, nullptr));
     env::FrameReader reader(std::move(file), identity);
     GRAPE_TRY(reader.open());

@@ -20,7 +20,7 @@ using env::TableEntry;
 constexpr uint64_t kUnknownSize = UINT64_MAX;
 
 struct Table {
-    std::string path;
+    base::Path path;
     env::FileIdentity identity;
     Manifest::Table keys;            // bounds; `last_key` is empty if they are not known
     std::vector<TableBlock> blocks;  // only intact ones
@@ -43,7 +43,7 @@ class TableCursor {
             if (at_ < entries_.size() || table_ == nullptr || block_ == table_->blocks.end())
                 return {};
             GRAPE_ASSIGN(const std::unique_ptr<env::PageReader> reader,
-                         env::PageReader::open_damaged(table_->path, table_->identity));
+                         env::PageReader::open_damaged(table_->path.text(), table_->identity));
             GRAPE_ASSIGN(entries_, env::read_table_block(*reader, *block_++));
             at_ = 0;
         }
@@ -154,7 +154,7 @@ void Remains::read_table(Table& table) {
         if (index.ok()) return keep_intact_blocks(**whole, std::move(index).value(), table);
         if (index.status().code() != base::Code::corrupt) note(index.status());
     }
-    const auto rest = env::PageReader::open_damaged(table.path, table.identity);
+    const auto rest = env::PageReader::open_damaged(table.path.text(), table.identity);
     Result<env::FoundBlocks> found = rest.ok() ? env::find_table_blocks(**rest) : rest.status();
     if (found.status().code() != base::Code::corrupt) note(found.status());
     if (found.ok()) table.blocks = std::move(found->blocks);

@@ -37,9 +37,9 @@ Result<uint64_t> used_memory_percent() {
            std::max<uint64_t>(total_bytes, 1);
 }
 
-Result<uint64_t> used_disk_percent(const std::string& directory) {
+Result<uint64_t> used_disk_percent(const base::Path& directory) {
     struct statvfs disk = {};
-    const int descriptor = ::open(directory.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+    const int descriptor = base::open_descriptor(directory, O_RDONLY | O_DIRECTORY);
     const int error = descriptor >= 0 && ::fstatvfs(descriptor, &disk) == 0 ? 0 : errno;
     if (descriptor >= 0) ::close(descriptor);
     if (error != 0) return base::errno_status(error, "stat", "the directory of the database");
