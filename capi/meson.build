@@ -4,6 +4,7 @@ capi_sources = files(
   'database.cc', 'error.cc', 'handle.cc', 'health.cc',
   'make_operation.cc', 'message.cc', 'options.cc', 'register_embedder.cc', 'request.cc',
   'rest.cc', 'simple_read.cc', 'simple_write.cc', 'submit.cc', 'texts.cc', 'version.cc',
+  'deprecated_functions.cc', 'deprecated/old_error.cc',
   'shared/connection.cc', 'shared/operation.cc', 'shared/protocol.cc', 'shared/server.cc',
   'shared/session.cc', 'shared/socket.cc', 'shared/wire.cc',
 )

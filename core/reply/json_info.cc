@@ -123,6 +123,8 @@ void write_collection_info(const CollectionInfo& info, JsonWriter& out) {
     out.key("heap_bytes").value(info.heap_bytes);
     out.key("version").value(info.version);
     out.key("history_hash").value(hex(info.history_hash));
+    out.key("tail_points").value(info.unflushed_vectors);  // deprecated
+    out.key("last_commit").value(info.version);            // deprecated
     out.key("graphs").begin_object();
     for (const CollectionInfo::GraphInfo& graph : info.graphs) {
         out.key(graph.vector).begin_object();
@@ -151,6 +153,9 @@ void write_database_info(const DatabaseInfoReply& info, JsonWriter& out) {
     out.key("compactions_done").value(info.compactions_done);
     out.key("vectors_flushed").value(info.vectors_flushed);
     out.key("vectors_compacted").value(info.vectors_compacted);
+    out.key("merges_started").value(info.compactions_started);  // deprecated
+    out.key("merges_done").value(info.compactions_done);        // deprecated
+    out.key("vectors_merged").value(info.vectors_compacted);    // deprecated
     out.key("points_purged").value(info.points_purged);
     out.key("graphs_started").value(info.graphs_started);
     out.key("graphs_done").value(info.graphs_done);
@@ -165,6 +170,7 @@ void write_database_info(const DatabaseInfoReply& info, JsonWriter& out) {
     out.key("heap_bytes").value(info.heap_bytes);
     out.key("mapped_bytes").value(info.mapped_bytes);
     out.key("discarded_log_bytes").value(info.discarded_log_bytes);
+    out.key("recovered_tail_bytes").value(info.discarded_log_bytes);  // deprecated
     out.end_object();
 }
 
@@ -189,7 +195,9 @@ void write_explain(const ExplainReply& reply, JsonWriter& out) {
     out.begin_object();
     out.key("points").value(reply.points);
     out.key("matches_min").value(reply.matches_min);
+    out.key("surely").value(reply.matches_min);  // deprecated
     out.key("matches_max").value(reply.matches_max);
+    out.key("possibly").value(reply.matches_max);  // deprecated
     out.key("reads_payloads").value(reply.matches_min != reply.matches_max);
     out.key("search").value(std::string_view(reply.search));
     out.key("conditions").begin_array();
@@ -207,7 +215,9 @@ void write_explain(const ExplainReply& reply, JsonWriter& out) {
             out.null();
         }
         out.key("matches_min").value(each.matches_min);
+        out.key("surely").value(each.matches_min);  // deprecated
         out.key("matches_max").value(each.matches_max);
+        out.key("possibly").value(each.matches_max);  // deprecated
         out.end_object();
     }
     out.end_array();

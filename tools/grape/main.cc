@@ -7,6 +7,7 @@
 
 #include "core/base/utf8.h"
 #include "tools/grape/command_table.h"
+#include "tools/grape/deprecated_commands.h"
 #include "tools/grape/pages/pages.h"
 #include "tools/grape/support/output.h"
 #include "tools/grape/syntax/arguments.h"
@@ -33,6 +34,7 @@ support::Exit run_program(std::vector<std::string> words, support::Output& out) 
         std::fputs(pages::help_text(all_commands()).c_str(), stderr);
         return support::Exit::usage;
     }
+    replace_deprecated_command(words);
     const std::string first = words[0];
     words.erase(words.begin());
     if (first == "--help" || first == "-h") {

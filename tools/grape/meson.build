@@ -3,7 +3,7 @@ subdir('inspect')
 
 grape_program_deps = [inspect_dep, dependency('CLI11'), dependency('zlib'), utf8proc_dep]
 grape_program = executable('grape',
-  'command_table.cc', 'help_commands.cc', 'main.cc', 'point_commands.cc',
+  'command_table.cc', 'help_commands.cc', 'main.cc', 'point_commands.cc', 'deprecated_commands.cc',
   'commands/points_output.cc', 'commands/run_backup.cc', 'commands/run_change.cc', 'commands/run_change_key.cc',
   'commands/run_check.cc', 'commands/run_cluster.cc', 'commands/run_create.cc', 'commands/run_explain.cc',
   'commands/run_export.cc', 'commands/run_import.cc', 'commands/run_import_qdrant.cc', 'commands/run_index.cc',
