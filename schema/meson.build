@@ -2,7 +2,7 @@
 # "schema/request_generated.h".
 flatc = find_program('flatc', native: true, version: '>=2.0.8')
 schema_sources = []
-foreach name : ['common', 'request', 'reply', 'record']
+foreach name : ['common', 'request', 'reply', 'record', 'record_0_1']
   schema_sources += custom_target('schema_' + name,
     input: name + '.fbs',
     output: name + '_generated.h',

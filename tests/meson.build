@@ -12,6 +12,7 @@ subdir('abi')
 subdir('attack')
 subdir('integration')
 subdir('integration/cli')
+subdir('upgrade')
 subdir('soak')
 subdir('conformance')
 subdir('differential')
@@ -27,4 +28,5 @@ endif
 if get_option('python')
   subdir('frameworks')
   subdir('python')
+  subdir('names')
 endif

@@ -139,6 +139,8 @@ Status Session::try_to_open() {
     if (database() != nullptr) return {};
     Result<std::unique_ptr<engine::Database>> opened = engine::Database::open(options_);
     if (opened.status().code() == Code::busy) {
+        // Version 0.1 has the database open, and cannot share it.
+        if (opened.status().detail() == base::Detail::database) return opened.status();
         const auto found = storage::directory::find_lock_holder(options_.path);
         const storage::directory::LockHolder holder =
             found.ok() ? found->value_or(storage::directory::LockHolder())

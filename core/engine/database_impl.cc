@@ -7,6 +7,7 @@
 #include "core/base/nomem.h"
 #include "core/base/random.h"
 #include "core/engine/memory_plan.h"
+#include "core/engine/run_upgrade.h"
 #include "core/request/validate.h"
 #include "storage/blobs/blob_store.h"
 #include "storage/directory/directory.h"
@@ -93,6 +94,7 @@ Status DatabaseImpl::open_directory(storage::stores::StoreOptions& store) {
                                : storage::directory::take_read_lock(path));
     enter(State::opening);
     GRAPE_ASSIGN(storage::directory::Identity identity, storage::directory::read_identity(path));
+    GRAPE_TRY(upgrade_if_old(path, options_, identity));
     if (!writes && !identity.has_store) {
         return Status::make_not_found(path, ": the creation of the database was interrupted")
             .with_detail(base::Detail::database);

@@ -32,6 +32,7 @@ engine_lib = static_library('grape_engine', 'backup/backup.cc', 'backup/shard_co
   'write/write_points.cc', 'write/write_vectors.cc',
   'commit/staged_payloads.cc', 'read/group_search.cc', 'read/pages.cc', 'read/reply_points.cc',
   'read/reply_size.cc', 'snapshot/staged_fields.cc',
+  'run_upgrade.cc', 'upgrade/convert.cc', 'upgrade/old_database.cc', 'upgrade/old_vectors.cc',
   cpp_args: '-DGRAPE_VERSION="@0@"'.format(meson.project_version()),
   include_directories: root_inc,
   dependencies: [base_dep, payload_dep, vector_dep, index_dep, graph_dep, unindexed_dep, sparse_dep, query_dep, formula_dep, request_dep, reply_dep, storage_dep],

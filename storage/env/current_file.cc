@@ -71,10 +71,13 @@ Result<StoreRoot> read_current(const EnvContext& context) {
     const FileName manifest = parse_file_name(name);
     StoreRoot root;
     root.manifest = manifest.number;
-    root.manifest_bytes = in.le<uint64_t>();
-    root.first_log = in.le<uint64_t>();
-    root.closed = in.le<uint64_t>() == kClosed;
-    root.lost = in.rest();
+    // Version 0.1 wrote only the name. Its stores are read for an upgrade, but never changed.
+    if (!in.at_end() || !context.directory.is_read_only()) {
+        root.manifest_bytes = in.le<uint64_t>();
+        root.first_log = in.le<uint64_t>();
+        root.closed = in.le<uint64_t>() == kClosed;
+        root.lost = in.rest();
+    }
     if (!in.ok() || manifest.kind != FileKind::manifest || name != manifest_name(manifest.number)) {
         return Status::make_corrupt(path, ": does not name a manifest");
     }

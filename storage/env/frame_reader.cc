@@ -105,7 +105,8 @@ Result<std::optional<Frame>> FrameReader::next() {
     if (!header) return bad("no frame header");
     if (header->frame_number != frame_number_) return bad("wrong frame number");
     if (header->previous_checksum != previous_) return bad("the checksum chain is broken");
-    if (header->seal() && header->payload_bytes != sizeof(uint64_t))
+    // The seals of version 0.1 have no payload.
+    if (header->seal() && header->payload_bytes != 0 && header->payload_bytes != sizeof(uint64_t))
         return bad("malformed end-of-file frame");
     GRAPE_ASSIGN(const Bytes all, window_.at(offset_, frame_bytes(header->payload_bytes)));
     if (!frame_is_sound(all, identity_, *header)) return bad("wrong checksum");
@@ -137,7 +138,8 @@ Result<FrameScan> scan_frames(const base::Path& path, const FileIdentity& identi
         if (!frame.ok() || !frame.value()) break;
         const Frame& read = *frame.value();
         scan.sealed = read.header.seal();
-        scan.next_log = scan.sealed ? base::load_le<uint64_t>(read.payload.data()) : 0;
+        scan.next_log =
+            scan.sealed && !read.payload.empty() ? base::load_le<uint64_t>(read.payload.data()) : 0;
     }
     scan.good_bytes = reader.offset();
     scan.frames = reader.frame_number();

@@ -11,6 +11,7 @@
 #include "storage/directory/directory.h"
 #include "storage/directory/directory_keys.h"
 #include "storage/directory/directory_lock.h"
+#include "storage/upgrade/old_directory.h"
 #include "storage/vlog/log.h"
 
 namespace grape::engine::salvage {
@@ -135,6 +136,10 @@ Status Salvage::read_identity(const std::string& directory, std::string_view use
         if (!id.ok()) return Status(identity.status()).with_detail(base::Detail::database);
         identity = storage::directory::Identity{*id, true, false,
                                                 ::access((directory + "/KEYS").c_str(), F_OK) == 0};
+    }
+    if (const auto is_old = storage::upgrade::needs_upgrade(directory, *identity);
+        is_old.ok() && *is_old) {
+        return Status::make_unsupported(directory, ": cannot salvage a database of version 0.1");
     }
     identity->has_store = true;  // so that no keys are created
     storage::blobs::DiskBlobOptions files;

@@ -1,0 +1,158 @@
+#!/usr/bin/env python3
+"""Tests the databases and commands of version 0.1: upgrade_test.py GRAPE [LIBINTERRUPT [--all]].
+
+make_databases.py has written the databases. With --all, the upgrade is interrupted at every call that changes a
+file, instead of a sample. tests/integration/cli must be in PYTHONPATH.
+"""
+
+import fcntl
+import json
+import os
+import random
+import re
+import shutil
+import sys
+import tarfile
+from pathlib import Path
+
+from cli_support import files_of, fill, flip_byte, grape, run_cases, start
+from old_databases_test import expect_same
+from sample_database import request
+
+DAMAGED, BUSY = 7, 6
+
+
+def unpack(folder, name):
+    """Returns a folder with a fresh copy of a database."""
+    originals, work = Path(folder, "originals"), Path(folder, "work")
+    if not originals.exists():
+        with tarfile.open(Path(__file__).with_name("0.1.tar.xz")) as archive:
+            archive.extractall(originals)
+    shutil.rmtree(work, ignore_errors=True)
+    return shutil.copytree(originals / name, work)
+
+
+def expect_whole(work):
+    requests, results = json.loads((work / "answers.json").read_text())
+    *answers, verified = request(work, *requests, {"verify": {}})
+    for each, old, new in zip(requests, results, answers, strict=True):
+        if "get_collection" in each:
+            assert old["grape"].keys() <= new["grape"].keys()
+            for name in ("status", "segments_count", "indexed_vectors_count", "grape"):
+                del old[name]
+        if "scroll_points" in each:
+            assert old == new, each
+        expect_same(old, new, str(each))
+    assert verified["problems"] == []
+    assert sorted(os.listdir(work / "db")) == ["GRAPE", "files", "store"]
+
+
+def expect_refusal(work, *words, **expected):
+    before = files_of(work)
+    assert grape(work, *words, **expected).code != 0
+    assert files_of(work) == before
+
+
+def databases_give_the_answers_of_0_1(folder):
+    for name in ("new", "closed", "killed", "torn", "large"):
+        expect_whole(unpack(folder, name))
+
+
+def versions_and_idempotency_keys_stay_valid(folder):
+    work = unpack(folder, "killed")
+    points = request(work, {"scroll_points": {"collection_name": "alias", "limit": 1000}})[0]["points"]
+    again = {"delete_points": {"collection_name": "small", "points": [2]}, "idempotency_key": "once"}
+    assert request(work, again)[0]["repeated"]
+    first = points[0]["id"]
+    request(work, {"upsert_points": {"collection_name": "all", "points": [
+        {"id": first, "if_version": points[0]["version"]}, {"id": "new", "vector": {"bytes": [1, 2, 3]}}]}})
+    grape(work, "create", "db", "deleted", "--dim", 2)
+    grape(work, "optimize", "db")
+    assert grape(work, "get", "db", "all", first, "--json").json()["version"] > max(p["version"] for p in points)
+    assert [int(grape(work, "count", "db", name).out) for name in ("all", "deleted")] == [len(points) + 1, 0]
+    grape(work, "verify", "db")
+
+
+def an_interrupted_upgrade_loses_nothing(folder):
+    def open_with(work, **variables):
+        environment = {**os.environ, "LD_PRELOAD": os.path.abspath(sys.argv[2]), **variables}
+        with start(work, "count", "db", "small", env=environment) as process:
+            return re.findall(r"call: (\w+)", process.communicate()[1].decode())
+
+    original = files_of(unpack(folder, "killed") / "db")
+    calls = open_with(unpack(folder, "killed"))
+    # The renames of the two folders, which follow the deletion of the old ones.
+    renames = [at for at in range(len(calls)) if calls[at - 1:at + 1] == ["unlinkat", "renameat"]]
+    assert len(renames) == 2, calls
+    sample = random.Random(1).sample(range(renames[0]), 4) + [at + step for at in renames for step in (-3, 0, 1)]
+    for variable in ("KILL_AT", "FAIL_AT"):
+        for at in range(len(calls)) if "--all" in sys.argv else sample:
+            work = unpack(folder, "killed")
+            open_with(work, **{variable: str(at)})
+            (work / "db/socket").unlink(missing_ok=True)
+            left = files_of(work / "db")
+            assert left["GRAPE"] != original["GRAPE"] or original.items() <= left.items(), (variable, at)
+            expect_whole(work)
+
+
+def damaged_data_is_reported_and_kept(folder):
+    for name in ("files/000012.vec", "files/000015.vlog", "store/000005.ldb", "store/000007.log"):
+        for damage in (os.remove, lambda path: flip_byte(path, 5000)):
+            work = unpack(folder, "killed")
+            damage(work / "db" / name)
+            expect_refusal(work, "info", "db", code=DAMAGED, text="upgrade from version 0.1")
+
+
+def a_truncated_manifest_is_not_taken_for_an_earlier_state(folder):
+    for name in ("large", "closed"):
+        manifest = next(unpack(folder, name).glob("db/store/MANIFEST-*"))
+        # The last two frames are the change that adds a table, and a seal.
+        os.truncate(manifest, [frame.start() for frame in re.finditer(b"GRFR", manifest.read_bytes())][-2])
+        expect_refusal(manifest.parents[2], "info", "db", code=DAMAGED, text="end of the manifest is missing")
+
+
+def derived_files_are_not_needed(folder):
+    work = unpack(folder, "killed")
+    for name in ("LOCK", "files/000013.row", "files/000014.fld"):
+        os.remove(work / "db" / name)
+    expect_whole(work)
+
+
+def a_database_that_cannot_be_upgraded_is_not_changed(folder):
+    work = unpack(folder, "closed")
+    expect_refusal(work, "count", "db", "all", "--read-only", code=None, text="open it once for writing")
+    expect_refusal(work, "salvage", "db", "copy", code=None, text="version 0.1")
+    with open(work / "db/LOCK", "r+b") as lock:
+        fcntl.lockf(lock, fcntl.LOCK_EX, 1)
+        grape(work, "info", "db", code=BUSY, text="in use by a program with version 0.1")
+    (work / "db/files").symlink_to((work / "db/files").rename(work / "elsewhere"))
+    expect_refusal(work, "info", "db", code=None, text="must not be a link")
+
+
+def a_stale_copy_does_not_replace_newer_data(folder):
+    work = unpack(folder, "closed")
+    grape(work, "backup", "db", "copy")
+    grape(work, "create", "db", "later", "--dim", 2)
+    (work / "copy").rename(work / "db/GRAPE.upgrade")
+    grape(work, "count", "db", "later")
+
+
+def old_commands_and_members_work(folder):
+    def index_in(*words):
+        condition = json.dumps({"must": {"key": "word", "match": {"value": "oak"}}})
+        return grape(folder, "inspect", *words, "--filter", condition, "--json").json()["conditions"][0]["index"]
+
+    fill(folder)
+    grape(folder, "create-index", "db", "c", "word")
+    assert index_in("db", "--plan", "c", "-k", 3) == "keyword"
+    grape(folder, "drop-index", "db", "c", "word")
+    assert index_in("--plan=c", "db") is None
+    info = request(folder, {"database_info": {}})[0]
+    assert info["recovered_tail_bytes"] == 0
+    assert {"merges_started", "merges_done", "vectors_merged"} <= info["background"].keys()
+
+
+if __name__ == "__main__":
+    if len(sys.argv) < 3:  # builds with sanitizers or for another machine have no library to preload
+        del an_interrupted_upgrade_loses_nothing
+    run_cases(sys.modules[__name__])
