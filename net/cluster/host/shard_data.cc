@@ -7,6 +7,7 @@
 
 #include "net/cluster/host/growth.h"
 #include "net/cluster/host/shard_codec.h"
+#include "net/cluster/host/zero_vectors.h"
 #include "net/cluster/link/frames.h"
 
 namespace grape::net::cluster::host {
@@ -153,7 +154,8 @@ Result<raft::Data> ShardData::run(const raft::Entry& entry) {
     GRAPE_ASSIGN(request::Request request, decode_request(*entry.command));
     // Strict mode has been checked, because its rates and estimates differ between replicas.
     request = {.body = std::move(request.body), .write = {}, .is_internal = true};
-    const Result<uint64_t> growth = check_growth(*database, request.body);
+    const Status allowed = check_zero_vectors(*database, *entry.command, request.body);
+    const Result<uint64_t> growth = allowed.ok() ? check_growth(*database, request.body) : allowed;
     if (growth.ok())
         GRAPE_TRY(
             check_room_for(*database, directory_, request.body, *growth + entry.command->size()));
