@@ -16,7 +16,7 @@
 #include <memory>
 #include <vector>
 
-#include "core/base/bits.h"
+#include "core/base/bytes.h"
 
 namespace grape::base {
 

@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "core/base/bits.h"
+#include "core/base/bytes.h"
 
 namespace grape::index::field {
 
