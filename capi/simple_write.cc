@@ -29,6 +29,7 @@ Result<std::string> payload_of(const char* json, size_t index) {
 Status CreateCollection::run(shared::Runner& runner) const {
     request::CreateCollection request;
     GRAPE_TRY(set_collection(name, "name", request.collection));
+    GRAPE_TRY(request::check_new_collection_name(request.collection, "name"));
     GRAPE_TRY(request::check_dim(dim, "dim"));
     if (distance < GRAPE_COSINE || distance > GRAPE_MANHATTAN) {
         return Status::make_invalid("distance: ", distance,

@@ -257,7 +257,7 @@ Status DatabaseImpl::back_up(const backup::BackupOptions& options) {
 
 Status DatabaseImpl::restore_collection(DatabaseImpl& source, const RestoreOptions& options) {
     GRAPE_TRY(check_opener());
-    GRAPE_TRY(request::check_collection_name(options.to, "collection_name"));
+    GRAPE_TRY(request::check_new_collection_name(options.to, "collection_name"));
     const RunningCalls::Call call(calls_, CallKind::restore, options.to);
     GRAPE_TRY(call.status());
     if (is_restoring_.exchange(true))

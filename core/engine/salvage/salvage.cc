@@ -248,7 +248,8 @@ Status Salvage::read_logs() {
 std::string Salvage::unused_name(const std::string& wanted, uint32_t number) {
     std::string name = wanted;
     for (int attempt = 1;
-         !request::check_collection_name(name, "").ok() || !names_.insert(name).second; ++attempt) {
+         !request::check_new_collection_name(name, "").ok() || !names_.insert(name).second;
+         ++attempt) {
         name = base::cat("collection-", number, ".suspect-", attempt);
     }
     return name;
