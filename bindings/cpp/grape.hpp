@@ -264,11 +264,13 @@ class Field {
   public:
     explicit Field(std::string_view path) : path_(detail::quote(path)) {}
 
-    // The value is an integer, a bool or a string.
+    // The value is a number, a bool or a string.
     template <typename T>
     Condition operator==(const T& value) const {
         check_type<T>();
-        return check("match", "value", detail::to_json(value));
+        const std::string json = detail::to_json(value);
+        if (std::is_floating_point_v<T>) return check("range", "gte", json + ",\"lte\":" + json);
+        return check("match", "value", json);
     }
     // Also matches points that do not have the field.
     template <typename T>
@@ -309,7 +311,6 @@ class Field {
   private:
     template <typename T>
     static constexpr void check_type() {
-        static_assert(!std::is_floating_point_v<T>, "compare decimal numbers with >= and <=");
         static_assert(!std::is_same_v<T, char>, "compare with a string instead of a character");
     }
     Condition check(const char* kind, const char* name, const std::string& value) const {
