@@ -234,7 +234,7 @@ static int search(const char* name, json_object* arguments, struct outcome* out)
     grape_buffer payloads = GRAPE_BUFFER_INIT;
     size_t found = 0;
     if (!has_only(arguments, kMembers) || !is_number_list(query) ||
-        json_object_get_int64(limit) < 0 ||
+        json_object_get_int64(limit) < 0 || json_object_get_int64(limit) > 1000000 ||
         (with_payload != NULL && !json_object_is_type(with_payload, json_type_boolean))) {
         return 0;
     }

@@ -141,7 +141,7 @@ bool search(const std::string& name, json_object* arguments, outcome& out) {
     json_object* limit = member(arguments, "limit");
     json_object* with_payload = member(arguments, "with_payload");
     if (!has_only(arguments, kMembers) || !is_number_list(query) ||
-        json_object_get_int64(limit) < 0 ||
+        json_object_get_int64(limit) < 0 || json_object_get_int64(limit) > 1000000 ||
         (with_payload != nullptr && !json_object_is_type(with_payload, json_type_boolean))) {
         return false;
     }
