@@ -13,6 +13,7 @@ import json
 import os
 import random
 import re
+import shutil
 import signal
 import socket
 import subprocess
@@ -259,6 +260,19 @@ def a_kill_loses_no_acknowledged_write(folder):
     batches = {batch: len(list(group)) for batch, group
                in itertools.groupby(point["id"] // size for point in points["points"])}
     assert set(batches.values()) == {size} and set(acknowledged) <= set(batches)
+
+
+def the_server_belongs_to_its_directory(folder):
+    path, point = os.path.join(folder, "db"), {"points": [{"id": 9, "vector": [1, 1]}]}
+    with Server(folder) as server:
+        os.rename(path, path + ".old")
+        os.mkdir(path)
+        server.fill()
+        shutil.rmtree(path + ".old")
+        refused = server.send("PUT", "/collections/c/points", point)
+        assert refused.status >= 400 and b"deleted or replaced" in refused.body, refused
+        assert server.send("GET", "/health").status == 503
+    assert os.listdir(path) == []
 
 
 if __name__ == "__main__":
