@@ -228,6 +228,10 @@ std::string file_key(uint64_t file_number) {
 std::optional<uint64_t> parse_file_key(std::string_view key) {
     return parse_number_key(Tree::files, key);
 }
+std::string garbage_key() {
+    return tree_prefix(Tree::garbage);
+}
+
 std::string undo_key() {
     return tree_prefix(Tree::undo);
 }

@@ -30,6 +30,7 @@ enum class Tree : char {
     catalogue = 'c',
     feed = 'e',
     files = 'f',
+    garbage = 'g',
     commits = 'h',
     ids = 'i',
     keys = 'k',
@@ -117,6 +118,7 @@ std::string idempotency_key(std::string_view key);
 std::string log_key(uint64_t file_number);
 std::optional<uint64_t> parse_log_key(std::string_view key);
 std::string undo_key();
+std::string garbage_key();
 // The key that marks a file as being written or already replaced. When the database is opened, it
 // deletes files with this key, except those that a segment or vector log record refers to.
 std::string file_key(uint64_t file_number);

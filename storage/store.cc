@@ -115,11 +115,13 @@ Status scan_remains(const Store& store, std::string_view prefix,
 }
 
 Status remove_keys(Store& store, std::string_view prefix,
-                   const std::function<bool(std::string_view key)>& chosen) {
+                   const std::function<bool(std::string_view key)>& chosen,
+                   std::atomic<uint64_t>* removed_bytes) {
     constexpr size_t kKeysPerBatch = 20000;
     WriteBatch batch;
-    const auto visit = [&](std::string_view key, std::string_view) -> Status {
+    const auto visit = [&](std::string_view key, std::string_view value) -> Status {
         if (!chosen(key)) return {};
+        if (removed_bytes != nullptr) *removed_bytes += key.size() + value.size();
         batch.remove(key);
         if (batch.count() < kKeysPerBatch) return {};
         GRAPE_TRY(store.write(batch, Sync::no));

@@ -16,11 +16,13 @@
 // Thread-safe, except that an iterator may be used by only one thread at a time.
 #pragma once
 
+#include <atomic>
 #include <functional>
 #include <memory>
 #include <optional>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "core/base/result.h"
 
@@ -85,6 +87,19 @@ class Store {
     // replay. Stops waiting after StoreOptions::settle_timeout and still returns ok; the next open
     // then replays the log.
     virtual base::Status settle() = 0;
+    // Removes deleted and overwritten entries from one slice of the tables, if they have at least
+    // `dead_percent` of its bytes. With 0, none remain in the slice. It begins at `first`, and ends
+    // before `end` unless that is empty. Returns the key at which the next slice begins, if any.
+    // Call settle() first. Writers wait while a slice is rewritten. Returns Code::busy if the
+    // resources for that are lacking.
+    virtual base::Result<std::optional<std::string>> compact(std::string_view /*first*/,
+                                                             std::string_view /*end*/,
+                                                             uint32_t /*dead_percent*/) {
+        return std::optional<std::string>();
+    }
+    // Deletes replaced files, and returns the numbers of those that remain because iterators still
+    // use them. Files that are being written can be among them.
+    virtual base::Result<std::vector<uint64_t>> unused_files() { return std::vector<uint64_t>(); }
     // Returns ok, or the failure that stopped all writes.
     virtual base::Status health() const = 0;
     // Returns Code::corrupt if keys with the prefix are known to be lost. Reads nothing.
@@ -116,8 +131,10 @@ base::Status scan_remains(
     const std::function<base::Status(std::string_view, std::string_view)>& visit);
 
 // Removes the keys that have the prefix and for which `chosen` returns true, in batches of limited
-// size and without a sync. So after a crash, some of them may still exist.
+// size and without a sync. So after a crash, some of them may still exist. Adds the size of these
+// keys and their values to `removed_bytes`, unless that is null.
 base::Status remove_keys(Store& store, std::string_view prefix,
-                         const std::function<bool(std::string_view key)>& chosen);
+                         const std::function<bool(std::string_view key)>& chosen,
+                         std::atomic<uint64_t>* removed_bytes = nullptr);
 
 }  // namespace grape::storage

@@ -221,6 +221,12 @@ func (db *Database) Optimize(ctx context.Context) error {
 	return do(ctx, db.scope(), plain{name: "optimize"})
 }
 
+// EraseDeleted removes the payloads and vectors that were deleted or replaced so far from all files,
+// or returns an error, for example while an older transaction is open.
+func (db *Database) EraseDeleted(ctx context.Context) error {
+	return do(ctx, db.scope(), plain{name: "erase_deleted"})
+}
+
 // PauseBackground stops background work until [Database.ResumeBackground].
 func (db *Database) PauseBackground(ctx context.Context) error {
 	return do(ctx, db.scope(), plain{name: "pause_background"})

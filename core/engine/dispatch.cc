@@ -56,6 +56,7 @@ bool is_vector_name(const request::RequestBody& body) {
 bool is_maintenance(const request::RequestBody& body) {
     return std::holds_alternative<request::Flush>(body) ||
            std::holds_alternative<request::Optimize>(body) ||
+           std::holds_alternative<request::EraseDeleted>(body) ||
            std::holds_alternative<request::PauseBackground>(body) ||
            std::holds_alternative<request::ResumeBackground>(body);
 }

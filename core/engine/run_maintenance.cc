@@ -2,6 +2,7 @@
 #include <algorithm>
 #include <set>
 
+#include "core/base/nomem.h"
 #include "core/engine/database_impl.h"
 
 namespace grape::engine {
@@ -78,7 +79,16 @@ Status DatabaseImpl::optimize(const std::string& collection) {
     look_for_damaged_fields(*services_.snapshots.current(), only);
     if (!options_.is_replica) GRAPE_TRY(expiry_->delete_all(only));
     GRAPE_TRY(background_->drain(true, only));
-    return graphs_->optimize(only);
+    GRAPE_TRY(graphs_->optimize(only));
+    services_.snapshots.reclaim();
+    // The database works without this step, so damage or a lack of resources is only logged.
+    Status compacted = background_->compact_store(only);
+    if (compacted.code() != base::Code::corrupt && compacted.code() != base::Code::busy) {
+        return compacted;
+    }
+    base::log_failure(services_.logger, base::LogLevel::warning, compacted,
+                      "deleted data stays in the store");
+    return {};
 }
 
 Result<reply::ReplyBody> DatabaseImpl::maintain(const request::RequestBody& body) {
@@ -98,6 +108,7 @@ Result<reply::ReplyBody> DatabaseImpl::maintain(const request::RequestBody& body
     if (const auto* request = std::get_if<request::Optimize>(&body)) {
         GRAPE_TRY(optimize(request->collection));
     }
+    if (std::holds_alternative<request::EraseDeleted>(body)) GRAPE_TRY(erase_deleted());
     reply::WriteReply reply;
     reply.commit = services_.snapshots.current()->commit();
     reply.boolean_result = true;

@@ -446,7 +446,7 @@ struct DatabaseInfo {};
 // Writes committed vectors from memory to files. Very small collections stay in the store.
 struct Flush {};
 
-// Flushes, compacts segments and builds graphs. Returns when this is finished.
+// Flushes, returns the space of deleted data and builds graphs. Returns when this is finished.
 struct Optimize {
     // the collection to optimize; missing: all collections
     std::string collection;
@@ -545,6 +545,9 @@ struct GetChanges {
     uint64_t limit = 1000;
 };
 
+// Succeeds only if no file contains payloads or vectors that were deleted or replaced before.
+struct EraseDeleted {};
+
 using RequestBody =
     std::variant<CreateCollection, UpdateCollection, DeleteCollection, GetCollection,
                  GetCollections, CollectionExists, UpdateAliases, GetAliases, UpsertPoints,
@@ -554,6 +557,6 @@ using RequestBody =
                  DeleteFieldIndex, DatabaseInfo, Flush, Optimize, PauseBackground, ResumeBackground,
                  VerifyDatabase, BeginTransaction, CommitTransaction, RollbackTransaction,
                  SetSavepoint, RollbackToSavepoint, QueryGroups, SearchMatrix, CreateVectorName,
-                 DeleteVectorName, GetChanges>;
+                 DeleteVectorName, GetChanges, EraseDeleted>;
 
 }  // namespace grape::request

@@ -24,7 +24,8 @@ Result<JsonValue> read_body(std::string_view text, const Route& route) {
         return JsonValue::make_object();
     }
     // The routes that Qdrant has require a body, even if all its members are optional.
-    if (text.empty() && route.operation == "get_changes") return JsonValue::make_object();
+    const bool is_own = route.operation == "get_changes" || route.operation == "erase_deleted";
+    if (text.empty() && is_own) return JsonValue::make_object();
     GRAPE_ASSIGN(JsonValue body, base::parse_json(text));
     if (body.is(JsonKind::object)) return body;
     return Status::make_invalid("expected an object, got ", body.kind_name());

@@ -36,6 +36,7 @@ constexpr Route kRoutes[] = {
                   no_cluster),
     service_route("GET", "/issues", "get_issues", get_issues),
     service_route("DELETE", "/issues", "clear_issues", clear_issues),
+    {"POST", "/erase_deleted", "erase_deleted"},
 
     // Snapshots are files of a server, so grape-server answers these routes itself.
     service_route("GET", "/snapshots", "list_full_snapshots", no_snapshots),

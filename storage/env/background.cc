@@ -28,6 +28,11 @@ void Background::submit(Function function, void* argument) {
     changed_.notify_one();
 }
 
+bool Background::ensure_thread() {
+    MutexLock lock(mutex_);
+    return start();
+}
+
 void Background::run_without_thread() {
     while (true) {
         Job job;

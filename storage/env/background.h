@@ -23,6 +23,8 @@ class Background {
     // Runs waiting jobs on the calling thread if the background thread cannot be started. Call this
     // before a write, because LevelDB may wait for the job during the write.
     void run_without_thread() GRAPE_EXCLUDES(mutex_);
+    // Starts the thread unless it is running. Returns false if it cannot be started.
+    bool ensure_thread() GRAPE_EXCLUDES(mutex_);
     // Stops the thread after its current job. A job that has not started is discarded.
     void stop() GRAPE_EXCLUDES(mutex_);
 

@@ -3,7 +3,7 @@
 storage_env_lib = static_library('grape_storage_env',
   'background.cc', 'current_file.cc', 'env_context.cc', 'file_kind.cc', 'frame_codec.cc', 'frame_file.cc',
   'frame_reader.cc', 'leveldb_mutex.cc', 'lost_ranges.cc', 'page_codec.cc', 'page_file.cc', 'recovery.cc',
-  'read_only_env.cc', 'store_env.cc', 'table_blocks.cc',
+  'read_only_env.cc', 'store_env.cc', 'table_blocks.cc', 'table_survey.cc',
   cpp_args: ['-fno-rtti'],
   include_directories: root_inc,
   dependencies: [base_dep, crypto_dep, leveldb_dep],

@@ -28,7 +28,8 @@ class EnvLogger final : public leveldb::Logger {
   public:
     explicit EnvLogger(const EnvContext& context) : context_(context) {}
     void Logv(const char* format, va_list arguments) override {
-        if (!context_.logger) return;
+        // This message would contain keys, and so the ids of points.
+        if (!context_.logger || std::string_view(format).starts_with("Manual compaction")) return;
         char text[512];
         const int size = vsnprintf(text, sizeof(text), format, arguments);
         if (size < 0) return;
@@ -194,6 +195,7 @@ class StoreEnv::Impl final : public leveldb::Env {
     EnvContext context;
     std::unique_ptr<EnvLogger> info_log;
     ReadOnlyEnv read_only{this};
+    TableSurvey table_survey;
     Background background{context};  // last, because its thread uses the members above
 
   private:
@@ -241,6 +243,26 @@ Status StoreEnv::verify_table(uint64_t number) const {
     GRAPE_ASSIGN(const std::unique_ptr<PageReader> reader, open_page_reader(impl_->context, path));
     return reader->verify();
 }
+Result<SliceSurvey> StoreEnv::survey(std::span<const uint64_t> tables, std::string_view first,
+                                     std::string_view end) const {
+    return impl_->table_survey.run(impl_->context, tables, first, end);
+}
+Result<std::vector<uint64_t>> StoreEnv::list_tables_and_old_logs() const {
+    const EnvContext& context = impl_->context;
+    GRAPE_ASSIGN(const std::vector<std::string> names,
+                 base::list_directory(context.directory, context.faults));
+    std::vector<uint64_t> numbers;
+    for (const std::string& each : names) {
+        const FileName name = parse_file_name(each);
+        const bool is_old_log = name.kind == FileKind::log && name.number < newest_log();
+        if (is_old_log || name.kind == FileKind::table) numbers.push_back(name.number);
+    }
+    GRAPE_TRY(base::sync_directory(context.directory, context.faults));
+    return numbers;
+}
+Result<uint64_t> StoreEnv::free_disk_bytes() const {
+    return base::free_disk_bytes(impl_->context.directory);
+}
 leveldb::Env* StoreEnv::env() {
     if (impl_->context.directory.is_read_only()) return &impl_->read_only;
     return impl_.get();
@@ -269,6 +291,9 @@ void StoreEnv::leave() {
 }
 void StoreEnv::run_without_thread() {
     impl_->background.run_without_thread();
+}
+bool StoreEnv::ensure_thread() {
+    return impl_->background.ensure_thread();
 }
 void StoreEnv::prepare_close() {
     run_without_thread();

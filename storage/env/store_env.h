@@ -18,6 +18,7 @@
 #include "core/base/result.h"
 #include "storage/crypto/key.h"
 #include "storage/env/lost_ranges.h"
+#include "storage/env/table_survey.h"
 
 namespace leveldb {
 class Env;
@@ -56,6 +57,13 @@ class StoreEnv {
     bool is_in_memory(uint64_t table) const;
     // Reads and verifies every page of a table.
     base::Status verify_table(uint64_t number) const;
+    // See TableSurvey::run().
+    base::Result<SliceSurvey> survey(std::span<const uint64_t> tables, std::string_view first,
+                                     std::string_view end) const;
+    // Returns the numbers of all tables, and of all logs except the newest. The removal of other
+    // files is durable afterwards.
+    base::Result<std::vector<uint64_t>> list_tables_and_old_logs() const;
+    base::Result<uint64_t> free_disk_bytes() const;
 
     leveldb::Env* env();
     leveldb::Logger* logger();
@@ -74,6 +82,8 @@ class StoreEnv {
 
     // See Background::run_without_thread().
     void run_without_thread();
+    // See Background::ensure_thread().
+    bool ensure_thread();
     // Runs a job that no thread will run, because the destructor of the DB waits for it.
     void prepare_close();
 

@@ -99,6 +99,11 @@ class EncryptedStore final : public Store {
     }
     Status sync() override { return inner_->sync(); }
     Status settle() override { return inner_->settle(); }
+    Result<std::optional<std::string>> compact(std::string_view first, std::string_view end,
+                                               uint32_t dead_percent) override {
+        return inner_->compact(first, end, dead_percent);
+    }
+    Result<std::vector<uint64_t>> unused_files() override { return inner_->unused_files(); }
     Status health() const override { return inner_->health(); }
     Status check_intact(std::string_view prefix) const override {
         return inner_->check_intact(prefix);

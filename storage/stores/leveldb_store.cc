@@ -14,6 +14,8 @@
 //  5. After std::bad_alloc has passed through LevelDB, no LevelDB function is called again, not
 //     even a destructor. LevelDB is compiled without exceptions, so it may have left a change
 //     unfinished.
+//  6. No write runs during CompactRange(). LevelDB 1.23 dereferences a null pointer if a write
+//     fails during such a compaction.
 //
 // Thread-safe. `write_mutex_` serialises writes.
 #include "storage/stores/leveldb_store.h"
@@ -181,6 +183,9 @@ class LevelDbStore final : public Store {
     Status write(const WriteBatch& batch, Sync sync) override;
     Status sync() override;
     Status settle() override;
+    Result<std::optional<std::string>> compact(std::string_view first, std::string_view end,
+                                               uint32_t dead_percent) override;
+    Result<std::vector<uint64_t>> unused_files() override;
     Status health() const override { return env_->failure(); }
     Status check_intact(std::string_view prefix) const override {
         return check_not_lost(*env_, prefix, std::nullopt, prefix);
@@ -194,6 +199,10 @@ class LevelDbStore final : public Store {
     Status check_writable() const;
     Result<std::vector<uint64_t>> live_tables() const;
     Status write_batch(leveldb::WriteBatch* batch, Sync sync) GRAPE_EXCLUDES(write_mutex_);
+    Status write_locked(leveldb::WriteBatch* batch, Sync sync) GRAPE_REQUIRES(write_mutex_);
+    Result<env::SliceSurvey> survey(std::string_view first, std::string_view end) const;
+    Status rewrite(std::string_view first, const env::SliceSurvey& slice)
+        GRAPE_REQUIRES(write_mutex_);
 
     const pid_t pid_ = ::getpid();
     // Held during every write, so that LevelDB never queues writers itself: if a writer ran out of
@@ -338,6 +347,10 @@ Status LevelDbStore::check_writable() const {
 
 Status LevelDbStore::write_batch(leveldb::WriteBatch* batch, Sync sync) {
     const base::MutexLock lock(write_mutex_);
+    return write_locked(batch, sync);
+}
+
+Status LevelDbStore::write_locked(leveldb::WriteBatch* batch, Sync sync) {
     GRAPE_TRY(check_writable());
     env_->run_without_thread();
     GRAPE_TRY(check_writable());  // the job may have run out of memory inside LevelDB
@@ -394,6 +407,72 @@ Status LevelDbStore::settle() {
         left -= kLook;
     }
     return check_writable();
+}
+
+// Starts again if a compaction has replaced one of the tables meanwhile.
+Result<env::SliceSurvey> LevelDbStore::survey(std::string_view first, std::string_view end) const {
+    std::vector<uint64_t> tried;
+    while (true) {
+        GRAPE_ASSIGN(std::vector<uint64_t> tables, live_tables());
+        Result<env::SliceSurvey> slice = env_->survey(tables, first, end);
+        if (slice.status().code() != base::Code::not_found) return slice;
+        if (tables == tried) return Status::make_corrupt(slice.status().message());
+        tried = std::move(tables);
+    }
+}
+
+// CompactRange() rewrites a table of the last level only if a higher level overlaps it. So this
+// writes one key of each table again, with the value that it has now.
+Status LevelDbStore::rewrite(std::string_view first, const env::SliceSurvey& slice) {
+    // A failed compaction would make the store read-only.
+    GRAPE_ASSIGN(const uint64_t free_bytes, env_->free_disk_bytes());
+    const uint64_t needed_bytes = slice.file_bytes + memory_bytes();
+    if (free_bytes < needed_bytes) {
+        return Status::make_busy("compact the store: ", needed_bytes,
+                                 " bytes of free disk space are needed, but there are ",
+                                 free_bytes);
+    }
+    if (!env_->ensure_thread())
+        return Status::make_busy("compact the store: cannot start a thread");
+    leveldb::WriteBatch batch;
+    for (const std::string& key : slice.dead_keys) {
+        GRAPE_ASSIGN(const std::optional<std::string> value, get(key));
+        value ? batch.Put(key, *value) : batch.Delete(key);
+    }
+    GRAPE_TRY(write_locked(&batch, Sync::no));
+    const leveldb::Slice from = to_slice(first), to = slice.end;
+    GRAPE_TRY(call_leveldb(*env_, [&] { db_->CompactRange(&from, to.empty() ? nullptr : &to); }));
+    batch.Clear();
+    return write_locked(&batch, Sync::no);  // only writes report that a compaction has failed
+}
+
+// One rewrite is usually enough. But LevelDB can move a table to a new level in the middle of it.
+Result<std::optional<std::string>> LevelDbStore::compact(std::string_view first,
+                                                         std::string_view end,
+                                                         uint32_t dead_percent) {
+    constexpr int kRewritesMax = 16;
+    GRAPE_TRY(check_writable());
+    GRAPE_ASSIGN(env::SliceSurvey slice, survey(first, end));
+    if (slice.dead_bytes != 0 && slice.dead_bytes * 100 >= slice.bytes * dead_percent) {
+        const base::MutexLock lock(write_mutex_);  // invariant 6
+        for (int rewrites = 0; slice.dead_bytes != 0; ++rewrites) {
+            if (rewrites == kRewritesMax) return Status::make_busy("compact the store: try again");
+            GRAPE_TRY(rewrite(first, slice));
+            if (dead_percent != 0) break;
+            GRAPE_ASSIGN(slice, survey(first, slice.end));
+        }
+    }
+    return slice.end == end ? std::nullopt : std::optional(std::move(slice.end));
+}
+
+// LevelDB looks for unused files when it has written a memtable.
+Result<std::vector<uint64_t>> LevelDbStore::unused_files() {
+    GRAPE_TRY(settle());
+    GRAPE_ASSIGN(std::vector<uint64_t> files, env_->list_tables_and_old_logs());
+    GRAPE_ASSIGN(std::vector<uint64_t> live, live_tables());
+    std::ranges::sort(live);
+    std::erase_if(files, [&live](uint64_t file) { return std::ranges::binary_search(live, file); });
+    return files;
 }
 
 Result<uint64_t> LevelDbStore::estimate_bytes(std::string_view prefix) const {

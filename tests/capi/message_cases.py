@@ -241,6 +241,7 @@ for as_json, as_flatbuffers in [
         ({"pause_background": {}}, body("PauseBackground", {})),
         ({"resume_background": {}}, body("ResumeBackground", {})),
         ({"optimize": {}}, body("Optimize", {})),
+        ({"erase_deleted": {}}, body("EraseDeleted", {})),
         ({"verify": {}}, body("VerifyDatabase", {}))]:
     case("runs_" + next(iter(as_json)), as_json, as_flatbuffers)
 case("optimizes_one_collection", {"optimize": {"collection_name": "words"}},

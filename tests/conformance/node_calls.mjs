@@ -96,6 +96,7 @@ export class Calls {
   database_info() { return this.#db.info(); }
   flush() { return this.#db.flush(); }
   optimize(_, name) { return (name ? this.#on(name) : this.#db).optimize(); }
+  erase_deleted() { return this.#db.eraseDeleted(); }
   pause_background() { return this.#db.pauseBackground(); }
   resume_background() { return this.#db.resumeBackground(); }
   verify() { return this.#db.verify(); }

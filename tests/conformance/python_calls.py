@@ -137,6 +137,9 @@ class Calls:
     def optimize(self, collection_name=None):
         self._wait((self._on(collection_name) if collection_name else self._db).optimize())
 
+    def erase_deleted(self):
+        self._wait(self._db.erase_deleted())
+
     def pause_background(self):
         self._wait(self._db.pause_background())
 

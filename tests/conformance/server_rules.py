@@ -52,7 +52,7 @@ GAPS = [
         lambda step: step["call"] in ("open", "close", "backup")),
     Gap("maintenance", BOTH, "Qdrant has no calls that control or check the storage",
         lambda step: step["call"] in ("flush", "optimize", "pause_background", "resume_background", "verify",
-                                      "database_info")),
+                                      "database_info", "erase_deleted")),
     Gap("explain", BOTH, "Qdrant has no explain", lambda step: step["call"] == "explain"),
     Gap("unknown_operation", BOTH, "an unknown operation has no route or method",
         lambda step: step["call"] == "request"),

@@ -3,7 +3,7 @@
 python = find_program('python3')
 upsert_memory = executable('upsert_memory', 'upsert_memory.c', dependencies: grape_dep,
   implicit_include_directories: false)
-foreach name : ['aio_test.py', 'arguments_test.py', 'batches_test.py', 'paging_test.py',
+foreach name : ['aio_test.py', 'arguments_test.py', 'batches_test.py', 'paging_test.py', 'deleting_test.py',
                 'collection_test.py', 'database_test.py', 'directory_test.py', 'readonly_test.py',
                 'documentation_test.py', 'embedders_test.py', 'pages_test.py', 'process_test.py',
                 'qdrant_test.py', 'searches_test.py', 'values_test.py', 'zero_vectors_test.py']

@@ -1,6 +1,7 @@
 #!/usr/bin/env python3
 """Sends unusual requests that a single Qdrant accepts, over REST and gRPC: accepted_test.py GRAPE_SERVER [CASE]."""
 
+import pathlib
 import shutil
 import sys
 
@@ -152,6 +153,21 @@ def limits_of_memory_and_disk(folder):
             reply = server.send("PUT", "/collections/c/points", {"points": [{"id": 9, "vector": [1, 1]}]})
             assert reply.status == (200 if used < percent else 400), reply
             assert server.send("POST", "/collections/c/points/delete", {"points": [9]}).result
+
+
+def erasing_needs_full_access(folder):
+    def has_secret():
+        return any(secret.encode() in file.read_bytes() for file in pathlib.Path(folder).rglob("*") if file.is_file())
+
+    secret = "q7Zk2VxW9pLm4RtY"
+    full, reader = {"api-key": "full-access"}, {"api-key": "read-access"}
+    with Server(folder, service__api_key=full["api-key"], service__read_only_api_key=reader["api-key"]) as server:
+        assert server.send("PUT", "/collections/c", {"vectors": {"size": 1, "distance": "Dot"}}, full).result
+        point = {"id": 1, "vector": [1], "payload": {"text": secret}}
+        assert server.send("PUT", "/collections/c/points", {"points": [point]}, full).result
+        assert server.send("POST", "/collections/c/points/delete", {"points": [1]}, full).result
+        assert server.send("POST", "/erase_deleted", None, reader).status == 403 and has_secret()
+        assert server.send("POST", "/erase_deleted", None, full).result is True and not has_secret()
 
 
 if __name__ == "__main__":

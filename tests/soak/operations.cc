@@ -124,6 +124,8 @@ void add_writes(std::vector<Operation>& out) {
     out.push_back(request_of(kWrite, "resume_background"));
     out.push_back(request_of(kWrite, "optimize"));
     out.back().before = {upsert_of("files", 8, 6)};
+    out.push_back(request_of(kWrite, "erase_deleted"));
+    out.back().before = {upsert_of("files", 1, 3)};
     out.push_back({"upsert with background work", OperationKind::background,
                    upsert_of("files", 10, 5), send_request});
 }

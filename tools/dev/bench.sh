@@ -109,6 +109,10 @@ bench_encryption() {
     run_with_package bench/encryption.py "$@"
 }
 
+bench_deleting() {
+    run_with_package bench/deleting.py "$@"
+}
+
 bench_scaling() {
     run_with_package bench/scaling.py "$@"
 }

@@ -31,6 +31,7 @@ usage: ./dev COMMAND [OPTION...]
   bench python         compare the Python package with those of other embedded databases
   bench relevance      measure how well searches by text and by vectors find relevant texts
   bench cluster        measure requests, failover and idle shards in a cluster of three processes
+  bench deleting       measure the disk space of a queue
   bench encryption     measure imports, searches and the size of payloads with and without a key
   bench scaling        measure how the cost of batches, transactions and lists of keys grows
   bench server [--server PROGRAM]
@@ -126,7 +127,7 @@ verb_bench() {
         shift
     fi
     [ "${1:-}" = -- ] && shift
-    if [[ $name =~ ^(cluster|encryption|python|relevance|scaling|server)$ ]]; then
+    if [[ $name =~ ^(cluster|deleting|encryption|python|relevance|scaling|server)$ ]]; then
         "bench_$name" "$@"
         return
     fi

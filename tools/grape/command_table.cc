@@ -170,7 +170,7 @@ const Command kOptimize = {
     .text =
         {"Searches scan all vectors that are not yet in a graph. A program that has the database "
          "open builds graphs in the background; this command builds them immediately, on all "
-         "cores, and compacts the files. `grape import` runs it at the end.",
+         "cores, and returns the space of deleted data. `grape import` runs it at the end.",
          "It can be interrupted at any time. The next run continues with the missing graphs."},
     .arguments = {kDatabase,
                   {.name = "COLLECTION",
@@ -179,6 +179,15 @@ const Command kOptimize = {
     .options = {kQuiet},
     .examples = {{"all collections", "grape optimize my.grape"}},
     .run = commands::run_optimize};
+
+const Command kEraseDeleted = {
+    .name = "erase-deleted",
+    .summary = "remove deleted payloads and vectors from all files",
+    .text = {"Succeeds only if no file of the database contains a payload or a vector that was "
+             "deleted or replaced before. Backups and exports are not changed."},
+    .arguments = {kDatabase},
+    .examples = {{"", "grape erase-deleted my.grape"}},
+    .run = commands::run_erase_deleted};
 
 const Command kInfo = {
     .name = "info",
@@ -396,11 +405,11 @@ const Command kCluster = {
 
 std::span<const Command> all_commands() {
     static const std::array kAll = {
-        kCreate,       kImport,       kExport,      kOptimize,    kSearch,     kGet,
-        kScroll,       kCount,        kFacet,       kExplain,     kSetPayload, kDelete,
-        kCreateVector, kDeleteVector, kCreateIndex, kDeleteIndex, kInfo,       kVerify,
-        kHealth,       kInspect,      kBackup,      kSalvage,     kChangeKey,  kRequest,
-        kServe,        kCluster,      kHelp,        kMan,         kCompletions};
+        kCreate,       kImport,       kExport,       kOptimize,    kSearch,      kGet,
+        kScroll,       kCount,        kFacet,        kExplain,     kSetPayload,  kDelete,
+        kEraseDeleted, kCreateVector, kDeleteVector, kCreateIndex, kDeleteIndex, kInfo,
+        kVerify,       kHealth,       kInspect,      kBackup,      kSalvage,     kChangeKey,
+        kRequest,      kServe,        kCluster,      kHelp,        kMan,         kCompletions};
     return kAll;
 }
 

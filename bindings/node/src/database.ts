@@ -326,6 +326,14 @@ export class Database {
     await this.#send('optimize', {}, options.signal);
   }
 
+  /**
+   * Removes the payloads and vectors that were deleted or replaced so far from all files, or fails, for
+   * example while an older transaction is open.
+   */
+  async eraseDeleted(options: CallOptions = {}): Promise<void> {
+    await this.#send('erase_deleted', {}, options.signal);
+  }
+
   /** Stops background work until `resumeBackground()`. */
   async pauseBackground(): Promise<void> {
     await this.#send('pause_background');

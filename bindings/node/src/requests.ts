@@ -495,7 +495,7 @@ export interface DeleteFieldIndex {
   field_name: string;
 }
 
-/** Flushes, compacts segments and builds graphs. Returns when this is finished. */
+/** Flushes, returns the space of deleted data and builds graphs. Returns when this is finished. */
 export interface Optimize {
   /** The collection to optimize. Default: all collections. */
   collection_name?: string;

@@ -281,6 +281,11 @@ class Database:
         collections. Otherwise this happens in the background."""
         self._send("optimize")
 
+    def erase_deleted(self) -> None:
+        """Removes the payloads and vectors that were deleted or replaced so far from all files,
+        or raises an error, for example while an older transaction is open."""
+        self._send("erase_deleted")
+
     def pause_background(self) -> None:
         """Stops background work until `resume_background()`."""
         self._send("pause_background")

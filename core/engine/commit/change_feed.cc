@@ -103,9 +103,9 @@ void trim_whole_feed(snapshot::Services& services, std::string_view collection) 
         const uint64_t version = shard->version.number;
         const uint64_t kept = std::min<uint64_t>(settings.record().change_feed_commits, version);
         const std::string end = storage::feed_key(settings.shard(), version - kept + 1, 0);
-        return storage::remove_keys(*services.store,
-                                    storage::shard_prefix(storage::Tree::feed, settings.shard()),
-                                    [&end](std::string_view key) { return key < end; });
+        return storage::remove_keys(
+            *services.store, storage::shard_prefix(storage::Tree::feed, settings.shard()),
+            [&end](std::string_view key) { return key < end; }, &services.removed_bytes);
     });
     if (trimmed.ok()) return;
     base::log(services.logger, base::LogLevel::warning,

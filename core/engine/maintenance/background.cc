@@ -139,7 +139,8 @@ void Background::loop() {
         {
             const base::MutexLock lock(mutex_);
             if (!stopping_ && (paused_ || rest || !woken_)) {
-                const bool soon = rest || (!paused_ && garbage_collector_.pending());
+                const bool soon =
+                    rest || (!paused_ && (awaits_idle_ || garbage_collector_.pending()));
                 wake_.wait_for(mutex_, soon ? kSleepWhileCollecting : kLongestSleep);
             }
             if (stopping_) return;
@@ -170,7 +171,8 @@ Result<bool> Background::unit() {
     note_rows();
     GRAPE_ASSIGN(const bool compacted, compact_any());
     GRAPE_ASSIGN(const bool collected, collect_garbage());
-    return compacted || collected;
+    GRAPE_ASSIGN(const bool returned, return_space());
+    return compacted || collected || returned;
 }
 
 Result<bool> Background::compact_any() {
@@ -178,7 +180,7 @@ Result<bool> Background::compact_any() {
     if (compacted) return true;
     GRAPE_ASSIGN(const bool relieved, relieve());
     if (relieved) return true;
-    return free_log();
+    return free_log(services_.sizes.log_files_max);
 }
 
 // Processes only a few slices of garbage per call, because a flush may be due again after a few
@@ -236,9 +238,9 @@ Result<bool> Background::compact_one() {
 // If there are too many log files, flushes a shard that has unflushed vectors in the oldest one. A
 // log file cannot be deleted before all its vectors are flushed, and a small shard may never reach
 // the size for a flush.
-Result<bool> Background::free_log() {
+Result<bool> Background::free_log(uint64_t files_max) {
     const std::vector<storage::ShardKey> users =
-        commit_queue_.log_use_table().oldest_users(services_.sizes.log_files_max);
+        commit_queue_.log_use_table().oldest_users(files_max);
     if (users.empty()) return false;
     const std::shared_ptr<const snapshot::Snapshot> snapshot = services_.snapshots.current();
     for (const storage::ShardKey shard : users) {
@@ -343,21 +345,24 @@ Result<bool> Background::trim_records() {
 // even under steady writing.
 Status Background::drain(bool everything, std::optional<uint32_t> only) {
     const base::MutexLock work(work_mutex_);
-    const std::shared_ptr<const snapshot::Snapshot> snapshot = services_.snapshots.current();
+    std::shared_ptr<const snapshot::Snapshot> snapshot = services_.snapshots.current();
+    const uint64_t commit = snapshot->commit();
     std::vector<uint32_t> all;
     snapshot->state().collections.for_each(
         [&](uint32_t number, const std::shared_ptr<const snapshot::CollectionState>&) {
             if (!only || *only == number) all.push_back(number);
         });
+    snapshot.reset();  // it would keep all replaced files on disk
     {
         const base::MutexLock lock(mutex_);
         set_aside_.clear();
     }
     for (const uint32_t number : all) {
         services_.snapshots.reclaim();
+        if (everything) GRAPE_TRY(rewrite_deleted(number));
         GRAPE_TRY(drain_collection(number, everything));
     }
-    if (everything) GRAPE_TRY(drain_rest(snapshot->commit()));
+    if (everything) GRAPE_TRY(drain_rest(commit));
     recount_unflushed();  // writers must not wait for deleted or small collections
     const base::MutexLock lock(mutex_);
     return set_aside_.empty() ? Status() : set_aside_.begin()->second.why;

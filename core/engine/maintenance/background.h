@@ -14,6 +14,7 @@
 #include "core/base/thread.h"
 #include "core/engine/maintenance/compaction.h"
 #include "core/engine/maintenance/garbage_collector.h"
+#include "core/engine/maintenance/store_compaction.h"
 
 namespace grape::engine::maintenance {
 
@@ -51,9 +52,12 @@ class Background final : public commit::CommitObserver {
     bool paused() const GRAPE_EXCLUDES(mutex_);
 
     // Flushes every collection that has enough unflushed data for a file, or vectors in the vector
-    // log. With `everything`, also compacts and collects garbage until nothing is left to do.
-    // `only`: flushes and compacts this collection alone.
+    // log. With `everything`, also rewrites the files that contain deleted data, and compacts and
+    // collects garbage until nothing is left to do. `only`: flushes and compacts this collection
+    // alone.
     base::Status drain(bool everything, std::optional<uint32_t> only = {});
+    // Removes deleted keys from the files of the store, or those of one collection.
+    base::Status compact_store(std::optional<uint32_t> only);
     // Completes payload indexes that do not contain the collection's older points yet.
     base::Status cover_fields(const std::string& collection);
     // Flushes the collection, however small it is.
@@ -79,7 +83,10 @@ class Background final : public commit::CommitObserver {
     base::Status drain_collection(uint32_t number, bool merge);
     base::Status drain_rest(uint64_t commit);
     base::Result<bool> sweep() GRAPE_REQUIRES(work_mutex_);
-    base::Result<bool> free_log();
+    base::Result<bool> free_log(uint64_t files_max);
+    base::Result<bool> return_space() GRAPE_REQUIRES(work_mutex_);
+    base::Result<bool> is_log_mostly_unused() const;
+    base::Status rewrite_deleted(uint32_t number);
     base::Result<bool> compact(const CompactionPlan& plan);
     base::Result<uint64_t> try_compact(const CompactionPlan& plan);
     base::Result<bool> trim_records();
@@ -108,6 +115,11 @@ class Background final : public commit::CommitObserver {
     std::atomic<uint64_t> failing_until_us_{0};
     std::string sweep_cursor_ GRAPE_GUARDED_BY(work_mutex_);
     uint64_t next_sweep_ GRAPE_GUARDED_BY(work_mutex_) = 0;
+    StoreCompaction store_compaction_ GRAPE_GUARDED_BY(work_mutex_){services_};
+    // The last commit, and when the background thread first saw it.
+    uint64_t seen_commit_ GRAPE_GUARDED_BY(work_mutex_) = UINT64_MAX;
+    uint64_t seen_commit_us_ GRAPE_GUARDED_BY(work_mutex_) = 0;
+    std::atomic<bool> awaits_idle_{true};  // some work is done only when commits pause
 
     mutable base::Mutex mutex_;
     base::Condition wake_, changed_;

@@ -118,12 +118,13 @@ Status Registration::run() {
 // Deletes the keys in `pending` that the new file replaces. If a crash leaves some behind, the next
 // open ignores them, because their versions are not newer than the checkpoint.
 Status Registration::remove_pending() {
-    return storage::remove_keys(*services_.store,
-                                storage::shard_prefix(Tree::pending, sealed_.collection->shard()),
-                                [this](std::string_view key) {
-                                    const auto parsed = storage::parse_pending_key(key);
-                                    return parsed && parsed->version <= sealed_.version;
-                                });
+    return storage::remove_keys(
+        *services_.store, storage::shard_prefix(Tree::pending, sealed_.collection->shard()),
+        [this](std::string_view key) {
+            const auto parsed = storage::parse_pending_key(key);
+            return parsed && parsed->version <= sealed_.version;
+        },
+        &services_.removed_bytes);
 }
 
 Status Registration::apply(commit::StagedCommit& staged) {
@@ -273,7 +274,7 @@ Result<std::optional<uint64_t>> try_compaction(snapshot::Services& services,
     if (sealed.state == nullptr) return std::optional<uint64_t>(0);
     CompactionFiles files(services, sealed, plan);
     GRAPE_TRY(files.write());
-    FieldCompaction fields(services, sealed);
+    FieldCompaction fields(services, sealed, plan.all_indexes);
     GRAPE_TRY(fields.write());
     Registration registration(services, commit_queue, sealed, files, fields);
     GRAPE_TRY(registration.run());

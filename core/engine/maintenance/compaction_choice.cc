@@ -7,32 +7,79 @@ namespace grape::engine::maintenance {
 namespace {
 
 constexpr uint32_t kSmallFilesToJoin = 4;
-// Less unused space in a file is not worth a compaction. Aligned sections leave up to this much.
+// Less unused space in a file is not worth a compaction.
 constexpr uint64_t kUnusedBytesMin = 4096;
 
-// Returns the segments in a file of which more than a quarter is unused, or nothing. A file
-// contains segments of several vectors; the space of one is freed only with the whole file.
-std::vector<uint32_t> segments_of_wasteful_file(const snapshot::ShardState& state) {
-    struct File {
-        uint64_t bytes = 0, used = 0;
-        std::vector<uint32_t> segments;
-    };
-    std::map<uint64_t, File> files;
+// A file contains segments of several vectors or payload indexes. The space of one is freed only
+// with the whole file.
+struct SharedFile {
+    uint64_t bytes = 0, used = 0;
+    bool has_deleted_entries = false;
+    std::vector<uint32_t> segments;
+
+    void add(const storage::Blob& blob, uint64_t section_bytes) {
+        constexpr uint64_t kSectionAlignment = 64;
+        bytes = blob.content_bytes();
+        used += (section_bytes + kSectionAlignment - 1) / kSectionAlignment * kSectionAlignment;
+    }
+    uint64_t unused() const { return bytes - std::min(used, bytes); }
+};
+using SharedFiles = std::map<uint64_t, SharedFile>;  // by file number
+
+SharedFiles vector_files(const snapshot::ShardState& state) {
+    SharedFiles files;
     for (const snapshot::VectorSegments& segments : state.vectors) {
         for (const index::SegmentView& segment : segments.all) {
             if (!segment.data->in_file()) continue;
             const auto& data = static_cast<const index::VectorFile&>(*segment.data);
-            File& file = files[data.blob().identity().file_number];
-            file.bytes = data.blob().content_bytes();
-            file.used += data.location().length;
+            SharedFile& file = files[data.blob().identity().file_number];
+            file.add(data.blob(), data.location().length);
             file.segments.push_back(data.id());
+            if (segment.deleted.count() != 0) file.has_deleted_entries = true;
         }
     }
-    for (auto& [number, file] : files) {
-        const uint64_t unused = file.bytes - std::min(file.used, file.bytes);
-        if (unused > kUnusedBytesMin && unused * 4 > file.bytes) return std::move(file.segments);
+    return files;
+}
+
+// Returns the segments in a file of which more than a quarter is unused, or nothing.
+std::vector<uint32_t> segments_of_wasteful_file(const snapshot::ShardState& state) {
+    for (auto& [number, file] : vector_files(state)) {
+        if (file.unused() > kUnusedBytesMin && file.unused() * 4 > file.bytes) {
+            return std::move(file.segments);
+        }
     }
     return {};
+}
+
+uint64_t entries_in_files(const snapshot::FieldSegments& field) {
+    uint64_t entries = 0;
+    for (const auto& segment : field.files) entries += segment->entry_count();
+    return entries;
+}
+
+// The files of an index have one current entry for each point whose payload is old enough, so all
+// further entries are outdated.
+bool has_outdated_field_data(const snapshot::ShardState& state) {
+    SharedFiles files;
+    std::map<uint64_t, uint64_t> points_until;  // by version
+    for (const snapshot::FieldSegments& field : state.fields) {
+        if (field.files.empty()) continue;
+        for (const auto& segment : field.files) {
+            const index::field::FieldSection& section = segment->section();
+            files[section.blob().identity().file_number].add(
+                section.blob(), section.location().length);
+        }
+        const uint64_t version = field.flushed_until();
+        const auto [points, is_new] = points_until.try_emplace(version);
+        for (uint32_t row = 0; is_new && row < state.rows.high(); ++row) {
+            if (state.rows.alive(row) && state.rows.payload_version(row) <= version) {
+                ++points->second;
+            }
+        }
+        if (entries_in_files(field) != points->second) return true;
+    }
+    return std::any_of(files.begin(), files.end(),
+                       [](const auto& each) { return each.second.unused() != 0; });
 }
 
 // Whether most vectors in memory are deleted or replaced. A flush then writes only a few vectors,
@@ -61,6 +108,7 @@ bool wants_flush(const snapshot::Sizes& sizes, const snapshot::ShardState& state
     // them.
     for (const snapshot::FieldSegments& field : state.fields) {
         if (field.covered_after != 0 || field.is_damaged()) return true;
+        if (has_many_outdated_entries(sizes, state, field)) return true;
     }
     const bool large = std::max(state.unflushed_bytes, row_bytes) >= sizes.small_shard_bytes;
     return force && (large || !state.log_files.empty());
@@ -88,6 +136,30 @@ CompactionPlan compaction_plan(const snapshot::Sizes& sizes, uint32_t collection
     }
     plan.files = segments_of_wasteful_file(state);
     return plan;
+}
+
+// There is one plan for each vector file, so that files do not grow.
+std::vector<CompactionPlan> plans_for_deleted_data(uint32_t collection,
+                                                   const snapshot::ShardState& state) {
+    std::vector<CompactionPlan> plans;
+    for (auto& [number, file] : vector_files(state)) {
+        if (file.has_deleted_entries || file.unused() != 0) {
+            plans.push_back({collection, std::move(file.segments)});
+        }
+    }
+    const bool has_old_rows =
+        state.row_files != nullptr && state.row_files->live() > state.rows.live();
+    if (has_old_rows || has_outdated_field_data(state)) {
+        if (plans.empty()) plans.push_back({collection, {}});
+        plans.back().all_indexes = true;
+    }
+    return plans;
+}
+
+bool has_many_outdated_entries(const snapshot::Sizes& sizes, const snapshot::ShardState& state,
+                               const snapshot::FieldSegments& field, uint64_t added) {
+    const uint64_t points = state.rows.live();
+    return entries_in_files(field) + added > points + points / 3 + sizes.dead_rows_min;
 }
 
 }  // namespace grape::engine::maintenance

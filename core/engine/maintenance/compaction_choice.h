@@ -16,4 +16,14 @@ bool wants_flush(const snapshot::Sizes& sizes, const snapshot::ShardState& state
 CompactionPlan compaction_plan(const snapshot::Sizes& sizes, uint32_t collection,
                                const snapshot::ShardState& state);
 
+// Returns the compactions that remove all deleted and replaced data from the vector files, row
+// files and payload indexes of the shard.
+std::vector<CompactionPlan> plans_for_deleted_data(uint32_t collection,
+                                                   const snapshot::ShardState& state);
+
+// Whether over a quarter of the entries in the files of a payload index would be outdated after
+// `added` more.
+bool has_many_outdated_entries(const snapshot::Sizes& sizes, const snapshot::ShardState& state,
+                               const snapshot::FieldSegments& field, uint64_t added = 0);
+
 }  // namespace grape::engine::maintenance

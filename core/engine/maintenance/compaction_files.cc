@@ -193,8 +193,8 @@ std::vector<uint32_t> CompactionFiles::choose_chunks(const snapshot::RowTable& r
         changed.insert(leaf / (snapshot::kRowChunk / snapshot::RowLeaf::kRows));
     });
     const auto& old = before_.row_files;
-    has_all_rows_ =
-        old == nullptr || old->files().size() >= kRowFilesMax || changed.size() * 2 > chunks;
+    has_all_rows_ = plan_.all_indexes || old == nullptr || old->files().size() >= kRowFilesMax ||
+                    changed.size() * 2 > chunks;
     if (!has_all_rows_) return {changed.begin(), changed.end()};
     std::vector<uint32_t> all(chunks);
     std::iota(all.begin(), all.end(), 0u);

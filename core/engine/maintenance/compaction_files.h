@@ -20,7 +20,8 @@ namespace grape::engine::maintenance {
 struct CompactionPlan {
     uint32_t collection = 0;
     std::vector<uint32_t> files;  // ids of segments in files to replace
-    bool merge() const { return !files.empty(); }
+    bool all_indexes = false;     // also replace all row files and payload indexes
+    bool merge() const { return !files.empty() || all_indexes; }
 };
 
 // The state of a shard after its in-memory segments were closed.

@@ -4,6 +4,7 @@
 #include <set>
 
 #include "core/engine/commit/segment_records.h"
+#include "core/engine/maintenance/compaction_choice.h"
 #include "core/engine/snapshot/payload_index.h"
 #include "core/engine/snapshot/shard_snapshot.h"
 
@@ -59,9 +60,12 @@ bool FieldCompaction::choose(const snapshot::FieldSegments& field, Output& out) 
     uint64_t entries = 0;
     for (const snapshot::FieldMemoryPart& part : field.in_memory) entries += part.length;
     out.from_payloads = field.is_damaged() ? field.flushed_until() : field.covered_after;
-    if (entries == 0 && out.from_payloads == 0) return false;
+    const bool merges_all =
+        !field.files.empty() &&
+        (merges_all_ || has_many_outdated_entries(services_.sizes, *sealed_.state, field, entries));
+    if (entries == 0 && out.from_payloads == 0 && !merges_all) return false;
     out.before = &field;
-    out.kept_segments = out.from_payloads == 0 ? field.files.size() : 0;
+    out.kept_segments = out.from_payloads == 0 && !merges_all ? field.files.size() : 0;
     while (out.kept_segments > 0) {
         const uint64_t last = field.files[out.kept_segments - 1]->entry_count();
         if (out.kept_segments < kSegmentsMax && last >= 2 * entries) break;

@@ -21,8 +21,9 @@ namespace grape::engine::maintenance {
 
 class FieldCompaction {
   public:
-    FieldCompaction(snapshot::Services& services, const SealedShard& sealed)
-        : services_(services), sealed_(sealed) {}
+    // `merges_all`: replaces all segments, so that no outdated entry remains.
+    FieldCompaction(snapshot::Services& services, const SealedShard& sealed, bool merges_all)
+        : services_(services), sealed_(sealed), merges_all_(merges_all) {}
     ~FieldCompaction();
     FieldCompaction(const FieldCompaction&) = delete;
     FieldCompaction& operator=(const FieldCompaction&) = delete;
@@ -57,6 +58,7 @@ class FieldCompaction {
 
     snapshot::Services& services_;
     const SealedShard& sealed_;
+    const bool merges_all_;
     std::vector<Output> outputs_;
     storage::BlobIdentity blob_;
     uint64_t file_ = 0;  // 0: nothing was written

@@ -14,6 +14,7 @@ namespace {
 constexpr size_t kRowsPerSlice = 1000;
 constexpr size_t kKeysPerSlice = 20000;
 constexpr uint64_t kRecordsPerTrim = 10000;
+constexpr uint64_t kRecordBytes = 128;  // the least that a commit record of points takes
 
 }  // namespace
 
@@ -59,6 +60,11 @@ void GarbageCollector::on_written(const commit::StagedCommit& staged) noexcept {
 bool GarbageCollector::pending() const {
     const base::MutexLock lock(mutex_);
     return !queue_.empty();
+}
+
+bool GarbageCollector::has_failed() const {
+    const base::MutexLock lock(mutex_);
+    return !failed_.empty();
 }
 
 std::vector<uint32_t> GarbageCollector::waiting_rows(storage::ShardKey shard) const {
@@ -151,6 +157,8 @@ class Slice {
         return {};
     }
 
+    uint64_t bytes() const { return bytes_; }
+
     Status apply(commit::StagedCommit& staged) const {
         for (const std::string& key : keys_) staged.batch().remove(key);
         for (const auto& [id, row] : ids_) {
@@ -170,6 +178,7 @@ class Slice {
         const auto remove_last = [&]() -> Status {
             if (last_key.empty()) return {};
             keys_.push_back(last_key);
+            bytes_ += last_key.size() + last_value.size();
             return removed(last_value);
         };
         const auto visit = [&](std::string_view key, std::string_view value) -> Status {
@@ -188,6 +197,7 @@ class Slice {
         GRAPE_ASSIGN(const storage::PointValue value, storage::decode_point(point_value));
         GRAPE_ASSIGN(const payload::PointId id, payload::PointId::from_key(value.id));
         ids_.emplace_back(id, row);
+        bytes_ += storage::shard_prefix(Tree::ids, item_.shard).size() + value.id.size();
         return {};
     }
 
@@ -196,6 +206,7 @@ class Slice {
     std::deque<KeyCursor> pending_;  // by vector
     std::vector<std::string> keys_;
     std::vector<std::pair<payload::PointId, uint32_t>> ids_;
+    uint64_t bytes_ = 0;  // of the collected keys and their values
 };
 
 }  // namespace
@@ -217,6 +228,7 @@ Result<bool> GarbageCollector::collect_slice(commit::Garbage& item) {
     GRAPE_TRY(commit_queue_.run(change));
     item.replaced.resize(item.replaced.size() - replaced);
     item.deleted.resize(item.deleted.size() - deleted);
+    services_.removed_bytes += slice.bytes();
     rows_collected_ += replaced + deleted;
     rows_waiting_ -= replaced + deleted;
     return item.replaced.empty() && item.deleted.empty();
@@ -239,6 +251,7 @@ Result<bool> GarbageCollector::delete_slice(const commit::Garbage& item) {
                 batch.put(storage::file_key(segment.blob.file_number), "");
             }
             batch.remove(iterator->key());
+            services_.removed_bytes += iterator->key().size() + iterator->value().size();
         }
         GRAPE_TRY(iterator->status());
     }
@@ -299,6 +312,7 @@ Result<bool> GarbageCollector::trim(uint64_t floor) {
     for (uint64_t commit = first; commit < end; ++commit) batch.remove(storage::commit_key(commit));
     GRAPE_TRY(services_.store->write(batch, storage::Sync::no));
     if (all) recorded_rows_ -= rows;
+    services_.removed_bytes += (end - first) * kRecordBytes;
     const base::MutexLock lock(mutex_);
     first_record_ = end;
     return true;

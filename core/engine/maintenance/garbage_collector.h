@@ -37,6 +37,8 @@ class GarbageCollector final : public commit::CommitObserver {
     // deleted now.
     base::Result<bool> step(uint64_t commit = UINT64_MAX) GRAPE_EXCLUDES(mutex_);
     bool pending() const GRAPE_EXCLUDES(mutex_);
+    // Whether some garbage stays until the database is opened again.
+    bool has_failed() const GRAPE_EXCLUDES(mutex_);
     // The deleted rows of the shard that still have keys in the store. They must not be reused yet.
     std::vector<uint32_t> waiting_rows(storage::ShardKey shard) const GRAPE_EXCLUDES(mutex_);
     uint64_t rows_collected() const { return rows_collected_; }

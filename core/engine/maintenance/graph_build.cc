@@ -209,9 +209,9 @@ Result<bool> GraphBuild::prepare(bool anew) {
     GRAPE_ASSIGN(const bool reuse, anew ? Result<bool>(false) : gather_new());
     if (!reuse) GRAPE_TRY(gather(false));
     const vector::codes::Packing packing = collection_->packing(vector_);
-    // A graph without new nodes is only written to pack its codes differently.
+    // A graph without new nodes is only written to pack its codes differently, or to remove nodes.
     if (new_nodes_.entries.empty() && new_nodes_.zeros.empty() &&
-        (!reuse || old->segment->packing() == packing))
+        (!reuse || (old->segment->packing() == packing && old->deleted.count() == 0)))
         return false;
     index::graph::GraphReuse from;
     if (reuse) {

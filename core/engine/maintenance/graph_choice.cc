@@ -33,9 +33,12 @@ bool is_graph_due(const snapshot::Sizes& sizes, const snapshot::Collection& coll
     const uint64_t vectors = segments.current();
     if (vectors != 0 && segments.graph && segments.graph->segment->is_damaged()) return true;
     const uint64_t vectors_min = graph_vectors_min(sizes, collection, vector, percent == 0);
+    if (segments.graph && segments.graph->deleted.count() != 0 && vectors > vectors_min / 2 &&
+        (percent == 0 || needs_rebuild(*segments.graph))) {
+        return true;
+    }
     if (vectors < vectors_min) return false;
-    if (segments.graph && (needs_rebuild(*segments.graph) ||
-                           segments.graph->segment->packing() != collection.packing(vector))) {
+    if (segments.graph && segments.graph->segment->packing() != collection.packing(vector)) {
         return true;
     }
     const uint64_t base = std::max(vectors, 5 * vectors_min);
@@ -46,6 +49,21 @@ bool is_graph_due(const snapshot::Sizes& sizes, const snapshot::Collection& coll
                   const snapshot::ShardState& shard, uint64_t percent) {
     for (uint32_t vector = 0; vector < shard.vectors.size(); ++vector) {
         if (is_graph_due(sizes, collection, shard, vector, percent)) return true;
+    }
+    return false;
+}
+
+bool is_graph_obsolete(const snapshot::Sizes& sizes, const snapshot::Collection& collection,
+                       const snapshot::ShardState& shard, uint32_t vector) {
+    const snapshot::VectorSegments& segments = shard.vectors[vector];
+    return segments.graph && segments.graph->deleted.count() != 0 &&
+           segments.current() <= graph_vectors_min(sizes, collection, vector, true) / 2;
+}
+
+bool has_obsolete_graph(const snapshot::Sizes& sizes, const snapshot::Collection& collection,
+                        const snapshot::ShardState& shard) {
+    for (uint32_t vector = 0; vector < shard.vectors.size(); ++vector) {
+        if (is_graph_obsolete(sizes, collection, shard, vector)) return true;
     }
     return false;
 }

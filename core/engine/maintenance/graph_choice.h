@@ -16,12 +16,19 @@ constexpr uint64_t kUnindexedPercentBusy = 10, kUnindexedPercentIdle = 1;
 // fewer than five times that number, `percent` is taken of five times `graph_vectors_min`. A graph
 // is also due if the current one is damaged, or its codes are not packed as the collection demands.
 // The collection's `indexing_threshold` can lower `graph_vectors_min`, or leave graphs to
-// `optimize`.
+// `optimize`. An existing graph with deleted nodes is replaced down to half of that minimum; with 0
+// percent, one deleted node is enough.
 bool is_graph_due(const snapshot::Sizes& sizes, const snapshot::Collection& collection,
                   const snapshot::ShardState& shard, uint32_t vector, uint64_t percent);
 // Whether a graph is due for at least one named vector of the shard.
 bool is_graph_due(const snapshot::Sizes& sizes, const snapshot::Collection& collection,
                   const snapshot::ShardState& shard, uint64_t percent);
+
+// Whether the graph has deleted nodes, and too few vectors remain to replace it.
+bool is_graph_obsolete(const snapshot::Sizes& sizes, const snapshot::Collection& collection,
+                       const snapshot::ShardState& shard, uint32_t vector);
+bool has_obsolete_graph(const snapshot::Sizes& sizes, const snapshot::Collection& collection,
+                        const snapshot::ShardState& shard);
 
 // Whether the next graph must be built from scratch, because this one is damaged or many of its
 // nodes are deleted.

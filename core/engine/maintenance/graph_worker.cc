@@ -6,6 +6,7 @@
 #include <thread>
 
 #include "core/base/nomem.h"
+#include "core/engine/maintenance/unused_indexes.h"
 
 namespace grape::engine::maintenance {
 
@@ -56,8 +57,10 @@ void GraphWorker::resume() {
 }
 
 void GraphWorker::note(const snapshot::Collection& collection, const snapshot::ShardState& shard) {
-    if (!is_graph_due(services_.sizes, collection, shard, kUnindexedPercentIdle)) return;
-    schedule(collection.number());
+    if (is_graph_due(services_.sizes, collection, shard, kUnindexedPercentIdle) ||
+        has_obsolete_graph(services_.sizes, collection, shard)) {
+        schedule(collection.number());
+    }
 }
 
 void GraphWorker::schedule(uint32_t collection) {
@@ -144,7 +147,7 @@ Status GraphWorker::update(uint32_t collection, uint64_t percent, uint32_t threa
                            const std::function<bool()>& stop) {
     const base::MutexLock build(build_mutex_);
     std::vector<uint32_t> due;
-    bool in_files = false;
+    bool in_files = false, cleans = percent == 0;
     {
         const std::shared_ptr<const snapshot::Snapshot> snapshot = services_.snapshots.current();
         const snapshot::CollectionState* found = snapshot->state().collections.find(collection);
@@ -158,6 +161,11 @@ Status GraphWorker::update(uint32_t collection, uint64_t percent, uint32_t threa
             }
         }
         in_files = shard->unflushed_bytes == 0;
+        cleans = cleans || has_obsolete_graph(services_.sizes, *found->collection, *shard);
+    }
+    if (cleans) {
+        const base::MutexLock work(background_.work_mutex());
+        GRAPE_TRY(delete_unused_indexes(services_, commit_queue_, collection));
     }
     // Flush first, because a graph contains only vectors in files.
     if (!due.empty() && !in_files) GRAPE_TRY(background_.flush_collection(collection));

@@ -35,8 +35,8 @@ class GraphWorker final : public commit::CommitObserver {
     void resume() GRAPE_EXCLUDES(mutex_);
 
     // Indexes the unindexed vectors, using all cores, and returns when this is finished. Vectors
-    // that are too few for a graph stay unindexed. Also verifies the graphs and replaces damaged
-    // ones. `only`: indexes this collection alone.
+    // that are too few for a graph stay unindexed. Also verifies the graphs, replaces damaged
+    // ones and removes deleted nodes. `only`: indexes this collection alone.
     base::Status optimize(std::optional<uint32_t> only) GRAPE_EXCLUDES(mutex_)
         GRAPE_EXCLUDES(build_mutex_);
     const GraphCounts& counts() const { return counts_; }

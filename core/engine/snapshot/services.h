@@ -47,7 +47,9 @@ struct Services {
     std::function<void(uint32_t collection)> on_damaged_graph = [](uint32_t) {};
     std::atomic<uint64_t> last_file_number{0};
     std::atomic<uint64_t> unflushed_bytes{0};  // vectors waiting for a flush; an upper bound
-    uint64_t discarded_log_bytes = 0;          // incomplete writes discarded at open
+    // Deleted keys and their values that the tables of the store may still contain.
+    std::atomic<uint64_t> removed_bytes{0};
+    uint64_t discarded_log_bytes = 0;  // incomplete writes discarded at open
 
     // Cached results of filter conditions on segments of payload indexes.
     mutable index::field::BitsetCache field_answers{base::limits::field_answers_bytes};

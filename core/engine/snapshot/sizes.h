@@ -24,7 +24,9 @@ struct Sizes {
     uint64_t garbage_rows_min = 256u << 10;  // with less garbage, writers never wait
     uint64_t dead_rows_min = 4096;           // fewer deleted rows are not collected for reuse
     uint64_t log_files_max = 4;              // with more, shards in the oldest file are flushed
-    uint64_t graph_vectors_min = 10'000;     // fewer vectors are scanned, without a graph
+    uint64_t removed_bytes_min = 256u << 10;    // with less deleted, the store is not compacted
+    uint64_t erase_wait_ms = 10'000;            // how long `erase_deleted` waits for old snapshots
+    uint64_t graph_vectors_min = 10'000;        // fewer vectors are scanned, without a graph
     uint64_t neighbour_codes_max = UINT64_MAX;  // bytes of a graph; larger ones have no such codes
     uint64_t transaction_bytes_max = base::limits::transaction_bytes_max;
     uint64_t transactions_max = base::limits::transactions_max;

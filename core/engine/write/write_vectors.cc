@@ -126,7 +126,7 @@ void remove_deleted_vector(snapshot::Services& services, const DeletedVector& de
     for (const uint64_t file : deleted.files) services.files->delete_when_unused(file);
     const Status removed = storage::remove_keys(
         *services.store, storage::pending_vector_prefix(deleted.shard, deleted.id),
-        [](std::string_view) { return true; });
+        [](std::string_view) { return true; }, &services.removed_bytes);
     if (removed.ok()) return;
     base::log(services.logger, base::LogLevel::warning,
               base::cat("cannot remove the keys of a deleted vector: ", removed.to_string()));

@@ -150,6 +150,9 @@ std::span<const Alternative> alternatives_of<RequestBody>() {
         {.name = "get_changes",
          .type = type_of<GetChanges>,
          .emplace = emplace<RequestBody, GetChanges>},
+        {.name = "erase_deleted",
+         .type = type_of<EraseDeleted>,
+         .emplace = emplace<RequestBody, EraseDeleted>},
     };
     return list;
 }

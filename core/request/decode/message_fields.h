@@ -129,6 +129,8 @@ const MessageType& type_of<DeleteVectorName>();
 template <>
 const MessageType& type_of<GetChanges>();
 template <>
+const MessageType& type_of<EraseDeleted>();
+template <>
 std::span<const Alternative> alternatives_of<AliasOperation>();
 template <>
 std::span<const Alternative> alternatives_of<PointOperation>();

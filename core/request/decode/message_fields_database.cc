@@ -95,4 +95,10 @@ const MessageType& type_of<RollbackToSavepoint>() {
     return type;
 }
 
+template <>
+const MessageType& type_of<EraseDeleted>() {
+    static constexpr MessageType type{.fields = {}, .finish = finisher<EraseDeleted>()};
+    return type;
+}
+
 }  // namespace grape::request::decode

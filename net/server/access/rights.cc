@@ -68,6 +68,7 @@ constexpr std::pair<std::string_view, Permission> kPermissions[] = {
     {"delete_collection", kManage},
     {"update_aliases", kManage},
     {"clear_issues", kManage},
+    {"erase_deleted", kManage},
     {"update_collection_cluster", kManage},
     {"remove_peer", kManage},
     {"recover_from_snapshot", kManage},

@@ -3,6 +3,7 @@
 
 import json
 import os
+import pathlib
 import subprocess
 import sys
 
@@ -137,6 +138,19 @@ def a_text_index_changes_what_contains_means(folder):
     grape(folder, "create-index", "db", "c", "word", "--type", "text", text="now compare whole words")
     assert grape(folder, *search).out == "0\n"
     assert grape(folder, "count", "db", "c", "--where", "word contains OAK").out == "1\n"
+
+
+def erase_deleted_leaves_no_payload(folder):
+    def has_secret():
+        return any(b"q7Zk2VxW9pLm4RtY" in file.read_bytes() for file in pathlib.Path(folder, "db").rglob("*.*"))
+
+    make(folder, collection="notes")
+    name = write_lines(folder, [{"id": 1, "vector": [1, 2, 3], "payload": {"text": "q7Zk2VxW9pLm4RtY"}}])
+    grape(folder, "import", "db", "notes", name)
+    grape(folder, "delete", "db", "notes", 1)
+    assert has_secret()
+    grape(folder, "erase-deleted", "db")
+    assert not has_secret()
 
 
 def a_missing_collection_is_named_with_a_similar_one(folder):

@@ -67,6 +67,7 @@ TEST(FormatPages, show_keys) {
     }
     EXPECT_FALSE(example().keys().contains(storage::undo_key()));
     expect_dump(page("keys.md"), "undo", storage::undo_key());
+    expect_dump(page("keys.md"), "garbage", storage::garbage_key());
     expect_dump(page("keys.md"), "file", storage::file_key(5));
 }
 

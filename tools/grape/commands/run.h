@@ -13,6 +13,7 @@ support::Exit run_import_qdrant(const syntax::Arguments& arguments, support::Out
 support::Exit run_backup(const syntax::Arguments& arguments, support::Output& out);
 support::Exit run_export(const syntax::Arguments& arguments, support::Output& out);
 support::Exit run_optimize(const syntax::Arguments& arguments, support::Output& out);
+support::Exit run_erase_deleted(const syntax::Arguments& arguments, support::Output& out);
 support::Exit run_search(const syntax::Arguments& arguments, support::Output& out);
 support::Exit run_get(const syntax::Arguments& arguments, support::Output& out);
 support::Exit run_count(const syntax::Arguments& arguments, support::Output& out);

@@ -1,4 +1,4 @@
-// The command `grape optimize`.
+// The commands `grape optimize` and `grape erase-deleted`.
 #include <chrono>
 #include <cstdio>
 #include <optional>
@@ -66,6 +66,14 @@ support::Exit run_optimize(const syntax::Arguments& arguments, support::Output& 
                       seconds.count(), support::grouped(vectors).c_str());
     }
     out.line(text);
+    return support::Exit::ok;
+}
+
+support::Exit run_erase_deleted(const syntax::Arguments& arguments, support::Output& out) {
+    Session session(arguments, requests::Access::read);
+    session.request("{\"erase_deleted\":{}}");
+    session.close();
+    out.line(out.json() ? "{\"erased\":true}" : "no file contains deleted payloads or vectors");
     return support::Exit::ok;
 }
 

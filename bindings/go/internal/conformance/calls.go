@@ -97,6 +97,7 @@ func init() {
 		"create_field_index":  change((*grape.Collection).CreateIndex),
 		"delete_field_index":  change((*grape.Collection).DeleteIndex),
 		"flush":               whole((*grape.Database).Flush),
+		"erase_deleted":       whole((*grape.Database).EraseDeleted),
 		"pause_background":    whole((*grape.Database).PauseBackground),
 		"resume_background":   whole((*grape.Database).ResumeBackground),
 

@@ -469,6 +469,12 @@ impl Database {
         self.call("optimize", (), |_, _| ())
     }
 
+    /// Removes the payloads and vectors that were deleted or replaced so far from all files, or
+    /// fails, for example while an older transaction is open.
+    pub fn erase_deleted(&self) -> Call<'_, (), ()> {
+        self.call("erase_deleted", (), |_, _| ())
+    }
+
     /// Stops background work until [`resume_background`](Self::resume_background).
     pub fn pause_background(&self) -> Call<'_, (), ()> {
         self.call("pause_background", (), |_, _| ())

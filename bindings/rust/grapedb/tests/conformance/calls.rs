@@ -236,6 +236,7 @@ impl Calls {
             "verify" => run!(self, call!(Database::verify(db))),
             "flush" => json!(run!(self, call!(Database::flush(db)))),
             "optimize" if collection.is_none() => json!(run!(self, call!(Database::optimize(db)))),
+            "erase_deleted" => json!(run!(self, call!(Database::erase_deleted(db)))),
             "pause_background" => json!(run!(self, call!(Database::pause_background(db)))),
             "resume_background" => json!(run!(self, call!(Database::resume_background(db)))),
             "create_collection" => {

@@ -139,6 +139,12 @@ public final class AsyncDatabase {
         return session.sendAsync(new Options.Optimize(), Replies::nothing);
     }
 
+    /** Removes the payloads and vectors that were deleted or replaced so far from all files, or fails, for
+     *  example while an older transaction is open. */
+    public CompletableFuture<Void> eraseDeleted() {
+        return session.sendAsync(new Options.EraseDeleted(), Replies::nothing);
+    }
+
     /** Stops background work until {@link #resumeBackground}. */
     public CompletableFuture<Void> pauseBackground() {
         return session.sendAsync(new Options.PauseBackground(), Replies::nothing);

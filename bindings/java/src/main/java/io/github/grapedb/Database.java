@@ -150,6 +150,12 @@ public final class Database implements AutoCloseable {
         session.send(new Options.Optimize(), Replies::nothing);
     }
 
+    /** Removes the payloads and vectors that were deleted or replaced so far from all files, or fails, for
+     *  example while an older transaction is open. */
+    public void eraseDeleted() {
+        session.send(new Options.EraseDeleted(), Replies::nothing);
+    }
+
     /** Stops background work until {@link #resumeBackground}. */
     public void pauseBackground() {
         session.send(new Options.PauseBackground(), Replies::nothing);

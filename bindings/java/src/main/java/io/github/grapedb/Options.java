@@ -1645,7 +1645,8 @@ public final class Options {
         }
     }
 
-    /** Flushes, compacts segments and builds graphs. Returns when this is finished. */
+    /** Flushes, returns the space of deleted data and builds graphs. Returns when this is
+     *  finished. */
     public static final class Optimize extends Message {
         public Optimize() {
             super("optimize");
@@ -2072,6 +2073,14 @@ public final class Options {
         public GetChanges limit(long value) {
             set("limit", value);
             return this;
+        }
+    }
+
+    /** Succeeds only if no file contains payloads or vectors that were deleted or replaced
+     *  before. */
+    public static final class EraseDeleted extends Message {
+        public EraseDeleted() {
+            super("erase_deleted");
         }
     }
 }
