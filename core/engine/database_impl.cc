@@ -108,6 +108,7 @@ Status DatabaseImpl::open_directory(storage::stores::StoreOptions& store) {
     GRAPE_ASSIGN(storage::stores::OpenedStore opened, storage::stores::open_leveldb_store(store));
     if (!std::exchange(identity.has_store, true))
         GRAPE_TRY(storage::directory::write_identity(path, identity));
+    services_.needs_version_0_4 = identity.needs_version_0_4;
     services_.store = std::move(opened.store);
     services_.discarded_log_bytes = opened.discarded_log_bytes;
     return {};

@@ -5,7 +5,7 @@
 //    8 u32 format version       24 u32 key id (0: not          56 u64 checksum of the first 56
 //   12 u32 flags                     encrypted)
 //
-// Flags: 1 has a store, 2 may have change feeds.
+// Flags: 1 has a store, 2 may have change feeds, 4 may have data that version 0.3 cannot read.
 //
 // Thread-safe: pure functions.
 #pragma once
@@ -25,6 +25,7 @@ struct Identity {
     bool has_store = false;  // the store was created; if it is missing now, it was lost
     bool has_feeds = false;  // a change feed was enabled at some time
     bool is_encrypted = false;
+    bool needs_version_0_4 = false;  // it had data that version 0.3 cannot read
 };
 
 IdentityBytes encode_identity(const Identity& identity);

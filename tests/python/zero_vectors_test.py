@@ -112,3 +112,27 @@ def test_all_kinds_of_queries():
             create(db, 2, datatype=datatype, multivector_config={"comparator": "max_sim"})
             write(db, np.array([[[0, 0], [0, 0]], [[0, 0], [2, 0]]]), range(2))
             assert scores(db, [[1, 0], [0, 0]]) == {1: 1, 0: 0}
+
+
+def test_version_0_3_must_refuse_zero_vectors_and_new_limits():
+    def is_marked(path):
+        with open(f"{path}/GRAPE", "rb") as file:
+            return file.read()[12] & 4 != 0
+
+    changes = [lambda db: db.collection("c").upsert([1], {"one": [[0, -0.0]]}),
+               lambda db: db.collection("c").upsert([1], {"many": [[[1, 1], [0, 0]]]}),
+               lambda db: ask(db, "update_collection", strict_mode_config={"require_tenant_filter": False}),
+               lambda db: ask(db, "create_collection", collection_name="d", vectors={},
+                              strict_mode_config={"max_disk_usage_percent": 99})]
+    for number, change in enumerate(changes):
+        path = f"db{number}"
+        with grapedb.open(path) as db:
+            points = db.create_collection("c", vectors={"one": {"dim": 2}, "many": {"dim": 2, "multi": True},
+                                                        "dot": {"dim": 2, "distance": "dot"}})
+            points.upsert([1], {"one": [[0, 1]], "many": [[[1, 0], [0, 1]]], "dot": [[0, 0]]})
+            ask(db, "update_collection", strict_mode_config={"max_query_limit": 5})
+            assert not is_marked(path)
+            change(db)
+        with grapedb.open(path, read_only=True) as db:
+            db.backup(path + "-copy")
+        assert is_marked(path) and is_marked(path + "-copy"), number

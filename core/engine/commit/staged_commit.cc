@@ -331,6 +331,9 @@ Status StagedCommit::seal_vectors(StagedShard& shard, ChangeHash& hash) {
         GRAPE_ASSIGN(const index::VectorBlock block, state.vector_at(vector, location));
         const base::Bytes stored = block.at(location.position);
         hash.add_vector(id, vector_id, stored);
+        if (shard.collection->has_zero_with_cosine(vector, stored)) {
+            GRAPE_TRY(services_.require_version_0_4());
+        }
         writes_.push_back({key, vector_id, row, shard.next_version, stored});
         vector_bytes_ += stored.size();
     }

@@ -4,6 +4,7 @@
 
 #include "core/request/field_schema.h"
 #include "core/request/quantization.h"
+#include "core/vector/convert.h"
 
 namespace grape::engine::snapshot {
 namespace {
@@ -251,6 +252,16 @@ request::CollectionConfig Collection::config() const {
         out.metadata = payload::decode_payload(payload::PayloadView(record_.metadata));
     }
     return out;
+}
+
+bool Collection::has_zero_with_cosine(uint32_t number, base::Bytes stored) const {
+    const storage::VectorRecord& record = vector(number);
+    if (record.distance != vector::Distance::cosine) return false;
+    const size_t row_bytes = record.size * vector::element_bytes(record.datatype);
+    for (size_t at = 0; at + row_bytes <= stored.size(); at += row_bytes) {
+        if (vector::is_zero(stored.data() + at, record.datatype, record.size)) return true;
+    }
+    return false;
 }
 
 }  // namespace grape::engine::snapshot

@@ -64,6 +64,8 @@ class Collection {
     GraphScope graph_scope(uint32_t vector) const { return graphs_[vector].scope; }
     // `indexing_threshold` of `optimizers_config`.
     std::optional<uint64_t> indexing_threshold_kib() const { return indexing_threshold_kib_; }
+    // Whether the vector has the cosine distance, and `stored` is or contains a zero vector.
+    bool has_zero_with_cosine(uint32_t number, base::Bytes stored) const;
     // Returns null unless strict mode is enabled.
     const request::StrictMode* strict_mode() const { return strict_mode_.get(); }
     request::CollectionConfig config() const;

@@ -1,5 +1,6 @@
 #include "core/engine/snapshot/services.h"
 
+#include "storage/directory/directory.h"
 #include "storage/key_format.h"
 
 namespace grape::engine::snapshot {
@@ -19,6 +20,17 @@ base::Result<uint64_t> Services::next_file_number() {
     // Do not return Code::unknown_outcome, even if the store does: the file does not exist yet, so
     // the operation that needs it has certainly had no effect.
     return base::Status::make_io("cannot register a new file: ", written.message());
+}
+
+base::Status Services::require_version_0_4() {
+    if (!needs_version_0_4 && !directory.empty()) {
+        GRAPE_ASSIGN(storage::directory::Identity identity,
+                     storage::directory::read_identity(directory));
+        identity.needs_version_0_4 = true;
+        GRAPE_TRY(storage::directory::write_identity(directory, identity));
+    }
+    needs_version_0_4 = true;
+    return {};
 }
 
 }  // namespace grape::engine::snapshot

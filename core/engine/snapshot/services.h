@@ -49,7 +49,8 @@ struct Services {
     std::atomic<uint64_t> unflushed_bytes{0};  // vectors waiting for a flush; an upper bound
     // Deleted keys and their values that the tables of the store may still contain.
     std::atomic<uint64_t> removed_bytes{0};
-    uint64_t discarded_log_bytes = 0;  // incomplete writes discarded at open
+    std::atomic<bool> needs_version_0_4{false};  // the flag in the file GRAPE
+    uint64_t discarded_log_bytes = 0;            // incomplete writes discarded at open
 
     // Cached results of filter conditions on segments of payload indexes.
     mutable index::field::BitsetCache field_answers{base::limits::field_answers_bytes};
@@ -64,6 +65,9 @@ struct Services {
     // Allocates a file number. Records it in the store first, so that the next open can delete the
     // file if no other record refers to it.
     base::Result<uint64_t> next_file_number();
+    // Makes version 0.3 refuse the database. The leader of the commit queue calls this before it
+    // writes data that such a library would misread.
+    base::Status require_version_0_4();
 };
 
 }  // namespace grape::engine::snapshot

@@ -86,6 +86,18 @@ Status check_settings(const std::string& stored) {
         base::limits::payload_depth_max - 1, " levels)");
 }
 
+// Version 0.3 would report these members of strict mode as damage.
+Status allow_strict_mode(commit::StagedCommit& staged, const request::CollectionConfig& config) {
+    if (!config.strict_mode_config) return {};
+    for (const auto* name :
+         {"require_tenant_filter", "max_resident_memory_percent", "max_disk_usage_percent"}) {
+        if (config.strict_mode_config->find(name) != nullptr) {
+            return staged.services().require_version_0_4();
+        }
+    }
+    return {};
+}
+
 storage::CollectionRecord make_record(const request::CreateCollection& request, uint32_t number,
                                       uint64_t commit) {
     storage::CollectionRecord record;
@@ -212,6 +224,7 @@ Status apply_create(commit::StagedCommit& staged, const request::CreateCollectio
     storage::CollectionRecord record = make_record(request, number, staged.commit());
     GRAPE_TRY(check_settings(record.settings));
     if (record.change_feed_commits != 0) GRAPE_TRY(commit::allow_feeds(staged));
+    GRAPE_TRY(allow_strict_mode(staged, request.config));
     if (const auto& keys = staged.services().keys; keys != nullptr) {
         const Status added = keys->add({number});
         // Whether or not the key is on disk, the collection is certainly not created.
@@ -256,6 +269,7 @@ Status apply_update(commit::StagedCommit& staged, const request::UpdateCollectio
     record.settings = snapshot::encode_settings(config);
     GRAPE_TRY(check_settings(record.settings));
     if (request.change_feed_commits.value_or(0) != 0) GRAPE_TRY(commit::allow_feeds(staged));
+    GRAPE_TRY(allow_strict_mode(staged, config));
     GRAPE_ASSIGN(std::shared_ptr<const snapshot::Collection> changed,
                  snapshot::Collection::make(std::move(record)));
     put_collection(staged, std::move(changed), old->shard);

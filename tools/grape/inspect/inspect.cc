@@ -90,6 +90,7 @@ class Inspector {
             file.add("format", uint64_t{1});
             file.add("database_id", hexadecimal(database_id));
             if (identity_.has_feeds) file.add("change_feeds", "yes");
+            if (identity_.needs_version_0_4) file.add("needs_version", "0.4");
             if (identity_.is_encrypted) file.add("encrypted", "yes");
         } else if (name == "KEYS") {
             file.kind = "keys";
