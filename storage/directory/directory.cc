@@ -168,10 +168,13 @@ bool is_inside(const base::Path& path, const base::Path& directory) {
 }
 
 NewDirectory::NewDirectory(const base::Path& path, base::FileFaults* faults)
-    : path_(path),
-      contents_{path / kUnfinishedName, path / kFolders[0], path / kFolders[1], path / "KEYS",
-                path / "KEYS.tmp"},
-      faults_(faults) {}
+    : name_(path), faults_(faults) {}
+
+void NewDirectory::use_path(const base::Path& path) {
+    path_ = path;
+    contents_ = {path / kUnfinishedName, path / kFolders[0], path / kFolders[1], path / "KEYS",
+                 path / "KEYS.tmp"};
+}
 
 Result<std::unique_ptr<NewDirectory>> NewDirectory::create(const base::Path& path,
                                                            base::FileFaults* faults) {
@@ -192,6 +195,8 @@ Result<std::unique_ptr<NewDirectory>> NewDirectory::create(const base::Path& pat
     std::unique_ptr<NewDirectory> made(new NewDirectory(path, faults));
     if (!exists) GRAPE_TRY(base::make_directory(path, faults));
     made->created_ = !exists;
+    GRAPE_ASSIGN(const base::Path bound, path.bind());
+    made->use_path(bound);
     // If another process fills the same directory, only one of them can create this file.
     GRAPE_TRY(base::File::open(made->contents_[0], base::File::Mode::create, faults).status());
     for (made->owned_ = 1; made->owned_ <= kFolders.size(); ++made->owned_) {
@@ -204,7 +209,7 @@ Result<std::unique_ptr<NewDirectory>> NewDirectory::create(const base::Path& pat
 
 NewDirectory::~NewDirectory() {
     while (owned_ > 0) base::remove_tree(contents_[--owned_]);
-    if (created_) base::remove_empty_directory(path_);
+    if (created_) base::remove_empty_directory(name_);
 }
 
 Status NewDirectory::complete(const Identity& identity) {

@@ -51,14 +51,19 @@ class NewDirectory {
     // Makes all names in the directory durable and creates GRAPE. The store must exist and be
     // closed.
     base::Status complete(const Identity& identity);
+    // Is bound to the directory, so it never leads into another one with the same name.
+    const base::Path& path() const { return path_; }
 
   private:
     NewDirectory(const base::Path& path, base::FileFaults* faults);
 
-    const base::Path path_;
+    void use_path(const base::Path& path);
+
+    const base::Path name_;  // only for deleting the empty directory
+    base::Path path_;
     // The paths that it may contain, in the order of their creation. They are prepared in advance,
     // because the destructor also runs when memory has run out.
-    const std::vector<base::Path> contents_;
+    std::vector<base::Path> contents_;
     size_t owned_ = 0;      // how many of `contents_` the destructor deletes
     bool created_ = false;  // the destructor also deletes the directory
     base::FileFaults* const faults_;

@@ -170,3 +170,18 @@ def test_a_renamed_database_is_still_shared():
             client.collection("c").delete([0])
         assert ids_of(owner) == set()
     assert not os.path.exists("moved/socket")
+
+
+def test_a_backup_belongs_to_its_directory():
+    def replace(*_):
+        if not os.path.exists("moved"):
+            os.rename("copy", "moved")
+            os.rename("other", "copy")
+
+    create("other").close()
+    before = files_of("other/store")
+    with create("db") as db:
+        db.backup("copy", progress=replace)
+    assert files_of("copy/store") == before
+    with grapedb.open("moved", create=False) as moved:
+        assert ids_of(moved) == {0}

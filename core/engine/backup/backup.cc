@@ -50,7 +50,7 @@ class Backup {
 
     const snapshot::Services& source_;
     const base::Path& directory_;
-    const BackupOptions& options_;
+    BackupOptions options_;  // run() binds the path
     // While it is in use, nothing that the copy needs is deleted.
     const std::shared_ptr<const snapshot::Snapshot> snapshot_;
     std::vector<Chosen> chosen_;
@@ -74,6 +74,7 @@ Status Backup::run() {
     }
     GRAPE_ASSIGN(const std::unique_ptr<storage::directory::NewDirectory> made,
                  storage::directory::NewDirectory::create(options_.path, options_.faults));
+    options_.path = made->path();
     GRAPE_TRY(write_keys());
     GRAPE_TRY(write(id));
     const bool has_feeds = std::ranges::any_of(chosen_, std::mem_fn(&Chosen::has_feed));
