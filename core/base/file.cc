@@ -170,7 +170,9 @@ Result<File> File::open(const Path& path, Mode mode, FileFaults* faults) {
     const FileOperation operation = create ? FileOperation::create : FileOperation::open;
     GRAPE_TRY(allow(faults, operation, context, path));
     if (path.is_read_only() && mode != Mode::read) return errno_status(EROFS, context, path.text());
-    int flags = O_NOFOLLOW | O_NONBLOCK | (mode == Mode::read ? O_RDONLY : O_RDWR);
+    int flags = O_NONBLOCK | (mode == Mode::read ? O_RDONLY : O_RDWR);
+    // Caches of downloads and build tools provide each file as a link. Nothing is written there.
+    if (!path.is_read_only()) flags |= O_NOFOLLOW;
     if (create) flags |= O_CREAT | O_EXCL;
     File file;
     file.path_ = path.text();

@@ -73,7 +73,10 @@ bool Path::is_deleted() const {
     if (::fstatat(anchor->directory, anchor->marker.c_str(), &attributes, 0) != 0) {
         return errno == ENOENT || errno == ESTALE;
     }
-    return attributes.st_ino != anchor->marker_inode;
+    if (attributes.st_ino == anchor->marker_inode) return false;
+    // An overlay file system may give the file another number when it is first opened for writing.
+    struct stat own = {};
+    return ::fstat(anchor->marker_file, &own) != 0 || own.st_ino != attributes.st_ino;
 }
 
 Status Path::check_marker() const {

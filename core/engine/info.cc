@@ -161,7 +161,8 @@ reply::DatabaseInfoReply database_info(const snapshot::Services& services,
     out.heap_bytes += files.heap_bytes + services.store->memory_bytes();
     out.log_bytes = services.unflushed_bytes;
     out.discarded_log_bytes = services.discarded_log_bytes;
-    out.health = health.ok() ? "ok" : health.to_string();
+    const Status failure = services.is_read_only() ? services.directory.check_marker() : health;
+    out.health = failure.ok() ? "ok" : failure.to_string();
     return out;
 }
 

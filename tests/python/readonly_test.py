@@ -41,6 +41,7 @@ def test_closed_and_killed_databases_give_all_answers_and_stay_unchanged():
                     assert answers(db) == expected
                     assert not db.verify()["problems"]
                     assert db.health()["level"] == "healthy"
+                    assert db.info()["health"] == "ok"
                     db.backup("copy")
                 assert files_of(each) == before
                 with grapedb.open("copy", key=key) as db:
@@ -102,3 +103,10 @@ def test_no_permission_to_write_is_needed():
             assert ids_of(db) == {0}
     finally:
         os.seteuid(user)
+
+
+def test_files_may_be_links():
+    create("cache").close()
+    shutil.copytree(os.path.abspath("cache"), "db", copy_function=os.symlink)
+    with grapedb.open("db", read_only=True) as db:
+        assert ids_of(db) == {0}

@@ -260,6 +260,7 @@ const Command kInspect = {
              "read-only directory. No other process may have the database open. For the "
              "collections see `grape info`; to check every byte, `grape verify`."},
     .arguments = {kDatabase},
+    .options = {kReadOnly},
     .examples = {{"", "grape inspect my.grape"}},
     .run = commands::run_inspect};
 
@@ -316,6 +317,7 @@ const Command kSalvage = {
                   {.name = "COPY",
                    .help = "directory of the new database; must not exist",
                    .value = Value::directory}},
+    .options = {kReadOnly},
     .examples = {{"", "grape salvage my.grape saved.grape"}},
     .run = commands::run_salvage};
 

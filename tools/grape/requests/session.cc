@@ -33,6 +33,9 @@ Database open(const syntax::Arguments& arguments, Access access) {
     if (error.status == GRAPE_E_NOT_FOUND && access == Access::write) {
         error.message += "; `grape create` and `grape import --create` create a database";
     }
+    if (access == Access::read && error.message.ends_with("can be opened read-only")) {
+        error.message += " with --read-only";
+    }
     throw failure_of(error);
 }
 
