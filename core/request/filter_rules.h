@@ -19,6 +19,7 @@ struct FilterBudget {
     size_t depth = 0;  // number of filters around the current one
     // Inside a nested filter, which checks elements of an array.
     bool in_nested = false;
+    bool is_for_qdrant = false;  // Qdrant's API has other rules for the bounds of ranges
 };
 
 base::Status take_conditions(FilterBudget& budget, uint64_t count, std::string_view field);

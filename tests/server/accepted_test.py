@@ -119,6 +119,15 @@ def options_that_change_results_are_refused(folder):
             assert call(server, f"Points/{method}", b"\x0a\x01c" + field) == grpc.StatusCode.UNIMPLEMENTED
 
 
+def bounds_of_dates_begin_with_the_year(folder):
+    with Server(folder) as server:
+        server.fill()
+        for date, status in [("2024-03-01T12:00+01:00", 200), ("-0044-03-15", 200), ("20240301T120000Z", 400),
+                             ("Fri, 01 Mar 2024 12:00:00 GMT", 400), ("1 Mar 2024 07:00 -0500", 400)]:
+            body = {"filter": {"must": [{"key": "d", "range": {"gte": date}}]}}
+            assert server.send("POST", "/collections/c/points/count", body).status == status, date
+
+
 def reads_need_a_tenant(folder):
     with Server(folder) as server:
         server.fill()

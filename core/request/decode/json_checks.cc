@@ -111,14 +111,22 @@ Result<Bounds> read_bounds(const JsonValue& value, const FieldPath& at, Read&& r
     return out;
 }
 
-Result<Check> read_range(const JsonValue& value, const FieldPath& at) {
+// Whether a date begins like 2024-02-29. Qdrant refuses other bounds, such as 20240229T1230Z.
+bool begins_with_year(std::string_view date) {
+    const size_t end = date.find_first_not_of("0123456789 ", date.find_first_of("0123456789"));
+    return end != date.npos && date[end] == '-' && date.find_first_not_of("0123456789+- ") > end;
+}
+
+Result<Check> read_range(const JsonValue& value, const FieldPath& at, const FilterBudget& budget) {
     GRAPE_TRY(check_members(value, at, {"lt", "gt", "lte", "gte"}));
     bool dates = false;
     for (const auto& [name, bound] : value.members()) dates |= bound.is(JsonKind::string);
     if (dates) {
-        const auto read = [](const JsonValue& bound, const FieldPath& here) -> Result<int64_t> {
+        const auto read = [&](const JsonValue& bound, const FieldPath& here) -> Result<int64_t> {
             GRAPE_ASSIGN(const std::string text, read_string(bound, here));
-            return parse_moment(text, here.text());
+            GRAPE_ASSIGN(const int64_t moment_us, parse_moment(text, here.text()));
+            if (!budget.is_for_qdrant || begins_with_year(text)) return moment_us;
+            return Status::make_invalid(here.say("write the date like 2024-02-29T12:30:00Z"));
         };
         GRAPE_ASSIGN(const auto range, read_bounds<query::DatetimeRange>(value, at, read));
         return Check(range);
@@ -213,7 +221,7 @@ Status read_checks(const JsonValue& value, const FieldPath& at, FilterBudget& bu
     using Value = const JsonValue&;
     using At = const FieldPath&;
     GRAPE_TRY(add("match", [&](Value v, At here) { return read_match(v, here, budget); }));
-    GRAPE_TRY(add("range", read_range));
+    GRAPE_TRY(add("range", [&](Value v, At here) { return read_range(v, here, budget); }));
     GRAPE_TRY(add("geo_bounding_box", read_box));
     GRAPE_TRY(add("geo_radius", read_radius));
     GRAPE_TRY(add("geo_polygon", [&](Value v, At here) { return read_polygon(v, here, budget); }));

@@ -178,6 +178,7 @@ class FilterReader {
 
 Result<FilterPtr> read_filter(const JsonValue& value, const FieldPath& at, Context& context) {
     FilterBudget budget;
+    budget.is_for_qdrant = context.ignores_unknown;
     return FilterReader(context, budget).filter(value, at);
 }
 

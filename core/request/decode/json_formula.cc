@@ -313,7 +313,7 @@ class FormulaReader {
     Context& context_;
     const Defaults& defaults_;
     const FieldPath& defaults_at_;
-    FilterBudget conditions_;
+    FilterBudget conditions_{.is_for_qdrant = context_.ignores_unknown};
     size_t expressions_left_ = query::formula::kExpressionsMax;
     size_t depth_ = 0;  // number of objects around the current expression
 };
