@@ -1,6 +1,7 @@
 #include "core/rest/operation.h"
 
 #include <algorithm>
+#include <set>
 #include <utility>
 
 #include "core/base/utf8.h"
@@ -40,6 +41,35 @@ bool is_alias(const std::string& name, const Execute& execute) {
     const auto& all = std::get<reply::AliasesReply>(reply->body).aliases;
     return std::any_of(all.begin(), all.end(),
                        [&name](const auto& alias) { return alias.first == name; });
+}
+
+// Qdrant ignores the deletion of an alias that does not exist. Programs rely on this when they
+// delete and create an alias in one request, also the first time.
+Result<reply::Reply> change_aliases(request::Request request, const Execute& execute) {
+    const auto run = [&] { return execute(std::move(request)); };  // does not move; see Execute
+    Result<reply::Reply> first = run();
+    if (first.status().code() != Code::not_found) return first;
+    const Result<reply::Reply> all = execute({request::GetAliases{}, {}});
+    if (!all.ok()) return first;
+    std::set<std::string> names;
+    for (const auto& alias : std::get<reply::AliasesReply>(all->body).aliases)
+        names.insert(alias.first);
+    auto& actions = std::get<request::UpdateAliases>(request.body).actions;
+    std::vector<request::AliasOperation> kept;
+    for (const request::AliasOperation& action : actions) {
+        if (const auto* creation = std::get_if<request::CreateAlias>(&action)) {
+            names.insert(creation->alias);
+        } else if (const auto* renaming = std::get_if<request::RenameAlias>(&action)) {
+            names.erase(renaming->old_alias);
+            names.insert(renaming->new_alias);
+        } else if (names.erase(std::get<request::DeleteAlias>(action).alias) == 0) {
+            continue;
+        }
+        kept.push_back(action);
+    }
+    if (kept.size() == actions.size()) return first;
+    actions = std::move(kept);
+    return run();
 }
 
 // Describes an error in Qdrant's words where applications compare them.
@@ -99,7 +129,10 @@ Outcome run_route(const Match& match, JsonValue body, const Execute& execute) {
     attach_settings(*call, request->body);
     const auto* batch = std::get_if<request::BatchUpdate>(&request->body);
     const size_t operations = batch == nullptr ? 0 : batch->operations.size();
-    Result<reply::Reply> reply = execute_with_clamping(std::move(request).value(), execute);
+    const auto run = std::holds_alternative<request::UpdateAliases>(request->body)
+                         ? change_aliases
+                         : execute_with_clamping;
+    Result<reply::Reply> reply = run(std::move(request).value(), execute);
     if (!reply.ok()) return explain(reply.status(), match, execute);
 
     const auto* points = std::get_if<reply::PointsReply>(&reply->body);

@@ -98,6 +98,18 @@ def aliases_hints_and_zero_vectors(folder):
     with_both_apis(folder, check)
 
 
+def a_missing_alias_can_be_deleted(folder):
+    def check(client):
+        client.create_collection("c", VECTORS)
+        delete = m.DeleteAliasOperation(delete_alias=m.DeleteAlias(alias_name="live"))
+        create = m.CreateAliasOperation(create_alias=m.CreateAlias(collection_name="c", alias_name="live"))
+        for actions, count in (([delete], 0), ([delete, create], 1), ([delete, create], 1), ([delete, delete], 0)):
+            assert client.update_collection_aliases(actions)
+            assert len(client.get_aliases().aliases) == count
+
+    with_both_apis(folder, check)
+
+
 def call(server, method, message):
     with grpc.insecure_channel(f"127.0.0.1:{server.grpc_port}") as channel:
         return channel.unary_unary(f"/qdrant.{method}").future(message).code()

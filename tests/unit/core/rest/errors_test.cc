@@ -22,7 +22,7 @@ TEST_F(Rest, other_things_that_do_not_exist) {
     EXPECT_EQ(point.substr(0, 15), "404 Not found: ");
     EXPECT_NE(point.find("99"), std::string::npos) << point;
     EXPECT_EQ(error("POST", "/collections/aliases",
-                    R"({"actions":[{"delete_alias":{"alias_name":"x"}}]})")
+                    R"({"actions":[{"rename_alias":{"old_alias_name":"x","new_alias_name":"y"}}]})")
                   .substr(0, 15),
               "404 Not found: ");
 }
