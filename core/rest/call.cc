@@ -98,12 +98,33 @@ Status convert_batch(Call& call) {
     for (JsonValue& operation : operations->items()) {
         if (JsonValue* update = operation.find("update_vectors")) remove_payloads(*update);
         if (JsonValue* overwrite = operation.find("overwrite_payload")) take(*overwrite, "key");
+        if (JsonValue* names = operation.find("delete_vectors"))
+            rename(*names, "vectors", "vector");
     }
     return {};
 }
 
 Status convert_overwrite(Call& call) {
     take(call.body, "key");
+    return {};
+}
+
+Status convert_vector_deletion(Call& call) {
+    rename(call.body, "vectors", "vector");
+    return {};
+}
+
+// As in Qdrant, the options of other types of index have no effect.
+Status convert_new_index(Call& call) {
+    JsonValue* schema = find_value(call.body, "field_schema");
+    const JsonValue* type = schema == nullptr ? nullptr : schema->find("type");
+    if (type == nullptr) return {};
+    const std::string kind(type->as_string());
+    if (kind != "keyword" && kind != "uuid") take(*schema, "is_tenant");
+    if (kind != "integer" && kind != "float" && kind != "datetime") take(*schema, "is_principal");
+    if (kind == "integer") return {};
+    take(*schema, "lookup");
+    take(*schema, "range");
     return {};
 }
 

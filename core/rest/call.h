@@ -28,6 +28,9 @@ base::Status convert_point_id(Call& call);
 base::Status convert_vector_update(Call& call);
 base::Status convert_batch(Call& call);
 base::Status convert_overwrite(Call& call);
+base::Status convert_new_index(Call& call);
+// Qdrant accepts `vectors` for `vector`.
+base::Status convert_vector_deletion(Call& call);
 // The others are for routes of older versions of Qdrant. These name a vector as {"vector":
 // {"name": "image", "vector": [0.1, 0.2]}} and accept `top` for `limit`.
 base::Status convert_search(Call& call);

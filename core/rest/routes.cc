@@ -73,7 +73,7 @@ constexpr Route kRoutes[] = {
     {"POST", "/collections/aliases", "update_aliases"},
     {"GET", "/collections/{collection_name}/aliases", "get_collection_aliases"},
     {"GET", "/aliases", "get_collections_aliases"},
-    {"PUT", "/collections/{collection_name}/index", "create_field_index"},
+    {"PUT", "/collections/{collection_name}/index", "create_field_index", convert_new_index},
     {"DELETE", "/collections/{collection_name}/index/{field_name}", "delete_field_index"},
 
     // Points
@@ -86,7 +86,8 @@ constexpr Route kRoutes[] = {
     {"POST", "/collections/{collection_name}/points/delete", "delete_points"},
     {"PUT", "/collections/{collection_name}/points/vectors", "update_vectors",
      convert_vector_update},
-    {"POST", "/collections/{collection_name}/points/vectors/delete", "delete_vectors"},
+    {"POST", "/collections/{collection_name}/points/vectors/delete", "delete_vectors",
+     convert_vector_deletion},
     {"POST", "/collections/{collection_name}/points/payload", "set_payload"},
     {"PUT", "/collections/{collection_name}/points/payload", "overwrite_payload",
      convert_overwrite},

@@ -13,6 +13,7 @@ import tempfile
 import uuid
 
 import grapedb
+import numpy as np
 from collection_test import fails
 from grapedb import Field
 
@@ -164,6 +165,13 @@ def test_hashes_keep_their_text():
         files.upsert([1], [[1]], [{"md5": digest}])
         assert files.facet("md5")[0].value == files.search_groups([1], "md5")[0].value == digest
         assert files.count(Field("md5") == uuid.UUID(digest)) == 1
+
+
+def test_fractions_of_numpy_can_be_compared():
+    with grapedb.open(":memory:") as db:
+        prices = db.create_collection("prices", dim=1)
+        prices.upsert([1], [[1]], [{"price": np.float32(0.1)}])
+        assert prices.count(Field("price") == np.float32(0.1)) == 1
 
 
 def test_lists_refuse_numbers_that_are_not_64_bit_integers():

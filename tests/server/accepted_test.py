@@ -110,6 +110,14 @@ def a_missing_alias_can_be_deleted(folder):
     with_both_apis(folder, check)
 
 
+def other_names_and_options_are_accepted(folder):
+    with Server(folder) as server:
+        server.fill()
+        index = {"field_name": "n", "field_schema": {"type": "integer", "is_tenant": True}}
+        assert server.send("PUT", "/collections/c/index", index).result
+        assert server.send("POST", "/collections/c/points/vectors/delete", {"points": [1], "vectors": [""]}).result
+
+
 def call(server, method, message):
     with grpc.insecure_channel(f"127.0.0.1:{server.grpc_port}") as channel:
         return channel.unary_unary(f"/qdrant.{method}").future(message).code()

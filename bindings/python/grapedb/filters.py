@@ -19,6 +19,7 @@ describes: `{"must": [{"key": "kind", "match": {"value": "noun"}}]}`.
 from __future__ import annotations
 
 import datetime
+import numbers
 import reprlib
 from collections.abc import Iterable, Mapping, Sequence
 from typing import Any, NoReturn, TypeAlias, TypedDict
@@ -148,7 +149,7 @@ class Field:
         equal True or "1"."""
         if value is None:
             raise TypeError("use Field.is_null() or Field.is_empty() instead of == None")
-        if isinstance(value, float):
+        if isinstance(value, numbers.Real) and not isinstance(value, numbers.Integral):  # also NumPy's float32
             return self.range(gte=value, lte=value)
         return self._check("match", {"value": value})
 

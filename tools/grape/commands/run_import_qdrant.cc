@@ -48,7 +48,6 @@ std::string creation_body(const Json& config) {
 std::string final_settings(const Json& config) {
     std::string limits;
     for (const auto& [name, value] : config["strict_mode_config"].members()) {
-        if (name == "max_resident_memory_percent") continue;  // deprecated, and not supported
         limits += cat(limits.empty() ? "{" : ",", support::quote(name), ":", value.raw());
     }
     return cat("{\"strict_mode_config\":", limits.empty() ? "null" : limits + "}",
