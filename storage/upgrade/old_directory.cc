@@ -1,10 +1,12 @@
 #include "storage/upgrade/old_directory.h"
 
 #include <fcntl.h>
+#include <unistd.h>
 
 #include <algorithm>
 #include <array>
 #include <cerrno>
+#include <tuple>
 
 #include "core/base/check.h"
 #include "core/base/file.h"
@@ -101,6 +103,26 @@ Status check_replaceable(const Path& path) {
     return {};
 }
 
+// If root upgrades the database of another user, that user must still be able to write to it.
+Status keep_owner(const Path& path) {
+    struct stat old = {};
+    if (::geteuid() != 0 || !base::read_attributes(path / "store", &old) || old.st_uid == 0) {
+        return {};
+    }
+    for (const std::string_view name : kReplaced) {
+        const Path folder = path / kCopy / name;
+        GRAPE_ASSIGN(std::vector<std::string> files, base::list_directory(folder, nullptr));
+        files.emplace_back();  // the folder itself
+        for (const std::string& each : files) {
+            const Path file = folder / each;
+            // Some file systems have one owner for all files, and refuse this.
+            std::ignore = ::fchownat(file.descriptor(), file.relative(), old.st_uid, old.st_gid,
+                                     AT_SYMLINK_NOFOLLOW);
+        }
+    }
+    return {};
+}
+
 // From `old` to `replacing`.
 Status commit_copy(const Path& path, Identity& identity, const WriteCopy& write_copy) {
     GRAPE_DCHECK(!identity.has_store && !identity.is_encrypted);
@@ -114,6 +136,7 @@ Status commit_copy(const Path& path, Identity& identity, const WriteCopy& write_
     // The copy is deleted, so the outcome of its last write does not matter.
     if (written.code() == base::Code::unknown_outcome) return Status::make_io(written.message());
     GRAPE_TRY(written);
+    GRAPE_TRY(keep_owner(path));
     GRAPE_TRY(base::sync_directory(path, nullptr));
     identity.has_store = true;
     return directory::write_identity(path, identity);
@@ -149,8 +172,12 @@ Result<bool> needs_upgrade(const Path& path, const Identity& identity) {
     // A copy must never replace a current store, for example after a backup was restored over it.
     const Result<env::StoreRoot> root = read_root(path, identity);
     if (root.ok()) return root->manifest_bytes == 0;
-    if (root.status().code() == base::Code::not_found) return identity.has_store;
-    return root.status();
+    if (root.status().code() != base::Code::not_found) return root.status();
+    if (identity.has_store) return true;
+    GRAPE_ASSIGN(const std::vector<std::string> files,
+                 base::list_directory(path / "files", nullptr));
+    if (files.empty()) return false;  // a new database
+    return Status::make_corrupt(path / "store" / "CURRENT", ": is missing");
 }
 
 Status upgrade_directory(const Path& path, Identity& identity, const WriteCopy& write_copy) {

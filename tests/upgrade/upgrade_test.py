@@ -111,6 +111,20 @@ def a_truncated_manifest_is_not_taken_for_an_earlier_state(folder):
         expect_refusal(manifest.parents[2], "info", "db", code=DAMAGED, text="end of the manifest is missing")
 
 
+def a_lost_store_is_not_taken_for_a_new_database(folder):
+    work = unpack(folder, "closed")
+    shutil.rmtree(work / "db/store")
+    expect_refusal(work, "info", "db", code=DAMAGED, text="is missing")
+
+
+def the_folders_keep_their_owner(folder):
+    work = unpack(folder, "closed")
+    owner = os.geteuid() or 65534
+    os.chown(work / "db/store", owner, -1)
+    grape(work, "info", "db")
+    assert {path.stat().st_uid for path in [work / "db/store", work / "db/files", *work.glob("db/files/*.vec")]} == {owner}
+
+
 def derived_files_are_not_needed(folder):
     work = unpack(folder, "killed")
     for name in ("LOCK", "files/000013.row", "files/000014.fld"):
@@ -145,7 +159,7 @@ def old_commands_and_members_work(folder):
     fill(folder)
     grape(folder, "create-index", "db", "c", "word")
     assert index_in("db", "--plan", "c", "-k", 3) == "keyword"
-    grape(folder, "drop-index", "db", "c", "word")
+    assert grape(folder, "drop-index", "db", "c", "word", "--json").json()["dropped"] == "word"
     assert index_in("--plan=c", "db") is None
     info = request(folder, {"database_info": {}})[0]
     assert info["recovered_tail_bytes"] == 0

@@ -66,8 +66,8 @@ bool has_outdated_field_data(const snapshot::ShardState& state) {
         if (field.files.empty()) continue;
         for (const auto& segment : field.files) {
             const index::field::FieldSection& section = segment->section();
-            files[section.blob().identity().file_number].add(
-                section.blob(), section.location().length);
+            files[section.blob().identity().file_number].add(section.blob(),
+                                                             section.location().length);
         }
         const uint64_t version = field.flushed_until();
         const auto [points, is_new] = points_until.try_emplace(version);

@@ -86,7 +86,8 @@ support::Exit run_delete_index(const syntax::Arguments& arguments, support::Outp
     session.request(request_text("delete_field_index", arguments.text("COLLECTION"),
                                  "\"field_name\":" + support::quote(field)));
     session.close();
-    out.line(out.json() ? "{\"deleted_index\":" + support::quote(field) + "}"
+    const std::string quoted = support::quote(field);
+    out.line(out.json() ? "{\"deleted_index\":" + quoted + ",\"dropped\":" + quoted + "}"
                         : "deleted the index of '" + field + "'");
     return support::Exit::ok;
 }
