@@ -102,6 +102,9 @@ class Store {
     virtual base::Result<std::vector<uint64_t>> unused_files() { return std::vector<uint64_t>(); }
     // Returns ok, or the failure that stopped all writes.
     virtual base::Status health() const = 0;
+    // Returns Code::readonly, like all later writes, if another program has overwritten the files.
+    // write() checks this too.
+    virtual base::Status check_not_overwritten() { return {}; }
     // Returns Code::corrupt if keys with the prefix are known to be lost. Reads nothing.
     virtual base::Status check_intact(std::string_view) const { return {}; }
     // Call this when all keys with the prefix were removed, and none will be read again.

@@ -4,6 +4,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include <atomic>
 #include <cerrno>
 
 #include "core/base/check.h"
@@ -25,6 +26,7 @@ struct Path::Anchor {
     std::string marker;
     int marker_file = -1;  // stays open, so that no other file gets its inode number
     ino_t marker_inode = 0;
+    mutable std::atomic<bool> is_replaced{false};
     std::shared_ptr<const Anchor> outer;  // only without a marker
 };
 
@@ -69,6 +71,7 @@ const Path::Anchor* Path::marked_anchor() const {
 bool Path::is_deleted() const {
     const Anchor* const anchor = marked_anchor();
     if (anchor == nullptr) return false;
+    if (anchor->is_replaced) return true;
     struct stat attributes = {};
     if (::fstatat(anchor->directory, anchor->marker.c_str(), &attributes, 0) != 0) {
         return errno == ENOENT || errno == ESTALE;
@@ -77,6 +80,10 @@ bool Path::is_deleted() const {
     // An overlay file system may give the file another number when it is first opened for writing.
     struct stat own = {};
     return ::fstat(anchor->marker_file, &own) != 0 || own.st_ino != attributes.st_ino;
+}
+
+void Path::mark_replaced() const {
+    if (const Anchor* const anchor = marked_anchor()) anchor->is_replaced = true;
 }
 
 Status Path::check_marker() const {

@@ -31,6 +31,8 @@ class Path {
     Path read_only() const;
     // Whether the marker was deleted or replaced.
     bool is_deleted() const;
+    // Makes is_deleted() true from now on, for files that were overwritten in place.
+    void mark_replaced() const;
     // Returns Code::io if it was.
     Status check_marker() const;
 

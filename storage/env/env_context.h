@@ -19,6 +19,7 @@
 #include "storage/env/file_kind.h"
 #include "storage/env/leveldb_mutex.h"
 #include "storage/env/lost_ranges.h"
+#include "storage/env/written_checksum.h"
 
 namespace grape::storage::env {
 
@@ -73,6 +74,7 @@ struct EnvContext {
     LogTracker logs;
     ManifestEnd manifest_end;
     StoreRoot root;  // as last written; manifest is 0 before that
+    WrittenChecksum of_current, of_log;
     // Where the torn tails start, by file number, if the directory is read-only. Set by recovery.
     std::map<uint64_t, uint64_t> torn_tails;
     std::atomic<uint64_t> open_table_bytes{0};

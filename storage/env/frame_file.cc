@@ -29,9 +29,17 @@ FrameWriter::FrameWriter(EnvContext& context, base::File file, const FileIdentit
                          uint64_t checksum)
     : context_(context),
       identity_(identity),
-      file_(std::move(file)),
+      file_(std::make_shared<base::File>(std::move(file))),
       frame_(kStoreFrameHeaderBytes),
-      previous_(checksum) {}
+      previous_(checksum) {
+    note_checksum(kAppendHeaderBytes);
+}
+
+// All headers end with their checksum. A log is sealed after the next one was created.
+void FrameWriter::note_checksum(uint64_t header_end) {
+    if (identity_.kind != FileKind::log || identity_.number != context_.logs.newest()) return;
+    context_.of_log.set(file_, header_end - sizeof(previous_), previous_);
+}
 
 Result<std::unique_ptr<leveldb::WritableFile>> FrameWriter::create(EnvContext& context,
                                                                    const std::string& path) {
@@ -97,7 +105,7 @@ Status FrameWriter::flush() {
 Status FrameWriter::sync() {
     GRAPE_TRY(flush());
     if (durable_frames_ == frames_) return {};
-    GRAPE_TRY(context_.latch.keep(file_.sync()));
+    GRAPE_TRY(context_.latch.keep(file_->sync()));
     durable_frames_ = frames_;
     synced_ = offset_;
     if (identity_.kind == FileKind::manifest) context_.manifest_end = {identity_.number, offset_};
@@ -111,9 +119,9 @@ void FrameWriter::make_room() {
     const bool small = offset_ > synced_ && offset_ - synced_ <= kSmallSync;
     if (identity_.kind != FileKind::log || !small || offset_ <= room_ || room_refused_) return;
     const std::vector<Bytes> zeros(kRoomPieces, Bytes(kZeros));
-    room_refused_ = !file_.write_at(offset_, zeros).ok();
+    room_refused_ = !file_->write_at(offset_, zeros).ok();
     if (room_refused_) {
-        static_cast<void>(file_.truncate(offset_));
+        static_cast<void>(file_->truncate(offset_));
     } else {
         room_ = offset_ + kRoomBytes;
     }
@@ -152,7 +160,8 @@ Status FrameWriter::try_write_frame(uint8_t flags) {
     if (identity_.key) {
         GRAPE_ASSIGN(previous_, encrypt_frame(frame_.data(), identity_));
     }
-    GRAPE_TRY(file_.write_at(offset_, Bytes(frame_)));
+    GRAPE_TRY(file_->write_at(offset_, Bytes(frame_)));
+    note_checksum(offset_ + kStoreFrameHeaderBytes);
     offset_ += frame_.size();
     frame_.resize(kStoreFrameHeaderBytes);
     ++frames_;
@@ -160,13 +169,14 @@ Status FrameWriter::try_write_frame(uint8_t flags) {
 }
 
 Status FrameWriter::close() {
-    if (!file_.is_open()) return {};
+    if (!file_->is_open()) return {};
     const bool log = identity_.kind == FileKind::log;
     const bool empty = frames_ == 0 && frame_.size() == kStoreFrameHeaderBytes;
     const Status status = log ? seal() : sync();
     // Remove the zeros after the last frame. If that fails, recovery removes them at the next open.
-    if (room_ > offset_) static_cast<void>(file_.truncate(offset_));
-    file_.close();
+    if (room_ > offset_ && !context_.directory.is_deleted())
+        static_cast<void>(file_->truncate(offset_));
+    file_->close();
     // The only log is empty, so the store does not need it. Without this call, mark_closed() would
     // record in CURRENT that the log must exist at the next open.
     if (log && empty && context_.logs.is_only(identity_.number)) {

@@ -43,11 +43,12 @@ class FrameWriter final : public leveldb::WritableFile {
     base::Status write_frame(uint8_t flags);
     base::Status try_write_frame(uint8_t flags);
     base::Status close();
+    void note_checksum(uint64_t header_end);
 
     EnvContext& context_;
     const FileIdentity identity_;
-    base::File file_;
-    std::vector<uint8_t> frame_;  // space for the header, then the payload so far
+    const std::shared_ptr<base::File> file_;  // shared with `of_log` of the context
+    std::vector<uint8_t> frame_;              // space for the header, then the payload so far
     uint64_t offset_ = kAppendHeaderBytes;
     uint64_t synced_ = 0;  // value of offset_ at the last sync
     uint64_t room_ = 0;    // end of the zeros written in advance

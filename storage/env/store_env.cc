@@ -288,6 +288,7 @@ bool StoreEnv::abandoned() const {
 void StoreEnv::leave() {
     impl_->background.stop();
     impl_->context.directory = {};  // closes its descriptors
+    impl_->context.of_current.set(nullptr, 0, 0);
 }
 void StoreEnv::run_without_thread() {
     impl_->background.run_without_thread();
@@ -303,6 +304,12 @@ Status StoreEnv::check_log() const {
     const uint64_t log = newest_log();
     if (log == 0) return {};  // read-only
     return base::check_not_deleted(impl_->context.path_of(base::numbered_name(log, ".log")));
+}
+void StoreEnv::check_not_overwritten() {
+    EnvContext& context = impl_->context;
+    if (!context.of_current.is_overwritten() && !context.of_log.is_overwritten()) return;
+    context.directory.mark_replaced();
+    keep_failure(context.directory.check_marker());
 }
 uint64_t StoreEnv::newest_log() const {
     return impl_->context.logs.newest();

@@ -89,6 +89,8 @@ class StoreEnv {
 
     // Returns an error if another program has deleted the current log. No write may be running.
     base::Status check_log() const;
+    // Stops all writes if another program has overwritten the files. No write may be running.
+    void check_not_overwritten();
     uint64_t newest_log() const;
     bool wait_until_logs_gone(uint64_t number, std::chrono::milliseconds timeout);
     uint64_t open_table_bytes() const;

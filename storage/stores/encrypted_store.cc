@@ -105,6 +105,7 @@ class EncryptedStore final : public Store {
     }
     Result<std::vector<uint64_t>> unused_files() override { return inner_->unused_files(); }
     Status health() const override { return inner_->health(); }
+    Status check_not_overwritten() override { return inner_->check_not_overwritten(); }
     Status check_intact(std::string_view prefix) const override {
         return inner_->check_intact(prefix);
     }

@@ -187,6 +187,10 @@ class LevelDbStore final : public Store {
                                                uint32_t dead_percent) override;
     Result<std::vector<uint64_t>> unused_files() override;
     Status health() const override { return env_->failure(); }
+    Status check_not_overwritten() override {
+        const base::MutexLock lock(write_mutex_);
+        return check_own_files();
+    }
     Status check_intact(std::string_view prefix) const override {
         return check_not_lost(*env_, prefix, std::nullopt, prefix);
     }
@@ -197,6 +201,7 @@ class LevelDbStore final : public Store {
   private:
     bool inherited() const { return ::getpid() != pid_; }
     Status check_writable() const;
+    Status check_own_files() GRAPE_REQUIRES(write_mutex_);
     Result<std::vector<uint64_t>> live_tables() const;
     Status write_batch(leveldb::WriteBatch* batch, Sync sync) GRAPE_EXCLUDES(write_mutex_);
     Status write_locked(leveldb::WriteBatch* batch, Sync sync) GRAPE_REQUIRES(write_mutex_);
@@ -345,13 +350,22 @@ Status LevelDbStore::check_writable() const {
                                  env_->failure().to_string());
 }
 
+Status LevelDbStore::check_own_files() {
+    GRAPE_TRY(check_writable());
+    GRAPE_TRY(base::catch_nomem([this] {
+        env_->check_not_overwritten();
+        return Status();
+    }));
+    return check_writable();
+}
+
 Status LevelDbStore::write_batch(leveldb::WriteBatch* batch, Sync sync) {
     const base::MutexLock lock(write_mutex_);
     return write_locked(batch, sync);
 }
 
 Status LevelDbStore::write_locked(leveldb::WriteBatch* batch, Sync sync) {
-    GRAPE_TRY(check_writable());
+    GRAPE_TRY(check_own_files());
     env_->run_without_thread();
     GRAPE_TRY(check_writable());  // the job may have run out of memory inside LevelDB
     leveldb::WriteOptions options;

@@ -1,6 +1,7 @@
 """Tests that a handle belongs to its directory, whatever happens to the name."""
 
 import logging
+import itertools
 import os
 import pathlib
 import random
@@ -185,3 +186,27 @@ def test_a_backup_belongs_to_its_directory():
     assert files_of("copy/store") == before
     with grapedb.open("moved", create=False) as moved:
         assert ids_of(moved) == {0}
+
+
+def test_a_copy_over_the_files_is_another_database():
+    ignore = shutil.ignore_patterns("socket")
+    for number, (source, count) in enumerate(itertools.product(["other", "backup", "open copy"], [0, 1, 300])):
+        path, copy = f"db{number}", f"copy{number}"
+        with create(path, background=False) as db:
+            if source == "other":
+                create(copy).close()
+            elif source == "backup":
+                db.backup(copy)
+            else:
+                shutil.copytree(path, copy, ignore=ignore)
+            db.collection("c").upsert(range(1, 301), np.ones((300, 64)))
+            for file in pathlib.Path(path).rglob("*"):  # new attributes do not make it another database
+                file.chmod(0o700)
+                os.utime(file)
+            db.collection("c").delete([1])
+            shutil.copytree(copy, path, dirs_exist_ok=True)
+            before = [files_of(f"{path}/{folder}") for folder in ("store", "files")]
+            if count:
+                with raises(grapedb.ReadOnlyError, "deleted or replaced"):
+                    db.collection("c").upsert(range(500, 500 + count), np.ones((count, 64)))
+        assert [files_of(f"{path}/{folder}") for folder in ("store", "files")] == before, (source, count)

@@ -186,6 +186,7 @@ Status CommitGroup::append_to_log(const std::vector<StagedCommit*>& commits) {
             }
         }
     }
+    GRAPE_TRY(services_.store->check_not_overwritten());
     const uint64_t extended = services_.log->current_file();
     GRAPE_ASSIGN(log_end_, services_.log->append(frames.frames));
     if (log_end_.file_number != extended) {
