@@ -21,12 +21,13 @@ Case = Callable[[grapedb.Database, int], Work]
 def fill(db: grapedb.Database, payloads: list[Json]) -> grapedb.Collection:
     points = db.create_collection("c", dim=1)
     points.create_index("n", "integer")
+    points.create_index("parts[].n", "integer")
     points.upsert(range(len(payloads)), [[1.0]] * len(payloads), payloads)
     return points
 
 
 def numbered(count: int) -> list[Json]:
-    return [{"n": i} for i in range(count)]
+    return [{"n": i, "parts": [{"n": i}]} for i in range(count)]
 
 
 def wide(count: int) -> list[Json]:
@@ -77,6 +78,11 @@ CASES: dict[str, Case] = {
     "batch_delete_keys": batch(wide, "delete_payload", lambda i: {"points": [0], "keys": [f"k{i}"]}),
     "batch_set_by_filter": batch(numbered, "set_payload", lambda i: {"filter": where(i), "payload": {"a": 1}}),
     "batch_delete_by_filter": batch(numbered, "delete", lambda i: {"filter": where(i)}),
+    "batch_nested_filter": batch(numbered, "delete",
+                                 lambda i: {"filter": {"must": {"nested": {"key": "parts", "filter": where(i)}}}}),
+    "batch_has_vector": batch(numbered, "delete", lambda i: {"filter": {"must": [{"has_vector": ""}, where(i)]}}),
+    "should_values": with_keys(numbered, lambda points, keys: points.count(
+        {"should": [where(i)["must"][0] for i in range(len(keys) // 2)]})),
     "batch_update_filter": batch(numbered, "upsert",
                                  lambda i: {"points": [{"id": i, "vector": [1]}], "update_filter": where(i)}),
     "delete_keys": with_keys(wide, lambda points, keys: points.delete_payload(0, keys)),

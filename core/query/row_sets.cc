@@ -2,6 +2,8 @@
 // match and none matches for certain.
 #include "core/query/row_sets.h"
 
+#include <map>
+
 #include "core/index/field/field_overlay.h"
 #include "core/index/field/field_segment.h"
 #include "core/query/field_condition.h"
@@ -14,6 +16,17 @@ using base::Status;
 using index::field::RowBitset;
 
 namespace {
+
+bool is_tested_by_row(const Condition& condition) {
+    return std::holds_alternative<HasVector>(condition) || std::holds_alternative<Slice>(condition);
+}
+
+// Whether the check is true of several values if it is true of one of them.
+bool needs_one_value(const FieldCondition& condition) {
+    return !std::holds_alternative<MatchExcept>(condition.check) &&
+           !std::holds_alternative<MatchText>(condition.check) &&
+           !std::holds_alternative<ValuesCount>(condition.check);
+}
 
 class Finder {
   public:
@@ -42,25 +55,13 @@ class Finder {
         return out;
     }
     Result<RowSets> operator()(const HasVector& condition) const {
-        RowSets out = nothing();
-        rows_.live_rows().for_each([&](uint32_t row) {
-            if (rows_.has_vector(row, condition.name)) {
-                out.possible.set(row);
-            }
-        });
-        return out;
+        return test_rows(condition, rows_.live_rows());
     }
     Result<RowSets> operator()(const Slice& condition) const {
-        RowSets out = nothing();
-        rows_.live_rows().for_each([&](uint32_t row) {
-            if (slice_of(rows_.id(row), condition.total) == condition.index) {
-                out.possible.set(row);
-            }
-        });
-        return out;
+        return test_rows(condition, rows_.live_rows());
     }
     Result<RowSets> operator()(const SubFilter& condition) const { return find(*condition.filter); }
-    Result<RowSets> operator()(const Nested&) const { return unknown(); }
+    Result<RowSets> operator()(const Nested& condition) const;
 
   private:
     RowSets nothing() const { return {RowBitset(rows_.high()), {}}; }
@@ -78,6 +79,20 @@ class Finder {
     Result<RowSets> condition(const Condition& of) const {
         GRAPE_TRY(rows_.stop().check());
         return std::visit(*this, of);
+    }
+
+    // is_tested_by_row() must be true.
+    RowSets test_rows(const Condition& of, const RowBitset& among) const {
+        const auto* const vector = std::get_if<HasVector>(&of);
+        const auto* const slice = std::get_if<Slice>(&of);
+        RowSets out = nothing();
+        among.for_each([&](uint32_t row) {
+            if (vector != nullptr ? rows_.has_vector(row, vector->name)
+                                  : slice_of(rows_.id(row), slice->total) == slice->index) {
+                out.possible.set(row);
+            }
+        });
+        return out;
     }
 
     Result<RowSets> answer(const FieldIndex& field, const FieldQuestion& question) const;
@@ -187,18 +202,60 @@ Result<RowSets> Finder::answer(const FieldIndex& field, const FieldQuestion& que
 }
 
 Result<RowSets> Finder::all_of(const std::vector<Condition>& conditions) const {
-    GRAPE_ASSIGN(RowSets out, condition(conditions.front()));
-    for (size_t i = 1; i < conditions.size() && out.possible.any(); ++i) {
-        GRAPE_ASSIGN(const RowSets found, condition(conditions[i]));
-        out.narrow(found);
+    std::optional<RowSets> out;
+    for (const Condition& each : conditions) {
+        if (is_tested_by_row(each)) continue;
+        GRAPE_ASSIGN(RowSets found, condition(each));
+        if (out) {
+            out->narrow(found);
+        } else {
+            out = std::move(found);
+        }
+        if (!out->possible.any()) break;
+    }
+    if (!out) out = everything();
+    for (const Condition& each : conditions) {
+        if (!is_tested_by_row(each)) continue;
+        GRAPE_TRY(rows_.stop().check());
+        out->narrow(test_rows(each, out->possible));
+    }
+    return std::move(*out);
+}
+
+// An index of `a[].b` cannot tell which element has a value, but it excludes the other points.
+Result<RowSets> Finder::operator()(const Nested& nested) const {
+    RowSets out = unknown();
+    const std::string prefix = nested.key.array().value_or(nested.key).to_string() + "[].";
+    for (const Condition& each : nested.filter->must) {
+        const auto* const inner = std::get_if<FieldCondition>(&each);
+        if (inner == nullptr || !needs_one_value(*inner)) continue;
+        auto key = payload::JsonPath::parse(prefix + inner->key.to_string(), "key");
+        if (!key.ok()) continue;  // too long to have an index
+        GRAPE_ASSIGN(const RowSets found, condition(FieldCondition{std::move(*key), inner->check}));
+        out.possible.and_with(found.possible);
     }
     return out;
 }
 
+// Matches of one field become one lookup, because each lookup reads all recent entries.
 Result<RowSets> Finder::any_of(const std::vector<Condition>& conditions) const {
-    GRAPE_ASSIGN(RowSets out, condition(conditions.front()));
-    for (size_t i = 1; i < conditions.size(); ++i) {
-        GRAPE_ASSIGN(const RowSets found, condition(conditions[i]));
+    RowSets out = nothing();
+    std::map<std::string, FieldCondition> lists;  // by key
+    for (const Condition& each : conditions) {
+        const auto* const field = std::get_if<FieldCondition>(&each);
+        const auto* const match =
+            field == nullptr ? nullptr : std::get_if<MatchValue>(&field->check);
+        if (match != nullptr) {
+            const auto list =
+                lists.try_emplace(field->key.to_string(), FieldCondition{field->key, MatchAny()});
+            std::get<MatchAny>(list.first->second.check).values.push_back(match->value);
+            continue;
+        }
+        GRAPE_ASSIGN(const RowSets found, condition(each));
+        out.widen(found);
+    }
+    for (auto& [key, list] : lists) {
+        GRAPE_ASSIGN(const RowSets found, condition(std::move(list)));
         out.widen(found);
     }
     return out;

@@ -179,3 +179,37 @@ def test_lists_refuse_numbers_that_are_not_64_bit_integers():
         numbers = db.create_collection("numbers", dim=1)
         for wrong in (1.5, 2**64, -2**63 - 1):
             fails(grapedb.InvalidError, lambda one=wrong: numbers.count(Field("n").isin([one])), "64-bit integer")
+
+
+def test_indexes_change_no_result_of_nested_filters_and_lists_of_matches():
+    choices = random.Random(5)
+    values = [1, 2, 2.0, 3.5, "a", "1", True, None, [1, "a"], {"n": 1}]
+
+    def element():
+        return choices.choice([{key: choices.choice(values) for key in choices.sample("nm", choices.randrange(3))}] * 5
+                              + [1, [{"n": 1}]])
+
+    def check(key):
+        return {"key": key, **choices.choice([{"match": {"value": choices.choice([1, 2, "a", True])}}] * 4 + [
+            {"match": {"any": [2, "a"]}}, {"match": {"except": [1]}}, {"range": {"gt": 1}}, {"values_count": {"lt": 1}}])}
+
+    def some_filter():
+        inner = {choices.choice(["must", "must", "should", "must_not"]): [check("n"), check(choices.choice("nm"))]}
+        conditions = [{"nested": {"key": choices.choice(["a", "a[]"]), "filter": inner}}, {"has_vector": "v"},
+                      *(check("a[].n") for _ in range(3))]
+        return {choices.choice(["must", "should", "must_not"]): choices.sample(conditions, choices.randrange(1, 5))}
+
+    payloads = [{"a": choices.choice([[element(), element()], [element()], element()])} for _ in range(300)]
+    filters = [some_filter() for _ in range(300)]
+    with grapedb.open(":memory:", background=False) as db:
+        points = db.create_collection("c", vectors={"v": {"dim": 1}})
+        points.upsert(range(300), {"v": [[1]] * 300}, payloads)
+        points.delete_vectors(range(0, 300, 3), ["v"])
+        expected = [[point.id for point in points.scroll(each)] for each in filters]
+        assert sum(0 < len(ids) < 300 for ids in expected) > 200
+        for kind in ("integer", "keyword", "bool", "float"):
+            points.create_index("a[].n", kind)
+            for each, ids in zip(filters, expected, strict=True):
+                assert [point.id for point in points.scroll(each)] == ids, (kind, each)
+        nested = {"must": {"nested": {"key": "a", "filter": {"must": {"key": "n", "range": {"gt": 3}}}}}}
+        assert points.explain(nested)["matches_max"] < 300
