@@ -224,8 +224,16 @@ void DatabaseImpl::note_reads(const snapshot::Snapshot& snapshot, const request:
         note(*r, std::get<reply::FacetReply>(reply));
     if (const auto* r = std::get_if<request::QueryPoints>(&body))
         note(*r, std::get<reply::QueryReply>(reply));
-    if (const auto* r = std::get_if<request::QueryGroups>(&body))
-        note(r->search, std::get<reply::GroupsReply>(reply));
+    if (const auto* r = std::get_if<request::QueryGroups>(&body)) {
+        const auto& got = std::get<reply::GroupsReply>(reply);
+        note(r->search, got);
+        if (!got.payload_reads || got.groups.empty()) return;
+        // All rounds after the first have a filter on the field of the groups.
+        query::Filter filter;
+        filter.must.emplace_back(
+            query::FieldCondition{r->group_by, query::MatchValue{got.groups.front().value}});
+        automatic_fields_->note(snapshot, r->search.collection, filter, *got.payload_reads);
+    }
 }
 
 }  // namespace grape::engine

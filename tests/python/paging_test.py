@@ -3,6 +3,7 @@
 import contextlib
 import os
 import random
+import time
 
 import grapedb
 import numpy as np
@@ -162,3 +163,13 @@ def test_groups_of_a_graph_search_miss_no_point():
         for _ in range(10):
             groups = points.search_groups(some_vector(rng), "doc", 50, size=1, ef=1)
             assert {each.value for each in groups} == {"long", *rare}
+
+
+def test_the_field_of_groups_gets_an_automatic_index():
+    with grapedb.open("groups") as db:
+        points = db.create_collection("c", dim=1, distance="euclid")
+        points.upsert(range(6000), [[i] for i in range(6000)], [{"doc": i} for i in range(6000)])
+        end = time.monotonic() + 60
+        while "doc" not in db.request({"get_collection": {"collection_name": "c"}})["payload_schema"]:
+            assert time.monotonic() < end
+            assert len(points.search_groups([0], "doc", size=2)) == 10
