@@ -1,6 +1,7 @@
 #include "net/cluster/host/growth.h"
 
 #include <algorithm>
+#include <map>
 
 #include "core/base/limits.h"
 #include "core/engine/write/payload_copies.h"
@@ -72,14 +73,14 @@ Result<uint64_t> sum_points(engine::Database& database, const Change& change,
     return bytes;
 }
 
-// Does the same for the selected points.
-Result<uint64_t> sum_payloads(engine::Database& database, const Change& change, uint64_t bytes_max,
-                              const auto& bytes_for) {
+// Adds up `sum_of(ids, bytes_left)` for the selected points, until the sum exceeds `bytes_max`.
+Result<uint64_t> sum_selected(engine::Database& database, const Change& change, uint64_t bytes_max,
+                              const auto& sum_of) {
     std::vector<payload::PointId> ids = change.selection->ids;
     if (change.selection->filter == nullptr) {
         std::ranges::sort(ids);
         ids.erase(std::unique(ids.begin(), ids.end()), ids.end());
-        return sum_points(database, change, ids, bytes_max, bytes_for);
+        return sum_of(ids, bytes_max);
     }
     request::ScrollPoints scroll;
     scroll.collection = *change.collection;
@@ -93,8 +94,7 @@ Result<uint64_t> sum_payloads(engine::Database& database, const Change& change, 
         const auto& page = std::get<reply::ScrollReply>(reply.body);
         ids.clear();
         for (const reply::ReplyPoint& each : page.points) ids.push_back(each.id);
-        GRAPE_ASSIGN(const uint64_t part,
-                     sum_points(database, change, ids, bytes_max - bytes, bytes_for));
+        GRAPE_ASSIGN(const uint64_t part, sum_of(ids, bytes_max - bytes));
         bytes += part;
         scroll.offset = page.next_page_offset;
     } while (scroll.offset && bytes <= bytes_max);
@@ -102,8 +102,11 @@ Result<uint64_t> sum_payloads(engine::Database& database, const Change& change, 
 }
 
 Result<uint64_t> sum_copies(engine::Database& database, const Change& change) {
-    return sum_payloads(database, change, kGrowthBytesMax, [&change](const auto& stored) {
+    const auto bytes_for = [&change](const auto& stored) {
         return change.copies->bytes_for(payload::PayloadView(stored));
+    };
+    return sum_selected(database, change, kGrowthBytesMax, [&](const auto& ids, uint64_t left) {
+        return sum_points(database, change, ids, left, bytes_for);
     });
 }
 
@@ -165,10 +168,20 @@ Result<uint64_t> rewritten_bytes(engine::Database& database, const request::Requ
     }
     if (rough <= room_bytes) return rough;
     uint64_t bytes = 0;
+    // A batch can select the same large payload in each operation, so its size is cached.
+    std::map<payload::PointId, uint64_t> large;
     for (const Change& each : changes) {
-        GRAPE_ASSIGN(const uint64_t part,
-                     sum_payloads(database, each, UINT64_MAX,
-                                  [](const auto& stored) { return stored.size(); }));
+        const auto sum_of = [&](const std::vector<payload::PointId>& ids,
+                                uint64_t left) -> Result<uint64_t> {
+            constexpr uint64_t kLargeBytes = 4096;
+            const auto size_of = [](const auto& stored) { return stored.size(); };
+            if (ids.size() != 1) return sum_points(database, each, ids, left, size_of);
+            if (const auto found = large.find(ids[0]); found != large.end()) return found->second;
+            GRAPE_ASSIGN(const uint64_t size, sum_points(database, each, ids, left, size_of));
+            if (size >= kLargeBytes) large.emplace(ids[0], size);
+            return size;
+        };
+        GRAPE_ASSIGN(const uint64_t part, sum_selected(database, each, UINT64_MAX, sum_of));
         bytes += part;
     }
     return bytes;

@@ -23,6 +23,8 @@ engine::OpenOptions replica_options(const base::Path& directory) {
     options.path = directory;
     options.is_replica = true;
     options.durability = request::Durability::none;  // the log has made the entries durable
+    // A larger reply could not be sent. ReplySize counts up to four bytes for each that is sent.
+    options.sizes.reply_bytes_max = uint64_t{4} * link::kDataBytesMax;
     return options;
 }
 
