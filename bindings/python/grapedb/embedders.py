@@ -197,10 +197,11 @@ def _post(request: urllib.request.Request, timeout: float) -> tuple[int, Message
 
 
 def _hide(key: str | None, text: str) -> str:
-    """Removes the key from a text, also if it is escaped for JSON or a URL. Servers repeat keys that they refuse."""
+    """Removes the key from a text, also if it is escaped for JSON, HTML or a URL. Servers repeat keys that they refuse."""
     if not key:
         return text
-    forms = (rf"(?:\\?{re.escape(each)}|(?i:%|\\u00)(?i:{ord(each):02x}))" for each in key)
+    forms = (rf"(?:\\?{re.escape(each)}|(?i:%|\\u00)(?i:{ord(each):02x})|(?i:&#x{ord(each):x};)|&#{ord(each)};)"
+             for each in key)
     return re.sub("".join(forms), "***", text)
 
 
