@@ -212,4 +212,4 @@ def test_indexes_change_no_result_of_nested_filters_and_lists_of_matches():
             for each, ids in zip(filters, expected, strict=True):
                 assert [point.id for point in points.scroll(each)] == ids, (kind, each)
         nested = {"must": {"nested": {"key": "a", "filter": {"must": {"key": "n", "range": {"gt": 3}}}}}}
-        assert points.explain(nested)["matches_max"] < 300
+        assert points.explain(nested, using="v")["matches_max"] < 300
