@@ -73,7 +73,8 @@ struct EnvContext {
     FailureLatch latch;
     LogTracker logs;
     ManifestEnd manifest_end;
-    StoreRoot root;  // as last written; manifest is 0 before that
+    StoreRoot root;            // as last written; manifest is 0 before that
+    bool had_current = false;  // whether recovery found the file CURRENT
     WrittenChecksum of_current, of_log;
     // Where the torn tails start, by file number, if the directory is read-only. Set by recovery.
     std::map<uint64_t, uint64_t> torn_tails;

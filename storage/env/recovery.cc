@@ -108,6 +108,7 @@ Status cut_tail(EnvContext& context, const Scanned& file) {
 
 Result<uint64_t> recover_append_files(EnvContext& context, bool must_exist) {
     GRAPE_ASSIGN(const Listing listing, list_files(context));
+    context.had_current = listing.has_current;
     if (!listing.has_current) {
         // Without CURRENT, LevelDB would create an empty store and delete the existing files. Allow
         // that only if there are no data files.

@@ -94,13 +94,9 @@ class StoreEnv::Impl final : public leveldb::Env {
             result, [&] { return make_writer(path); }, &context.latch);
     }
 
-    // LevelDB creates an empty store if CURRENT is missing, so a lack of memory must not say so.
-    bool FileExists(const std::string& path) override {
-        return !guard([&] {
-                    return base::exists(context.path_of(path)) ? Status()
-                                                               : Status::make_not_found(path);
-                }).IsNotFound();
-    }
+    // LevelDB asks only for CURRENT, and creates an empty store if it is missing. This function
+    // cannot report errors, so it answers with what recovery has found.
+    bool FileExists(const std::string&) override { return context.had_current; }
 
     leveldb::Status GetChildren(const std::string&, std::vector<std::string>* result) override {
         return guard([&] {
