@@ -283,9 +283,13 @@ def salvage_keeps_the_commits_after_damage_in_the_log(folder):
         lost_frame = len(pathlib.Path(log).read_bytes().rstrip(bytes(1))) + 100
         db.upsert("a", [point(3000)])
         db.upsert("a", [point(number, 1) for number in range(3001, 3600)])  # needs several frames
-        db.ask("optimize")  # deletes the vector log
-        shutil.copytree(path + ".open", path)
-        log = largest(path, ".log")
+        # `optimize` deletes the vector log, and then rewrites the store. Keep the store as it was in between.
+        shutil.copytree(path + ".open/store", path + ".store")
+        os.link(log, path + ".log")
+        db.ask("optimize")
+        shutil.copytree(path + ".open", path, ignore=shutil.ignore_patterns("store"))
+        os.rename(path + ".store", path + "/store")
+        log = shutil.copy(path + ".log", path + "/store/" + os.path.basename(log))
         flip(log, lost_frame / os.path.getsize(log))
         report = salvage(path, path + ".copy", key)
         assert [each["name"] for each in report["collections"]] == ["a", "unchanged", "a.later"], report

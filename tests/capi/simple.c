@@ -233,7 +233,7 @@ static void refused_upserts_change_nothing(void) {
     bad[3] = (float)INFINITY;
     check_upsert(GRAPE_E_INVALID, "points[1]", bad, 3, 2, NULL);
     memcpy(bad, kGood, sizeof(bad));
-    bad[4] = bad[5] = 0;
+    bad[5] = -(float)INFINITY;
     check_upsert(GRAPE_E_INVALID, "points[2]", bad, 3, 2, NULL);
     check_upsert(GRAPE_E_INVALID, "points[0]", kGood, 2, 3, NULL);
     check_upsert(GRAPE_E_INVALID, "dim", kGood, 3, 0, NULL);

@@ -191,7 +191,8 @@ def test_indexes_change_no_result_of_nested_filters_and_lists_of_matches():
 
     def check(key):
         return {"key": key, **choices.choice([{"match": {"value": choices.choice([1, 2, "a", True])}}] * 4 + [
-            {"match": {"any": [2, "a"]}}, {"match": {"except": [1]}}, {"range": {"gt": 1}}, {"values_count": {"lt": 1}}])}
+            {"match": {"any": [2, "a"]}}, {"match": {"except": [1]}}, {"range": {"gt": 1}},
+            {"values_count": {"lt": 1}}])}
 
     def some_filter():
         inner = {choices.choice(["must", "must", "should", "must_not"]): [check("n"), check(choices.choice("nm"))]}

@@ -24,15 +24,14 @@ RUN_MINUTES = 0.1
 # The name, the part of the soak test that must find it, the file, the correct and the faulty code.
 FAULTS = [
     ("log_not_synced", "crashes", "storage/env/frame_file.cc",
-     "    GRAPE_TRY(context_.latch.keep(file_.sync()));\n", ""),
+     "    GRAPE_TRY(context_.latch.keep(file_->sync()));\n", ""),
     ("vector_log_not_synced", "crashes", "storage/vlog/log_disk.cc",
      "    GRAPE_TRY(file_.sync());\n", ""),
     ("directory_not_synced", "crashes", "storage/blobs/blob_writer.cc",
      "    GRAPE_TRY(base::sync_directory(directory_->options.directory, directory_->options.faults));\n",
      ""),
     ("renamed_before_sync", "crashes", "storage/env/current_file.cc",
-     '    GRAPE_TRY(file.sync());\n    return rename_over(context, temporary, context.path_of("CURRENT"));\n',
-     '    GRAPE_TRY(rename_over(context, temporary, context.path_of("CURRENT")));\n    return file.sync();\n'),
+     "    GRAPE_TRY(file.sync());\n", ""),
     ("length_unchecked", "crashes", "storage/env/frame_reader.cc",
      "    size = static_cast<size_t>(std::min<uint64_t>(size, file_bytes_ - offset));\n", ""),
     ("checksum_unchecked", "flips", "storage/blobs/blob_file.cc",

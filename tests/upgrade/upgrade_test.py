@@ -122,7 +122,8 @@ def the_folders_keep_their_owner(folder):
     owner = os.geteuid() or 65534
     os.chown(work / "db/store", owner, -1)
     grape(work, "info", "db")
-    assert {path.stat().st_uid for path in [work / "db/store", work / "db/files", *work.glob("db/files/*.vec")]} == {owner}
+    paths = [work / "db/store", work / "db/files", *work.glob("db/files/*.vec")]
+    assert {path.stat().st_uid for path in paths} == {owner}
 
 
 def derived_files_are_not_needed(folder):
