@@ -193,10 +193,11 @@ Result<CollectionRecord> decode_collection(std::string_view bytes) {
 
 std::string encode(const SegmentRecord& in) {
     flatbuffers::FlatBufferBuilder builder;
-    return finish(builder, record::CreateSegmentRecord(builder, in.blob.file_number,
-                                                       in.blob.size_bytes, in.blob.root_checksum,
-                                                       in.offset, in.length, in.segment_id,
-                                                       in.count, in.checkpoint, in.after_version));
+    const auto recall = in.recall.empty() ? 0 : bytes_vector(builder, in.recall);
+    return finish(builder, record::CreateSegmentRecord(
+                               builder, in.blob.file_number, in.blob.size_bytes,
+                               in.blob.root_checksum, in.offset, in.length, in.segment_id, in.count,
+                               in.checkpoint, in.after_version, recall));
 }
 
 Result<SegmentRecord> decode_segment(std::string_view bytes) {
@@ -211,6 +212,7 @@ Result<SegmentRecord> decode_segment(std::string_view bytes) {
     out.count = in->count();
     out.checkpoint = in->checkpoint();
     out.after_version = in->after_version();
+    out.recall = text(in->recall());
     return out;
 }
 

@@ -63,6 +63,7 @@ struct SegmentRecord {
     uint32_t count = 0;
     uint64_t checkpoint = 0;
     uint64_t after_version = 0;
+    std::string recall = {};  // of a graph; empty if it was not measured
 };
 // Each commit that changes points of a shard creates the shard's next version. Databases that
 // applied the same changes to a shard have the same hash for each version.

@@ -16,7 +16,7 @@ type Health struct {
 	Level string `json:"level"`
 	// For example "ready".
 	State string `json:"state"`
-	// By name: "store", "background", "memory" and "disk".
+	// By name: "store", "background", "memory", "disk" and "search".
 	Checks map[string]HealthCheck `json:"checks"`
 	// The upper bounds of the buckets in Latencies.Counts, in microseconds. The last bucket has no bound.
 	LatencyBoundsUs []uint64 `json:"latency_bounds_us"`

@@ -110,6 +110,9 @@ type CreateCollection struct {
 	StrictModeConfig any
 	// How many of the latest commits the change feed keeps; 0: no change feed.
 	ChangeFeedCommits int
+	// The share of the nearest points that searches should find, above 0 and up to 1. Default:
+	// about 0.99.
+	Recall float64
 	// Succeed if the collection exists with the same vectors.
 	IfNotExists bool
 	WriteOptions
@@ -128,6 +131,7 @@ func (r CreateCollection) encode(m *message) {
 	m.text("ttl_field", r.TtlField)
 	m.value("strict_mode_config", r.StrictModeConfig)
 	m.integer("change_feed_commits", r.ChangeFeedCommits)
+	m.number("recall", r.Recall)
 	m.flag("if_not_exists", r.IfNotExists)
 	m.close()
 }
@@ -186,6 +190,8 @@ type UpdateCollection struct {
 	StrictModeConfig any
 	// Another number of commits for the change feed; 0 deletes the feed. Default: unchanged.
 	ChangeFeedCommits *uint64
+	// Another Recall; 0: the default. Default: unchanged.
+	Recall *float64
 	WriteOptions
 }
 
@@ -201,6 +207,7 @@ func (r UpdateCollection) encode(m *message) {
 	named(m, "sparse_vectors", r.SparseVectors)
 	m.value("strict_mode_config", r.StrictModeConfig)
 	m.optionalInteger("change_feed_commits", r.ChangeFeedCommits)
+	m.optionalNumber("recall", r.Recall)
 	m.close()
 }
 
@@ -622,6 +629,9 @@ type SearchParams struct {
 	Idf Filter
 	// How to use the codes of quantised vectors.
 	Quantization *QuantizationParams
+	// The share of the nearest points to find, above 0 and up to 1; not with HnswEf. Default: that
+	// of the collection.
+	Recall float64
 }
 
 func (r SearchParams) encode(m *message) {
@@ -631,6 +641,7 @@ func (r SearchParams) encode(m *message) {
 	m.flag("indexed_only", r.IndexedOnly)
 	m.corpus("idf", r.Idf)
 	optional(m, "quantization", r.Quantization)
+	m.number("recall", r.Recall)
 	m.close()
 }
 

@@ -82,6 +82,30 @@ Health::Check check_disk(const snapshot::Services& services) {
     return check;
 }
 
+// Looks only at collections that are loaded.
+Health::Check check_search(const snapshot::Services& services) {
+    Health::Check check{HealthLevel::healthy, "no graph misses its recall"};
+    services.snapshots.current()->state().collections.for_each(
+        [&](uint32_t, const std::shared_ptr<const snapshot::CollectionState>& state) {
+            const snapshot::Collection& collection = *state->collection;
+            const auto shard = state->shard->loaded();
+            if (shard == nullptr || collection.recall() >= 1) return;
+            for (uint32_t vector = 0; vector < shard->vectors.size(); ++vector) {
+                const auto& graph = shard->vectors[vector].graph;
+                if (!graph || graph->segment->recall().steps.empty() ||
+                    graph->segment->step_for(collection.recall()) != nullptr) {
+                    continue;
+                }
+                check = {HealthLevel::warning,
+                         cat("collection '", collection.name(), "': searches in vector '",
+                             collection.vector(vector).name,
+                             "' scan all points, because the graph misses the wanted recall; "
+                             "a lower `recall` makes them faster")};
+            }
+        });
+    return check;
+}
+
 void write_check(base::JsonWriter& out, std::string_view name, const Health::Check& check) {
     out.key(name).begin_object();
     out.key("level").value(kLevelNames[static_cast<size_t>(check.level)]);
@@ -107,7 +131,7 @@ void write_latencies(base::JsonWriter& out, const LatenciesByKind& all) {
 }  // namespace
 
 HealthLevel Health::level() const {
-    return std::max({store.level, background.level, memory.level, disk.level});
+    return std::max({store.level, background.level, memory.level, disk.level, search.level});
 }
 
 std::string Health::to_json() const {
@@ -119,6 +143,7 @@ std::string Health::to_json() const {
     write_check(out, "background", background);
     write_check(out, "memory", memory);
     write_check(out, "disk", disk);
+    write_check(out, "search", search);
     out.end_object();
     write_latencies(out, latencies);
     out.end_object();
@@ -134,6 +159,7 @@ Result<Health> DatabaseImpl::health() {
                   check_background(*background_),
                   check_memory_use(services_),
                   check_disk(services_),
+                  check_search(services_),
                   calls_.latencies()};
 }
 

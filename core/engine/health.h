@@ -19,10 +19,10 @@ struct Health {
         std::string message;
     };
     State state = State::ready;
-    Check store, background, memory, disk;
+    Check store, background, memory, disk, search;
     LatenciesByKind latencies;
 
-    // The worst level of the four checks.
+    // The worst level of the checks.
     HealthLevel level() const;
     std::string to_json() const;
 };

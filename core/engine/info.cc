@@ -35,9 +35,20 @@ std::vector<reply::CollectionInfo::GraphInfo> graph_infos(const snapshot::Collec
     for (uint32_t vector = 0; vector < state.vectors.size(); ++vector) {
         if (!state.vectors[vector].graph) continue;
         const index::graph::GraphSegment& graph = *state.vectors[vector].graph->segment;
-        out.push_back({collection.vector(vector).name,
-                       graph.neighbours().bits != 0 ? "fast" : "compact",
-                       graph.blob().identity().size_bytes, graph.defaults().ef});
+        reply::CollectionInfo::GraphInfo& info = out.emplace_back();
+        info.vector = collection.vector(vector).name;
+        info.layout = graph.neighbours().bits != 0 ? "fast" : "compact";
+        info.file_bytes = graph.blob().identity().size_bytes;
+        info.codes = graph.codes_name();
+        info.default_ef = graph.defaults().ef;
+        if (graph.recall().steps.empty()) continue;
+        if (const auto* const step = graph.step_for(collection.recall())) {
+            info.default_ef = step->ef;
+            info.recall = step->recall;
+        } else {
+            info.method = "scan";
+            info.recall = 1;
+        }
     }
     return out;
 }

@@ -18,6 +18,7 @@ struct Effort {
     bool exact = false;  // compare all vectors, without the graph
     uint32_t ef = 0;     // `ef` of the graph search; 0: default
     index::packing::CodeUse codes;
+    float recall = 0;  // to reach, unless `ef` is set; 0: that of the collection
 };
 
 // A search for the points nearest to a vector.

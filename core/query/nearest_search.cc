@@ -49,12 +49,13 @@ struct GraphCosts {
 
 GraphCosts costs_of(const index::graph::GraphSegment& graph) {
     const bool in_memory = graph.memory() != nullptr;
-    if (graph.neighbours().bits == 0) return {14, in_memory ? 4.0 : 1.0};
+    if (!graph.uses_neighbour_codes()) return {14, in_memory ? 4.0 : 1.0};
     return {2, in_memory ? 12.0 : 1.0};
 }
 
 // With the dot product, the longest vector determines the step of all codes. If it is far longer
 // than the average, codes cannot distinguish the other vectors. Other distances have no norm_max.
+// Only for graphs whose recall was not measured.
 bool has_coarse_codes(const index::graph::GraphSegment& graph) {
     constexpr float kTimesLonger = 64;  // recall was over 0.95 with 30, and 0.6 to 0.9 with 100
     const auto& scale = graph.scale().parameters();
@@ -97,8 +98,8 @@ class Search {
         if (space_.graph == nullptr && uses_partitions()) return SearchWay::partitions;
         // A search that keeps many of the vectors as candidates is slower than a scan.
         const bool uses_graph = space_.graph != nullptr && !space_.graph->is_damaged() &&
-                                !has_coarse_codes(*space_.graph) && !is_exact() &&
-                                kept() * 4 <= space_.graph->linked_nodes();
+                                !is_exact() && default_ef() != 0 &&
+                                kept() * 4 <= space_.graph->count() - space_.graph->zero_nodes();
         if (!uses_graph) return few_rows(kScanPerRow) ? SearchWay::rows : SearchWay::scan;
         if (query_.filter == nullptr) return SearchWay::graph;
         const uint64_t rows = query_.filter->count_max();
@@ -106,6 +107,13 @@ class Search {
         if (expected_visits() <= visits_like_rows()) return SearchWay::graph;
         if (has_codes()) return SearchWay::codes;
         return few_rows(kScanPerRow) ? SearchWay::rows : SearchWay::scan;
+    }
+    std::optional<float> expected_recall() const {
+        const SearchWay first = way();
+        if (first == SearchWay::rows || first == SearchWay::scan) return 1.0F;
+        if (first == SearchWay::partitions) return std::nullopt;
+        const float measured = space_.graph->recall().recall_at(ef() != 0 ? ef() : default_ef());
+        return measured == 0 ? std::nullopt : std::optional(measured);
     }
     index::FlatQuery flat() {
         return {query_.vector.data(), &top_, query_.filter, space_.shard.stop()};
@@ -122,14 +130,15 @@ class Search {
         return top;
     }
     uint64_t kept() const {
-        return index::graph::candidates_kept(*space_.graph, wanted(), ef(), query_.effort.codes);
+        return index::graph::candidates_kept(*space_.graph, wanted(), ef(), query_.effort.codes,
+                                             default_ef());
     }
     // With cosine, all scores of a zero query are 0, so the ids decide. Only a scan finds these.
     bool is_exact() const {
         const index::FlatShape& shape = space_.shape;
         const auto type =
             shape.datatype == vector::Datatype::u8 ? shape.datatype : vector::Datatype::f32;
-        return query_.effort.exact ||
+        return query_.effort.exact || (target() >= 1 && query_.effort.ef == 0) ||
                (shape.distance == vector::Distance::cosine && !query_.vector.empty() &&
                 vector::is_zero(query_.vector.data(), type, shape.dim));
     }
@@ -168,6 +177,10 @@ class Search {
     bool has_enough() const {
         return query_.score_threshold.has_value() || top_.size() >= std::min(wanted(), matching());
     }
+    float target() const {
+        return query_.effort.recall != 0 ? query_.effort.recall : space_.recall;
+    }
+    uint32_t default_ef() const;
     uint32_t ef() const;
     double expected_visits() const;
     base::Result<bool> try_partitions();
@@ -209,16 +222,29 @@ base::Status Search::exact_keys(std::span<const index::graph::GraphCandidate> ca
     return {};
 }
 
+// The `ef` for ten results that reaches the wanted recall. 0 if only a scan does.
+uint32_t Search::default_ef() const {
+    const index::graph::GraphSegment& graph = *space_.graph;
+    if (graph.recall().steps.empty()) {
+        const bool asks_more =
+            query_.effort.ef == 0 && target() > index::graph::RecallCurve::default_target;
+        return has_coarse_codes(graph) || asks_more ? 0 : graph.defaults().ef;
+    }
+    if (query_.effort.ef != 0) return query_.effort.ef;
+    const index::graph::RecallCurve::Step* const step = graph.step_for(target());
+    return step == nullptr ? 0 : step->ef;
+}
+
 uint32_t Search::ef() const {
     const bool unchecked = query_.filter != nullptr && !query_.filter->is_exact();
     if (query_.effort.ef != 0 || !unchecked) return query_.effort.ef;
-    return std::max(space_.graph->defaults().ef, kUncheckedEfMin);
+    return std::max(default_ef(), kUncheckedEfMin);
 }
 
 // Assumes that the rows that may match the filter are spread evenly over the graph.
 double Search::expected_visits() const {
     const double share = static_cast<double>(matching() + 1) / static_cast<double>(current_ + 1);
-    const bool adapts = space_.graph->neighbours().bits != 0 && ef() == 0;
+    const bool adapts = space_.graph->uses_neighbour_codes() && ef() == 0;
     const uint64_t candidates =
         adapts ? index::graph::ef_under_filter(kept(), wanted(), share) : kept();
     return static_cast<double>(candidates) * costs_of(*space_.graph).visits_per_kept / share;
@@ -269,6 +295,7 @@ base::Result<bool> Search::search_graph(bool by_rows) {
     query.query = query_.vector.data();
     query.k = static_cast<uint32_t>(wanted());
     query.ef = ef();
+    query.default_ef = default_ef();
     query.codes = query_.effort.codes;
     query.deleted = space_.deleted_nodes;
     query.test = query_.filter;
@@ -309,6 +336,10 @@ std::string_view way_name(SearchWay way) {
 
 SearchWay way_of(const SearchSpace& space, const Nearest& query) {
     return Search(space, query, current_of(space)).way();
+}
+
+std::optional<float> expected_recall(const SearchSpace& space, const Nearest& query) {
+    return Search(space, query, current_of(space)).expected_recall();
 }
 
 base::Result<std::vector<std::vector<Hit>>> run_nearest(const SearchSpace& space,

@@ -39,6 +39,7 @@ struct SearchSpace {
     std::function<void()> on_damage = {};
     // The indexes of sparse vectors. If null, all segments are scanned.
     index::sparse::SegmentIndexes* sparse = nullptr;
+    float recall = 0;  // for queries that ask for none; 0: the default
 };
 
 // How a query is answered. `rows` scores each row that passes the filter, `codes` first compares
@@ -48,6 +49,9 @@ struct SearchSpace {
 enum class SearchWay : uint8_t { rows, codes, graph, partitions, scan };
 SearchWay way_of(const SearchSpace& space, const Nearest& query);
 std::string_view way_name(SearchWay way);
+// The recall that was measured for the effort of this query, without a filter and for ten results.
+// It is 1 for exact methods, and missing if it is unknown.
+std::optional<float> expected_recall(const SearchSpace& space, const Nearest& query);
 
 // Returns the hits of each query, best first and then by id. A query searches the graph, if there
 // is one, and the unindexed vectors. If its filter leaves few rows, only these are scored. Queries

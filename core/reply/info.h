@@ -36,6 +36,9 @@ struct CollectionInfo {
         std::string layout;  // fast or compact
         uint64_t file_bytes = 0;
         uint32_t default_ef = 0;
+        std::string method = "graph";  // of searches with the default settings: graph or scan
+        std::string codes = "bytes";   // see GraphSegment::codes_name()
+        float recall = 0;              // of these searches; 0: not measured
     };
     std::vector<GraphInfo> graphs;
     struct FieldInfo {

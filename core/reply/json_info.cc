@@ -90,6 +90,7 @@ void write_config(const request::CollectionConfig& config, JsonWriter& out) {
     if (!config.ttl_field.empty()) out.key("ttl_field").value(config.ttl_field);
     if (config.change_feed_commits != 0)
         out.key("change_feed_commits").value(uint64_t{config.change_feed_commits});
+    if (config.recall) out.key("recall").value(*config.recall);
     out.end_object();
 }
 
@@ -131,6 +132,9 @@ void write_collection_info(const CollectionInfo& info, JsonWriter& out) {
         out.key("layout").value(std::string_view(graph.layout));
         out.key("file_bytes").value(graph.file_bytes);
         out.key("default_ef").value(uint64_t{graph.default_ef});
+        out.key("method").value(std::string_view(graph.method));
+        out.key("codes").value(std::string_view(graph.codes));
+        if (graph.recall != 0) out.key("recall").value(graph.recall);
         out.end_object();
     }
     out.end_object();
@@ -200,6 +204,7 @@ void write_explain(const ExplainReply& reply, JsonWriter& out) {
     out.key("possibly").value(reply.matches_max);  // deprecated
     out.key("reads_payloads").value(reply.matches_min != reply.matches_max);
     out.key("search").value(std::string_view(reply.search));
+    if (reply.recall) out.key("recall").value(*reply.recall);
     out.key("conditions").begin_array();
     for (const ExplainReply::Condition& each : reply.conditions) {
         out.begin_object();

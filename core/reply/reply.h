@@ -155,6 +155,8 @@ struct ExplainReply {
         std::vector<Stage> inputs;
     };
     std::optional<Stage> stage;
+    // See query::expected_recall(). Only for vectors that have a graph.
+    std::optional<float> recall = std::nullopt;
 };
 
 using ReplyBody =

@@ -69,9 +69,10 @@ Offset<fb::CollectionConfig> encode_config(Builder& builder,
     const auto quantization = encode_setting(builder, config.quantization_config);
     const auto ttl_field = config.ttl_field.empty() ? 0 : builder.CreateString(config.ttl_field);
     const auto strict_mode = encode_setting(builder, config.strict_mode_config);
-    return fb::CreateCollectionConfig(builder, list, builder.CreateString(metadata), sparse_list,
-                                      hnsw, optimizers, wal, quantization, ttl_field, strict_mode,
-                                      0, config.change_feed_commits);
+    return fb::CreateCollectionConfig(
+        builder, list, builder.CreateString(metadata), sparse_list, hnsw, optimizers, wal,
+        quantization, ttl_field, strict_mode, 0, config.change_feed_commits,
+        config.recall ? flatbuffers::Optional<float>(*config.recall) : flatbuffers::nullopt);
 }
 
 // Encodes the body of a reply; one overload for each type.
@@ -177,8 +178,10 @@ struct Encoder {
         for (const CollectionInfo::GraphInfo& graph : in.graphs) {
             const auto name = builder.CreateString(graph.vector);
             const auto layout = builder.CreateString(graph.layout);
-            list.push_back(
-                fb::CreateGraphInfo(builder, name, layout, graph.file_bytes, graph.default_ef));
+            const auto method = builder.CreateString(graph.method);
+            const auto codes = builder.CreateString(graph.codes);
+            list.push_back(fb::CreateGraphInfo(builder, name, layout, graph.file_bytes,
+                                               graph.default_ef, method, codes, graph.recall));
         }
         const auto graphs = builder.CreateVector(list);
         return body(fb::ReplyBody::CollectionInfo,

@@ -26,17 +26,24 @@ void saturate(auto&... counts) {
     ((counts = std::min(counts, limits::result_count_max)), ...);
 }
 
+Status check_recall(std::optional<float> recall, const FieldPath& at) {
+    if (!recall || (*recall > 0 && *recall <= 1)) return {};
+    return Status::make_invalid(FieldPath(at, "recall").say("must be above 0 and at most 1"));
+}
+
 }  // namespace
 
 Status finish(CreateCollection& request, const FieldPath& at) {
     return check_new_collection_name(request.collection, FieldPath(at, "collection_name").text());
 }
 
-Status finish(UpdateCollection& request, const FieldPath&) {
+Status finish(UpdateCollection& request, const FieldPath& at) {
+    if (request.recall != 0.0F) GRAPE_TRY(check_recall(request.recall, at));
     return finish_strict_mode(request.strict_mode_config);
 }
 
-Status finish(CollectionConfig& config, const FieldPath&) {
+Status finish(CollectionConfig& config, const FieldPath& at) {
+    GRAPE_TRY(check_recall(config.recall, at));
     GRAPE_TRY(finish_strict_mode(config.strict_mode_config));
     const auto by_name = [](const auto& a, const auto& b) { return a.name < b.name; };
     std::sort(config.vectors.begin(), config.vectors.end(), by_name);
@@ -54,6 +61,13 @@ Status finish(CollectionConfig& config, const FieldPath&) {
 Status finish(PointSelection& selection, const FieldPath& at) {
     if (selection.filter == nullptr || !selection.if_version) return {};
     return Status::make_invalid(FieldPath(at, "if_version").say("not allowed with filter"));
+}
+
+Status finish(SearchParams& params, const FieldPath& at) {
+    if (params.recall && params.hnsw_ef) {
+        return Status::make_invalid(FieldPath(at, "recall").say("not allowed with hnsw_ef"));
+    }
+    return check_recall(params.recall, at);
 }
 
 Status finish(QuantizationParams& params, const FieldPath& at) {

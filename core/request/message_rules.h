@@ -16,6 +16,7 @@ base::Status finish(ScrollPoints& request, const FieldPath& at);
 base::Status finish(FacetPoints& request, const FieldPath& at);
 base::Status finish(SearchMatrix& request, const FieldPath& at);
 base::Status finish(QuantizationParams& params, const FieldPath& at);
+base::Status finish(SearchParams& params, const FieldPath& at);
 base::Status finish(QueryPoints& request, const FieldPath& at);
 base::Status finish(Prefetch& prefetch, const FieldPath& at);
 base::Status finish(ExplainQuery& request, const FieldPath& at);

@@ -66,6 +66,9 @@ struct CollectionConfig {
     std::optional<base::JsonValue> qdrant_settings = std::nullopt;
     // how many of the latest commits the change feed keeps; 0: no change feed
     uint32_t change_feed_commits = 0;
+    // the share of the nearest points that searches should find, above 0 and up to 1; missing:
+    // about 0.99
+    std::optional<float> recall = std::nullopt;
 };
 
 // Creates a collection.
@@ -120,6 +123,8 @@ struct UpdateCollection {
     std::optional<base::JsonValue> qdrant_settings = std::nullopt;
     // another number of commits for the change feed; 0 deletes the feed; missing: unchanged
     std::optional<uint32_t> change_feed_commits = std::nullopt;
+    // another `recall`; 0: the default; missing: unchanged
+    std::optional<float> recall = std::nullopt;
 };
 
 // Deletes a collection with all its points.
@@ -324,6 +329,9 @@ struct SearchParams {
     FilterPtr idf = nullptr;
     // how to use the codes of quantised vectors
     std::optional<QuantizationParams> quantization = std::nullopt;
+    // the share of the nearest points to find, above 0 and up to 1; not with `hnsw_ef`; missing:
+    // that of the collection
+    std::optional<float> recall = std::nullopt;
 };
 
 // Where the points are whose ids are used as examples.

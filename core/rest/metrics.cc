@@ -83,6 +83,18 @@ std::string database_metrics(const reply::DatabaseInfoReply& database, const Exe
                              '\n');
         }
     }
+    out += metric_head("grape_graph_recall", "gauge", "measured recall of default searches");
+    for (const auto& [name, info] : collections) {
+        for (const CollectionFacts::GraphInfo& graph : info.graphs) {
+            if (graph.recall == 0) continue;
+            out += base::cat("grape_graph_recall{", metric_label("id", name), ',',
+                             metric_label("vector", graph.vector), ',',
+                             metric_label("method", graph.method), ',',
+                             metric_label("codes", graph.codes), "} ");
+            base::JsonWriter(out).value(graph.recall);
+            out += '\n';
+        }
+    }
     return out;
 }
 

@@ -57,6 +57,7 @@ endforeach
 vector_lib = static_library('grape_vector',
   'convert.cc', 'datatype.cc', 'dispatch.cc', 'distance_scalar.cc', 'sparse.cc',
   'codes/code_dispatch.cc', 'codes/code_encode.cc', 'codes/code_scalar.cc', 'codes/rotation.cc',
+  'codes/wide_codes.cc',
   cpp_args: vector_kernel_args,
   include_directories: root_inc,
   dependencies: base_dep,

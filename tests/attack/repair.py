@@ -254,7 +254,7 @@ def health_reports_a_graph_that_cannot_be_built(folder):
     db.ask("create_collection", {"collection_name": "a", "vectors": {"size": 512, "distance": "Dot"},
                                  "optimizers_config": {"indexing_threshold": 1}})
     for first in range(0, 1000, 50):
-        db.upsert("a", [(n, [n % 10] * 512, {}) for n in range(first, first + 50)])
+        db.upsert("a", [(n, [n % 10] * 511 + [n], {}) for n in range(first, first + 50)])
     db.ask("optimize")
     check = db.health()["checks"]["background"]
     assert check["level"] == "warning" and "collection 'a': memory_bytes_max: too small" in check["message"], check

@@ -13,7 +13,8 @@ using syntax::Command;
 using syntax::Option;
 using syntax::Value;
 
-extern const Command kSearch, kGet, kScroll, kCount, kFacet, kExplain, kSetPayload, kDelete;
+extern const Command kSearch, kGet, kScroll, kCount, kFacet, kExplain, kRecall, kSetPayload,
+    kDelete;
 extern const Command kHelp, kMan, kCompletions;
 
 const Argument kDatabase = {

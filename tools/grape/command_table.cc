@@ -407,11 +407,12 @@ const Command kCluster = {
 
 std::span<const Command> all_commands() {
     static const std::array kAll = {
-        kCreate,       kImport,       kExport,       kOptimize,    kSearch,      kGet,
-        kScroll,       kCount,        kFacet,        kExplain,     kSetPayload,  kDelete,
-        kEraseDeleted, kCreateVector, kDeleteVector, kCreateIndex, kDeleteIndex, kInfo,
-        kVerify,       kHealth,       kInspect,      kBackup,      kSalvage,     kChangeKey,
-        kRequest,      kServe,        kCluster,      kHelp,        kMan,         kCompletions};
+        kCreate,     kImport,       kExport,       kOptimize,     kSearch,      kGet,
+        kScroll,     kCount,        kFacet,        kExplain,      kRecall,      kSetPayload,
+        kDelete,     kEraseDeleted, kCreateVector, kDeleteVector, kCreateIndex, kDeleteIndex,
+        kInfo,       kVerify,       kHealth,       kInspect,      kBackup,      kSalvage,
+        kChangeKey,  kRequest,      kServe,        kCluster,      kHelp,        kMan,
+        kCompletions};
     return kAll;
 }
 

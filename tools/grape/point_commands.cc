@@ -51,6 +51,11 @@ const Option kEf = {
     .help = "size of the candidate list in a graph search; higher is slower, with better recall",
     .value = Value::number,
     .shown = "N"};
+const Option kWantedRecall = {
+    .name = "recall",
+    .help = "the share of the nearest points to find, such as 0.9; lower is faster",
+    .value = Value::real,
+    .shown = "SHARE"};
 const Argument kSomeIds = {.name = "ID", .help = kIds.help, .required = false, .repeated = true};
 
 }  // namespace
@@ -89,6 +94,7 @@ const Command kSearch = {
                  .shown = "SCORE"},
                 kExact,
                 kEf,
+                kWantedRecall,
                 kWhere,
                 kFilter,
                 kUsing,
@@ -195,6 +201,7 @@ const Command kExplain = {
                 kUsing,
                 kExact,
                 kEf,
+                kWantedRecall,
                 {.name = "limit",
                  .help = "maximum number of results of the search; the default is 10",
                  .value = Value::number,
@@ -204,6 +211,37 @@ const Command kExplain = {
     .examples = {{"", "grape explain my.grape words --where \"height > 7\""},
                  {"a search", "grape explain my.grape words --text \"red wine\" --id 17"}},
     .run = commands::run_explain};
+
+const Command kRecall = {
+    .name = "recall",
+    .summary = "measure how many of the nearest points searches find, and how fast",
+    .text = {"Compares searches with several values of --ef, and with the default, to exact ones.",
+             "Without --file, the queries are random stored vectors. These are easier than most "
+             "real queries."},
+    .arguments = {kDatabase, kCollection},
+    .options = {{.name = "file",
+                 .help = ".npy, .fvecs or .bvecs file with a query in each row",
+                 .value = Value::file,
+                 .shown = "FILE"},
+                {.name = "queries",
+                 .help = "maximum number of queries; the default is 200",
+                 .value = Value::number,
+                 .shown = "N"},
+                {.name = "limit",
+                 .help = "results of each search; the default is 10",
+                 .value = Value::number,
+                 .shown = "N",
+                 .letter = 'k'},
+                {.name = "svg",
+                 .help = "also draw a chart into this file",
+                 .value = Value::file,
+                 .shown = "FILE"},
+                kUsing,
+                kReadOnly},
+    .examples = {{"", "grape recall my.grape words"},
+                 {"with real queries",
+                  "grape recall my.grape words --file queries.npy --svg recall.svg"}},
+    .run = commands::run_recall};
 
 const Command kSetPayload = {
     .name = "set-payload",

@@ -55,6 +55,11 @@ export interface CollectionConfig {
   strict_mode_config?: Record<string, unknown>;
   /** How many of the latest commits the change feed keeps; 0: no change feed. Default: `0`. */
   change_feed_commits?: number;
+  /**
+   * The share of the nearest points that searches should find, above 0 and up to 1. Default: about
+   * 0.99.
+   */
+  recall?: number;
 }
 
 /** Creates a collection. */
@@ -84,6 +89,11 @@ export interface CreateCollection {
   strict_mode_config?: Record<string, unknown>;
   /** How many of the latest commits the change feed keeps; 0: no change feed. Default: `0`. */
   change_feed_commits?: number;
+  /**
+   * The share of the nearest points that searches should find, above 0 and up to 1. Default: about
+   * 0.99.
+   */
+  recall?: number;
   /** Succeed if the collection exists with the same vectors. Default: `false`. */
   if_not_exists?: boolean;
 }
@@ -124,6 +134,8 @@ export interface UpdateCollection {
   strict_mode_config?: Record<string, unknown>;
   /** Another number of commits for the change feed; 0 deletes the feed. Default: unchanged. */
   change_feed_commits?: number;
+  /** Another `recall`; 0: the default. Default: unchanged. */
+  recall?: number;
 }
 
 /** Deletes a collection with all its points. */
@@ -371,6 +383,11 @@ export interface SearchParams {
   idf?: 'global' | { corpus: FilterLike };
   /** How to use the codes of quantised vectors. Default: none. */
   quantization?: QuantizationParams;
+  /**
+   * The share of the nearest points to find, above 0 and up to 1; not with `hnsw_ef`. Default: that of
+   * the collection.
+   */
+  recall?: number;
 }
 
 /** Where the points are whose ids are used as examples. */

@@ -79,11 +79,11 @@ def _by_words(search: dict[str, Any], text: Mapping[str, str], candidates: int) 
 def search_body(query: Query | None, text: Mapping[str, str] | None, prefetch: Prefetch | None, *,
                 limit: int, offset: int = 0, filter: FilterLike | None, using: str,
                 lookup_from: Mapping[str, str] | None, score_threshold: float | None, exact: bool,
-                ef: int | None) -> dict[str, Any]:
+                ef: int | None, recall: float | None) -> dict[str, Any]:
     """Returns the members that describe what to search for."""
     search = {"query": query_json(query), "using": using, "lookup_from": lookup_from,
               "prefetch": None if prefetch is None else _prefetch_json(prefetch),
-              "params": {"exact": exact, "hnsw_ef": ef}}
+              "params": {"exact": exact, "hnsw_ef": ef, "recall": recall}}
     if text is not None:
         search = _by_words(search, text, max(limit, CANDIDATES))
     return {**search, "limit": limit, "offset": offset, "filter": filter_json(filter),

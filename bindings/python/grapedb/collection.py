@@ -277,7 +277,7 @@ class Collection:
                text: Mapping[str, str] | None = None, filter: FilterLike | None = None,
                payload: PayloadSelection = True, vectors: VectorSelection = False, using: str = "",
                offset: int = 0, score_threshold: float | None = None, exact: bool = False,
-               ef: int | None = None, prefetch: Prefetch | None = None,
+               ef: int | None = None, recall: float | None = None, prefetch: Prefetch | None = None,
                lookup_from: Mapping[str, str] | None = None) -> Points[Hit]:
         """Finds the points whose vectors are nearest to `query`, nearest first.
 
@@ -304,6 +304,7 @@ class Collection:
                 to the fused rank score, not to the similarity of the vectors.
             exact: Compare all vectors.
             ef: Search effort: higher is slower, with better recall.
+            recall: Instead of `ef`: the share of the nearest points to find, such as 0.9. Lower is faster.
             prefetch: One or several searches. Their results are ranked by `query`, or combined by
                 `{"fusion": "rrf"}`.
             lookup_from: Where the points are whose ids are in `query`, if not in this collection:
@@ -311,7 +312,7 @@ class Collection:
         """
         body = searches.search_body(
             query, text, prefetch, limit=limit, offset=offset, filter=filter, using=using,
-            lookup_from=lookup_from, score_threshold=score_threshold, exact=exact, ef=ef)
+            lookup_from=lookup_from, score_threshold=score_threshold, exact=exact, ef=ef, recall=recall)
         try:
             reply = self._read("query_points", {**body, **searches.parts(payload, vectors)})
         except Error as error:
@@ -322,13 +323,13 @@ class Collection:
     def search_many(self, queries: Vectors | Sequence[Query], limit: int = 10, *,
                     filter: FilterLike | None = None, payload: PayloadSelection = True,
                     vectors: VectorSelection = False, using: str = "", offset: int = 0,
-                    score_threshold: float | None = None, exact: bool = False, ef: int | None = None
-                    ) -> list[Points[Hit]]:
+                    score_threshold: float | None = None, exact: bool = False, ef: int | None = None,
+                    recall: float | None = None) -> list[Points[Hit]]:
         """Runs a search for each vector, each id, or each other query in `queries`. The options have the
         same meaning as in `search()`."""
         body = searches.search_body(
             None, None, None, limit=limit, offset=offset, filter=filter, using=using, lookup_from=None,
-            score_threshold=score_threshold, exact=exact, ef=ef) | searches.parts(payload, vectors)
+            score_threshold=score_threshold, exact=exact, ef=ef, recall=recall) | searches.parts(payload, vectors)
         reply = self._read("query_batch_points", {
             "searches": [{**body, "query": query} for query in searches.queries_json(queries)]})
         return [replies.hits(reply, columns) for columns in read_points(reply)[0]]
@@ -338,7 +339,7 @@ class Collection:
                       text: Mapping[str, str] | None = None, filter: FilterLike | None = None,
                       payload: PayloadSelection = True, vectors: VectorSelection = False,
                       using: str = "", score_threshold: float | None = None, exact: bool = False,
-                      ef: int | None = None, prefetch: Prefetch | None = None,
+                      ef: int | None = None, recall: float | None = None, prefetch: Prefetch | None = None,
                       lookup_from: Mapping[str, str] | None = None) -> list[Group]:
         """Finds the nearest points and groups them by the values of a payload field, for example the
         passages of a document. The group with the best point comes first.
@@ -357,7 +358,7 @@ class Collection:
         """
         body = searches.search_body(
             query, text, prefetch, limit=limit, filter=filter, using=using, lookup_from=lookup_from,
-            score_threshold=score_threshold, exact=exact, ef=ef) | searches.parts(payload, vectors)
+            score_threshold=score_threshold, exact=exact, ef=ef, recall=recall) | searches.parts(payload, vectors)
         reply = self._read("query_points_groups", {**body, "group_by": by, "group_size": size,
                                                    "with_lookup": lookup})
         return replies.groups(reply, read_groups(reply))
@@ -377,14 +378,14 @@ class Collection:
     def explain(self, filter: FilterLike | None = None, *, query: Query | None = None,
                 text: Mapping[str, str] | None = None, using: str = "", limit: int = 10,
                 offset: int = 0, score_threshold: float | None = None, exact: bool = False,
-                ef: int | None = None, prefetch: Prefetch | None = None,
+                ef: int | None = None, recall: float | None = None, prefetch: Prefetch | None = None,
                 lookup_from: Mapping[str, str] | None = None) -> dict[str, Any]:
         """Shows how a filter, and a search with it, would be executed, without running them. With a
         `query` or `text`, runs the search and returns what each of its stages found, and how long it
         took. The options are those of `search()`; docs/requests.md describes the result."""
         plan: dict[str, Any] = self._send("explain", searches.search_body(
             query, text, prefetch, limit=limit, offset=offset, filter=filter, using=using,
-            lookup_from=lookup_from, score_threshold=score_threshold, exact=exact, ef=ef))
+            lookup_from=lookup_from, score_threshold=score_threshold, exact=exact, ef=ef, recall=recall))
         return plan
 
     # --- settings ---
@@ -401,7 +402,7 @@ class Collection:
     def update(self, *, vectors: Mapping[str, VectorParams] | None = None,
                metadata: Mapping[str, Any] | None = None, ttl_field: str | None = None,
                quantization_config: Mapping[str, Any] | Literal["Disabled"] | None = None,
-               change_feed_commits: int | None = None,
+               change_feed_commits: int | None = None, recall: float | None = None,
                durability: Durability | None = None, idempotency_key: str | None = None) -> None:
         """Changes settings of the collection.
 
@@ -412,11 +413,12 @@ class Collection:
             ttl_field: Another payload field with the dates at which points expire. "" ends expiry.
             quantization_config: See `Database.create_collection()`. "Disabled" removes it.
             change_feed_commits: How many of the latest commits `changes()` can return. 0 deletes the feed.
+            recall: See `Database.create_collection()`. 0 restores the default.
         """
         self._send("update_collection", {"vectors": vectors, "metadata": metadata,
                                          "ttl_field": ttl_field,
                                          "quantization_config": quantization_config,
-                                         "change_feed_commits": change_feed_commits},
+                                         "change_feed_commits": change_feed_commits, "recall": recall},
                    durability, idempotency_key)
 
     def create_vector(self, name: str, params: VectorParams, *, durability: Durability | None = None,

@@ -92,7 +92,8 @@ class Database:
                           model: str | None = None, vectors: Mapping[str, VectorParams] | None = None,
                           metadata: Mapping[str, Any] | None = None, ttl_field: str | None = None,
                           quantization_config: Mapping[str, Any] | None = None,
-                          change_feed_commits: int | None = None, if_not_exists: bool = False,
+                          change_feed_commits: int | None = None, recall: float | None = None,
+                          if_not_exists: bool = False,
                           durability: Durability | None = None, idempotency_key: str | None = None
                           ) -> Collection:
         """Creates a collection for vectors with `dim` dimensions.
@@ -113,6 +114,7 @@ class Database:
             quantization_config: Searches need less memory with `{"binary": {}}`, for example:
                 docs/quantization.md describes all settings.
             change_feed_commits: Enables `Collection.changes()`, which keeps this many commits.
+            recall: The share of the nearest points that searches should find. The default is about 0.99.
             if_not_exists: If a collection with this name and the same vectors exists, return it
                 instead of raising ExistsError.
         """
@@ -128,7 +130,7 @@ class Database:
         self._send("create_collection", {"collection_name": name, **config, "metadata": metadata,
                                          "ttl_field": ttl_field,
                                          "quantization_config": quantization_config,
-                                         "change_feed_commits": change_feed_commits,
+                                         "change_feed_commits": change_feed_commits, "recall": recall,
                                          "if_not_exists": if_not_exists},
                    durability, idempotency_key)
         return self.collection(name)

@@ -82,7 +82,14 @@ Status Copier::copy_files() {
         const index::graph::GraphSegment& graph = *segments.graph->segment;
         const auto [offset, length] = graph.location();
         GRAPE_TRY(copy_section(graph.blob(), BlobKind::graph, storage::kGraphIndexBase + vector_id,
-                               {{}, offset, length, segments.graph->id, graph.count(), 0, 0}));
+                               {{},
+                                offset,
+                                length,
+                                segments.graph->id,
+                                graph.count(),
+                                0,
+                                0,
+                                graph.recall().encode()}));
     }
     for (const snapshot::FieldSegments& field : state_.fields) {
         for (const auto& segment : field.files) {

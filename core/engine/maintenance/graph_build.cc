@@ -1,11 +1,14 @@
 #include "core/engine/maintenance/graph_build.h"
 
 #include <algorithm>
-#include <cstring>
+#include <utility>
 
 #include "core/engine/commit/segment_records.h"
+#include "core/engine/maintenance/graph_vectors.h"
 #include "core/index/graph/graph_builder.h"
 #include "core/index/graph/scale_training.h"
+#include "core/index/recall/recall_measure.h"
+#include "core/index/recall/scale_choice.h"
 #include "core/index/unindexed/unindexed_search.h"
 
 namespace grape::engine::maintenance {
@@ -14,16 +17,6 @@ using base::Result;
 using base::Status;
 
 namespace {
-
-// The vectors that become new nodes, and their locations.
-struct NewNodes {
-    std::vector<index::VectorEntry> entries;
-    struct Source {
-        uint32_t segment = 0, position = 0;  // `segment`: index in segments().all
-    };
-    std::vector<Source> sources;
-    std::vector<index::VectorEntry> zeros;  // of all zero nodes, also those of the old graph
-};
 
 class GraphBuild {
   public:
@@ -45,14 +38,12 @@ class GraphBuild {
   private:
     const snapshot::VectorSegments& segments() const { return shard_->vectors[vector_]; }
     std::optional<uint32_t> vector_in(const snapshot::CollectionState* collection) const;
-    Status gather(bool reuse);
-    Status separate_zeros();
-    Result<index::graph::GraphReuse> reuse_old();
-    Result<bool> gather_new();
+    const snapshot::GraphState* extensible() const;
+    Result<bool> suits(const index::graph::CodeScale& scale) const;
+    Status create_builder();
     uint64_t block_bytes_max() const;
     std::vector<index::SegmentView> current_segments() const;
     Result<index::graph::ScratchMaker> hold_memory(index::graph::GraphBuildOptions& options);
-    Status read(uint32_t first, uint32_t count, uint8_t* out) const;
     Status apply(commit::StagedCommit& staged);
     static Status mark_newly_deleted(index::SegmentView& segment, const index::SegmentView& marked,
                                      snapshot::GraphState& graph, uint64_t writer);
@@ -64,12 +55,14 @@ class GraphBuild {
     std::shared_ptr<const snapshot::Snapshot> snapshot_;
     std::shared_ptr<const snapshot::Collection> collection_;
     std::shared_ptr<const snapshot::ShardState> shard_;
-    uint32_t vector_ = 0;  // number of the vector in `collection_` and `shard_`
-    NewNodes new_nodes_;
+    uint32_t vector_ = 0;             // number of the vector in `collection_` and `shard_`
+    index::graph::GraphShape shape_;  // with the chosen codes
+    std::optional<GraphVectors> vectors_;
+    index::recall::ExactSample sample_;
     base::MemoryHold memory_;
     std::unique_ptr<index::graph::GraphBuilder> builder_;
-    uint64_t kept_ = 0;  // nodes taken from the old graph
-    uint64_t linked_ = 0;
+    uint64_t kept_ = 0;    // nodes taken from the old graph
+    uint64_t linked_ = 0;  // other nodes
     uint64_t file_ = 0;
     storage::BlobIdentity blob_;
     index::SectionLocation location_;
@@ -87,109 +80,28 @@ GraphBuild::~GraphBuild() {
     services_.files->delete_when_unused(file_);
 }
 
-// Collects the current vectors in files. With `reuse`, only those that are not in the old graph.
-Status GraphBuild::gather(bool reuse) {
-    reuses_ = reuse;
-    const std::vector<index::SegmentView>& all = segments().all;
-    std::vector<index::VectorEntry> entries;
-    for (uint32_t i = 0; i < all.size(); ++i) {
-        const index::SegmentView& segment = all[i];
-        if (!segment.data->in_file() || segment.length == 0) continue;
-        entries.resize(segment.length);
-        GRAPE_TRY(segment.data->entries(0, entries));
-        for (uint32_t position = 0; position < segment.length; ++position) {
-            if (segment.deleted.test(position) || (reuse && segment.indexed.test(position)))
-                continue;
-            new_nodes_.entries.push_back(entries[position]);
-            new_nodes_.sources.push_back({i, position});
-        }
-    }
-    return separate_zeros();
-}
-
-// Moves the vectors that become zero nodes to their own list.
-Status GraphBuild::separate_zeros() {
-    auto& [entries, sources, zeros] = new_nodes_;
-    GRAPE_ASSIGN(std::vector<bool> is_zero,
-                 index::graph::find_zero_vectors(collection_->graph_shape(vector_),
-                                                 static_cast<uint32_t>(entries.size()),
-                                                 std::bind_front(&GraphBuild::read, this), stop_));
-    // A graph needs one ordinary node.
-    if (!reuses_ && !is_zero.empty() &&
-        std::find(is_zero.begin(), is_zero.end(), false) == is_zero.end())
-        is_zero[0] = false;
-    size_t kept = 0;
-    for (size_t i = 0; i < is_zero.size(); ++i) {
-        if (is_zero[i]) {
-            zeros.push_back(entries[i]);
-        } else {
-            entries[kept] = entries[i];
-            sources[kept++] = sources[i];
-        }
-    }
-    entries.resize(kept);
-    sources.resize(kept);
-    return {};
-}
-
-// The builder does not know zero nodes, so it removes them, and write() adds them again.
-Result<index::graph::GraphReuse> GraphBuild::reuse_old() {
-    index::graph::GraphReuse out{segments().graph->segment, segments().graph->deleted};
-    const uint32_t first = out.graph->linked_nodes();
-    std::vector<index::VectorEntry> entries(out.graph->zero_nodes());
-    GRAPE_TRY(out.graph->entries(first, entries));
-    const uint64_t writer = base::next_writer();
-    for (uint32_t i = 0; i < entries.size(); ++i) {
-        if (out.dead.test(first + i)) continue;
-        out.dead.set(first + i, writer);
-        new_nodes_.zeros.push_back(entries[i]);
-    }
-    return out;
-}
-
-// Copies adjacent vectors together: neighbours in the list are mostly neighbours in a file too.
-Status GraphBuild::read(uint32_t first, uint32_t count, uint8_t* out) const {
-    const std::vector<index::SegmentView>& all = segments().all;
-    for (uint32_t i = first; i < first + count;) {
-        const NewNodes::Source& from = new_nodes_.sources[i];
-        uint32_t together = 1;
-        while (i + together < first + count &&
-               new_nodes_.sources[i + together].segment == from.segment &&
-               new_nodes_.sources[i + together].position == from.position + together) {
-            ++together;
-        }
-        const index::VectorSegment& data = *all[from.segment].data;
-        GRAPE_ASSIGN(const index::VectorBlock block, data.block(from.position, together));
-        const size_t bytes = size_t{block.count} * data.row_bytes();
-        std::memcpy(out, block.vectors, bytes);
-        out += bytes;
-        i += block.count;
-    }
-    return {};
-}
-
-// Collects the vectors to add to the old graph. Returns false, with nothing collected, if the graph
-// must be built from scratch.
-Result<bool> GraphBuild::gather_new() {
+// Returns the old graph, unless the new one must be built from scratch for the sake of its links.
+const snapshot::GraphState* GraphBuild::extensible() const {
     const std::optional<snapshot::GraphState>& old = segments().graph;
-    if (!old || needs_rebuild(*old)) return false;
-    // A single node can be a zero vector; see separate_zeros().
+    if (!old || needs_rebuild(*old)) return nullptr;
+    // A single node can be a zero vector; see GraphVectors::gather().
     const uint32_t linked = old->segment->linked_nodes();
-    if (linked == 1 || uint64_t{old->deleted.count()} * 5 > linked) return false;
-    GRAPE_TRY(gather(true));
-    const auto count = static_cast<uint32_t>(new_nodes_.entries.size());
-    GRAPE_ASSIGN(const bool fits, index::graph::scale_fits(
-                                      old->segment->scale(), collection_->graph_shape(vector_),
-                                      count, [this](uint32_t first, uint32_t size, uint8_t* out) {
-                                          return read(first, size, out);
-                                      }));
-    if (!fits) new_nodes_ = {};
-    return fits;
+    return linked == 1 || uint64_t{old->deleted.count()} * 5 > linked ? nullptr : &*old;
+}
+
+// Whether the scale of the old graph also describes the new vectors.
+Result<bool> GraphBuild::suits(const index::graph::CodeScale& scale) const {
+    const GraphVectors::NewNodes nodes = vectors_->new_nodes(true);
+    GRAPE_ASSIGN(
+        const bool fit,
+        index::graph::lengths_fit(scale, static_cast<uint32_t>(nodes.entries.size()), nodes.read));
+    if (!fit) return false;
+    return index::recall::keeps_order(scale, vectors_->distinct(), sample_);
 }
 
 Result<bool> GraphBuild::prepare(bool anew) {
     builder_.reset();
-    new_nodes_ = {};
+    vectors_.reset();
     snapshot_ = services_.snapshots.current();
     const snapshot::CollectionState* found = snapshot_->state().collections.find(plan_.collection);
     const std::optional<uint32_t> vector = vector_in(found);
@@ -206,37 +118,58 @@ Result<bool> GraphBuild::prepare(bool anew) {
                             old->segment->blob().identity().file_number,
                             " is damaged; the graph will be rebuilt"));
     }
-    GRAPE_ASSIGN(const bool reuse, anew ? Result<bool>(false) : gather_new());
-    if (!reuse) GRAPE_TRY(gather(false));
-    const vector::codes::Packing packing = collection_->packing(vector_);
-    // A graph without new nodes is only written to pack its codes differently, or to remove nodes.
-    if (new_nodes_.entries.empty() && new_nodes_.zeros.empty() &&
-        (!reuse || (old->segment->packing() == packing && old->deleted.count() == 0)))
+    const snapshot::GraphState* const extended = anew ? nullptr : extensible();
+    reuses_ = extended != nullptr;
+    vectors_.emplace(segments().all, collection_->graph_shape(vector_));
+    GRAPE_TRY(vectors_->gather(extended, stop_));
+    if (vectors_->count() == 0) return false;
+    // A graph without new vectors is only written to pack its codes differently, or to remove
+    // nodes.
+    if (reuses_ && old->deleted.count() == 0 && vectors_->count() == old->segment->count() &&
+        !needs_packing(*old, *collection_, vector_)) {
         return false;
-    index::graph::GraphReuse from;
-    if (reuse) {
-        GRAPE_ASSIGN(from, reuse_old());
     }
+    GRAPE_ASSIGN(sample_, index::recall::draw_sample(vectors_->distinct(), stop_));
+    if (reuses_) {
+        GRAPE_ASSIGN(reuses_, suits(old->segment->scale()));
+    }
+    GRAPE_TRY(create_builder());
+    return true;
+}
+
+Status GraphBuild::create_builder() {
     index::graph::GraphBuildOptions options;
+    index::graph::GraphReuse from;
+    if (reuses_) {
+        from = {segments().graph->segment, segments().graph->deleted};
+        // The builder knows only linked nodes. write() adds the others again.
+        const uint64_t writer = base::next_writer();
+        for (uint32_t node = from.graph->linked_nodes(); node < from.graph->count(); ++node) {
+            from.dead.set(node, writer);
+        }
+        shape_ = from.graph->shape();
+    } else {
+        GRAPE_ASSIGN(options.scale, index::recall::choose_scale(vectors_->distinct(), sample_));
+        shape_ = options.scale->shape();
+    }
+    GraphVectors::NewNodes nodes = vectors_->new_nodes(reuses_);
+    linked_ = nodes.entries.size();
+    kept_ = vectors_->distinct().size() - linked_;
     options.threads = plan_.threads;
-    options.packing = packing;
-    kept_ = reuse ? from.graph->count() - from.dead.count() : 0;
+    if (!shape_.has_floats) options.packing = collection_->packing(vector_);
     options.block_bytes_max = block_bytes_max();
     GRAPE_ASSIGN(index::graph::ScratchMaker scratch, hold_memory(options));
     GRAPE_ASSIGN(builder_, index::graph::GraphBuilder::create(
-                               collection_->graph_shape(vector_), options, new_nodes_.entries,
-                               [this](uint32_t first, uint32_t count, uint8_t* out) {
-                                   return read(first, count, out);
-                               },
+                               shape_, options, std::move(nodes.entries), std::move(nodes.read),
                                std::move(from), std::move(scratch)));
-    return true;
+    return {};
 }
 
 // Codes of neighbours make a graph up to five times as large. Searches in memory are faster with
 // them only if the whole graph fits there. With placement `cold`, they save most of the reads.
 uint64_t GraphBuild::block_bytes_max() const {
     if (collection_->vector(vector_).placement == storage::Placement::cold) return UINT64_MAX;
-    return services_.sizes.neighbour_codes_max / (kept_ + new_nodes_.entries.size());
+    return services_.sizes.neighbour_codes_max / (kept_ + linked_);
 }
 
 // Returns the segments of the newest snapshot; none if the vector was deleted.
@@ -255,14 +188,12 @@ std::vector<index::SegmentView> GraphBuild::current_segments() const {
 // still too much, the graph gets the compact layout, which needs no projection.
 Result<index::graph::ScratchMaker> GraphBuild::hold_memory(
     index::graph::GraphBuildOptions& options) {
-    const uint64_t nodes = kept_ + new_nodes_.entries.size();
-    const index::graph::GraphShape shape = collection_->graph_shape(vector_);
+    const uint64_t nodes = kept_ + linked_;
     const bool may_map = collection_->vector(vector_).placement != storage::Placement::cold;
-    const uint64_t sources = (new_nodes_.entries.size() + new_nodes_.zeros.size()) *
-                             (2 * sizeof(index::VectorEntry) + sizeof(NewNodes::Source));
+    const uint64_t sources = vectors_->count() * GraphVectors::bytes_per_vector;
     memory_ = base::MemoryHold(services_.build_memory);
     const auto least_bytes = [&] {
-        const auto needed = index::graph::GraphBuilder::memory(shape, options, nodes);
+        const auto needed = index::graph::GraphBuilder::memory(shape_, options, nodes);
         return needed.other_bytes + sources + (may_map ? 0 : needed.block_bytes);
     };
     const auto fits = [&] { return least_bytes() <= services_.build_memory.bytes_max(); };
@@ -276,7 +207,7 @@ Result<index::graph::ScratchMaker> GraphBuild::hold_memory(
                                   " vectors (minimum ", (least_bytes() / 3 * 16 >> 20) + 1,
                                   " MiB)");
     }
-    const auto needed = index::graph::GraphBuilder::memory(shape, options, nodes);
+    const auto needed = index::graph::GraphBuilder::memory(shape_, options, nodes);
     GRAPE_TRY(memory_.grow(needed.other_bytes + sources, "graph"));
     const Status blocks = memory_.grow(needed.block_bytes, "graph");
     if (blocks.ok()) return index::graph::ScratchMaker();
@@ -287,7 +218,7 @@ Result<index::graph::ScratchMaker> GraphBuild::hold_memory(
 
 Status GraphBuild::build(GraphCounts& counts) {
     const index::graph::GraphProgress& progress = builder_->progress();
-    counts.building = new_nodes_.entries.size();
+    counts.building = linked_;
     const Status built = builder_->run([&] {
         const uint64_t linked = progress.nodes_linked;
         counts.building_linked = linked - std::min(linked, kept_);
@@ -299,15 +230,12 @@ Status GraphBuild::build(GraphCounts& counts) {
     });
     counts.building = 0;
     counts.building_linked = 0;
-    GRAPE_TRY(built);
-    linked_ = new_nodes_.entries.size();
-    new_nodes_ = {{}, {}, std::move(new_nodes_.zeros)};
-    return {};
+    return built;
 }
 
 Status GraphBuild::write() {
     index::graph::BuiltGraph graph = builder_->take();
-    for (const index::VectorEntry& each : new_nodes_.zeros) graph.add_zero_node(each);
+    vectors_->add_unlinked(graph);
     builder_.reset();
     GRAPE_ASSIGN(const uint64_t number, services_.next_file_number());
     GRAPE_ASSIGN(const std::unique_ptr<storage::BlobWriter> out,
@@ -320,11 +248,14 @@ Status GraphBuild::write() {
     GRAPE_ASSIGN(std::shared_ptr<storage::Blob> blob,
                  services_.files->open(blob_, storage::BlobKind::graph,
                                        collection_->vector(vector_).placement));
-    GRAPE_ASSIGN(segment_, index::graph::GraphSegment::open(std::move(blob), location_,
-                                                            collection_->graph_shape(vector_)));
+    GRAPE_ASSIGN(const std::shared_ptr<index::graph::GraphSegment> segment,
+                 index::graph::GraphSegment::open(std::move(blob), location_, shape_));
+    segment_ = segment;
     // Check and map the pages now, while they are cached. Otherwise each of the first searches
     // would take 2 to 4 ms longer.
-    return segment_->check_all();
+    GRAPE_TRY(segment->check_all());
+    return index::recall::measure_recall(*segment, vectors_->distinct(), sample_,
+                                         collection_->recall(), stop_);
 }
 
 // Returns the number that the vector has now. Returns nothing if it was deleted, or if `collection`
@@ -405,6 +336,7 @@ Status GraphBuild::apply(commit::StagedCommit& staged) {
     record.length = location_.length;
     record.segment_id = graph.id;
     record.count = segment_->count();
+    record.recall = segment_->recall().encode();
     staged.batch().put(storage::segment_key(shard->change.shard, index, graph.id),
                        storage::encode(record));
     now.graph = std::move(graph);
@@ -419,17 +351,18 @@ Status build_graph(snapshot::Services& services, commit::CommitQueue& commit_que
                    base::Mutex& work_mutex, const GraphPlan& plan,
                    const std::function<bool()>& stop, GraphCounts& counts) {
     GraphBuild build(services, commit_queue, plan, stop);
-    GRAPE_ASSIGN(bool any, build.prepare(false));
-    if (!any) return {};
-    ++counts.started;
-    Status built = build.build(counts);
+    bool started = false;
+    const auto run = [&](bool anew) -> Result<bool> {
+        GRAPE_ASSIGN(const bool any, build.prepare(anew));
+        if (!any) return false;
+        if (!std::exchange(started, true)) ++counts.started;
+        GRAPE_TRY(build.build(counts));
+        return true;
+    };
+    Result<bool> built = run(false);
     // The old graph is damaged. Build from scratch, which needs only the vectors.
-    if (built.code() == base::Code::corrupt && build.reuses()) {
-        GRAPE_ASSIGN(any, build.prepare(true));
-        built = any ? build.build(counts) : Status();
-    }
-    GRAPE_TRY(built);
-    if (!any) return {};
+    if (built.status().code() == base::Code::corrupt && build.reuses()) built = run(true);
+    if (!built.ok() || !*built) return built.status();
     GRAPE_TRY(build.write());
     {
         const base::MutexLock work(work_mutex);

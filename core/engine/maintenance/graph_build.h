@@ -3,12 +3,13 @@
 //
 // 1. Build, from one snapshot and without a lock: from scratch, or by extending the old graph.
 //    If searches request partitions of the unindexed vectors, the build pauses to make them.
+//    A sample with exact results chooses the codes before, and measures the recall afterwards.
 // 2. Mark the vectors of the current snapshot that are nodes. Background::work_mutex() is locked
 //    from here on, so that no file is added or removed.
 // 3. Register, in the commit queue. Vectors that were deleted since step 2 are marked as deleted in
 //    the graph too.
 //
-// Memory: GraphBuilder::memory() and 40 bytes per new vector.
+// Memory: GraphBuilder::memory() and GraphVectors::bytes_per_vector.
 //
 // Threads: one build per database at a time.
 #pragma once

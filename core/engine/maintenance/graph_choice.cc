@@ -21,8 +21,14 @@ uint64_t graph_vectors_min(const snapshot::Sizes& sizes, const snapshot::Collect
 }  // namespace
 
 bool needs_rebuild(const snapshot::GraphState& graph) {
-    return graph.segment->is_damaged() ||
+    return graph.segment->is_damaged() || graph.segment->recall().steps.empty() ||
            uint64_t{graph.deleted.count()} * 5 > graph.segment->count();
+}
+
+bool needs_packing(const snapshot::GraphState& graph, const snapshot::Collection& collection,
+                   uint32_t vector) {
+    return !graph.segment->shape().has_floats &&
+           graph.segment->packing() != collection.packing(vector);
 }
 
 bool is_graph_due(const snapshot::Sizes& sizes, const snapshot::Collection& collection,
@@ -38,7 +44,8 @@ bool is_graph_due(const snapshot::Sizes& sizes, const snapshot::Collection& coll
         return true;
     }
     if (vectors < vectors_min) return false;
-    if (segments.graph && segments.graph->segment->packing() != collection.packing(vector)) {
+    if (segments.graph &&
+        (needs_rebuild(*segments.graph) || needs_packing(*segments.graph, collection, vector))) {
         return true;
     }
     const uint64_t base = std::max(vectors, 5 * vectors_min);

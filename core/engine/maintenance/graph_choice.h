@@ -33,5 +33,8 @@ bool has_obsolete_graph(const snapshot::Sizes& sizes, const snapshot::Collection
 // Whether the next graph must be built from scratch, because this one is damaged or many of its
 // nodes are deleted.
 bool needs_rebuild(const snapshot::GraphState& graph);
+// Whether the codes of the graph are not packed as the collection asks. Floats are never packed.
+bool needs_packing(const snapshot::GraphState& graph, const snapshot::Collection& collection,
+                   uint32_t vector);
 
 }  // namespace grape::engine::maintenance

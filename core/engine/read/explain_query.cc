@@ -12,24 +12,25 @@ using base::Result;
 
 namespace {
 
-// Returns how a search for the nearest vectors with this filter would run.
-Result<std::string> search_way(const ShardReader& reader, const request::ExplainQuery& request,
-                               query::RowFilter* filter) {
+// Describes how a search for the nearest vectors with this filter would run.
+base::Status explain_search(const ShardReader& reader, const request::ExplainQuery& request,
+                            query::RowFilter* filter, reply::ExplainReply& out) {
     GRAPE_ASSIGN(const uint32_t number,
                  reader.collection().require_vector(request.using_vector, "using"));
-    switch (reader.collection().vector(number).kind) {
-        case vector::VectorKind::sparse:
-            return std::string("sparse");
-        case vector::VectorKind::multi:
-            return std::string("scan");
-        case vector::VectorKind::dense:
-            break;
+    const vector::VectorKind kind = reader.collection().vector(number).kind;
+    if (kind != vector::VectorKind::dense) {
+        out.search = kind == vector::VectorKind::sparse ? "sparse" : "scan";
+        return {};
     }
     query::Nearest plan;
     plan.limit = request.offset + request.limit;
     plan.effort = effort_of(request.params);
     plan.filter = filter;
-    return std::string(query::way_name(query::way_of(search_space(reader.shard(), number), plan)));
+    const query::SearchSpace space = search_space(reader.shard(), number);
+    const query::SearchWay way = query::way_of(space, plan);
+    out.search = query::way_name(way);
+    if (space.graph != nullptr) out.recall = query::expected_recall(space, plan);
+    return {};
 }
 
 reply::ExplainReply::Stage stage_reply(const query::StageTrace& trace) {
@@ -84,9 +85,12 @@ Result<reply::ExplainReply> explain_query(const snapshot::Services& services, co
         }
     }
     if (std::holds_alternative<std::monostate>(request.query)) {
-        GRAPE_ASSIGN(out.search, search_way(*reader, request, filter.get()));
+        GRAPE_TRY(explain_search(*reader, request, filter.get(), out));
     } else {
         GRAPE_ASSIGN(out.stage, run_query(services, view, *reader, request));
+        if (out.stage->method == "graph" || out.stage->method == "codes") {
+            GRAPE_TRY(explain_search(*reader, request, filter.get(), out));
+        }
         out.search = out.stage->method;
     }
     return out;

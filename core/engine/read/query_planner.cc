@@ -187,7 +187,7 @@ uint64_t example_bytes(const query::Stage& stage) {
 }  // namespace
 
 query::Effort effort_of(const request::SearchParams& params) {
-    query::Effort out{params.exact, params.hnsw_ef.value_or(0), {}};
+    query::Effort out{params.exact, params.hnsw_ef.value_or(0), {}, params.recall.value_or(0)};
     if (const auto& given = params.quantization) {
         out.codes = {given->ignore, given->oversampling.value_or(0)};
     }

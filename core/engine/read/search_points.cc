@@ -171,6 +171,7 @@ query::SearchSpace search_space(const snapshot::ShardSnapshot& shard, uint32_t n
     query::SearchSpace space{shard, number, segments.all, shard.collection().flat_shape(number)};
     if (shard.published()) space.sparse = segments.sparse.get();
     space.partitions = segments.partitions.get();
+    space.recall = shard.collection().recall();
     if (segments.graph) {
         space.graph = segments.graph->segment.get();
         space.deleted_nodes = &segments.graph->deleted;

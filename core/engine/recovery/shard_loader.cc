@@ -385,9 +385,10 @@ Status Load::load_graph(const storage::SegmentRecord& record, uint32_t vector) {
     GRAPE_ASSIGN(
         std::shared_ptr<storage::Blob> blob,
         files_.open(record.blob, storage::BlobKind::graph, collection_.vector(vector).placement));
-    GRAPE_ASSIGN(std::shared_ptr<const index::graph::GraphSegment> segment,
+    GRAPE_ASSIGN(std::shared_ptr<index::graph::GraphSegment> segment,
                  index::graph::GraphSegment::open(std::move(blob), {record.offset, record.length},
                                                   collection_.graph_shape(vector)));
+    segment->set_recall(index::graph::RecallCurve::decode(record.recall));
     snapshot::GraphState graph =
         snapshot::GraphState::of(std::move(segment), files_.pinned_memory());
     graph.id = record.segment_id;

@@ -56,6 +56,9 @@ void decode_settings(const std::string& stored, request::CollectionConfig& confi
     for_each_setting(config, [&](std::string_view name, std::optional<base::JsonValue>& setting) {
         if (const base::JsonValue* found = settings.find(name)) setting = *found;
     });
+    if (const base::JsonValue* recall = settings.find("recall"); recall && recall->is_number()) {
+        config.recall = static_cast<float>(std::clamp(recall->as_real(), 0.0, 1.0));
+    }
     for (request::VectorParams& each : config.vectors) {
         each.in_object = each.name.empty() && settings.find(kInObject) != nullptr;
     }
@@ -97,6 +100,8 @@ std::string encode_settings(const request::CollectionConfig& config) {
     for_each_setting(config, [&out](std::string_view name, const auto& setting) {
         if (setting) out.members().emplace_back(name, *setting);
     });
+    if (config.recall)
+        out.members().emplace_back("recall", base::JsonValue::of_real(*config.recall));
     for (const request::VectorParams& each : config.vectors) {
         if (each.in_object) out.members().emplace_back(kInObject, base::JsonValue::of(true));
     }
@@ -131,6 +136,7 @@ base::Status Collection::read_settings() {
     for (const request::VectorParams& each : given.vectors) {
         graphs_[*find_vector(each.name)] = {packing_of(each, given), graph_scope_of(each, given)};
     }
+    recall_ = given.recall.value_or(0);
     if (given.optimizers_config) {
         indexing_threshold_kib_ = number_in(&*given.optimizers_config, "indexing_threshold");
     }

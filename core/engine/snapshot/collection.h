@@ -62,6 +62,8 @@ class Collection {
     // How the codes in the vector's next graph are packed.
     vector::codes::Packing packing(uint32_t vector) const { return graphs_[vector].packing; }
     GraphScope graph_scope(uint32_t vector) const { return graphs_[vector].scope; }
+    // The recall that searches should reach; 0: the default.
+    float recall() const { return recall_; }
     // `indexing_threshold` of `optimizers_config`.
     std::optional<uint64_t> indexing_threshold_kib() const { return indexing_threshold_kib_; }
     // Whether the vector has the cosine distance, and `stored` is or contains a zero vector.
@@ -91,6 +93,7 @@ class Collection {
     storage::CollectionRecord record_;
     std::vector<Field> fields_;
     std::vector<GraphSettings> graphs_;  // by vector
+    float recall_ = 0;
     std::optional<uint64_t> indexing_threshold_kib_;
     std::unique_ptr<const request::StrictMode> strict_mode_;
 };

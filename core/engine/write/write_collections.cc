@@ -87,7 +87,8 @@ Status check_settings(const std::string& stored) {
 }
 
 // Version 0.3 would report these members of strict mode as damage.
-Status allow_strict_mode(commit::StagedCommit& staged, const request::CollectionConfig& config) {
+Status allow_new_settings(commit::StagedCommit& staged, const request::CollectionConfig& config) {
+    if (config.recall) return staged.services().require_version_0_4();
     if (!config.strict_mode_config) return {};
     for (const auto* name :
          {"require_tenant_filter", "max_resident_memory_percent", "max_disk_usage_percent"}) {
@@ -224,7 +225,7 @@ Status apply_create(commit::StagedCommit& staged, const request::CreateCollectio
     storage::CollectionRecord record = make_record(request, number, staged.commit());
     GRAPE_TRY(check_settings(record.settings));
     if (record.change_feed_commits != 0) GRAPE_TRY(commit::allow_feeds(staged));
-    GRAPE_TRY(allow_strict_mode(staged, request.config));
+    GRAPE_TRY(allow_new_settings(staged, request.config));
     if (const auto& keys = staged.services().keys; keys != nullptr) {
         const Status added = keys->add({number});
         // Whether or not the key is on disk, the collection is certainly not created.
@@ -262,6 +263,7 @@ Status apply_update(commit::StagedCommit& staged, const request::UpdateCollectio
     merge_setting(config.optimizers_config, request.optimizers_config);
     merge_setting(config.strict_mode_config, request.strict_mode_config);
     merge_setting(config.qdrant_settings, request.qdrant_settings);
+    if (request.recall) config.recall = *request.recall == 0 ? std::nullopt : request.recall;
     if (const auto& given = request.quantization_config) {
         config.quantization_config.reset();
         if (!given->is(base::JsonKind::null)) config.quantization_config = *given;
@@ -269,7 +271,7 @@ Status apply_update(commit::StagedCommit& staged, const request::UpdateCollectio
     record.settings = snapshot::encode_settings(config);
     GRAPE_TRY(check_settings(record.settings));
     if (request.change_feed_commits.value_or(0) != 0) GRAPE_TRY(commit::allow_feeds(staged));
-    GRAPE_TRY(allow_strict_mode(staged, config));
+    GRAPE_TRY(allow_new_settings(staged, config));
     GRAPE_ASSIGN(std::shared_ptr<const snapshot::Collection> changed,
                  snapshot::Collection::make(std::move(record)));
     put_collection(staged, std::move(changed), old->shard);

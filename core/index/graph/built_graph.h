@@ -4,6 +4,7 @@
 #pragma once
 
 #include <algorithm>
+#include <cstring>
 #include <memory>
 #include <vector>
 
@@ -29,11 +30,25 @@ struct BuiltGraph {
     std::vector<uint8_t> packed;  // the packed code of each node
     // May be null if the codes of neighbours are not projected.
     std::unique_ptr<const Projection> projection;
-    GraphMemory projected;  // the projected code of each node
+    GraphMemory projected;            // the projected code of each node
+    std::vector<uint32_t> originals;  // for each copy: the position of its original in `order`
 
     vector::codes::Packing packing() const {
         return packer == nullptr ? vector::codes::Packing::none : packer->packing();
     }
+    // Stores the weight that GraphShape::link_measure() needs after the code of a node.
+    void weigh(uint32_t node) {
+        if (blocks.shape.neighbour_bytes == 0) return;
+        const double weight = scale.link_weight(blocks.code(node));
+        std::memcpy(blocks.code(node) + blocks.shape.code_bytes, &weight, sizeof(weight));
+    }
+    // A vector that equals that of the node with the row `original_row`.
+    struct Copy {
+        VectorEntry entry;
+        uint32_t original_row = 0;
+    };
+    // Adds all copies (graph_segment.h) to the finished graph, before any zero node.
+    void add_copies(std::span<const Copy> copies);
     // Adds a zero node (graph_segment.h) to the finished graph. It has no block in `blocks`.
     void add_zero_node(const VectorEntry& entry) {
         order.push_back(static_cast<uint32_t>(entries.size()));

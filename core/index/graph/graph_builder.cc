@@ -1,9 +1,11 @@
 #include "core/index/graph/graph_builder.h"
 
 #include <algorithm>
+#include <iterator>
 
 #include "core/index/graph/beam_search.h"
 #include "core/index/graph/connect.h"
+#include "core/index/graph/entry_points.h"
 #include "core/index/graph/graph_header.h"
 #include "core/index/graph/graph_reuse.h"
 #include "core/index/graph/graph_segment.h"
@@ -77,6 +79,11 @@ std::vector<NeighbourFormat> possible_formats(const GraphShape& shape,
     return out;
 }
 
+// The room for BuiltGraph::weigh() in a block.
+size_t weight_bytes(const GraphShape& shape) {
+    return shape.distance == vector::Distance::dot ? vector::codes::kCodeLineBytes : 0;
+}
+
 // Returns 0 if no format needs a projection. Those that need one come first.
 uint32_t projected_dims(std::span<const NeighbourFormat> formats) {
     return formats.empty() ? 0 : formats.front().projected_dims;
@@ -97,7 +104,8 @@ GraphBuilder::Memory GraphBuilder::memory(const GraphShape& shape, const GraphBu
                                           uint64_t count) {
     const std::vector<NeighbourFormat> formats = possible_formats(shape, options);
     const bool fills = !formats.empty();
-    const uint64_t block = shape.code_bytes() + 4u * growing_degree(options.degree);
+    const uint64_t block =
+        shape.code_bytes() + weight_bytes(shape) + 4u * growing_degree(options.degree);
     // For each node: its entry, its packed code, and 4 bytes each for node_of_ and for the parents
     // and the order in connect_nodes().
     const uint64_t node =
@@ -136,7 +144,7 @@ Result<std::unique_ptr<GraphBuilder>> GraphBuilder::create(const GraphShape& sha
     }
     Blocks& blocks = out->graph_.blocks;
     blocks.shape = {static_cast<uint32_t>(kept + entries.size()), growing_degree(options.degree),
-                    shape.code_bytes()};
+                    shape.code_bytes(), weight_bytes(shape)};
     if (scratch) {
         GRAPE_ASSIGN(auto memory, scratch(blocks.shape.bytes()));
         blocks.memory.use(std::move(memory));
@@ -146,7 +154,7 @@ Result<std::unique_ptr<GraphBuilder>> GraphBuilder::create(const GraphShape& sha
     out->place_new(std::move(entries));
     out->workers_ = std::make_unique<Workers>(std::clamp(options.threads, 1u, kThreadsMax));
     for (size_t i = 0; i < out->workers_->count(); ++i) {
-        out->scratch_.push_back(std::make_unique<LinkScratch>(blocks, shape.measure()));
+        out->scratch_.push_back(std::make_unique<LinkScratch>(blocks, shape.link_measure()));
     }
     out->step_ = out->kept_ != 0 ? Step::reuse : Step::train;
     return out;
@@ -182,6 +190,8 @@ Status GraphBuilder::step() {
             return train();
         case Step::read:
             return read_vectors();
+        case Step::survey:
+            return survey();
         case Step::link:
             return link_batch();
         case Step::trim:
@@ -203,19 +213,22 @@ Status GraphBuilder::step() {
 }
 
 Status GraphBuilder::reuse() {
-    GRAPE_TRY(load_kept(*reuse_.graph, reuse_.dead, graph_));
     graph_.scale = reuse_.graph->scale();
+    GRAPE_TRY(load_kept(*reuse_.graph, reuse_.dead, graph_));
     reuse_ = {};
     linked_ = kept_;
     progress_.nodes_linked = linked_;
-    graph_.entry_points = spread_nodes(linked_);
     step_ = Step::read;
     return {};
 }
 
 Status GraphBuilder::train() {
     const auto count = static_cast<uint32_t>(node_of_.size());
-    GRAPE_ASSIGN(graph_.scale, train_scale(graph_.shape, count, read_));
+    if (options_.scale) {
+        graph_.scale = *options_.scale;
+    } else {
+        GRAPE_ASSIGN(graph_.scale, train_scale(graph_.shape, count, read_));
+    }
     step_ = Step::read;
     return {};
 }
@@ -231,11 +244,27 @@ Status GraphBuilder::read_vectors() {
     for (uint32_t i = 0; i < size; ++i) {
         const uint32_t node = node_of_[read_count_ + i];
         graph_.scale.encode(rows.data() + i * row_bytes, graph_.blocks.code(node), floats);
+        graph_.weigh(node);
         set_links(node, {});
     }
     read_count_ += size;
-    if (read_count_ == count) step_ = Step::link;
+    if (read_count_ == count) step_ = Step::survey;
     return {};
+}
+
+Status GraphBuilder::survey() {
+    GRAPE_ASSIGN(landmarks_, find_landmarks(graph_.shape, graph_.blocks, *stop_));
+    step_ = Step::link;
+    return {};
+}
+
+// Takes nodes that are spread over those below `spread_end`, and the landmarks below `end`.
+void GraphBuilder::choose_entry_points(uint32_t spread_end, uint32_t end) {
+    const std::vector<uint32_t> spread = spread_nodes(spread_end);
+    graph_.entry_points.clear();
+    std::set_union(spread.begin(), spread.end(), landmarks_.begin(),
+                   std::lower_bound(landmarks_.begin(), landmarks_.end(), end),
+                   std::back_inserter(graph_.entry_points));
 }
 
 void GraphBuilder::set_links(uint32_t node, std::span<const uint32_t> links) {
@@ -257,7 +286,7 @@ Status GraphBuilder::link_batch() {
         step_ = Step::trim;
         return {};
     }
-    if (first == 0) graph_.entry_points = spread_nodes(end);
+    choose_entry_points(kept_ != 0 ? kept_ : std::min(first, kFirstNodes), first);
     GRAPE_TRY(workers_->run(end - first, *stop_, [&](size_t item, size_t worker) {
         const auto node = static_cast<uint32_t>(first + item);
         first == 0 ? link_first(end, node, worker) : link_node(node, worker);
@@ -293,7 +322,7 @@ void GraphBuilder::link_node(uint32_t node, size_t worker) {
     const Blocks& blocks = graph_.blocks;
     MemoryNodes nodes(blocks.memory.data(), blocks.shape);
     const BeamQuery query{blocks.code(node), blocks.shape.code_bytes,
-                          vector::codes::code_distances(graph_.shape.measure())};
+                          vector::codes::code_distances(graph_.shape.link_measure())};
     scratch.beam.pool.reset(options_.ef);
     scratch.beam.visited.reset(blocks.shape.count);
     uint64_t visits = 0;
@@ -400,7 +429,7 @@ Status GraphBuilder::train_packer() {
 }
 
 Status GraphBuilder::connect() {
-    graph_.entry_points = spread_nodes(linked_);
+    choose_entry_points(linked_, linked_);
     add_in_links(graph_.blocks, graph_.degree, options_.in_links);
     graph_.order = connect_nodes(graph_.blocks, graph_.degree, graph_.entry_points);
     step_ = Step::fill;
@@ -412,7 +441,7 @@ Status GraphBuilder::fill() {
     if (!formats_.empty()) {
         std::vector<std::unique_ptr<LinkFiller>> fillers(workers_->count());
         for (auto& filler : fillers) {
-            filler = std::make_unique<LinkFiller>(graph_.blocks, graph_.shape.measure());
+            filler = std::make_unique<LinkFiller>(graph_.blocks, graph_.shape.link_measure());
         }
         GRAPE_TRY(workers_->run(linked_, *stop_, [&](size_t item, size_t worker) {
             fillers[worker]->fill(graph_.order[item], graph_.degree);

@@ -1,6 +1,6 @@
 // GraphBuilder: builds a graph over stored vectors, either from scratch or by adding new vectors to
 // an existing graph. It quantises all vectors to codes, links the nodes in batches, makes
-// every node reachable from the entry points, and tunes the search (tuning.h).
+// every node reachable from the entry points, and chooses the layout (tuning.h).
 //
 // Invariants: the same input, options and seed give the same graph on every CPU and with any number
 // of threads. For this reason, the nodes of a batch search the graph as it was before the batch.
@@ -10,6 +10,7 @@
 #include <atomic>
 #include <functional>
 #include <memory>
+#include <optional>
 #include <span>
 #include <vector>
 
@@ -32,6 +33,8 @@ struct GraphBuildOptions {
     // The file contains codes of neighbours if a block is then at most this large. They make
     // searches faster.
     uint64_t block_bytes_max = UINT64_MAX;
+    // Quantises the vectors of a new graph. If it is missing, the build trains one.
+    std::optional<CodeScale> scale = std::nullopt;
 };
 
 // Copies the stored vectors of the new entries [first, first + count) to `out`, without gaps.
@@ -84,6 +87,7 @@ class GraphBuilder {
         reuse,
         train,
         read,
+        survey,
         link,
         trim,
         pack,
@@ -100,6 +104,8 @@ class GraphBuilder {
     base::Status reuse();
     base::Status train();
     base::Status read_vectors();
+    base::Status survey();
+    void choose_entry_points(uint32_t spread_end, uint32_t end);
     base::Status link_batch();
     void link_first(uint32_t end, uint32_t node, size_t worker);
     void link_node(uint32_t node, size_t worker);
@@ -126,6 +132,7 @@ class GraphBuilder {
     uint32_t linked_ = 0;                                // nodes that have their links
     uint32_t read_count_ = 0;                            // new entries quantised so far
     std::vector<uint32_t> node_of_;                      // by new entry
+    std::vector<uint32_t> landmarks_;                    // see entry_points.h
     std::vector<uint64_t> back_links_;                   // target << 32 | source
     std::vector<std::unique_ptr<LinkScratch>> scratch_;  // one for each worker
     std::unique_ptr<Workers> workers_;

@@ -6,6 +6,7 @@
 #include <limits>
 
 #include "core/vector/codes/code_encode.h"
+#include "core/vector/codes/wide_codes.h"
 #include "core/vector/convert.h"
 
 namespace grape::index::graph {
@@ -13,6 +14,7 @@ namespace {
 
 using vector::Datatype;
 using vector::Distance;
+using vector::codes::CodeMeasure;
 
 constexpr float kSmallest = std::numeric_limits<float>::min();
 constexpr float kLargest = std::numeric_limits<float>::max();
@@ -61,6 +63,22 @@ float quantile(std::vector<float>& values, double share) {
 
 }  // namespace
 
+CodeMeasure GraphShape::measure() const {
+    return has_floats && distance == Distance::dot ? CodeMeasure::float_dot : node_measure();
+}
+
+CodeMeasure GraphShape::node_measure() const {
+    if (distance == Distance::manhattan) {
+        return has_floats ? CodeMeasure::float_manhattan : CodeMeasure::differences;
+    }
+    return has_floats ? CodeMeasure::float_euclid : CodeMeasure::squares;
+}
+
+CodeMeasure GraphShape::link_measure() const {
+    if (distance != Distance::dot) return node_measure();
+    return has_floats ? CodeMeasure::float_inverted : CodeMeasure::inverted_squares;
+}
+
 float stored_norm(const GraphShape& shape, const uint8_t* stored, std::vector<float>& scratch) {
     scratch.resize(shape.dim);
     vector::decode(stored, shape.datatype, scratch);
@@ -70,7 +88,7 @@ float stored_norm(const GraphShape& shape, const uint8_t* stored, std::vector<fl
 CodeScale::CodeScale(const GraphShape& shape, Parameters parameters)
     : shape_(shape), parameters_(std::move(parameters)) {
     per_step_ = std::clamp(1 / parameters_.step, kSmallest, kLargest);
-    if (shape.distance != Distance::manhattan) {
+    if (shape.distance != Distance::manhattan && !shape.has_floats) {
         rotation_ = std::make_shared<const vector::codes::Rotation>(shape.dim);
     }
 }
@@ -93,7 +111,9 @@ void CodeScale::prepare(const uint8_t* stored, std::span<float> out) const {
     rotate(out);
 }
 
-CodeScale CodeScale::train(const GraphShape& shape, base::Bytes sample, float norm_max) {
+CodeScale CodeScale::train(const GraphShape& shape, base::Bytes sample, float norm_max,
+                           float width) {
+    if (shape.has_floats) return {shape, {1, 0, 0, std::vector<float>(shape.dim)}};
     const CodeScale plain(shape, {});
     const size_t dim = shape.dim;
     const size_t count = std::min(sample.size() / shape.row_bytes(), kSampleValuesMax / dim + 1);
@@ -115,7 +135,7 @@ CodeScale CodeScale::train(const GraphShape& shape, base::Bytes sample, float no
             value = std::min(std::fabs(value - out.centres[d]), kLargest);
         }
     }
-    float held = quantile(values, kHeldShare);
+    float held = to_float(double{quantile(values, kHeldShare)} * width);
     if (shape.distance == Distance::dot) {
         // The values of the extra dimensions (see split()) lie between 0 and about norm_max /
         // sqrt(shares). All of them must fit into a code without clipping. Those near 0 belong to
@@ -124,7 +144,8 @@ CodeScale CodeScale::train(const GraphShape& shape, base::Bytes sample, float no
         held = std::max(held, to_float(norm_max / std::sqrt(shares) / 2));
         std::fill(out.centres.begin() + static_cast<std::ptrdiff_t>(dim), out.centres.end(), held);
         out.norm_max = norm_max;
-        out.query_norm = to_float(norm_sum / static_cast<double>(count));
+        // Results are long vectors. Against their rounding errors, a short query says little.
+        out.query_norm = to_float((norm_sum / static_cast<double>(count) + norm_max) / 2);
     }
     out.step = std::clamp(held / kMiddle, kSmallest, kLargest);
     return CodeScale(shape, std::move(out));
@@ -139,15 +160,20 @@ bool CodeScale::is_valid(const GraphShape& shape, const Parameters& parameters) 
 }
 
 void CodeScale::put_code(std::span<const float> values, uint8_t* code) const {
-    vector::codes::encode_code(values, parameters_.centres.data(), per_step_, code);
-    std::memset(code + values.size(), 0, shape_.code_bytes() - values.size());
+    const size_t used = shape_.has_floats ? values.size_bytes() : values.size();
+    if (shape_.has_floats) {
+        std::memcpy(code, values.data(), used);
+    } else {
+        vector::codes::encode_code(values, parameters_.centres.data(), per_step_, code);
+    }
+    std::memset(code + used, 0, shape_.code_bytes() - used);
 }
 
 bool CodeScale::prepare_stored(const uint8_t* stored, std::vector<float>& scratch) const {
     scratch.resize(shape_.code_dims());
     const std::span<float> values(scratch.data(), shape_.dim);
     prepare(stored, values);
-    if (shape_.distance != Distance::dot) return true;
+    if (shape_.distance != Distance::dot || shape_.has_floats) return true;
     const double longest = parameters_.norm_max;
     const double lacking = longest * longest - sum_of_squares(values);
     split(std::max(0.0, lacking), parameters_.step, std::span(scratch).subspan(shape_.dim));
@@ -161,14 +187,18 @@ bool CodeScale::encode(const uint8_t* stored, uint8_t* code, std::vector<float>&
     return fits;
 }
 
-uint32_t CodeScale::cut_values(const uint8_t* stored, std::vector<float>& scratch) const {
-    prepare_stored(stored, scratch);
-    uint32_t out = 0;
-    for (uint32_t i = 0; i < shape_.dim; ++i) {
-        const float place = (scratch[i] - parameters_.centres[i]) * per_step_;
-        out += std::fabs(place) <= kMiddle + 0.5F ? 0u : 1u;
+double CodeScale::link_weight(const uint8_t* code) const {
+    double squares = 0;
+    for (uint32_t d = 0; d < shape_.dim; ++d) {
+        float own = 0;
+        if (shape_.has_floats) std::memcpy(&own, code + sizeof(own) * d, sizeof(own));
+        const double value =
+            shape_.has_floats
+                ? own
+                : code[d] - double{kMiddle} + double{parameters_.centres[d]} / parameters_.step;
+        squares += value * value;
     }
-    return out;
+    return 1 / std::max(squares, shape_.has_floats ? double{kSmallest} : 1.0);
 }
 
 CodeScale::QueryFacts CodeScale::encode_query(const void* query, uint8_t* code,
@@ -186,7 +216,7 @@ CodeScale::QueryFacts CodeScale::encode_query(const void* query, uint8_t* code,
 
 void CodeScale::to_query(const uint8_t* stored_code, uint8_t* code) const {
     std::memcpy(code, stored_code, shape_.code_bytes());
-    if (shape_.distance != Distance::dot) return;
+    if (shape_.distance != Distance::dot || shape_.has_floats) return;
     std::vector<float> rotated(shape_.code_dims());
     for (uint32_t d = 0; d < shape_.dim; ++d) {
         rotated[d] =
@@ -200,7 +230,7 @@ CodeScale::QueryFacts CodeScale::finish_query(std::vector<float>& rotated, uint8
     const std::span<float> values(rotated.data(), shape_.dim);
     const double step = parameters_.step;
     QueryFacts facts{1 / step, 0};
-    if (shape_.distance == Distance::dot) {
+    if (shape_.distance == Distance::dot && !shape_.has_floats) {
         const double norm = std::sqrt(sum_of_squares(values));
         const double scale = norm > 0 ? parameters_.query_norm / norm : 0;
         for (float& value : values) value = to_float(value * scale);
@@ -214,17 +244,34 @@ CodeScale::QueryFacts CodeScale::finish_query(std::vector<float>& rotated, uint8
     return facts;
 }
 
+// Codes and exact scores differ only in how their sums are rounded.
+double CodeScale::float_reach(float key) const {
+    constexpr double kRounding = 2e-6;
+    const double most = key + std::fabs(key) * kRounding;
+    if (shape_.distance == Distance::dot)
+        return vector::codes::distance_of_product(to_float(-most));
+    if (shape_.distance != Distance::cosine)
+        return vector::codes::distance_of_float(to_float(most));
+    // The length of an f16 vector differs from 1 by up to 2^-11.
+    const double lengths = shape_.datatype == Datatype::f16 ? 1e-3 : kRounding;
+    return vector::codes::distance_of_float(
+        to_float(std::sqrt(std::max(0.0, 2 + 2 * most) + lengths)));
+}
+
 // Rounding moves each of the two codes by up to half a step, uniformly, so a difference has an
 // error of variance 1/6. A sum of squares D therefore grows by 1/6 per dimension on average, with
 // an error of variance 4 D / 6. Vectors more than three standard deviations beyond that need no
 // exact score.
 double CodeScale::reach(float key, const QueryFacts& facts) const {
+    if (shape_.has_floats) return float_reach(key);
     const double dims = shape_.code_dims();
     constexpr double kDeviations = 3;
     if (shape_.distance == Distance::manhattan) {
         return key * facts.key_factor + dims / 6 + kDeviations * std::sqrt(dims / 6);
     }
-    double distance = key * facts.key_factor;
+    // Exact scores are rounded too. That matters if all vectors are nearly parallel.
+    constexpr double kScoreRounding = 3e-7;
+    double distance = (key + std::fabs(key) * kScoreRounding) * facts.key_factor;
     if (shape_.distance == Distance::euclid) distance *= distance;
     distance = std::max(0.0, distance + facts.key_shift);
     return distance + dims / 6 + kDeviations * std::sqrt(distance * 4 / 6 + dims / 6);

@@ -11,6 +11,8 @@
 //   dot        Extra dimensions make all vectors equally long: they share
 //              sqrt(norm_max^2 - |x|^2) almost evenly, in whole steps. Queries have 0 there and
 //              are scaled to length query_norm, which does not change the order of the results.
+// If one step cannot describe the vectors, codes are the f32 values themselves, without rotation or
+// extra dimensions (GraphShape::has_floats).
 // Invariants: a vector has the same code on every CPU.
 // Immutable.
 #pragma once
@@ -32,22 +34,27 @@ struct GraphShape {
     vector::Datatype datatype = vector::Datatype::f32;
     vector::Distance distance = vector::Distance::cosine;
     uint32_t dim = 0;
+    bool has_floats = false;  // whether codes have an f32 for each dimension instead of a byte
 
     size_t row_bytes() const { return dim * vector::element_bytes(datatype); }
     // The dot product needs extra dimensions, see above. With at least kMore of them, their values
     // are small enough for the step that the other dimensions use.
     uint32_t code_dims() const {
         constexpr uint32_t kMore = 16, kLine = vector::codes::kCodeLineBytes;
-        return distance == vector::Distance::dot ? (dim + kMore + kLine - 1) / kLine * kLine : dim;
+        if (distance != vector::Distance::dot || has_floats) return dim;
+        return (dim + kMore + kLine - 1) / kLine * kLine;
     }
     size_t code_bytes() const {
-        return (code_dims() + vector::codes::kCodeLineBytes - 1) / vector::codes::kCodeLineBytes *
-               vector::codes::kCodeLineBytes;
+        constexpr size_t kLine = vector::codes::kCodeLineBytes;
+        return (code_dims() * (has_floats ? sizeof(float) : 1) + kLine - 1) / kLine * kLine;
     }
-    vector::codes::CodeMeasure measure() const {
-        return distance == vector::Distance::manhattan ? vector::codes::CodeMeasure::differences
-                                                       : vector::codes::CodeMeasure::squares;
-    }
+    // Between a query and a node.
+    vector::codes::CodeMeasure measure() const;
+    // Between two nodes, as a metric.
+    vector::codes::CodeMeasure node_measure() const;
+    // Between two nodes, for the choice of links. With the dot product, it puts long vectors near
+    // each other, because these are the results of most queries. It needs link_weight() then.
+    vector::codes::CodeMeasure link_measure() const;
 };
 
 class CodeScale {
@@ -66,7 +73,9 @@ class CodeScale {
     CodeScale() = default;
     CodeScale(const GraphShape& shape, Parameters parameters);
     // Trains a scale on a sample of at least one stored vector, without gaps between vectors.
-    static CodeScale train(const GraphShape& shape, base::Bytes sample, float norm_max);
+    // The range of the codes is `width` times what the sample needs.
+    static CodeScale train(const GraphShape& shape, base::Bytes sample, float norm_max,
+                           float width = 1);
     // Returns false for parameters that training cannot produce. Call it for parameters from a
     // file.
     static bool is_valid(const GraphShape& shape, const Parameters& parameters);
@@ -75,8 +84,8 @@ class CodeScale {
     // the dot product, the vector is longer than norm_max: its code is then further from queries
     // than its score suggests.
     bool encode(const uint8_t* stored, uint8_t* code, std::vector<float>& scratch) const;
-    // The number of values that are out of range and are clipped in the code.
-    uint32_t cut_values(const uint8_t* stored, std::vector<float>& scratch) const;
+    // 1 / |x|^2 for the vector x that has this code, in the unit of code distances.
+    double link_weight(const uint8_t* code) const;
     // `query` must come from vector::encode_query().
     QueryFacts encode_query(const void* query, uint8_t* code, std::vector<float>& scratch) const;
     // Turns the code of a stored vector into its code as a query. They differ only for dot.
@@ -85,11 +94,13 @@ class CodeScale {
     // about one in a thousand does.
     double reach(float key, const QueryFacts& facts) const;
 
+    const GraphShape& shape() const { return shape_; }
     const Parameters& parameters() const { return parameters_; }
 
   private:
     void put_code(std::span<const float> values, uint8_t* code) const;
     QueryFacts finish_query(std::vector<float>& rotated, uint8_t* code) const;
+    double float_reach(float key) const;
     void rotate(std::span<float> values) const;
     void prepare(const uint8_t* stored, std::span<float> out) const;
     bool prepare_stored(const uint8_t* stored, std::vector<float>& out) const;
@@ -97,7 +108,7 @@ class CodeScale {
     GraphShape shape_;
     Parameters parameters_;
     float per_step_ = 1;
-    std::shared_ptr<const vector::codes::Rotation> rotation_;  // null for Manhattan
+    std::shared_ptr<const vector::codes::Rotation> rotation_;  // null for Manhattan and floats
 };
 
 // The Euclidean length of a stored vector.

@@ -5,6 +5,7 @@
 
 #include <cstdint>
 #include <string>
+#include <vector>
 
 #include "core/index/graph/graph_blocks.h"
 #include "core/index/graph/graph_code.h"
@@ -17,12 +18,38 @@ inline constexpr size_t kGraphHeaderBytes = 128;
 inline constexpr size_t kGraphAlignment = 64;
 inline constexpr uint32_t kDegreeStep = 16;  // degrees are multiples of this
 
-// The search settings that tuning.h has chosen for a graph.
+// The smallest default `ef` of a graph, and the stopping rule for it.
 struct SearchDefaults {
     static constexpr uint32_t ef_max = 10'000;
 
     uint32_t ef = 100;
     float slack = 0;  // see StoppingRule in neighbour_search.h
+};
+
+// The recall of searches for ten results in a graph, measured against exact scores
+// (core/index/recall). It is stored in the record of the graph, because it is measured on the file.
+struct RecallCurve {
+    static constexpr float default_target = 0.99F;
+    struct Step {
+        uint32_t ef = 0;
+        float recall = 0, remote_recall = 0;  // of all vectors as queries; of the most remote ones
+        // Queries in remote regions may miss ten times as many results as the target allows.
+        bool reaches(float target) const {
+            return recall >= target && 1 - remote_recall <= 10 * (1 - target);
+        }
+    };
+    std::vector<Step> steps;  // by ascending `ef`; empty if the graph was not measured
+    // Whether searches must use neither packed codes nor codes of neighbours.
+    bool needs_full_codes = false;
+
+    // Returns the first step that reaches `target`, or null if only a scan does. 0 stands for the
+    // default target, and for steps of at least `default_ef_min`.
+    const Step* step_for(float target, uint32_t default_ef_min) const;
+    // The recall of the last step that has at most this `ef`; 0 if there is none.
+    float recall_at(uint64_t ef) const;
+    std::string encode() const;
+    // Returns an empty curve if `bytes` are not from encode().
+    static RecallCurve decode(std::string_view bytes);
 };
 
 struct GraphHeader {
@@ -33,8 +60,11 @@ struct GraphHeader {
     NeighbourFormat neighbours;
     float projection_factor = 0;
     SearchDefaults defaults;
-    uint32_t zero_nodes = 0;  // included in `count`
+    uint32_t zero_nodes = 0, copies = 0;  // included in `count`
+    uint32_t has_floats = 0;
 
+    uint32_t version() const;
+    uint32_t linked_nodes() const { return count - zero_nodes - copies; }
     bool has_shape(const GraphShape& shape) const;
     // Whether all counts are within their limits. GraphLayout cannot overflow then.
     bool is_sane() const;
@@ -46,8 +76,8 @@ struct GraphHeader {
 // Offsets of the parts, in bytes from the start of the section.
 struct GraphLayout {
     BlockShape block;
-    uint64_t centres, entry_points, packer, rows, versions, sorted, projection, roots, blocks,
-        codes, end;
+    uint64_t centres, entry_points, packer, rows, versions, sorted, originals, projection, roots,
+        blocks, codes, end;
     uint32_t root_count;
     GraphLayout(const GraphHeader& header, const GraphShape& shape);
 };

@@ -58,7 +58,7 @@ class ColdNodes {
           unpacked_(unpacked),
           code_bytes_(unpacked ? segment.shape().code_bytes() : segment.block_shape().code_bytes) {}
 
-    uint32_t count() const { return segment_.count(); }
+    uint32_t count() const { return segment_.linked_nodes(); }
     uint32_t degree() const { return segment_.block_shape().degree; }
     bool links(uint32_t node, const uint8_t** out) {
         if (!read(node)) return false;

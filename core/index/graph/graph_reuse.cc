@@ -38,16 +38,16 @@ class Loader {
 };
 
 void Loader::number(const base::ChunkedBitset& dead) {
-    new_of_.resize(old_.count());
+    new_of_.resize(old_.linked_nodes());
     uint32_t next = 0;
-    for (uint32_t node = 0; node < old_.count(); ++node) {
+    for (uint32_t node = 0; node < old_.linked_nodes(); ++node) {
         new_of_[node] = dead.test(node) ? kNoNode : next++;
     }
 }
 
 Status Loader::copy() {
-    for (uint32_t first = 0; first < old_.count(); first += kNodesAtOnce) {
-        GRAPE_TRY(copy_piece(first, std::min(kNodesAtOnce, old_.count() - first)));
+    for (uint32_t first = 0; first < old_.linked_nodes(); first += kNodesAtOnce) {
+        GRAPE_TRY(copy_piece(first, std::min(kNodesAtOnce, old_.linked_nodes() - first)));
     }
     return {};
 }
@@ -63,6 +63,7 @@ Status Loader::copy_piece(uint32_t first, uint32_t count) {
         if (node == kNoNode) continue;
         const uint8_t* block = view.bytes().data() + shape.stride() * i;
         std::memcpy(graph_.blocks.code(node), codes.at(i), graph_.blocks.shape.code_bytes);
+        graph_.weigh(node);
         graph_.entries[node] = entries[i];
         const size_t before = again_.size();
         GRAPE_TRY(copy_links(block + shape.links_at(), node));
@@ -78,7 +79,7 @@ Status Loader::copy_links(const uint8_t* links, uint32_t node) {
     bool lost = false;
     for (uint32_t i = 0; i < degree && link_at(links, i) != kNoNode; ++i) {
         const uint32_t target = link_at(links, i);
-        if (target >= old_.count()) return old_.bad_link();
+        if (target >= old_.linked_nodes()) return old_.bad_link();
         const uint32_t new_target = new_of_[target];
         if (new_target == kNoNode || put == graph_.degree) {
             lost = true;
@@ -97,7 +98,7 @@ Status Loader::add_targets(uint32_t old_node, std::vector<uint32_t>* lost) {
     const uint32_t degree = old_.block_shape().degree;
     for (uint32_t i = 0; i < degree && link_at(links, i) != kNoNode; ++i) {
         const uint32_t target = link_at(links, i);
-        if (target >= old_.count()) return old_.bad_link();
+        if (target >= old_.linked_nodes()) return old_.bad_link();
         if (new_of_[target] != kNoNode) {
             targets_.push_back(new_of_[target]);
         } else if (lost != nullptr) {
@@ -127,7 +128,7 @@ Status Loader::link_node(uint32_t old_node, uint32_t node, LinkChooser& chooser)
 }
 
 Status Loader::link_again() {
-    LinkChooser chooser(graph_.blocks, graph_.shape.measure());
+    LinkChooser chooser(graph_.blocks, graph_.shape.link_measure());
     for (const auto& [old_node, node] : again_) GRAPE_TRY(link_node(old_node, node, chooser));
     return {};
 }

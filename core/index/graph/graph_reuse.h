@@ -8,8 +8,8 @@
 
 namespace grape::index::graph {
 
-// Copies the nodes of `old` that are not in `dead` to the first nodes of `graph`, in the same
-// order, with their entries, codes and links. A node that linked to deleted nodes, or has more
+// Copies the linked nodes of `old` that are not in `dead` to the first nodes of `graph`, in the
+// same order, with their entries, codes and links. A node that linked to deleted nodes, or has more
 // links than the new graph allows, gets new links, chosen from its remaining neighbours and the
 // neighbours of the deleted ones. Returns Code::corrupt if a link is out of range.
 base::Status load_kept(const GraphSegment& old, const base::ChunkedBitset& dead, BuiltGraph& graph);

@@ -70,8 +70,18 @@ class Selection {
     Selection(const GraphSegment& segment, const GraphQuery& query)
         : segment_(segment), query_(query) {}
 
+    bool operator()(uint32_t node) { return first_of(node) != kNoNode; }
+    // Returns the node if it may be a result, or else the first such copy of it, or kNoNode.
+    uint32_t first_of(uint32_t node) {
+        if (has(node)) return node;
+        const auto [first, end] = segment_.copies_of(node);
+        for (uint32_t copy = first; copy < end; ++copy) {
+            if (has(copy)) return copy;
+        }
+        return kNoNode;
+    }
     // Also returns false if the row could not be read; status() has the error then.
-    bool operator()(uint32_t node) {
+    bool has(uint32_t node) {
         if (query_.deleted != nullptr && query_.deleted->test(node)) return false;
         if (query_.test == nullptr) return true;
         const Result<uint32_t> row = segment_.row(node);
@@ -86,7 +96,7 @@ class Selection {
     Status status_;
 };
 
-// The slack was tuned for the default `ef`. It grows with `ef`, so that a larger `ef` still
+// The slack belongs to the smallest default `ef`. It grows with `ef`, so that a larger `ef` still
 // improves recall.
 StoppingRule stopping_rule(const GraphSegment& segment, const GraphQuery& query, size_t kept) {
     // It is not known yet which of the candidates are results.
@@ -140,11 +150,14 @@ template <typename Nodes>
 Status compare_rows(const GraphSegment& segment, const GraphQuery& query, const BeamQuery& beam,
                     Nodes& nodes, BeamScratch& scratch, GraphReply* reply) {
     GRAPE_ASSIGN(std::vector<uint32_t> found, segment.find_all(*query.rows));
-    if (segment.zero_nodes() != 0) {
-        std::erase_if(found, [&](uint32_t node) { return node >= segment.linked_nodes(); });
-    }
     if (query.deleted != nullptr && !query.deleted->empty()) {
         std::erase_if(found, [&](uint32_t node) { return query.deleted->test(node); });
+    }
+    if (segment.linked_nodes() != segment.count()) {
+        for (uint32_t& node : found) node = segment.original_of(node);
+        std::erase(found, kNoNode);
+        std::ranges::sort(found);
+        found.erase(std::unique(found.begin(), found.end()), found.end());
     }
     const auto all = [](uint32_t) { return true; };
     for (std::span<const uint32_t> rest(found); !rest.empty();) {
@@ -168,7 +181,7 @@ Status find_in(const GraphSegment& segment, const GraphQuery& query, const BeamQ
 
 // Returns what packed the codes that the search compares, or null.
 const packing::CodePacker* packer_of(const GraphSegment& segment, const packing::CodeUse& use) {
-    return use.ignore_packing ? nullptr : segment.packer();
+    return use.ignore_packing || segment.recall().needs_full_codes ? nullptr : segment.packer();
 }
 
 Status find_candidates(const GraphSegment& segment, const GraphQuery& query, const BeamQuery& beam,
@@ -186,21 +199,43 @@ Status find_candidates(const GraphSegment& segment, const GraphQuery& query, con
     return find_in(segment, query, beam, nodes, scratch, reply);
 }
 
-Status score_piece(const GraphQuery& query, std::span<const GraphCandidate> piece,
-                   SearchScratch& scratch, GraphReply* reply) {
+Status offer(const GraphQuery& query, Candidate candidate, GraphReply* reply) {
+    if (query.test != nullptr) {
+        GRAPE_ASSIGN(const bool matches, query.test->matches(candidate.row));
+        if (!matches) {
+            reply->candidates -= 1;
+            return {};
+        }
+    }
+    query.top->offer(candidate);
+    return {};
+}
+
+// Offers the copies that follow `scored` among those of its original. They have the same key.
+Status offer_copies(const GraphSegment& segment, const GraphQuery& query, uint32_t scored,
+                    float key, GraphReply* reply) {
+    Selection selection(segment, query);
+    const auto [first, end] = segment.copies_of(segment.original_of(scored));
+    for (uint32_t copy = std::max(first, scored + 1); copy < end; ++copy) {
+        if (!selection.has(copy)) continue;
+        GRAPE_ASSIGN(const uint32_t row, segment.row(copy));
+        reply->candidates += 1;
+        GRAPE_TRY(offer(query, {key, row}, reply));
+    }
+    return selection.status();
+}
+
+Status score_piece(const GraphSegment& segment, const GraphQuery& query,
+                   std::span<const GraphCandidate> piece, SearchScratch& scratch,
+                   GraphReply* reply) {
     scratch.keys.resize(piece.size());
     GRAPE_TRY(query.exact_keys(piece, scratch.keys));
     for (size_t i = 0; i < piece.size(); ++i) {
-        const Candidate candidate{scratch.keys[i], piece[i].row};
-        if (candidate.key > query.top->bound()) continue;
-        if (query.test != nullptr) {
-            GRAPE_ASSIGN(const bool matches, query.test->matches(candidate.row));
-            if (!matches) {
-                reply->candidates -= 1;
-                continue;
-            }
-        }
-        query.top->offer(candidate);
+        const float key = scratch.keys[i];
+        if (key > query.top->bound()) continue;
+        GRAPE_TRY(offer(query, {key, piece[i].row}, reply));
+        if (segment.has_copies())
+            GRAPE_TRY(offer_copies(segment, query, piece[i].node, key, reply));
     }
     return {};
 }
@@ -211,11 +246,15 @@ Status score_candidates(const GraphSegment& segment, const GraphQuery& query, co
                         SearchScratch& scratch, GraphReply* reply) {
     scratch.candidates.clear();
     scratch.distances.clear();
+    Selection selection(segment, query);
     scratch.beam.pool.each_answer([&](uint32_t distance, uint32_t node) {
+        if (segment.has_copies()) node = selection.first_of(node);
+        if (node == kNoNode) return true;
         scratch.candidates.push_back({node, 0});
         scratch.distances.push_back(distance);
         return true;
     });
+    GRAPE_TRY(selection.status());
     const std::span<GraphCandidate> all(scratch.candidates);
     reply->candidates = static_cast<uint32_t>(all.size());
     for (size_t first = 0; first < all.size();) {
@@ -231,7 +270,7 @@ Status score_candidates(const GraphSegment& segment, const GraphQuery& query, co
             GRAPE_ASSIGN(all[end].row, segment.row(all[end].node));
         }
         if (end == first) break;
-        GRAPE_TRY(score_piece(query, all.subspan(first, end - first), scratch, reply));
+        GRAPE_TRY(score_piece(segment, query, all.subspan(first, end - first), scratch, reply));
         reply->scored += static_cast<uint32_t>(end - first);
         first = end;
     }
@@ -252,7 +291,7 @@ BeamQuery prepare_query(const GraphSegment& segment, const GraphQuery& query, Be
     }
     BeamQuery out{code, shape.code_bytes(), vector::codes::code_distances(shape.measure())};
     // With query.rows, no node is expanded.
-    if (segment.neighbours().bits == 0 || query.rows != nullptr) return out;
+    if (!segment.uses_neighbour_codes() || query.rows != nullptr) return out;
     prepare_neighbour_query(shape, segment.neighbours(), segment.projection(), code,
                             scratch.prepared);
     out.neighbour_query = scratch.prepared.data();
@@ -268,10 +307,11 @@ Status search_with(const GraphSegment& segment, const GraphQuery& query, SearchS
     // With query.rows, all codes are compared, so only rounding errors can lose results. Keeping
     // 1.5 times as many candidates as results makes up for them.
     const uint64_t wanted = query.rows != nullptr ? query.k + query.k / 2 : query.k;
-    const auto kept = static_cast<size_t>(
-        std::max(wanted, candidates_kept(segment, query.k, query.ef, query.codes)));
+    const auto kept = static_cast<size_t>(std::max(
+        wanted, candidates_kept(segment, query.k, query.ef, query.codes, query.default_ef)));
     scratch.beam.pool.reset(kept);
-    scratch.beam.visited.reset(segment.count());
+    scratch.beam.visited.reset(segment.linked_nodes());
+    for (const uint32_t node : query.avoided) scratch.beam.visited.visit(node);
     GRAPE_TRY(find_candidates(segment, query, beam, scratch.beam, reply));
     reply->full = scratch.beam.pool.answers() == kept || beam.neighbours != nullptr;
     const packing::CodePacker* const packer = packer_of(segment, query.codes);
@@ -289,7 +329,7 @@ Status search_with(const GraphSegment& segment, const GraphQuery& query, SearchS
 }  // namespace
 
 uint64_t candidates_kept(const GraphSegment& segment, uint64_t k, uint32_t ef,
-                         const packing::CodeUse& use) {
+                         const packing::CodeUse& use, uint32_t default_ef) {
     const double oversampling = use.oversampling != 0 ? use.oversampling
                                 : packer_of(segment, use) == nullptr
                                     ? 1
@@ -297,8 +337,10 @@ uint64_t candidates_kept(const GraphSegment& segment, uint64_t k, uint32_t ef,
     const double wanted = std::ceil(static_cast<double>(k) * oversampling);
     const auto most = static_cast<double>(segment.count());
     // The default was tuned for ten results. More results need a margin, too.
-    const uint64_t tuned = segment.defaults().ef;
-    const uint64_t chosen = ef != 0 ? ef : std::max(tuned, k + tuned / 2);
+    const uint64_t tuned = default_ef != 0 ? default_ef : segment.defaults().ef;
+    const uint64_t chosen = ef != 0                     ? ef
+                            : k <= SampleQuery::results ? tuned
+                                                        : std::max(tuned, k + tuned / 2);
     return std::max({chosen, k, static_cast<uint64_t>(std::min(wanted, most))});
 }
 

@@ -37,6 +37,9 @@ struct GraphQuery {
     const void* query = nullptr;  // from vector::encode_query()
     uint32_t k = 10;              // wanted number of results
     uint32_t ef = 0;              // `ef`: candidates to keep, at least k; 0: default
+    uint32_t default_ef = 0;      // the default for ten results; 0: GraphSegment::defaults()
+    // Linked nodes that the search does not enter, as if the graph lacked them.
+    std::span<const uint32_t> avoided;
     packing::CodeUse codes;
     const base::ChunkedBitset* deleted = nullptr;  // deleted nodes
     RowTest* test = nullptr;     // filter; matches() is called at most once per candidate
@@ -79,7 +82,7 @@ class GraphScratchPool {
 
 // The number of candidates that a search keeps.
 uint64_t candidates_kept(const GraphSegment& segment, uint64_t k, uint32_t ef,
-                         const packing::CodeUse& use);
+                         const packing::CodeUse& use, uint32_t default_ef = 0);
 
 base::Result<GraphReply> graph_search(const GraphSegment& segment, const GraphQuery& query,
                                       GraphScratchPool& scratch);

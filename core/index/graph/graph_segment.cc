@@ -50,11 +50,11 @@ Status GraphSegment::bad_link() const {
 
 Result<std::shared_ptr<GraphSegment>> GraphSegment::open(std::shared_ptr<storage::Blob> blob,
                                                          SectionLocation location,
-                                                         const GraphShape& shape) {
+                                                         const GraphShape& vectors) {
     std::shared_ptr<GraphSegment> segment(new GraphSegment);
     segment->blob_ = std::move(blob);
     segment->location_ = location;
-    segment->shape_ = shape;
+    GraphShape& shape = segment->shape_ = vectors;
     const uint64_t content = segment->blob_->content_bytes();
     if (location.length < kGraphHeaderBytes || location.length > content ||
         location.offset > content - location.length || location.offset % kGraphAlignment != 0) {
@@ -64,12 +64,14 @@ Result<std::shared_ptr<GraphSegment>> GraphSegment::open(std::shared_ptr<storage
     GraphHeader header;
     if (!decode_header(view.bytes(), &header))
         return segment->malformed("wrong magic number or version");
+    shape.has_floats = header.has_floats != 0;
     if (!header.has_shape(shape))
         return segment->malformed("it does not match the vector's configuration");
     if (!header.is_sane()) return segment->malformed("invalid value in the header");
     const GraphLayout layout(header, shape);
     if (layout.end != location.length) return segment->malformed("wrong length");
     segment->block_shape_ = layout.block;
+    segment->count_ = header.count;
     segment->zero_nodes_ = header.zero_nodes;
     segment->rows_at_ = location.offset + layout.rows;
     segment->versions_at_ = location.offset + layout.versions;
@@ -78,6 +80,7 @@ Result<std::shared_ptr<GraphSegment>> GraphSegment::open(std::shared_ptr<storage
     segment->codes_at_ = location.offset + layout.codes;
     GRAPE_TRY(segment->read_small(location.offset, header));
     GRAPE_TRY(segment->read_packer(location.offset + layout.packer, header));
+    GRAPE_TRY(segment->read_originals(location.offset + layout.originals, header.copies));
     segment->neighbours_ = header.neighbours;
     segment->defaults_ = header.defaults;
     GRAPE_TRY(segment->read_projection(location.offset + layout.projection, header));
@@ -104,6 +107,33 @@ Status GraphSegment::read_small(uint64_t offset, const GraphHeader& header) {
                                            std::greater_equal<>()) == entry_points_.end();
     return ascend && entry_points_.back() < linked_nodes() ? Status()
                                                            : malformed("invalid entry points");
+}
+
+Status GraphSegment::read_originals(uint64_t offset, uint32_t copies) {
+    originals_.resize(copies);
+    GRAPE_TRY(read_numbers<uint32_t>(offset, copies,
+                                     [&](size_t i, uint32_t node) { originals_[i] = node; }));
+    if (copies == 0 || (std::ranges::is_sorted(originals_) && originals_.back() < linked_nodes())) {
+        return {};
+    }
+    return malformed("invalid originals of copies");
+}
+
+std::pair<uint32_t, uint32_t> GraphSegment::copies_of(uint32_t node) const {
+    const auto [first, end] = std::equal_range(originals_.begin(), originals_.end(), node);
+    return {linked_nodes() + static_cast<uint32_t>(first - originals_.begin()),
+            linked_nodes() + static_cast<uint32_t>(end - originals_.begin())};
+}
+
+uint32_t GraphSegment::original_of(uint32_t node) const {
+    if (node < linked_nodes()) return node;
+    const uint32_t copy = node - linked_nodes();
+    return copy < originals_.size() ? originals_[copy] : kNoNode;
+}
+
+std::string_view GraphSegment::codes_name() const {
+    if (shape_.has_floats) return "floats";
+    return packer_ == nullptr || recall_.needs_full_codes ? "bytes" : "quantized";
 }
 
 Status GraphSegment::read_packer(uint64_t offset, const GraphHeader& header) {
@@ -136,10 +166,10 @@ Status GraphSegment::place_memory() {
     rows_ = rows.bytes().data();
     const uint64_t stride = block_shape_.stride();
     const uint64_t wanted = blob_->placement() == storage::Placement::pinned
-                                ? count()
+                                ? linked_nodes()
                                 : std::max<uint64_t>(kPieceBytes / stride, 1);
-    piece_nodes_ = static_cast<uint32_t>(std::min<uint64_t>(wanted, count()));
-    const uint32_t pieces = (count() - 1) / piece_nodes_ + 1;
+    piece_nodes_ = static_cast<uint32_t>(std::min<uint64_t>(wanted, linked_nodes()));
+    const uint32_t pieces = (linked_nodes() - 1) / piece_nodes_ + 1;
     checked_.reset(new std::atomic<uint8_t>[pieces]());
     unchecked_ = pieces;
     GRAPE_ASSIGN(const storage::BlobView first, blocks(0, 1));
@@ -168,7 +198,7 @@ Status GraphSegment::read_roots(uint64_t at, uint32_t count) {
 Status GraphSegment::check_piece(uint32_t piece) const {
     const uint32_t first = piece * piece_nodes_;
     GRAPE_ASSIGN(const storage::BlobView view,
-                 blocks(first, std::min(piece_nodes_, count() - first)));
+                 blocks(first, std::min(piece_nodes_, linked_nodes() - first)));
     if (checked_[piece].exchange(1, std::memory_order_acq_rel) == 0) {
         unchecked_.fetch_sub(1, std::memory_order_acq_rel);
     }
@@ -177,7 +207,7 @@ Status GraphSegment::check_piece(uint32_t piece) const {
 
 Status GraphSegment::check_all() const {
     if (checked_ == nullptr) return {};
-    for (uint32_t piece = 0; piece <= (count() - 1) / piece_nodes_; ++piece) {
+    for (uint32_t piece = 0; piece <= (linked_nodes() - 1) / piece_nodes_; ++piece) {
         if (!is_checked(piece)) GRAPE_TRY(check_piece(piece));
     }
     return {};
@@ -283,7 +313,7 @@ Status GraphSegment::verify_piece(uint32_t first, uint32_t size) const {
         const bool fits = std::all_of(code, code + shape_.code_bytes(), [](uint8_t value) {
             return value <= vector::codes::kCodeMax;
         });
-        if (!fits) return malformed("a code is too large");
+        if (!fits && !shape_.has_floats) return malformed("a code is too large");
         const uint8_t* block = view.bytes().data() + block_shape_.stride() * i;
         const uint8_t* links = block + block_shape_.links_at();
         const uint32_t linked = link_count(links, block_shape_.degree);
@@ -325,7 +355,9 @@ Status GraphSegment::verify() const {
     uint64_t next_row = 0;  // the smallest row that may come next
     for (uint32_t first = 0; first < count(); first += kVerifyNodes) {
         const uint32_t size = std::min(kVerifyNodes, count() - first);
-        GRAPE_TRY(verify_piece(first, size));
+        if (first < linked_nodes()) {
+            GRAPE_TRY(verify_piece(first, std::min(size, linked_nodes() - first)));
+        }
         std::vector<uint32_t> nodes(size);
         GRAPE_TRY(read_numbers<uint32_t>(sorted_at_ + 4 * uint64_t{first}, size,
                                          [&](size_t i, uint32_t node) { nodes[i] = node; }));
@@ -341,11 +373,12 @@ Status GraphSegment::verify() const {
 }
 
 size_t GraphSegment::heap_bytes() const {
-    return sizeof(*this) + blob_->heap_bytes() + entry_points_.size() * sizeof(uint32_t) +
+    return sizeof(*this) + blob_->heap_bytes() +
+           (entry_points_.size() + originals_.size()) * sizeof(uint32_t) +
            scale_.parameters().centres.size() * sizeof(float) +
            (packer_ == nullptr ? 0 : packer_->heap_bytes()) +
            (projection_ == nullptr ? 0 : projection_->heap_bytes()) + roots_.size() +
-           (checked_ == nullptr ? 0 : (count() - 1) / piece_nodes_ + 1);
+           (checked_ == nullptr ? 0 : (linked_nodes() - 1) / piece_nodes_ + 1);
 }
 
 }  // namespace grape::index::graph

@@ -3,13 +3,14 @@
 //
 //   header (128 bytes) | centres f32 x code dims | entry points u32 | pad to 64 |
 //   rows u32 x n, by node | pad to 64 | versions u64 x n | nodes u32 x n, in the order of their
-//   rows | pad to 64 | projection | roots | blocks (graph_blocks.h) x n
+//   rows | originals u32 x copies | pad to 64 | projection | roots | blocks (graph_blocks.h)
 //
 // If the codes in the blocks are packed (code_packer.h), the parameters of the packer follow the
 // entry points, and the codes themselves follow the blocks.
 //
-// The last nodes can be zero nodes, which stand for zero vectors with the cosine distance. They
-// have neither codes nor links, so no graph search finds them.
+// The first nodes are linked: they have codes and links. Copies follow, whose vectors equal that of
+// a linked node, their original. A search finds them with it. The last nodes are zero nodes, which
+// stand for zero vectors with the cosine distance. No graph search finds these.
 //
 // open() checks only the small parts and the rows, so that large graphs open quickly. Searches
 // check each link before they follow it, and verify() checks everything. Deleted nodes stay in the
@@ -46,9 +47,25 @@ class GraphSegment {
                                                             SectionLocation location,
                                                             const GraphShape& shape);
 
-    uint32_t count() const { return block_shape_.count; }
+    // Call this before the segment is shared.
+    void set_recall(RecallCurve curve) { recall_ = std::move(curve); }
+    const RecallCurve& recall() const { return recall_; }
+    // The step of recall() for searches with this target; see RecallCurve::step_for().
+    const RecallCurve::Step* step_for(float target) const {
+        return recall_.step_for(target, defaults_.ef);
+    }
+    bool uses_neighbour_codes() const { return neighbours_.bits != 0 && !recall_.needs_full_codes; }
+    // What searches compare: "floats", "bytes" or "quantized".
+    std::string_view codes_name() const;
+
+    uint32_t count() const { return count_; }
     uint32_t zero_nodes() const { return zero_nodes_; }
-    uint32_t linked_nodes() const { return count() - zero_nodes_; }
+    uint32_t linked_nodes() const { return block_shape_.count; }
+    bool has_copies() const { return !originals_.empty(); }
+    // The copies of a linked node are the nodes [first, second).
+    std::pair<uint32_t, uint32_t> copies_of(uint32_t node) const;
+    // The linked node with the same vector; kNoNode for a zero node.
+    uint32_t original_of(uint32_t node) const;
     const GraphShape& shape() const { return shape_; }
     const BlockShape& block_shape() const { return block_shape_; }
     const CodeScale& scale() const { return scale_; }
@@ -83,7 +100,7 @@ class GraphSegment {
     base::Result<uint32_t> find(uint32_t row) const;
     // Reads the whole file again and verifies its checksums.
     base::Status verify_file() const;
-    // Checks all codes, links and rows, and that all nodes except zero nodes are reachable.
+    // Checks all codes, links and rows, and that all linked nodes are reachable.
     base::Status verify() const;
     // The error for a link to a node that does not exist.
     base::Status bad_link() const;
@@ -112,6 +129,7 @@ class GraphSegment {
     base::Status read_numbers(uint64_t offset, size_t count, Put put) const;
     base::Status read_small(uint64_t offset, const GraphHeader& header);
     base::Status read_packer(uint64_t offset, const GraphHeader& header);
+    base::Status read_originals(uint64_t offset, uint32_t copies);
     base::Status read_projection(uint64_t offset, const GraphHeader& header);
     base::Status place_memory();
     base::Status read_roots(uint64_t at, uint32_t count);
@@ -125,6 +143,8 @@ class GraphSegment {
     BlockShape block_shape_;
     CodeScale scale_;
     std::vector<uint32_t> entry_points_;
+    std::vector<uint32_t> originals_;  // of the copies, ascending
+    RecallCurve recall_;
     AlignedBytes roots_;
     std::unique_ptr<const packing::CodePacker> packer_;
     std::unique_ptr<const Projection> projection_;
@@ -134,7 +154,7 @@ class GraphSegment {
     const uint8_t* memory_ = nullptr;
     const uint8_t* rows_ = nullptr;  // verified; null with placement `cold`
     mutable std::atomic<bool> damaged_{false};
-    uint32_t piece_nodes_ = 1, zero_nodes_ = 0;
+    uint32_t count_ = 0, piece_nodes_ = 1, zero_nodes_ = 0;
     mutable std::unique_ptr<std::atomic<uint8_t>[]> checked_;
     mutable std::atomic<uint32_t> unchecked_{0};
 };

@@ -1,5 +1,7 @@
 graph_lib = static_library('grape_graph',
-  'block_encoder.cc', 'connect.cc', 'graph_blocks.cc', 'graph_builder.cc', 'graph_code.cc',
+  'block_encoder.cc', 'connect.cc', 'entry_points.cc',
+  'graph_blocks.cc', 'graph_builder.cc', 'graph_code.cc',
+  'graph_header.cc',
   'graph_reuse.cc', 'graph_search.cc', 'graph_section.cc', 'graph_segment.cc', 'link_choice.cc',
   'link_filler.cc', 'neighbour_codes.cc', 'projection.cc', 'projection_training.cc',
   'query_sample.cc', 'scale_training.cc', 'tuning.cc', 'workers.cc',

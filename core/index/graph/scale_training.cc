@@ -14,9 +14,6 @@ constexpr uint32_t kSampleVectors = 4096;  // largest sample, if it fits into kS
 constexpr uint32_t kSampleVectorsMin = 64;
 constexpr uint32_t kSampleBytes = 2u << 20;
 constexpr uint32_t kNormsAtOnce = 256;
-// scale_fits() accepts a scale that clips up to this share of the new values. Training itself clips
-// one value in 2,000.
-constexpr double kCutShareMax = 0.01;
 constexpr float kLengthSlack = 1e-3F;
 
 // Reads a sample of the `count` vectors, evenly spaced. scale_sample() gives its size.
@@ -69,17 +66,6 @@ Result<float> longest_norm(const GraphShape& shape, uint32_t count, const ReadVe
     return out;
 }
 
-// The share of values that are out of range and are clipped.
-double cut_share(const CodeScale& scale, const GraphShape& shape,
-                 const std::vector<uint8_t>& sample) {
-    std::vector<float> scratch;
-    uint64_t cut = 0, all = 0;
-    for (size_t at = 0; at < sample.size(); at += shape.row_bytes(), all += shape.dim) {
-        cut += scale.cut_values(sample.data() + at, scratch);
-    }
-    return static_cast<double>(cut) / static_cast<double>(std::max<uint64_t>(all, 1));
-}
-
 }  // namespace
 
 Result<std::vector<bool>> find_zero_vectors(const GraphShape& shape, uint32_t count,
@@ -107,23 +93,21 @@ uint32_t scale_sample(const GraphShape& shape, uint64_t count) {
     return static_cast<uint32_t>(std::min<uint64_t>({count, kSampleVectors, fit}));
 }
 
-Result<CodeScale> train_scale(const GraphShape& shape, uint32_t count, const ReadVectors& read) {
+Result<CodeScale> train_scale(const GraphShape& shape, uint32_t count, const ReadVectors& read,
+                              float width) {
     GRAPE_ASSIGN(const std::vector<uint8_t> sample, read_sample(shape, count, read));
     float norm_max = 0;
     if (shape.distance == vector::Distance::dot) {
         GRAPE_ASSIGN(norm_max, longest_norm(shape, count, read));
     }
-    return CodeScale::train(shape, without_outliers(shape, sample), norm_max);
+    return CodeScale::train(shape, without_outliers(shape, sample), norm_max, width);
 }
 
-Result<bool> scale_fits(const CodeScale& scale, const GraphShape& shape, uint32_t count,
-                        const ReadVectors& read) {
-    if (shape.distance == vector::Distance::dot) {
-        GRAPE_ASSIGN(const float norm_max, longest_norm(shape, count, read));
-        if (norm_max > scale.parameters().norm_max * (1 + kLengthSlack)) return false;
-    }
-    GRAPE_ASSIGN(const std::vector<uint8_t> sample, read_sample(shape, count, read));
-    return cut_share(scale, shape, sample) <= kCutShareMax;
+Result<bool> lengths_fit(const CodeScale& scale, uint32_t count, const ReadVectors& read) {
+    const GraphShape& shape = scale.shape();
+    if (shape.distance != vector::Distance::dot || shape.has_floats) return true;
+    GRAPE_ASSIGN(const float norm_max, longest_norm(shape, count, read));
+    return norm_max <= scale.parameters().norm_max * (1 + kLengthSlack);
 }
 
 }  // namespace grape::index::graph

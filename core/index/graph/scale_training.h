@@ -1,5 +1,4 @@
-// Trains the scale that quantises the vectors of a graph, and checks whether the scale of an old
-// graph still fits new vectors.
+// Trains the scale that quantises the vectors of a graph.
 // Thread-safe: no shared state.
 #pragma once
 
@@ -17,14 +16,12 @@ base::Result<std::vector<bool>> find_zero_vectors(const GraphShape& shape, uint3
 uint32_t scale_sample(const GraphShape& shape, uint64_t count);
 
 // Trains a scale on a sample of the vectors. For the dot product, it also reads all vectors to find
-// the longest one. `count` must be at least 1.
+// the longest one. `count` must be at least 1. For `width`, see CodeScale::train().
 base::Result<CodeScale> train_scale(const GraphShape& shape, uint32_t count,
-                                    const ReadVectors& read);
+                                    const ReadVectors& read, float width = 1);
 
-// Returns false if the scale would distort the new vectors: too many values of a sample are out of
-// range, or, with the dot product, a vector is longer than norm_max. The code of such a vector is
-// further from every query than its score suggests, and long vectors often have the best scores.
-base::Result<bool> scale_fits(const CodeScale& scale, const GraphShape& shape, uint32_t count,
-                              const ReadVectors& read);
+// Returns false if, with the dot product, a vector is longer than norm_max. The code of such a
+// vector is further from every query than its score suggests.
+base::Result<bool> lengths_fit(const CodeScale& scale, uint32_t count, const ReadVectors& read);
 
 }  // namespace grape::index::graph

@@ -13,21 +13,14 @@ namespace {
 
 using base::Result;
 
-// In smaller graphs, a search with the untuned settings visits a large part of the nodes.
+// In smaller graphs, a search visits a large part of the nodes.
 constexpr uint32_t kTunedNodesMin = 2048;
 // The size of the sample keeps tuning at a few percent of the time of a build.
 constexpr uint32_t kNodesPerQuery = 400, kQueriesMin = 32, kQueriesMax = 256;
 
-// The settings to try, cheapest first. Real queries may be harder than stored vectors, so even the
-// first one is more than most samples need.
-constexpr SearchDefaults kFastSteps[] = {{64, 0.3F},  {96, 0.4F}, {144, 0.5F},
-                                         {216, 0.7F}, {324, 1},   {486, 0}};
-constexpr SearchDefaults kCompactSteps[] = {{100, 0}, {150, 0}, {225, 0}, {340, 0}, {500, 0}};
-// A step is good enough if it reaches kRecallWanted, or if it reaches kRecallMin and is hardly
-// better than the step before.
-constexpr double kRecallWanted = 0.99, kRecallMin = 0.98, kGainMin = 0.002;
-// The first step is meant for graphs up to this size.
-constexpr double kFirstStepNodes = 250'000;
+// The least that searches keep by default, and the stopping rule for that. Real queries may be
+// harder than stored vectors, so this is more than most samples need.
+constexpr SearchDefaults kFastDefaults = {64, 0.3F};
 
 // Formats are compared in short searches, which miss enough results to show a difference.
 constexpr SearchDefaults kShortSearch = {16, 0};
@@ -60,20 +53,6 @@ uint32_t correct_results(const SampleQuery& query, const CandidatePool& found) {
     return correct;
 }
 
-// Returns the steps to try. The sample overestimates recall if vectors have near copies. As a
-// safeguard, the smallest `ef` grows with the cube root of the number of nodes.
-std::span<const SearchDefaults> steps_for(NeighbourFormat format, uint32_t nodes) {
-    using Steps = std::span<const SearchDefaults>;
-    Steps steps = format.bits == 0 ? Steps(kCompactSteps) : Steps(kFastSteps);
-    const double first_ef = steps.front().ef;
-    while (steps.size() > 1) {
-        const double times = steps.front().ef / first_ef;
-        if (nodes <= kFirstStepNodes * times * times * times) break;
-        steps = steps.subspan(1);
-    }
-    return steps;
-}
-
 class Tuner {
   public:
     Tuner(const BuiltGraph& graph, std::vector<SampleQuery> queries, Workers& workers,
@@ -81,7 +60,6 @@ class Tuner {
         : graph_(graph), queries_(std::move(queries)), workers_(workers), stop_(stop) {}
 
     Result<NeighbourFormat> choose_format(std::span<const NeighbourFormat> formats) const;
-    Result<SearchDefaults> choose_defaults(NeighbourFormat format) const;
 
   private:
     struct Average {
@@ -110,11 +88,6 @@ uint64_t Tuner::search(const Tuning& tuning, const SampleQuery& query, base::Byt
                    vector::codes::code_distances(shape.measure())};
     const auto all = [](uint32_t) { return true; };
     uint64_t visits = 0;
-    if (tuning.neighbours.bits == 0) {
-        MemoryNodes nodes(graph_.blocks.memory.data(), graph_.blocks.shape);
-        beam_search(nodes, beam, graph_.entry_points, scratch, all, &visits, UINT64_MAX);
-        return visits;
-    }
     prepare_neighbour_query(shape, tuning.neighbours, graph_.projection.get(), beam.code,
                             scratch.prepared);
     beam.neighbour_query = scratch.prepared.data();
@@ -165,34 +138,19 @@ Result<NeighbourFormat> Tuner::choose_format(std::span<const NeighbourFormat> fo
     return best;
 }
 
-Result<SearchDefaults> Tuner::choose_defaults(NeighbourFormat format) const {
-    const std::span<const SearchDefaults> steps = steps_for(format, graph_.blocks.shape.count);
-    double before = 0;
-    for (const SearchDefaults& step : steps.first(steps.size() - 1)) {
-        GRAPE_ASSIGN(const Average average, measure({format, step}));
-        const bool stalls = average.recall - before < kGainMin;
-        if (average.recall >= (stalls ? kRecallMin : kRecallWanted)) return step;
-        before = average.recall;
-    }
-    return steps.back();
-}
-
 }  // namespace
 
 Result<Tuning> tune_graph(const BuiltGraph& graph, std::span<const NeighbourFormat> formats,
                           Workers& workers, const std::function<bool()>& stop) {
     Tuning out;
-    if (!formats.empty()) out.neighbours = formats.back();
+    if (!formats.empty()) out = {formats.back(), kFastDefaults};
     const uint32_t nodes = graph.blocks.shape.count;
-    if (nodes < kTunedNodesMin) return out;
+    if (nodes < kTunedNodesMin || formats.size() < 2) return out;
     const uint32_t count = std::clamp(nodes / kNodesPerQuery, kQueriesMin, kQueriesMax);
     GRAPE_ASSIGN(std::vector<SampleQuery> queries,
                  sample_queries(graph.shape, graph.scale, graph.blocks, count, stop));
     const Tuner tuner(graph, std::move(queries), workers, stop);
-    if (formats.size() > 1) {
-        GRAPE_ASSIGN(out.neighbours, tuner.choose_format(formats));
-    }
-    GRAPE_ASSIGN(out.defaults, tuner.choose_defaults(out.neighbours));
+    GRAPE_ASSIGN(out.neighbours, tuner.choose_format(formats));
     return out;
 }
 

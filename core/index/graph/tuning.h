@@ -1,4 +1,4 @@
-// tune_graph(): chooses the settings of a graph by searching it for a sample of its own vectors.
+// tune_graph(): chooses the layout of a graph by searching it for a sample of its own vectors.
 //
 // Invariant: the result depends only on the graph, not on the CPU or the number of threads. For
 // this reason, the cost of a search is counted, not timed. Not thread-safe: belongs to one graph

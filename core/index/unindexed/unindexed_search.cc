@@ -121,6 +121,9 @@ Status UnindexedVectors::search(std::span<const SegmentView> segments, const Fla
                                 const FlatQuery& query) {
     const auto unindexed = [](const SegmentView& segment) { return segment.unindexed() != 0; };
     if (std::none_of(segments.begin(), segments.end(), unindexed)) return {};
+    if (graph_->shape().has_floats) {
+        return flat_search(segments, shape, std::span(&query, 1), FlatScope::unindexed);
+    }
     const CodeQuery coded(graph_->shape(), graph_->scale(), query.query);
     for (const SegmentView& segment : segments) {
         if (!unindexed(segment)) continue;
@@ -139,7 +142,7 @@ Status UnindexedVectors::search(std::span<const SegmentView> segments, const Fla
 
 Status UnindexedVectors::encode(std::span<const SegmentView> segments) {
     for (const SegmentView& segment : segments) {
-        if (segment.unindexed() == 0) continue;
+        if (segment.unindexed() == 0 || graph_->shape().has_floats) continue;
         const std::shared_ptr<SegmentCodes> codes = codes_of(segment);
         for (bool added = true; added;) {
             GRAPE_ASSIGN(added, codes->extend(segment));

@@ -40,6 +40,7 @@ constexpr Field kCollectionConfig[] = {
     field<&CollectionConfig::strict_mode_config, as::Object>("strict_mode_config", 8),
     field<&CollectionConfig::qdrant_settings, as::Object>("", 9),
     field<&CollectionConfig::change_feed_commits>("change_feed_commits", 10),
+    field<&CollectionConfig::recall>("recall", 11),
 };
 constexpr Field kCreateCollection[] = {
     field<&CreateCollection::collection, as::CollectionName>("collection_name", 0,
@@ -73,6 +74,7 @@ constexpr Field kUpdateCollection[] = {
     field<&UpdateCollection::strict_mode_config, as::Object>("strict_mode_config", 8),
     field<&UpdateCollection::qdrant_settings, as::Object>("", 9),
     field<&UpdateCollection::change_feed_commits>("change_feed_commits", 10),
+    field<&UpdateCollection::recall>("recall", 11),
 };
 constexpr Field kDeleteCollection[] = {
     field<&DeleteCollection::collection, as::CollectionName>("collection_name", 0,

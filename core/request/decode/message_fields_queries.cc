@@ -40,6 +40,7 @@ constexpr Field kSearchParams[] = {
     field<&SearchParams::indexed_only>("indexed_only", 2),
     field<&SearchParams::idf, as::IdfCorpus>("idf", 3),
     field<&SearchParams::quantization>("quantization", 4),
+    field<&SearchParams::recall>("recall", 5),
 };
 constexpr Field kLookupFrom[] = {
     field<&LookupFrom::collection, as::CollectionName>("collection", 0, {.mandatory = true}),

@@ -6,6 +6,7 @@
 #include "core/vector/codes/code_distance.h"
 #include "core/vector/codes/neighbours.h"
 #include "core/vector/codes/packing.h"
+#include "core/vector/codes/wide_codes.h"
 
 namespace grape::vector::codes {
 
@@ -104,6 +105,7 @@ CodeDistances code_distances_for(CodeTarget target, CodeMeasure measure) {
 }
 
 CodeDistances code_distances(CodeMeasure measure) {
+    if (measure > CodeMeasure::differences) return wide_distances(measure);
     const CodeDistances kernel = code_distances_for(best_code_target(), measure);
     GRAPE_DCHECK(kernel != nullptr);
     return kernel;

@@ -21,7 +21,16 @@ inline constexpr uint8_t kCodeMax = 127;
 // Products of codes use values relative to this one, which keeps them small.
 inline constexpr uint8_t kCodeOrigin = 64;
 
-enum class CodeMeasure : uint8_t { squares = 1, differences = 2 };  // stored on disk
+// Only the first two have kernels for each CPU target. See wide_codes.h for the others.
+enum class CodeMeasure : uint8_t {
+    squares = 1,
+    differences = 2,
+    inverted_squares,
+    float_euclid,
+    float_manhattan,
+    float_dot,
+    float_inverted,
+};
 
 // Computes the distance between `query` and each of `count` codes. `bytes` is the padded size of a
 // code. The query and the codes must be aligned to 64 bytes.

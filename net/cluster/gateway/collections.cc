@@ -51,6 +51,16 @@ void add_counts(reply::CollectionInfo& sum, const reply::CollectionInfo& part) {
         sum.*count += part.*count;
     }
     if (sum.status != "red" && part.status != "green") sum.status = part.status;
+    // Describe the shard that needs a scan, or else the one with the lowest recall.
+    for (const Info::GraphInfo& graph : part.graphs) {
+        const auto found = std::ranges::find(sum.graphs, graph.vector, &Info::GraphInfo::vector);
+        if (found == sum.graphs.end()) {
+            sum.graphs.push_back(graph);
+        } else if (found->method != "scan" &&
+                   (graph.method == "scan" || graph.recall < found->recall)) {
+            *found = graph;
+        }
+    }
     for (Info::VectorCounts& each : sum.vector_counts) {
         const auto found =
             std::ranges::find(part.vector_counts, each.name, &Info::VectorCounts::name);

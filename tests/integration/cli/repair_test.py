@@ -45,8 +45,8 @@ def a_database_that_does_not_open_is_salvaged(folder):
 
 def health_lists_its_checks(folder):
     create(folder)
-    assert [line.split()[0] for line in grape(folder, "health", "db").out.splitlines()[-4:]] == [
-        "store", "background", "memory", "disk"]
+    assert [line.split()[0] for line in grape(folder, "health", "db").out.splitlines()[-5:]] == [
+        "store", "background", "memory", "disk", "search"]
     assert grape(folder, "health", "db", "--json").json()["checks"]["store"]["level"] == "healthy"
 
 

@@ -15,6 +15,7 @@ support::Exit run_export(const syntax::Arguments& arguments, support::Output& ou
 support::Exit run_optimize(const syntax::Arguments& arguments, support::Output& out);
 support::Exit run_erase_deleted(const syntax::Arguments& arguments, support::Output& out);
 support::Exit run_search(const syntax::Arguments& arguments, support::Output& out);
+support::Exit run_recall(const syntax::Arguments& arguments, support::Output& out);
 support::Exit run_get(const syntax::Arguments& arguments, support::Output& out);
 support::Exit run_count(const syntax::Arguments& arguments, support::Output& out);
 support::Exit run_scroll(const syntax::Arguments& arguments, support::Output& out);

@@ -62,7 +62,7 @@ support::Exit run_health(const syntax::Arguments& arguments, support::Output& ou
     } else {
         const support::Json report = support::Json::of(health.report.view());
         std::vector<std::vector<std::string>> rows = {{"check", "level", "message"}};
-        for (const char* name : {"store", "background", "memory", "disk"}) {
+        for (const char* name : {"store", "background", "memory", "disk", "search"}) {
             const support::Json check = report["checks"][name];
             rows.push_back({name, check["level"].text(), check["message"].text()});
         }

@@ -77,6 +77,12 @@ void print_collection(const std::string& name, const support::Json& info, suppor
                         support::cat(support::bytes_text(graph["file_bytes"].number()), ", ",
                                      graph["layout"].text(), " layout, default ef ",
                                      graph["default_ef"].text())});
+        if (graph["recall"].raw() == "null") continue;
+        rows.push_back({vector.empty() ? "recall" : "recall " + vector,
+                        graph["method"].text() == "scan"
+                            ? "1, by scanning all vectors"
+                            : support::cat(graph["recall"].raw().substr(0, 5),
+                                           ", by a graph; codes: ", graph["codes"].text())});
     }
     rows.push_back({"memory", support::bytes_text(grape["heap_bytes"].number())});
     rows.push_back({"version", grape["version"].text()});

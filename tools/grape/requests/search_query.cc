@@ -71,8 +71,15 @@ std::string field_to_rank(const syntax::Arguments& arguments, Session& session) 
                       collection, " ", field.empty() ? "FIELD" : field, " --type text"));
 }
 
-// Returns `,"params":{...}` for --exact or --ef, or an empty string without these options.
+// Returns `,"params":{...}` for --exact, --ef or --recall, or an empty string without these
+// options.
 std::string params_member(const syntax::Arguments& arguments) {
+    if (const std::optional<double> recall = arguments.real("recall")) {
+        if (arguments.has("exact") || arguments.has("ef")) {
+            throw arguments.wrong("--recall: not allowed with --exact or --ef");
+        }
+        return cat(",\"params\":{\"recall\":", std::to_string(*recall), "}");
+    }
     const std::optional<uint64_t> ef = arguments.number("ef");
     if (!ef) return arguments.has("exact") ? ",\"params\":{\"exact\":true}" : "";
     if (arguments.has("exact")) {
@@ -107,7 +114,7 @@ SearchQuery read_query(const syntax::Arguments& arguments) {
     if (arguments.has("embedder") && vectors > 0) {
         throw arguments.wrong("--embedder: not allowed with --vector, --id or --file");
     }
-    for (const char* option : {"exact", "ef"}) {
+    for (const char* option : {"exact", "ef", "recall"}) {
         if (!arguments.has(option) || vectors > 0 || arguments.has("embedder")) continue;
         throw arguments.wrong(cat("--", option, ": requires --vector, --id, --file or --embedder"));
     }

@@ -803,8 +803,23 @@ func (rcv *CollectionConfig) MutateChangeFeedCommits(n uint32) bool {
 	return rcv._tab.MutateUint32Slot(24, n)
 }
 
+// / the share of the nearest points that searches should find, above 0 and up to 1; missing: about 0.99
+func (rcv *CollectionConfig) Recall() *float32 {
+	o := flatbuffers.UOffsetT(rcv._tab.Offset(26))
+	if o != 0 {
+		v := rcv._tab.GetFloat32(o + rcv._tab.Pos)
+		return &v
+	}
+	return nil
+}
+
+// / the share of the nearest points that searches should find, above 0 and up to 1; missing: about 0.99
+func (rcv *CollectionConfig) MutateRecall(n float32) bool {
+	return rcv._tab.MutateFloat32Slot(26, n)
+}
+
 func CollectionConfigStart(builder *flatbuffers.Builder) {
-	builder.StartObject(11)
+	builder.StartObject(12)
 }
 func CollectionConfigAddVectors(builder *flatbuffers.Builder, vectors flatbuffers.UOffsetT) {
 	builder.PrependUOffsetTSlot(0, flatbuffers.UOffsetT(vectors), 0)
@@ -844,6 +859,10 @@ func CollectionConfigAddQdrantSettings(builder *flatbuffers.Builder, qdrantSetti
 }
 func CollectionConfigAddChangeFeedCommits(builder *flatbuffers.Builder, changeFeedCommits uint32) {
 	builder.PrependUint32Slot(10, changeFeedCommits, 0)
+}
+func CollectionConfigAddRecall(builder *flatbuffers.Builder, recall float32) {
+	builder.PrependFloat32(recall)
+	builder.Slot(11)
 }
 func CollectionConfigEnd(builder *flatbuffers.Builder) flatbuffers.UOffsetT {
 	return builder.EndObject()

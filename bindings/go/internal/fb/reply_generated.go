@@ -2035,8 +2035,36 @@ func (rcv *GraphInfo) MutateDefaultEf(n uint32) bool {
 	return rcv._tab.MutateUint32Slot(10, n)
 }
 
+func (rcv *GraphInfo) Method() []byte {
+	o := flatbuffers.UOffsetT(rcv._tab.Offset(12))
+	if o != 0 {
+		return rcv._tab.ByteVector(o + rcv._tab.Pos)
+	}
+	return nil
+}
+
+func (rcv *GraphInfo) Codes() []byte {
+	o := flatbuffers.UOffsetT(rcv._tab.Offset(14))
+	if o != 0 {
+		return rcv._tab.ByteVector(o + rcv._tab.Pos)
+	}
+	return nil
+}
+
+func (rcv *GraphInfo) Recall() float32 {
+	o := flatbuffers.UOffsetT(rcv._tab.Offset(16))
+	if o != 0 {
+		return rcv._tab.GetFloat32(o + rcv._tab.Pos)
+	}
+	return 0.0
+}
+
+func (rcv *GraphInfo) MutateRecall(n float32) bool {
+	return rcv._tab.MutateFloat32Slot(16, n)
+}
+
 func GraphInfoStart(builder *flatbuffers.Builder) {
-	builder.StartObject(4)
+	builder.StartObject(7)
 }
 func GraphInfoAddVector(builder *flatbuffers.Builder, vector flatbuffers.UOffsetT) {
 	builder.PrependUOffsetTSlot(0, flatbuffers.UOffsetT(vector), 0)
@@ -2049,6 +2077,15 @@ func GraphInfoAddFileBytes(builder *flatbuffers.Builder, fileBytes uint64) {
 }
 func GraphInfoAddDefaultEf(builder *flatbuffers.Builder, defaultEf uint32) {
 	builder.PrependUint32Slot(3, defaultEf, 0)
+}
+func GraphInfoAddMethod(builder *flatbuffers.Builder, method flatbuffers.UOffsetT) {
+	builder.PrependUOffsetTSlot(4, flatbuffers.UOffsetT(method), 0)
+}
+func GraphInfoAddCodes(builder *flatbuffers.Builder, codes flatbuffers.UOffsetT) {
+	builder.PrependUOffsetTSlot(5, flatbuffers.UOffsetT(codes), 0)
+}
+func GraphInfoAddRecall(builder *flatbuffers.Builder, recall float32) {
+	builder.PrependFloat32Slot(6, recall, 0.0)
 }
 func GraphInfoEnd(builder *flatbuffers.Builder) flatbuffers.UOffsetT {
 	return builder.EndObject()

@@ -1469,6 +1469,7 @@ impl<'a> CollectionConfig<'a> {
   pub const VT_STRICT_MODE_CONFIG: flatbuffers::VOffsetT = 20;
   pub const VT_QDRANT_SETTINGS: flatbuffers::VOffsetT = 22;
   pub const VT_CHANGE_FEED_COMMITS: flatbuffers::VOffsetT = 24;
+  pub const VT_RECALL: flatbuffers::VOffsetT = 26;
 
   #[inline]
   pub unsafe fn init_from_table(table: flatbuffers::Table<'a>) -> Self {
@@ -1480,6 +1481,7 @@ impl<'a> CollectionConfig<'a> {
     args: &'args CollectionConfigArgs<'args>
   ) -> flatbuffers::WIPOffset<CollectionConfig<'bldr>> {
     let mut builder = CollectionConfigBuilder::new(_fbb);
+    if let Some(x) = args.recall { builder.add_recall(x); }
     builder.add_change_feed_commits(args.change_feed_commits);
     if let Some(x) = args.qdrant_settings { builder.add_qdrant_settings(x); }
     if let Some(x) = args.strict_mode_config { builder.add_strict_mode_config(x); }
@@ -1583,6 +1585,14 @@ impl<'a> CollectionConfig<'a> {
     // which contains a valid value in this slot
     unsafe { self._tab.get::<u32>(CollectionConfig::VT_CHANGE_FEED_COMMITS, Some(0)).unwrap()}
   }
+  /// the share of the nearest points that searches should find, above 0 and up to 1; missing: about 0.99
+  #[inline]
+  pub fn recall(&self) -> Option<f32> {
+    // Safety:
+    // Created from valid Table for this object
+    // which contains a valid value in this slot
+    unsafe { self._tab.get::<f32>(CollectionConfig::VT_RECALL, None)}
+  }
 }
 
 impl flatbuffers::Verifiable for CollectionConfig<'_> {
@@ -1603,6 +1613,7 @@ impl flatbuffers::Verifiable for CollectionConfig<'_> {
      .visit_field::<flatbuffers::ForwardsUOffset<&str>>("strict_mode_config", Self::VT_STRICT_MODE_CONFIG, false)?
      .visit_field::<flatbuffers::ForwardsUOffset<&str>>("qdrant_settings", Self::VT_QDRANT_SETTINGS, false)?
      .visit_field::<u32>("change_feed_commits", Self::VT_CHANGE_FEED_COMMITS, false)?
+     .visit_field::<f32>("recall", Self::VT_RECALL, false)?
      .finish();
     Ok(())
   }
@@ -1619,6 +1630,7 @@ pub struct CollectionConfigArgs<'a> {
     pub strict_mode_config: Option<flatbuffers::WIPOffset<&'a str>>,
     pub qdrant_settings: Option<flatbuffers::WIPOffset<&'a str>>,
     pub change_feed_commits: u32,
+    pub recall: Option<f32>,
 }
 impl<'a> Default for CollectionConfigArgs<'a> {
   #[inline]
@@ -1635,6 +1647,7 @@ impl<'a> Default for CollectionConfigArgs<'a> {
       strict_mode_config: None,
       qdrant_settings: None,
       change_feed_commits: 0,
+      recall: None,
     }
   }
 }
@@ -1689,6 +1702,10 @@ impl<'a: 'b, 'b> CollectionConfigBuilder<'a, 'b> {
     self.fbb_.push_slot::<u32>(CollectionConfig::VT_CHANGE_FEED_COMMITS, change_feed_commits, 0);
   }
   #[inline]
+  pub fn add_recall(&mut self, recall: f32) {
+    self.fbb_.push_slot_always::<f32>(CollectionConfig::VT_RECALL, recall);
+  }
+  #[inline]
   pub fn new(_fbb: &'b mut flatbuffers::FlatBufferBuilder<'a>) -> CollectionConfigBuilder<'a, 'b> {
     let start = _fbb.start_table();
     CollectionConfigBuilder {
@@ -1717,6 +1734,7 @@ impl core::fmt::Debug for CollectionConfig<'_> {
       ds.field("strict_mode_config", &self.strict_mode_config());
       ds.field("qdrant_settings", &self.qdrant_settings());
       ds.field("change_feed_commits", &self.change_feed_commits());
+      ds.field("recall", &self.recall());
       ds.finish()
   }
 }
@@ -4399,6 +4417,9 @@ impl<'a> GraphInfo<'a> {
   pub const VT_LAYOUT: flatbuffers::VOffsetT = 6;
   pub const VT_FILE_BYTES: flatbuffers::VOffsetT = 8;
   pub const VT_DEFAULT_EF: flatbuffers::VOffsetT = 10;
+  pub const VT_METHOD: flatbuffers::VOffsetT = 12;
+  pub const VT_CODES: flatbuffers::VOffsetT = 14;
+  pub const VT_RECALL: flatbuffers::VOffsetT = 16;
 
   #[inline]
   pub unsafe fn init_from_table(table: flatbuffers::Table<'a>) -> Self {
@@ -4411,6 +4432,9 @@ impl<'a> GraphInfo<'a> {
   ) -> flatbuffers::WIPOffset<GraphInfo<'bldr>> {
     let mut builder = GraphInfoBuilder::new(_fbb);
     builder.add_file_bytes(args.file_bytes);
+    builder.add_recall(args.recall);
+    if let Some(x) = args.codes { builder.add_codes(x); }
+    if let Some(x) = args.method { builder.add_method(x); }
     builder.add_default_ef(args.default_ef);
     if let Some(x) = args.layout { builder.add_layout(x); }
     if let Some(x) = args.vector { builder.add_vector(x); }
@@ -4446,6 +4470,27 @@ impl<'a> GraphInfo<'a> {
     // which contains a valid value in this slot
     unsafe { self._tab.get::<u32>(GraphInfo::VT_DEFAULT_EF, Some(0)).unwrap()}
   }
+  #[inline]
+  pub fn method(&self) -> Option<&'a str> {
+    // Safety:
+    // Created from valid Table for this object
+    // which contains a valid value in this slot
+    unsafe { self._tab.get::<flatbuffers::ForwardsUOffset<&str>>(GraphInfo::VT_METHOD, None)}
+  }
+  #[inline]
+  pub fn codes(&self) -> Option<&'a str> {
+    // Safety:
+    // Created from valid Table for this object
+    // which contains a valid value in this slot
+    unsafe { self._tab.get::<flatbuffers::ForwardsUOffset<&str>>(GraphInfo::VT_CODES, None)}
+  }
+  #[inline]
+  pub fn recall(&self) -> f32 {
+    // Safety:
+    // Created from valid Table for this object
+    // which contains a valid value in this slot
+    unsafe { self._tab.get::<f32>(GraphInfo::VT_RECALL, Some(0.0)).unwrap()}
+  }
 }
 
 impl flatbuffers::Verifiable for GraphInfo<'_> {
@@ -4459,6 +4504,9 @@ impl flatbuffers::Verifiable for GraphInfo<'_> {
      .visit_field::<flatbuffers::ForwardsUOffset<&str>>("layout", Self::VT_LAYOUT, false)?
      .visit_field::<u64>("file_bytes", Self::VT_FILE_BYTES, false)?
      .visit_field::<u32>("default_ef", Self::VT_DEFAULT_EF, false)?
+     .visit_field::<flatbuffers::ForwardsUOffset<&str>>("method", Self::VT_METHOD, false)?
+     .visit_field::<flatbuffers::ForwardsUOffset<&str>>("codes", Self::VT_CODES, false)?
+     .visit_field::<f32>("recall", Self::VT_RECALL, false)?
      .finish();
     Ok(())
   }
@@ -4468,6 +4516,9 @@ pub struct GraphInfoArgs<'a> {
     pub layout: Option<flatbuffers::WIPOffset<&'a str>>,
     pub file_bytes: u64,
     pub default_ef: u32,
+    pub method: Option<flatbuffers::WIPOffset<&'a str>>,
+    pub codes: Option<flatbuffers::WIPOffset<&'a str>>,
+    pub recall: f32,
 }
 impl<'a> Default for GraphInfoArgs<'a> {
   #[inline]
@@ -4477,6 +4528,9 @@ impl<'a> Default for GraphInfoArgs<'a> {
       layout: None,
       file_bytes: 0,
       default_ef: 0,
+      method: None,
+      codes: None,
+      recall: 0.0,
     }
   }
 }
@@ -4503,6 +4557,18 @@ impl<'a: 'b, 'b> GraphInfoBuilder<'a, 'b> {
     self.fbb_.push_slot::<u32>(GraphInfo::VT_DEFAULT_EF, default_ef, 0);
   }
   #[inline]
+  pub fn add_method(&mut self, method: flatbuffers::WIPOffset<&'b  str>) {
+    self.fbb_.push_slot_always::<flatbuffers::WIPOffset<_>>(GraphInfo::VT_METHOD, method);
+  }
+  #[inline]
+  pub fn add_codes(&mut self, codes: flatbuffers::WIPOffset<&'b  str>) {
+    self.fbb_.push_slot_always::<flatbuffers::WIPOffset<_>>(GraphInfo::VT_CODES, codes);
+  }
+  #[inline]
+  pub fn add_recall(&mut self, recall: f32) {
+    self.fbb_.push_slot::<f32>(GraphInfo::VT_RECALL, recall, 0.0);
+  }
+  #[inline]
   pub fn new(_fbb: &'b mut flatbuffers::FlatBufferBuilder<'a>) -> GraphInfoBuilder<'a, 'b> {
     let start = _fbb.start_table();
     GraphInfoBuilder {
@@ -4524,6 +4590,9 @@ impl core::fmt::Debug for GraphInfo<'_> {
       ds.field("layout", &self.layout());
       ds.field("file_bytes", &self.file_bytes());
       ds.field("default_ef", &self.default_ef());
+      ds.field("method", &self.method());
+      ds.field("codes", &self.codes());
+      ds.field("recall", &self.recall());
       ds.finish()
   }
 }

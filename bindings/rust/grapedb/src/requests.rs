@@ -211,6 +211,7 @@ pub struct CreateCollection {
     pub(crate) ttl_field: Option<String>,
     pub(crate) strict_mode_config: Option<Json>,
     pub(crate) change_feed_commits: Option<u64>,
+    pub(crate) recall: Option<f64>,
     pub(crate) if_not_exists: Option<bool>,
 }
 
@@ -226,6 +227,7 @@ impl Members for CreateCollection {
         out.member("ttl_field", &self.ttl_field);
         out.member("strict_mode_config", &self.strict_mode_config);
         out.member("change_feed_commits", &self.change_feed_commits);
+        out.member("recall", &self.recall);
         out.member("if_not_exists", &self.if_not_exists);
     }
 }
@@ -289,6 +291,13 @@ impl<T> Call<'_, CreateCollection, T> {
     /// How many of the latest commits the change feed keeps; 0: no change feed. Default: `0`.
     pub fn change_feed_commits(mut self, value: u64) -> Self {
         self.request.change_feed_commits = Some(value);
+        self
+    }
+
+    /// The share of the nearest points that searches should find, above 0 and up to 1. Default:
+    /// about 0.99.
+    pub fn recall(mut self, value: f64) -> Self {
+        self.request.recall = Some(value);
         self
     }
 
@@ -369,6 +378,7 @@ pub struct UpdateCollection {
     pub(crate) sparse_vectors: Option<Named<SparseVectorDiff>>,
     pub(crate) strict_mode_config: Option<Json>,
     pub(crate) change_feed_commits: Option<u64>,
+    pub(crate) recall: Option<f64>,
 }
 
 impl Members for UpdateCollection {
@@ -382,6 +392,7 @@ impl Members for UpdateCollection {
         out.member("sparse_vectors", &self.sparse_vectors);
         out.member("strict_mode_config", &self.strict_mode_config);
         out.member("change_feed_commits", &self.change_feed_commits);
+        out.member("recall", &self.recall);
     }
 }
 
@@ -437,6 +448,12 @@ impl<T> Call<'_, UpdateCollection, T> {
     /// Another number of commits for the change feed; 0 deletes the feed. Default: unchanged.
     pub fn change_feed_commits(mut self, value: u64) -> Self {
         self.request.change_feed_commits = Some(value);
+        self
+    }
+
+    /// Another `recall`; 0: the default. Default: unchanged.
+    pub fn recall(mut self, value: f64) -> Self {
+        self.request.recall = Some(value);
         self
     }
 }
@@ -1013,6 +1030,7 @@ pub struct SearchParams {
     pub(crate) indexed_only: Option<bool>,
     pub(crate) idf: Option<IdfCorpus>,
     pub(crate) quantization: Option<QuantizationParams>,
+    pub(crate) recall: Option<f64>,
 }
 
 impl Members for SearchParams {
@@ -1022,6 +1040,7 @@ impl Members for SearchParams {
         out.member("indexed_only", &self.indexed_only);
         out.member("idf", &self.idf);
         out.member("quantization", &self.quantization);
+        out.member("recall", &self.recall);
     }
 }
 
@@ -1054,6 +1073,13 @@ impl SearchParams {
     /// How to use the codes of quantised vectors.
     pub fn quantization(mut self, value: impl Into<QuantizationParams>) -> Self {
         self.quantization = Some(value.into());
+        self
+    }
+
+    /// The share of the nearest points to find, above 0 and up to 1; not with `hnsw_ef`. Default:
+    /// that of the collection.
+    pub fn recall(mut self, value: f64) -> Self {
+        self.recall = Some(value);
         self
     }
 }

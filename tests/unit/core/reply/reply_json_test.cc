@@ -168,7 +168,8 @@ TEST(ReplyJson, collection_info_has_qdrants_shape) {
               R"("metadata":{"owner":"x"}},"payload_schema":{},"grape":{"vectors_count":2,)"
               R"("unflushed_vectors":0,"file_bytes":0,"heap_bytes":0,"version":8,)"
               R"("history_hash":"0123456789abcdef","tail_points":0,"last_commit":8,)"
-              R"("graphs":{"":{"layout":"fast","file_bytes":4096,"default_ef":64}}}})");
+              R"("graphs":{"":{"layout":"fast","file_bytes":4096,"default_ef":64,)"
+              R"("method":"graph","codes":"bytes"}}}})");
     info.config.vectors[0].name = "v";
     info.config.vectors[0].memory = storage::Placement::cold;
     EXPECT_NE(result_of(info).find(R"("vectors":{"v":{"size":4,"distance":"Cosine",)"

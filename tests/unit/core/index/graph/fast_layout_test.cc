@@ -100,15 +100,6 @@ TEST(FastLayout, is_used_only_within_the_size_limit) {
     }
 }
 
-TEST(Tuning, gives_hard_data_a_larger_ef) {
-    const TestVectors easy = vectors_of_rank(graph_shape(64), 2100, 8);
-    const TestVectors hard = vectors_of_rank(graph_shape(64, Distance::cosine), 8000, 64);
-    GraphFiles files;
-    const auto segment = files.open(files.write(build_graph(hard)), hard.shape);
-    EXPECT_GT(segment->defaults().ef, build_graph(easy).defaults.ef);
-    EXPECT_GE(GraphTester(hard).recall(*segment, 10), 0.97);
-}
-
 TEST(Tuning, projects_vectors_of_low_rank_in_the_same_way_with_any_number_of_threads) {
     const TestVectors vectors = vectors_of_rank(graph_shape(768), 2100, 12);
     std::vector<std::string> contents;

@@ -45,35 +45,15 @@ TEST(CodeScale, reaches_what_is_near_enough) {
     }
 }
 
-TEST(CodeScale, does_no_more_for_values_further_out) {
-    TestVectors vectors = make_vectors(graph_shape(8), 2000, 12);
-    const auto scale = train_scale(vectors.shape, 1000, vectors.reader());
-    ASSERT_TRUE(scale.ok());
-    EXPECT_TRUE(*scale_fits(*scale, vectors.shape, 1000, vectors.reader(1000)));
-    auto* values = reinterpret_cast<float*>(vectors.stored.data());
-    for (uint32_t i = 1000 * 8; i < 2000 * 8; ++i) values[i] *= 20;
-    EXPECT_FALSE(*scale_fits(*scale, vectors.shape, 1000, vectors.reader(1000)));
-}
-
-// One-hot vectors: every value is either 0 or at the end of the code range.
-TEST(CodeScale, does_for_what_it_was_trained_on) {
-    TestVectors vectors = make_vectors(graph_shape(64), 1000, 12);
-    auto* values = reinterpret_cast<float*>(vectors.stored.data());
-    for (uint32_t i = 0; i < 1000 * 64; ++i) values[i] = i % 64 == i / 64 % 64 ? 1.0F : 0.0F;
-    const auto scale = train_scale(vectors.shape, 1000, vectors.reader());
-    ASSERT_TRUE(scale.ok());
-    EXPECT_TRUE(*scale_fits(*scale, vectors.shape, 1000, vectors.reader()));
-}
-
 TEST(CodeScale, does_no_more_for_one_longer_vector_of_dot) {
     TestVectors vectors = make_vectors(graph_shape(8, Distance::dot), 1000, 12);
     const auto scale = train_scale(vectors.shape, 1000, vectors.reader());
     ASSERT_TRUE(scale.ok());
-    EXPECT_TRUE(*scale_fits(*scale, vectors.shape, 1000, vectors.reader()));
+    EXPECT_TRUE(*lengths_fit(*scale, 1000, vectors.reader()));
     auto* values = reinterpret_cast<float*>(vectors.stored.data());
     const float longest = scale->parameters().norm_max;
     for (uint32_t d = 0; d < 8; ++d) values[500 * 8 + d] = longest * 1.1F / std::sqrt(8.0F);
-    EXPECT_FALSE(*scale_fits(*scale, vectors.shape, 1000, vectors.reader()));
+    EXPECT_FALSE(*lengths_fit(*scale, 1000, vectors.reader()));
 }
 
 }  // namespace

@@ -197,6 +197,13 @@ public final class Options {
             return this;
         }
 
+        /** The share of the nearest points that searches should find, above 0 and up to 1.
+         *  Default: about 0.99. */
+        public CreateCollection recall(double value) {
+            set("recall", value);
+            return this;
+        }
+
         /** Succeed if the collection exists with the same vectors. Default: {@code false}. */
         public CreateCollection ifNotExists(boolean value) {
             set("if_not_exists", value);
@@ -357,6 +364,12 @@ public final class Options {
          *  unchanged. */
         public UpdateCollection changeFeedCommits(long value) {
             set("change_feed_commits", value);
+            return this;
+        }
+
+        /** Another {@code recall}; 0: the default. Default: unchanged. */
+        public UpdateCollection recall(double value) {
+            set("recall", value);
             return this;
         }
 
@@ -1206,6 +1219,13 @@ public final class Options {
         /** How to use the codes of quantised vectors. Default: none. */
         public SearchParams quantization(Consumer<QuantizationParams> options) {
             set("quantization", new QuantizationParams(), options);
+            return this;
+        }
+
+        /** The share of the nearest points to find, above 0 and up to 1; not with {@code
+         *  hnsw_ef}. Default: that of the collection. */
+        public SearchParams recall(double value) {
+            set("recall", value);
             return this;
         }
     }

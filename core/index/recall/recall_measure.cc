@@ -1,0 +1,164 @@
+#include "core/index/recall/recall_measure.h"
+
+#include <algorithm>
+#include <limits>
+
+#include "core/index/flat_search.h"
+#include "core/index/graph/graph_search.h"
+
+namespace grape::index::recall {
+namespace {
+
+using graph::RecallCurve;
+
+constexpr uint32_t kEfs[] = {10,  14,  20,  30,   44,   64,   100,  144,  216,
+                             324, 486, 730, 1100, 1640, 2460, 3700, 5500, 8300};
+// Up to this `ef`, a search is fast even if a scan of a small collection would be faster.
+constexpr uint32_t kCheapEfMax = 216;
+// The sample is too small to show anything beyond this.
+constexpr float kRecallMax = 0.999F;
+constexpr uint32_t kStepsBeyondTarget = 2;
+
+class ByRow final : public RowOrder {
+    bool before(uint32_t row_a, uint32_t row_b) const override { return row_a < row_b; }
+};
+
+class Meter {
+  public:
+    Meter(graph::GraphSegment& graph, const DistinctVectors& vectors, const ExactSample& sample,
+          const std::function<bool()>& stop)
+        : graph_(graph), vectors_(vectors), sample_(sample), stop_(stop) {
+        index_of_row_.resize(size_t{*std::ranges::max_element(vectors.rows)} + 1);
+        for (uint32_t i = 0; i < vectors.size(); ++i) index_of_row_[vectors.rows[i]] = i;
+    }
+
+    struct Measured {
+        RecallCurve curve;
+        // Of a search with the default settings; infinite if that is a scan.
+        double cost = std::numeric_limits<double>::infinity();
+    };
+    base::Result<Measured> measure(bool needs_full_codes, float target);
+
+  private:
+    struct Totals {
+        double wanted = 0, found = 0, cost = 0;
+        float recall() const { return wanted == 0 ? 1 : static_cast<float>(found / wanted); }
+    };
+    base::Result<Totals> search_all(std::span<const ExactQuery> queries, uint32_t ef);
+    base::Status search(const ExactQuery& exact, uint32_t ef, Totals& totals);
+    double cost_of(const graph::GraphReply& reply) const;
+
+    graph::GraphSegment& graph_;
+    const DistinctVectors& vectors_;
+    const ExactSample& sample_;
+    const std::function<bool()>& stop_;
+    std::vector<uint32_t> index_of_row_;
+    graph::GraphScratchPool scratch_{1};
+};
+
+// Costs are the bytes that a scan reads in the same time.
+double Meter::cost_of(const graph::GraphReply& reply) const {
+    constexpr double kPerByte = 1.5, kPerCode = 200, kPerBlock = 1500, kPerScore = 600;
+    const graph::BlockShape& block = graph_.block_shape();
+    double visit = kPerCode + kPerByte * static_cast<double>(block.code_bytes);
+    if (graph_.uses_neighbour_codes()) {
+        visit = kPerBlock + kPerByte * static_cast<double>(block.stride());
+    } else if (graph_.packer() != nullptr && graph_.recall().needs_full_codes) {
+        visit = kPerBlock + 2 * kPerByte * static_cast<double>(graph_.shape().code_bytes());
+    }
+    return static_cast<double>(reply.visits) * visit +
+           reply.scored * (kPerScore + static_cast<double>(vectors_.shape.row_bytes()));
+}
+
+base::Status Meter::search(const ExactQuery& exact, uint32_t ef, Totals& totals) {
+    const graph::GraphShape& shape = vectors_.shape;
+    std::vector<uint32_t> avoided;
+    for (const uint32_t index : exact.left_out) {
+        GRAPE_ASSIGN(const uint32_t node, graph_.find(vectors_.rows[index]));
+        if (!GRAPE_NEVER(node >= graph_.linked_nodes())) avoided.push_back(node);
+    }
+    const vector::ScoreBlock kernel = vector::score_block(shape.datatype, shape.distance);
+    std::vector<uint8_t> stored(shape.row_bytes());
+    const ByRow order;
+    TopK top(ExactQuery::results, order);
+    graph::GraphQuery query;
+    query.query = exact.vector.data();
+    query.k = ExactQuery::results;
+    query.ef = ef;
+    query.avoided = avoided;
+    query.top = &top;
+    query.exact_keys = [&](std::span<const graph::GraphCandidate> candidates,
+                           std::span<float> keys) -> base::Status {
+        for (size_t i = 0; i < candidates.size(); ++i) {
+            GRAPE_TRY(vectors_.read(index_of_row_[candidates[i].row], 1, stored.data()));
+            kernel(query.query, stored.data(), 0, 1, shape.dim, &keys[i]);
+            keys[i] = key_of_score(keys[i], shape.distance);
+        }
+        return {};
+    };
+    GRAPE_ASSIGN(const graph::GraphReply reply, graph_search(graph_, query, scratch_));
+    for (const Candidate& each : top.take()) totals.found += each.key <= exact.last_key ? 1 : 0;
+    totals.wanted += exact.wanted;
+    totals.cost += cost_of(reply);
+    return {};
+}
+
+base::Result<Meter::Totals> Meter::search_all(std::span<const ExactQuery> queries, uint32_t ef) {
+    Totals out;
+    for (const ExactQuery& query : queries) {
+        if (stop_()) return base::Status::make_cancelled("graph build: stopped");
+        GRAPE_TRY(search(query, ef, out));
+    }
+    return out;
+}
+
+base::Result<Meter::Measured> Meter::measure(bool needs_full_codes, float target) {
+    constexpr double kScanPerRow = 40;
+    const double scan =
+        graph_.count() * (kScanPerRow + static_cast<double>(vectors_.shape.row_bytes()));
+    const uint32_t ef_min = graph_.defaults().ef;
+    Measured out;
+    out.curve.needs_full_codes = needs_full_codes;
+    graph_.set_recall(out.curve);
+    std::vector<double> costs;
+    uint32_t reached = 0;
+    for (const uint32_t ef : kEfs) {
+        if (ef > ef_min && ef > graph_.count() / 4) break;  // searches scan then
+        GRAPE_ASSIGN(const Totals typical, search_all(sample_.typical, ef));
+        const double cost = typical.cost / static_cast<double>(sample_.typical.size());
+        if (ef > kCheapEfMax && cost > scan) break;
+        GRAPE_ASSIGN(const Totals remote, search_all(sample_.remote, ef));
+        const RecallCurve::Step step{ef, typical.recall(), remote.recall()};
+        out.curve.steps.push_back(step);
+        costs.push_back(cost);
+        if (ef < ef_min || !step.reaches(std::max(target, RecallCurve::default_target))) continue;
+        if (step.reaches(kRecallMax) || reached++ == kStepsBeyondTarget) break;
+    }
+    if (const RecallCurve::Step* const step = out.curve.step_for(0, ef_min)) {
+        out.cost = costs[static_cast<size_t>(step - out.curve.steps.data())];
+    }
+    return out;
+}
+
+}  // namespace
+
+base::Status measure_recall(graph::GraphSegment& graph, const DistinctVectors& vectors,
+                            const ExactSample& sample, float target,
+                            const std::function<bool()>& stop) {
+    Meter meter(graph, vectors, sample, stop);
+    GRAPE_ASSIGN(Meter::Measured best, meter.measure(false, target));
+    const RecallCurve::Step* const step = best.curve.step_for(0, graph.defaults().ef);
+    // Packed codes are meant to save memory, so searches keep them as long as they work.
+    const bool may_do_better =
+        graph.packer() != nullptr
+            ? step == nullptr
+            : graph.neighbours().bits != 0 && (step == nullptr || step->ef > kCheapEfMax);
+    if (may_do_better) {
+        GRAPE_ASSIGN(Meter::Measured full, meter.measure(true, target));
+        if (full.cost < best.cost) best = std::move(full);
+    }
+    graph.set_recall(std::move(best.curve));
+    return {};
+}
+
+}  // namespace grape::index::recall

@@ -1,0 +1,17 @@
+// Chooses the codes of a graph: bytes if they keep the order of near vectors, otherwise floats.
+// Thread-safe: no shared state.
+#pragma once
+
+#include "core/index/recall/exact_sample.h"
+
+namespace grape::index::recall {
+
+// Returns whether the results of the sample's queries are among the nearest vectors by their codes.
+base::Result<bool> keeps_order(const graph::CodeScale& scale, const DistinctVectors& vectors,
+                               const ExactSample& sample);
+
+// Returns the first scale that keeps the order: the usual one, a wider one, or that of floats.
+base::Result<graph::CodeScale> choose_scale(const DistinctVectors& vectors,
+                                            const ExactSample& sample);
+
+}  // namespace grape::index::recall

@@ -1,0 +1,204 @@
+"""Tests the recall of searches on data of many shapes, against exact searches.
+
+GRAPE_RECALL_SEEDS=100:400 runs the property test with other seeds.
+"""
+
+import os
+
+import grapedb
+import numpy as np
+
+QUERIES = 100
+QUANTIZATIONS = [{"binary": {}}, {"binary": {"encoding": "two_bits"}}, {"binary": {"encoding": "one_and_half_bits"}},
+                 {"product": {"compression": "x16"}}, {"product": {"compression": "x64"}}, {"scalar": {"type": "int8"}}]
+
+
+def create(db, dim, distance, name="c", datatype="float32", **settings):
+    db.request({"pause_background": {}})
+    db.request({"create_collection": {
+        "collection_name": name, "vectors": {"size": dim, "distance": distance, "datatype": datatype},
+        "optimizers_config": {"indexing_threshold": 1}, **settings}})
+    return db.collection(name)
+
+
+def embeddings(rng, count, dim, rank=12):
+    vectors = rng.normal(size=(count, rank)) @ rng.normal(size=(rank, dim))
+    return vectors / np.sqrt(rank * dim)
+
+
+def graph_of(points):
+    return points.info()["grape"]["graphs"][""]
+
+
+def recall_of(points, queries, **options):
+    """A result counts if its score is as good as a true one."""
+    exact = {name: value for name, value in options.items() if name in ("filter", "limit")}
+    found = wanted = 0
+    for truth, hits in zip(points.search_many(queries, exact=True, **exact), points.search_many(queries, **options),
+                           strict=True):
+        low, high = sorted([truth[0].score, truth[-1].score])
+        assert len({hit.id for hit in hits}) == len(truth)
+        found += sum(low <= hit.score <= high for hit in hits)
+        wanted += len(truth)
+    return found / wanted
+
+
+def draw_shape(rng, count, dim):
+    """Returns stored vectors, queries from the same distribution, and the names of their traits."""
+    total = count + QUERIES
+    vectors = embeddings(rng, total, dim, int(rng.choice([4, 12, 32])))
+    traits = [str(each) for each in rng.choice(
+        ["scales", "feature", "clusters", "copies", "near copies", "lengths", "outliers", "offset", "topic", "size"],
+        rng.integers(1, 4), replace=False)]
+    if "scales" in traits:
+        vectors *= 10 ** rng.uniform(-2, 2, dim)
+    if "clusters" in traits:
+        centres = rng.normal(size=(rng.choice([3, 30, 150]), dim)) * 10 ** rng.uniform(-1, 2)
+        vectors += centres[rng.integers(0, len(centres), total)]
+    if "topic" in traits:
+        vectors[rng.random(total) < 0.98] *= 0.05
+    if "feature" in traits:
+        vectors[:, 0] = rng.integers(0, 12, total) * 1000
+    if "offset" in traits:
+        vectors += 20 * rng.normal(size=dim)
+    if "lengths" in traits:
+        vectors *= rng.lognormal(0, rng.choice([0.5, 1.5]), (total, 1))
+    if "outliers" in traits:
+        vectors[rng.random(total) < 0.003] *= 1e4
+    if "size" in traits:
+        vectors *= rng.choice([1e-12, 1e9])
+    stored, queries = vectors[:count], vectors[count:]
+    if "copies" in traits or "near copies" in traits:
+        stored = stored[rng.integers(0, count // rng.choice([3, 20, 100]), count)]
+    if "near copies" in traits:
+        stored = stored * (1 + rng.normal(size=stored.shape) * 10 ** rng.uniform(-4, -2))
+    return stored.astype("float32"), queries.astype("float32"), traits
+
+
+def check_shape(db, seed):
+    rng = np.random.default_rng(seed)
+    dim = [1, 2, 3, 8, 31, 48, 64, 100, 200, 384, 1536][seed % 11]
+    count = 5000 if dim <= 100 else 2500
+    distance = str(rng.choice(["Cosine", "Dot", "Euclid", "Manhattan"]))
+    quantization = QUANTIZATIONS[seed // 2 % len(QUANTIZATIONS)] if seed % 2 else None
+    stored, queries, traits = draw_shape(rng, count, dim)
+    if rng.random() < 0.5:
+        stored = stored[np.argsort(stored[:, 0])]  # the data drifts
+    points = create(db, dim, distance, str(seed), quantization_config=quantization)
+    for part in np.split(np.arange(count), [int(count * rng.choice([0.5, 0.9]))]):
+        points.upsert(part.tolist(), stored[part])
+        points.optimize()
+    recall, graph = recall_of(points, queries), graph_of(points)
+    what = (seed, dim, distance, traits, quantization, recall, graph)
+    assert recall >= 0.95 and abs(recall - graph["recall"]) <= 0.03, what
+    assert db.verify()["problems"] == [], what
+    db.delete_collection(str(seed))
+    return graph
+
+
+def test_recall_is_high_and_reported_on_any_shape():
+    first, end = map(int, os.environ.get("GRAPE_RECALL_SEEDS", "0:33").split(":"))
+    with grapedb.open("db") as db:
+        graphs = [check_shape(db, seed) for seed in range(first, end)]
+    assert sum(graph["method"] == "graph" for graph in graphs) >= 0.75 * len(graphs), graphs
+    assert {graph["codes"] for graph in graphs} == {"bytes", "floats", "quantized"}
+
+
+def test_equal_vectors_share_a_node():
+    rng = np.random.default_rng(1)
+    distinct = embeddings(rng, 500, 48).astype("float32")
+    distinct[0] = 0
+    queries = distinct[1:61] + embeddings(rng, 60, 48).astype("float32") / 4
+    odd = grapedb.Field("odd") == 1
+    with grapedb.open("db") as db:
+        points = create(db, 48, "Cosine")
+        points.create_index("odd", "integer")
+        points.create_index("part", "integer")
+        for first in (0, 4000):
+            ids = range(first, first + 4000)
+            points.upsert(ids, np.tile(distinct, (8, 1)), [{"odd": i // 500 % 2, "part": i % 23} for i in ids])
+            points.optimize()
+        assert graph_of(points)["file_bytes"] < 8000 * 48 * 4
+        points.delete(range(0, 500, 10))  # these are nodes whose copies remain
+        points.upsert([3], distinct[400:401])
+    for optimizes in (False, True):
+        with grapedb.open("db") as db:
+            points = db.collection("c")
+            if optimizes:
+                points.optimize()
+            assert db.verify()["problems"] == []
+            for query in queries:
+                assert points.search(query, limit=3) == points.search(query, limit=3, exact=True)
+            for options in ({}, {"limit": 100}, {"filter": odd}, {"filter": grapedb.Field("part") == 5}):
+                assert points.explain(options.get("filter"))["search"] in ("graph", "codes")
+                assert recall_of(points, queries, **options) >= 0.98, options
+
+
+def test_small_topics_and_many_clusters_are_found():
+    rng = np.random.default_rng(2)
+    vectors = rng.normal(size=(100, 64))[rng.integers(0, 100, 12000)] + embeddings(rng, 12000, 64) * 3
+    vectors[:40] = rng.normal(size=(40, 64))
+    queries = (vectors[:200] + rng.normal(size=(200, 64)) * 0.02).astype("float32")
+    with grapedb.open("db") as db:
+        points = create(db, 64, "Euclid")
+        points.upsert(range(12000), vectors.astype("float32"))
+        points.optimize()
+        assert sum(hits[0].id == i for i, hits in enumerate(points.search_many(queries, 1, ef=20))) >= 197
+
+
+def test_floats_work_with_all_datatypes():
+    rng = np.random.default_rng(3)
+    centres = rng.integers(0, 2, (8, 24)) * 250
+    vectors = (centres[rng.integers(0, 8, 4100)] + rng.integers(0, 3, (4100, 24))).astype("float32")
+    with grapedb.open("db") as db:
+        for datatype in ("uint8", "float16"):
+            for distance in ("Cosine", "Euclid"):
+                points = create(db, 24, distance, datatype + distance, datatype)
+                points.upsert(range(4000), vectors[:4000])
+                points.optimize()
+                assert graph_of(points)["codes"] == "floats"
+                assert recall_of(points, vectors[4000:]) >= 0.95, (datatype, distance)
+
+
+def test_users_choose_the_recall():
+    rng = np.random.default_rng(4)
+    vectors = embeddings(rng, 10300, 64, 24).astype("float32")
+    queries = vectors[10000:]
+    with grapedb.open("db") as db:
+        points = create(db, 64, "Cosine", recall=0.8)
+        points.upsert(range(10000), vectors[:10000])
+        points.optimize()
+    with grapedb.open("db") as db:
+        points = db.collection("c")
+        low = graph_of(points)
+        assert points.info()["config"]["recall"] == 0.8 and 0.8 <= low["recall"] < 0.95
+        assert abs(recall_of(points, queries) - low["recall"]) <= 0.04
+        for wanted in (0.9, 0.97):
+            assert wanted <= points.explain(recall=wanted)["recall"] < 1
+            assert recall_of(points, queries, recall=wanted) >= wanted - 0.02
+        assert points.explain(recall=1)["search"] == "scan"
+        points.update(recall=0)
+        assert "recall" not in points.info()["config"] and graph_of(points)["default_ef"] > low["default_ef"]
+        for call in (lambda: points.update(recall=1.5), lambda: points.search(queries[0], recall=0),
+                     lambda: points.search(queries[0], recall=0.9, ef=20),
+                     lambda: db.create_collection("d", 2, recall=-1)):
+            try:
+                call()
+            except grapedb.InvalidError as error:
+                assert "recall" in str(error)
+            else:
+                raise AssertionError("accepted")
+
+
+def test_health_warns_if_only_a_scan_reaches_the_recall():
+    vectors = np.random.default_rng(5).normal(size=(6050, 256)).astype("float32")
+    with grapedb.open("db") as db:
+        points = create(db, 256, "Manhattan", recall=0.9999)
+        points.upsert(range(6000), vectors[:6000])
+        points.optimize()
+        assert graph_of(points)["method"] == "scan" and recall_of(points, vectors[6000:]) == 1
+        check = db.health()["checks"]["search"]
+        assert check["level"] == "warning" and "collection 'c'" in check["message"]
+        assert points.explain(ef=50)["search"] == "graph"
+        points.update(recall=0.7)
+        assert db.health()["checks"]["search"]["level"] == "healthy" and points.explain()["search"] == "graph"
