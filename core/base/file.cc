@@ -474,4 +474,8 @@ Result<std::vector<uint64_t>> list_numbered(const Path& directory, std::string_v
     return numbers;
 }
 
+std::shared_ptr<File> share(File file) {
+    return std::make_shared<File>(std::move(file));
+}
+
 }  // namespace grape::base

@@ -10,6 +10,7 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <memory>
 #include <span>
 #include <string>
 #include <vector>
@@ -147,5 +148,9 @@ uint64_t number_of_name(std::string_view name, std::string_view suffix);
 // Returns the numbers of all files with this suffix, in ascending order.
 Result<std::vector<uint64_t>> list_numbered(const Path& directory, std::string_view suffix,
                                             FileFaults* faults);
+
+// std::make_shared for code that is compiled without RTTI. UndefinedBehaviorSanitizer needs the
+// type information of the pointer's counter.
+std::shared_ptr<File> share(File file);
 
 }  // namespace grape::base

@@ -43,7 +43,7 @@ Status write_page(EnvContext& context, const StoreRoot& root) {
                  base::File::open(temporary, base::File::Mode::create, context.faults));
     GRAPE_TRY(file.write_at(0, base::Bytes(page)));
     GRAPE_TRY(file.sync());
-    auto written = std::make_shared<const base::File>(std::move(file));
+    auto written = base::share(std::move(file));
     GRAPE_TRY(rename_over(context, temporary, context.path_of("CURRENT")));
     constexpr size_t kChecksumAt = kStorePageHeaderBytes - sizeof(uint64_t);
     context.of_current.set(std::move(written), kChecksumAt,

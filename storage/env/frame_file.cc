@@ -29,7 +29,7 @@ FrameWriter::FrameWriter(EnvContext& context, base::File file, const FileIdentit
                          uint64_t checksum)
     : context_(context),
       identity_(identity),
-      file_(std::make_shared<base::File>(std::move(file))),
+      file_(base::share(std::move(file))),
       frame_(kStoreFrameHeaderBytes),
       previous_(checksum) {
     note_checksum(kAppendHeaderBytes);
