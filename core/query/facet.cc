@@ -31,11 +31,10 @@ MatchScalar facet_value(std::string_view key, FieldKind kind) {
 // Returns the rows that the index would count wrongly: it lacks some of their values, or it may
 // have two keys for one UUID.
 Result<RowBitset> uncountable_rows(const ShardSource& shard, const FieldIndex& field) {
-    std::vector<index::field::FieldLookup> lookups = {RowFact{RowFact::Kind::other}};
-    if (std::popcount(field.uuid_spellings()) > 1) {
-        lookups.emplace_back(index::field::CountRange{2, UINT64_MAX});
-        lookups.emplace_back(RowFact{RowFact::Kind::several});
-    }
+    const index::field::FieldLookup all[] = {RowFact{RowFact::Kind::other},
+                                             index::field::CountRange{2, UINT64_MAX},
+                                             RowFact{RowFact::Kind::several}};
+    const std::span lookups(all, std::popcount(field.uuid_spellings()) > 1 ? std::size(all) : 1);
     RowBitset out(shard.high());
     const auto add = [&](std::span<const uint32_t> rows, VersionInterval interval) {
         for (const uint32_t row : rows) {
