@@ -23,7 +23,7 @@ struct Closer {
 
 Result<std::string> read_all(const std::string& path) {
     const std::unique_ptr<gzFile_s, Closer> file(gzopen(path.c_str(), "rb"));
-    if (!file) return Status::make_not_found(path, ": cannot be opened");
+    if (!file) return Status::make_not_found(path, ": cannot be opened; run ./dev bench data");
     std::string out;
     std::vector<char> buffer(1 << 20);
     while (true) {
@@ -98,6 +98,8 @@ constexpr Files kFiles[] = {
     {"sift200", "sift128-base-200k-u8.npy", "sift128-query-5k-u8.npy", "Euclid", false},
     {"sift1000", "sift128-base-200k-u8.npy", "sift128-query-5k-u8.npy", "Euclid", false, 4},
     {"gloss", "gloss384-base-i8.npy", "gloss384-query-i8.npy", "Cosine", true},
+    {"mpnet", "mpnet768-base.npy", "mpnet768-query.npy", "Cosine", false},
+    {"dot", "dot128-base.npy", "dot128-query.npy", "Dot", false},
 };
 
 }  // namespace

@@ -1,5 +1,5 @@
 // Loads the real data sets used by benchmarks, as rows of floats. They are not part of the
-// repository; the default folder is ../shared/data. Thread-safe: no shared state.
+// repository; the default folder is build/data. Thread-safe: no shared state.
 #pragma once
 
 #include <cstdint>

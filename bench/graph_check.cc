@@ -27,7 +27,7 @@ namespace {
 constexpr size_t kSearchesAtOnce = 128;
 
 struct Options {
-    std::string data = "../shared/data";
+    std::string data = "build/data";
     std::vector<std::string> sets = {"fashion"};
     size_t rows = SIZE_MAX, exact = SIZE_MAX;
 };

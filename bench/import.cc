@@ -35,7 +35,7 @@ double seconds_since(Clock::time_point start) {
 }
 
 struct Options {
-    std::string data = "../shared/data", keep, reopen;
+    std::string data = "build/data", keep, reopen;
     std::vector<std::string> sets = {"sift200", "fashion"};
     size_t check = 2000, points_per_request = 1000;
     std::string durability = "full";

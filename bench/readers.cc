@@ -40,7 +40,7 @@ constexpr std::chrono::milliseconds kWindow{100};
 const char* const kCollection = "readers";
 
 struct Options {
-    std::string data = "../shared/data";
+    std::string data = "build/data";
     size_t base = 200'000, more = 50'000, rate = 1000, readers = 4, rounds = 5;
     double seconds = 10;
 };

@@ -32,7 +32,7 @@ constexpr size_t kAtOnce = 1000, kSearchesAtOnce = 100;
 constexpr double kRecallMin = 0.97, kFilteredMin = 0.95, kLossMax = 0.01;
 
 struct Options {
-    std::string data = "../shared/data";
+    std::string data = "build/data";
     std::vector<std::string> sets = {"gloss"};
     size_t rows = SIZE_MAX, queries = 500, limit = 10, replacements = 10;
 };

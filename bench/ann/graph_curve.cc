@@ -32,7 +32,7 @@ namespace {
 constexpr size_t kAnswers = 10;
 
 struct Arguments {
-    std::string set, folder = "../shared/data";
+    std::string set, folder = "build/data";
     size_t rows = SIZE_MAX, queries = 1000;
     index::graph::GraphBuildOptions options;
     std::vector<uint32_t> efforts;

@@ -63,8 +63,9 @@ def resident_bytes():
 class Engine:
     """A built index and one of its search functions. Grape has two: single and batch."""
 
-    def __init__(self, peer, search, vectors, costs):
-        self.peer, self.search, self.vectors, self.costs = peer, search, vectors, costs
+    def __init__(self, peer, search, vectors, distance, costs):
+        self.peer, self.search, self.costs = peer, search, costs
+        self.vectors, self.distance = vectors, distance
 
     def run(self, queries, truth, effort):
         """Returns (recall, QPS)."""
@@ -74,7 +75,7 @@ class Engine:
         seconds = time.process_time() - start
         if hasattr(self.peer, "ids"):
             found = self.peer.ids(found, K)
-        return sets.recall(self.vectors, queries, truth, found), len(queries) / seconds
+        return sets.recall(self.vectors, queries, truth, found, self.distance), len(queries) / seconds
 
     def choose_efforts(self, queries, truth):
         """Returns a list of efforts. A sweep ends at a recall above RECALL_MAX. If the engine has
@@ -105,9 +106,9 @@ def build(name, vectors, distance):
     peer.build(vectors)
     costs = {"build_cpu_s": round(cpu_seconds() - cpu, 2),
              "memory_bytes": max(0, resident_bytes() - before)}
-    batch = Engine(peer, peer.batch, vectors, costs)
+    batch = Engine(peer, peer.batch, vectors, distance, costs)
     if hasattr(peer, "single"):
-        return {name: Engine(peer, peer.single, vectors, costs), name + "-batch": batch}
+        return {name: Engine(peer, peer.single, vectors, distance, costs), name + "-batch": batch}
     return {name: batch}
 
 
@@ -165,7 +166,7 @@ def speed_at(points, target):
 def run_set(name, others, arguments):
     vectors, queries, distance = sets.load(arguments.folder, name, arguments.rows,
                                            arguments.queries)
-    truth = sets.furthest_true(vectors, queries, K)
+    truth = sets.furthest_true(vectors, queries, K, distance)
     engines = {}
     try:
         for engine in ("grape", *others):
@@ -248,7 +249,7 @@ def parse_arguments():
     parser.add_argument("--rows", type=int,
                         help="maximum number of vectors per data set (default: all)")
     parser.add_argument("--out", required=True, help="file for the results, in JSON")
-    parser.add_argument("--folder", default="../shared/data", help="directory with the data sets")
+    parser.add_argument("--folder", default="build/data", help="directory with the data sets")
     parser.add_argument("--queries", type=int, default=2000,
                         help="maximum number of queries per data set (default: %(default)s)")
     arguments = parser.parse_args()

@@ -68,7 +68,7 @@ def main():
     parser.add_argument("--library", dest="shared_object", required=True,
                         help="path of libengine_grape.so")
     parser.add_argument("--out", required=True, help="file for the results, in JSON")
-    parser.add_argument("--folder", default="../shared/data",
+    parser.add_argument("--folder", default="build/data",
                         help="directory with the data set `gloss`")
     parser.add_argument("--work", help="directory for the databases (default: that of --out)")
     parser.add_argument("--rows", type=int, default=57_000,

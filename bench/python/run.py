@@ -116,7 +116,7 @@ def measure_client(name, client, data, searches):
 
 def main():
     parser = argparse.ArgumentParser(description="Compares Grape's Python package with others.")
-    parser.add_argument("--folder", default="../shared/data", help="directory with the data set `gloss`")
+    parser.add_argument("--folder", default="build/data", help="directory with the data set `gloss`")
     parser.add_argument("--rows", type=int, default=57_000, help="number of vectors (default: %(default)s)")
     options = parser.parse_args()
     data = load(options.folder, options.rows)

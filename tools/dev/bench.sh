@@ -2,10 +2,10 @@
 
 # peer_folder NAME INSTALLER: creates a Python virtual environment in build/NAME, installs the other
 # engines by calling `INSTALLER FOLDER`, and prints the path of its Python interpreter. Installs again
-# only if INSTALLER or a requirements.txt in bench/ has changed. Exits if the installation fails.
+# only if INSTALLER or its requirements.txt has changed. Exits if the installation fails.
 peer_folder() {
     local folder="$BUILD/$1" wanted
-    wanted=$(cat bench/*/requirements.txt; declare -f "$2")
+    wanted=$(declare -f "$2" | grep -o 'bench/[a-z]*/requirements.txt' | xargs cat; declare -f "$2")
     if [ "$(cat "$folder/.complete" 2>/dev/null)" != "$wanted" ]; then
         say "installing the other engines into build/$1"
         rm -rf "$folder"
@@ -24,6 +24,18 @@ install_ann_peers() {
 
 install_engine_peers() {
     "$1/bin/pip" install --quiet -r bench/engine/requirements.txt
+}
+
+install_data_tools() {
+    "$1/bin/pip" install --quiet -r bench/data/requirements.txt
+}
+
+# `./dev bench data --sets fashion,gloss`
+bench_data() {
+    need_packages wordnet-base dataset-fashion-mnist
+    local python
+    python=$(peer_folder data-tools install_data_tools)
+    "$python" -B bench/data/make.py "$@"
 }
 
 # `./dev bench ann --sets fashion,lsi --peers symphonyqg,hnswlib --rows 50000 --out FILE.json`

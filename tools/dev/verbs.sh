@@ -22,6 +22,8 @@ usage: ./dev COMMAND [OPTION...]
                        options as `test`
   bench [NAME] [-- OPTION...]
                        build and run all benchmarks in bench/, or the one called NAME
+  bench data [--sets fashion,lsi,sift200,dot,gloss,mpnet]
+                       make the data sets of the benchmarks, in build/data
   bench ann --out FILE.json [--sets fashion,lsi,sift200,gloss] [--peers symphonyqg,hnswlib]
                        compare with other libraries: recall, speed, build time, memory
   bench engine --out FILE.json
@@ -127,7 +129,7 @@ verb_bench() {
         shift
     fi
     [ "${1:-}" = -- ] && shift
-    if [[ $name =~ ^(cluster|deleting|encryption|python|relevance|scaling|server)$ ]]; then
+    if [[ $name =~ ^(cluster|data|deleting|encryption|python|relevance|scaling|server)$ ]]; then
         "bench_$name" "$@"
         return
     fi

@@ -4,7 +4,7 @@ Each module has a class `Peer` with these members:
   package                       name of the Python package, or None
   sweeps                        sequences of search settings ("efforts"), each in order of rising
                                 recall; a graph has one sequence, with values of `ef`
-  Peer(dim, distance)           constructor; distance is "Euclid", or "Cosine" for unit vectors
+  Peer(dim, distance)           constructor; distance is "Euclid", "Dot", or "Cosine" for unit vectors
   build(vectors)                indexes an f32 array with all cores; the id of a vector is its row
                                 number
   batch(queries, k, effort)     searches for all queries with one thread; returns an array of ids,
@@ -33,6 +33,7 @@ FILES = {
     "hnswlib": "hnswlib_peer.py",
     "usearch": "usearch_peer.py",
     "qdrant-edge": "qdrant_edge_peer.py",
+    "zvec": "zvec_peer.py",
 }
 OTHERS = tuple(name for name in FILES if name != "grape")
 CORES = len(os.sched_getaffinity(0))

@@ -12,13 +12,14 @@ class Peer:
 
     def __init__(self, dim, distance):
         self.dim = dim
+        self.metric = faiss.METRIC_INNER_PRODUCT if distance == "Dot" else faiss.METRIC_L2
         self.index = None
 
     def build(self, vectors):
         faiss.omp_set_num_threads(peers.CORES)
         # For unit vectors, Euclidean distance gives the same order as cosine distance.
         layout = f"IVF{peers.partition_count(vectors)},PQ{self.dim // 2}x4fs,RFlat"
-        self.index = faiss.index_factory(self.dim, layout, faiss.METRIC_L2)
+        self.index = faiss.index_factory(self.dim, layout, self.metric)
         # Suppresses a warning about small inputs.
         faiss.extract_index_ivf(self.index).cp.min_points_per_centroid = 1
         self.index.train(vectors)

@@ -10,7 +10,7 @@ class Peer:
     sweeps = (peers.EF_VALUES,)
 
     def __init__(self, dim, distance):
-        metric = faiss.METRIC_INNER_PRODUCT if distance == "Cosine" else faiss.METRIC_L2
+        metric = faiss.METRIC_INNER_PRODUCT if distance != "Euclid" else faiss.METRIC_L2
         self.index = faiss.IndexHNSWFlat(dim, 16, metric)
         self.index.hnsw.efConstruction = 200
 

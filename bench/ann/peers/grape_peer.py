@@ -11,7 +11,7 @@ import numpy
 
 import peers
 
-COSINE, EUCLID = 1, 3
+DISTANCES = {"Cosine": 1, "Dot": 2, "Euclid": 3}
 ROWS_AT_ONCE = 10_000
 
 
@@ -28,8 +28,7 @@ class Peer:
         self.folder = tempfile.mkdtemp(prefix="grape-ann-")
         self.db = ctypes.c_void_p(self.calls.bench_open(
             os.path.join(self.folder, "db").encode()))
-        self.call("ann_create", ctypes.c_uint32(dim),
-                  ctypes.c_int32(COSINE if distance == "Cosine" else EUCLID))
+        self.call("ann_create", ctypes.c_uint32(dim), ctypes.c_int32(DISTANCES[distance]))
 
     def call(self, name, *arguments):
         status = getattr(self.calls, name)(self.db, *arguments)

@@ -10,7 +10,7 @@ class Peer:
     sweeps = (peers.EF_VALUES,)
 
     def __init__(self, dim, distance):
-        self.index = hnswlib.Index(space="ip" if distance == "Cosine" else "l2", dim=dim)
+        self.index = hnswlib.Index(space="ip" if distance != "Euclid" else "l2", dim=dim)
 
     def build(self, vectors):
         self.index.init_index(max_elements=len(vectors), M=16, ef_construction=200)

@@ -13,12 +13,12 @@ class Peer:
     sweeps = peers.PARTITION_SWEEPS
 
     def __init__(self, dim, distance):
-        self.cosine = distance == "Cosine"
+        self.cosine, self.products = distance == "Cosine", distance != "Euclid"
         self.index = None
 
     def build(self, vectors):
         # Anisotropic quantisation is designed for dot products; NaN disables it.
-        metric, threshold = ("dot_product", 0.2) if self.cosine else ("squared_l2", float("nan"))
+        metric, threshold = ("dot_product", 0.2) if self.products else ("squared_l2", float("nan"))
         builder = scann.scann_ops_pybind.builder(vectors, 10, metric)
         builder.set_n_training_threads(peers.CORES)
         builder.tree(peers.partition_count(vectors), 1, training_sample_size=len(vectors),

@@ -14,7 +14,7 @@ class Peer:
     def __init__(self, dim, distance):
         # For unit vectors, Euclidean distance gives the same order as cosine distance.
         self.index = rabitqlib.SymqgIndex(dim, nbits=self.bits, max_degree=32, ef_construction=200,
-                                          metric="l2", seed=1)
+                                          metric="ip" if distance == "Dot" else "l2", seed=1)
 
     def build(self, vectors):
         self.index.add(vectors, num_threads=peers.CORES)

@@ -11,7 +11,7 @@ class Peer:
     sweeps = (peers.EF_VALUES,)
 
     def __init__(self, dim, distance):
-        self.index = usearch.index.Index(ndim=dim, metric="ip" if distance == "Cosine" else "l2sq",
+        self.index = usearch.index.Index(ndim=dim, metric="ip" if distance != "Euclid" else "l2sq",
                                          dtype="f16", connectivity=16, expansion_add=200)
 
     def build(self, vectors):

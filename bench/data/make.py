@@ -1,0 +1,132 @@
+"""Makes the data sets of the benchmarks from Debian's packages and public models.
+
+A set whose files exist is not made again. docs/benchmarks.md describes the sets.
+"""
+
+import argparse
+import gzip
+import io
+import json
+import sys
+from collections.abc import Callable
+from pathlib import Path
+from typing import Any
+
+import cv2
+import numpy
+import wordnet
+from numpy.typing import NDArray
+from sentence_transformers import SentenceTransformer
+from sklearn.decomposition import TruncatedSVD
+from sklearn.feature_extraction.text import TfidfVectorizer
+
+Array = NDArray[Any]
+Contents = tuple[Array | bytes, ...]
+
+WORDNET = Path("/usr/share/wordnet")
+FASHION = Path("/usr/share/datasets/fashion-mnist")
+IDX_HEADER_BYTES = 16
+
+
+def images(name: str) -> Array:
+    data = gzip.decompress((FASHION / f"{name}-images-idx3-ubyte.gz").read_bytes())
+    return numpy.frombuffer(data, numpy.uint8, offset=IDX_HEADER_BYTES).reshape(-1, 28 * 28)
+
+
+def fashion() -> Contents:
+    return images("train"), images("t10k")
+
+
+def sift200() -> Contents:
+    """Four descriptors of each image. The queries come from other images than the vectors."""
+    sift = cv2.SIFT_create()
+    places = [cv2.KeyPoint(x, y, 2.5, 0) for x in (10, 18) for y in (10, 18)]
+
+    def describe(pixels: Array) -> Array:
+        return numpy.vstack([sift.compute(image.reshape(28, 28), places)[1] for image in pixels]).astype(numpy.uint8)
+
+    return describe(images("train")[:50_000]), describe(images("t10k")[:1250])
+
+
+def embed(model: str, texts: list[str]) -> Array:
+    encoder = SentenceTransformer(f"sentence-transformers/{model}", device="cpu")
+    return numpy.asarray(encoder.encode(texts, batch_size=128, normalize_embeddings=True), numpy.float32)
+
+
+def gloss() -> Contents:
+    entries = wordnet.read(WORDNET)[0][:60_000]
+    vectors = embed("all-MiniLM-L6-v2", [entry["definition"] for entry in entries])
+    codes = numpy.rint(vectors * (127 / numpy.abs(vectors).max(axis=1, keepdims=True))).astype(numpy.int8)
+    return codes[:57_000], codes[57_000:], "".join(json.dumps(entry) + "\n" for entry in entries[:57_000]).encode()
+
+
+def mpnet() -> Contents:
+    """Short definitions only, because the model's time grows with the length of a text."""
+    texts = dict.fromkeys(entry["definition"] for entry in wordnet.read(WORDNET)[0] if len(entry["definition"]) <= 56)
+    vectors = embed("all-mpnet-base-v2", list(texts)[:52_000])
+    return vectors[:50_000], vectors[50_000:]
+
+
+def topics(dim: int, norm: str | None) -> Array:
+    """TF-IDF and SVD of all definitions and examples, in a fixed random order."""
+    entries, examples = wordnet.read(WORDNET)
+    texts = [" ".join([*entry["words"], entry["definition"]]) for entry in entries] + examples
+    weights = TfidfVectorizer(min_df=5, stop_words="english", norm=norm, dtype=numpy.float32).fit_transform(texts)
+    vectors = TruncatedSVD(dim, random_state=1).fit_transform(weights[weights.getnnz(axis=1) > 0])
+    return numpy.asarray(numpy.random.default_rng(1).permutation(vectors), numpy.float32)
+
+
+def lsi() -> Contents:
+    vectors = topics(100, "l2")
+    vectors /= numpy.linalg.norm(vectors, axis=1, keepdims=True)
+    return vectors[5000:].astype(numpy.float16), vectors[:5000]
+
+
+def dot() -> Contents:
+    """Like the factors of a recommender, the vectors keep their different lengths."""
+    vectors = topics(128, None)
+    return vectors[2000:102_000], vectors[:2000]
+
+
+SETS: dict[str, tuple[Callable[[], Contents], tuple[str, ...]]] = {
+    "fashion": (fashion, ("fashion-train.npy.gz", "fashion-test.npy.gz")),
+    "lsi": (lsi, ("lsi100-base-f16.npy", "lsi100-query.npy")),
+    "sift200": (sift200, ("sift128-base-200k-u8.npy", "sift128-query-5k-u8.npy")),
+    "dot": (dot, ("dot128-base.npy", "dot128-query.npy")),
+    "gloss": (gloss, ("gloss384-base-i8.npy", "gloss384-query-i8.npy", "gloss384-payload.jsonl.gz")),
+    "mpnet": (mpnet, ("mpnet768-base.npy", "mpnet768-query.npy")),
+}
+
+
+def save(path: Path, content: Array | bytes) -> None:
+    """The file appears only when it is complete, so an interrupted run can be repeated."""
+    if not isinstance(content, bytes):
+        buffer = io.BytesIO()
+        numpy.save(buffer, content)
+        content = buffer.getvalue()
+    partial = path.with_suffix(".partial")
+    partial.write_bytes(gzip.compress(content, 1, mtime=0) if path.suffix == ".gz" else content)
+    partial.replace(path)
+
+
+def main() -> None:
+    parser = argparse.ArgumentParser(prog="./dev bench data", description=__doc__)
+    parser.add_argument("--sets", default=",".join(SETS), help="names, separated by commas (default: %(default)s)")
+    parser.add_argument("--folder", type=Path, default=Path("build/data"), help="default: %(default)s")
+    arguments = parser.parse_args()
+    names = arguments.sets.split(",")
+    if unknown := [name for name in names if name not in SETS]:
+        parser.error(f"argument --sets: {unknown[0]} is unknown (allowed: {', '.join(SETS)})")
+    arguments.folder.mkdir(parents=True, exist_ok=True)
+    for name in names:
+        make, files = SETS[name]
+        paths = [arguments.folder / file for file in files]
+        if not all(path.exists() for path in paths):
+            print(f"making {name}", file=sys.stderr, flush=True)
+            for path, content in zip(paths, make(), strict=True):
+                save(path, content)
+        print(name, *paths)
+
+
+if __name__ == "__main__":
+    main()
