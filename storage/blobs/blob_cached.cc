@@ -7,6 +7,9 @@
 // cheaper than a page fault for each page, and it turns a read error or a truncated file into a
 // Status instead of SIGBUS.
 //
+// Stretches that get many small reads are moved to huge pages, if the kernel can do so for the
+// file system. Graph searches otherwise miss the TLB in nearly every step.
+//
 // Thread-safe.
 #include <sys/mman.h>
 #include <unistd.h>
@@ -15,11 +18,15 @@
 #include <atomic>
 #include <cerrno>
 #include <memory>
+#include <vector>
 
 #include "storage/blobs/blob_disk.h"
 
 #ifndef MADV_POPULATE_READ
 #define MADV_POPULATE_READ 22  // since Linux 5.14; older kernels return EINVAL
+#endif
+#ifndef MADV_COLLAPSE
+#define MADV_COLLAPSE 25  // since Linux 6.1
 #endif
 
 namespace grape::storage::blobs {
@@ -30,6 +37,10 @@ using base::Result;
 using base::Status;
 
 constexpr uint64_t kExtentPages = 256;  // 1 MiB: 5.9 ms per 100 MB; with 64 KiB: 7.3 ms
+constexpr uint64_t kHugePageBytes = 2u << 20;
+// A move takes about 1 ms and loads the whole huge page, so small reads must first have touched
+// half as many pages as it holds. Scans have larger reads, and gain nothing.
+constexpr uint64_t kSmallReadBytes = 64u << 10, kHotPages = 255;
 
 class AtomicBits {
   public:
@@ -73,7 +84,9 @@ class AtomicBits {
 class FileMap {
   public:
     FileMap(std::shared_ptr<BlobDirectory> directory, uint64_t size)
-        : directory_(std::move(directory)), counted_bytes_(size) {
+        : directory_(std::move(directory)),
+          counted_bytes_(size),
+          heat_(static_cast<size_t>(size / kHugePageBytes)) {
         const uint64_t bytes_max = directory_->options.mapped_bytes_max;
         const bool few = directory_->maps.fetch_add(1) < directory_->options.maps_max;
         const uint64_t others = directory_->mapped_bytes.fetch_add(size);
@@ -95,10 +108,15 @@ class FileMap {
     size_t size() const { return size_; }
     // Loads the file's bytes [offset, offset + size) into memory, or returns the read error.
     Status populate(uint64_t offset, uint64_t size, const std::string& path) const;
+    void note_small_read(uint64_t offset, uint64_t size) const;
+    size_t heap_bytes() const { return heat_.size(); }
 
   private:
     const std::shared_ptr<BlobDirectory> directory_;  // shared with the store
     const uint64_t counted_bytes_;
+    // For each huge page, the pages that small reads have touched, up to kHotPages. Counts that
+    // threads lose by racing do not matter.
+    mutable std::vector<std::atomic<uint8_t>> heat_;
     void* data_ = nullptr;
     size_t size_ = 0;
     bool allowed_ = false;
@@ -137,8 +155,8 @@ class CachedBlob final : public Blob {
 
 size_t CachedBlob::heap_bytes() const {
     const BlobLayout& layout = file_.layout();
-    return sizeof(*this) + file_.heap_bytes() + AtomicBits::bytes(layout.page_count) +
-           AtomicBits::bytes(layout.table_page_count);
+    return sizeof(*this) + file_.heap_bytes() + map_->heap_bytes() +
+           AtomicBits::bytes(layout.page_count) + AtomicBits::bytes(layout.table_page_count);
 }
 
 Result<BlobView> CachedBlob::read(uint64_t offset, uint64_t size) const {
@@ -146,6 +164,7 @@ Result<BlobView> CachedBlob::read(uint64_t offset, uint64_t size) const {
     if (size != 0 && !pages_.all()) {
         GRAPE_TRY(verify_pages(offset / kBlobPageBytes, (offset + size - 1) / kBlobPageBytes + 1));
     }
+    if (size <= kSmallReadBytes) map_->note_small_read(BlobLayout::page_offset(0) + offset, size);
     return BlobView(
         Bytes(map_->data() + BlobLayout::page_offset(0) + offset, static_cast<size_t>(size)));
 }
@@ -207,6 +226,18 @@ Result<bool> FileMap::map(const base::File& file) {
     data_ = data;
     size_ = size;
     return true;
+}
+
+void FileMap::note_small_read(uint64_t offset, uint64_t size) const {
+    const auto index = static_cast<size_t>(offset / kHugePageBytes);
+    if (index >= heat_.size()) return;
+    const uint8_t before = heat_[index].load(std::memory_order_relaxed);
+    if (before == kHotPages) return;
+    const uint64_t after = std::min(kHotPages, before + 1 + size / kBlobPageBytes);
+    heat_[index].store(static_cast<uint8_t>(after), std::memory_order_relaxed);
+    if (after < kHotPages) return;
+    // Only a hint, so a failure does not matter.
+    ::madvise(static_cast<uint8_t*>(data_) + index * kHugePageBytes, kHugePageBytes, MADV_COLLAPSE);
 }
 
 Status FileMap::populate(uint64_t offset, uint64_t size, const std::string& path) const {
