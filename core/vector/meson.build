@@ -36,10 +36,13 @@ if host_machine.cpu_family() == 'x86_64'
   vector_code_targets = {
     'sse41': ['-msse4.1'],
     'avx2': ['-mavx2'],
+    'avx512': ['-mavx512f', '-mavx512bw'],
     'vnni': ['-mavx512f', '-mavx512bw', '-mavx512vnni'],
   }
   if cpp.get_id() == 'gcc'
-    vector_code_targets += {'vnni': vector_code_targets['vnni'] + ['-Wno-uninitialized', '-Wno-maybe-uninitialized']}
+    foreach target : ['avx512', 'vnni']
+      vector_code_targets += {target: vector_code_targets[target] + ['-Wno-uninitialized', '-Wno-maybe-uninitialized']}
+    endforeach
   endif
 elif host_machine.cpu_family() == 'aarch64' and host_machine.endian() == 'little'
   vector_code_targets = {'neon': []}
@@ -56,7 +59,7 @@ endforeach
 
 vector_lib = static_library('grape_vector',
   'convert.cc', 'datatype.cc', 'dispatch.cc', 'distance_scalar.cc', 'sparse.cc',
-  'codes/code_dispatch.cc', 'codes/code_encode.cc', 'codes/code_scalar.cc', 'codes/rotation.cc',
+  'codes/code_dispatch.cc', 'codes/code_scalar.cc', 'codes/rotation.cc',
   'codes/wide_codes.cc',
   cpp_args: vector_kernel_args,
   include_directories: root_inc,

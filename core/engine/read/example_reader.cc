@@ -7,6 +7,7 @@
 #include "core/engine/read/idf_weights.h"
 #include "core/engine/snapshot/vector_input.h"
 #include "core/engine/snapshot/vector_model.h"
+#include "core/vector/convert.h"
 
 namespace grape::engine::read {
 
@@ -145,7 +146,9 @@ Result<std::vector<ExampleReader::Plain>> ExampleReader::read_plains(
 
 Result<query::Example> ExampleReader::encode(Plain plain, const FieldPath& at) const {
     // An average can overflow.
-    if (!std::ranges::all_of(plain.values, [](float value) { return std::isfinite(value); }))
+    size_t position = 0;
+    if (vector::check(plain.values, vector::Datatype::f32, vector::Distance::dot, &position) !=
+        vector::Check::ok)
         return Status::make_invalid(
             at.say("the examples result in a vector with infinite elements"));
     if (field_.shape.kind == VectorKind::sparse) {

@@ -76,10 +76,7 @@ struct MemoryNodes {
         __builtin_prefetch(at);
         __builtin_prefetch(at + 64);
     }
-    void prefetch_block(uint32_t node, size_t first, size_t end) const {
-        const uint8_t* const at = base + stride * node;
-        for (size_t i = first; i < end; i += 64) __builtin_prefetch(at + i);
-    }
+    const uint8_t* address(uint32_t node) const { return base + stride * node; }
 };
 
 // Writes the unvisited neighbours of `node` to `fresh` and marks them as visited. Returns their

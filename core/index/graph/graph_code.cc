@@ -96,7 +96,11 @@ CodeScale::CodeScale(const GraphShape& shape, Parameters parameters)
 void CodeScale::rotate(std::span<float> values) const {
     if (rotation_ == nullptr) return;
     constexpr float kMost = 1e30F;  // sums of larger values may overflow
-    for (float& value : values) value = std::clamp(value, -kMost, kMost);
+    size_t position = 0;
+    // This check is much faster than the loop, and nearly all vectors pass it.
+    if (vector::check(values, Datatype::f16, Distance::dot, &position) != vector::Check::ok) {
+        for (float& value : values) value = std::clamp(value, -kMost, kMost);
+    }
     rotation_->apply(values);
 }
 

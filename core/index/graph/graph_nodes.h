@@ -31,9 +31,7 @@ class CachedNodes {
         return check(node) && memory_.block(node, out);
     }
     void prefetch_links(uint32_t) const {}
-    void prefetch_block(uint32_t node, size_t first, size_t end) const {
-        memory_.prefetch_block(node, first, end);
-    }
+    const uint8_t* address(uint32_t node) const { return memory_.address(node); }
     const base::Status& status() const { return status_; }
 
   private:
@@ -86,7 +84,7 @@ class ColdNodes {
         return true;
     }
     void prefetch_links(uint32_t) const {}
-    void prefetch_block(uint32_t, size_t, size_t) const {}
+    const uint8_t* address(uint32_t) const { return nullptr; }
     const base::Status& status() const { return status_; }
 
   private:

@@ -10,19 +10,24 @@
 #pragma once
 
 #include <algorithm>
+#include <bit>
 #include <cmath>
 #include <cstdint>
 #include <cstring>
+#include <limits>
 #include <span>
 #include <vector>
+
+#include "core/vector/codes/code_distance.h"
 
 namespace grape::index::graph {
 
 // Inserts `entry` into the sorted range [first, last), which grows by one, and returns its
 // position. Near the end, one loop is twice as fast as a binary search followed by a move.
-inline uint64_t* insert_sorted(uint64_t* first, uint64_t* last, uint64_t entry) {
+template <typename Entry>
+Entry* insert_sorted(Entry* first, Entry* last, Entry entry) {
     constexpr std::ptrdiff_t kLoopMax = 64;
-    uint64_t* position = last;
+    Entry* position = last;
     if (last - first > kLoopMax && entry < last[-kLoopMax]) {
         position = std::lower_bound(first, last - kLoopMax, entry);
         std::copy_backward(position, last, last + 1);
@@ -117,37 +122,50 @@ class CandidatePool {
 // several times.
 class Frontier {
   public:
-    static uint64_t entry(uint32_t distance, uint32_t node) {
-        return uint64_t{distance} << 32 | node;
+    // Entries are doubles, because all CPUs can take the minimum of several at once. The offset
+    // avoids denormal numbers and NaN.
+    static double entry(uint32_t distance, uint32_t node) {
+        return std::bit_cast<double>(uint64_t{distance + kOffset} << 32 | node);
     }
 
     void clear() { first_ = end_ = 0; }
     // The smallest distance, or UINT32_MAX if the frontier is empty.
     uint32_t nearest() const { return first_ == end_ ? UINT32_MAX : distance_at(first_); }
-    uint32_t pop() { return static_cast<uint32_t>(entries_[first_++]); }
+    uint32_t pop() { return static_cast<uint32_t>(std::bit_cast<uint64_t>(entries_[first_++])); }
     // Entries that are further away are not worth adding: nearer ones would soon displace them.
     uint32_t bound(size_t size_max) const {
         return end_ - first_ < size_max * 2 / 3 ? UINT32_MAX : distance_at(end_ - 1);
     }
     // Adds the entries and keeps the nearest `size_max`, which must not decrease during a search.
-    void add(std::span<const uint64_t> entries, size_t size_max) {
-        if (entries_.size() <= first_ + size_max) entries_.resize(2 * (first_ + size_max));
-        uint64_t* const first = entries_.data() + first_;
+    void add(std::span<const double> entries, size_t size_max) {
+        constexpr size_t kShort = 16, kLong = 32;  // the sizes that have kernels
+        if (entries.empty()) return;
+        const size_t room = first_ + size_max + 2 * kLong;
+        if (entries_.size() < room) entries_.resize(2 * room);
+        double* const first = entries_.data() + first_;
         size_t size = end_ - first_;
-        for (const uint64_t each : entries) {
-            insert_sorted(first, first + size, each);
-            size = std::min(size + 1, size_max);
+        if (size_max <= kLong) {
+            std::fill_n(first + size, kLong, std::numeric_limits<double>::max());
+            kernels_->insert[size_max > kShort ? 1 : 0](first, entries.data(), entries.size());
+            size = std::min(size + entries.size(), size_max);
+        } else {
+            for (const double each : entries) {
+                insert_sorted(first, first + size, each);
+                size = std::min(size + 1, size_max);
+            }
         }
         end_ = first_ + size;
     }
-    size_t heap_bytes() const { return entries_.capacity() * sizeof(uint64_t); }
+    size_t heap_bytes() const { return entries_.capacity() * sizeof(double); }
 
   private:
+    static constexpr uint32_t kOffset = 1u << 29;
     uint32_t distance_at(size_t index) const {
-        return static_cast<uint32_t>(entries_[index] >> 32);
+        return static_cast<uint32_t>(std::bit_cast<uint64_t>(entries_[index]) >> 32) - kOffset;
     }
 
-    std::vector<uint64_t> entries_;
+    const vector::codes::SearchKernels* kernels_ = &vector::codes::search_kernels();
+    std::vector<double> entries_;
     size_t first_ = 0, end_ = 0;
 };
 

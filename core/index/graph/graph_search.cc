@@ -96,13 +96,13 @@ class Selection {
     Status status_;
 };
 
-// The slack belongs to the smallest default `ef`. It grows with `ef`, so that a larger `ef` still
-// improves recall.
+// The slack belongs to the smallest default `ef`. It is proportional to `ef`, so that a larger `ef`
+// still improves recall.
 StoppingRule stopping_rule(const GraphSegment& segment, const GraphQuery& query, size_t kept) {
     // It is not known yet which of the candidates are results.
     if (query.test != nullptr && !query.test_is_exact) return {};
     const SearchDefaults& defaults = segment.defaults();
-    const float times = std::max(1.0F, static_cast<float>(kept) / static_cast<float>(defaults.ef));
+    const float times = std::max(0.5F, static_cast<float>(kept) / static_cast<float>(defaults.ef));
     return {std::max(query.k, SampleQuery::results), defaults.slack * times,
             query.test != nullptr && query.ef == 0};
 }
@@ -122,7 +122,10 @@ Status search_nodes(const GraphSegment& segment, const GraphQuery& query, const 
         return search.run(segment.roots(), &reply->visits, query.visits_max);
     };
     if (query.test == nullptr && (query.deleted == nullptr || query.deleted->empty())) {
-        done = find([](uint32_t) { return true; });
+        done = find([&segment](uint32_t node) {
+            segment.prefetch_row(node);  // for its exact score
+            return true;
+        });
     } else {
         Selection selection(segment, query);
         done = find([&](uint32_t node) { return selection(node); });
@@ -240,6 +243,16 @@ Status score_piece(const GraphSegment& segment, const GraphQuery& query,
     return {};
 }
 
+// Each piece waits for memory three times, so the first one also takes the candidates that rounding
+// errors alone may have put behind the results.
+size_t first_piece(std::span<const uint32_t> distances, size_t results) {
+    size_t size = std::clamp<size_t>(results, 1, distances.size());
+    const double last = distances[size - 1], near = last + 2 * std::sqrt(last);
+    while (size < std::min(distances.size(), results + kScoredAtOnce) && distances[size] <= near)
+        ++size;
+    return size;
+}
+
 // Candidates beyond `reach` of the worst result need no exact score.
 template <typename Reach>
 Status score_candidates(const GraphSegment& segment, const GraphQuery& query, const Reach& reach,
@@ -263,7 +276,7 @@ Status score_candidates(const GraphSegment& segment, const GraphQuery& query, co
                                         ? reach(bound)
                                         : std::numeric_limits<double>::infinity();
         const size_t size_max =
-            first == 0 ? std::max<size_t>(query.k, kScoredAtOnce) : kScoredAtOnce;
+            first == 0 ? first_piece(scratch.distances, query.k) : kScoredAtOnce;
         size_t end = first;
         for (; end < all.size() && end - first < size_max; ++end) {
             if (scratch.distances[end] > distance_max) break;

@@ -89,6 +89,9 @@ class GraphSegment {
         GRAPE_TRY(rows(node, std::span(&out, 1)));
         return out;
     }
+    void prefetch_row(uint32_t node) const {
+        if (rows_ != nullptr) __builtin_prefetch(rows_ + sizeof(uint32_t) * node);
+    }
     // Read the rows, entries or blocks of consecutive nodes, starting with node `first`.
     base::Status rows(uint32_t first, std::span<uint32_t> rows) const;
     base::Status entries(uint32_t first, std::span<VectorEntry> entries) const;

@@ -42,18 +42,6 @@ uint8_t gather_bits(uint64_t bytes) {
     return static_cast<uint8_t>((bytes & 0x0101010101010101u) * 0x0102040810204080u >> 56);
 }
 
-// Writes the 16 sums of four values. Each is between 0 and 120, so eight of them can be computed as
-// one number.
-void put_table(const int8_t* values, uint8_t* table) {
-    // kSet[i] has a 1 in each byte whose number contains bit i.
-    constexpr int64_t kSet[] = {0x0100010001000100, 0x0101000001010000, 0x0101010100000000},
-                      kAll = 0x0101010101010101;
-    const int64_t low = kAll * vector::codes::kNeighbourOffset + kSet[0] * values[0] +
-                        kSet[1] * values[1] + kSet[2] * values[2];
-    base::store_le(table, static_cast<uint64_t>(low));
-    base::store_le(table + 8, static_cast<uint64_t>(low + kAll * values[3]));
-}
-
 }  // namespace
 
 std::vector<NeighbourFormat> neighbour_formats(const GraphShape& shape, uint32_t degree) {
@@ -165,23 +153,8 @@ void encode_neighbour_query(uint32_t dims, uint32_t bits, const uint8_t* code, u
     constexpr float kMost = vector::codes::kNeighbourValueMax;
     const float per_unit = kMost / largest;
     const uint32_t groups = vector::codes::neighbour_groups(dims);
-    int32_t sum = 0;
-    uint8_t* out = query + vector::codes::kCodeLineBytes;
-    constexpr size_t kPart = 256;
-    for (size_t first = 0; first < dims; first += kPart) {
-        const size_t size = std::min<size_t>(kPart, dims - first);
-        int8_t values[kPart] = {};
-        for (size_t i = 0; i < size; ++i) {
-            // Adding a positive number first makes the conversion round to the nearest integer.
-            const float scaled = static_cast<float>(code[first + i] - kOrigin) * per_unit;
-            const int value =
-                static_cast<int>(scaled + (kMost + 0.5F)) - vector::codes::kNeighbourValueMax;
-            values[i] = static_cast<int8_t>(value);
-            sum += value;
-        }
-        const size_t end = std::min(kPart, size_t{8} * groups - first);
-        for (size_t i = 0; i < end; i += 4, out += 16) put_table(values + i, out);
-    }
+    const int32_t sum = vector::codes::search_kernels().make_tables(
+        code, dims, per_unit, query + vector::codes::kCodeLineBytes);
     vector::codes::NeighbourQuery facts;
     facts.a_unit = a_unit(dims);
     facts.per_product = largest / kMost;

@@ -8,7 +8,7 @@
 //
 // `Nodes` has these members:
 //   bool block(node, const uint8_t** block)   valid until the next call; false if reading failed
-//   void prefetch_block(node, first, end)     loads these bytes of the block into the CPU's cache
+//   const uint8_t* address(node)              of the block, only for prefetching; or null
 // Not thread-safe: belongs to one search.
 #pragma once
 
@@ -55,15 +55,12 @@ class NeighbourSearch {
     }
 
   private:
-    // A CPU stalls if it is asked to prefetch more at once. The rest of a block follows later.
-    static constexpr size_t kPrefetchBytes = 1024;
-
     bool enter(base::Bytes roots) {
         scratch_.frontier.clear();
         const uint32_t distance = distance_of(roots.data());  // all roots have the same code
         for (size_t at = 0; at < roots.size(); at += shape_.stride()) {
-            if (!add_neighbours(roots.data() + at, estimate(roots.data() + at, distance)))
-                return false;
+            const uint8_t* const root = roots.data() + at;
+            if (!add_neighbours(root, estimate(root, distance, root))) return false;
         }
         return true;
     }
@@ -85,7 +82,7 @@ class NeighbourSearch {
             if (query_.stop.is_requested()) break;
             const uint8_t* block = nullptr;
             if (!nodes_.block(node, &block)) return false;
-            if (!add_neighbours(block, estimate(block, distance_of(block)))) return false;
+            if (!add_neighbours(block, estimate(block, distance_of(block), block))) return false;
         }
         return true;
     }
@@ -100,20 +97,30 @@ class NeighbourSearch {
         while (scratch_.frontier.nearest() < limit_) {
             const uint32_t node = scratch_.frontier.pop();
             if (!scratch_.visited.visit(node)) continue;
-            nodes_.prefetch_block(node, 0, std::min(kPrefetchBytes, shape_.stride()));
             return node;
         }
         return kNoNode;
     }
 
+    // A CPU stalls if it is asked to prefetch much at once, so each step fetches the part of the
+    // next block that it reads of this one.
     bool expand(uint32_t node, uint32_t next) {
         const uint8_t* block = nullptr;
         if (!nodes_.block(node, &block)) return false;
+        const uint8_t* ahead = next == kNoNode ? nullptr : nodes_.address(next);
+        if (ahead == nullptr) ahead = block;
+        const size_t half = shape_.code_bytes / 128 * 64;
+        prefetch(ahead, 0, half);
         const uint32_t distance = distance_of(block);
-        const uint32_t near = estimate(block, distance);
-        if (next != kNoNode) nodes_.prefetch_block(next, kPrefetchBytes, shape_.stride());
+        prefetch(ahead, half, shape_.code_bytes);
+        const uint32_t near = estimate(block, distance, ahead);
+        prefetch(ahead, shape_.links_at() - vector::codes::kNeighbourNumbersBytes, shape_.stride());
         if (distance < limit_) add_result(distance, node);
         return add_neighbours(block, near);
+    }
+
+    static void prefetch(const uint8_t* block, size_t first, size_t end) {
+        for (size_t i = first; i < end; i += 64) __builtin_prefetch(block + i);
     }
 
     void add_result(uint32_t distance, uint32_t node) {
@@ -145,16 +152,16 @@ class NeighbourSearch {
     }
 
     // Fills estimates_. Returns a bit for each neighbour that is near enough for the frontier.
-    uint32_t estimate(const uint8_t* block, uint32_t distance) {
+    uint32_t estimate(const uint8_t* block, uint32_t distance, const uint8_t* ahead) {
         const uint32_t bound = std::min(limit_, scratch_.frontier.bound(frontier_max()));
-        return query_.neighbours(query_.neighbour_query, block + shape_.code_bytes, distance, bound,
-                                 estimates_);
+        return query_.neighbours(query_.neighbour_query, block + shape_.code_bytes,
+                                 ahead + shape_.code_bytes, distance, bound, estimates_);
     }
 
     // Returns false if a link is out of range.
     bool add_neighbours(const uint8_t* block, uint32_t near) {
         const uint8_t* const links = block + shape_.links_at();
-        uint64_t entries[vector::codes::kNeighbourCount];
+        double entries[vector::codes::kNeighbourCount];
         size_t size = 0;
         for (; near != 0; near &= near - 1) {
             const auto i = static_cast<uint32_t>(std::countr_zero(near));

@@ -14,7 +14,7 @@ void Projection::multiply(const uint8_t* code, float* products, AlignedBytes& sc
     const uint8_t* group = rows_.data();
     for (size_t first = 0; first < dims_; first += vector::codes::kNeighbourCount) {
         uint32_t shifted[vector::codes::kNeighbourCount];
-        kernel(scratch.data(), group, kShift, UINT32_MAX, shifted);
+        kernel(scratch.data(), group, group, kShift, UINT32_MAX, shifted);
         for (size_t i = 0; i < vector::codes::kNeighbourCount; ++i) {
             products[first + i] = static_cast<float>(static_cast<int32_t>(shifted[i] - kShift));
         }

@@ -37,7 +37,7 @@ class EncodedNodes {
         *out = block_.data();
         return true;
     }
-    void prefetch_block(uint32_t, size_t, size_t) const {}
+    const uint8_t* address(uint32_t) const { return nullptr; }
 
   private:
     BlockEncoder encoder_;

@@ -52,6 +52,6 @@ struct Avx2 {
 
 }  // namespace
 
-const CodeKernels avx2_code_kernels = GRAPE_CODE_KERNELS(Avx2);
+const CodeKernels avx2_code_kernels = GRAPE_CODE_KERNELS(Avx2, Lookup);
 
 }  // namespace grape::vector::codes

@@ -23,10 +23,11 @@ bool can_run(CodeTarget target) {
             return __builtin_cpu_supports("sse4.1") != 0;
         case CodeTarget::avx2:
             return __builtin_cpu_supports("avx2") != 0;
-        case CodeTarget::vnni:
+        case CodeTarget::avx512:
             return __builtin_cpu_supports("avx512f") != 0 &&
-                   __builtin_cpu_supports("avx512bw") != 0 &&
-                   __builtin_cpu_supports("avx512vnni") != 0;
+                   __builtin_cpu_supports("avx512bw") != 0;
+        case CodeTarget::vnni:
+            return can_run(CodeTarget::avx512) && __builtin_cpu_supports("avx512vnni") != 0;
         case CodeTarget::neon:
             return false;
     }
@@ -41,6 +42,8 @@ const CodeKernels* kernels_of(CodeTarget target) {
             return &sse41_code_kernels;
         case CodeTarget::avx2:
             return &avx2_code_kernels;
+        case CodeTarget::avx512:
+            return &avx512_code_kernels;
         case CodeTarget::vnni:
             return &vnni_code_kernels;
         case CodeTarget::neon:
@@ -68,8 +71,8 @@ const CodeKernels* kernels_of(CodeTarget target) {
 #endif
 
 CodeTarget detect_code_target() {
-    for (const CodeTarget target :
-         {CodeTarget::vnni, CodeTarget::avx2, CodeTarget::sse41, CodeTarget::neon}) {
+    for (const CodeTarget target : {CodeTarget::vnni, CodeTarget::avx512, CodeTarget::avx2,
+                                    CodeTarget::sse41, CodeTarget::neon}) {
         if (can_run(target)) return target;
     }
     return CodeTarget::scalar;
@@ -146,6 +149,15 @@ Hadamard hadamard_kernel_for(CodeTarget target) {
 
 Hadamard hadamard_kernel() {
     return kernels_of(best_code_target())->hadamard;
+}
+
+const SearchKernels* search_kernels_for(CodeTarget target) {
+    const CodeKernels* kernels = usable_kernels(target);
+    return kernels == nullptr ? nullptr : &kernels->search;
+}
+
+const SearchKernels& search_kernels() {
+    return kernels_of(best_code_target())->search;
 }
 
 CodeDistances bits_distances(Packing packing) {

@@ -37,7 +37,7 @@ enum class CodeMeasure : uint8_t {
 using CodeDistances = void (*)(const uint8_t* query, const uint8_t* const* rows, size_t count,
                                size_t bytes, uint32_t* distances);
 
-enum class CodeTarget : uint8_t { scalar, sse41, avx2, vnni, neon };
+enum class CodeTarget : uint8_t { scalar, sse41, avx2, avx512, vnni, neon };
 
 // The fastest kernel that this CPU supports.
 CodeDistances code_distances(CodeMeasure measure);
@@ -46,7 +46,8 @@ CodeDistances code_distances_for(CodeTarget target, CodeMeasure measure);
 
 // See neighbours.h.
 using NeighbourDistances = uint32_t (*)(const uint8_t* query, const uint8_t* codes,
-                                        uint32_t distance, uint32_t bound, uint32_t* distances);
+                                        const uint8_t* ahead, uint32_t distance, uint32_t bound,
+                                        uint32_t* distances);
 
 // Chooses the fields of a neighbour with the code `code`, one byte for each. `bytes` is a multiple
 // of 64, and `apart` is the difference between two levels. The products are those of twice the
@@ -64,6 +65,19 @@ using Hadamard = void (*)(float* values, const float* factors, size_t size);
 Hadamard hadamard_kernel();
 Hadamard hadamard_kernel_for(CodeTarget target);
 
+struct SearchKernels {
+    // See code_encode.h.
+    void (*encode)(const float* values, const float* centres, size_t size, float per_step,
+                   uint8_t* code);
+    // Writes the tables of a NeighbourQuery (neighbours.h) for the values of `code`, relative to
+    // kCodeOrigin and multiplied by `per_unit`. Returns the sum of the rounded values.
+    int32_t (*make_tables)(const uint8_t* code, size_t dims, float per_unit, uint8_t* tables);
+    // Insert positive numbers into a sorted list of 16 or 32, and drop as many of the largest.
+    void (*insert[2])(double* list, const double* entries, size_t count);
+};
+const SearchKernels& search_kernels();
+const SearchKernels* search_kernels_for(CodeTarget target);
+
 // The kernels of one target. Constant data, as ../kernels.h requires.
 struct CodeKernels {
     CodeDistances of[2];               // index: measure - 1
@@ -71,10 +85,12 @@ struct CodeKernels {
     NeighbourDistances neighbours[2];  // index: bits per dimension - 1 (neighbours.h)
     NeighbourFields fields[2];         // the same
     Hadamard hadamard;
+    SearchKernels search;
 };
 extern const CodeKernels scalar_code_kernels;
 extern const CodeKernels sse41_code_kernels;
 extern const CodeKernels avx2_code_kernels;
+extern const CodeKernels avx512_code_kernels;
 extern const CodeKernels vnni_code_kernels;
 extern const CodeKernels neon_code_kernels;
 

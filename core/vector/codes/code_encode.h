@@ -14,7 +14,9 @@ namespace grape::vector::codes {
 inline constexpr float kCodeMiddle = 63.5F;
 
 // `centres` and `code` must have as many elements as `values`.
-void encode_code(std::span<const float> values, const float* centres, float per_step,
-                 uint8_t* code);
+inline void encode_code(std::span<const float> values, const float* centres, float per_step,
+                        uint8_t* code) {
+    search_kernels().encode(values.data(), centres, values.size(), per_step, code);
+}
 
 }  // namespace grape::vector::codes

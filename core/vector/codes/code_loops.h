@@ -19,6 +19,7 @@
 #include "core/vector/codes/neighbour_loops.h"
 #include "core/vector/codes/packing.h"
 #include "core/vector/codes/rotation_loops.h"
+#include "core/vector/codes/search_loops.h"
 
 namespace grape::vector::codes {
 namespace {
@@ -132,10 +133,13 @@ void score_bits(const uint8_t* query, const uint8_t* const* rows, size_t count, 
 }  // namespace
 }  // namespace grape::vector::codes
 
-#define GRAPE_CODE_KERNELS(Simd)                                                                  \
+#define GRAPE_CODE_KERNELS(Simd, Lookup)                                                          \
     {                                                                                             \
         {score_codes<Simd, CodeSquares>, score_codes<Simd, CodeDifferences>},                     \
             {score_bits<Simd, 1>, score_bits<Simd, 0>, score_bits<Simd, 2>, score_bits<Simd, 4>}, \
             {score_neighbours<Lookup, 1>, score_neighbours<Lookup, 2>},                           \
             {choose_fields<1>, choose_fields<2>}, hadamard<Lookup>,                               \
+            {encode_values<Lookup>,                                                               \
+             make_tables<Lookup>,                                                                 \
+             {insert_entries<Lookup, 16>, insert_entries<Lookup, 32>}},                           \
     }

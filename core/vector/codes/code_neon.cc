@@ -49,6 +49,6 @@ struct Lookup : Lookup16 {
 
 }  // namespace
 
-const CodeKernels neon_code_kernels = GRAPE_CODE_KERNELS(Neon);
+const CodeKernels neon_code_kernels = GRAPE_CODE_KERNELS(Neon, Lookup);
 
 }  // namespace grape::vector::codes

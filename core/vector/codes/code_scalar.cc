@@ -42,6 +42,6 @@ struct Lookup : Lookup16 {
 
 }  // namespace
 
-const CodeKernels scalar_code_kernels = GRAPE_CODE_KERNELS(Scalar);
+const CodeKernels scalar_code_kernels = GRAPE_CODE_KERNELS(Scalar, Lookup);
 
 }  // namespace grape::vector::codes

@@ -55,6 +55,6 @@ struct Lookup : Lookup16 {
 
 }  // namespace
 
-const CodeKernels sse41_code_kernels = GRAPE_CODE_KERNELS(Sse41);
+const CodeKernels sse41_code_kernels = GRAPE_CODE_KERNELS(Sse41, Lookup);
 
 }  // namespace grape::vector::codes

@@ -2,26 +2,13 @@
 #include <immintrin.h>
 
 #include "core/vector/codes/code_loops.h"
-#include "core/vector/codes/lookup_avx2.h"
+#include "core/vector/codes/simd_avx512.h"
 
 namespace grape::vector::codes {
 
 namespace {
 
-struct Vnni {
-    using Bytes = __m512i;
-    using Sums = __m512i;
-    static constexpr size_t width = 64;
-    static Bytes load(const uint8_t* from) { return _mm512_load_si512(from); }
-    static Sums none() { return _mm512_setzero_si512(); }
-    using Products = __m512i;
-    static Bytes load_any(const uint8_t* from) { return _mm512_loadu_si512(from); }
-    template <int mask>
-    static Bytes field(Bytes bytes, int shift) {
-        return _mm512_and_si512(_mm512_srl_epi16(bytes, _mm_cvtsi32_si128(shift)),
-                                _mm512_set1_epi8(mask));
-    }
-    static Products no_products() { return _mm512_setzero_si512(); }
+struct Vnni : Avx512 {
     static Products add_products(Products sums, Bytes a, Bytes b) {
         return _mm512_dpbusd_epi32(sums, a, b);
     }
@@ -30,23 +17,10 @@ struct Vnni {
         const __m512i apart = _mm512_abs_epi8(_mm512_sub_epi8(a, b));
         return _mm512_dpbusd_epi32(sums, apart, apart);
     }
-    static Sums add_differences(Sums sums, Bytes a, Bytes b) {
-        return _mm512_add_epi32(sums, _mm512_sad_epu8(a, b));
-    }
-    static Sums join(Sums a, Sums b) { return _mm512_add_epi32(a, b); }
-    static uint32_t total(Sums sums) {
-        const __m256i eight =
-            _mm256_add_epi32(_mm512_castsi512_si256(sums), _mm512_extracti64x4_epi64(sums, 1));
-        const __m128i four =
-            _mm_add_epi32(_mm256_castsi256_si128(eight), _mm256_extracti128_si256(eight, 1));
-        const __m128i two = _mm_add_epi32(four, _mm_shuffle_epi32(four, 0x4E));
-        const __m128i one = _mm_add_epi32(two, _mm_shuffle_epi32(two, 0xB1));
-        return static_cast<uint32_t>(_mm_cvtsi128_si32(one));
-    }
 };
 
 }  // namespace
 
-const CodeKernels vnni_code_kernels = GRAPE_CODE_KERNELS(Vnni);
+const CodeKernels vnni_code_kernels = GRAPE_CODE_KERNELS(Vnni, WideLookup);
 
 }  // namespace grape::vector::codes

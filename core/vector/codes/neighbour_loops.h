@@ -5,6 +5,9 @@
 //   repeat(from, out)       fills a register with the same 16 bytes
 //   look_up(table, index)   replaces each byte of `index`, which is less than 16, by that byte of
 //   the table
+//   Doubles                 a register with numbers of 64 bits
+//   move_up(low, high, out) the last number of `low`, followed by those of `high` but the last
+//   sum_wide<bits>(...)     optional: replaces the first loop of sum_groups()
 // All other operations use the vector types of the compiler, which knows the instructions of each
 // target.
 //
@@ -25,6 +28,10 @@ struct Lookup16 {
     using Words = uint32_t __attribute__((vector_size(16)));
     using Ints = int32_t __attribute__((vector_size(16)));
     using Floats = float __attribute__((vector_size(16)));
+    using Doubles = double __attribute__((vector_size(16)));
+    static void move_up(const Doubles& low, const Doubles& high, Doubles& out) {
+        out = Doubles{low[1], high[0]};
+    }
     static void repeat(const uint8_t* from, Bytes& out) {
         __builtin_memcpy(&out, from, sizeof(out));
     }
@@ -37,19 +44,25 @@ struct NeighbourSums {
     typename Lookup::Words of[4 * parts];
 };
 
-// Sums of this many groups fit into 16 bits.
-constexpr uint32_t kGroupsMax = 65535 / (4 * kNeighbourOffset);
+// Sums of this many groups fit into 16 bits. Even, like the number of all groups.
+constexpr uint32_t kGroupsMax = 65535 / (4 * kNeighbourOffset) / 2 * 2;
 
 template <class Lookup, int bits>
 [[gnu::always_inline]] inline void sum_groups(const uint8_t* tables, const uint8_t* codes,
-                                              uint32_t groups, NeighbourSums<Lookup>& sums) {
+                                              const uint8_t* ahead, uint32_t groups,
+                                              NeighbourSums<Lookup>& sums) {
     constexpr size_t width = Lookup::width, parts = NeighbourSums<Lookup>::parts;
     using Bytes = typename Lookup::Bytes;
     using Pairs = typename Lookup::Pairs;
     using Words = typename Lookup::Words;
     // `odd` has the sums of bytes 1, 3, 5 ..., and `both` these, times 256, plus the others.
     Pairs both[bits][parts] = {}, odd[bits][parts] = {};
+    if constexpr (requires { &Lookup::template sum_wide<bits>; }) {
+        Lookup::template sum_wide<bits>(tables, codes, ahead, groups, both, odd);
+        groups = 0;
+    }
     for (uint32_t group = 0; group < groups; ++group, tables += 32) {
+        __builtin_prefetch(ahead + size_t{group} * kNeighbourCount * bits);
         Bytes low, high;
         Lookup::repeat(tables, low);
         Lookup::repeat(tables + 16, high);
@@ -125,17 +138,18 @@ template <class Lookup>
 }
 
 template <class Lookup, int bits>
-uint32_t score_neighbours(const uint8_t* query, const uint8_t* codes, uint32_t distance,
-                          uint32_t bound, uint32_t* distances) {
+uint32_t score_neighbours(const uint8_t* query, const uint8_t* codes, const uint8_t* ahead,
+                          uint32_t distance, uint32_t bound, uint32_t* distances) {
     constexpr size_t kGroupBytes = kNeighbourCount * bits;
     NeighbourQuery facts;
     __builtin_memcpy(&facts, query, sizeof(facts));
     const uint8_t* const tables = query + kCodeLineBytes;
     NeighbourSums<Lookup> sums, more;
     uint32_t done = facts.groups % kGroupsMax;
-    sum_groups<Lookup, bits>(tables, codes, done, sums);
+    sum_groups<Lookup, bits>(tables, codes, ahead, done, sums);
     for (; done < facts.groups; done += kGroupsMax) {
-        sum_groups<Lookup, bits>(tables + 32 * done, codes + kGroupBytes * done, kGroupsMax, more);
+        sum_groups<Lookup, bits>(tables + 32 * done, codes + kGroupBytes * done,
+                                 ahead + kGroupBytes * done, kGroupsMax, more);
         for (size_t i = 0; i < 4 * sums.parts; ++i) sums.of[i] += more.of[i];
     }
     return finish_neighbours(facts, codes + kGroupBytes * done, distance, bound, sums, distances);

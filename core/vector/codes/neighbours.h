@@ -57,7 +57,8 @@ inline constexpr int kNeighbourOffset = 4 * kNeighbourValueMax;
 
 // Returns the fastest kernel that this CPU supports. `bits` is 1 or 2. `distance` is the distance
 // between the query and the node. The kernel writes an estimate for each neighbour, and returns a
-// bit mask of those below `bound`. `query` and `codes` must be aligned to 64 bytes.
+// bit mask of those below `bound`. `query` and `codes` must be aligned to 64 bytes. Meanwhile, it
+// prefetches the codes of another node from `ahead`, which may be equal to `codes`.
 NeighbourDistances neighbour_distances(uint32_t bits);
 // The kernel of one target, for tests. Null if the build or the CPU does not support the target.
 NeighbourDistances neighbour_distances_for(CodeTarget target, uint32_t bits);

@@ -10,52 +10,77 @@
 namespace grape::vector::codes {
 namespace {
 
-using FourFloats = float __attribute__((vector_size(16)));
-
-// Transforms each group of eight adjacent values, after multiplying them by their factors.
-inline void transform_groups(float* values, const float* factors, size_t size) {
-    const auto transform_four = [&](size_t first) {
-        FourFloats x, factor;
-        __builtin_memcpy(&x, values + first, sizeof(x));
-        __builtin_memcpy(&factor, factors + first, sizeof(factor));
-        x *= factor;
-        x = FourFloats{x[1], x[0], x[3], x[2]} + x * FourFloats{1, -1, 1, -1};
-        return FourFloats{x[2], x[3], x[0], x[1]} + x * FourFloats{1, 1, -1, -1};
-    };
-    for (size_t i = 0; i < size; i += 8) {
-        const FourFloats a = transform_four(i), b = transform_four(i + 4);
-        const FourFloats sum = a + b, difference = a - b;
-        __builtin_memcpy(values + i, &sum, sizeof(sum));
-        __builtin_memcpy(values + i + 4, &difference, sizeof(difference));
+// Transforms the values within a register.
+template <class Floats>
+[[gnu::always_inline]] inline void transform_register(Floats& x) {
+    if constexpr (sizeof(x) == 4 * sizeof(float)) {
+        x = Floats{x[1], x[0], x[3], x[2]} + x * Floats{1, -1, 1, -1};
+        x = Floats{x[2], x[3], x[0], x[1]} + x * Floats{1, 1, -1, -1};
+    } else if constexpr (sizeof(x) == 8 * sizeof(float)) {
+        x = Floats{x[1], x[0], x[3], x[2], x[5], x[4], x[7], x[6]} +
+            x * Floats{1, -1, 1, -1, 1, -1, 1, -1};
+        x = Floats{x[2], x[3], x[0], x[1], x[6], x[7], x[4], x[5]} +
+            x * Floats{1, 1, -1, -1, 1, 1, -1, -1};
+        x = Floats{x[4], x[5], x[6], x[7], x[0], x[1], x[2], x[3]} +
+            x * Floats{1, 1, 1, 1, -1, -1, -1, -1};
     }
 }
 
-// Combines transformed groups of `half` values to groups that are twice as large.
-template <class Floats>
-void combine_groups(float* values, size_t size, size_t half) {
+template <size_t half, class Floats, size_t count>
+[[gnu::always_inline]] inline void combine_registers(Floats (&x)[count]) {
+#pragma GCC unroll 4
+    for (size_t pair = 0; pair < count / 2; ++pair) {
+        const size_t k = pair + (pair & ~(half - 1));
+        const Floats a = x[k], b = x[k + half];
+        x[k] = a + b;
+        x[k + half] = a - b;
+    }
+    if constexpr (2 * half < count) combine_registers<2 * half>(x);
+}
+
+// Combines `count` transformed groups of `apart` values each to one group. The first pass has
+// groups of one register, which it multiplies by their factors and transforms before.
+template <class Floats, size_t count, bool is_first>
+void combine_groups(float* values, const float* factors, size_t size, size_t apart) {
     constexpr size_t width = sizeof(Floats) / sizeof(float);
-    for (size_t i = 0; i < size / 2; i += width) {
-        float* const at = values + i + (i & ~(half - 1));
-        Floats a, b;
-        __builtin_memcpy(&a, at, sizeof(a));
-        __builtin_memcpy(&b, at + half, sizeof(b));
-        const Floats sum = a + b, difference = a - b;
-        __builtin_memcpy(at, &sum, sizeof(sum));
-        __builtin_memcpy(at + half, &difference, sizeof(difference));
+    for (size_t i = 0; i < size / count; i += width) {
+        const size_t at = i + (count - 1) * (i & ~(apart - 1));
+        Floats x[count];
+#pragma GCC unroll 8
+        for (size_t k = 0; k < count; ++k) {
+            __builtin_memcpy(&x[k], values + at + k * apart, sizeof(Floats));
+            if (!is_first) continue;
+            Floats factor;
+            __builtin_memcpy(&factor, factors + at + k * apart, sizeof(factor));
+            x[k] *= factor;
+            transform_register(x[k]);
+        }
+        combine_registers<1>(x);
+#pragma GCC unroll 8
+        for (size_t k = 0; k < count; ++k) {
+            __builtin_memcpy(values + at + k * apart, &x[k], sizeof(Floats));
+        }
     }
 }
 
 template <class Lookup>
 void hadamard(float* values, const float* factors, size_t size) {
-    if (size < 8) {
+    using Floats = typename Lookup::Floats;
+    constexpr size_t width = sizeof(Floats) / sizeof(float);
+    if (size < 8 * width) {
         for (size_t i = 0; i < size; ++i) values[i] *= factors[i];
-        for (size_t half = 1; half < size; half *= 2) combine_groups<float>(values, size, half);
+        for (size_t apart = 1; apart < size; apart *= 2) {
+            combine_groups<float, 2, false>(values, factors, size, apart);
+        }
         return;
     }
-    transform_groups(values, factors, size);
-    for (size_t half = 8; half < size; half *= 2) {
-        combine_groups<typename Lookup::Floats>(values, size, half);
+    combine_groups<Floats, 8, true>(values, factors, size, width);
+    size_t apart = 8 * width;
+    for (; 8 * apart <= size; apart *= 8) {
+        combine_groups<Floats, 8, false>(values, factors, size, apart);
     }
+    if (4 * apart == size) combine_groups<Floats, 4, false>(values, factors, size, apart);
+    if (2 * apart == size) combine_groups<Floats, 2, false>(values, factors, size, apart);
 }
 
 }  // namespace

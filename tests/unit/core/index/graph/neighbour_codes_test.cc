@@ -55,7 +55,7 @@ Estimates estimate(Codes& codes, uint32_t dims, uint32_t bits, const uint8_t* qu
     encoder.encode({node, node}, neighbours, near.data());
     encode_neighbour_query(dims, bits, query, prepared.data());
     Estimates out;
-    vector::codes::neighbour_distances(bits)(prepared.data(), near.data(),
+    vector::codes::neighbour_distances(bits)(prepared.data(), near.data(), near.data(),
                                              static_cast<uint32_t>(codes.squares(query, node)),
                                              UINT32_MAX, out.values);
     return out;

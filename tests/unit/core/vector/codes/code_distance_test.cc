@@ -13,7 +13,7 @@ namespace grape::vector::codes {
 namespace {
 
 constexpr CodeTarget kTargets[] = {CodeTarget::scalar, CodeTarget::sse41, CodeTarget::avx2,
-                                   CodeTarget::vnni, CodeTarget::neon};
+                                   CodeTarget::avx512, CodeTarget::vnni,  CodeTarget::neon};
 constexpr CodeMeasure kMeasures[] = {CodeMeasure::squares, CodeMeasure::differences};
 
 struct alignas(kCodeLineBytes) Line {

@@ -70,8 +70,9 @@ uint32_t expected_distance(NeighbourCase& each, uint32_t neighbour, uint32_t dis
     return estimate > 0 ? static_cast<uint32_t>(estimate) : 0;
 }
 
-constexpr CodeTarget kNeighbourTargets[] = {CodeTarget::scalar, CodeTarget::sse41, CodeTarget::avx2,
-                                            CodeTarget::vnni, CodeTarget::neon};
+constexpr CodeTarget kNeighbourTargets[] = {CodeTarget::scalar, CodeTarget::sse41,
+                                            CodeTarget::avx2,   CodeTarget::avx512,
+                                            CodeTarget::vnni,   CodeTarget::neon};
 
 TEST(Neighbours, kernels_agree_with_plain_sums) {
     std::mt19937_64 random(7);
@@ -88,7 +89,7 @@ TEST(Neighbours, kernels_agree_with_plain_sums) {
                              << static_cast<int>(target));
                 uint32_t distances[kNeighbourCount];
                 const uint32_t near =
-                    kernel(each.query(), each.codes(), distance, bound, distances);
+                    kernel(each.query(), each.codes(), each.codes(), distance, bound, distances);
                 for (uint32_t i = 0; i < kNeighbourCount; ++i) {
                     EXPECT_EQ(distances[i], expected_distance(each, i, distance));
                     EXPECT_EQ(near >> i & 1, distances[i] < bound ? 1u : 0u);
@@ -107,13 +108,14 @@ TEST(Neighbours, estimates_are_always_small_enough) {
         std::memcpy(each.numbers() + 2 * i, &half, sizeof(half));
     }
     std::vector<uint32_t> first(kNeighbourCount);
-    neighbour_distances_for(CodeTarget::scalar, 1)(each.query(), each.codes(), 5, UINT32_MAX,
-                                                   first.data());
+    neighbour_distances_for(CodeTarget::scalar, 1)(each.query(), each.codes(), each.codes(), 5,
+                                                   UINT32_MAX, first.data());
     for (const CodeTarget target : kNeighbourTargets) {
         const NeighbourDistances kernel = neighbour_distances_for(target, 1);
         if (kernel == nullptr) continue;
         std::vector<uint32_t> distances(kNeighbourCount);
-        EXPECT_EQ(kernel(each.query(), each.codes(), 5, UINT32_MAX, distances.data()), UINT32_MAX);
+        EXPECT_EQ(kernel(each.query(), each.codes(), each.codes(), 5, UINT32_MAX, distances.data()),
+                  UINT32_MAX);
         EXPECT_EQ(distances, first);
         for (const uint32_t distance : distances) EXPECT_LT(distance, 1u << 30);
     }
@@ -141,7 +143,7 @@ TEST(Neighbours, all_targets_choose_the_same_fields) {
 TEST(Hadamard, all_targets_agree_with_the_matrix_and_with_each_other) {
     std::mt19937_64 random(10);
     std::normal_distribution<float> normal;
-    for (size_t size = 1; size <= 512; size *= 2) {
+    for (size_t size = 1; size <= 2048; size *= 2) {
         std::vector<float> input(size), factors(size);
         for (float& value : input) value = normal(random);
         for (float& value : factors) value = normal(random);

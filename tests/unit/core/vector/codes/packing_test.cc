@@ -102,8 +102,9 @@ TEST(BitsDistances, every_target_gives_the_same) {
             }
             const double expected = 3e6 + 2e6 - 1.5 * (0.7 * static_cast<double>(sum) + 50);
             uint32_t first = 0;
-            for (const CodeTarget target : {CodeTarget::scalar, CodeTarget::sse41, CodeTarget::avx2,
-                                            CodeTarget::vnni, CodeTarget::neon}) {
+            for (const CodeTarget target :
+                 {CodeTarget::scalar, CodeTarget::sse41, CodeTarget::avx2, CodeTarget::avx512,
+                  CodeTarget::vnni, CodeTarget::neon}) {
                 const CodeDistances kernel = bits_distances_for(target, packing);
                 if (kernel == nullptr) continue;
                 ++targets;

@@ -1,0 +1,120 @@
+// Kernels that prepare a query and keep the frontier of a search (SearchKernels in
+// code_distance.h), as templates over the class `Lookup` of each target (neighbour_loops.h).
+//
+// In an anonymous namespace, and without calls to std functions, as ../kernels.h explains.
+// Thread-safe: pure functions.
+#pragma once
+
+#include "core/vector/codes/code_encode.h"
+#include "core/vector/codes/neighbours.h"
+
+namespace grape::vector::codes {
+namespace {
+
+// From a plain loop, gcc generates branches for the clamping, which take three times as long.
+template <class Lookup>
+void encode_values(const float* values, const float* centres, size_t size, float per_step,
+                   uint8_t* code) {
+    using Floats = typename Lookup::Floats;
+    constexpr size_t kPiece = Lookup::width, kAtOnce = kPiece / 4;
+    // Adds 0.5 to kCodeMiddle, so that truncation to an integer rounds to the nearest one.
+    constexpr float kShift = kCodeMiddle + 0.5F, kMost = kCodeMax;
+    const auto place_of = [per_step](const auto& value, const auto& centre, auto& place) {
+        const auto none = decltype(value - centre){};
+        place = (value - centre) * per_step + kShift;
+        place = place > none ? place : none;
+        place = place < none + kMost ? place : none + kMost;
+    };
+    size_t i = 0;
+    for (; i + kPiece <= size; i += kPiece) {
+        int32_t whole[kPiece];
+        for (size_t j = 0; j < kPiece; j += kAtOnce) {
+            Floats value, centre, place;
+            __builtin_memcpy(&value, values + i + j, sizeof(value));
+            __builtin_memcpy(&centre, centres + i + j, sizeof(centre));
+            place_of(value, centre, place);
+            const auto part = __builtin_convertvector(place, typename Lookup::Ints);
+            __builtin_memcpy(whole + j, &part, sizeof(part));
+        }
+        for (size_t j = 0; j < kPiece; ++j) code[i + j] = static_cast<uint8_t>(whole[j]);
+    }
+    for (; i < size; ++i) {
+        float place = 0;
+        place_of(values[i], centres[i], place);
+        code[i] = static_cast<uint8_t>(place);
+    }
+}
+
+// Writes the four tables of 16 values.
+template <class Lookup>
+[[gnu::always_inline]] inline void put_tables(const uint8_t* values, uint8_t* tables) {
+    using Bytes = typename Lookup::Bytes;
+    Bytes all, place;
+    Lookup::repeat(values, all);
+    for (size_t i = 0; i < Lookup::width; ++i) place[i] = static_cast<uint8_t>(i);
+#pragma GCC unroll 4
+    for (uint8_t first = 0; first < 64; first += Lookup::width) {
+        Bytes sums = Bytes{} + kNeighbourOffset;
+#pragma GCC unroll 4
+        for (uint8_t bit = 0; bit < 4; ++bit) {
+            Bytes value;
+            Lookup::look_up(all, (place + first) / 16 * 4 + bit, value);
+            sums += value & -(place >> bit & 1);
+        }
+        __builtin_memcpy(tables + first, &sums, sizeof(sums));
+    }
+}
+
+template <class Lookup>
+int32_t make_tables(const uint8_t* code, size_t dims, float per_unit, uint8_t* tables) {
+    constexpr size_t kPart = 256;
+    int32_t sum = 0;
+    for (size_t first = 0; first < dims; first += kPart) {
+        const size_t size = dims - first < kPart ? dims - first : kPart;
+        alignas(16) uint8_t values[kPart] = {};
+        for (size_t i = 0; i < size; ++i) {
+            // Adding a positive number first makes the conversion round to the nearest integer.
+            const float scaled = static_cast<float>(code[first + i] - kCodeOrigin) * per_unit;
+            const int value =
+                static_cast<int>(scaled + (kNeighbourValueMax + 0.5F)) - kNeighbourValueMax;
+            values[i] = static_cast<uint8_t>(value);
+            sum += value;
+        }
+        for (size_t i = 0; i < size; i += 16) {
+            put_tables<Lookup>(values + i, tables + 4 * (first + i));
+        }
+    }
+    return sum;
+}
+
+// The list stays in registers. Each place gets the median of its old entry, the entry before it
+// and the new one, so there is no branch that the CPU could predict wrongly.
+template <class Lookup, size_t size>
+void insert_entries(double* list, const double* entries, size_t count) {
+    using Doubles = typename Lookup::Doubles;
+    constexpr size_t kAtOnce = Lookup::width / sizeof(double), kParts = size / kAtOnce;
+    Doubles parts[kParts];
+#pragma GCC unroll 16
+    for (size_t k = 0; k < kParts; ++k) {
+        __builtin_memcpy(&parts[k], list + k * kAtOnce, sizeof(Doubles));
+    }
+    for (size_t i = 0; i < count; ++i) {
+        const Doubles entry = entries[i] - Doubles{};
+        Doubles previous = {};
+#pragma GCC unroll 16
+        for (size_t k = 0; k < kParts; ++k) {
+            Doubles before;
+            Lookup::move_up(previous, parts[k], before);
+            previous = parts[k];
+            before = before > entry ? before : entry;
+            parts[k] = previous < before ? previous : before;
+        }
+    }
+#pragma GCC unroll 16
+    for (size_t k = 0; k < kParts; ++k) {
+        __builtin_memcpy(list + k * kAtOnce, &parts[k], sizeof(Doubles));
+    }
+}
+
+}  // namespace
+}  // namespace grape::vector::codes

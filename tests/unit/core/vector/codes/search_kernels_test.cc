@@ -1,0 +1,85 @@
+// SearchKernels of every CPU target, compared with plain loops.
+#include <gtest/gtest.h>
+
+#include <algorithm>
+#include <cmath>
+#include <random>
+#include <span>
+#include <vector>
+
+#include "core/vector/codes/neighbours.h"
+
+namespace grape::vector::codes {
+namespace {
+
+std::vector<const SearchKernels*> all_search_kernels() {
+    std::vector<const SearchKernels*> out;
+    for (int target = 0; target <= static_cast<int>(CodeTarget::neon); ++target) {
+        out.push_back(search_kernels_for(static_cast<CodeTarget>(target)));
+    }
+    std::erase(out, nullptr);
+    return out;
+}
+
+TEST(SearchKernels, encode_values_in_the_same_way) {
+    std::mt19937_64 random(1);
+    std::normal_distribution<float> normal;
+    std::vector<float> values(333), centres(333);
+    for (float& value : values) value = normal(random);
+    for (float& value : centres) value = normal(random);
+    values[5] = values[332] = NAN;
+    std::vector<uint8_t> wanted;
+    for (size_t i = 0; i < values.size(); ++i) {
+        const float place = (values[i] - centres[i]) * 30 + 64;
+        wanted.push_back(static_cast<uint8_t>(place > 0 ? std::min(place, 127.0F) : 0));
+    }
+    for (const SearchKernels* kernels : all_search_kernels()) {
+        std::vector<uint8_t> code(values.size());
+        kernels->encode(values.data(), centres.data(), values.size(), 30, code.data());
+        EXPECT_EQ(code, wanted);
+    }
+}
+
+TEST(SearchKernels, make_tables_with_all_sums_of_four_values) {
+    std::mt19937_64 random(2);
+    for (const uint32_t dims : {1u, 16u, 100u, 256u, 784u}) {
+        std::vector<int> values(size_t{8} * neighbour_groups(dims));
+        std::vector<uint8_t> code, wanted(4 * values.size(), kNeighbourOffset);
+        int sum = 0;
+        for (uint32_t d = 0; d < dims; ++d) {
+            sum += values[d] = static_cast<int>(random() % 31) - kNeighbourValueMax;
+            code.push_back(static_cast<uint8_t>(kCodeOrigin + 4 * values[d]));
+        }
+        for (size_t i = 0; i < 4 * wanted.size(); ++i) {
+            const size_t at = i / 4, bit = i % 4;
+            if ((at >> bit & 1) == 0) continue;
+            wanted[at] = static_cast<uint8_t>(wanted[at] + values[at / 16 * 4 + bit]);
+        }
+        for (const SearchKernels* kernels : all_search_kernels()) {
+            std::vector<uint8_t> tables(wanted.size());
+            EXPECT_EQ(kernels->make_tables(code.data(), dims, 0.25F, tables.data()), sum);
+            EXPECT_EQ(tables, wanted) << dims;
+        }
+    }
+}
+
+TEST(SearchKernels, keep_the_smallest_entries_in_order) {
+    std::mt19937_64 random(3);
+    for (size_t round = 0; round < 66; ++round) {
+        const size_t size = size_t{16} << round % 2;
+        std::vector<double> wanted(size + round / 2);
+        for (double& each : wanted) each = static_cast<double>(1 + random() % 50);
+        std::ranges::sort(std::span(wanted).first(size));
+        const std::vector<double> given = wanted;
+        std::ranges::sort(wanted);
+        wanted.resize(size);
+        for (const SearchKernels* kernels : all_search_kernels()) {
+            std::vector<double> list(given.data(), given.data() + size);
+            kernels->insert[round % 2](list.data(), given.data() + size, round / 2);
+            EXPECT_EQ(list, wanted);
+        }
+    }
+}
+
+}  // namespace
+}  // namespace grape::vector::codes
