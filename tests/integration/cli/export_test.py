@@ -51,6 +51,7 @@ def make_rich(folder, collection):
         {"create_collection": {"collection_name": collection, "vectors": vectors,
                                "sparse_vectors": {"words": {"modifier": "idf"}},
                                "quantization_config": {"binary": {"encoding": "two_bits"}},
+                               "recall": 0.9,
                                "ttl_field": "expires", "metadata": {"owner": "\u00fc", "n": [1.0, None]}}},
         {"create_field_index": {"collection_name": collection, "field_name": "\"b c\".x[]",
                                 "field_schema": "integer"}},

@@ -22,12 +22,14 @@ std::string indexes_json(const support::Json& schema) {
 
 std::string export_header(const support::Json& info, uint64_t points) {
     const support::Json config = info["config"], params = config["params"];
+    const std::optional<support::Json> recall = config.find("recall");
     return support::cat("{\"grape_export\":", kVersion, ",\"points\":", std::to_string(points),
                         ",\"vectors\":", params["vectors"].raw(),
                         ",\"sparse_vectors\":", params["sparse_vectors"].raw(),
                         ",\"quantization_config\":", config["quantization_config"].raw(),
                         ",\"metadata\":", config["metadata"].raw(),
                         ",\"ttl_field\":", config["ttl_field"].raw(),
+                        recall ? support::cat(",\"recall\":", recall->raw()) : "",
                         ",\"indexes\":", indexes_json(info["payload_schema"]), "}");
 }
 
@@ -48,6 +50,9 @@ std::optional<ExportHeader> read_export_header(const input::ObjectReader& lines,
          {"vectors", "sparse_vectors", "quantization_config", "metadata", "ttl_field"}) {
         header.collection.members += support::cat(header.collection.members.empty() ? "" : ",",
                                                   support::quote(name), ":", object[name].raw());
+    }
+    if (const std::optional<support::Json> recall = object.find("recall")) {
+        header.collection.members += support::cat(",\"recall\":", recall->raw());
     }
     for (const auto& [field, settings] : object["indexes"].members()) {
         header.collection.indexes.emplace_back(field, settings.raw());
