@@ -60,8 +60,8 @@ GAPS = [
     Gap("versions", GRPC, "the messages have no if_version, and no version of a retrieved point",
         lambda step: has_member(step["arguments"], "if_version", "if_versions")
         or (step["call"] in ("get_points", "scroll_points") and has_member(step.get("result"), "version"))),
-    Gap("extensions", GRPC, "the messages have no if_not_exists, ttl_field or model of a vector",
-        lambda step: has_member(step["arguments"], "if_not_exists", "ttl_field")
+    Gap("extensions", GRPC, "the messages have no if_not_exists, ttl_field, recall or model of a vector",
+        lambda step: has_member(step["arguments"], "if_not_exists", "ttl_field", "recall")
         or (step["call"] == "get_collection" and has_member(step.get("result"), "model"))),
     Gap("change_feed", GRPC, "the messages have no change_feed_commits, and gRPC has the feed only as a stream",
         lambda step: step["call"] == "get_changes" or has_member(step["arguments"], "change_feed_commits")),

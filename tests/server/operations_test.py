@@ -159,6 +159,17 @@ def slow_requests_are_logged_with_their_ids(folder):
             reply.headers["x-request-id"], trace, 404, "c"]
 
 
+def metrics_have_the_measured_recall(folder):
+    with Server(folder) as server:
+        server.send("PUT", "/collections/r", {"vectors": {"size": 2, "distance": "Euclid"}, "recall": 0.9,
+                                              "optimizers_config": {"indexing_threshold": 1}})
+        server.send("PUT", "/collections/r/points", {"points": [
+            {"id": number, "vector": [number % 50, number // 50]} for number in range(2000)]})
+        line = re.compile(r'^grape_graph_recall\{id="r",vector="",method="graph",codes="\w+"\} (.*)$', re.MULTILINE)
+        found = wait_until(lambda: line.search(server.send("GET", "/metrics").body.decode()))
+        assert 0.9 <= float(found[1]) <= 1
+
+
 def metrics_count_requests(folder):
     with Server(folder) as server:
         server.fill()

@@ -255,7 +255,7 @@ impl Calls {
                     step,
                     set_options!(call, arguments, sparse_vectors: sparse, metadata: any,
                                                 quantization_config: any, ttl_field: text,
-                                                if_not_exists: boolean)
+                                                if_not_exists: boolean, recall: number)
                 );
                 json!(true)
             }
@@ -433,7 +433,8 @@ impl Calls {
                     self,
                     step,
                     set_options!(call, arguments, vectors: vectors, metadata: any,
-                                                quantization_config: any, ttl_field: text)
+                                                quantization_config: any, ttl_field: text,
+                                                recall: number)
                 );
                 json!(true)
             }

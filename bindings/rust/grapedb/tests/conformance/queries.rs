@@ -72,6 +72,9 @@ pub fn search_params(json: &Value) -> Converted<SearchParams> {
     if let Some(ef) = json.get("hnsw_ef") {
         params = params.hnsw_ef(unsigned(ef)?);
     }
+    if let Some(recall) = json.get("recall") {
+        params = params.recall(number(recall)?);
+    }
     Ok(params)
 }
 
