@@ -62,10 +62,13 @@ bool has_coarse_codes(const index::graph::GraphSegment& graph) {
     return scale.norm_max / kTimesLonger > scale.query_norm;
 }
 
-// The CPU itself prefetches the rest of a longer vector.
+// Into the second-level cache, because the first may be too small for all candidates. The CPU
+// itself prefetches the rest of a longer vector.
 void prefetch(const uint8_t* vector, size_t bytes) {
-    constexpr size_t kBytesMax = 512, kLine = 64;
-    for (size_t i = 0; i < std::min(bytes, kBytesMax); i += kLine) __builtin_prefetch(vector + i);
+    constexpr size_t kBytesMax = 4096, kLine = 64;
+    for (size_t i = 0; i < std::min(bytes, kBytesMax); i += kLine) {
+        __builtin_prefetch(vector + i, 0, 2);
+    }
 }
 
 // A running query and its result heap.
@@ -150,6 +153,7 @@ class Search {
     }
     bool uses_partitions() const {
         return space_.partitions != nullptr && !is_exact() && query_.filter == nullptr &&
+               target() <= index::graph::RecallCurve::default_target &&
                space_.partitions->can_search(space_.segments);
     }
     uint64_t wanted() const { return candidates_wanted(query_, current_); }
@@ -317,8 +321,11 @@ base::Result<bool> Search::search_graph(bool by_rows) {
     // vectors: they could fill the heap although nearer rows are missing.
     if (reply.full && reply.candidates < needed) return false;
     GRAPE_TRY(search_unindexed());
-    // Zero nodes are not found, and belong to the results unless these all have positive scores.
-    return has_enough() && (space_.graph->zero_nodes() == 0 || top_.bound() < 0);
+    // Unless all results have positive scores, zero nodes belong to them, and with the dot product
+    // short vectors. Links lead to neither.
+    const bool needs_positive = space_.graph->zero_nodes() != 0 ||
+                                (space_.shape.distance == vector::Distance::dot && !by_rows);
+    return has_enough() && (!needs_positive || top_.bound() < 0);
 }
 
 uint64_t current_of(const SearchSpace& space) {

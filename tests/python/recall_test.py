@@ -4,6 +4,8 @@ GRAPE_RECALL_SEEDS=100:400 runs the property test with other seeds.
 """
 
 import os
+import pathlib
+import shutil
 
 import grapedb
 import numpy as np
@@ -144,6 +146,43 @@ def test_small_topics_and_many_clusters_are_found():
         points.upsert(range(12000), vectors.astype("float32"))
         points.optimize()
         assert sum(hits[0].id == i for i, hits in enumerate(points.search_many(queries, 1, ef=20))) >= 197
+
+
+def test_a_new_topic_gets_links_within_itself():
+    rng = np.random.default_rng(6)
+    old, new = embeddings(rng, 18000, 96, 20), embeddings(rng, 2100, 96, 20) * 0.2 + embeddings(rng, 1, 96)
+    with grapedb.open("db") as db:
+        points = create(db, 96, "Cosine")
+        for first, part in ((0, old), (18000, new[100:])):
+            points.upsert(range(first, first + len(part)), part.astype("float32"))
+            points.optimize()
+        assert graph_of(points)["default_ef"] == 64 and recall_of(points, new[:100].astype("float32")) >= 0.97
+
+
+def test_users_of_a_recommender_need_not_resemble_its_items():
+    rng = np.random.default_rng(7)
+    lengths = rng.lognormal(0, 0.6, (20000, 1))
+    items, users = embeddings(rng, 20000, 64, 16), embeddings(rng, 200, 64, 16)
+    with grapedb.open("db") as db:
+        for name, stored, queries in (("shifted", items + 0.3, users), ("negative", abs(items), -abs(users))):
+            points = create(db, 64, "Dot", name)
+            points.upsert(range(20000), (stored * lengths).astype("float32"))
+            points.optimize()
+            assert graph_of(points)["method"] == "graph"
+            assert recall_of(points, queries.astype("float32")) >= 0.95, name
+
+
+def test_a_graph_of_version_0_3_answers_until_it_is_rebuilt():
+    shutil.unpack_archive(pathlib.Path(__file__).parents[1] / "integration/cli/old_databases/0.3.tar.xz", "old")
+    queries = np.random.default_rng(8).uniform(0, 7, (20, 16)).astype("float32")
+    with grapedb.open("old/closed/db", read_only=True) as db:
+        points = db.collection("many")
+        assert "recall" not in graph_of(points) and points.explain()["search"] == "graph"
+    with grapedb.open("old/closed/db") as db:
+        points, is_rebuilt = db.collection("many"), False
+        while not is_rebuilt:  # by background work
+            is_rebuilt = "recall" in graph_of(points)
+            assert points.explain()["search"] == "graph" and recall_of(points, queries) >= 0.95
 
 
 def test_floats_work_with_all_datatypes():

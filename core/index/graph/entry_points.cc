@@ -95,6 +95,7 @@ bool Survey::mark_cluster() {
 }  // namespace
 
 base::Result<std::vector<uint32_t>> find_landmarks(const GraphShape& shape, const Blocks& blocks,
+                                                   uint32_t first_new,
                                                    const std::function<bool()>& stop) {
     std::vector<uint32_t> out;
     if (blocks.shape.count < kLandmarkNodesMin) return out;
@@ -104,13 +105,16 @@ base::Result<std::vector<uint32_t>> find_landmarks(const GraphShape& shape, cons
         survey.measure_from(node);
         return {};
     };
-    uint32_t misses = 0, tries = 0;
-    for (uint32_t node = 0; node < blocks.shape.count && misses < kMissesMax; ++node) {
-        if (survey.is_in_cluster(node)) continue;
-        if (++tries > kClustersMax) break;
-        GRAPE_TRY(measure_from(node));
-        misses = survey.mark_cluster() ? 0 : misses + 1;
-        if (misses == 0) out.push_back(node);
+    uint32_t tries = 0;
+    // Only the new nodes are in random order among themselves, so they get a search of their own.
+    for (const auto& [first, end] : {std::pair{first_new, blocks.shape.count}, {0u, first_new}}) {
+        for (uint32_t node = first, misses = 0; node < end && misses < kMissesMax; ++node) {
+            if (survey.is_in_cluster(node)) continue;
+            if (++tries > kClustersMax) break;
+            GRAPE_TRY(measure_from(node));
+            misses = survey.mark_cluster() ? 0 : misses + 1;
+            if (misses == 0) out.push_back(node);
+        }
     }
     for (uint32_t i = 0; i < kRemoteNodes; ++i) {
         out.push_back(survey.most_remote());

@@ -18,8 +18,10 @@
 namespace grape::index::graph {
 
 // Returns at most 3,000 nodes, in ascending order. The landmark of a cluster is its first node.
-// Returns Code::cancelled if `stop` returns true.
+// The nodes before `first_new` are kept from an older graph. Returns Code::cancelled if `stop`
+// returns true.
 base::Result<std::vector<uint32_t>> find_landmarks(const GraphShape& shape, const Blocks& blocks,
+                                                   uint32_t first_new,
                                                    const std::function<bool()>& stop);
 
 }  // namespace grape::index::graph

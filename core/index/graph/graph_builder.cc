@@ -34,7 +34,7 @@ struct LinkScratch {
 namespace {
 
 constexpr uint32_t kFirstNodes = 256;  // size of the first batch, which compares all pairs of nodes
-constexpr uint32_t kBatchPart = 16;    // later batches are this part of the graph
+constexpr uint32_t kBatchPart = 16;    // later batches are this part of the new nodes
 constexpr uint32_t kBatchMax = 2048;
 constexpr uint32_t kReadAtOnce = 256;
 constexpr uint32_t kThreadsMax = 64;
@@ -253,7 +253,7 @@ Status GraphBuilder::read_vectors() {
 }
 
 Status GraphBuilder::survey() {
-    GRAPE_ASSIGN(landmarks_, find_landmarks(graph_.shape, graph_.blocks, *stop_));
+    GRAPE_ASSIGN(landmarks_, find_landmarks(graph_.shape, graph_.blocks, kept_, *stop_));
     step_ = Step::link;
     return {};
 }
@@ -277,7 +277,8 @@ void GraphBuilder::set_links(uint32_t node, std::span<const uint32_t> links) {
 uint32_t GraphBuilder::batch_end() const {
     const uint32_t count = graph_.blocks.shape.count;
     if (linked_ == 0) return std::min(count, kFirstNodes);
-    return std::min(count, linked_ + std::clamp(linked_ / kBatchPart, 16u, kBatchMax));
+    // Nodes of one batch cannot find each other, and new nodes may be far from all kept ones.
+    return std::min(count, linked_ + std::clamp((linked_ - kept_) / kBatchPart, 16u, kBatchMax));
 }
 
 Status GraphBuilder::link_batch() {

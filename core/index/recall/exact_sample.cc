@@ -4,6 +4,7 @@
 #include <cstring>
 #include <limits>
 #include <numeric>
+#include <random>
 
 #include "core/index/flat_search.h"
 #include "core/vector/convert.h"
@@ -16,7 +17,7 @@ using base::Status;
 using vector::Distance;
 
 // With 1,000 results or more, a recall of 0.99 is measured to about 0.005.
-constexpr uint32_t kVectorsPerQuery = 128, kTypicalMin = 100, kTypicalMax = 256;
+constexpr uint32_t kVectorsPerQuery = 128, kTypicalMin = 100;
 constexpr uint32_t kRemoteMax = 24, kVectorsPerRemote = 200;
 // Near copies are among this many neighbours, and `kNearestKept` remain afterwards.
 constexpr size_t kNearestFound = 160, kNearestKept = 48;
@@ -35,10 +36,39 @@ Result<ExactQuery> query_of(const DistinctVectors& vectors, uint32_t index) {
     return out;
 }
 
+double squared_length(const graph::GraphShape& shape, const ExactQuery& query) {
+    const auto type =
+        shape.datatype == vector::Datatype::u8 ? shape.datatype : vector::Datatype::f32;
+    float out = 0;
+    vector::score_block(type, Distance::dot)(query.vector.data(), query.vector.data(), 0, 1,
+                                             shape.dim, &out);
+    return out;
+}
+
+// Whether vectors differ in length like the items of a recommender. Its queries are users, which
+// need not resemble any item.
+bool has_foreign_queries(const graph::GraphShape& shape, std::span<const ExactQuery> queries) {
+    if (shape.distance != Distance::dot || shape.datatype == vector::Datatype::u8) return false;
+    std::vector<double> squares;
+    for (const ExactQuery& query : queries) squares.push_back(squared_length(shape, query));
+    std::ranges::sort(squares);
+    return squares[squares.size() * 9 / 10] > 1.5 * squares[squares.size() / 2];
+}
+
+// Gives the values of a query random signs.
+void make_foreign(uint32_t seed, ExactQuery& query) {
+    std::mt19937 random(seed);
+    for (size_t at = 0; at < query.vector.size(); at += sizeof(float)) {
+        const auto bits = base::load_le<uint32_t>(&query.vector[at]);
+        base::store_le(&query.vector[at], bits ^ static_cast<uint32_t>(random() & 1u << 31));
+    }
+    query.left_out.clear();
+}
+
 // `nearest` is a heap, whose first element is the furthest.
 void keep_nearest(ExactQuery& query, ExactQuery::Neighbour neighbour) {
     std::vector<ExactQuery::Neighbour>& heap = query.nearest;
-    if (neighbour.index == query.left_out.front()) return;
+    if (!query.left_out.empty() && neighbour.index == query.left_out.front()) return;
     if (heap.size() == kNearestFound) {
         std::pop_heap(heap.begin(), heap.end());
         heap.pop_back();
@@ -81,15 +111,8 @@ Status scan(const DistinctVectors& vectors, std::span<ExactQuery> queries,
 
 // Returns how many of the nearest vectors have less than half the squared distance of all others.
 size_t count_near_copies(const graph::GraphShape& shape, const ExactQuery& query) {
-    double own = 1;  // the product of the query with itself
-    if (shape.distance == Distance::dot) {
-        float score = 0;
-        const auto type =
-            shape.datatype == vector::Datatype::u8 ? shape.datatype : vector::Datatype::f32;
-        vector::score_block(type, Distance::dot)(query.vector.data(), query.vector.data(), 0, 1,
-                                                 shape.dim, &score);
-        own = score;
-    }
+    if (query.left_out.empty()) return 0;
+    const double own = shape.distance == Distance::dot ? squared_length(shape, query) : 1;
     const bool has_products = shape.distance == Distance::dot || shape.distance == Distance::cosine;
     const auto squares = [&](size_t i) {
         constexpr double kRounding = 1e-7;
@@ -121,17 +144,21 @@ uint32_t spaced(uint64_t index, uint64_t count, uint64_t all) {
 
 }  // namespace
 
-Result<ExactSample> draw_sample(const DistinctVectors& vectors, const std::function<bool()>& stop) {
+Result<ExactSample> draw_sample(const DistinctVectors& vectors, const std::function<bool()>& stop,
+                                uint32_t typical_max) {
     const uint32_t size = vectors.size();
     ExactSample out;
     out.typical.resize(
-        std::min(size / 4 + 1, std::clamp(size / kVectorsPerQuery, kTypicalMin, kTypicalMax)));
+        std::min({size / 4 + 1, std::max(size / kVectorsPerQuery, kTypicalMin), typical_max}));
     for (size_t i = 0; i < out.typical.size(); ++i) {
         // Evenly spaced queries could all have the same place in data that repeats a pattern.
         const uint64_t apart = size / out.typical.size();
         const auto shift = static_cast<uint32_t>((i * 0x9E3779B9u >> 8) % apart);
         const auto first = static_cast<uint32_t>(uint64_t{i} * size / out.typical.size());
         GRAPE_ASSIGN(out.typical[i], query_of(vectors, first + shift));
+    }
+    if (has_foreign_queries(vectors.shape, out.typical)) {
+        for (uint32_t i = 2; i < out.typical.size(); i += 3) make_foreign(i, out.typical[i]);
     }
     std::vector<float> least_keys(size, std::numeric_limits<float>::max());
     GRAPE_TRY(scan(vectors, out.typical, least_keys, stop));

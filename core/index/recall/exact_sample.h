@@ -32,7 +32,7 @@ struct ExactQuery {
     };
 
     std::vector<uint8_t> vector;     // as from vector::encode_query()
-    std::vector<uint32_t> left_out;  // the first one is the query's own vector
+    std::vector<uint32_t> left_out;  // the query's own vector comes first, if it has one
     std::vector<Neighbour> nearest;  // nearest first; more than `results`
     uint32_t wanted = 0;             // `results`, or fewer if there are no more points
     float last_key = 0;              // of the last wanted point
@@ -45,6 +45,7 @@ struct ExactSample {
 
 // Reads all vectors twice. Returns Code::cancelled if `stop` returns true.
 base::Result<ExactSample> draw_sample(const DistinctVectors& vectors,
-                                      const std::function<bool()>& stop);
+                                      const std::function<bool()>& stop,
+                                      uint32_t typical_max = 256);
 
 }  // namespace grape::index::recall

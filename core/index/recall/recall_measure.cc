@@ -36,6 +36,7 @@ class Meter {
         RecallCurve curve;
         // Of a search with the default settings; infinite if that is a scan.
         double cost = std::numeric_limits<double>::infinity();
+        bool reaches_target = false;  // the default one
     };
     base::Result<Measured> measure(bool needs_full_codes, float target);
 
@@ -136,6 +137,7 @@ base::Result<Meter::Measured> Meter::measure(bool needs_full_codes, float target
     }
     if (const RecallCurve::Step* const step = out.curve.step_for(0, ef_min)) {
         out.cost = costs[static_cast<size_t>(step - out.curve.steps.data())];
+        out.reaches_target = step->reaches(RecallCurve::default_target);
     }
     return out;
 }
@@ -152,10 +154,12 @@ base::Status measure_recall(graph::GraphSegment& graph, const DistinctVectors& v
     const bool may_do_better =
         graph.packer() != nullptr
             ? step == nullptr
-            : graph.neighbours().bits != 0 && (step == nullptr || step->ef > kCheapEfMax);
+            : graph.neighbours().bits != 0 && (!best.reaches_target || step->ef > kCheapEfMax);
     if (may_do_better) {
         GRAPE_ASSIGN(Meter::Measured full, meter.measure(true, target));
-        if (full.cost < best.cost) best = std::move(full);
+        const bool is_better = full.reaches_target == best.reaches_target ? full.cost < best.cost
+                                                                          : full.reaches_target;
+        if (is_better) best = std::move(full);
     }
     graph.set_recall(std::move(best.curve));
     return {};

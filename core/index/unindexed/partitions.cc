@@ -5,8 +5,8 @@
 #include <cstring>
 #include <numeric>
 
-#include "core/index/graph/query_sample.h"
 #include "core/index/graph/scale_training.h"
+#include "core/index/recall/exact_sample.h"
 
 namespace grape::index::unindexed {
 
@@ -17,7 +17,7 @@ namespace {
 
 constexpr uint32_t kIterations = 4, kCodesPerCentroid = 32;  // of k-means
 constexpr uint32_t kSampleQueries = 64;
-constexpr size_t kRecallPercent = 99;
+constexpr size_t kRecallPercent = 99, kRemoteRecallPercent = 90;
 // Real queries may be harder than the sample, so a search scans at least 1/16 of the partitions.
 constexpr uint32_t kScannedPartMin = 16;
 
@@ -84,7 +84,7 @@ Result<std::shared_ptr<const Partitions>> Partitions::build(const SegmentView& s
         partition_of[i] = out->nearest(codes.code(i));
     }
     out->fill(codes, positions, partition_of);
-    GRAPE_TRY(out->choose_probes(codes, partition_of, stop));
+    GRAPE_TRY(out->choose_probes(*segment.data, positions, partition_of, stop));
     return std::shared_ptr<const Partitions>(std::move(out));
 }
 
@@ -152,23 +152,34 @@ void Partitions::fill(const graph::Blocks& codes, std::span<const uint32_t> posi
     }
 }
 
-Status Partitions::choose_probes(const graph::Blocks& codes, std::span<const uint32_t> partition_of,
+Status Partitions::choose_probes(const VectorSegment& data, std::span<const uint32_t> positions,
+                                 std::span<const uint32_t> partition_of,
                                  const std::function<bool()>& stop) {
-    GRAPE_ASSIGN(const std::vector<graph::SampleQuery> queries,
-                 graph::sample_queries(shape_, scale_, codes, kSampleQueries, stop));
-    std::vector<uint32_t> ranks;  // of the partition of each true result
-    for (const graph::SampleQuery& query : queries) {
-        const std::vector<uint32_t> order = ranking(query.code.data());
-        query.nearest.each_answer([&](uint32_t, uint32_t position) {
-            const auto found = std::find(order.begin(), order.end(), partition_of[position]);
-            ranks.push_back(static_cast<uint32_t>(found - order.begin()));
-            return true;
-        });
-    }
-    if (ranks.empty()) return {};
-    std::sort(ranks.begin(), ranks.end());
-    probes_ = std::max(ranks[ranks.size() * kRecallPercent / 100] + 1,
-                       static_cast<uint32_t>(lists_.size()) / kScannedPartMin);
+    const auto read = [&](uint32_t first, uint32_t size, uint8_t* out) {
+        return read_positions(data, positions.subspan(first, size), out);
+    };
+    const recall::DistinctVectors vectors{shape_,
+                                          {positions.begin(), positions.end()},
+                                          std::vector<uint32_t>(positions.size(), 1),
+                                          read};
+    GRAPE_ASSIGN(const recall::ExactSample sample,
+                 recall::draw_sample(vectors, stop, kSampleQueries));
+    const auto needed = [&](std::span<const recall::ExactQuery> queries, size_t percent) {
+        std::vector<uint32_t> ranks;  // of the partition of each true result
+        for (const recall::ExactQuery& query : queries) {
+            const std::vector<uint32_t> order =
+                ranking(CodeQuery(shape_, scale_, query.vector.data()).code.data());
+            for (const auto& each : std::span(query.nearest).first(query.wanted)) {
+                const auto found = std::ranges::find(order, partition_of[each.index]);
+                ranks.push_back(static_cast<uint32_t>(found - order.begin()));
+            }
+        }
+        std::ranges::sort(ranks);
+        return ranks.empty() ? 1 : ranks[ranks.size() * percent / 100] + 1;
+    };
+    probes_ = std::max({needed(sample.typical, kRecallPercent),
+                        needed(sample.remote, kRemoteRecallPercent),
+                        static_cast<uint32_t>(lists_.size()) / kScannedPartMin});
     return {};
 }
 
@@ -199,7 +210,7 @@ Status Partitions::search(const SegmentView& segment, const FlatQuery& query,
                           uint64_t results) const {
     const CodeQuery coded(shape_, scale_, query.query);
     const FlatShape shape{shape_.datatype, shape_.distance, shape_.dim};
-    const double times = std::max(1.0, static_cast<double>(results) / graph::SampleQuery::results);
+    const double times = std::max(1.0, static_cast<double>(results) / recall::ExactQuery::results);
     const auto probes = static_cast<size_t>(probes_ * std::sqrt(times));
     const auto is_live = [&](uint32_t position) { return !segment.deleted.test(position); };
     size_t scanned = 0;

@@ -1,6 +1,6 @@
 // Partitions: an index of one segment that is quick to build (an inverted file). It clusters the
 // codes of n vectors into sqrt(n) partitions by k-means. A search scans the partitions with the
-// nearest centroids. The build measures on a sample how many of them a search needs.
+// nearest centroids. The build measures against exact scores how many of them a search needs.
 //
 // Invariant: a vector is in the partition of its nearest centroid. Except with the dot product, a
 // search for the same vector scans that partition first. Immutable.
@@ -37,7 +37,8 @@ class Partitions {
     void cluster(const graph::Blocks& codes);
     void fill(const graph::Blocks& codes, std::span<const uint32_t> positions,
               std::span<const uint32_t> partition_of);
-    base::Status choose_probes(const graph::Blocks& codes, std::span<const uint32_t> partition_of,
+    base::Status choose_probes(const VectorSegment& data, std::span<const uint32_t> positions,
+                               std::span<const uint32_t> partition_of,
                                const std::function<bool()>& stop);
     std::vector<uint32_t> distances(const uint8_t* code) const;
     uint32_t nearest(const uint8_t* code) const;

@@ -227,6 +227,21 @@ TEST(Partitions, find_the_nearest_in_a_part_of_the_vectors) {
     }
 }
 
+TEST(Partitions, are_measured_by_exact_scores) {
+    // The first value is so large that the codes show little of the others.
+    TestVectors vectors = make_vectors(graph_shape(12, Distance::euclid), 6000, 1);
+    const auto level = [](size_t i) { return static_cast<float>(i % 4) * 300; };
+    for (size_t i = 0; i < vectors.count(); ++i) {
+        const float value = level(i);
+        std::memcpy(&vectors.stored[i * vectors.shape.row_bytes()], &value, sizeof(value));
+    }
+    for (size_t i = 0; i < vectors.queries.size(); ++i) vectors.queries[i][0] = level(i);
+    base::MemoryBudget memory;
+    World world(std::move(vectors));
+    world.partition(memory);
+    EXPECT_GE(world.recall(), 0.97);
+}
+
 TEST(Partitions, are_not_built_without_memory_or_after_a_stop) {
     const World world(make_vectors(graph_shape(12), 2000, 1));
     base::MemoryBudget memory;
