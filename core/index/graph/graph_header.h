@@ -33,9 +33,9 @@ struct RecallCurve {
     struct Step {
         uint32_t ef = 0;
         float recall = 0, remote_recall = 0;  // of all vectors as queries; of the most remote ones
-        // Queries in remote regions may miss ten times as many results as the target allows.
+        // Queries in remote regions may miss four times as many results as the target allows.
         bool reaches(float target) const {
-            return recall >= target && 1 - remote_recall <= 10 * (1 - target);
+            return recall >= target && 1 - remote_recall <= 4 * (1 - target);
         }
     };
     std::vector<Step> steps;  // by ascending `ef`; empty if the graph was not measured
