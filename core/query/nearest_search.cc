@@ -312,8 +312,18 @@ base::Result<bool> Search::search_graph(bool by_rows) {
                               std::span<float> keys) { return exact_keys(candidates, keys); };
     query.top = &top_;
     query.stop = space_.shard.stop();
-    GRAPE_ASSIGN(const index::graph::GraphReply reply,
-                 index::graph::graph_search(*space_.graph, query, *space_.scratch));
+    const index::graph::GraphSegment& graph = *space_.graph;
+    GRAPE_ASSIGN(index::graph::GraphReply reply, graph_search(graph, query, *space_.scratch));
+    // No sample shows every small region whose vectors are too close together for their codes.
+    using Sight = index::graph::GraphReply::Sight;
+    const bool adapts = query_.effort.ef == 0;
+    for (uint64_t more = kept(); adapts && reply.complete && reply.sight != Sight::clear;) {
+        more *= 4;
+        if (reply.sight == Sight::blind || more > graph.count() / 4) return false;
+        query.ef = static_cast<uint32_t>(more);
+        top_ = make_heap();
+        GRAPE_ASSIGN(reply, graph_search(graph, query, *space_.scratch));
+    }
     if (!reply.complete) return false;
     const uint64_t needed = std::min(wanted(), matching());
     // The graph search found too few candidates that pass the filter, and may have left out

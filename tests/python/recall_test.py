@@ -159,6 +159,39 @@ def test_a_new_topic_gets_links_within_itself():
         assert graph_of(points)["default_ef"] == 64 and recall_of(points, new[:100].astype("float32")) >= 0.97
 
 
+def test_a_topic_that_is_too_tight_for_the_codes_is_found():
+    rng = np.random.default_rng(3)
+    old, new = embeddings(rng, 26000, 32), embeddings(rng, 220, 32) * 0.003 + embeddings(rng, 1, 32)
+    with grapedb.open("db") as db:
+        points = create(db, 32, "Cosine")
+        points.upsert(range(26170), np.vstack([old, new[:170]]).astype("float32"))
+        points.optimize()
+        assert graph_of(points)["codes"] == "bytes" and recall_of(points, new[170:].astype("float32")) >= 0.95
+
+
+def test_floats_are_used_only_while_they_are_needed_and_fit():
+    rng = np.random.default_rng(9)
+    vectors = embeddings(rng, 4000, 512).astype("float32")
+    with grapedb.open("db") as db:
+        points = create(db, 64, "Dot")
+        points.upsert(range(3001), np.vstack([vectors[:3000, :64], vectors[3000, :64] * 1e4]))
+        points.optimize()
+        assert graph_of(points)["codes"] == "floats"
+        points.delete([3000])
+        points.upsert([3001], vectors[3001:3002, :64])
+        points.optimize()
+        assert graph_of(points)["codes"] == "bytes"
+    vectors[:, 0] = rng.integers(0, 12, 4000) * 1000
+    with grapedb.open("small", memory_bytes_max=64 << 20) as db:
+        db.request({"create_collection": {"collection_name": "c", "optimizers_config": {"indexing_threshold": 1},
+                                          "vectors": {"size": 512, "distance": "Euclid", "memory": "cold"}}})
+        points = db.collection("c")
+        for first in range(0, 3900, 300):
+            points.upsert(range(first, first + 300), vectors[first:first + 300])
+        points.optimize()
+        assert points.info()["indexed_vectors_count"] == 3900 and recall_of(points, vectors[3900:]) >= 0.95
+
+
 def test_users_of_a_recommender_need_not_resemble_its_items():
     rng = np.random.default_rng(7)
     lengths = rng.lognormal(0, 0.6, (20000, 1))

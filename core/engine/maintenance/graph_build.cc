@@ -71,6 +71,7 @@ class GraphBuild {
     snapshot::GraphState marked_graph_;
     std::set<uint64_t> old_files_;
     bool reuses_ = false, handed_over_ = false;
+    bool floats_fit_ = false;  // whether there is memory for a graph with codes of floats
 };
 
 GraphBuild::~GraphBuild() {
@@ -96,6 +97,13 @@ Result<bool> GraphBuild::suits(const index::graph::CodeScale& scale) const {
         const bool fit,
         index::graph::lengths_fit(scale, static_cast<uint32_t>(nodes.entries.size()), nodes.read));
     if (!fit) return false;
+    if (scale.shape().has_floats) {
+        if (!floats_fit_) return false;
+        // The vectors that needed floats may be gone.
+        if (segments().graph->deleted.count() == 0) return true;
+        GRAPE_ASSIGN(const auto best, index::recall::choose_scale(vectors_->distinct(), sample_));
+        return best.shape().has_floats;
+    }
     return index::recall::keeps_order(scale, vectors_->distinct(), sample_);
 }
 
@@ -129,6 +137,13 @@ Result<bool> GraphBuild::prepare(bool anew) {
         !needs_packing(*old, *collection_, vector_)) {
         return false;
     }
+    // The sample is expensive, so it is not drawn if even the smallest graph does not fit.
+    index::graph::GraphBuildOptions least;
+    least.block_bytes_max = 0;
+    shape_ = vectors_->distinct().shape;
+    GRAPE_TRY(hold_memory(least).status());
+    shape_.has_floats = true;
+    floats_fit_ = hold_memory(least).ok();
     GRAPE_ASSIGN(sample_, index::recall::draw_sample(vectors_->distinct(), stop_));
     if (reuses_) {
         GRAPE_ASSIGN(reuses_, suits(old->segment->scale()));
@@ -151,6 +166,11 @@ Status GraphBuild::create_builder() {
     } else {
         GRAPE_ASSIGN(options.scale, index::recall::choose_scale(vectors_->distinct(), sample_));
         shape_ = options.scale->shape();
+        if (shape_.has_floats && !floats_fit_) {
+            // Bytes may still help, and the measured recall tells.
+            shape_.has_floats = false;
+            options = {};
+        }
     }
     GraphVectors::NewNodes nodes = vectors_->new_nodes(reuses_);
     linked_ = nodes.entries.size();
@@ -188,7 +208,7 @@ std::vector<index::SegmentView> GraphBuild::current_segments() const {
 // still too much, the graph gets the compact layout, which needs no projection.
 Result<index::graph::ScratchMaker> GraphBuild::hold_memory(
     index::graph::GraphBuildOptions& options) {
-    const uint64_t nodes = kept_ + linked_;
+    const uint64_t nodes = vectors_->distinct().size();
     const bool may_map = collection_->vector(vector_).placement != storage::Placement::cold;
     const uint64_t sources = vectors_->count() * GraphVectors::bytes_per_vector;
     memory_ = base::MemoryHold(services_.build_memory);

@@ -2,8 +2,10 @@
 
 #include <algorithm>
 #include <cmath>
+#include <cstring>
 
 #include "core/base/check.h"
+#include "core/base/checksum.h"
 
 namespace grape::index::graph {
 namespace {
@@ -120,6 +122,30 @@ std::vector<uint32_t> spread_nodes(uint32_t count) {
         out[i] = static_cast<uint32_t>(uint64_t{i} * count / size);
     }
     return out;
+}
+
+void link_equal_codes(Blocks& blocks, uint32_t degree) {
+    const size_t bytes = blocks.shape.code_bytes;
+    std::vector<uint64_t> sorted(blocks.shape.count);  // by a hash of the code
+    for (uint32_t node = 0; node < blocks.shape.count; ++node) {
+        sorted[node] = base::checksum({blocks.code(node), bytes}) << 32 | node;
+    }
+    std::ranges::sort(sorted);
+    for (size_t first = 0, i = 0; i < sorted.size(); ++i) {
+        const bool is_last = i + 1 == sorted.size() || sorted[i + 1] >> 32 != sorted[i] >> 32;
+        const auto node = static_cast<uint32_t>(sorted[i]);
+        const auto next = static_cast<uint32_t>(sorted[is_last ? first : i + 1]);
+        if (is_last) first = i + 1;
+        if (next == node || std::memcmp(blocks.code(node), blocks.code(next), bytes) != 0) continue;
+        // As the first link, it is the last one that later steps would replace.
+        uint8_t* const links = blocks.links(node);
+        uint32_t moved = next;
+        for (uint32_t slot = 0; slot < degree && moved != kNoNode; ++slot) {
+            const uint32_t old = link_at(links, slot);
+            set_link(links, slot, moved);
+            moved = old == next ? kNoNode : old;
+        }
+    }
 }
 
 void add_in_links(Blocks& blocks, uint32_t degree, uint32_t wanted) {

@@ -11,6 +11,10 @@ namespace grape::index::graph {
 // Returns entry points for a graph of `count` nodes, spread evenly over the node numbers.
 std::vector<uint32_t> spread_nodes(uint32_t count);
 
+// Links the nodes that have the same code to a ring. Their distances cannot guide the choice of
+// links, so a search would otherwise reach only some of them.
+void link_equal_codes(Blocks& blocks, uint32_t degree);
+
 // Gives most nodes at least `wanted` incoming links, so that a search that comes close to a node
 // also finds it. If a node has fewer, the nodes that it links to get a link back to it. These links
 // use free slots or replace links to nodes that have many incoming links.

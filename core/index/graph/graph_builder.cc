@@ -431,6 +431,7 @@ Status GraphBuilder::train_packer() {
 
 Status GraphBuilder::connect() {
     choose_entry_points(linked_, linked_);
+    link_equal_codes(graph_.blocks, graph_.degree);
     add_in_links(graph_.blocks, graph_.degree, options_.in_links);
     graph_.order = connect_nodes(graph_.blocks, graph_.degree, graph_.entry_points);
     step_ = Step::fill;

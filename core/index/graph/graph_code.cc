@@ -269,16 +269,20 @@ double CodeScale::float_reach(float key) const {
 double CodeScale::reach(float key, const QueryFacts& facts) const {
     if (shape_.has_floats) return float_reach(key);
     const double dims = shape_.code_dims();
-    constexpr double kDeviations = 3;
-    if (shape_.distance == Distance::manhattan) {
-        return key * facts.key_factor + dims / 6 + kDeviations * std::sqrt(dims / 6);
-    }
+    if (shape_.distance == Distance::manhattan) return key * facts.key_factor + dims / 6 + blur(0);
     // Exact scores are rounded too. That matters if all vectors are nearly parallel.
     constexpr double kScoreRounding = 3e-7;
     double distance = (key + std::fabs(key) * kScoreRounding) * facts.key_factor;
     if (shape_.distance == Distance::euclid) distance *= distance;
     distance = std::max(0.0, distance + facts.key_shift);
-    return distance + dims / 6 + kDeviations * std::sqrt(distance * 4 / 6 + dims / 6);
+    return distance + dims / 6 + blur(distance);
+}
+
+double CodeScale::blur(double distance) const {
+    constexpr double kDeviations = 3;
+    if (shape_.has_floats) return 0;
+    const double squares = shape_.distance == Distance::manhattan ? 0 : distance;
+    return kDeviations * std::sqrt(squares * 4 / 6 + shape_.code_dims() / 6.0);
 }
 
 }  // namespace grape::index::graph

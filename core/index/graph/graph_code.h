@@ -93,6 +93,8 @@ class CodeScale {
     // Returns a code distance that vectors with this exact key, or a nearer one, rarely exceed:
     // about one in a thousand does.
     double reach(float key, const QueryFacts& facts) const;
+    // Returns how much rounding errors rarely add to this code distance; 0 for floats.
+    double blur(double distance) const;
 
     const GraphShape& shape() const { return shape_; }
     const Parameters& parameters() const { return parameters_; }

@@ -75,7 +75,7 @@ class Selection {
     uint32_t first_of(uint32_t node) {
         if (has(node)) return node;
         const auto [first, end] = segment_.copies_of(node);
-        for (uint32_t copy = first; copy < end; ++copy) {
+        for (uint32_t copy = first; copy < end && !query_.stop.is_requested(); ++copy) {
             if (has(copy)) return copy;
         }
         return kNoNode;
@@ -220,6 +220,7 @@ Status offer_copies(const GraphSegment& segment, const GraphQuery& query, uint32
     Selection selection(segment, query);
     const auto [first, end] = segment.copies_of(segment.original_of(scored));
     for (uint32_t copy = std::max(first, scored + 1); copy < end; ++copy) {
+        GRAPE_TRY(query.stop.check());
         if (!selection.has(copy)) continue;
         GRAPE_ASSIGN(const uint32_t row, segment.row(copy));
         reply->candidates += 1;
@@ -268,6 +269,7 @@ Status score_candidates(const GraphSegment& segment, const GraphQuery& query, co
         return true;
     });
     GRAPE_TRY(selection.status());
+    GRAPE_TRY(query.stop.check());
     const std::span<GraphCandidate> all(scratch.candidates);
     reply->candidates = static_cast<uint32_t>(all.size());
     for (size_t first = 0; first < all.size();) {
@@ -312,6 +314,22 @@ BeamQuery prepare_query(const GraphSegment& segment, const GraphQuery& query, Be
     return out;
 }
 
+GraphReply::Sight sight_of(const GraphSegment& segment, const CandidatePool& pool) {
+    using enum GraphReply::Sight;
+    // Fewer candidates are often this close together, even if the codes are fine.
+    constexpr size_t kCandidatesMin = 40;
+    if (pool.answers() < std::max(pool.capacity(), kCandidatesMin)) return clear;
+    size_t rank = 0;
+    double tenth = 0;
+    pool.each_answer([&](uint32_t distance, uint32_t) {
+        tenth = distance;
+        return ++rank < SampleQuery::results;
+    });
+    if (pool.bound() >= tenth + segment.scale().blur(tenth) / 2) return clear;
+    // Rounding adds 1/6 for each dimension; see CodeScale::reach().
+    return tenth < segment.shape().code_dims() / 6.0 ? blind : blurred;
+}
+
 Status search_with(const GraphSegment& segment, const GraphQuery& query, SearchScratch& scratch,
                    GraphReply* reply) {
     CodeScale::QueryFacts facts;
@@ -327,6 +345,7 @@ Status search_with(const GraphSegment& segment, const GraphQuery& query, SearchS
     for (const uint32_t node : query.avoided) scratch.beam.visited.visit(node);
     GRAPE_TRY(find_candidates(segment, query, beam, scratch.beam, reply));
     reply->full = scratch.beam.pool.answers() == kept || beam.neighbours != nullptr;
+    reply->sight = sight_of(segment, scratch.beam.pool);
     const packing::CodePacker* const packer = packer_of(segment, query.codes);
     const auto reach = [&](float key) {
         const double distance = segment.scale().reach(key, facts);

@@ -61,6 +61,14 @@ struct GraphReply {
     bool full = false;
     // False if the search stopped at `visits_max`. It may have missed near rows then.
     bool complete = false;
+    enum class Sight : uint8_t {
+        clear,
+        // The codes could not tell the last candidate from the tenth, so nodes that were left out
+        // may be as near as the results.
+        blurred,
+        blind,  // they could not even tell them from the query, so links cannot guide a search
+    };
+    Sight sight = Sight::clear;
 };
 
 struct SearchScratch;

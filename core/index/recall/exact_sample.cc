@@ -141,7 +141,8 @@ void finish(const DistinctVectors& vectors, size_t near_copies, ExactQuery& quer
 // Returns the rank of remote query number `index`. Most are among the first ranks, so that even a
 // tiny topic gets several.
 size_t remote_rank(uint64_t index, uint64_t count, uint64_t ranks) {
-    return static_cast<size_t>(index + (ranks - count) * index * index * index / (count * count * count));
+    return static_cast<size_t>(index +
+                               (ranks - count) * index * index * index / (count * count * count));
 }
 
 }  // namespace
@@ -177,7 +178,8 @@ Result<ExactSample> draw_sample(const DistinctVectors& vectors, const std::funct
                       });
     out.remote.resize(std::min(remote, kRemoteMax));
     for (size_t i = 0; i < out.remote.size(); ++i) {
-        GRAPE_ASSIGN(out.remote[i], query_of(vectors, order[remote_rank(i, out.remote.size(), remote)]));
+        GRAPE_ASSIGN(out.remote[i],
+                     query_of(vectors, order[remote_rank(i, out.remote.size(), remote)]));
     }
     if (!out.remote.empty()) GRAPE_TRY(scan(vectors, out.remote, least_keys, stop));
     for (ExactQuery& query : out.remote) finish(vectors, 0, query);

@@ -15,8 +15,6 @@ constexpr uint32_t kEfs[] = {10,  14,  20,  30,   44,   64,   100,  144,  216,
                              324, 486, 730, 1100, 1640, 2460, 3700, 5500, 8300};
 // Up to this `ef`, a search is fast even if a scan of a small collection would be faster.
 constexpr uint32_t kCheapEfMax = 216;
-// The sample is too small to show anything beyond this.
-constexpr float kRecallMax = 0.999F;
 constexpr uint32_t kStepsBeyondTarget = 2;
 
 class ByRow final : public RowOrder {
@@ -133,7 +131,7 @@ base::Result<Meter::Measured> Meter::measure(bool needs_full_codes, float target
         out.curve.steps.push_back(step);
         costs.push_back(cost);
         if (ef < ef_min || !step.reaches(std::max(target, RecallCurve::default_target))) continue;
-        if (step.reaches(kRecallMax) || reached++ == kStepsBeyondTarget) break;
+        if (step.reaches(1) || reached++ == kStepsBeyondTarget) break;
     }
     if (const RecallCurve::Step* const step = out.curve.step_for(0, ef_min)) {
         out.cost = costs[static_cast<size_t>(step - out.curve.steps.data())];
