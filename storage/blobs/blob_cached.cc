@@ -38,7 +38,7 @@ using base::Status;
 
 constexpr uint64_t kExtentPages = 256;  // 1 MiB: 5.9 ms per 100 MB; with 64 KiB: 7.3 ms
 constexpr uint64_t kHugePageBytes = 2u << 20;
-// A move takes about 1 ms and loads the whole huge page, so small reads must first have touched
+// A move takes 1 to 8 ms and loads the whole huge page, so small reads must first have touched
 // half as many pages as it holds. Scans have larger reads, and gain nothing.
 constexpr uint64_t kSmallReadBytes = 64u << 10, kHotPages = 255;
 
@@ -236,8 +236,10 @@ void FileMap::note_small_read(uint64_t offset, uint64_t size) const {
     const uint64_t after = std::min(kHotPages, before + 1 + size / kBlobPageBytes);
     heat_[index].store(static_cast<uint8_t>(after), std::memory_order_relaxed);
     if (after < kHotPages) return;
-    // Only a hint, so a failure does not matter.
-    ::madvise(static_cast<uint8_t*>(data_) + index * kHugePageBytes, kHugePageBytes, MADV_COLLAPSE);
+    uint8_t* const start = static_cast<uint8_t*>(data_) + index * kHugePageBytes;
+    if (::madvise(start, kHugePageBytes, MADV_COLLAPSE) == 0) return;
+    // A failure does no harm, but may be as slow as a move.
+    for (auto& each : heat_) each.store(kHotPages, std::memory_order_relaxed);
 }
 
 Status FileMap::populate(uint64_t offset, uint64_t size, const std::string& path) const {
