@@ -20,6 +20,7 @@ STYLES = {
     "hnswlib": ("hnswlib", "#444444", "none"),
     "usearch": ("usearch", "#e69f00", "none"),
     "qdrant-edge": ("Qdrant Edge", "#cc79a7", "none"),
+    "zvec": ("zvec", "#999999", "2 2"),
 }
 RECALL_TICKS = (0.8, 0.85, 0.9, 0.95, 1.0)
 RECALL_MIN = RECALL_TICKS[0]
