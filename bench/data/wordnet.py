@@ -7,10 +7,11 @@ from typing import TypedDict
 
 PARTS_OF_SPEECH = {"noun": "1", "verb": "2", "adj": "35", "adv": "4"}  # with their digits in sense keys
 # The topics of the lexicographer files, by number: see lexnames(5WN).
-DOMAINS = """all pert all Tops act animal artifact attribute body cognition communication event feeling food group
+DOMAIN_NAMES = """all pert all Tops act animal artifact attribute body cognition communication event feeling food group
 location motive object person phenomenon plant possession process quantity relation shape state substance time body
 change cognition communication competition consumption contact creation emotion motion perception possession social
-stative weather ppl""".split()
+stative weather ppl"""
+DOMAINS = DOMAIN_NAMES.split()
 
 
 class Entry(TypedDict):

@@ -14,7 +14,6 @@
 #include <cmath>
 #include <cstdint>
 #include <cstring>
-#include <limits>
 #include <span>
 #include <vector>
 
@@ -122,8 +121,7 @@ class CandidatePool {
 // several times.
 class Frontier {
   public:
-    // Entries are doubles, because all CPUs can take the minimum of several at once. The offset
-    // avoids denormal numbers and NaN.
+    // A double, because all CPUs have a vector minimum for it. The offset avoids denormals and NaN.
     static double entry(uint32_t distance, uint32_t node) {
         return std::bit_cast<double>(uint64_t{distance + kOffset} << 32 | node);
     }
@@ -140,12 +138,11 @@ class Frontier {
     void add(std::span<const double> entries, size_t size_max) {
         constexpr size_t kShort = 16, kLong = 32;  // the sizes that have kernels
         if (entries.empty()) return;
-        const size_t room = first_ + size_max + 2 * kLong;
-        if (entries_.size() < room) entries_.resize(2 * room);
+        entries_.resize(std::max(entries_.size(), first_ + size_max + 2 * kLong));
         double* const first = entries_.data() + first_;
         size_t size = end_ - first_;
         if (size_max <= kLong) {
-            std::fill_n(first + size, kLong, std::numeric_limits<double>::max());
+            std::fill_n(first + size, kLong, HUGE_VAL);
             kernels_->insert[size_max > kShort ? 1 : 0](first, entries.data(), entries.size());
             size = std::min(size + entries.size(), size_max);
         } else {
@@ -163,7 +160,6 @@ class Frontier {
     uint32_t distance_at(size_t index) const {
         return static_cast<uint32_t>(std::bit_cast<uint64_t>(entries_[index]) >> 32) - kOffset;
     }
-
     const vector::codes::SearchKernels* kernels_ = &vector::codes::search_kernels();
     std::vector<double> entries_;
     size_t first_ = 0, end_ = 0;

@@ -57,10 +57,10 @@ bool has_foreign_queries(const graph::GraphShape& shape, std::span<const ExactQu
 
 // Gives the values of a query random signs.
 void make_foreign(uint32_t seed, ExactQuery& query) {
-    std::mt19937 random(seed);
+    std::mt19937 signs(seed);
     for (size_t at = 0; at < query.vector.size(); at += sizeof(float)) {
         const auto bits = base::load_le<uint32_t>(&query.vector[at]);
-        base::store_le(&query.vector[at], bits ^ static_cast<uint32_t>(random() & 1u << 31));
+        base::store_le(&query.vector[at], bits ^ static_cast<uint32_t>(signs() & 1u << 31));
     }
     query.left_out.clear();
 }
