@@ -24,7 +24,7 @@ class GraphVectors {
     GraphVectors(const GraphVectors&) = delete;
     GraphVectors& operator=(const GraphVectors&) = delete;
 
-    // Among equal vectors, the one that is a linked node of `old` stays one. `old` may be null.
+    // If equal vectors share a node in `old`, they keep that node. `old` may be null.
     base::Status gather(const snapshot::GraphState* old, const std::function<bool()>& stop);
 
     uint64_t count() const { return distinct_.size() + copies_.size() + zeros_.size(); }
