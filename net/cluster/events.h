@@ -127,7 +127,14 @@ struct Stalled {
     bool is_stalled = false;
 };
 
-using Event =
-    std::variant<Tick, Received, Call, Stored, Applied, Synced, Answered, Measured, Stalled>;
+// Asks for the log to be compacted up to `index`, however short it is. That can take several steps,
+// so the host repeats this until the entries are gone.
+struct Forget {
+    ReplicaKey replica;
+    uint64_t index = 0;
+};
+
+using Event = std::variant<Tick, Received, Call, Stored, Applied, Synced, Answered, Measured,
+                           Stalled, Forget>;
 
 }  // namespace grape::net::cluster

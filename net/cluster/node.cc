@@ -296,4 +296,8 @@ void Node::handle(Stalled stalled) {
                  [&](Replica& replica) { replica.set_stalled(stalled.is_stalled); });
 }
 
+void Node::handle(Forget forget) {
+    with_replica(forget.replica, [&](Replica& replica) { replica.forget(forget.index); });
+}
+
 }  // namespace grape::net::cluster

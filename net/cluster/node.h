@@ -47,6 +47,7 @@ class Node {
     void handle(Answered answered);
     void handle(Measured measured);
     void handle(Stalled stalled);
+    void handle(Forget forget);
     void receive(NodeId from, GroupMessage message);
     void receive(NodeId from, const Attempt& attempt);
     void receive(NodeId from, const Answer& answer) { router_.receive(from, answer); }

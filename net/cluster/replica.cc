@@ -61,7 +61,7 @@ void Replica::tick() {
     for (const raft::Member& each : group_.log().configuration().members) {
         if (group_.is_leader()) needed = std::min(needed, group_.match_index(each.id));
     }
-    compact(needed);
+    compact(needed, limits_.kept_bytes);
 }
 
 void Replica::pace_writes(uint64_t log_bytes_max) {
@@ -92,19 +92,19 @@ void Replica::charge_write(uint64_t bytes) {
 
 void Replica::shrink_log() {
     const bool was_pacing = is_pacing();
-    compact(group_.log().last_index());
+    compact(group_.log().last_index(), limits_.kept_bytes);
     if (was_pacing && !is_pacing()) ++failed_pacings_;
 }
 
-void Replica::compact(uint64_t index_max) {
+void Replica::compact(uint64_t index_max, uint64_t kept_bytes) {
     const raft::Log& log = group_.log();
     const uint64_t first = log.snapshot().index;
     const uint64_t last = std::min({index_max, applied_, group_.commit(), group_.stored_index()});
     // Small steps would each need a sync.
-    if (last <= first || log_bytes() - log.bytes_after(last) <= limits_.kept_bytes) return;
+    if (last <= first || log_bytes() - log.bytes_after(last) <= kept_bytes) return;
     const uint64_t durable = std::min(last, synced_);
     uint64_t index = first;
-    while (index < durable && log.bytes_after(index + 1) >= limits_.kept_bytes) ++index;
+    while (index < durable && log.bytes_after(index + 1) >= kept_bytes) ++index;
     group_.compact(index);
     // The catalogue is stored with each change.
     if (index == durable && durable < last && id_ != kMetadataGroup && !is_syncing_) {

@@ -47,6 +47,8 @@ class Replica {
     void pace_writes(uint64_t log_bytes_max);
     // Compacts the log even if other members still need its entries.
     void shrink_log();
+    // Compacts the log up to `index`, or as far as that is possible yet.
+    void forget(uint64_t index) { compact(index, 0); }
 
     raft::Group& group() { return group_; }
     const raft::Group& group() const { return group_; }
@@ -79,7 +81,7 @@ class Replica {
     void take_changes();
     void start_applying();
     void fetch(NodeId preferred);
-    void compact(uint64_t index_max);
+    void compact(uint64_t index_max, uint64_t kept_bytes);
 
     const GroupId id_;
     raft::Group group_;

@@ -1,6 +1,7 @@
 # Tests of clusters of real processes. tests/simulation/ tests the same decisions with far more faults.
 cluster_tests = {
   'accepted': files('accepted_in_shards_test.py'),
+  'erasure': files('erasure_test.py'),
   'faults': files('faults_test.py'),
   'nodes': files('nodes_test.py'),
   'paging': files('paging_test.py'),

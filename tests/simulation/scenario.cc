@@ -54,6 +54,7 @@ class Scenario {
     void spoil_network();
     void slow_disk();
     void stall_replica();
+    void forget_entries();
     void damage_data();
     void lose_machine();
     void heal();
@@ -107,7 +108,8 @@ Scenario::Scenario(uint64_t seed, Counts& counts)
                               &Scenario::change_collections,
                               &Scenario::long_partition,
                               &Scenario::hide_plan,
-                              &Scenario::stall_replica}) {
+                              &Scenario::stall_replica,
+                              &Scenario::forget_entries}) {
         if (world_.chance(700)) actions_.push_back(each);
     }
 }
@@ -216,6 +218,12 @@ void Scenario::stall_replica() {
     if (group == kMetadataGroup) return;
     stalled_.push_back({group, any_of(shard.hosts)});
     world_.stall(stalled_.back(), true);
+}
+
+void Scenario::forget_entries() {
+    const auto [group, shard] = any_of(world_.catalogue()->shards);
+    if (group == kMetadataGroup) return;
+    for (const cluster::ReplicaId each : shard.hosts) world_.forget({group, each});
 }
 
 // Once in a run, while two other replicas have the data.

@@ -106,6 +106,12 @@ void World::stall(cluster::ReplicaKey replica, bool is_stalled) {
         step(found->second, cluster::Stalled{replica, is_stalled});
 }
 
+void World::forget(cluster::ReplicaKey replica) {
+    const auto found = machines_.find(cluster::node_of(replica.id));
+    if (found != machines_.end() && found->second.node != nullptr)
+        step(found->second, cluster::Forget{replica, UINT64_MAX});
+}
+
 void World::call(NodeId id, cluster::Call call, std::function<void(const cluster::Outcome&)> done) {
     Machine& machine = machines_.at(id);
     if (machine.node == nullptr) return;

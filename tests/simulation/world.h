@@ -46,6 +46,8 @@ class World {
     void damage(cluster::ReplicaId replica);
     // These two do nothing if the node is not running.
     void stall(cluster::ReplicaKey replica, bool is_stalled);
+    // Makes a replica compact as much of its log as it can.
+    void forget(cluster::ReplicaKey replica);
     void call(NodeId id, cluster::Call call,
               std::function<void(const cluster::Outcome&)> done = {});
 

@@ -129,6 +129,12 @@ struct Dispatch {
     Body operator()(const request::GetChanges& request) const {
         return read_changes(context, request);
     }
+    Body operator()(request::EraseDeleted) const {
+        GRAPE_TRY(context.host.erase_deleted());
+        reply::WriteReply erased;
+        erased.boolean_result = true;
+        return reply::ReplyBody(erased);
+    }
     template <typename Other>
     Body operator()(const Other& request) const {
         if constexpr (requires { run(context, request); }) {

@@ -119,6 +119,9 @@ class Host::Answerer {
         return copy_->read(part);
     }
 
+    Result<uint64_t> answer(const AskToErase& wanted) const { return host_.erase_here(wanted); }
+    Result<uint64_t> answer(AskIfErased) const { return host_.wait_for_copies(); }
+
     Host& host_;
     std::string address_;
     std::shared_ptr<OfferedCopy> copy_;

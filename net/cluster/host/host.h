@@ -36,6 +36,8 @@ class Host {
     base::Status copy_shard(GroupId group, const base::Path& directory);
     // Returns Code::closed after stop().
     base::Status check_running() const;
+    // Removes what was deleted before this call from the files of all nodes (erasure.cc).
+    base::Status erase_deleted();
     const Shards& shards() const { return shards_; }
     // Returns a new path for temporary files. They are deleted at the next start.
     base::Path scratch_path() { return shards_.scratch_path(); }
@@ -51,6 +53,9 @@ class Host {
     void publish_view();
     void inspect_shards(uint64_t now_ms);
     void run_log();
+    base::Result<AskToErase> catch_up_everywhere();
+    base::Result<uint64_t> erase_here(const AskToErase& wanted);
+    base::Result<uint64_t> wait_for_copies() const;
     void end_call(Outcome outcome) GRAPE_REQUIRES(mutex_);
 
     Options options_;  // constant once the directory is open

@@ -129,6 +129,27 @@ Status LogStore::write(std::span<const Batch> batches) {
     return {};
 }
 
+Result<std::map<ReplicaId, uint64_t>> LogStore::first_indexes() const {
+    std::map<ReplicaId, uint64_t> out;
+    const auto keys = store_->iterate(kEntryPrefix);
+    while (keys->valid()) {
+        base::ByteReader key(keys->key().substr(kEntryPrefix.size()));
+        const auto replica = key.be<ReplicaId>();
+        out[replica] = key.be<uint64_t>();
+        keys->seek(replica_key(kEntryPrefix, replica + 1));
+    }
+    GRAPE_TRY(keys->status());
+    return out;
+}
+
+Status LogStore::compact() const {
+    GRAPE_TRY(store_->settle());
+    for (std::optional<std::string> next = ""; next;) {
+        GRAPE_ASSIGN(next, store_->compact(*next, "", 0));
+    }
+    return {};
+}
+
 Status LogStore::make_room(storage::WriteBatch& out) {
     if (out.size_bytes() < kStoreBatchBytes) return {};
     return store_->write(std::exchange(out, {}), storage::Sync::no);

@@ -1,6 +1,6 @@
 // LogStore: the logs of all replicas of a node, and its catalogue, in one LevelDB store. So all
 // groups share each sync. docs/formats/cluster.md lists the keys.
-// Not thread-safe: after load(), it belongs to the thread that writes.
+// After load(), it belongs to the thread that writes, except for the thread-safe const functions.
 #pragma once
 
 #include <span>
@@ -26,6 +26,12 @@ class LogStore {
     base::Status become_member(NodeId id, const Catalogue& catalogue);
     // Makes the batches durable.
     base::Status write(std::span<const Batch> batches);
+    // Returns the index of the first entry of each log that has entries.
+    base::Result<std::map<ReplicaId, uint64_t>> first_indexes() const;
+    // Rewrites the tables that contain removed entries. write() waits meanwhile.
+    base::Status compact() const;
+    // Returns the numbers of the replaced files that are not deleted yet.
+    base::Result<std::vector<uint64_t>> unused_files() const { return store_->unused_files(); }
 
   private:
     base::Status load_entries(ReplicaId replica, raft::StoredLog& log);

@@ -1,5 +1,5 @@
-// The questions that a node asks another one outside of any group: to found or join a cluster, and
-// to copy the data of a shard. These structs are sent: see codec.h.
+// The questions that a node asks another one outside of any group: to found or join a cluster, to
+// copy the data of a shard, and to erase deleted data. These structs are sent: see codec.h.
 // Thread-safe: pure functions.
 #pragma once
 
@@ -39,7 +39,18 @@ struct AskForPart {
     uint64_t file = 0, offset = 0;
 };
 
-using Question = std::variant<AskIdentity, AskToJoin, AskForCopy, AskForPart>;
+// Erases what the entries up to these indexes have deleted. Reply: Shards::fetch_mark() before
+// that.
+struct AskToErase {
+    uint64_t cluster_id = 0;
+    std::map<GroupId, uint64_t> indexes;
+};
+
+// Waits until the node has no temporary copies. Reply: Shards::fetch_mark() after that.
+struct AskIfErased {};
+
+using Question =
+    std::variant<AskIdentity, AskToJoin, AskForCopy, AskForPart, AskToErase, AskIfErased>;
 
 template <typename Reply>
 std::string encode_answer(const base::Result<Reply>& reply) {

@@ -269,6 +269,15 @@ Status ShardData::back_up(const base::Path& path) const {
     return room.ok() ? copied : room.with_context("the source of the copy");
 }
 
+Status ShardData::erase_deleted() const {
+    const std::shared_ptr<const Open> open = current();
+    const Status erased =
+        open == nullptr ? Status::make_closed("")
+                        : ask<reply::WriteReply>(*open->database, request::EraseDeleted{}).status();
+    return erased.code() == Code::closed ? Status::make_busy("a replica is closed; try again")
+                                         : erased;
+}
+
 std::optional<engine::Health> ShardData::health() const {
     const std::shared_ptr<const Open> open = current();
     if (open == nullptr) return std::nullopt;

@@ -2,8 +2,7 @@
 //
 // Invariant: each entry of the log is exactly one commit, also if it has no command or is refused.
 // So the last commit of the database is the last applied index, also after a crash and in a backup.
-// Threads: read(), visible_index(), back_up() and health() are thread-safe. One thread at a time
-// calls the other functions.
+// Threads: the const functions are thread-safe. One thread at a time calls the others.
 #pragma once
 
 #include "core/base/mutex.h"
@@ -48,6 +47,7 @@ class ShardData {
     std::optional<uint64_t> visible_index() const;
     // Returns Code::full instead of using the reserve of the disk.
     base::Status back_up(const base::Path& path) const;
+    base::Status erase_deleted() const;
     // Returns nothing if the database is closed.
     std::optional<engine::Health> health() const;
 

@@ -4,6 +4,7 @@
 #include <thread>
 
 #include "core/base/nomem.h"
+#include "core/base/random.h"
 #include "net/cluster/host/shard_codec.h"
 #include "net/cluster/host/transfer.h"
 #include "net/transport/run_on.h"
@@ -66,6 +67,7 @@ Shards::Shards(const Options& options, link::Network& network, std::function<voi
       fetching_({"grape-fetch", kFetchesMax, kJobsMax}) {}
 
 Status Shards::open(StoredNode& stored) {
+    GRAPE_ASSIGN(fetch_mark_, base::random_id());
     const base::Path folder = options_.directory / "shards";
     base::remove_tree(options_.directory / "scratch");
     GRAPE_TRY(base::make_directory(options_.directory / "scratch", nullptr));
@@ -114,6 +116,13 @@ std::shared_ptr<const ShardData> Shards::find(ReplicaId replica) const {
     const auto found = lanes_.find(replica);
     if (found == lanes_.end()) return nullptr;
     return {found->second, &found->second->data};
+}
+
+std::vector<ReplicaId> Shards::replicas() const {
+    const base::MutexLock lock(mutex_);
+    std::vector<ReplicaId> out;
+    for (const auto& [id, lane] : lanes_) out.push_back(id);
+    return out;
 }
 
 base::Path Shards::scratch_path() {
@@ -273,6 +282,7 @@ Status Shards::download(const AskForCopy& wanted, const std::string& address,
 
 void Shards::fetch(const LanePointer& lane, ReplicaKey key, uint64_t cluster_id,
                    const std::string& address) {
+    ++fetch_mark_;
     const base::Path copy = scratch_path();
     const Result<uint64_t> index = base::catch_nomem([&]() -> Result<uint64_t> {
         GRAPE_TRY(download({cluster_id, key.group}, address, copy, lane->is_dropped));
@@ -309,7 +319,9 @@ Status Shards::install_copy(Lane& lane, ReplicaKey key) {
     if (copy.empty()) return {};
     const bool replaces = !lane.is_dropped && index > lane.data.applied();
     if (replaces) {
+        ++fetch_mark_;  // the replacement is not atomic
         GRAPE_TRY(lane.data.replace(copy, scratch_path()));
+        ++fetch_mark_;
         lane.must_reopen = false;
     }
     base::remove_tree(copy);

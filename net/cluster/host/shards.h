@@ -42,6 +42,10 @@ class Shards {
                           const base::Path& directory, const std::atomic<bool>& is_cancelled);
     // Returns null if there is no such replica.
     std::shared_ptr<const ShardData> find(ReplicaId replica) const;
+    // Returns the replicas that have data, including those that are being deleted.
+    std::vector<ReplicaId> replicas() const;
+    // Returns a number that changes when a fetch begins or ends, and when the process starts.
+    uint64_t fetch_mark() const { return fetch_mark_; }
     // Returns a new path for temporary files.
     base::Path scratch_path();
 
@@ -84,7 +88,7 @@ class Shards {
     link::Network& network_;
     const std::function<void(Event)> report_;
     std::atomic<bool> is_stopping_ = false;
-    std::atomic<uint64_t> scratches_ = 0;
+    std::atomic<uint64_t> scratches_ = 0, fetch_mark_ = 0;
     mutable base::Mutex mutex_;
     std::map<ReplicaId, LanePointer> lanes_ GRAPE_GUARDED_BY(mutex_);
     uint64_t paced_until_us_ GRAPE_GUARDED_BY(mutex_) = 0;
