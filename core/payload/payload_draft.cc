@@ -21,10 +21,18 @@ class PayloadDraft::Node {
     void set(std::span<const JsonPath::Step> path, const base::JsonValue& values, uint64_t& growth);
     void remove(const PathTree& paths, uint64_t& growth);
     void append_to(std::string& out) const;
+    Node excerpt(const PathTree& paths, bool with_values) const;
 
   private:
     static constexpr uint64_t kOffsetBytes = 4;
 
+    static Node excerpt_of(PayloadView value, const PathTree& paths, bool with_values);
+    // Returns whether the paths select members of an object, or all items of an array.
+    static bool divides(JsonKind kind, const PathTree& paths) {
+        if (paths.ends || !paths.indexes.empty()) return false;
+        return paths.every == nullptr ? kind == JsonKind::object
+                                      : kind == JsonKind::array && paths.keys.empty();
+    }
     // Replaces a value of another kind by an empty one.
     void open(JsonKind kind, uint64_t& growth);
     Node& member(const std::string& key, uint64_t& growth);
@@ -150,6 +158,38 @@ void PayloadDraft::Node::append_to(std::string& out) const {
     out.append(keys).append(values);
 }
 
+PayloadDraft::Node PayloadDraft::Node::excerpt_of(PayloadView value, const PathTree& paths,
+                                                  bool with_values) {
+    if (paths.ends && !with_values) return Node(encode_payload_value({}));
+    if (!divides(value.kind(), paths)) return Node(std::string(value.encoded()));
+    Node out;
+    out.kind_ = value.kind();
+    for (size_t i = 0; paths.every != nullptr && i < value.size(); ++i)
+        out.items_.push_back(excerpt_of(value.item(i), *paths.every, with_values));
+    for (const auto& [key, rest] : paths.keys) {
+        if (const std::optional<PayloadView> found = value.find(key))
+            out.members_[key] = std::make_unique<Node>(excerpt_of(*found, *rest, with_values));
+    }
+    return out;
+}
+
+PayloadDraft::Node PayloadDraft::Node::excerpt(const PathTree& paths, bool with_values) const {
+    if (!encoded_.empty()) return excerpt_of(PayloadView(encoded_), paths, with_values);
+    if (paths.ends && !with_values) return Node(encode_payload_value({}));
+    Node out;
+    out.kind_ = kind_;
+    if (!divides(kind_, paths)) {
+        append_to(out.encoded_);
+        return out;
+    }
+    for (const Node& item : items_) out.items_.push_back(item.excerpt(*paths.every, with_values));
+    for (const auto& [key, rest] : paths.keys) {
+        if (const auto found = members_.find(key); found != members_.end())
+            out.members_[key] = std::make_unique<Node>(found->second->excerpt(*rest, with_values));
+    }
+    return out;
+}
+
 PayloadDraft::PayloadDraft(std::string encoded)
     : bytes_max_(encoded.size()), root_(std::make_unique<Node>(std::move(encoded))) {}
 PayloadDraft::~PayloadDraft() = default;
@@ -165,6 +205,12 @@ void PayloadDraft::set(const JsonPath& path, const base::JsonValue& values) {
 
 void PayloadDraft::remove(const PathTree& paths) {
     root_->remove(paths, bytes_max_);
+}
+
+std::string PayloadDraft::excerpt(const PathTree& paths, bool with_values) const {
+    std::string out;
+    root_->excerpt(paths, with_values).append_to(out);
+    return out;
 }
 
 bool PayloadDraft::surely_fits() const {

@@ -30,6 +30,9 @@ class PayloadDraft {
     bool surely_fits() const;
     // Returns Code::limit if the payload is too large or too deep.
     base::Result<std::string> encode() const;
+    // Returns a payload in which the paths lead to the same values, and that lacks most others.
+    // Without `with_values`, they lead to null. The time depends only on the size of the result.
+    std::string excerpt(const PathTree& paths, bool with_values) const;
 
   private:
     class Node;

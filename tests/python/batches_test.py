@@ -22,18 +22,20 @@ def some_values(rng, count, tags=("a", "b")):
     values = {"n": rng.choice([rng.randrange(12), [1, rng.randrange(12)], "other", None]),
               "tag": rng.choice([*tags, [], ["a", "c"], [None]]), "text": " ".join(rng.choices("wxyz", k=3)),
               "place": {"lon": rng.randrange(8), "lat": 0}, "inner": {"n": rng.randrange(6)},
-              "list": [{"n": 1}, 2], "plain": rng.randrange(8), f"k{rng.randrange(30)}": "x" * 300}
+              "list": [{"n": 1}, 2], "plain": rng.randrange(8), f"k{rng.randrange(30)}": "x" * rng.choice([300, 3000])}
     return dict(rng.sample(list(values.items()), count))
 
 
 def some_condition(rng):
     n, words = rng.randrange(12), " ".join(rng.sample("wxyz", rng.randint(1, 3)))
     return rng.choice([
-        {"key": rng.choice(["n", "inner.n", "plain"]), "match": {"value": n}},
+        {"key": rng.choice(["n", "inner.n", "plain", "list[].n", "list[0].a.n", "list.n"]), "match": {"value": n}},
         {"key": "n", "range": {"gte": n, "lt": n + 2}}, {"key": "n", "values_count": {"gt": 1}},
         {"key": "tag", "match": {rng.choice(["any", "except"]): ["a", str(OWNER)]}},
         {"key": "text", "match": {rng.choice(["text", "text_any"]): words}},
         {"key": "place", "geo_radius": {"center": {"lon": n, "lat": 0}, "radius": 120_000}},
+        {"nested": {"key": "list", "filter": {"must": {"key": "n", "range": {"lt": n}}}}},
+        {"is_empty": {"key": rng.choice(["inner", "inner.inner", "list[]", "list[].tag", "tag[]"])}},
         {rng.choice(["is_empty", "is_null"]): {"key": "tag"}}])
 
 
@@ -107,6 +109,19 @@ def test_a_batch_does_not_rewrite_a_payload_for_each_change():
             assert len(points.get(1).payload) == 402
             db.batch_update([{"delete_payload": {**where, "keys": [f"k{i}"]}} for i in range(400)], collection="c")
             assert set(points.get(1).payload) == {"n", "large"}
+
+
+def test_a_batch_does_not_rewrite_a_payload_for_filters_on_its_changes():
+    def step(i, key):
+        tested = {"key": f"{key}.k{i}", "match": {"value": i}}
+        return {"set_payload": {"filter": {"must": tested}, "key": key, "payload": {f"k{i + 1}": i + 1}}}
+
+    with one_point({"meta": {"k0": 0, "large": "x" * 1_000_000}, "parts": [{"k0": 0, "large": "x" * 1_000_000}]}) \
+            as (db, points):
+        for key in ("meta", "parts[]"):
+            db.batch_update([step(i, key) for i in range(400)], collection="c")
+        expected = {"large": "x" * 1_000_000, **{f"k{i}": i for i in range(401)}}
+        assert points.get(1).payload == {"meta": expected, "parts": [expected]}
 
 
 def test_a_failed_operation_leaves_the_transaction_unchanged():

@@ -122,7 +122,7 @@ Result<uint32_t> StagedCommit::insert(StagedShard& shard, const payload::PointId
 
 void StagedCommit::remove(StagedShard& shard, uint32_t row) {
     snapshot::ShardState& state = *shard.state;
-    shard.unwritten.take(row);
+    shard.unwritten.forget(row);
     shard.removed.push_back(state.rows.id(row));
     private_bytes_ += kRowChangeBytes;
     for (uint32_t vector = 0; vector < state.vectors.size(); ++vector) {
@@ -152,8 +152,13 @@ Status StagedCommit::forget_row(storage::ShardKey shard, const payload::PointId&
 
 Status StagedCommit::put_point(StagedShard& shard, uint32_t row, std::string_view payload,
                                bool inserted) {
+    if (!inserted) shard.unwritten.forget(row);
+    return write_point(shard, row, payload, inserted);
+}
+
+Status StagedCommit::write_point(StagedShard& shard, uint32_t row, std::string_view payload,
+                                 bool inserted) {
     snapshot::RowTable& rows = shard.state->rows;
-    if (!inserted) shard.unwritten.take(row);
     const Status readable = payload::validate_payload(payload);
     if (!readable.ok()) {
         return Status::make_internal("point ", rows.id(row).to_string(), ": ", readable.message());
@@ -189,8 +194,25 @@ Status StagedCommit::write_drafts(StagedShard& shard) {
     return {};
 }
 
+Status StagedCommit::write_excerpts(StagedShard& shard, const query::Filter& filter) {
+    StagedPayloads& unwritten = shard.unwritten;
+    if (unwritten.drafts.empty()) return {};
+    payload::PathTree paths;
+    add_paths(filter, paths);
+    for (const uint32_t row : unwritten.rows_to_write(paths)) {
+        if (const std::optional<std::string> excerpt = unwritten.excerpt(row, paths)) {
+            count_rewritten(excerpt->size());
+            GRAPE_TRY(write_point(shard, row, *excerpt, false));
+            continue;
+        }
+        GRAPE_ASSIGN(const std::string payload, unwritten.drafts.at(row).encode());
+        GRAPE_TRY(put_point(shard, row, payload, false));
+    }
+    return {};
+}
+
 Status StagedCommit::prepare_reads(StagedShard& shard, const query::Filter* filter) {
-    if (filter == nullptr || shard.unwritten.may_affect(*filter)) GRAPE_TRY(write_drafts(shard));
+    GRAPE_TRY(filter == nullptr ? write_drafts(shard) : write_excerpts(shard, *filter));
     const std::array lists = {&shard.change.inserted, &shard.change.put, &shard.change.deleted};
     std::vector<uint32_t> changed;
     for (size_t i = 0; i < lists.size(); ++i) {

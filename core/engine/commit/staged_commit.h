@@ -67,7 +67,7 @@ class StagedCommit {
     // Prepares source() for a filter, or for any read if `filter` is null. The time depends on the
     // changes since the last call, not on earlier ones.
     base::Status prepare_reads(StagedShard& shard, const query::Filter* filter);
-    // Reads a shard with the changes staged so far, except those in drafts.
+    // Reads a shard with the changes staged so far. For rows with drafts, see prepare_reads().
     snapshot::ShardSnapshot source(const StagedShard& shard) const {
         return source(*shard.collection, *shard.state);
     }
@@ -141,6 +141,9 @@ class StagedCommit {
     const std::vector<uint64_t>& deleted_files() const { return deleted_files_; }
 
   private:
+    base::Status write_point(StagedShard& shard, uint32_t row, std::string_view payload,
+                             bool inserted);
+    base::Status write_excerpts(StagedShard& shard, const query::Filter& filter);
     uint32_t take_row(snapshot::ShardState& state, bool* found) const;
     index::SegmentView& open_segment(StagedShard& shard, uint32_t vector);
     // Returns true if the key of an id is greater than all id keys of the shard. This is common for

@@ -17,25 +17,48 @@ void StagedPayloads::keep(uint32_t row, payload::PayloadDraft draft) {
     GRAPE_DCHECK(draft.surely_fits() && !drafts.contains(row));
     bytes += draft.bytes_max();
     drafts.emplace(row, std::move(draft));
+    if (const auto found = excerpts.find(row); found != excerpts.end()) found->second = 0;
 }
 
-bool StagedPayloads::may_affect(const query::Filter& filter) const {
-    const auto reads_changes = [&](const auto& condition) {
+void StagedPayloads::forget(uint32_t row) {
+    take(row);
+    excerpts.erase(row);
+}
+
+std::vector<uint32_t> StagedPayloads::rows_to_write(const payload::PathTree& paths) {
+    std::vector<uint32_t> rows;
+    const auto is_changed = [this](const auto& each) { return changed_keys.contains(each.first); };
+    if (std::ranges::any_of(paths.keys, is_changed)) {
+        for (const auto& [row, draft] : drafts) rows.push_back(row);
+        changed_keys.clear();
+    } else if (!paths.empty()) {
+        for (const auto& [row, spent] : excerpts) rows.push_back(row);
+    }
+    return rows;
+}
+
+std::optional<std::string> StagedPayloads::excerpt(uint32_t row, const payload::PathTree& paths) {
+    constexpr uint64_t kWriteBytes = 128;  // the fixed cost of writing a payload
+    const payload::PayloadDraft& draft = drafts.at(row);
+    std::string out = draft.excerpt(paths, true);
+    uint64_t& spent = excerpts[row];
+    spent += kWriteBytes + out.size();
+    return 2 * spent < draft.bytes_max() ? std::optional(std::move(out)) : std::nullopt;
+}
+
+void add_paths(const query::Filter& filter, payload::PathTree& paths) {
+    const auto add = [&paths](const auto& condition) {
         if constexpr (requires { condition.key; }) {
-            return changed_keys.contains(condition.key.steps().front().key);
+            paths.add(condition.key);
         } else if constexpr (requires { condition.filter; }) {
-            return may_affect(*condition.filter);
-        } else {
-            return false;
+            add_paths(*condition.filter, paths);
         }
     };
-    const auto any = [&](const std::vector<query::Condition>& conditions) {
-        return std::ranges::any_of(conditions, [&](const query::Condition& each) {
-            return std::visit(reads_changes, each);
-        });
+    const auto add_all = [&add](const std::vector<query::Condition>& conditions) {
+        for (const query::Condition& each : conditions) std::visit(add, each);
     };
-    return any(filter.must) || any(filter.should) || any(filter.must_not) ||
-           (filter.min_should && any(filter.min_should->conditions));
+    for (const auto* each : {&filter.must, &filter.should, &filter.must_not}) add_all(*each);
+    if (filter.min_should) add_all(filter.min_should->conditions);
 }
 
 }  // namespace grape::engine::commit

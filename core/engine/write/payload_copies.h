@@ -2,6 +2,7 @@
 // values into each element, so a small request can have a huge effect. Immutable.
 #pragma once
 
+#include "core/payload/path_tree.h"
 #include "core/request/request.h"
 
 namespace grape::engine::write {
@@ -13,6 +14,8 @@ class PayloadCopies {
 
     // Returns the approximate size of all copies.
     uint64_t bytes_for(payload::PayloadView payload) const;
+    // Returns the part of a payload that bytes_for() reads.
+    payload::PathTree paths() const { return payload::PathTree({*key_}); }
 
   private:
     PayloadCopies(const payload::JsonPath& key, uint64_t copy_bytes)

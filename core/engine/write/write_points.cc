@@ -257,13 +257,18 @@ Status PointWriter::change_payload(uint32_t row, const PayloadEdit& edit) {
     constexpr uint64_t kDraftBytesMin = 256;  // a smaller payload is cheap to write again
     const bool is_repeated = shard_.state->rows.payload_version(row) == shard_.next_version;
     std::optional<payload::PayloadDraft> draft = shard_.unwritten.take(row);
-    if (!draft || edit.copies) {
-        GRAPE_ASSIGN(std::string before,
-                     draft ? draft->encode() : staged_.source(shard_).payload(row));
-        if (is_repeated) GRAPE_TRY(check_rewrite(before.size()));
-        if (edit.copies) GRAPE_TRY(check_copies(*edit.copies, before));
+    uint64_t reread_bytes = 0;
+    if (!draft) {
+        GRAPE_ASSIGN(std::string before, staged_.source(shard_).payload(row));
+        reread_bytes = before.size();
         draft.emplace(std::move(before));
     }
+    if (edit.copies) {
+        const std::string shape = draft->excerpt(edit.copies->paths(), false);
+        reread_bytes = std::max<uint64_t>(reread_bytes, shape.size());
+        GRAPE_TRY(check_copies(*edit.copies, shape));
+    }
+    if (is_repeated) GRAPE_TRY(check_rewrite(reread_bytes));
     edit.apply(*draft);
     if (is_repeated && draft->bytes_max() >= kDraftBytesMin && draft->surely_fits()) {
         return staged_.put_draft(shard_, row, std::move(*draft));
