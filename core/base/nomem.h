@@ -1,5 +1,5 @@
-// Handles std::bad_alloc: converts it to a Status, and copies and logs errors when memory has run
-// out. Thread-safe.
+// Handles std::bad_alloc: converts it to a Status, and logs errors when memory has run out.
+// Thread-safe.
 #pragma once
 
 #include <new>
@@ -9,7 +9,7 @@
 
 namespace grape::base {
 
-// Allocates nothing: the text is short enough for the internal buffer of std::string.
+// Cannot throw: the text is short enough for the internal buffer of std::string.
 inline Status out_of_memory() {
     return Status(Code::nomem, "out of memory");
 }
@@ -23,15 +23,6 @@ auto catch_nomem(const Work& work) -> decltype(work()) {
         return work();
     } catch (const std::bad_alloc&) {
         return out_of_memory();
-    }
-}
-
-// Copies a status. Omits the message if there is no memory for it.
-inline Status copy_or_shorten(const Status& status) {
-    try {
-        return status;
-    } catch (const std::bad_alloc&) {
-        return Status(status.code(), "");
     }
 }
 

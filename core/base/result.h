@@ -40,11 +40,12 @@ class [[nodiscard]] Result {
 #define GRAPE_CONCAT(a, b) GRAPE_CONCAT_INNER(a, b)
 
 // Returns from the enclosing function if `expression` is a Status other than ok.
-#define GRAPE_TRY(expression)                                                                \
-    do {                                                                                     \
-        if (::grape::base::Status grape_try_status = (expression); !grape_try_status.ok()) { \
-            return grape_try_status;                                                         \
-        }                                                                                    \
+#define GRAPE_TRY(expression)                                                              \
+    do {                                                                                   \
+        if (::grape::base::Status grape_try_status = (expression); !grape_try_status.ok()) \
+            [[unlikely]] {                                                                 \
+            return grape_try_status;                                                       \
+        }                                                                                  \
     } while (false)
 
 // GRAPE_ASSIGN(auto x, f()): declares x with the value of a Result, or returns its Status from the
@@ -53,5 +54,6 @@ class [[nodiscard]] Result {
     GRAPE_ASSIGN_NAMED(GRAPE_CONCAT(grape_result_, __LINE__), declaration, expression)
 #define GRAPE_ASSIGN_NAMED(result, declaration, expression) \
     auto result = (expression);                             \
-    if (!result.ok()) return result.status();               \
+    if (!result.ok()) [[unlikely]]                          \
+        return result.status();                             \
     declaration = std::move(result).value()

@@ -1,5 +1,7 @@
 #include "core/base/status.h"
 
+#include <new>
+
 namespace grape::base {
 
 std::string_view code_text(int32_t code) {
@@ -62,14 +64,29 @@ std::string_view code_name(int32_t code) {
     return "unknown status";
 }
 
+Status::Status(Code code, std::string message) noexcept : code_(code) {
+    if (message.empty()) return;
+    try {
+        message_ = std::make_shared<const std::string>(std::move(message));
+    } catch (const std::bad_alloc&) {
+        static const std::string short_enough = "out of memory";  // to need no allocation
+        message_ = {std::shared_ptr<void>(), &short_enough};
+    }
+}
+
+const std::string& Status::message() const {
+    static const std::string none;
+    return message_ == nullptr ? none : *message_;
+}
+
 std::string Status::to_string() const {
-    if (message_.empty()) return std::string(code_name(static_cast<int32_t>(code_)));
-    return cat(code_name(static_cast<int32_t>(code_)), ": ", message_);
+    if (message().empty()) return std::string(code_name(static_cast<int32_t>(code_)));
+    return cat(code_name(static_cast<int32_t>(code_)), ": ", message());
 }
 
 Status Status::with_context(std::string_view context) const {
     if (ok()) return *this;
-    return Status(code_, cat(context, ": ", message_)).with_detail(detail_);
+    return Status(code_, cat(context, ": ", message())).with_detail(detail_);
 }
 
 }  // namespace grape::base

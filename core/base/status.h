@@ -2,10 +2,12 @@
 //
 // Invariants: the values of codes and details never change, because the C ABI uses the same values
 // (tests compare these lists with grape.h). 0 is success, and negative values are errors.
+// Most functions return one, so success must cost almost nothing. Copying never allocates.
 // Not thread-safe: an ordinary value type.
 #pragma once
 
 #include <cstdint>
+#include <memory>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -64,12 +66,13 @@ std::string_view code_name(int32_t code);
 class [[nodiscard]] Status {
   public:
     Status() = default;
-    Status(Code code, std::string message) : code_(code), message_(std::move(message)) {}
+    // Without memory to keep the message, it becomes "out of memory".
+    [[gnu::cold]] Status(Code code, std::string message) noexcept;
 
     bool ok() const { return code_ == Code::ok; }
     Code code() const { return code_; }
     Detail detail() const { return detail_; }
-    const std::string& message() const { return message_; }
+    const std::string& message() const;
     // Returns the name and the message: "GRAPE_E_IO: append: No space left on device".
     std::string to_string() const;
     // Returns the same code and detail with "context: " before the message.
@@ -81,10 +84,10 @@ class [[nodiscard]] Status {
 
     // Defines make_not_found(), make_io() and so on, one for each code. The message is the
     // concatenation of the arguments.
-#define GRAPE_STATUS_MAKER(name, value, text, retry)   \
-    template <typename... Parts>                       \
-    static Status make_##name(const Parts&... parts) { \
-        return Status(Code::name, cat(parts...));      \
+#define GRAPE_STATUS_MAKER(name, value, text, retry)                 \
+    template <typename... Parts>                                     \
+    [[gnu::cold]] static Status make_##name(const Parts&... parts) { \
+        return Status(Code::name, cat(parts...));                    \
     }
     GRAPE_STATUS_MAP(GRAPE_STATUS_MAKER)
 #undef GRAPE_STATUS_MAKER
@@ -92,7 +95,7 @@ class [[nodiscard]] Status {
   private:
     Code code_ = Code::ok;
     Detail detail_ = Detail::none;
-    std::string message_;
+    std::shared_ptr<const std::string> message_;  // null: empty
 };
 
 }  // namespace grape::base

@@ -25,7 +25,7 @@ class FailureLatch {
     base::Status keep(const base::Status& status) GRAPE_EXCLUDES(mutex_) {
         if (status.ok()) return status;
         base::MutexLock lock(mutex_);
-        if (first_.ok()) first_ = base::copy_or_shorten(status);
+        if (first_.ok()) first_ = status;
         failed_.store(true, std::memory_order_release);
         return status;
     }

@@ -83,7 +83,7 @@ Status CommitQueue::undo(CommitGroup& group) {
 
 void CommitQueue::latch(const Status& failure) {
     const base::MutexLock lock(mutex_);
-    if (health_.ok()) health_ = base::copy_or_shorten(failure);
+    if (health_.ok()) health_ = failure;
 }
 
 Status CommitQueue::refused() {
@@ -141,8 +141,7 @@ void CommitQueue::settle(const Status& outcome) {
         // if it waits for a sync.
         const bool done_before =
             each->repeated && each->commit <= state_.database.commit && !each->sync;
-        if (!outcome.ok() && each->status_.ok() && !done_before)
-            each->status_ = base::copy_or_shorten(outcome);
+        if (!outcome.ok() && each->status_.ok() && !done_before) each->status_ = outcome;
         each->done_ = true;
         each->turn_.notify_one();
     }

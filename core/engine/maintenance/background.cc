@@ -100,7 +100,7 @@ void Background::note_failure(const Status& failure) {
     ++counts_.failures;
     base::log_failure(services_.logger, base::LogLevel::error, failure, "background work failed");
     const base::MutexLock lock(mutex_);
-    last_failure_ = base::copy_or_shorten(failure);
+    last_failure_ = failure;
 }
 
 // Skips a collection for a while after its compaction failed, so that it does not hold up the

@@ -19,7 +19,7 @@ uint64_t recovery_floor(const ShardState& state) {
 
 base::Status LazyShard::known_damage() const {
     if (!load_mutex_.try_lock()) return {};
-    base::Status damage = base::copy_or_shorten(damage_);
+    base::Status damage = damage_;
     load_mutex_.unlock();
     return damage;
 }

@@ -80,7 +80,14 @@ TEST(Status, context_keeps_the_detail) {
     EXPECT_EQ(status.detail(), Detail::point);
     EXPECT_EQ(status.with_context("points[1]").detail(), Detail::point);
     EXPECT_EQ(Status::make_not_found("x").detail(), Detail::none);
-    EXPECT_LE(sizeof(Status), sizeof(std::string) + sizeof(int64_t));
+}
+
+TEST(Status, copies_share_the_message) {
+    const Status first = Status::make_io("a message that is too long for a short string");
+    Status second;
+    second = first;
+    EXPECT_EQ(&second.message(), &first.message());
+    EXPECT_LE(sizeof(Status), 3 * sizeof(int64_t));
 }
 
 Result<int> half(int value) {
