@@ -120,14 +120,18 @@ Status DatabaseImpl::erase_deleted() {
             "erase_deleted: garbage collection has failed; open the database again");
     }
     const FileNumbers graphs = graphs_with_deleted_nodes(*services_.snapshots.current());
-    GRAPE_TRY(graphs_->optimize({}));
+    const Status rebuilt = graphs_->optimize({}, [this] { return stops_reads_.load(); });
+    if (stops_reads_) return Status::make_closed("erase_deleted: the database is being closed");
+    GRAPE_TRY(rebuilt);
     for (const uint64_t file : graphs_with_deleted_nodes(*services_.snapshots.current())) {
         if (!graphs.contains(file)) continue;
         return Status::make_nomem("erase_deleted: a graph could not be rebuilt: ",
                                   background_->last_error());
     }
+    std::optional<FileNumbers> logs, files, tables;
+    // The compaction sees only the deletions that have left the store's log.
+    GRAPE_TRY(wait_for_readers([&] { return narrow(logs, services_.store->unused_files()); }));
     GRAPE_TRY(background_->compact_store({}));
-    std::optional<FileNumbers> files, tables;
     GRAPE_TRY(wait_for_readers([&] { return narrow(files, old_files(services_, last_log)); }));
     GRAPE_TRY(wait_for_readers([&] { return narrow(tables, services_.store->unused_files()); }));
     GRAPE_TRY(services_.blobs->sync_removals());

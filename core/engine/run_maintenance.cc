@@ -79,7 +79,7 @@ Status DatabaseImpl::optimize(const std::string& collection) {
     look_for_damaged_fields(*services_.snapshots.current(), only);
     if (!options_.is_replica) GRAPE_TRY(expiry_->delete_all(only));
     GRAPE_TRY(background_->drain(true, only));
-    GRAPE_TRY(graphs_->optimize(only));
+    GRAPE_TRY(graphs_->optimize(only, [] { return false; }));
     services_.snapshots.reclaim();
     // The database works without this step, so damage or a lack of resources is only logged.
     Status compacted = background_->compact_store(only);

@@ -180,7 +180,7 @@ Status GraphWorker::update(uint32_t collection, uint64_t percent, uint32_t threa
     return refused;
 }
 
-Status GraphWorker::optimize(std::optional<uint32_t> only) {
+Status GraphWorker::optimize(std::optional<uint32_t> only, const std::function<bool()>& stop) {
     const uint32_t threads = std::max(1u, std::thread::hardware_concurrency());
     std::vector<uint32_t> all;
     services_.snapshots.current()->state().collections.for_each(
@@ -190,7 +190,7 @@ Status GraphWorker::optimize(std::optional<uint32_t> only) {
             all.push_back(number);
         });
     for (const uint32_t number : all) {
-        const Status updated = update(number, 0, threads, [] { return false; });
+        const Status updated = update(number, 0, threads, stop);
         // Not an error: vectors without a graph are scanned. The other collections still get their
         // graphs.
         if (updated.code() == base::Code::nomem) {

@@ -37,8 +37,8 @@ class GraphWorker final : public commit::CommitObserver {
     // Indexes the unindexed vectors, using all cores, and returns when this is finished. Vectors
     // that are too few for a graph stay unindexed. Also verifies the graphs, replaces damaged
     // ones and removes deleted nodes. `only`: indexes this collection alone.
-    base::Status optimize(std::optional<uint32_t> only) GRAPE_EXCLUDES(mutex_)
-        GRAPE_EXCLUDES(build_mutex_);
+    base::Status optimize(std::optional<uint32_t> only, const std::function<bool()>& stop)
+        GRAPE_EXCLUDES(mutex_) GRAPE_EXCLUDES(build_mutex_);
     const GraphCounts& counts() const { return counts_; }
 
   private:

@@ -31,6 +31,15 @@ Status wait_until(const Host& host, std::string_view obstacle,
     return Status::make_busy(obstacle, "; try again");
 }
 
+Status wait_for_old_files(const Host& host, const LogStore& log) {
+    GRAPE_ASSIGN(std::vector<uint64_t> files, log.unused_files());
+    return wait_until(host, "old files of its log are still in use", [&]() -> Result<bool> {
+        GRAPE_ASSIGN(const std::vector<uint64_t> unused, log.unused_files());
+        std::erase_if(files, [&](uint64_t each) { return std::ranges::count(unused, each) == 0; });
+        return files.empty();
+    });
+}
+
 // Returns the last entry that each replica of this node must forget; 0 if its group is newer.
 std::map<ReplicaId, Forget> own_replicas(const View& view, const AskToErase& wanted) {
     std::map<ReplicaId, Forget> out;
@@ -123,6 +132,9 @@ Status Host::erase_deleted() {
 Result<uint64_t> Host::erase_here(const AskToErase& wanted) {
     if (view() == nullptr || view()->catalogue->cluster_id != wanted.cluster_id)
         return Status::make_busy("it is not a member of this cluster");
+    if (is_erasing_.test_and_set()) return Status::make_busy("another call is still erasing");
+    const std::unique_ptr<std::atomic_flag, void (*)(std::atomic_flag*)> turn(
+        &is_erasing_, [](std::atomic_flag* flag) { flag->clear(); });
     const uint64_t mark = shards_.fetch_mark();
     std::map<ReplicaId, Forget> own;
     GRAPE_TRY(wait_until(*this, "its log still has deleted data", [&]() -> Result<bool> {
@@ -138,13 +150,10 @@ Result<uint64_t> Host::erase_here(const AskToErase& wanted) {
         }
         return is_done;
     }));
+    // The compaction sees only the deletions that have left the log file of the store.
+    GRAPE_TRY(wait_for_old_files(*this, *log_));
     GRAPE_TRY(log_->compact());
-    GRAPE_ASSIGN(std::vector<uint64_t> files, log_->unused_files());
-    GRAPE_TRY(wait_until(*this, "old files of its log are still in use", [&]() -> Result<bool> {
-        GRAPE_ASSIGN(const std::vector<uint64_t> unused, log_->unused_files());
-        std::erase_if(files, [&](uint64_t each) { return std::ranges::count(unused, each) == 0; });
-        return files.empty();
-    }));
+    GRAPE_TRY(wait_for_old_files(*this, *log_));
     GRAPE_TRY(base::sync_directory(options_.directory / "log/store", nullptr));
     for (const auto& [id, forget] : own) {
         if (forget.index == 0) continue;

@@ -68,6 +68,7 @@ class Host {
     uint64_t next_inspection_ms_ = 0, inspections_ = 0;
     std::set<GroupId> diverged_;
     std::atomic<CallId> last_call_ = 0;
+    std::atomic_flag is_erasing_;
     base::Thread node_thread_, log_thread_;
 
     mutable base::Mutex mutex_;

@@ -271,11 +271,18 @@ Status ShardData::back_up(const base::Path& path) const {
 
 Status ShardData::erase_deleted() const {
     const std::shared_ptr<const Open> open = current();
+    is_erasing_ = true;
     const Status erased =
         open == nullptr ? Status::make_closed("")
                         : ask<reply::WriteReply>(*open->database, request::EraseDeleted{}).status();
+    is_erasing_ = false;
     return erased.code() == Code::closed ? Status::make_busy("a replica is closed; try again")
                                          : erased;
+}
+
+void ShardData::stop_erasing() const {
+    const std::shared_ptr<const Open> open = current();
+    if (open != nullptr && is_erasing_) open->database->stop_reads();
 }
 
 std::optional<engine::Health> ShardData::health() const {

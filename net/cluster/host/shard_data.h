@@ -48,6 +48,8 @@ class ShardData {
     // Returns Code::full instead of using the reserve of the disk.
     base::Status back_up(const base::Path& path) const;
     base::Status erase_deleted() const;
+    // For a node that stops: if erase_deleted() runs, it ends soon, and all later reads fail.
+    void stop_erasing() const;
     // Returns nothing if the database is closed.
     std::optional<engine::Health> health() const;
 
@@ -65,6 +67,7 @@ class ShardData {
     const base::Path directory_;
     const base::Logger logger_;
     uint64_t applied_ = 0;
+    mutable std::atomic<bool> is_erasing_ = false;
     mutable base::Mutex mutex_;
     std::shared_ptr<const Open> open_ GRAPE_GUARDED_BY(mutex_);  // null: closed
 };

@@ -90,6 +90,12 @@ Status Shards::open(StoredNode& stored) {
     return {};
 }
 
+void Shards::interrupt() {
+    is_stopping_ = true;
+    const base::MutexLock lock(mutex_);
+    for (const auto& [id, lane] : lanes_) lane->data.stop_erasing();
+}
+
 Status Shards::stop() {
     for (base::ThreadPool* pool : {&fetching_, &reading_, &applying_}) pool->close();
     const base::MutexLock lock(mutex_);

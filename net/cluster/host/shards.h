@@ -21,8 +21,8 @@ class Shards {
 
     // Opens the replicas that have a log, fills in `stored.applied`, and deletes all other data.
     base::Status open(StoredNode& stored);
-    // Ends the transfers and reads. Must be called before the network stops.
-    void interrupt() { is_stopping_ = true; }
+    // Ends the transfers, reads and erasures. Must be called before the network stops.
+    void interrupt();
     // Waits for the running jobs, and closes the databases.
     base::Status stop();
 
