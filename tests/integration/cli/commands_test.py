@@ -13,6 +13,9 @@ from cli_support import (GRAPE, count, fill, grape, make, on_terminal, rows, run
 def create_makes_database_and_collection(folder):
     assert "created collection 'c'" in grape(folder, "create", "db", "c", "-d", 3).out
     assert grape(folder, "create", "db", "d", "-d", 3, "--json").json() == {"created": "d"}
+    grape(folder, "create", "other", "c", "-d", 3, "--recall", 2, code=2, text="--recall")
+    grape(folder, "create", "other", "c", "-d", 3, "--recall", 0.9)
+    assert '"recall":0.9' in grape(folder, "info", "other", "c", "--json").out
     names = [c["name"] for c in grape(folder, "info", "db", "--json").json()["collections"]]
     assert names == ["c", "d"]
 

@@ -94,8 +94,14 @@ requests::NamedVectors read_vectors(const syntax::Arguments& arguments) {
 support::Exit run_create(const syntax::Arguments& arguments, support::Output& out) {
     const std::string vectors = requests::vectors_json(read_vectors(arguments));
     const std::string collection = arguments.text("COLLECTION");
+    std::string members = "\"vectors\":" + vectors;
+    if (const std::optional<double> recall = arguments.real("recall")) {
+        if (!(*recall > 0 && *recall <= 1))
+            throw arguments.wrong("--recall: must be above 0, and at most 1");
+        members += ",\"recall\":" + std::to_string(*recall);
+    }
     Session session(arguments, requests::Access::create);
-    session.request(request_text("create_collection", collection, "\"vectors\":" + vectors));
+    session.request(request_text("create_collection", collection, members));
     session.close();
     if (out.json()) {
         out.line("{\"created\":" + support::quote(collection) + "}");
