@@ -42,6 +42,7 @@ class GraphBuild {
     Result<bool> suits(const index::graph::CodeScale& scale) const;
     Status create_builder();
     uint64_t block_bytes_max() const;
+    bool has_fast_layout() const;
     std::vector<index::SegmentView> current_segments() const;
     Result<index::graph::ScratchMaker> hold_memory(index::graph::GraphBuildOptions& options);
     Status apply(commit::StagedCommit& staged);
@@ -101,10 +102,11 @@ Result<bool> GraphBuild::suits(const index::graph::CodeScale& scale) const {
         if (!floats_fit_) return false;
         // The vectors that needed floats may be gone.
         if (segments().graph->deleted.count() == 0) return true;
-        GRAPE_ASSIGN(const auto best, index::recall::choose_scale(vectors_->distinct(), sample_));
+        GRAPE_ASSIGN(const auto best,
+                     index::recall::choose_scale(vectors_->distinct(), sample_, has_fast_layout()));
         return best.shape().has_floats;
     }
-    return index::recall::keeps_order(scale, vectors_->distinct(), sample_);
+    return index::recall::keeps_order(scale, vectors_->distinct(), sample_, has_fast_layout());
 }
 
 Result<bool> GraphBuild::prepare(bool anew) {
@@ -164,7 +166,8 @@ Status GraphBuild::create_builder() {
         }
         shape_ = from.graph->shape();
     } else {
-        GRAPE_ASSIGN(options.scale, index::recall::choose_scale(vectors_->distinct(), sample_));
+        GRAPE_ASSIGN(options.scale,
+                     index::recall::choose_scale(vectors_->distinct(), sample_, has_fast_layout()));
         shape_ = options.scale->shape();
         if (shape_.has_floats && !floats_fit_) {
             // Bytes may still help, and the measured recall tells.
@@ -189,7 +192,15 @@ Status GraphBuild::create_builder() {
 // them only if the whole graph fits there. With placement `cold`, they save most of the reads.
 uint64_t GraphBuild::block_bytes_max() const {
     if (collection_->vector(vector_).placement == storage::Placement::cold) return UINT64_MAX;
-    return services_.sizes.neighbour_codes_max / (kept_ + linked_);
+    return services_.sizes.neighbour_codes_max / vectors_->distinct().size();
+}
+
+// If its codes are bytes.
+bool GraphBuild::has_fast_layout() const {
+    index::graph::GraphBuildOptions options;
+    options.packing = collection_->packing(vector_);
+    options.block_bytes_max = block_bytes_max();
+    return index::graph::GraphBuilder::has_fast_layout(vectors_->distinct().shape, options);
 }
 
 // Returns the segments of the newest snapshot; none if the vector was deleted.

@@ -31,6 +31,7 @@ struct BeamScratch {
     AlignedBytes code;      // of the query
     AlignedBytes prepared;  // the query for packed codes or for codes of neighbours
     std::vector<float> floats;
+    std::vector<uint64_t>* expanded = nullptr;  // if set, beam_search() appends their entries
 
     size_t heap_bytes() const {
         return pool.heap_bytes() + frontier.heap_bytes() + visited.heap_bytes() + code.size() +
@@ -137,6 +138,7 @@ bool beam_search(Nodes& nodes, const BeamQuery& query, std::span<const uint32_t>
     while (*visits <= visits_max && !query.stop.is_requested()) {
         const uint64_t entry = scratch.pool.expand();
         if (entry == CandidatePool::kNoEntry) break;
+        if (scratch.expanded != nullptr) scratch.expanded->push_back(entry);
         const int size = fresh_links(nodes, CandidatePool::node_of(entry), scratch.visited, fresh);
         if (size < 0) return false;
         *visits += static_cast<uint64_t>(size);

@@ -24,11 +24,14 @@ using base::Status;
 // The buffers of one worker.
 struct LinkScratch {
     LinkScratch(const Blocks& blocks, vector::codes::CodeMeasure measure)
-        : chooser(blocks, measure) {}
+        : chooser(blocks, measure) {
+        beam.expanded = &candidates;
+    }
     BeamScratch beam;
     LinkChooser chooser;
     std::vector<uint64_t> candidates;
     std::vector<uint32_t> nodes;
+    uint32_t late_finds = 0;  // in the current batch; see adapt_ef()
 };
 
 namespace {
@@ -93,12 +96,19 @@ uint32_t projected_dims(std::span<const NeighbourFormat> formats) {
 
 GraphBuilder::GraphBuilder(const GraphShape& shape, const GraphBuildOptions& options,
                            ReadVectors read)
-    : options_(options), formats_(possible_formats(shape, options)), read_(std::move(read)) {
+    : options_(options),
+      formats_(possible_formats(shape, options)),
+      read_(std::move(read)),
+      ef_(options.ef) {
     graph_.shape = shape;
     graph_.degree = options.degree;
 }
 
 GraphBuilder::~GraphBuilder() = default;
+
+bool GraphBuilder::has_fast_layout(const GraphShape& shape, const GraphBuildOptions& options) {
+    return !possible_formats(shape, options).empty();
+}
 
 GraphBuilder::Memory GraphBuilder::memory(const GraphShape& shape, const GraphBuildOptions& options,
                                           uint64_t count) {
@@ -115,7 +125,7 @@ GraphBuilder::Memory GraphBuilder::memory(const GraphShape& shape, const GraphBu
              : packing::CodePacker::packed_bytes(options.packing, shape.code_bytes()));
     const uint64_t sample =
         uint64_t{scale_sample(shape, count)} * (shape.row_bytes() + 4u * shape.code_dims());
-    const uint64_t worker = count / 8 + (fills ? 4 * count : 0) + 64u * options.ef +
+    const uint64_t worker = count / 8 + (fills ? 4 * count : 0) + 128u * options.ef +
                             16u * shape.code_dims() + (1u << 20);
     const uint32_t dims = projected_dims(formats);
     const uint64_t projection =
@@ -288,11 +298,13 @@ Status GraphBuilder::link_batch() {
         return {};
     }
     choose_entry_points(kept_ != 0 ? kept_ : std::min(first, kFirstNodes), first);
+    for (const auto& each : scratch_) each->late_finds = 0;
     GRAPE_TRY(workers_->run(end - first, *stop_, [&](size_t item, size_t worker) {
         const auto node = static_cast<uint32_t>(first + item);
         first == 0 ? link_first(end, node, worker) : link_node(node, worker);
     }));
     GRAPE_TRY(link_back(first, end));
+    adapt_ef(end - first);
     linked_ = end;
     progress_.nodes_linked = linked_;
     return {};
@@ -324,19 +336,35 @@ void GraphBuilder::link_node(uint32_t node, size_t worker) {
     MemoryNodes nodes(blocks.memory.data(), blocks.shape);
     const BeamQuery query{blocks.code(node), blocks.shape.code_bytes,
                           vector::codes::code_distances(graph_.shape.link_measure())};
-    scratch.beam.pool.reset(options_.ef);
+    scratch.beam.pool.reset(ef_);
     scratch.beam.visited.reset(blocks.shape.count);
+    scratch.candidates.clear();
     uint64_t visits = 0;
     beam_search(
         nodes, query, graph_.entry_points, scratch.beam, [](uint32_t) { return true; }, &visits,
         UINT64_MAX);
     progress_.distances.fetch_add(visits, std::memory_order_relaxed);
-    scratch.candidates.clear();
-    scratch.beam.pool.each_answer([&](uint32_t distance, uint32_t found) {
-        scratch.candidates.push_back(make_link(distance, found));
-        return true;
-    });
+    // All expanded nodes are candidates. Those on the way give links that lead out of a cluster.
+    const CandidatePool& pool = scratch.beam.pool;
+    const uint32_t tenth = pool.distance_at(std::min<size_t>(pool.answers(), 10) - 1);
+    for (size_t i = 0; i < scratch.candidates.size(); ++i) {
+        uint64_t& each = scratch.candidates[i];
+        each = make_link(CandidatePool::distance_of(each), CandidatePool::node_of(each));
+        if (i >= scratch.candidates.size() / 2 && link_distance(each) < tenth) ++scratch.late_finds;
+    }
+    std::sort(scratch.candidates.begin(), scratch.candidates.end());
     set_links(node, scratch.chooser.choose(scratch.candidates, options_.degree));
+}
+
+// If searches still find some of their ten nearest nodes in their second half, longer ones would
+// find more. The aim is one such node in ten searches.
+void GraphBuilder::adapt_ef(uint32_t searches) {
+    constexpr uint32_t kSearchesMin = 1024;
+    uint32_t late_finds = 0;
+    for (const auto& each : scratch_) late_finds += each->late_finds;
+    if (searches < kSearchesMin) return;
+    if (late_finds > searches / 8) ef_ = std::min(ef_ + ef_ / 8, 2 * options_.ef);
+    if (late_finds < searches / 12) ef_ = std::max(ef_ - ef_ / 8, options_.ef - options_.ef / 3);
 }
 
 // Adds the reverse of each link of the nodes [first, end).

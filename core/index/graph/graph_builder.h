@@ -25,7 +25,7 @@ struct LinkScratch;
 
 struct GraphBuildOptions {
     uint32_t degree = 32;   // links per node: 16, 32, 48 or 64
-    uint32_t ef = 100;      // `ef` of the search for a new node's neighbours
+    uint32_t ef = 100;      // first `ef` of the search for a new node's neighbours
     uint32_t in_links = 8;  // wanted incoming links per node
     uint32_t threads = 1;
     uint64_t seed = 1;
@@ -81,6 +81,8 @@ class GraphBuilder {
         uint64_t block_bytes = 0, other_bytes = 0;
     };
     static Memory memory(const GraphShape& shape, const GraphBuildOptions& options, uint64_t count);
+    // Whether the graph would get codes of neighbours.
+    static bool has_fast_layout(const GraphShape& shape, const GraphBuildOptions& options);
 
   private:
     enum class Step : uint8_t {
@@ -109,6 +111,7 @@ class GraphBuilder {
     base::Status link_batch();
     void link_first(uint32_t end, uint32_t node, size_t worker);
     void link_node(uint32_t node, size_t worker);
+    void adapt_ef(uint32_t searches);
     void choose_links(uint32_t node, size_t worker);
     base::Status link_back(uint32_t first, uint32_t end);
     void add_links(std::span<const uint64_t> back_links, size_t worker);
@@ -125,6 +128,7 @@ class GraphBuilder {
     const GraphBuildOptions options_;
     const std::vector<NeighbourFormat> formats_;  // the possible ones
     const ReadVectors read_;
+    uint32_t ef_;
     GraphReuse reuse_;
     BuiltGraph graph_;
     Step step_ = Step::reuse;

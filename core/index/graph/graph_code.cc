@@ -98,7 +98,8 @@ void CodeScale::rotate(std::span<float> values) const {
     constexpr float kMost = 1e30F;  // sums of larger values may overflow
     size_t position = 0;
     // This check is much faster than the loop, and nearly all vectors pass it.
-    if (vector::check(values, Datatype::f16, Distance::dot, &position) != vector::Check::ok) {
+    if (shape_.distance != Distance::cosine &&
+        vector::check(values, Datatype::f16, Distance::dot, &position) != vector::Check::ok) {
         for (float& value : values) value = std::clamp(value, -kMost, kMost);
     }
     rotation_->apply(values);
@@ -282,7 +283,7 @@ double CodeScale::blur(double distance) const {
     constexpr double kDeviations = 3;
     if (shape_.has_floats) return 0;
     const double squares = shape_.distance == Distance::manhattan ? 0 : distance;
-    return kDeviations * std::sqrt(squares * 4 / 6 + shape_.code_dims() / 6.0);
+    return kDeviations * rounding_deviation(squares, shape_.code_dims());
 }
 
 }  // namespace grape::index::graph

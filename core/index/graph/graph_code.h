@@ -17,6 +17,7 @@
 // Immutable.
 #pragma once
 
+#include <cmath>
 #include <cstdint>
 #include <memory>
 #include <span>
@@ -112,6 +113,11 @@ class CodeScale {
     float per_step_ = 1;
     std::shared_ptr<const vector::codes::Rotation> rotation_;  // null for Manhattan and floats
 };
+
+// The standard deviation that rounding gives to a sum of squared differences of two codes.
+inline double rounding_deviation(double squares, double dims) {
+    return std::sqrt(squares * 4 / 6 + dims / 6);
+}
 
 // The Euclidean length of a stored vector.
 float stored_norm(const GraphShape& shape, const uint8_t* stored, std::vector<float>& scratch);

@@ -49,6 +49,7 @@ class CandidatePool {
     static constexpr uint32_t kNone = UINT32_MAX;
     static constexpr uint64_t kNoEntry = UINT64_MAX;
     static uint32_t node_of(uint64_t entry) { return static_cast<uint32_t>(entry >> 2); }
+    static uint32_t distance_of(uint64_t entry) { return static_cast<uint32_t>(entry >> 34); }
 
     void reset(size_t capacity) {
         capacity_ = capacity;
@@ -58,7 +59,7 @@ class CandidatePool {
     }
     // insert() ignores nodes at this distance or further away.
     uint32_t bound() const {
-        return answers_ < capacity_ ? UINT32_MAX : static_cast<uint32_t>(entries_.back() >> 34);
+        return answers_ < capacity_ ? UINT32_MAX : distance_of(entries_.back());
     }
     void insert(uint32_t distance, uint32_t node, bool may_answer) {
         if (distance >= bound()) return;
@@ -84,9 +85,7 @@ class CandidatePool {
         return next_ == entries_.size() ? kNone : node_of(entries_[next_]);
     }
     size_t capacity() const { return capacity_; }
-    uint32_t distance_at(size_t index) const {
-        return static_cast<uint32_t>(entries_[index] >> 34);
-    }
+    uint32_t distance_at(size_t index) const { return distance_of(entries_[index]); }
     size_t answers() const { return answers_; }
     // Calls use(distance, node) for each node that is not excluded, nearest first, until it returns
     // false.
@@ -94,7 +93,7 @@ class CandidatePool {
     void each_answer(Use use) const {
         for (const uint64_t entry : entries_) {
             if ((entry & kExcluded) != 0) continue;
-            if (!use(static_cast<uint32_t>(entry >> 34), node_of(entry))) return;
+            if (!use(distance_of(entry), node_of(entry))) return;
         }
     }
     size_t heap_bytes() const { return entries_.capacity() * sizeof(uint64_t); }

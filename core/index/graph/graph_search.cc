@@ -99,11 +99,13 @@ class Selection {
 // The slack belongs to the smallest default `ef`. It is proportional to `ef`, so that a larger `ef`
 // still improves recall.
 StoppingRule stopping_rule(const GraphSegment& segment, const GraphQuery& query, size_t kept) {
-    // It is not known yet which of the candidates are results.
-    if (query.test != nullptr && !query.test_is_exact) return {};
+    // It is not known yet which of the candidates are results. Far nodes that the search has only
+    // passed must not stand in for near ones that fail the filter.
+    if (query.test != nullptr && !query.test_is_exact)
+        return {.ef = kept, .rank = kept, .is_fixed = true};
     const SearchDefaults& defaults = segment.defaults();
     const float times = std::max(0.5F, static_cast<float>(kept) / static_cast<float>(defaults.ef));
-    return {std::max(query.k, SampleQuery::results), defaults.slack * times,
+    return {kept, std::max(query.k, SampleQuery::results), defaults.slack * times,
             query.test != nullptr && query.ef == 0};
 }
 
@@ -244,16 +246,6 @@ Status score_piece(const GraphSegment& segment, const GraphQuery& query,
     return {};
 }
 
-// Each piece waits for memory three times, so the first one also takes the candidates that rounding
-// errors alone may have put behind the results.
-size_t first_piece(std::span<const uint32_t> distances, size_t results) {
-    size_t size = std::clamp<size_t>(results, 1, distances.size());
-    const double last = distances[size - 1], near = last + 2 * std::sqrt(last);
-    while (size < std::min(distances.size(), results + kScoredAtOnce) && distances[size] <= near)
-        ++size;
-    return size;
-}
-
 // Candidates beyond `reach` of the worst result need no exact score.
 template <typename Reach>
 Status score_candidates(const GraphSegment& segment, const GraphQuery& query, const Reach& reach,
@@ -277,8 +269,7 @@ Status score_candidates(const GraphSegment& segment, const GraphQuery& query, co
         const double distance_max = bound < std::numeric_limits<float>::max()
                                         ? reach(bound)
                                         : std::numeric_limits<double>::infinity();
-        const size_t size_max =
-            first == 0 ? first_piece(scratch.distances, query.k) : kScoredAtOnce;
+        const size_t size_max = first == 0 ? std::max(query.k, 1u) : kScoredAtOnce;
         size_t end = first;
         for (; end < all.size() && end - first < size_max; ++end) {
             if (scratch.distances[end] > distance_max) break;

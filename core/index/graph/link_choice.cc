@@ -2,20 +2,22 @@
 
 #include <algorithm>
 
+#include "core/vector/codes/wide_codes.h"
+
 namespace grape::index::graph {
 
 LinkChooser::LinkChooser(const Blocks& blocks, vector::codes::CodeMeasure measure)
-    : blocks_(blocks), kernel_(vector::codes::code_distances(measure)) {}
+    : blocks_(blocks), measure_(measure), kernel_(vector::codes::code_distances(measure)) {}
 
-bool LinkChooser::passed_over(uint64_t candidate) {
+bool LinkChooser::passed_over(uint32_t node, uint32_t bound) {
     constexpr size_t kAtOnce = 8;
-    const uint8_t* code = blocks_.code(linked_node(candidate));
+    const uint8_t* code = blocks_.code(node);
     uint32_t distances[kAtOnce];
     for (size_t first = 0; first < codes_.size(); first += kAtOnce) {
         const size_t size = std::min(kAtOnce, codes_.size() - first);
         kernel_(code, codes_.data() + first, size, blocks_.shape.code_bytes, distances);
         for (size_t i = 0; i < size; ++i) {
-            if (distances[i] <= link_distance(candidate)) return true;
+            if (distances[i] <= bound) return true;
         }
     }
     return false;
@@ -27,9 +29,39 @@ std::span<const uint32_t> LinkChooser::choose(std::span<const uint64_t> candidat
     codes_.clear();
     for (const uint64_t candidate : candidates) {
         if (chosen_.size() == links_max) break;
-        if (passed_over(candidate)) continue;
+        // An equal code is as near to all candidates as the node, and must not replace their links.
+        if (link_distance(candidate) == 0) {
+            if (chosen_.empty()) chosen_.push_back(linked_node(candidate));
+            continue;
+        }
+        if (passed_over(linked_node(candidate), link_distance(candidate))) continue;
         chosen_.push_back(linked_node(candidate));
         codes_.push_back(blocks_.code(chosen_.back()));
+    }
+    return chosen_;
+}
+
+std::span<const uint32_t> LinkChooser::choose_more(std::span<const uint32_t> links,
+                                                   std::span<const uint64_t> candidates,
+                                                   uint32_t links_max) {
+    using namespace vector::codes;
+    chosen_.clear();
+    codes_.clear();
+    for (const uint32_t link : links) codes_.push_back(blocks_.code(link));
+    for (const uint64_t candidate : candidates) {
+        if (codes_.size() == links_max) break;
+        const uint32_t distance = link_distance(candidate);
+        const uint32_t bound = measure_ == CodeMeasure::squares
+                                   ? distance / 4 * 3
+                                   : distance_of_float(float_of_distance(distance) * 0.75F);
+        if (passed_over(linked_node(candidate), bound)) continue;
+        chosen_.push_back(linked_node(candidate));
+        codes_.push_back(blocks_.code(chosen_.back()));
+    }
+    for (const uint64_t candidate : candidates) {
+        if (links.size() + chosen_.size() == links_max) break;
+        const uint32_t node = linked_node(candidate);
+        if (std::ranges::find(chosen_, node) == chosen_.end()) chosen_.push_back(node);
     }
     return chosen_;
 }

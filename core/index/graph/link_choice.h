@@ -32,13 +32,18 @@ class LinkChooser {
     // Selects at most `links_max` links, nearest first. `candidates` must be sorted. The result is
     // valid until the next call.
     std::span<const uint32_t> choose(std::span<const uint64_t> candidates, uint32_t links_max);
+    // Selects further links, until there are `links_max`. It first skips only the candidates whose
+    // squared distance from a link is at most 3/4 of that from the node, and then none.
+    std::span<const uint32_t> choose_more(std::span<const uint32_t> links,
+                                          std::span<const uint64_t> candidates, uint32_t links_max);
     // Appends the other nodes to `out` as candidates, with their distances from `node`.
     void measure(uint32_t node, std::span<const uint32_t> others, std::vector<uint64_t>& out);
 
   private:
-    bool passed_over(uint64_t candidate);
+    bool passed_over(uint32_t node, uint32_t bound);
 
     const Blocks& blocks_;
+    const vector::codes::CodeMeasure measure_;
     const vector::codes::CodeDistances kernel_;
     std::vector<uint32_t> chosen_;
     std::vector<const uint8_t*> codes_;

@@ -29,12 +29,12 @@ void LinkFiller::fill(uint32_t node, uint32_t degree) {
     collect(node, count);
     candidates_.clear();
     chooser_.measure(node, near_, candidates_);
-    const size_t wanted = std::min<size_t>(degree - count, candidates_.size());
-    const auto end = candidates_.begin() + static_cast<std::ptrdiff_t>(wanted);
-    std::partial_sort(candidates_.begin(), end, candidates_.end());
-    for (uint32_t i = 0; i < wanted; ++i) {
-        set_link(links, count + 1 + i, linked_node(candidates_[i]));
-    }
+    std::sort(candidates_.begin(), candidates_.end());
+    near_.clear();
+    for (uint32_t i = 0; i < count; ++i) near_.push_back(link_at(links, i));
+    uint32_t slot = count;
+    for (const uint32_t more : chooser_.choose_more(near_, candidates_, degree))
+        set_link(links, ++slot, more);
 }
 
 void LinkFiller::close_gap(Blocks& blocks, uint32_t node, uint32_t degree) {

@@ -1,4 +1,4 @@
-// LinkFiller: gives the free link slots of a node to the nearest nodes that are two links away. A
+// LinkFiller: gives the free link slots of a node to near nodes that are two links away. A
 // search that reads a block estimates the distances of all 32 neighbours at once, so free slots
 // would be wasted. Not thread-safe: belongs to one worker. Workers may fill different nodes of a
 // graph at the same time.

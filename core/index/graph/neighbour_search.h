@@ -19,12 +19,43 @@
 
 namespace grape::index::graph {
 
-// The search ignores nodes whose distance exceeds that of result number `rank` by more than the
-// share `slack`.
+// The search ignores nodes that are further away than candidate number `ef`, or than candidate
+// number `rank`, the last result, by more than the share `slack`. Hard queries get more effort:
+//  - With a `slack`, up to three times `ef` nodes count if they are nearly as near as that result.
+//  - Nodes that codes cannot tell from that result count until the pool is full.
 struct StoppingRule {
-    size_t rank = 1;
+    size_t ef = 1, rank = 1;
     float slack = 0;         // 0: no limit
     bool adapts_ef = false;  // whether to apply ef_under_filter()
+    bool is_fixed = false;   // whether the pool keeps exactly the `ef` nearest nodes
+};
+
+// Applies a StoppingRule to the pool of one search.
+class SearchLimits {
+  public:
+    SearchLimits(StoppingRule rule, size_t code_bytes, CandidatePool& pool);
+
+    // Nodes at this distance or further away are ignored.
+    uint32_t distance() const { return distance_; }
+    size_t frontier_max() const { return frontier_min_ + frontier_more_; }
+    // Whether the search must make sure that the frontier has dropped no link that it needs.
+    bool needs_all_links() const;
+
+    void add_result(uint32_t distance, uint32_t node);
+    void add_excluded();  // a node that is deleted or fails the filter
+    void widen_frontier() { frontier_min_ = 2 * frontier_max(); }
+
+  private:
+    uint32_t limit_for(size_t ef);
+    void size_frontier();
+
+    const StoppingRule rule_;
+    const size_t code_bytes_;
+    CandidatePool& pool_;
+    uint32_t distance_ = UINT32_MAX;
+    size_t frontier_min_ = 10, frontier_more_ = 0;
+    size_t accepted_ = 0, excluded_ = 0;
+    size_t blurred_ = 0;  // results beyond `ef` that rounding errors have made necessary
 };
 
 template <typename Nodes, typename MayAnswer>
@@ -35,7 +66,7 @@ class NeighbourSearch {
         : nodes_(nodes),
           shape_(shape),
           query_(query),
-          rule_(rule),
+          limits_(rule, query.code_bytes, scratch.pool),
           scratch_(scratch),
           may_answer_(std::move(may_answer)) {}
 
@@ -43,12 +74,11 @@ class NeighbourSearch {
     // `roots` are the entry points.
     bool run(base::Bytes roots, uint64_t* visits, uint64_t visits_max) {
         bool good = enter(roots) && expand_all(visits, visits_max);
-        // In a tight cluster, the frontier may have dropped all links that lead out of it.
-        while (good && limit_ == UINT32_MAX && *visits <= visits_max &&
+        while (good && limits_.needs_all_links() && *visits <= visits_max &&
                !query_.stop.is_requested()) {
-            if (frontier_min_ < shape_.count) frontier_min_ = 2 * frontier_max();
+            if (limits_.frontier_max() < shape_.count) limits_.widen_frontier();
             good = enter(roots) && add_neighbours_again();
-            if (scratch_.frontier.nearest() == UINT32_MAX) break;
+            if (scratch_.frontier.nearest() >= limits_.distance()) break;
             good = good && expand_all(visits, visits_max);
         }
         return good;
@@ -94,7 +124,7 @@ class NeighbourSearch {
     }
 
     uint32_t choose() {
-        while (scratch_.frontier.nearest() < limit_) {
+        while (scratch_.frontier.nearest() < limits_.distance()) {
             const uint32_t node = scratch_.frontier.pop();
             if (!scratch_.visited.visit(node)) continue;
             return node;
@@ -115,7 +145,8 @@ class NeighbourSearch {
         prefetch(ahead, half, shape_.code_bytes);
         const uint32_t near = estimate(block, distance, ahead);
         prefetch(ahead, shape_.links_at() - vector::codes::kNeighbourNumbersBytes, shape_.stride());
-        if (distance < limit_) add_result(distance, node);
+        if (distance < limits_.distance())
+            may_answer_(node) ? limits_.add_result(distance, node) : limits_.add_excluded();
         return add_neighbours(block, near);
     }
 
@@ -123,37 +154,10 @@ class NeighbourSearch {
         for (size_t i = first; i < end; i += 64) __builtin_prefetch(block + i);
     }
 
-    void add_result(uint32_t distance, uint32_t node) {
-        if (!may_answer_(node)) {
-            ++excluded_;
-            return;
-        }
-        CandidatePool& pool = scratch_.pool;
-        pool.insert(distance, node, true);
-        ++accepted_;
-        size_t ef = pool.capacity();
-        if (rule_.adapts_ef) {
-            const double share =
-                static_cast<double>(accepted_) / static_cast<double>(accepted_ + excluded_);
-            ef = static_cast<size_t>(ef_under_filter(ef, rule_.rank, share));
-        }
-        if (pool.answers() >= ef) limit_ = pool.distance_at(ef - 1);
-        if (rule_.slack == 0 || pool.answers() < rule_.rank) return;
-        // The size of a code covers the rounding errors of small distances.
-        const double limit = pool.distance_at(rule_.rank - 1) * (1.0 + rule_.slack) +
-                             static_cast<double>(query_.code_bytes);
-        if (limit < limit_) limit_ = static_cast<uint32_t>(limit);
-    }
-
-    // A short frontier is faster, and the nodes that it drops are usually met again. It grows with
-    // the number of nodes that the search has to pass.
-    size_t frontier_max() const {
-        return frontier_min_ + std::min<size_t>((scratch_.pool.capacity() + excluded_) / 3, 1024);
-    }
-
     // Fills estimates_. Returns a bit for each neighbour that is near enough for the frontier.
     uint32_t estimate(const uint8_t* block, uint32_t distance, const uint8_t* ahead) {
-        const uint32_t bound = std::min(limit_, scratch_.frontier.bound(frontier_max()));
+        const uint32_t bound =
+            std::min(limits_.distance(), scratch_.frontier.bound(limits_.frontier_max()));
         return query_.neighbours(query_.neighbour_query, block + shape_.code_bytes,
                                  ahead + shape_.code_bytes, distance, bound, estimates_);
     }
@@ -172,20 +176,16 @@ class NeighbourSearch {
             entries[size] = Frontier::entry(estimates_[i], link);
             size += static_cast<size_t>(!scratch_.visited.contains(link));
         }
-        scratch_.frontier.add({entries, size}, frontier_max());
+        scratch_.frontier.add({entries, size}, limits_.frontier_max());
         return true;
     }
 
     Nodes& nodes_;
     const BlockShape shape_;
     const BeamQuery& query_;
-    const StoppingRule rule_;
+    SearchLimits limits_;
     BeamScratch& scratch_;
     MayAnswer may_answer_;
-    uint32_t limit_ = UINT32_MAX;  // nodes at this distance or further away are ignored
-    size_t frontier_min_ = 10;
-    size_t accepted_ = 0;  // expanded nodes that entered the pool
-    size_t excluded_ = 0;  // expanded nodes that are deleted or fail the filter
     uint32_t estimates_[vector::codes::kNeighbourCount];
 };
 

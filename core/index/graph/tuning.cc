@@ -80,7 +80,6 @@ class Tuner {
 uint64_t Tuner::search(const Tuning& tuning, const SampleQuery& query, base::Bytes roots,
                        BeamScratch& scratch) const {
     const GraphShape& shape = graph_.shape;
-    scratch.pool.reset(tuning.defaults.ef);
     scratch.visited.reset(graph_.blocks.shape.count);
     // Avoid the query's own node, whose links would lead directly to the results.
     scratch.visited.visit(query.node);
@@ -93,7 +92,7 @@ uint64_t Tuner::search(const Tuning& tuning, const SampleQuery& query, base::Byt
     beam.neighbour_query = scratch.prepared.data();
     beam.neighbours = vector::codes::neighbour_distances(tuning.neighbours.bits);
     EncodedNodes nodes(graph_, tuning.neighbours);
-    const StoppingRule rule{SampleQuery::results, tuning.defaults.slack};
+    const StoppingRule rule{tuning.defaults.ef, SampleQuery::results, tuning.defaults.slack};
     NeighbourSearch(nodes, nodes.shape(), beam, rule, scratch, all).run(roots, &visits, UINT64_MAX);
     return visits;
 }

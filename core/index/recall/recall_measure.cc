@@ -155,8 +155,10 @@ base::Status measure_recall(graph::GraphSegment& graph, const DistinctVectors& v
             : graph.neighbours().bits != 0 && (!best.reaches_target || step->ef > kCheapEfMax);
     if (may_do_better) {
         GRAPE_ASSIGN(Meter::Measured full, meter.measure(true, target));
-        const bool is_better = full.reaches_target == best.reaches_target ? full.cost < best.cost
-                                                                          : full.reaches_target;
+        // Only searches with codes of neighbours adapt to hard queries, so a small gain is none.
+        const bool is_better = full.reaches_target == best.reaches_target
+                                   ? 2 * full.cost < best.cost
+                                   : full.reaches_target;
         if (is_better) best = std::move(full);
     }
     graph.set_recall(std::move(best.curve));

@@ -1,6 +1,7 @@
 #include "core/index/recall/scale_choice.h"
 
 #include <algorithm>
+#include <cmath>
 
 #include "core/index/graph/scale_training.h"
 
@@ -9,10 +10,20 @@ namespace {
 
 // A result keeps its place if at most this many worse vectors have codes that are as near.
 constexpr size_t kDisplacedMax = 6;
+// Up to this many nodes in an average search, bytes are faster than floats although they must be
+// scored exactly.
+constexpr uint64_t kBlurredMax = 96;
 
-// Returns the share of the results that keep their places.
+// A query, and the code distance within which rounding errors can hide its results.
+struct Blur {
+    graph::AlignedBytes code;
+    double distance = 0;
+};
+
+// Returns the share of the results that keep their places. If `blurs` is not null, those within
+// the blur of their query do so too, and the queries that need this are added.
 base::Result<float> share_in_order(const graph::CodeScale& scale, const DistinctVectors& vectors,
-                                   std::span<const ExactQuery> queries) {
+                                   std::span<const ExactQuery> queries, std::vector<Blur>* blurs) {
     const graph::GraphShape& shape = scale.shape();
     const vector::codes::CodeDistances kernel = vector::codes::code_distances(shape.measure());
     graph::AlignedBytes query_code(shape.code_bytes()), code(shape.code_bytes());
@@ -35,32 +46,69 @@ base::Result<float> share_in_order(const graph::CodeScale& scale, const Distinct
         results.resize(std::min<size_t>(results.size(), ExactQuery::results));
         std::ranges::sort(others);
         all += results.size();
-        for (const uint32_t distance : results) {
-            kept += others.size() <= kDisplacedMax || distance < others[kDisplacedMax] ? 1u : 0u;
+        double bound = others.size() <= kDisplacedMax ? HUGE_VAL : others[kDisplacedMax];
+        if (blurs != nullptr && !results.empty() && results.back() >= bound) {
+            others.insert(others.end(), results.begin(), results.end());
+            std::ranges::sort(others);
+            const double last = others[results.size() - 1];
+            bound = std::max(bound, last + 2.5 * graph::rounding_deviation(last, shape.dim));
+            blurs->push_back({query_code, bound});
         }
+        for (const uint32_t distance : results) kept += distance < bound ? 1u : 0u;
     }
     return all == 0 ? 1 : static_cast<float>(kept) / static_cast<float>(all);
+}
+
+// Estimates the number of vectors in all blurs together.
+base::Result<uint64_t> count_blurred(const graph::CodeScale& scale, const DistinctVectors& vectors,
+                                     std::span<const Blur> blurs) {
+    constexpr uint32_t kSampleMax = 16'384;
+    const graph::GraphShape& shape = scale.shape();
+    const vector::codes::CodeDistances kernel = vector::codes::code_distances(shape.measure());
+    graph::AlignedBytes code(shape.code_bytes());
+    std::vector<uint8_t> stored(shape.row_bytes());
+    std::vector<float> scratch;
+    std::vector<const uint8_t*> queries;
+    for (const Blur& each : blurs) queries.push_back(each.code.data());
+    std::vector<uint32_t> distances(blurs.size());
+    const uint32_t step = vectors.size() / kSampleMax + 1;
+    uint64_t count = 0;
+    for (uint64_t index = 0; index < vectors.size() && !blurs.empty(); index += step) {
+        GRAPE_TRY(vectors.read(static_cast<uint32_t>(index), 1, stored.data()));
+        scale.encode(stored.data(), code.data(), scratch);
+        kernel(code.data(), queries.data(), queries.size(), shape.code_bytes(), distances.data());
+        for (size_t i = 0; i < blurs.size(); ++i)
+            count += distances[i] < blurs[i].distance ? step : 0;
+    }
+    return count;
 }
 
 }  // namespace
 
 base::Result<bool> keeps_order(const graph::CodeScale& scale, const DistinctVectors& vectors,
-                               const ExactSample& sample) {
+                               const ExactSample& sample, bool has_fast_layout) {
     if (scale.shape().has_floats) return true;
+    // With the dot product, the blur depends on the longest vector, and is often wide.
+    const bool allows_blur = has_fast_layout && scale.shape().distance != vector::Distance::dot;
+    std::vector<Blur> typical, remote;
     graph::RecallCurve::Step shares;
-    GRAPE_ASSIGN(shares.recall, share_in_order(scale, vectors, sample.typical));
-    GRAPE_ASSIGN(shares.remote_recall, share_in_order(scale, vectors, sample.remote));
-    return shares.reaches(graph::RecallCurve::default_target);
+    GRAPE_ASSIGN(shares.recall,
+                 share_in_order(scale, vectors, sample.typical, allows_blur ? &typical : nullptr));
+    GRAPE_ASSIGN(shares.remote_recall,
+                 share_in_order(scale, vectors, sample.remote, allows_blur ? &remote : nullptr));
+    if (!shares.reaches(graph::RecallCurve::default_target)) return false;
+    GRAPE_ASSIGN(const uint64_t blurred, count_blurred(scale, vectors, typical));
+    return blurred <= kBlurredMax * sample.typical.size();
 }
 
 base::Result<graph::CodeScale> choose_scale(const DistinctVectors& vectors,
-                                            const ExactSample& sample) {
+                                            const ExactSample& sample, bool has_fast_layout) {
     graph::GraphShape shape = vectors.shape;
     // A wider scale helps if a few vectors lie outside the range of all others.
     for (const float width : {1.0F, 2.0F, 4.0F}) {
         GRAPE_ASSIGN(graph::CodeScale scale,
                      graph::train_scale(shape, vectors.size(), vectors.read, width));
-        GRAPE_ASSIGN(const bool is_fine, keeps_order(scale, vectors, sample));
+        GRAPE_ASSIGN(const bool is_fine, keeps_order(scale, vectors, sample, has_fast_layout));
         if (is_fine) return scale;
     }
     shape.has_floats = true;
