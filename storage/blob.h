@@ -65,6 +65,9 @@ class Blob {
     // Code::corrupt with the file and the page in the message. `size` often comes from a file, so
     // it can be larger than the address space, which is an error, too.
     virtual base::Result<BlobView> read(uint64_t offset, uint64_t size) const = 0;
+    // A faster read() for bytes that are in memory and verified already. Returns null for others.
+    // The range must be valid.
+    virtual const uint8_t* peek(uint64_t /*offset*/, uint64_t /*size*/) const { return nullptr; }
     // Reads the whole file again and verifies every page.
     virtual base::Status verify() const = 0;
     // Memory that this blob uses: allocated bytes, and bytes of its memory-mapped file.

@@ -32,7 +32,7 @@ engine_lib = static_library('grape_engine', 'backup/backup.cc', 'backup/shard_co
   'write/vector_records.cc', 'write/write_collections.cc', 'write/write_fields.cc',
   'write/write_points.cc', 'write/write_vectors.cc',
   'commit/staged_payloads.cc', 'read/group_search.cc', 'read/pages.cc', 'read/reply_points.cc',
-  'read/reply_size.cc', 'snapshot/staged_fields.cc',
+  'read/reply_size.cc', 'read/plain_search.cc', 'snapshot/staged_fields.cc',
   'maintenance/background_space.cc', 'maintenance/store_compaction.cc', 'maintenance/unused_indexes.cc',
   'run_erase.cc', 'run_upgrade.cc', 'upgrade/convert.cc', 'upgrade/old_database.cc', 'upgrade/old_vectors.cc',
   cpp_args: '-DGRAPE_VERSION="@0@"'.format(meson.project_version()),

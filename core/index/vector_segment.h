@@ -84,6 +84,8 @@ class VectorSegment {
     // than the length of the segment. The sizes of the vectors fit their shape, but a damaged file
     // can contain a sparse vector that vector::decode_sparse() refuses.
     virtual base::Result<VectorBlock> block(uint32_t first, uint32_t count_max) const = 0;
+    // A faster block() for one dense vector. Returns null if that is needed instead.
+    virtual const uint8_t* peek(uint32_t /*position*/) const { return nullptr; }
     // Reads the rows of the positions from `first` on; entries() also reads their versions.
     virtual base::Status rows(uint32_t first, std::span<uint32_t> rows) const = 0;
     virtual base::Status entries(uint32_t first, std::span<VectorEntry> entries) const = 0;

@@ -65,7 +65,7 @@ bool has_coarse_codes(const index::graph::GraphSegment& graph) {
 // Into the second-level cache, because the first may be too small for all candidates. The CPU
 // itself prefetches the rest of a longer vector.
 void prefetch(const uint8_t* vector, size_t bytes) {
-    constexpr size_t kBytesMax = 4096, kLine = 64;
+    constexpr size_t kBytesMax = 1024, kLine = 64;
     for (size_t i = 0; i < std::min(bytes, kBytesMax); i += kLine) {
         __builtin_prefetch(vector + i, 0, 2);
     }
@@ -206,21 +206,28 @@ base::Status Search::exact_keys(std::span<const index::graph::GraphCandidate> ca
         vector::score_block(space_.shape.datatype, space_.shape.distance);
     // Looks up several vectors before it reads the first, so that they arrive from memory together.
     constexpr size_t kAtOnce = 16;
-    std::array<index::VectorBlock, kAtOnce> blocks;
+    const size_t bytes = space_.shape.dim * vector::element_bytes(space_.shape.datatype);
+    std::array<const uint8_t*, kAtOnce> vectors{};
     for (size_t first = 0; first < candidates.size(); first += kAtOnce) {
-        const size_t size = std::min(kAtOnce, candidates.size() - first);
-        for (size_t i = 0; i < size; ++i) space_.shard.prefetch(candidates[first + i].row);
-        for (size_t i = 0; i < size; ++i) {
-            GRAPE_ASSIGN(blocks[i], vector_of(candidates[first + i].row));
-            if (blocks[i].vectors == nullptr) {
-                return base::Status::make_corrupt("the graph contains a row that has no vector");
-            }
-            prefetch(blocks[i].vectors, blocks[i].row_bytes);
+        GRAPE_TRY(space_.shard.stop().check());
+        const auto part = candidates.subspan(first, std::min(kAtOnce, candidates.size() - first));
+        for (const index::graph::GraphCandidate& each : part) space_.shard.prefetch(each.row);
+        for (size_t i = 0; i < part.size(); ++i) {
+            vectors[i] = space_.shard.peek(space_.vector, part[i].row);
+            if (vectors[i] != nullptr) prefetch(vectors[i], bytes);
         }
-        for (size_t i = 0; i < size; ++i) {
-            float score = 0;
-            kernel(query_.vector.data(), blocks[i].vectors, 0, 1, space_.shape.dim, &score);
-            keys[first + i] = index::key_of_score(score, space_.shape.distance);
+        for (size_t i = 0; i < part.size(); ++i) {
+            float& key = keys[first + i];
+            if (vectors[i] != nullptr) {
+                kernel(query_.vector.data(), vectors[i], 0, 1, space_.shape.dim, &key);
+            } else {
+                GRAPE_ASSIGN(const index::VectorBlock block, vector_of(part[i].row));
+                if (block.vectors == nullptr)
+                    return base::Status::make_corrupt(
+                        "the graph contains a row that has no vector");
+                kernel(query_.vector.data(), block.vectors, 0, 1, space_.shape.dim, &key);
+            }
+            key = index::key_of_score(key, space_.shape.distance);
         }
     }
     return {};
@@ -242,7 +249,10 @@ uint32_t Search::default_ef() const {
 uint32_t Search::ef() const {
     const bool unchecked = query_.filter != nullptr && !query_.filter->is_exact();
     if (query_.effort.ef != 0 || !unchecked) return query_.effort.ef;
-    return std::max(default_ef(), kUncheckedEfMin);
+    // The recall was measured with a search that keeps more candidates for hard queries.
+    const index::graph::GraphSegment& graph = *space_.graph;
+    const bool is_hard = graph.uses_neighbour_codes() && default_ef() > graph.defaults().ef;
+    return std::max(default_ef() * (is_hard ? 2 : 1), kUncheckedEfMin);
 }
 
 // Assumes that the rows that may match the filter are spread evenly over the graph.
@@ -357,6 +367,16 @@ SearchWay way_of(const SearchSpace& space, const Nearest& query) {
 
 std::optional<float> expected_recall(const SearchSpace& space, const Nearest& query) {
     return Search(space, query, current_of(space)).expected_recall();
+}
+
+base::Result<std::vector<Hit>> run_nearest(const SearchSpace& space, const Nearest& query) {
+    Search search(space, query, current_of(space));
+    GRAPE_ASSIGN(const bool answered, search.try_alone());
+    if (!answered) {
+        const index::FlatQuery scan = search.flat();
+        GRAPE_TRY(index::flat_search(space.segments, space.shape, std::span(&scan, 1)));
+    }
+    return search.hits();
 }
 
 base::Result<std::vector<std::vector<Hit>>> run_nearest(const SearchSpace& space,

@@ -60,5 +60,6 @@ std::optional<float> expected_recall(const SearchSpace& space, const Nearest& qu
 // Without a score threshold, a query returns as many hits as it asks for if enough points match.
 base::Result<std::vector<std::vector<Hit>>> run_nearest(const SearchSpace& space,
                                                         std::span<const Nearest> queries);
+base::Result<std::vector<Hit>> run_nearest(const SearchSpace& space, const Nearest& query);
 
 }  // namespace grape::query

@@ -58,6 +58,8 @@ class ShardSource : public index::RowOrder {
     // Returns the stored vector of a row as a block with one vector. `vectors` is null if the row
     // has none. `number` is the vector's number in the collection.
     virtual base::Result<index::VectorBlock> vector(uint32_t number, uint32_t row) const = 0;
+    // A faster vector() for dense vectors. Returns null if that is needed instead.
+    virtual const uint8_t* peek(uint32_t /*number*/, uint32_t /*row*/) const { return nullptr; }
     // A hint that vector() will soon be called for the row.
     virtual void prefetch(uint32_t /*row*/) const {}
     // The payload in binary form (core/payload).

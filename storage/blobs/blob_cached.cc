@@ -133,6 +133,7 @@ class CachedBlob final : public Blob {
     uint64_t content_bytes() const override { return file_.layout().content_bytes; }
     Placement placement() const override { return Placement::cached; }
     Result<BlobView> read(uint64_t offset, uint64_t size) const override;
+    const uint8_t* peek(uint64_t offset, uint64_t size) const override;
     Status verify() const override;
     size_t heap_bytes() const override;
     size_t mapped_bytes() const override { return map_->size(); }
@@ -167,6 +168,14 @@ Result<BlobView> CachedBlob::read(uint64_t offset, uint64_t size) const {
     if (size <= kSmallReadBytes) map_->note_small_read(BlobLayout::page_offset(0) + offset, size);
     return BlobView(
         Bytes(map_->data() + BlobLayout::page_offset(0) + offset, static_cast<size_t>(size)));
+}
+
+const uint8_t* CachedBlob::peek(uint64_t offset, uint64_t size) const {
+    GRAPE_DCHECK(size != 0 && offset + size <= content_bytes());
+    const uint64_t end = (offset + size - 1) / kBlobPageBytes + 1;
+    if (!pages_.all() && !pages_.all_of(offset / kBlobPageBytes, end)) return nullptr;
+    if (size <= kSmallReadBytes) map_->note_small_read(BlobLayout::page_offset(0) + offset, size);
+    return map_->data() + BlobLayout::page_offset(0) + offset;
 }
 
 Status CachedBlob::verify_pages(uint64_t first, uint64_t end) const {

@@ -45,6 +45,9 @@ class MemoryBlob final : public Blob {
         GRAPE_TRY(check_blob_range(file_->name, file_->content_bytes, offset, size));
         return BlobView(Bytes(file_->memory.data() + offset, static_cast<size_t>(size)));
     }
+    const uint8_t* peek(uint64_t offset, uint64_t) const override {
+        return file_->memory.data() + offset;
+    }
     Status verify() const override;
     // Counts only the content. append() allocates more than it needs, but the system provides no
     // memory for pages that were never written.

@@ -33,6 +33,9 @@ class PinnedBlob final : public Blob {
         GRAPE_TRY(check_blob_range(path_, content_bytes_, offset, size));
         return BlobView(Bytes(memory_.data() + offset, static_cast<size_t>(size)));
     }
+    const uint8_t* peek(uint64_t offset, uint64_t) const override {
+        return memory_.data() + offset;
+    }
     Status verify() const override { return verify_file(*directory_, identity_, kind_); }
     size_t heap_bytes() const override { return memory_.size() + sizeof(*this); }
     size_t mapped_bytes() const override { return 0; }

@@ -169,6 +169,65 @@ def test_a_topic_that_is_too_tight_for_the_codes_is_found():
         assert graph_of(points)["codes"] == "bytes" and recall_of(points, new[170:].astype("float32")) >= 0.95
 
 
+def test_topics_with_few_distinct_codes_are_found():
+    rng = np.random.default_rng(0)
+    sizes = [1e-5, 3e-4, 5e-4, 1e-3, 2e-3, 5e-3]
+    topics = [(embeddings(rng, 200, 32) * size + embeddings(rng, 1, 32)).astype("float32") for size in sizes]
+    stored = np.vstack([embeddings(rng, 9000, 32), *(each[30:] for each in topics)]).astype("float32")
+    with grapedb.open("db") as db:
+        points = create(db, 32, "Euclid")
+        points.upsert(range(len(stored)), stored)
+        points.optimize()
+        recalls = [recall_of(points, each[:30]) for each in topics]
+        assert graph_of(points)["codes"] == "bytes" and min(recalls) >= 0.95, recalls
+
+
+def test_groups_of_near_copies_need_neither_floats_nor_a_high_ef():
+    rng = np.random.default_rng(10)
+    vectors = embeddings(rng, 8200, 48)
+    crowded = np.flatnonzero(rng.random(8200) < 0.3)
+    vectors[crowded] = embeddings(rng, 20, 48)[crowded % 20] + embeddings(rng, len(crowded), 48) * 0.005
+    queries = vectors[crowded[crowded >= 8000]].astype("float32")
+    with grapedb.open("db") as db:
+        points = create(db, 48, "Euclid")
+        points.upsert(range(8000), vectors[:8000].astype("float32"))
+        points.optimize()
+        assert graph_of(points)["codes"] == "bytes" and graph_of(points)["default_ef"] == 64
+        assert recall_of(points, queries, ef=20) >= 0.98
+
+
+def test_nodes_on_the_way_do_not_replace_results_of_an_unindexed_filter():
+    rng = np.random.default_rng(12)
+    vectors = embeddings(rng, 12200, 48, 24).astype("float32")
+    with grapedb.open("db") as db:
+        points = create(db, 48, "Euclid")
+        points.upsert(range(12000), vectors[:12000], [{"n": i % 100} for i in range(12000)])
+        points.optimize()
+        for percent in (5, 7, 9):
+            recall = recall_of(points, vectors[12000:12060], filter=grapedb.Field("n") < percent)
+            assert recall >= 0.985, (percent, recall)
+
+
+def test_a_single_search_equals_one_in_a_batch():
+    rng = np.random.default_rng(11)
+    vectors = (abs(embeddings(rng, 2010, 32)) * 200).astype("float32")
+    with grapedb.open("db") as db:
+        for datatype, distance in (("float32", "Dot"), ("float16", "Cosine"), ("uint8", "Euclid")):
+            points = create(db, 32, distance, datatype, datatype)
+            points.upsert([i if i % 3 else f"text {i}" for i in range(2000)], vectors[:2000],
+                          [{"n": i, "other": 1} for i in range(2000)])
+            points.optimize()
+            points.delete(range(1, 300, 3))
+            for query in vectors[2000:].tolist():
+                threshold = points.search(query, limit=5)[-1].score
+                for more in ({}, {"limit": 700}, {"with_payload": ["n"], "with_vector": True},
+                             {"score_threshold": threshold}, {"params": {"hnsw_ef": 10}}, {"params": {"exact": True}}):
+                    body = {"query": query, **more}
+                    single = db.request({"query_points": {"collection_name": datatype, **body}})
+                    batch = db.request({"query_batch_points": {"collection_name": datatype, "searches": [body]}})
+                    assert [single] == batch and single["points"], more
+
+
 def test_floats_are_used_only_while_they_are_needed_and_fit():
     rng = np.random.default_rng(9)
     vectors = embeddings(rng, 4000, 512).astype("float32")

@@ -144,13 +144,7 @@ Result<std::vector<ExampleReader::Plain>> ExampleReader::read_plains(
     return out;
 }
 
-Result<query::Example> ExampleReader::encode(Plain plain, const FieldPath& at) const {
-    // An average can overflow.
-    size_t position = 0;
-    if (vector::check(plain.values, vector::Datatype::f32, vector::Distance::dot, &position) !=
-        vector::Check::ok)
-        return Status::make_invalid(
-            at.say("the examples result in a vector with infinite elements"));
+Result<query::Example> ExampleReader::encode(Plain plain) const {
     if (field_.shape.kind == VectorKind::sparse) {
         query::Example out;
         out.indices = std::move(plain.indices);
@@ -166,9 +160,18 @@ Result<query::Example> ExampleReader::encode(Plain plain, const FieldPath& at) c
     return query::dense_example(field_, plain.values);
 }
 
+Result<query::Example> ExampleReader::encode_average(Plain plain, const FieldPath& at) const {
+    size_t position = 0;
+    if (vector::check(plain.values, vector::Datatype::f32, vector::Distance::dot, &position) !=
+        vector::Check::ok)
+        return Status::make_invalid(
+            at.say("the examples result in a vector with infinite elements"));
+    return encode(std::move(plain));
+}
+
 Result<query::Example> ExampleReader::read(const request::Example& example, const FieldPath& at) {
     GRAPE_ASSIGN(Plain plain, read_plain(example, at));
-    return encode(std::move(plain), at);
+    return encode(std::move(plain));
 }
 
 Result<std::vector<query::Example>> ExampleReader::read_all(
@@ -199,7 +202,7 @@ Result<query::Example> ExampleReader::average(const request::Recommend& request,
         for (const Plain& each : negative) {
             for (const float value : each.values) out.values.push_back(-value);
         }
-        return encode(std::move(out), at);
+        return encode_average(std::move(out), at);
     }
     if (field_.shape.kind == VectorKind::sparse) {
         std::map<uint32_t, float> sum;
@@ -209,14 +212,14 @@ Result<query::Example> ExampleReader::average(const request::Recommend& request,
             out.indices.push_back(index);
             out.values.push_back(value);
         }
-        return encode(std::move(out), at);
+        return encode_average(std::move(out), at);
     }
     out.values.resize(field_.shape.dim);
     for (size_t i = 0; i < out.values.size(); ++i) {
         for (const Plain& each : positive) out.values[i] += each.values[i] * up;
         for (const Plain& each : negative) out.values[i] += each.values[i] * down;
     }
-    return encode(std::move(out), at);
+    return encode_average(std::move(out), at);
 }
 
 std::vector<uint32_t> ExampleReader::mentioned() const {

@@ -60,7 +60,8 @@ class ExampleReader {
     base::Result<Plain> read_point(const payload::PointId& id, const request::FieldPath& at);
     base::Result<std::vector<Plain>> read_plains(std::span<const request::Example> examples,
                                                  const request::FieldPath& at);
-    base::Result<query::Example> encode(Plain plain, const request::FieldPath& at) const;
+    base::Result<query::Example> encode(Plain plain) const;
+    base::Result<query::Example> encode_average(Plain plain, const request::FieldPath& at) const;
 
     const ShardReader& reader_;
     query::VectorField field_;

@@ -2,6 +2,7 @@
 
 #include "core/engine/read/order_field.h"
 #include "core/engine/read/pages.h"
+#include "core/engine/read/plain_search.h"
 #include "core/engine/read/reply_points.h"
 
 namespace grape::engine::read {
@@ -210,6 +211,7 @@ Result<Round> run_round(const query::StageSource& source, QueryPlanner& planner,
 
 Result<reply::QueryReply> query_points(const snapshot::Services& services, const ReadView& view,
                                        const request::QueryPoints& request) {
+    if (auto reply = try_plain_search(services, view, request)) return *std::move(reply);
     GRAPE_ASSIGN(reply::QueryBatchReply out,
                  SearchBatch(services, view, std::span(&request, 1)).run());
     return std::move(out.results.front());

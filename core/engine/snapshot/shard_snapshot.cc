@@ -36,6 +36,14 @@ Result<index::VectorBlock> ShardSnapshot::vector(uint32_t number, uint32_t row) 
     return state_.vector_at(number, location);
 }
 
+const uint8_t* ShardSnapshot::peek(uint32_t number, uint32_t row) const {
+    const Location location = state_.rows.location(row, number);
+    const index::SegmentView* const segment =
+        location.none() ? nullptr : state_.vectors[number].find(location.segment);
+    if (segment == nullptr || location.position >= segment->length) return nullptr;
+    return segment->data->peek(location.position);
+}
+
 Result<std::string> ShardSnapshot::payload(uint32_t row) const {
     GRAPE_TRY(stop_.check());
     const std::string key =

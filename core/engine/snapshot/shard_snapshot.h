@@ -48,6 +48,7 @@ class ShardSnapshot final : public query::ShardSource {
     base::Result<std::optional<uint32_t>> find_row(const payload::PointId& id) const override;
     bool has_vector(uint32_t row, std::string_view name) const override;
     base::Result<index::VectorBlock> vector(uint32_t number, uint32_t row) const override;
+    const uint8_t* peek(uint32_t number, uint32_t row) const override;
     void prefetch(uint32_t row) const override {
         if (state_.row_files != nullptr) state_.row_files->prefetch(row);
     }

@@ -1,0 +1,88 @@
+#include "core/engine/read/plain_search.h"
+
+#include "core/engine/read/reply_points.h"
+#include "core/engine/read/reply_size.h"
+#include "core/engine/read/search_points.h"
+#include "core/engine/snapshot/vector_input.h"
+
+namespace grape::engine::read {
+
+using base::Result;
+
+namespace {
+
+// Returns null if the search needs planning.
+const request::VectorData* plain_query(const request::QueryPoints& request) {
+    const auto* nearest = std::get_if<request::Nearest>(&request.query);
+    if (nearest == nullptr || nearest->mmr || request.offset != 0 || !request.prefetch.empty() ||
+        request.filter != nullptr || request.params.idf != nullptr || request.lookup_from ||
+        !request.with_vectors.names.empty()) {
+        return nullptr;
+    }
+    const auto* data = std::get_if<request::VectorData>(&nearest->example);
+    return data != nullptr && data->vectors == 0 && data->model == nullptr ? data : nullptr;
+}
+
+// Returns nothing if the query is invalid, or not for dense vectors.
+std::optional<query::Nearest> encode_plain(const snapshot::Collection& collection, uint32_t number,
+                                           const request::QueryPoints& request) {
+    const storage::VectorRecord& record = collection.vector(number);
+    snapshot::VectorReader reader;
+    const std::span<const float> values = reader.floats(*plain_query(request));
+    if (record.kind != vector::VectorKind::dense ||
+        !snapshot::check_vector(collection, number, values, "").ok()) {
+        return std::nullopt;
+    }
+    query::Nearest out{
+        {}, request.limit, request.score_threshold, nullptr, effort_of(request.params)};
+    out.vector.resize(values.size() * vector::query_element_bytes(record.datatype));
+    vector::encode_query(values, record.datatype, record.distance, out.vector.data());
+    return out;
+}
+
+Result<reply::QueryReply> reply_with(const snapshot::Services& services, const ShardReader& reader,
+                                     const request::QueryPoints& request,
+                                     std::span<const query::Hit> hits) {
+    reply::QueryReply out;
+    const bool has_only_ids = request.with_payload.kind == request::WithPayload::Kind::none &&
+                              request.with_vectors.kind == request::WithVectors::Kind::none;
+    if (has_only_ids) {
+        const snapshot::RowTable& rows = reader.shard().state().rows;
+        GRAPE_TRY(ReplySize(services.sizes.reply_bytes_max, 1)
+                      .add(hits.size() * ReplySize::bytes_of({})));
+        out.points.reserve(hits.size());
+        for (const query::Hit& hit : hits) {
+            reply::ScoredPoint& each = out.points.emplace_back();
+            each.point.id = rows.id(hit.row);
+            each.point.version = rows.version(hit.row);
+            each.score = hit.score;
+        }
+        return out;
+    }
+    PointList list{reader, request.with_payload, request.with_vectors, {}};
+    for (const query::Hit& hit : hits) list.rows.push_back(hit.row);
+    GRAPE_TRY(read_lists(services, std::span(&list, 1), [&](size_t, reply::ReplyPoint&& point) {
+        out.points.push_back({std::move(point), hits[out.points.size()].score});
+    }));
+    return out;
+}
+
+}  // namespace
+
+std::optional<Result<reply::QueryReply>> try_plain_search(const snapshot::Services& services,
+                                                          const ReadView& view,
+                                                          const request::QueryPoints& request) {
+    if (plain_query(request) == nullptr || services.memory_is_limited()) return std::nullopt;
+    GRAPE_ASSIGN(const auto reader, ShardReader::open(services, view, request.collection));
+    const std::optional<uint32_t> number = reader->collection().find_vector(request.using_vector);
+    if (!number) return std::nullopt;
+    const std::optional<query::Nearest> query =
+        encode_plain(reader->collection(), *number, request);
+    if (!query) return std::nullopt;
+    GRAPE_TRY(view.stop.check());
+    const query::SearchSpace space = stage_source(services, reader->shard()).space(*number);
+    GRAPE_ASSIGN(const std::vector<query::Hit> hits, query::run_nearest(space, *query));
+    return reply_with(services, *reader, request, hits);
+}
+
+}  // namespace grape::engine::read

@@ -1,0 +1,14 @@
+// The short path for the most common search: one dense vector, without a filter or an offset.
+// Planning it would take a sixth of its time. The reply is the same as that of the general path.
+// Thread-safe: only reads the pinned snapshot.
+#pragma once
+
+#include "core/engine/read/shard_reader.h"
+
+namespace grape::engine::read {
+
+// Returns nothing for other searches, for invalid queries, and if the memory is limited.
+std::optional<base::Result<reply::QueryReply>> try_plain_search(
+    const snapshot::Services& services, const ReadView& view, const request::QueryPoints& request);
+
+}  // namespace grape::engine::read
