@@ -44,7 +44,8 @@ std::span<const uint32_t> LinkChooser::choose(std::span<const uint64_t> candidat
 std::span<const uint32_t> LinkChooser::choose_more(std::span<const uint32_t> links,
                                                    std::span<const uint64_t> candidates,
                                                    uint32_t links_max) {
-    using namespace vector::codes;
+    using vector::codes::CodeMeasure, vector::codes::distance_of_float;
+    using vector::codes::float_of_distance;
     chosen_.clear();
     codes_.clear();
     for (const uint32_t link : links) codes_.push_back(blocks_.code(link));
