@@ -160,7 +160,7 @@ Result<query::Example> ExampleReader::encode(Plain plain) const {
     return query::dense_example(field_, plain.values);
 }
 
-Result<query::Example> ExampleReader::encode_average(Plain plain, const FieldPath& at) const {
+Result<query::Example> ExampleReader::encode_checked(Plain plain, const FieldPath& at) const {
     size_t position = 0;
     if (vector::check(plain.values, vector::Datatype::f32, vector::Distance::dot, &position) !=
         vector::Check::ok)
@@ -171,7 +171,9 @@ Result<query::Example> ExampleReader::encode_average(Plain plain, const FieldPat
 
 Result<query::Example> ExampleReader::read(const request::Example& example, const FieldPath& at) {
     GRAPE_ASSIGN(Plain plain, read_plain(example, at));
-    return encode(std::move(plain));
+    // Vectors in the request are checked already.
+    const bool is_stored = std::holds_alternative<payload::PointId>(example);
+    return is_stored ? encode_checked(std::move(plain), at) : encode(std::move(plain));
 }
 
 Result<std::vector<query::Example>> ExampleReader::read_all(
@@ -202,7 +204,7 @@ Result<query::Example> ExampleReader::average(const request::Recommend& request,
         for (const Plain& each : negative) {
             for (const float value : each.values) out.values.push_back(-value);
         }
-        return encode_average(std::move(out), at);
+        return encode_checked(std::move(out), at);
     }
     if (field_.shape.kind == VectorKind::sparse) {
         std::map<uint32_t, float> sum;
@@ -212,14 +214,14 @@ Result<query::Example> ExampleReader::average(const request::Recommend& request,
             out.indices.push_back(index);
             out.values.push_back(value);
         }
-        return encode_average(std::move(out), at);
+        return encode_checked(std::move(out), at);
     }
     out.values.resize(field_.shape.dim);
     for (size_t i = 0; i < out.values.size(); ++i) {
         for (const Plain& each : positive) out.values[i] += each.values[i] * up;
         for (const Plain& each : negative) out.values[i] += each.values[i] * down;
     }
-    return encode_average(std::move(out), at);
+    return encode_checked(std::move(out), at);
 }
 
 std::vector<uint32_t> ExampleReader::mentioned() const {

@@ -61,7 +61,7 @@ class ExampleReader {
     base::Result<std::vector<Plain>> read_plains(std::span<const request::Example> examples,
                                                  const request::FieldPath& at);
     base::Result<query::Example> encode(Plain plain) const;
-    base::Result<query::Example> encode_average(Plain plain, const request::FieldPath& at) const;
+    base::Result<query::Example> encode_checked(Plain plain, const request::FieldPath& at) const;
 
     const ShardReader& reader_;
     query::VectorField field_;
