@@ -1,5 +1,5 @@
 // The short path for the most common search: one dense vector, without a filter or an offset.
-// Planning it would take a sixth of its time. The reply is the same as that of the general path.
+// It needs no plan. The reply is the same as that of the general path.
 // Thread-safe: only reads the pinned snapshot.
 #pragma once
 
