@@ -1,5 +1,6 @@
 /* A library for LD_PRELOAD. It counts the calls that change files, and prints a line for each. The
- * call with the number KILL_AT kills the process, and the one with the number FAIL_AT fails. */
+ * call with the number KILL_AT kills the process, and the one with the number FAIL_AT fails. If NOW
+ * is set, the wall clock shows that second. */
 #include <dlfcn.h>
 #include <errno.h>
 #include <signal.h>
@@ -8,6 +9,7 @@
 #include <stdlib.h>
 #include <sys/stat.h>
 #include <sys/uio.h>
+#include <time.h>
 #include <unistd.h>
 
 static int is_chosen(const char* variable, long number) {
@@ -23,6 +25,15 @@ static int fails(const char* name) {
     if (!is_chosen("FAIL_AT", number)) return 0;
     errno = ENOSPC;
     return 1;
+}
+
+int clock_gettime(clockid_t clock_id, struct timespec* tp) {
+    __typeof__(clock_gettime)* next = NULL;
+    *(void**)&next = dlsym(RTLD_NEXT, "clock_gettime");
+    const int result = next(clock_id, tp);
+    const char* now = getenv("NOW");
+    if (now != NULL && clock_id == CLOCK_REALTIME) tp->tv_sec = strtol(now, NULL, 10);
+    return result;
 }
 
 #define FORWARD(name, ...)                    \

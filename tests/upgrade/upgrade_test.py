@@ -20,6 +20,7 @@ from old_databases_test import expect_same
 from sample_database import request
 
 DAMAGED, BUSY = 7, 6
+WRITTEN_AT = 1_798_372_285  # when 0.1.tar.xz was committed, in Unix time
 
 
 def unpack(folder, name):
@@ -30,6 +31,10 @@ def unpack(folder, name):
             archive.extractall(originals)
     shutil.rmtree(work, ignore_errors=True)
     return shutil.copytree(originals / name, work)
+
+
+def preloaded(**variables):
+    return {**os.environ, "LD_PRELOAD": os.path.abspath(sys.argv[2]), **variables}
 
 
 def expect_whole(work):
@@ -58,11 +63,17 @@ def databases_give_the_answers_of_0_1(folder):
         expect_whole(unpack(folder, name))
 
 
-def versions_and_idempotency_keys_stay_valid(folder):
+def idempotency_keys_stay_valid(folder):
+    """Keys expire after a day, so the clock is set back to when the database was written."""
+    work = unpack(folder, "killed")
+    again = {"delete_points": {"collection_name": "small", "points": [2]}, "idempotency_key": "once"}
+    with start(work, "request", "db", json.dumps(again), env=preloaded(NOW=str(WRITTEN_AT))) as process:
+        assert json.loads(process.communicate()[0])["repeated"]
+
+
+def versions_stay_valid(folder):
     work = unpack(folder, "killed")
     points = request(work, {"scroll_points": {"collection_name": "alias", "limit": 1000}})[0]["points"]
-    again = {"delete_points": {"collection_name": "small", "points": [2]}, "idempotency_key": "once"}
-    assert request(work, again)[0]["repeated"]
     first = points[0]["id"]
     request(work, {"upsert_points": {"collection_name": "all", "points": [
         {"id": first, "if_version": points[0]["version"]}, {"id": "new", "vector": {"bytes": [1, 2, 3]}}]}})
@@ -75,8 +86,7 @@ def versions_and_idempotency_keys_stay_valid(folder):
 
 def an_interrupted_upgrade_loses_nothing(folder):
     def open_with(work, **variables):
-        environment = {**os.environ, "LD_PRELOAD": os.path.abspath(sys.argv[2]), **variables}
-        with start(work, "count", "db", "small", env=environment) as process:
+        with start(work, "count", "db", "small", env=preloaded(**variables)) as process:
             return re.findall(r"call: (\w+)", process.communicate()[1].decode())
 
     original = files_of(unpack(folder, "killed") / "db")
@@ -169,5 +179,5 @@ def old_commands_and_members_work(folder):
 
 if __name__ == "__main__":
     if len(sys.argv) < 3:  # builds with sanitizers or for another machine have no library to preload
-        del an_interrupted_upgrade_loses_nothing
+        del an_interrupted_upgrade_loses_nothing, idempotency_keys_stay_valid
     run_cases(sys.modules[__name__])
