@@ -24,9 +24,8 @@ using base::Status;
 // caller may free the message before the request is done, decodes a copy.
 Status decode_flatbuffers(std::string_view message, MessageLife life, Decoded& out) {
     GRAPE_TRY(out.aligned.set(message, life == MessageLife::may_end_first));
-    GRAPE_ASSIGN(out.request, request::decode::decode_request_flatbuffers(out.aligned.bytes(),
-                                                                          out.blobs, &out.memory));
-    return {};
+    return request::decode::decode_request_flatbuffers(out.aligned.bytes(), out.blobs, &out.memory,
+                                                       out.request);
 }
 
 Status encode(const reply::Reply& reply, uint32_t encoding, grape_buffer* out) {

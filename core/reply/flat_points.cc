@@ -98,16 +98,23 @@ struct ReplyColumns {
     Offset<flatbuffers::Vector<Offset<fb::Scalar>>> order_values;
 };
 
+// Writes one number for each item.
+template <typename Item, typename Get>
+auto number_column(Builder& builder, std::span<const Item> items, Get get) {
+    std::invoke_result_t<Get, const Item&>* numbers = nullptr;
+    const auto column = builder.CreateUninitializedVector(items.size(), &numbers);
+    std::transform(items.begin(), items.end(), numbers, get);
+    return column;
+}
+
 template <typename Item>
 void add_ids(Builder& builder, std::span<const Item> items, ReplyColumns& columns) {
     const bool numbers = std::all_of(items.begin(), items.end(), [](const Item& item) {
         return point_of(item).id.kind() == IdKind::number;
     });
     if (numbers) {
-        std::vector<uint64_t> ids;
-        ids.reserve(items.size());
-        for (const Item& item : items) ids.push_back(point_of(item).id.as_number());
-        columns.numbers = builder.CreateVector(ids);
+        columns.numbers = number_column(
+            builder, items, [](const Item& item) { return point_of(item).id.as_number(); });
         return;
     }
     std::vector<Offset<fb::PointId>> ids;
@@ -201,10 +208,8 @@ Result<ReplyColumns> encode_columns(Builder& builder, size_t bytes_max,
     GRAPE_TRY(add_payloads(builder, bytes_max, items, columns));
     GRAPE_TRY(add_vectors(builder, bytes_max, items, columns));
     add_ids(builder, items, columns);
-    std::vector<uint64_t> versions;
-    versions.reserve(items.size());
-    for (const Item& item : items) versions.push_back(point_of(item).version);
-    columns.versions = builder.CreateVector(versions);
+    columns.versions =
+        number_column(builder, items, [](const Item& item) { return point_of(item).version; });
     add_order_values(builder, items, columns);
     GRAPE_TRY(check_size(builder, bytes_max));
     return columns;
@@ -242,10 +247,8 @@ Result<Offset<fb::Points>> encode_points(Builder& builder, size_t bytes_max,
 Result<Offset<fb::Points>> encode_hits(Builder& builder, size_t bytes_max,
                                        std::span<const ScoredPoint> hits) {
     GRAPE_ASSIGN(const ReplyColumns columns, encode_columns(builder, bytes_max, hits));
-    std::vector<float> scores;
-    scores.reserve(hits.size());
-    for (const ScoredPoint& hit : hits) scores.push_back(hit.score);
-    const auto column = builder.CreateVector(scores);
+    const auto column =
+        number_column(builder, hits, [](const ScoredPoint& hit) { return hit.score; });
     return fb::CreatePoints(builder, hits.size(), columns.numbers, columns.ids, columns.versions,
                             column, columns.payloads, columns.vectors, columns.order_integers,
                             columns.order_reals, columns.order_values);

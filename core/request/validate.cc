@@ -235,7 +235,8 @@ Status check_if_versions(std::span<const PointInput> points, std::string_view fi
 Status check_blobs(std::span<RequestBlob> blobs) {
     GRAPE_TRY(check_count(blobs.size(), limits::blobs_per_request_max, "blobs"));
     for (size_t i = 0; i < blobs.size(); i++) {
-        GRAPE_TRY(check_blob(blobs[i], cat("blobs[", i, "]")));
+        // Only an error needs the name, which takes longer to make than the check.
+        if (!check_blob(blobs[i], "").ok()) return check_blob(blobs[i], cat("blobs[", i, "]"));
     }
     return {};
 }

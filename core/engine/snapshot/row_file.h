@@ -63,7 +63,13 @@ class RowFiles final : public RowBase {
     uint64_t payload_version(uint32_t row) const override;
     Location location(uint32_t row, uint32_t vector) const override;
     // Starts to load the record of a row into the CPU's cache.
-    void prefetch(uint32_t row) const { __builtin_prefetch(record_address(row)); }
+    void prefetch(uint32_t row) const {
+        constexpr size_t kFirstLocationEnd = 47;  // a record may lie in two cache lines
+        const uint8_t* const record = record_address(row);
+        if (record == nullptr) return;
+        __builtin_prefetch(record);
+        __builtin_prefetch(record + kFirstLocationEnd);
+    }
     const std::vector<std::shared_ptr<const RowFile>>& files() const { return files_; }
 
   private:

@@ -72,6 +72,14 @@ Status AlignedMessage::set(std::string_view message, bool must_copy) {
 Result<Request> decode_request_flatbuffers(std::span<const uint8_t> message,
                                            std::span<const RequestBlob> blobs,
                                            base::MemoryHold* memory) {
+    Request out;
+    GRAPE_TRY(decode_request_flatbuffers(message, blobs, memory, out));
+    return out;
+}
+
+Status decode_request_flatbuffers(std::span<const uint8_t> message,
+                                  std::span<const RequestBlob> blobs, base::MemoryHold* memory,
+                                  Request& out) {
     GRAPE_ASSIGN(const fb::Request* in, verified(message));
     const std::span<const Alternative> operations = alternatives_of<RequestBody>();
     const auto kind = static_cast<size_t>(in->body_type());
@@ -80,15 +88,13 @@ Result<Request> decode_request_flatbuffers(std::span<const uint8_t> message,
     const Alternative& operation = operations[kind - 1];
     Context context{.blobs = blobs, .memory = memory};
     context.text_left = context.text_max = message.size() + kSharedTextMax;
-    Request out;
     GRAPE_ASSIGN(out.write, read_write_options(in->write()));
     GRAPE_TRY(read_table(static_cast<const flatbuffers::Table*>(in->body()), root, operation.type(),
                          context, operation.emplace(&out.body)));
     GRAPE_TRY(check_writes(operation, out.write));
     out.timeout_s = in->timeout();
     out.transaction = in->transaction().value_or(0);
-    GRAPE_TRY(check_transaction(out, in->transaction().has_value()));
-    return out;
+    return check_transaction(out, in->transaction().has_value());
 }
 
 }  // namespace grape::request::decode

@@ -29,5 +29,9 @@ class AlignedMessage {
 base::Result<Request> decode_request_flatbuffers(std::span<const uint8_t> message,
                                                  std::span<const RequestBlob> blobs,
                                                  base::MemoryHold* memory = nullptr);
+// Decodes into a new Request, which saves moving it.
+base::Status decode_request_flatbuffers(std::span<const uint8_t> message,
+                                        std::span<const RequestBlob> blobs,
+                                        base::MemoryHold* memory, Request& out);
 
 }  // namespace grape::request::decode

@@ -14,7 +14,8 @@ using base::Status;
 using payload::JsonPath;
 
 Status from_text(std::string_view text, const FieldPath& at, std::string& out, as::CollectionName) {
-    GRAPE_TRY(check_collection_name(text, at.text()));
+    // Only an error needs the path, which takes longer to make than the check.
+    if (!check_collection_name(text, "").ok()) return check_collection_name(text, at.text());
     out = text;
     return {};
 }
