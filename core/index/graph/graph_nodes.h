@@ -36,7 +36,7 @@ class CachedNodes {
 
   private:
     bool check(uint32_t node) {
-        const uint32_t piece = node / segment_.piece_nodes();
+        const uint32_t piece = segment_.piece_of(node);
         if (segment_.is_checked(piece)) return true;
         status_ = segment_.check_piece(piece);
         return status_.ok();

@@ -1,6 +1,7 @@
 #include "core/index/graph/graph_segment.h"
 
 #include <algorithm>
+#include <bit>
 
 #include "core/base/bytes.h"
 #include "core/index/graph/graph_header.h"
@@ -113,13 +114,16 @@ Status GraphSegment::read_originals(uint64_t offset, uint32_t copies) {
     originals_.resize(copies);
     GRAPE_TRY(read_numbers<uint32_t>(offset, copies,
                                      [&](size_t i, uint32_t node) { originals_[i] = node; }));
-    if (copies == 0 || (std::ranges::is_sorted(originals_) && originals_.back() < linked_nodes())) {
-        return {};
-    }
-    return malformed("invalid originals of copies");
+    if (copies == 0) return {};
+    if (!std::ranges::is_sorted(originals_) || originals_.back() >= linked_nodes())
+        return malformed("invalid originals of copies");
+    is_original_.resize(linked_nodes());
+    for (const uint32_t node : originals_) is_original_[node] = true;
+    return {};
 }
 
 std::pair<uint32_t, uint32_t> GraphSegment::copies_of(uint32_t node) const {
+    if (node >= is_original_.size() || !is_original_[node]) return {count_, count_};
     const auto [first, end] = std::equal_range(originals_.begin(), originals_.end(), node);
     return {linked_nodes() + static_cast<uint32_t>(first - originals_.begin()),
             linked_nodes() + static_cast<uint32_t>(end - originals_.begin())};
@@ -166,10 +170,10 @@ Status GraphSegment::place_memory() {
     rows_ = rows.bytes().data();
     const uint64_t stride = block_shape_.stride();
     const uint64_t wanted = blob_->placement() == storage::Placement::pinned
-                                ? linked_nodes()
+                                ? uint64_t{1} << 32
                                 : std::max<uint64_t>(kPieceBytes / stride, 1);
-    piece_nodes_ = static_cast<uint32_t>(std::min<uint64_t>(wanted, linked_nodes()));
-    const uint32_t pieces = (linked_nodes() - 1) / piece_nodes_ + 1;
+    piece_shift_ = static_cast<uint32_t>(std::countr_zero(std::bit_floor(wanted)));
+    const uint32_t pieces = piece_of(linked_nodes() - 1) + 1;
     checked_.reset(new std::atomic<uint8_t>[pieces]());
     unchecked_ = pieces;
     GRAPE_ASSIGN(const storage::BlobView first, blocks(0, 1));
@@ -196,9 +200,10 @@ Status GraphSegment::read_roots(uint64_t at, uint32_t count) {
 }
 
 Status GraphSegment::check_piece(uint32_t piece) const {
-    const uint32_t first = piece * piece_nodes_;
+    const uint64_t nodes = uint64_t{1} << piece_shift_, first = piece * nodes;
     GRAPE_ASSIGN(const storage::BlobView view,
-                 blocks(first, std::min(piece_nodes_, linked_nodes() - first)));
+                 blocks(static_cast<uint32_t>(first),
+                        static_cast<uint32_t>(std::min(nodes, linked_nodes() - first))));
     if (checked_[piece].exchange(1, std::memory_order_acq_rel) == 0) {
         unchecked_.fetch_sub(1, std::memory_order_acq_rel);
     }
@@ -207,7 +212,7 @@ Status GraphSegment::check_piece(uint32_t piece) const {
 
 Status GraphSegment::check_all() const {
     if (checked_ == nullptr) return {};
-    for (uint32_t piece = 0; piece <= (linked_nodes() - 1) / piece_nodes_; ++piece) {
+    for (uint32_t piece = 0; piece <= piece_of(linked_nodes() - 1); ++piece) {
         if (!is_checked(piece)) GRAPE_TRY(check_piece(piece));
     }
     return {};
@@ -378,7 +383,7 @@ size_t GraphSegment::heap_bytes() const {
            scale_.parameters().centres.size() * sizeof(float) +
            (packer_ == nullptr ? 0 : packer_->heap_bytes()) +
            (projection_ == nullptr ? 0 : projection_->heap_bytes()) + roots_.size() +
-           (checked_ == nullptr ? 0 : (linked_nodes() - 1) / piece_nodes_ + 1);
+           is_original_.size() / 8 + (checked_ == nullptr ? 0 : piece_of(linked_nodes() - 1) + 1);
 }
 
 }  // namespace grape::index::graph

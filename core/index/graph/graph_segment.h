@@ -112,10 +112,12 @@ class GraphSegment {
     size_t heap_bytes() const;
 
     // All blocks in memory, aligned to 64 bytes; null if blocks must be read one by one (placement
-    // `cold`). Checksums are verified in pieces of piece_nodes() nodes: call check_piece() before
+    // `cold`). Checksums are verified in pieces of several nodes: call check_piece() before
     // the first use of a piece. all_checked() returns true once no piece is left.
     const uint8_t* memory() const { return memory_; }
-    uint32_t piece_nodes() const { return piece_nodes_; }
+    uint32_t piece_of(uint32_t node) const {
+        return static_cast<uint32_t>(uint64_t{node} >> piece_shift_);
+    }
     bool all_checked() const { return unchecked_.load(std::memory_order_acquire) == 0; }
     bool is_checked(uint32_t piece) const {
         return checked_[piece].load(std::memory_order_acquire) != 0;
@@ -147,6 +149,7 @@ class GraphSegment {
     CodeScale scale_;
     std::vector<uint32_t> entry_points_;
     std::vector<uint32_t> originals_;  // of the copies, ascending
+    std::vector<bool> is_original_;    // by linked node; empty without copies
     RecallCurve recall_;
     AlignedBytes roots_;
     std::unique_ptr<const packing::CodePacker> packer_;
@@ -157,7 +160,7 @@ class GraphSegment {
     const uint8_t* memory_ = nullptr;
     const uint8_t* rows_ = nullptr;  // verified; null with placement `cold`
     mutable std::atomic<bool> damaged_{false};
-    uint32_t count_ = 0, piece_nodes_ = 1, zero_nodes_ = 0;
+    uint32_t count_ = 0, piece_shift_ = 0, zero_nodes_ = 0;
     mutable std::unique_ptr<std::atomic<uint8_t>[]> checked_;
     mutable std::atomic<uint32_t> unchecked_{0};
 };

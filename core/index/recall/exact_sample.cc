@@ -87,14 +87,17 @@ Status scan(const DistinctVectors& vectors, std::span<ExactQuery> queries,
     const size_t bytes = shape.row_bytes();
     const uint32_t at_once =
         std::min(vectors.size(), block_positions(static_cast<uint32_t>(bytes)));
-    std::vector<uint8_t> rows(at_once * bytes);
+    // Loads that cross cache lines would take twice as long.
+    graph::AlignedBytes rows(at_once * bytes), aligned_query;
     std::vector<float> scores(at_once);
     for (uint32_t first = 0, size = 0; first < vectors.size(); first += size) {
         if (stop()) return Status::make_cancelled("graph build: stopped");
         size = std::min(at_once, vectors.size() - first);
         GRAPE_TRY(vectors.read(first, size, rows.data()));
         for (ExactQuery& query : queries) {
-            kernel(query.vector.data(), rows.data(), bytes, size, shape.dim, scores.data());
+            aligned_query.resize(query.vector.size());
+            std::memcpy(aligned_query.data(), query.vector.data(), query.vector.size());
+            kernel(aligned_query.data(), rows.data(), bytes, size, shape.dim, scores.data());
             for (uint32_t i = 0; i < size; ++i) {
                 const float key = sign * scores[i];
                 least_keys[first + i] = std::min(least_keys[first + i], key);
