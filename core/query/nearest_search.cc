@@ -5,7 +5,7 @@
 #include <cmath>
 #include <limits>
 
-#include "core/index/graph/graph_pool.h"
+#include "core/index/graph/search_limits.h"
 #include "core/index/unindexed/segment_partitions.h"
 #include "core/index/unindexed/unindexed_search.h"
 #include "core/query/row_filter.h"

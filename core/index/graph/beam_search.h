@@ -15,9 +15,9 @@
 
 #include "core/index/graph/graph_blocks.h"
 #include "core/index/graph/graph_pool.h"
+#include "core/index/graph/neighbour_codes.h"
 #include "core/index/stop_token.h"
 #include "core/vector/codes/code_distance.h"
-#include "core/vector/codes/neighbours.h"
 
 namespace grape::index::graph {
 
@@ -28,14 +28,17 @@ struct BeamScratch {
     CandidatePool pool;
     Frontier frontier;  // of NeighbourSearch
     VisitedSet visited;
-    AlignedBytes code;      // of the query
-    AlignedBytes prepared;  // the query for packed codes or for codes of neighbours
+    AlignedBytes code;             // of the query
+    AlignedBytes prepared;         // the query for packed codes, or a copy of a node's code
+    std::vector<uint64_t> starts;  // of the walks of NeighbourSearch
+    NeighbourEstimator neighbours;
     std::vector<float> floats;
     std::vector<uint64_t>* expanded = nullptr;  // if set, beam_search() appends their entries
 
     size_t heap_bytes() const {
         return pool.heap_bytes() + frontier.heap_bytes() + visited.heap_bytes() + code.size() +
-               prepared.size() + floats.capacity() * sizeof(float);
+               prepared.size() + neighbours.heap_bytes() + floats.capacity() * sizeof(float) +
+               starts.capacity() * sizeof(uint64_t);
     }
 };
 
@@ -43,9 +46,6 @@ struct BeamQuery {
     const uint8_t* code = nullptr;
     size_t code_bytes = 0;
     vector::codes::CodeDistances kernel = nullptr;
-    // For graphs with codes of neighbours; otherwise null.
-    const uint8_t* neighbour_query = nullptr;
-    vector::codes::NeighbourDistances neighbours = nullptr;
     StopToken stop = {};
 };
 

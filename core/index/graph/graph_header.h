@@ -23,7 +23,7 @@ struct SearchDefaults {
     static constexpr uint32_t ef_max = 10'000;
 
     uint32_t ef = 100;
-    float slack = 0;  // see StoppingRule in neighbour_search.h
+    float slack = 0;  // see StoppingRule in search_limits.h
 };
 
 // The recall of searches for ten results in a graph, measured against exact scores

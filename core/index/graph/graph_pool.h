@@ -37,13 +37,6 @@ Entry* insert_sorted(Entry* first, Entry* last, Entry entry) {
     return position;
 }
 
-// If only a share of the nodes near the query passes a filter, a search also visits the other nodes
-// between its candidates. Fewer than `ef` candidates then give the same recall.
-inline uint64_t ef_under_filter(uint64_t ef, uint64_t results, double share) {
-    const auto fewer = static_cast<uint64_t>(static_cast<double>(ef) * std::sqrt(share));
-    return std::min(ef, std::max(fewer, 2 * results + 4));
-}
-
 class CandidatePool {
   public:
     static constexpr uint32_t kNone = UINT32_MAX;
@@ -86,6 +79,7 @@ class CandidatePool {
     }
     size_t capacity() const { return capacity_; }
     uint32_t distance_at(size_t index) const { return distance_of(entries_[index]); }
+    uint32_t node_at(size_t index) const { return node_of(entries_[index]); }
     size_t answers() const { return answers_; }
     // Calls use(distance, node) for each node that is not excluded, nearest first, until it returns
     // false.
@@ -137,12 +131,13 @@ class Frontier {
     void add(std::span<const double> entries, size_t size_max) {
         constexpr size_t kShort = 16, kLong = 32;  // the sizes that have kernels
         if (entries.empty()) return;
-        entries_.resize(std::max(entries_.size(), first_ + size_max + 2 * kLong));
+        if (const size_t room = first_ + size_max + kLong; entries_.size() < room)
+            entries_.resize(2 * room);
         double* const first = entries_.data() + first_;
         size_t size = end_ - first_;
         if (size_max <= kLong) {
-            std::fill_n(first + size, kLong, HUGE_VAL);
-            kernels_->insert[size_max > kShort ? 1 : 0](first, entries.data(), entries.size());
+            kernels_->insert[size_max > kShort ? 1 : 0](first, size, entries.data(),
+                                                        entries.size());
             size = std::min(size + entries.size(), size_max);
         } else {
             for (const double each : entries) {
@@ -188,7 +183,13 @@ class VisitedSet {
         return true;
     }
     const std::vector<uint32_t>& nodes() const { return touched_; }
-    bool contains(uint32_t node) const { return (words_[node / 64] >> node % 64 & 1) != 0; }
+    // A copy in a register, for loops that also write to memory.
+    struct View {
+        const uint64_t* words;
+        bool contains(uint32_t node) const { return (words[node / 64] >> node % 64 & 1) != 0; }
+    };
+    View view() const { return {words_.data()}; }
+    bool contains(uint32_t node) const { return view().contains(node); }
     size_t heap_bytes() const { return words_.capacity() * 8 + touched_.capacity() * 4; }
 
   private:

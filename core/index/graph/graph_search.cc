@@ -96,6 +96,11 @@ class Selection {
     Status status_;
 };
 
+// With query.rows, no node is expanded.
+bool estimates_neighbours(const GraphSegment& segment, const GraphQuery& query) {
+    return segment.uses_neighbour_codes() && query.rows == nullptr;
+}
+
 // The slack belongs to the smallest default `ef`. It is proportional to `ef`, so that a larger `ef`
 // still improves recall.
 StoppingRule stopping_rule(const GraphSegment& segment, const GraphQuery& query, size_t kept) {
@@ -114,7 +119,7 @@ Status search_nodes(const GraphSegment& segment, const GraphQuery& query, const 
                     Nodes& nodes, BeamScratch& scratch, GraphReply* reply) {
     bool done = false;
     const auto find = [&](auto may_answer) {
-        if (beam.neighbours == nullptr) {
+        if (!estimates_neighbours(segment, query)) {
             return beam_search(nodes, beam, segment.entry_points(), scratch, may_answer,
                                &reply->visits, query.visits_max);
         }
@@ -295,14 +300,9 @@ BeamQuery prepare_query(const GraphSegment& segment, const GraphQuery& query, Be
         packer->pack_query(code, scratch.prepared.data(), scratch.floats);
         return {scratch.prepared.data(), segment.block_shape().code_bytes, packer->kernel()};
     }
-    BeamQuery out{code, shape.code_bytes(), vector::codes::code_distances(shape.measure())};
-    // With query.rows, no node is expanded.
-    if (!segment.uses_neighbour_codes() || query.rows != nullptr) return out;
-    prepare_neighbour_query(shape, segment.neighbours(), segment.projection(), code,
-                            scratch.prepared);
-    out.neighbour_query = scratch.prepared.data();
-    out.neighbours = vector::codes::neighbour_distances(segment.neighbours().bits);
-    return out;
+    if (estimates_neighbours(segment, query))
+        scratch.neighbours.prepare(shape, segment.neighbours(), segment.projection(), code);
+    return {code, shape.code_bytes(), vector::codes::code_distances(shape.measure())};
 }
 
 GraphReply::Sight sight_of(const GraphSegment& segment, const CandidatePool& pool) {
@@ -335,7 +335,7 @@ Status search_with(const GraphSegment& segment, const GraphQuery& query, SearchS
     scratch.beam.visited.reset(segment.linked_nodes());
     for (const uint32_t node : query.avoided) scratch.beam.visited.visit(node);
     GRAPE_TRY(find_candidates(segment, query, beam, scratch.beam, reply));
-    reply->full = scratch.beam.pool.answers() == kept || beam.neighbours != nullptr;
+    reply->full = scratch.beam.pool.answers() == kept || estimates_neighbours(segment, query);
     reply->sight = sight_of(segment, scratch.beam.pool);
     const packing::CodePacker* const packer = packer_of(segment, query.codes);
     const auto reach = [&](float key) {

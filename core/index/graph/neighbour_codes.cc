@@ -1,6 +1,7 @@
 #include "core/index/graph/neighbour_codes.h"
 
 #include <algorithm>
+#include <array>
 #include <cmath>
 #include <cstring>
 #include <vector>
@@ -42,6 +43,40 @@ uint8_t gather_bits(uint64_t bytes) {
     return static_cast<uint8_t>((bytes & 0x0101010101010101u) * 0x0102040810204080u >> 56);
 }
 
+template <uint32_t bits>
+void put_bits(const uint8_t* fields, size_t groups, uint8_t* out) {
+    for (size_t group = 0; group < groups; ++group) {
+        const auto eight = base::load_le<uint64_t>(fields + 8 * group);
+        for (uint32_t bit = 0; bit < bits; ++bit, out += vector::codes::kNeighbourCount) {
+            *out = gather_bits(eight >> bit);
+        }
+    }
+}
+
+// Completes the header of a query whose rounded values have this sum.
+void put_facts(uint32_t dims, uint32_t bits, vector::codes::NeighbourQuery facts, int32_t sum,
+               uint8_t* query) {
+    facts.groups = vector::codes::neighbour_groups(dims);
+    const auto levels = static_cast<float>((1 << bits) - 1);
+    const auto offsets = static_cast<float>(2 * vector::codes::kNeighbourOffset * facts.groups);
+    facts.shift = facts.per_product * levels * (static_cast<float>(sum) / 2 + offsets);
+    std::memcpy(query, &facts, sizeof(facts));
+}
+
+// The difference between two rounded values of a query.
+float step_of(const AlignedBytes& query) {
+    vector::codes::NeighbourQuery facts;
+    std::memcpy(&facts, query.data(), sizeof(facts));
+    return facts.per_product;
+}
+
+// The bit of each neighbour. With a table instead of shifts, the compiler uses vectors.
+constexpr auto kBits = [] {
+    std::array<uint32_t, vector::codes::kNeighbourCount> out{};
+    for (size_t i = 0; i < out.size(); ++i) out[i] = 1u << i;
+    return out;
+}();
+
 }  // namespace
 
 std::vector<NeighbourFormat> neighbour_formats(const GraphShape& shape, uint32_t degree) {
@@ -78,12 +113,8 @@ NeighbourEncoder::NeighbourEncoder(const GraphShape& shape, const CodeScale& sca
 vector::codes::FieldProducts NeighbourEncoder::put_fields(int apart, uint8_t* out) {
     const vector::codes::FieldProducts products =
         choose_fields_(node_.data(), code_.data(), node_.size(), apart, fields_.data());
-    for (size_t group = 0; group < vector::codes::neighbour_groups(dims_); ++group) {
-        const auto eight = base::load_le<uint64_t>(fields_.data() + 8 * group);
-        for (uint32_t bit = 0; bit < bits_; ++bit, out += vector::codes::kNeighbourCount) {
-            *out = gather_bits(eight >> bit);
-        }
-    }
+    (bits_ == 1 ? put_bits<1> : put_bits<2>)(fields_.data(), vector::codes::neighbour_groups(dims_),
+                                             out);
     return products;
 }
 
@@ -151,30 +182,69 @@ void encode_neighbour_query(uint32_t dims, uint32_t bits, const uint8_t* code, u
     }
     const auto largest = static_cast<float>(std::max({kOrigin - least, most - kOrigin, 1}));
     constexpr float kMost = vector::codes::kNeighbourValueMax;
-    const float per_unit = kMost / largest;
-    const uint32_t groups = vector::codes::neighbour_groups(dims);
     const int32_t sum = vector::codes::search_kernels().make_tables(
-        code, dims, per_unit, query + vector::codes::kCodeLineBytes);
-    vector::codes::NeighbourQuery facts;
-    facts.a_unit = a_unit(dims);
-    facts.per_product = largest / kMost;
-    facts.groups = groups;
-    const auto levels = static_cast<float>((1 << bits) - 1);
-    const auto offsets = static_cast<float>(2 * vector::codes::kNeighbourOffset * groups);
-    facts.shift = facts.per_product * levels * (static_cast<float>(sum) / 2 + offsets);
-    std::memcpy(query, &facts, sizeof(facts));
+        code, dims, kMost / largest, query + vector::codes::kCodeLineBytes);
+    put_facts(dims, bits, {.a_unit = a_unit(dims), .per_product = largest / kMost}, sum, query);
 }
 
-void prepare_neighbour_query(const GraphShape& shape, NeighbourFormat format,
-                             const Projection* projection, const uint8_t* code,
-                             AlignedBytes& query) {
-    query.resize(neighbour_query_bytes(shape.dim));
-    uint8_t projected[Projection::dims_max];
+void NeighbourEstimator::prepare(const GraphShape& shape, NeighbourFormat format,
+                                 const Projection* projection, const uint8_t* code) {
+    kernel_ = vector::codes::neighbour_distances(format.bits);
+    code_ = code;
+    dims_ = format.dims(shape);
+    bits_ = format.bits;
+    near_ = 0;
+    has_rest_ = false;
+    query_.resize(neighbour_query_bytes(shape.dim));
     if (format.projected_dims != 0) {
-        projection->apply(code, projected, query);
-        code = projected;
+        // The projection itself rounds the query, so a second pass would not help.
+        uint8_t projected[Projection::dims_max];
+        projection->apply(code, projected, query_);
+        return encode_neighbour_query(dims_, bits_, projected, query_.data());
     }
-    encode_neighbour_query(format.dims(shape), format.bits, code, query.data());
+    encode_neighbour_query(dims_, bits_, code, query_.data());
+    // At this distance, the rounding of the query causes a little more error than the fields.
+    const float squares_per_dim = bits_ == 2 ? 0.4F : 0.1F;
+    const float step = step_of(query_);
+    near_ = static_cast<uint32_t>(squares_per_dim * step * step * static_cast<float>(dims_));
+}
+
+// Makes a query from the differences between the values and their rounded ones.
+void NeighbourEstimator::prepare_rest() {
+    constexpr int kMost = vector::codes::kNeighbourValueMax;
+    // Exactly the factor of the first tables, so that values round in the same direction.
+    const float step = step_of(query_), per_step = kMost / std::round(step * kMost);
+    const size_t dims = dims_, tables_end = neighbour_query_bytes(dims_);
+    rest_.resize(tables_end + dims);
+    const uint8_t* const code = code_;
+    uint8_t* const rest = rest_.data() + tables_end;
+    for (size_t d = 0; d < dims; ++d) {
+        const float place = static_cast<float>(code[d] - kOrigin) * per_step + (kMost + 0.5F);
+        const float fraction = place - static_cast<float>(static_cast<int>(place));
+        rest[d] =
+            static_cast<uint8_t>(static_cast<int>(fraction * 2 * kMost + 0.5F) + kOrigin - kMost);
+    }
+    const int32_t sum = vector::codes::search_kernels().make_tables(
+        rest, dims, 1, rest_.data() + vector::codes::kCodeLineBytes);
+    put_facts(dims_, bits_, {.per_product = step / (2 * kMost)}, sum, rest_.data());
+    has_rest_ = true;
+}
+
+uint32_t NeighbourEstimator::estimate_near(const uint8_t* codes, const uint8_t* ahead,
+                                           uint32_t distance, uint32_t bound, uint32_t* estimates) {
+    // The kernel cannot return negative numbers, so both passes add this one.
+    constexpr uint32_t kShift = 1u << 20;
+    if (!has_rest_) prepare_rest();
+    uint32_t rest[vector::codes::kNeighbourCount], near = 0;
+    kernel_(query_.data(), codes, ahead, distance + kShift, bound, estimates);
+    kernel_(rest_.data(), codes, codes, kShift, bound, rest);
+    for (uint32_t i = 0; i < vector::codes::kNeighbourCount; ++i) {
+        const uint32_t sum = std::max(estimates[i] + rest[i], 2 * kShift) - 2 * kShift;
+        estimates[i] = std::min(sum, vector::codes::kNeighbourEstimateMax);
+    }
+    for (uint32_t i = 0; i < vector::codes::kNeighbourCount; ++i)
+        near |= kBits[i] & -static_cast<uint32_t>(estimates[i] < bound);
+    return near;
 }
 
 }  // namespace grape::index::graph

@@ -68,10 +68,35 @@ class NeighbourEncoder {
 // The size of a prepared query, a multiple of 64.
 size_t neighbour_query_bytes(uint32_t dims);
 void encode_neighbour_query(uint32_t dims, uint32_t bits, const uint8_t* code, uint8_t* query);
-// Prepares the code of a query for a graph with this format. `projection` is used only if the
-// format has one.
-void prepare_neighbour_query(const GraphShape& shape, NeighbourFormat format,
-                             const Projection* projection, const uint8_t* code,
-                             AlignedBytes& query);
+
+// Estimates the distances between one query and the neighbours of nodes. The tables of a query have
+// five bits for each value. For nodes very near the query, that is the largest error, so a second
+// pass adds what the rounding has left out.
+// Not thread-safe: belongs to one search.
+class NeighbourEstimator {
+  public:
+    // `code` must outlive the estimates. `projection` is used only if the format has one.
+    void prepare(const GraphShape& shape, NeighbourFormat format, const Projection* projection,
+                 const uint8_t* code);
+    // Like vector::codes::neighbour_distances().
+    uint32_t estimate(const uint8_t* codes, const uint8_t* ahead, uint32_t distance, uint32_t bound,
+                      uint32_t* estimates) {
+        if (distance < near_) return estimate_near(codes, ahead, distance, bound, estimates);
+        return kernel_(query_.data(), codes, ahead, distance, bound, estimates);
+    }
+    size_t heap_bytes() const { return query_.size() + rest_.size(); }
+
+  private:
+    uint32_t estimate_near(const uint8_t* codes, const uint8_t* ahead, uint32_t distance,
+                           uint32_t bound, uint32_t* estimates);
+    void prepare_rest();
+
+    vector::codes::NeighbourDistances kernel_ = nullptr;
+    const uint8_t* code_ = nullptr;
+    uint32_t dims_ = 0, bits_ = 0;
+    uint32_t near_ = 0;  // nodes that are nearer need the second pass
+    AlignedBytes query_, rest_;
+    bool has_rest_ = false;
+};
 
 }  // namespace grape::index::graph

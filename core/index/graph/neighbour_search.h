@@ -6,6 +6,9 @@
 // A node counts as visited only once it is expanded. Until then, each link to it gives it another
 // estimate, so that one bad estimate does not lose a result.
 //
+// If the results lie in a tight cluster and the query outside of it, that cluster may hide a nearer
+// one. The search then walks greedily from other entry points.
+//
 // `Nodes` has these members:
 //   bool block(node, const uint8_t** block)   valid until the next call; false if reading failed
 //   const uint8_t* address(node)              of the block, only for prefetching; or null
@@ -15,48 +18,10 @@
 #include <bit>
 
 #include "core/index/graph/beam_search.h"
+#include "core/index/graph/search_limits.h"
 #include "core/vector/codes/neighbours.h"
 
 namespace grape::index::graph {
-
-// The search ignores nodes that are further away than candidate number `ef`, or than candidate
-// number `rank`, the last result, by more than the share `slack`. Hard queries get more effort:
-//  - With a `slack`, up to three times `ef` nodes count if they are nearly as near as that result.
-//  - Nodes that codes cannot tell from that result count until the pool is full.
-struct StoppingRule {
-    size_t ef = 1, rank = 1;
-    float slack = 0;         // 0: no limit
-    bool adapts_ef = false;  // whether to apply ef_under_filter()
-    bool is_fixed = false;   // whether the pool keeps exactly the `ef` nearest nodes
-};
-
-// Applies a StoppingRule to the pool of one search.
-class SearchLimits {
-  public:
-    SearchLimits(StoppingRule rule, size_t code_bytes, CandidatePool& pool);
-
-    // Nodes at this distance or further away are ignored.
-    uint32_t distance() const { return distance_; }
-    size_t frontier_max() const { return frontier_min_ + frontier_more_; }
-    // Whether the search must make sure that the frontier has dropped no link that it needs.
-    bool needs_all_links() const;
-
-    void add_result(uint32_t distance, uint32_t node);
-    void add_excluded();  // a node that is deleted or fails the filter
-    void widen_frontier() { frontier_min_ = 2 * frontier_max(); }
-
-  private:
-    uint32_t limit_for(size_t ef);
-    void size_frontier();
-
-    const StoppingRule rule_;
-    const size_t code_bytes_;
-    CandidatePool& pool_;
-    uint32_t distance_ = UINT32_MAX;
-    size_t frontier_min_ = 10, frontier_more_ = 0;
-    size_t accepted_ = 0, excluded_ = 0;
-    size_t blurred_ = 0;  // results beyond `ef` that rounding errors have made necessary
-};
 
 template <typename Nodes, typename MayAnswer>
 class NeighbourSearch {
@@ -71,9 +36,15 @@ class NeighbourSearch {
           may_answer_(std::move(may_answer)) {}
 
     // Like beam_search(), but `visits` counts expanded nodes. The neighbours of the blocks in
-    // `roots` are the entry points.
+    // `roots` are the entry points. BeamScratch::neighbours must be prepared.
     bool run(base::Bytes roots, uint64_t* visits, uint64_t visits_max) {
-        bool good = enter(roots) && expand_all(visits, visits_max);
+        bool is_outside = false;
+        bool good = enter(roots) && expand_all(visits, visits_max) &&
+                    limits_.examine_results(nodes_, query_, scratch_.prepared, &is_outside);
+        if (good && is_outside) {
+            limits_.choose_starts(roots, shape_, query_, scratch_);
+            good = walk_from_starts(visits, visits_max) && expand_all(visits, visits_max);
+        }
         while (good && limits_.needs_all_links() && *visits <= visits_max &&
                !query_.stop.is_requested()) {
             if (limits_.frontier_max() < shape_.count) limits_.widen_frontier();
@@ -103,6 +74,25 @@ class NeighbourSearch {
             const uint32_t next = choose();
             if (!expand(node, next)) return false;
             node = next != kNoNode ? next : choose();
+        }
+        return true;
+    }
+
+    // The walks take turns, so that the block of the next one is known early.
+    bool walk_from_starts(uint64_t* visits, uint64_t visits_max) {
+        std::vector<uint64_t>& queue = scratch_.starts;
+        for (size_t i = 0; i < queue.size() && !query_.stop.is_requested(); ++i) {
+            const auto node = static_cast<uint32_t>(queue[i]);
+            if (!scratch_.visited.visit(node)) continue;
+            if (++*visits > visits_max) break;
+            if (!expand(node, i + 1 < queue.size() ? static_cast<uint32_t>(queue[i + 1]) : kNoNode))
+                return false;
+            const uint8_t* const links = expanded_.block + shape_.links_at();
+            const uint32_t* const best =
+                std::min_element(estimates_, estimates_ + link_count(links, shape_.degree));
+            if (link_at(links, 0) == kNoNode || *best >= expanded_.distance) continue;
+            queue.push_back(link_at(links, static_cast<uint32_t>(best - estimates_)));
+            if (queue.back() >= shape_.count) return false;
         }
         return true;
     }
@@ -147,6 +137,7 @@ class NeighbourSearch {
         prefetch(ahead, shape_.links_at() - vector::codes::kNeighbourNumbersBytes, shape_.stride());
         if (distance < limits_.distance())
             may_answer_(node) ? limits_.add_result(distance, node) : limits_.add_excluded();
+        expanded_ = {block, distance};
         return add_neighbours(block, near);
     }
 
@@ -158,23 +149,27 @@ class NeighbourSearch {
     uint32_t estimate(const uint8_t* block, uint32_t distance, const uint8_t* ahead) {
         const uint32_t bound =
             std::min(limits_.distance(), scratch_.frontier.bound(limits_.frontier_max()));
-        return query_.neighbours(query_.neighbour_query, block + shape_.code_bytes,
-                                 ahead + shape_.code_bytes, distance, bound, estimates_);
+        return scratch_.neighbours.estimate(block + shape_.code_bytes, ahead + shape_.code_bytes,
+                                            distance, bound, estimates_);
     }
 
     // Returns false if a link is out of range.
     bool add_neighbours(const uint8_t* block, uint32_t near) {
         const uint8_t* const links = block + shape_.links_at();
+        const uint32_t count = shape_.count;
+        const VisitedSet::View visited = scratch_.visited.view();
         double entries[vector::codes::kNeighbourCount];
         size_t size = 0;
         for (; near != 0; near &= near - 1) {
             const auto i = static_cast<uint32_t>(std::countr_zero(near));
             const uint32_t link = link_at(links, i);
-            if (link == kNoNode) break;
-            if (link >= shape_.count) return false;
+            if (link >= count) [[unlikely]] {
+                if (link != kNoNode) return false;
+                break;
+            }
             // Without a branch, which the CPU could not predict.
             entries[size] = Frontier::entry(estimates_[i], link);
-            size += static_cast<size_t>(!scratch_.visited.contains(link));
+            size += static_cast<size_t>(!visited.contains(link));
         }
         scratch_.frontier.add({entries, size}, limits_.frontier_max());
         return true;
@@ -186,6 +181,10 @@ class NeighbourSearch {
     SearchLimits limits_;
     BeamScratch& scratch_;
     MayAnswer may_answer_;
+    struct {
+        const uint8_t* block = nullptr;
+        uint32_t distance = 0;
+    } expanded_;  // the last one
     uint32_t estimates_[vector::codes::kNeighbourCount];
 };
 

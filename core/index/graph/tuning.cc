@@ -83,14 +83,11 @@ uint64_t Tuner::search(const Tuning& tuning, const SampleQuery& query, base::Byt
     scratch.visited.reset(graph_.blocks.shape.count);
     // Avoid the query's own node, whose links would lead directly to the results.
     scratch.visited.visit(query.node);
-    BeamQuery beam{query.code.data(), shape.code_bytes(),
-                   vector::codes::code_distances(shape.measure())};
+    const BeamQuery beam{query.code.data(), shape.code_bytes(),
+                         vector::codes::code_distances(shape.measure())};
     const auto all = [](uint32_t) { return true; };
     uint64_t visits = 0;
-    prepare_neighbour_query(shape, tuning.neighbours, graph_.projection.get(), beam.code,
-                            scratch.prepared);
-    beam.neighbour_query = scratch.prepared.data();
-    beam.neighbours = vector::codes::neighbour_distances(tuning.neighbours.bits);
+    scratch.neighbours.prepare(shape, tuning.neighbours, graph_.projection.get(), beam.code);
     EncodedNodes nodes(graph_, tuning.neighbours);
     const StoppingRule rule{tuning.defaults.ef, SampleQuery::results, tuning.defaults.slack};
     NeighbourSearch(nodes, nodes.shape(), beam, rule, scratch, all).run(roots, &visits, UINT64_MAX);

@@ -72,8 +72,9 @@ struct SearchKernels {
     // Writes the tables of a NeighbourQuery (neighbours.h) for the values of `code`, relative to
     // kCodeOrigin and multiplied by `per_unit`. Returns the sum of the rounded values.
     int32_t (*make_tables)(const uint8_t* code, size_t dims, float per_unit, uint8_t* tables);
-    // Insert positive numbers into a sorted list of 16 or 32, and drop as many of the largest.
-    void (*insert[2])(double* list, const double* entries, size_t count);
+    // Insert positive numbers into a sorted list of `size`, and keep the smallest 16 or 32. They
+    // write that many places.
+    void (*insert[2])(double* list, size_t size, const double* entries, size_t count);
 };
 const SearchKernels& search_kernels();
 const SearchKernels* search_kernels_for(CodeTarget target);

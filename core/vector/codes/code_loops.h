@@ -137,7 +137,7 @@ void score_bits(const uint8_t* query, const uint8_t* const* rows, size_t count, 
     {                                                                                             \
         {score_codes<Simd, CodeSquares>, score_codes<Simd, CodeDifferences>},                     \
             {score_bits<Simd, 1>, score_bits<Simd, 0>, score_bits<Simd, 2>, score_bits<Simd, 4>}, \
-            {score_neighbours<Lookup, 1>, score_neighbours<Lookup, 2>},                           \
+            {kNeighbourKernel<Lookup, 1>, kNeighbourKernel<Lookup, 2>},                           \
             {choose_fields<1>, choose_fields<2>}, hadamard<Lookup>,                               \
             {encode_values<Lookup>,                                                               \
              make_tables<Lookup>,                                                                 \

@@ -18,8 +18,9 @@ struct Lookup {
     using Ints = int32_t __attribute__((vector_size(32)));
     using Floats = float __attribute__((vector_size(32)));
     using Doubles = double __attribute__((vector_size(32)));
-    static void move_up(const Doubles& low, const Doubles& high, Doubles& out) {
-        out = _mm256_shuffle_pd(_mm256_permute2f128_pd(low, high, 0x21), high, 5);
+    static void move_up(const Doubles& low, const Doubles& high, Doubles& one, Doubles& two) {
+        two = _mm256_permute2f128_pd(low, high, 0x21);
+        one = _mm256_shuffle_pd(two, high, 5);
     }
     static void repeat(const uint8_t* from, Bytes& out) {
         out = reinterpret_cast<Bytes>(

@@ -1,13 +1,12 @@
 // The kernels in neighbours.h, written once as templates over a class `Lookup` of each target:
-//   width                   number of bytes in a register, 16 or 32
+//   width                   number of bytes in a register: 16, 32 or 64
 //   Bytes, Pairs            a register with numbers of 8 and 16 bits
 //   Words, Ints, Floats     a register with numbers of 32 bits
 //   repeat(from, out)       fills a register with the same 16 bytes
 //   look_up(table, index)   replaces each byte of `index`, which is less than 16, by that byte of
 //   the table
 //   Doubles                 a register with numbers of 64 bits
-//   move_up(low, high, out) the last number of `low`, followed by those of `high` but the last
-//   sum_wide<bits>(...)     optional: replaces the first loop of sum_groups()
+//   move_up(low, high, one, two)   `high`, moved up by one and two places, after the end of `low`
 // All other operations use the vector types of the compiler, which knows the instructions of each
 // target.
 //
@@ -29,8 +28,9 @@ struct Lookup16 {
     using Ints = int32_t __attribute__((vector_size(16)));
     using Floats = float __attribute__((vector_size(16)));
     using Doubles = double __attribute__((vector_size(16)));
-    static void move_up(const Doubles& low, const Doubles& high, Doubles& out) {
-        out = Doubles{low[1], high[0]};
+    static void move_up(const Doubles& low, const Doubles& high, Doubles& one, Doubles& two) {
+        one = Doubles{low[1], high[0]};
+        two = low;
     }
     static void repeat(const uint8_t* from, Bytes& out) {
         __builtin_memcpy(&out, from, sizeof(out));
@@ -57,10 +57,7 @@ template <class Lookup, int bits>
     using Words = typename Lookup::Words;
     // `odd` has the sums of bytes 1, 3, 5 ..., and `both` these, times 256, plus the others.
     Pairs both[bits][parts] = {}, odd[bits][parts] = {};
-    if constexpr (requires { &Lookup::template sum_wide<bits>; }) {
-        Lookup::template sum_wide<bits>(tables, codes, ahead, groups, both, odd);
-        groups = 0;
-    }
+#pragma GCC unroll 2
     for (uint32_t group = 0; group < groups; ++group, tables += 32) {
         __builtin_prefetch(ahead + size_t{group} * kNeighbourCount * bits);
         Bytes low, high;
@@ -95,7 +92,33 @@ template <class Lookup, int bits>
     }
 }
 
-// Computes the estimates from the sums of table entries.
+// Computes the estimates of as many neighbours as fit into a register, from their sums of table
+// entries.
+template <class Lookup, class Words = typename Lookup::Words, class Ints = typename Lookup::Ints>
+[[gnu::always_inline]] inline Ints estimates_of(const NeighbourQuery& facts, const uint8_t* numbers,
+                                                uint32_t distance, const Words& sums) {
+    using Floats = typename Lookup::Floats;
+    constexpr auto kMost = __builtin_bit_cast(int32_t, float{kNeighbourEstimateMax});
+    // Converts the f16 in the upper half of each word. Exact, because stored numbers are not
+    // denormal. Infinity and NaN, which only a damaged file contains, become large numbers.
+    const auto widen = [](const Words& words) {
+        const Ints moved = __builtin_bit_cast(Ints, words) >> 3 & ~0x70001FFF;
+        return __builtin_bit_cast(Floats, moved) * 0x1p112F;
+    };
+    Words a_and_b;
+    __builtin_memcpy(&a_and_b, numbers, sizeof(a_and_b));
+    const Floats product =
+        __builtin_convertvector(__builtin_bit_cast(Ints, sums), Floats) * facts.per_product -
+        facts.shift;
+    const Floats estimate = widen(a_and_b << 16) * facts.a_unit + widen(a_and_b) * product +
+                            static_cast<float>(distance);
+    // The bits of floats have the same order as their values, unless both are negative.
+    Ints limited = __builtin_bit_cast(Ints, estimate);
+    limited = limited > 0 ? limited : Ints{};
+    limited = limited < kMost ? limited : Ints{} + kMost;
+    return __builtin_convertvector(__builtin_bit_cast(Floats, limited), Ints);
+}
+
 template <class Lookup>
 [[gnu::always_inline]] inline uint32_t finish_neighbours(const NeighbourQuery& facts,
                                                          const uint8_t* numbers, uint32_t distance,
@@ -103,32 +126,13 @@ template <class Lookup>
                                                          const NeighbourSums<Lookup>& sums,
                                                          uint32_t* distances) {
     using Words = typename Lookup::Words;
-    using Ints = typename Lookup::Ints;
-    using Floats = typename Lookup::Floats;
     constexpr uint32_t kAtOnce = Lookup::width / 4;
-    constexpr int32_t kMost = 0x4E7FFFFF;  // the largest float below 2^30, see CandidatePool
-    // Converts the f16 in the upper half of each word. Exact, because stored numbers are not
-    // denormal. Infinity and NaN, which only a damaged file contains, become large numbers.
-    const auto widen = [](const Words& words) {
-        const Ints moved = __builtin_bit_cast(Ints, words) >> 3 & ~0x70001FFF;
-        return __builtin_bit_cast(Floats, moved) * 0x1p112F;
-    };
     const auto limit = static_cast<int32_t>(bound < INT32_MAX ? bound : INT32_MAX);
     Words bit = {}, near = {};
     for (uint32_t i = 0; i < kAtOnce; ++i) bit[i] = 1u << i;
     for (uint32_t i = 0; i < kNeighbourCount; i += kAtOnce, bit <<= kAtOnce) {
-        Words a_and_b;
-        __builtin_memcpy(&a_and_b, numbers + 4 * i, sizeof(a_and_b));
-        const auto sum = __builtin_bit_cast(Ints, sums.of[i / kAtOnce]);
-        const Floats product =
-            __builtin_convertvector(sum, Floats) * facts.per_product - facts.shift;
-        const Floats estimate = widen(a_and_b << 16) * facts.a_unit + widen(a_and_b) * product +
-                                static_cast<float>(distance);
-        // The bits of floats have the same order as their values, unless both are negative.
-        Ints limited = __builtin_bit_cast(Ints, estimate);
-        limited = limited > 0 ? limited : Ints{};
-        limited = limited < kMost ? limited : Ints{} + kMost;
-        const Ints out = __builtin_convertvector(__builtin_bit_cast(Floats, limited), Ints);
+        const auto out =
+            estimates_of<Lookup>(facts, numbers + 4 * i, distance, sums.of[i / kAtOnce]);
         __builtin_memcpy(distances + i, &out, sizeof(out));
         near |= __builtin_bit_cast(Words, out < limit) & bit;
     }
@@ -154,6 +158,10 @@ uint32_t score_neighbours(const uint8_t* query, const uint8_t* codes, const uint
     }
     return finish_neighbours(facts, codes + kGroupBytes * done, distance, bound, sums, distances);
 }
+
+// A target may replace the kernel.
+template <class Lookup, int bits>
+constexpr NeighbourDistances kNeighbourKernel = score_neighbours<Lookup, bits>;
 
 // Each loop is short and has no branches, so that the compiler can use vectors.
 template <int bits>

@@ -54,6 +54,8 @@ struct NeighbourQuery {
 };
 inline constexpr int kNeighbourValueMax = 15;
 inline constexpr int kNeighbourOffset = 4 * kNeighbourValueMax;
+// The largest float below 2^30, see CandidatePool.
+inline constexpr uint32_t kNeighbourEstimateMax = (1u << 30) - 64;
 
 // Returns the fastest kernel that this CPU supports. `bits` is 1 or 2. `distance` is the distance
 // between the query and the node. The kernel writes an estimate for each neighbour, and returns a

@@ -4,6 +4,7 @@
 // little, an additional step mixes them.
 #include "core/vector/codes/rotation.h"
 
+#include <algorithm>
 #include <bit>
 #include <cmath>
 #include <cstdint>
@@ -43,7 +44,17 @@ Rotation::Rotation(size_t size)
     for (size_t i = 0; i < factors_.size(); ++i) factors_[i] = flips(i) ? -scale : scale;
 }
 
+// The kernel is much faster with values that are aligned.
 void Rotation::apply(std::span<float> values) const {
+    constexpr size_t kCopiedMax = 2048;
+    if (size_ > kCopiedMax) return apply_in_place(values);
+    alignas(kCodeLineBytes) float copy[kCopiedMax];
+    std::copy_n(values.begin(), size_, copy);
+    apply_in_place({copy, size_});
+    std::copy_n(copy, size_, values.begin());
+}
+
+void Rotation::apply_in_place(std::span<float> values) const {
     const Hadamard transform = hadamard_kernel();
     for (size_t round = 0; round < kRounds; ++round) {
         const size_t first = round % 2 == 0 ? 0 : size_ - block_;

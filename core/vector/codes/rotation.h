@@ -20,6 +20,8 @@ class Rotation {
     size_t heap_bytes() const { return factors_.size() * sizeof(float); }
 
   private:
+    void apply_in_place(std::span<float> values) const;
+
     size_t size_ = 0, block_ = 1;  // block_: the largest power of two up to size_
     std::vector<float> factors_;   // +-1 / sqrt(block_), `block_` for each round
 };

@@ -6,24 +6,22 @@
 #pragma once
 
 #include <cstddef>
+#include <utility>
 
 namespace grape::vector::codes {
 namespace {
 
+template <size_t apart, class Floats, size_t... lane>
+[[gnu::always_inline]] inline void combine_lanes(Floats& x, std::index_sequence<lane...> lanes) {
+    x = Floats{x[lane ^ apart]...} + x * Floats{((lane & apart) == 0 ? 1.0F : -1.0F)...};
+    if constexpr (2 * apart < sizeof...(lane)) combine_lanes<2 * apart>(x, lanes);
+}
+
 // Transforms the values within a register.
 template <class Floats>
 [[gnu::always_inline]] inline void transform_register(Floats& x) {
-    if constexpr (sizeof(x) == 4 * sizeof(float)) {
-        x = Floats{x[1], x[0], x[3], x[2]} + x * Floats{1, -1, 1, -1};
-        x = Floats{x[2], x[3], x[0], x[1]} + x * Floats{1, 1, -1, -1};
-    } else if constexpr (sizeof(x) == 8 * sizeof(float)) {
-        x = Floats{x[1], x[0], x[3], x[2], x[5], x[4], x[7], x[6]} +
-            x * Floats{1, -1, 1, -1, 1, -1, 1, -1};
-        x = Floats{x[2], x[3], x[0], x[1], x[6], x[7], x[4], x[5]} +
-            x * Floats{1, 1, -1, -1, 1, 1, -1, -1};
-        x = Floats{x[4], x[5], x[6], x[7], x[0], x[1], x[2], x[3]} +
-            x * Floats{1, 1, 1, 1, -1, -1, -1, -1};
-    }
+    constexpr size_t width = sizeof(Floats) / sizeof(float);
+    if constexpr (width > 1) combine_lanes<1>(x, std::make_index_sequence<width>());
 }
 
 template <size_t half, class Floats, size_t count>
@@ -68,6 +66,8 @@ void hadamard(float* values, const float* factors, size_t size) {
     using Floats = typename Lookup::Floats;
     constexpr size_t width = sizeof(Floats) / sizeof(float);
     if (size < 8 * width) {
+        if constexpr (requires { typename Lookup::Narrow; })
+            return hadamard<typename Lookup::Narrow>(values, factors, size);
         for (size_t i = 0; i < size; ++i) values[i] *= factors[i];
         for (size_t apart = 1; apart < size; apart *= 2) {
             combine_groups<float, 2, false>(values, factors, size, apart);

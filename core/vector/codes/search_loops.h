@@ -87,28 +87,38 @@ int32_t make_tables(const uint8_t* code, size_t dims, float per_unit, uint8_t* t
     return sum;
 }
 
-// The list stays in registers. Each place gets the median of its old entry, the entry before it
-// and the new one, so there is no branch that the CPU could predict wrongly.
-template <class Lookup, size_t size>
-void insert_entries(double* list, const double* entries, size_t count) {
+// The list stays in registers, and there is no branch that the CPU could predict wrongly. Each step
+// merges it with two new entries, because it has to wait for the results of the step before.
+template <class Lookup, size_t places>
+void insert_entries(double* list, size_t size, const double* entries, size_t count) {
     using Doubles = typename Lookup::Doubles;
-    constexpr size_t kAtOnce = Lookup::width / sizeof(double), kParts = size / kAtOnce;
-    Doubles parts[kParts];
+    constexpr size_t kAtOnce = Lookup::width / sizeof(double), kParts = places / kAtOnce;
+    constexpr double kNone = __builtin_huge_val();
+    Doubles parts[kParts], left = static_cast<double>(static_cast<int>(size)) - Doubles{};
+    for (size_t i = 0; i < kAtOnce; ++i) left[i] -= static_cast<double>(i);
 #pragma GCC unroll 16
     for (size_t k = 0; k < kParts; ++k) {
         __builtin_memcpy(&parts[k], list + k * kAtOnce, sizeof(Doubles));
+        parts[k] = left > static_cast<double>(k * kAtOnce) ? parts[k] : kNone - Doubles{};
     }
-    for (size_t i = 0; i < count; ++i) {
-        const Doubles entry = entries[i] - Doubles{};
+    const auto merge = [&parts](const Doubles& first, const Doubles& second) {
+        const Doubles low = first < second ? first : second, high = first > second ? first : second;
         Doubles previous = {};
 #pragma GCC unroll 16
         for (size_t k = 0; k < kParts; ++k) {
-            Doubles before;
-            Lookup::move_up(previous, parts[k], before);
+            Doubles one_up, two_up;
+            Lookup::move_up(previous, parts[k], one_up, two_up);
             previous = parts[k];
-            before = before > entry ? before : entry;
-            parts[k] = previous < before ? previous : before;
+            two_up = two_up > high ? two_up : high;
+            two_up = two_up < previous ? two_up : previous;
+            one_up = one_up > low ? one_up : low;
+            parts[k] = one_up < two_up ? one_up : two_up;
         }
+    };
+    const double none = kNone;
+    for (size_t i = 0; i < count; i += 2) {
+        const double* const second = i + 1 < count ? entries + i + 1 : &none;
+        merge(entries[i] - Doubles{}, *second - Doubles{});
     }
 #pragma GCC unroll 16
     for (size_t k = 0; k < kParts; ++k) {

@@ -45,19 +45,20 @@ struct Estimates {
 
 Estimates estimate(Codes& codes, uint32_t dims, uint32_t bits, const uint8_t* query,
                    const uint8_t* node, size_t count) {
-    GraphMemory near, prepared;
+    GraphMemory near;
     const GraphShape shape{0, vector::Datatype::f32, vector::Distance::euclid, dims};
     NeighbourEncoder encoder(shape, CodeScale(shape, {}), {bits, 0});
     EXPECT_TRUE(near.allocate(encoder.bytes()).ok());
-    EXPECT_TRUE(prepared.allocate(neighbour_query_bytes(dims)).ok());
     std::vector<NodeCodes> neighbours;
     for (size_t i = 0; i < count; ++i) neighbours.push_back({codes.at(i), codes.at(i)});
     encoder.encode({node, node}, neighbours, near.data());
-    encode_neighbour_query(dims, bits, query, prepared.data());
+    NeighbourEstimator estimator;
+    estimator.prepare(shape, {bits, 0}, nullptr, query);
     Estimates out;
-    vector::codes::neighbour_distances(bits)(prepared.data(), near.data(), near.data(),
-                                             static_cast<uint32_t>(codes.squares(query, node)),
-                                             UINT32_MAX, out.values);
+    const auto distance = static_cast<uint32_t>(codes.squares(query, node));
+    const uint32_t below =
+        estimator.estimate(near.data(), near.data(), distance, distance, out.values);
+    for (size_t i = 0; i < count; ++i) EXPECT_EQ((below >> i & 1) != 0, out.values[i] < distance);
     return out;
 }
 
@@ -93,6 +94,27 @@ TEST(NeighbourCodes, estimates_are_near_the_distances) {
             EXPECT_LT(std::fabs(sum / count), 0.1);
         }
     }
+}
+
+// With one pass, the rounding of the query alone gives errors of more than 1 in this unit.
+TEST(NeighbourCodes, estimates_are_good_among_near_copies) {
+    constexpr uint32_t kDims = 100, kCount = vector::codes::kNeighbourCount;
+    std::mt19937_64 random(5);
+    Codes codes(kDims, kCount + 2);
+    uint8_t *const node = codes.at(kCount), *const query = codes.at(kCount + 1);
+    double errors = 0;
+    for (int round = 0; round < 20; ++round) {
+        codes.draw(kCount, nullptr, 20, random);
+        codes.draw(kCount + 1, node, 1, random);
+        for (size_t i = 0; i < kCount; ++i) codes.draw(i, node, 2, random);
+        const Estimates found = estimate(codes, kDims, 2, query, node, kCount);
+        for (size_t i = 0; i < kCount; ++i) {
+            const double error = found.values[i] - codes.squares(query, codes.at(i));
+            errors += error * error * kDims /
+                      (4 * codes.squares(query, node) * codes.squares(codes.at(i), node));
+        }
+    }
+    EXPECT_LT(std::sqrt(errors / (20 * kCount)), 0.55);
 }
 
 TEST(NeighbourCodes, equal_and_missing_neighbours_are_possible) {

@@ -65,17 +65,22 @@ TEST(SearchKernels, make_tables_with_all_sums_of_four_values) {
 
 TEST(SearchKernels, keep_the_smallest_entries_in_order) {
     std::mt19937_64 random(3);
-    for (size_t round = 0; round < 66; ++round) {
-        const size_t size = size_t{16} << round % 2;
-        std::vector<double> wanted(size + round / 2);
-        for (double& each : wanted) each = static_cast<double>(1 + random() % 50);
-        std::ranges::sort(std::span(wanted).first(size));
-        const std::vector<double> given = wanted;
+    for (size_t round = 0; round < 400; ++round) {
+        const size_t places = size_t{16} << round % 2;
+        const size_t size = random() % (places + 1), count = random() % 33;
+        // The places after the list contain numbers, too.
+        std::vector<double> given(places), entries(count);
+        for (double& each : given) each = static_cast<double>(1 + random() % 50);
+        for (double& each : entries) each = static_cast<double>(1 + random() % 50);
+        std::ranges::sort(std::span(given).first(size));
+        std::vector<double> wanted = entries;
+        wanted.insert(wanted.end(), given.data(), given.data() + size);
         std::ranges::sort(wanted);
-        wanted.resize(size);
+        wanted.resize(std::min(places, size + count));
         for (const SearchKernels* kernels : all_search_kernels()) {
-            std::vector<double> list(given.data(), given.data() + size);
-            kernels->insert[round % 2](list.data(), given.data() + size, round / 2);
+            std::vector<double> list = given;
+            kernels->insert[round % 2](list.data(), size, entries.data(), count);
+            list.resize(wanted.size());
             EXPECT_EQ(list, wanted);
         }
     }
