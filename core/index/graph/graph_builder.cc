@@ -331,29 +331,45 @@ void GraphBuilder::choose_links(uint32_t node, size_t worker) {
 }
 
 void GraphBuilder::link_node(uint32_t node, size_t worker) {
+    constexpr uint32_t kSearchesMore = 2, kEntriesMore = 256;
     LinkScratch& scratch = *scratch_[worker];
+    scratch.beam.visited.reset(graph_.blocks.shape.count);
+    scratch.candidates.clear();
+    search_links(node, graph_.entry_points, ef_, scratch);
+    // All expanded nodes are candidates. Those on the way give links that lead out of a cluster.
+    std::vector<uint64_t>& candidates = scratch.candidates;
+    const CandidatePool& pool = scratch.beam.pool;
+    const uint32_t tenth = pool.distance_at(std::min<size_t>(pool.answers(), 10) - 1);
+    for (size_t i = candidates.size() / 2; i < candidates.size(); ++i) {
+        if (CandidatePool::distance_of(candidates[i]) < tenth) ++scratch.late_finds;
+    }
+    // A tight cluster beside the node fills the pool, and hides other clusters that are as near.
+    // Further searches cannot enter it, because its nodes are visited.
+    for (uint32_t more = 0; more < kSearchesMore && scratch.chooser.is_one_cluster(pool, tenth);
+         ++more) {
+        scratch.nodes.clear();
+        for (uint64_t i = more; i < kSearchesMore * kEntriesMore; i += kSearchesMore)
+            scratch.nodes.push_back(
+                static_cast<uint32_t>(i * linked_ / (kSearchesMore * kEntriesMore)));
+        search_links(node, scratch.nodes, options_.ef - options_.ef / 3, scratch);
+    }
+    for (uint64_t& each : candidates)
+        each = make_link(CandidatePool::distance_of(each), CandidatePool::node_of(each));
+    std::sort(candidates.begin(), candidates.end());
+    set_links(node, scratch.chooser.choose(candidates, options_.degree));
+}
+
+void GraphBuilder::search_links(uint32_t node, std::span<const uint32_t> entries, uint32_t ef,
+                                LinkScratch& scratch) {
     const Blocks& blocks = graph_.blocks;
     MemoryNodes nodes(blocks.memory.data(), blocks.shape);
     const BeamQuery query{blocks.code(node), blocks.shape.code_bytes,
                           vector::codes::code_distances(graph_.shape.link_measure())};
-    scratch.beam.pool.reset(ef_);
-    scratch.beam.visited.reset(blocks.shape.count);
-    scratch.candidates.clear();
+    scratch.beam.pool.reset(ef);
     uint64_t visits = 0;
     beam_search(
-        nodes, query, graph_.entry_points, scratch.beam, [](uint32_t) { return true; }, &visits,
-        UINT64_MAX);
+        nodes, query, entries, scratch.beam, [](uint32_t) { return true; }, &visits, UINT64_MAX);
     progress_.distances.fetch_add(visits, std::memory_order_relaxed);
-    // All expanded nodes are candidates. Those on the way give links that lead out of a cluster.
-    const CandidatePool& pool = scratch.beam.pool;
-    const uint32_t tenth = pool.distance_at(std::min<size_t>(pool.answers(), 10) - 1);
-    for (size_t i = 0; i < scratch.candidates.size(); ++i) {
-        uint64_t& each = scratch.candidates[i];
-        each = make_link(CandidatePool::distance_of(each), CandidatePool::node_of(each));
-        if (i >= scratch.candidates.size() / 2 && link_distance(each) < tenth) ++scratch.late_finds;
-    }
-    std::sort(scratch.candidates.begin(), scratch.candidates.end());
-    set_links(node, scratch.chooser.choose(scratch.candidates, options_.degree));
 }
 
 // If searches still find some of their ten nearest nodes in their second half, longer ones would

@@ -111,6 +111,8 @@ class GraphBuilder {
     base::Status link_batch();
     void link_first(uint32_t end, uint32_t node, size_t worker);
     void link_node(uint32_t node, size_t worker);
+    void search_links(uint32_t node, std::span<const uint32_t> entries, uint32_t ef,
+                      LinkScratch& scratch);
     void adapt_ef(uint32_t searches);
     void choose_links(uint32_t node, size_t worker);
     base::Status link_back(uint32_t first, uint32_t end);

@@ -23,6 +23,22 @@ bool LinkChooser::passed_over(uint32_t node, uint32_t bound) {
     return false;
 }
 
+bool LinkChooser::is_one_cluster(const CandidatePool& pool, uint32_t tenth) const {
+    constexpr size_t kSamples = 8;
+    constexpr std::ptrdiff_t kNearMin = 3;
+    const uint32_t half = pool.bound() / 2;  // the bound of a pool with free places is too large
+    if (measure_ != vector::codes::CodeMeasure::squares || half > tenth) return false;
+    const size_t size = pool.answers();
+    const uint8_t* codes[kSamples];
+    uint32_t distances[kSamples];
+    for (size_t i = 0; i < kSamples; ++i)
+        codes[i] = blocks_.code(pool.node_at((2 * i + 1) * size / (2 * kSamples)));
+    kernel_(blocks_.code(pool.node_at(size - 1)), codes, kSamples, blocks_.shape.code_bytes,
+            distances);
+    return std::ranges::count_if(distances, [half](uint32_t each) { return each < half; }) >=
+           kNearMin;
+}
+
 std::span<const uint32_t> LinkChooser::choose(std::span<const uint64_t> candidates,
                                               uint32_t links_max) {
     chosen_.clear();

@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "core/index/graph/graph_blocks.h"
+#include "core/index/graph/graph_pool.h"
 #include "core/vector/codes/code_distance.h"
 
 namespace grape::index::graph {
@@ -38,6 +39,9 @@ class LinkChooser {
                                           std::span<const uint64_t> candidates, uint32_t links_max);
     // Appends the other nodes to `out` as candidates, with their distances from `node`.
     void measure(uint32_t node, std::span<const uint32_t> others, std::vector<uint64_t>& out);
+    // Whether the pool of a search is full of nodes that are much nearer to each other than to the
+    // query, and at most twice as far away as its tenth result. Only sums of squares are examined.
+    bool is_one_cluster(const CandidatePool& pool, uint32_t tenth) const;
 
   private:
     bool passed_over(uint32_t node, uint32_t bound);

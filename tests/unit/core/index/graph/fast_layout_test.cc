@@ -91,6 +91,66 @@ TEST(FastLayout, leaves_tight_clusters_to_find_enough_results) {
     }
 }
 
+// Like texts of one word: vector i lies in the tight cluster i % kClusters. Like texts of two
+// words, the queries and the last vectors lie between the clusters i and i + 1.
+constexpr uint32_t kClusters = 20, kInClusters = 6000, kBetween = 20;
+TestVectors clusters_and_mixtures() {
+    constexpr uint32_t kDim = 64;
+    std::mt19937_64 random(8);
+    const auto draw = [&](size_t i, bool is_mixed) {
+        std::vector<float> centre(kDim);
+        centre[i % kClusters] = is_mixed ? 0.5F : 1;
+        centre[(i + 1) % kClusters] = is_mixed ? 0.5F : 0;
+        return clumped(random, centre, is_mixed ? 0.002F : 0.025F);
+    };
+    TestVectors out{graph_shape(kDim),
+                    std::vector<uint8_t>((kInClusters + kBetween) * kDim * sizeof(float)),
+                    {}};
+    for (size_t i = 0; i < out.count(); ++i) {
+        vector::encode(draw(i, i >= kInClusters), Datatype::f32, Distance::euclid,
+                       out.stored.data() + i * out.shape.row_bytes());
+    }
+    for (size_t i = 0; i < 100; ++i) out.queries.push_back(draw(i, true));
+    return out;
+}
+
+TEST(FastLayout, finds_results_in_both_clusters_beside_a_query) {
+    TestVectors vectors = clusters_and_mixtures();
+    vectors.stored.resize(kInClusters * vectors.shape.row_bytes());
+    GraphFiles files;
+    const auto section = files.write(build_graph(vectors));
+    for (const auto placement : {storage::Placement::pinned, storage::Placement::cold}) {
+        const auto segment = files.open(section, vectors.shape, placement);
+        EXPECT_GE(
+            GraphTester(vectors).recall(*segment, 10, [](GraphQuery& query) { query.ef = 14; }),
+            0.92);
+    }
+}
+
+TEST(GraphBuilder, links_a_vector_to_both_clusters_beside_it) {
+    const TestVectors vectors = clusters_and_mixtures();
+    GraphBuildOptions options;
+    options.block_bytes_max = 0;  // no further links
+    options.ef = 30;
+    const BuiltGraph graph = build_graph(vectors, options);
+    const auto index_of = [&](uint32_t node) {
+        return TestVectors::index(graph.entries[node].row);
+    };
+    size_t both = 0;
+    for (uint32_t node = 0; node < vectors.count(); ++node) {
+        if (index_of(node) < kInClusters) continue;
+        std::vector<bool> linked(kClusters);
+        const uint8_t* const links = graph.blocks.links(node);
+        for (uint32_t i = 0; i < link_count(links, graph.degree); ++i) {
+            const uint32_t other = index_of(link_at(links, i));
+            if (other < kInClusters) linked[other % kClusters] = true;
+        }
+        both +=
+            linked[index_of(node) % kClusters] && linked[(index_of(node) + 1) % kClusters] ? 1 : 0;
+    }
+    EXPECT_EQ(both, kBetween);
+}
+
 TEST(FastLayout, is_used_only_within_the_size_limit) {
     const TestVectors vectors = vectors_of_rank(graph_shape(256), 100, 12);
     for (const auto& [bytes, bits] : {std::pair{1535u, 0u}, {1536u, 1u}, {2560u, 2u}}) {
