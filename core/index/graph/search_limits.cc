@@ -6,8 +6,9 @@ namespace grape::index::graph {
 
 SearchLimits::SearchLimits(StoppingRule rule, size_t code_bytes, CandidatePool& pool)
     : rule_(rule), code_bytes_(code_bytes), pool_(pool) {
-    constexpr size_t kPoolPerEf = 32;
-    pool.reset(rule.is_fixed || rule.ef > SIZE_MAX / kPoolPerEf ? rule.ef : kPoolPerEf * rule.ef);
+    // The pool has room for near copies. Searches with a low `ef` prefer speed.
+    const size_t per_ef = std::clamp<size_t>(rule.ef / 2, 5, 32);
+    pool.reset(rule.is_fixed || rule.ef > SIZE_MAX / per_ef ? rule.ef : per_ef * rule.ef);
     size_frontier();
 }
 
