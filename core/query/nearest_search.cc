@@ -328,8 +328,10 @@ base::Result<bool> Search::search_graph(bool by_rows) {
     using Sight = index::graph::GraphReply::Sight;
     const bool adapts = query_.effort.ef == 0;
     for (uint64_t more = kept(); adapts && reply.complete && reply.sight != Sight::clear;) {
+        constexpr uint64_t kRoomyEfMin = 64;  // below it, the pool has room for few near copies
+        const bool is_hopeless = reply.sight == Sight::blind && more >= kRoomyEfMin;
         more *= 4;
-        if (reply.sight == Sight::blind || more > graph.count() / 4) return false;
+        if (is_hopeless || more > graph.count() / 4) return false;
         query.ef = static_cast<uint32_t>(more);
         top_ = make_heap();
         GRAPE_ASSIGN(reply, graph_search(graph, query, *space_.scratch));

@@ -343,8 +343,8 @@ void GraphBuilder::link_node(uint32_t node, size_t worker) {
     for (size_t i = candidates.size() / 2; i < candidates.size(); ++i) {
         if (CandidatePool::distance_of(candidates[i]) < tenth) ++scratch.late_finds;
     }
-    // A tight cluster beside the node fills the pool, and hides other clusters that are as near.
-    // Further searches cannot enter it, because its nodes are visited.
+    // A tight cluster next to the node fills the pool, and hides other clusters that are as near.
+    // Further searches skip the nodes that were visited.
     for (uint32_t more = 0; more < kSearchesMore && scratch.chooser.is_one_cluster(pool, tenth);
          ++more) {
         scratch.nodes.clear();

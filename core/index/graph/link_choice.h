@@ -40,7 +40,7 @@ class LinkChooser {
     // Appends the other nodes to `out` as candidates, with their distances from `node`.
     void measure(uint32_t node, std::span<const uint32_t> others, std::vector<uint64_t>& out);
     // Whether the pool of a search is full of nodes that are much nearer to each other than to the
-    // query, and at most twice as far away as its tenth result. Only sums of squares are examined.
+    // query, at distances of at most 2 * `tenth`. False unless distances are sums of squares.
     bool is_one_cluster(const CandidatePool& pool, uint32_t tenth) const;
 
   private:

@@ -114,7 +114,7 @@ TestVectors clusters_and_mixtures() {
     return out;
 }
 
-TEST(FastLayout, finds_results_in_both_clusters_beside_a_query) {
+TEST(FastLayout, finds_results_in_both_clusters_next_to_a_query) {
     TestVectors vectors = clusters_and_mixtures();
     vectors.stored.resize(kInClusters * vectors.shape.row_bytes());
     GraphFiles files;
@@ -127,7 +127,7 @@ TEST(FastLayout, finds_results_in_both_clusters_beside_a_query) {
     }
 }
 
-TEST(GraphBuilder, links_a_vector_to_both_clusters_beside_it) {
+TEST(GraphBuilder, links_a_vector_to_both_clusters_next_to_it) {
     const TestVectors vectors = clusters_and_mixtures();
     GraphBuildOptions options;
     options.block_bytes_max = 0;  // no further links
