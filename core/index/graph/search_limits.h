@@ -2,6 +2,7 @@
 // Not thread-safe: belongs to one search.
 #pragma once
 
+#include <cmath>
 #include <cstring>
 
 #include "core/index/graph/beam_search.h"
