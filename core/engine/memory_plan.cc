@@ -1,9 +1,8 @@
 #include "core/engine/memory_plan.h"
 
-#include <unistd.h>
-
 #include <algorithm>
 
+#include "core/base/machine.h"
 #include "storage/stores/leveldb_store.h"
 
 namespace grape::engine {
@@ -12,11 +11,6 @@ namespace {
 template <typename Size>
 void at_most(Size& size, uint64_t bytes) {
     size = static_cast<Size>(std::min<uint64_t>(size, bytes));
-}
-
-uint64_t system_memory() {
-    return static_cast<uint64_t>(::sysconf(_SC_PHYS_PAGES)) *
-           static_cast<uint64_t>(::sysconf(_SC_PAGESIZE));
 }
 
 }  // namespace
@@ -32,7 +26,7 @@ uint64_t system_memory() {
 base::Result<MemoryPlan> MemoryPlan::make(uint64_t memory_bytes_max, snapshot::Sizes& sizes,
                                           storage::stores::StoreOptions& store) {
     MemoryPlan plan;
-    at_most(sizes.neighbour_codes_max, system_memory() / 4);
+    at_most(sizes.neighbour_codes_max, base::usable_machine().memory_bytes / 4);
     if (memory_bytes_max == 0) return plan;
     if (memory_bytes_max < base::limits::memory_bytes_min) {
         return base::Status::make_limit("memory_bytes_max: ", memory_bytes_max,

@@ -9,6 +9,7 @@
 #include <fstream>
 
 #include "core/base/file.h"
+#include "core/base/machine.h"
 
 namespace grape::engine::strict {
 
@@ -27,14 +28,8 @@ Result<uint64_t> used_memory_percent() {
         return Status::make_unsupported(
             "max_resident_memory_percent: cannot read /proc/self/statm");
     const auto page_bytes = static_cast<uint64_t>(::sysconf(_SC_PAGESIZE));
-    uint64_t total_bytes = static_cast<uint64_t>(::sysconf(_SC_PHYS_PAGES)) * page_bytes;
-    for (const char* path :
-         {"/sys/fs/cgroup/memory.max", "/sys/fs/cgroup/memory/memory.limit_in_bytes"}) {
-        uint64_t bytes = 0;
-        if (std::ifstream(path) >> bytes) total_bytes = std::min(total_bytes, bytes);
-    }
     return (resident - std::min(resident, mapped)) * page_bytes * 100 /
-           std::max<uint64_t>(total_bytes, 1);
+           std::max<uint64_t>(base::usable_machine().memory_bytes, 1);
 }
 
 Result<uint64_t> used_disk_percent(const base::Path& directory) {

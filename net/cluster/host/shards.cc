@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <thread>
 
+#include "core/base/machine.h"
 #include "core/base/nomem.h"
 #include "core/base/random.h"
 #include "net/cluster/host/shard_codec.h"
@@ -43,7 +44,7 @@ Status add_attempt(const base::Path& path) {
 }
 
 uint32_t cores() {
-    return std::max(1u, std::thread::hardware_concurrency());
+    return base::usable_machine().cores;
 }
 
 // Entries are applied during the read, so the index is taken afterwards.

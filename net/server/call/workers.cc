@@ -1,9 +1,9 @@
 #include "net/server/call/workers.h"
 
 #include <algorithm>
-#include <thread>
 #include <utility>
 
+#include "core/base/machine.h"
 #include "core/base/nomem.h"
 #include "net/transport/run_on.h"
 
@@ -18,7 +18,7 @@ constexpr uint32_t kClusterReadsMax = 256;
 constexpr size_t kWaitingMax = 4096;
 
 uint32_t default_reads() {
-    return 2 * std::max(1u, std::thread::hardware_concurrency());
+    return 2 * base::usable_machine().cores;
 }
 
 }  // namespace

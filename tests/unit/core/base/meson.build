@@ -1,6 +1,6 @@
 test_base = executable('test_base',
   'bytes_test.cc', 'cat_test.cc', 'checksum_test.cc', 'chunked_bitset_test.cc', 'datetime_test.cc',
-  'json_test.cc', 'memory_budget_test.cc', 'radix_test.cc', 'status_test.cc',
+  'json_test.cc', 'machine_test.cc', 'memory_budget_test.cc', 'radix_test.cc', 'status_test.cc',
   'thread_pool_test.cc', 'thread_test.cc', 'utf8_test.cc',
   override_options: quick_build,
   include_directories: root_inc,
