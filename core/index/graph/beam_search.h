@@ -112,7 +112,15 @@ bool score_into_pool(Nodes& nodes, const BeamQuery& query, std::span<const uint3
     uint32_t distances[kDegreeMax];
     if (!nodes.codes(fresh.data(), fresh.size(), codes)) return false;
     query.kernel(query.code, codes, fresh.size(), query.code_bytes, distances);
-    for (size_t i = 0; i < fresh.size(); ++i) {
+    // The first loop has no branch that the CPU cannot predict.
+    uint32_t near[kDegreeMax];
+    size_t size = 0;
+    for (uint32_t i = 0, bound = pool.bound(); i < fresh.size(); ++i) {
+        near[size] = i;
+        size += static_cast<size_t>(distances[i] < bound);
+    }
+    for (const uint32_t i : std::span(near, size)) {
+        nodes.prefetch_links(fresh[i]);
         if (distances[i] < pool.bound()) pool.insert(distances[i], fresh[i], may_answer(fresh[i]));
     }
     return true;

@@ -21,13 +21,14 @@
 namespace grape::index::graph {
 
 // Inserts `entry` into the sorted range [first, last), which grows by one, and returns its
-// position. Near the end, one loop is twice as fast as a binary search followed by a move.
+// position. In a short range, one loop is faster than a binary search followed by a move.
 template <typename Entry>
 Entry* insert_sorted(Entry* first, Entry* last, Entry entry) {
-    constexpr std::ptrdiff_t kLoopMax = 64;
     Entry* position = last;
-    if (last - first > kLoopMax && entry < last[-kLoopMax]) {
-        position = std::lower_bound(first, last - kLoopMax, entry);
+    if (auto size = last - first; size > 24) {
+        for (position = first; size > 1; size -= size / 2)  // without branches
+            position += position[size / 2] < entry ? size / 2 : 0;
+        position += *position < entry ? 1 : 0;
         std::copy_backward(position, last, last + 1);
     } else {
         for (; position != first && entry < position[-1]; --position) *position = position[-1];

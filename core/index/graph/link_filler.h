@@ -13,7 +13,7 @@ namespace grape::index::graph {
 class LinkFiller {
   public:
     LinkFiller(Blocks& blocks, vector::codes::CodeMeasure measure)
-        : blocks_(blocks), chooser_(blocks, measure), seen_(blocks.shape.count, kNoNode) {}
+        : blocks_(blocks), chooser_(blocks, measure), paths_(blocks.shape.count) {}
 
     // Leaves an unused slot in front of the new links, so that other workers do not see them yet.
     // Call close_gap() when all nodes are filled. The nodes must have more slots than `degree`.
@@ -22,11 +22,12 @@ class LinkFiller {
 
   private:
     void collect(uint32_t node, uint32_t count);
+    void keep_best_connected();
 
     Blocks& blocks_;
     LinkChooser chooser_;
-    std::vector<uint32_t> seen_;  // by node: the last node that was filled when it was seen
-    std::vector<uint32_t> near_;
+    std::vector<uint8_t> paths_;  // by node; 0 between calls
+    std::vector<uint32_t> found_, near_;
     std::vector<uint64_t> candidates_;
 };
 
