@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "core/base/machine.h"
 #include "core/engine/commit/segment_records.h"
 #include "core/engine/maintenance/graph_vectors.h"
 #include "core/index/graph/graph_builder.h"
@@ -22,7 +23,10 @@ class GraphBuild {
   public:
     GraphBuild(snapshot::Services& services, commit::CommitQueue& commit_queue,
                const GraphPlan& plan, const std::function<bool()>& stop)
-        : services_(services), commit_queue_(commit_queue), plan_(plan), stop_(stop) {}
+        : services_(services),
+          commit_queue_(commit_queue),
+          plan_(plan),
+          stop_([this, &stop] { return stop() || gives_way(); }) {}
     ~GraphBuild();
 
     // Returns false if there are no vectors to add. `anew`: build from scratch instead of extending
@@ -41,6 +45,8 @@ class GraphBuild {
     const snapshot::GraphState* extensible() const;
     Result<bool> suits(const index::graph::CodeScale& scale) const;
     Status create_builder();
+    bool gives_way();
+    void use_all_cores();
     uint64_t block_bytes_max() const;
     bool has_fast_layout() const;
     std::vector<index::SegmentView> current_segments() const;
@@ -52,7 +58,7 @@ class GraphBuild {
     snapshot::Services& services_;
     commit::CommitQueue& commit_queue_;
     const GraphPlan& plan_;
-    const std::function<bool()>& stop_;
+    const std::function<bool()> stop_;
     std::shared_ptr<const snapshot::Snapshot> snapshot_;
     std::shared_ptr<const snapshot::Collection> collection_;
     std::shared_ptr<const snapshot::ShardState> shard_;
@@ -62,8 +68,9 @@ class GraphBuild {
     index::recall::ExactSample sample_;
     base::MemoryHold memory_;
     std::unique_ptr<index::graph::GraphBuilder> builder_;
-    uint64_t kept_ = 0;    // nodes taken from the old graph
-    uint64_t linked_ = 0;  // other nodes
+    uint64_t kept_ = 0;          // nodes taken from the old graph
+    uint64_t linked_ = 0;        // other nodes
+    uint64_t thread_bytes_ = 0;  // the memory of each further thread
     uint64_t file_ = 0;
     storage::BlobIdentity blob_;
     index::SectionLocation location_;
@@ -72,6 +79,7 @@ class GraphBuild {
     snapshot::GraphState marked_graph_;
     std::set<uint64_t> old_files_;
     bool reuses_ = false, handed_over_ = false;
+    bool is_late_ = false;     // too late to give way
     bool floats_fit_ = false;  // whether there is memory for a graph with codes of floats
 };
 
@@ -178,10 +186,15 @@ Status GraphBuild::create_builder() {
     GraphVectors::NewNodes nodes = vectors_->new_nodes(reuses_);
     linked_ = nodes.entries.size();
     kept_ = vectors_->distinct().size() - linked_;
-    options.threads = plan_.threads;
     if (!shape_.has_floats) options.packing = collection_->packing(vector_);
     options.block_bytes_max = block_bytes_max();
     GRAPE_ASSIGN(index::graph::ScratchMaker scratch, hold_memory(options));
+    options.threads = 2;
+    thread_bytes_ =
+        index::graph::GraphBuilder::memory(shape_, options, kept_ + linked_).other_bytes;
+    options.threads = 1;
+    thread_bytes_ -=
+        index::graph::GraphBuilder::memory(shape_, options, kept_ + linked_).other_bytes;
     GRAPE_ASSIGN(builder_, index::graph::GraphBuilder::create(
                                shape_, options, std::move(nodes.entries), std::move(nodes.read),
                                std::move(from), std::move(scratch)));
@@ -215,8 +228,7 @@ std::vector<index::SegmentView> GraphBuild::current_segments() const {
 
 // Reserves the memory of the build. Nodes that do not fit into the budget are put into a mapped
 // scratch file. Vectors with `cold` placement must not be mapped, so their build fails instead.
-// Each thread needs memory of its own: if that is too much, only one thread builds. If it is
-// still too much, the graph gets the compact layout, which needs no projection.
+// If the rest is too much, the graph gets the compact layout, which needs no projection.
 Result<index::graph::ScratchMaker> GraphBuild::hold_memory(
     index::graph::GraphBuildOptions& options) {
     const uint64_t nodes = vectors_->distinct().size();
@@ -228,10 +240,7 @@ Result<index::graph::ScratchMaker> GraphBuild::hold_memory(
         return needed.other_bytes + sources + (may_map ? 0 : needed.block_bytes);
     };
     const auto fits = [&] { return least_bytes() <= services_.build_memory.bytes_max(); };
-    options.threads = 1;
     if (!fits()) options.block_bytes_max = 0;
-    options.threads = plan_.threads;
-    if (!fits()) options.threads = 1;
     if (!fits()) {
         // Builds get 3/16 of the limit (core/engine/memory_plan.cc).
         return Status::make_nomem("memory_bytes_max: too small to build a graph of ", nodes,
@@ -247,12 +256,35 @@ Result<index::graph::ScratchMaker> GraphBuild::hold_memory(
         [this](size_t size_bytes) { return services_.blobs->scratch(size_bytes); });
 }
 
+// A build that has all vectors goes on.
+bool GraphBuild::gives_way() {
+    if (!plan_.may_give_way || is_late_ || !plan_.is_awaited()) return false;
+    uint64_t current = 0;
+    for (const index::SegmentView& segment : current_segments()) current += segment.current();
+    is_late_ = current == segments().current();
+    return !is_late_;
+}
+
+// As far as there is memory for their threads.
+void GraphBuild::use_all_cores() {
+    const uint32_t cores = base::usable_machine().cores;
+    uint32_t threads = 1;
+    while (threads < cores && memory_.grow(thread_bytes_, "graph").ok()) ++threads;
+    builder_->set_threads(threads);
+}
+
 Status GraphBuild::build(GraphCounts& counts) {
+    bool is_awaited = false;
     const index::graph::GraphProgress& progress = builder_->progress();
     counts.building = linked_;
     const Status built = builder_->run([&] {
         const uint64_t linked = progress.nodes_linked;
         counts.building_linked = linked - std::min(linked, kept_);
+        is_late_ = is_late_ || 4 * counts.building_linked >= 3 * linked_;
+        if (!is_awaited && plan_.is_awaited()) {
+            is_awaited = true;
+            use_all_cores();
+        }
         if (segments().partitions->take_request()) {
             segments().partitions->build(current_segments(), collection_->graph_shape(vector_),
                                          services_.pinned_memory, stop_);

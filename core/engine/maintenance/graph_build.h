@@ -33,7 +33,11 @@ struct GraphCounts {
 struct GraphPlan {
     uint32_t collection = 0;
     uint32_t vector_id = 0;
-    uint32_t threads = 1;
+    // Whether `optimize` waits for this build, which then uses all cores.
+    std::function<bool()> is_awaited;
+    // Whether an awaited build ends with Code::cancelled instead, if another one would have to
+    // follow it and much of its work is still to do.
+    bool may_give_way = false;
 };
 
 // `stop` is called often. If it returns true, the build ends with Code::cancelled and changes

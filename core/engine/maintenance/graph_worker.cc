@@ -3,7 +3,6 @@
 #include <algorithm>
 #include <chrono>
 #include <new>
-#include <thread>
 
 #include "core/base/nomem.h"
 #include "core/engine/maintenance/unused_indexes.h"
@@ -91,8 +90,10 @@ void GraphWorker::loop() {
             const base::MutexLock lock(mutex_);
             return stopping_ || paused_;
         };
-        end_task(*task,
-                 base::catch_nomem([&] { return update(task->collection, percent, 1, stop); }));
+        end_task(*task, base::catch_nomem([&] {
+            const auto is_awaited = [this] { return optimizing_ != 0; };
+            return update({task->collection, 0, is_awaited, true}, percent, stop);
+        }));
     }
 }
 
@@ -103,7 +104,7 @@ std::optional<GraphWorker::Task> GraphWorker::next_task(uint32_t last) {
     const base::MutexLock lock(mutex_);
     while (!stopping_) {
         const auto next = waiting_.upper_bound(last);
-        if (paused_ || next == waiting_.end()) {
+        if (paused_ || optimizing_ != 0 || next == waiting_.end()) {
             if (paused_ || waiting_.empty()) {
                 wake_.wait(mutex_);
             } else {
@@ -143,8 +144,8 @@ void GraphWorker::note_failure(uint32_t collection, const Status& failure) const
 }
 
 // Builds the graphs of the collection that are due.
-Status GraphWorker::update(uint32_t collection, uint64_t percent, uint32_t threads,
-                           const std::function<bool()>& stop) {
+Status GraphWorker::update(GraphPlan plan, uint64_t percent, const std::function<bool()>& stop) {
+    const uint32_t collection = plan.collection;
     const base::MutexLock build(build_mutex_);
     std::vector<uint32_t> due;
     bool in_files = false, cleans = percent == 0;
@@ -171,8 +172,9 @@ Status GraphWorker::update(uint32_t collection, uint64_t percent, uint32_t threa
     if (!due.empty() && !in_files) GRAPE_TRY(background_.flush_collection(collection));
     Status refused;
     for (const uint32_t vector_id : due) {
-        Status built = build_graph(services_, commit_queue_, background_.work_mutex(),
-                                   {collection, vector_id, threads}, stop, counts_);
+        plan.vector_id = vector_id;
+        Status built =
+            build_graph(services_, commit_queue_, background_.work_mutex(), plan, stop, counts_);
         // After Code::nomem, continue: the next graph may need less memory.
         if (!built.ok() && built.code() != base::Code::nomem) return built;
         if (refused.ok()) refused = std::move(built);
@@ -181,7 +183,9 @@ Status GraphWorker::update(uint32_t collection, uint64_t percent, uint32_t threa
 }
 
 Status GraphWorker::optimize(std::optional<uint32_t> only, const std::function<bool()>& stop) {
-    const uint32_t threads = std::max(1u, std::thread::hardware_concurrency());
+    ++optimizing_;
+    const std::unique_ptr<GraphWorker, void (*)(GraphWorker*)> ends(
+        this, [](GraphWorker* worker) { --worker->optimizing_; });
     std::vector<uint32_t> all;
     services_.snapshots.current()->state().collections.for_each(
         [&](uint32_t number, const std::shared_ptr<const snapshot::CollectionState>& collection) {
@@ -190,7 +194,7 @@ Status GraphWorker::optimize(std::optional<uint32_t> only, const std::function<b
             all.push_back(number);
         });
     for (const uint32_t number : all) {
-        const Status updated = update(number, 0, threads, stop);
+        const Status updated = update({number, 0, [] { return true; }}, 0, stop);
         // Not an error: vectors without a graph are scanned. The other collections still get their
         // graphs.
         if (updated.code() == base::Code::nomem) {

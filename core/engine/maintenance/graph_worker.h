@@ -55,8 +55,8 @@ class GraphWorker final : public commit::CommitObserver {
     void loop() GRAPE_EXCLUDES(mutex_);
     std::optional<Task> next_task(uint32_t last) GRAPE_EXCLUDES(mutex_);
     void end_task(const Task& task, const base::Status& outcome) GRAPE_EXCLUDES(mutex_);
-    base::Status update(uint32_t collection, uint64_t percent, uint32_t threads,
-                        const std::function<bool()>& stop) GRAPE_EXCLUDES(build_mutex_);
+    base::Status update(GraphPlan plan, uint64_t percent, const std::function<bool()>& stop)
+        GRAPE_EXCLUDES(build_mutex_);
     void note_failure(uint32_t collection, const base::Status& failure) const;
 
     snapshot::Services& services_;
@@ -64,7 +64,8 @@ class GraphWorker final : public commit::CommitObserver {
     Background& background_;
     GraphCounts counts_;
     base::Thread thread_;
-    base::Mutex build_mutex_;  // locked before mutex_
+    base::Mutex build_mutex_;              // locked before mutex_
+    std::atomic<uint32_t> optimizing_{0};  // running calls; no background build starts meanwhile
 
     base::Mutex mutex_;
     base::Condition wake_, changed_;

@@ -99,7 +99,8 @@ GraphBuilder::GraphBuilder(const GraphShape& shape, const GraphBuildOptions& opt
     : options_(options),
       formats_(possible_formats(shape, options)),
       read_(std::move(read)),
-      ef_(options.ef) {
+      ef_(options.ef),
+      threads_(options.threads) {
     graph_.shape = shape;
     graph_.degree = options.degree;
 }
@@ -125,8 +126,8 @@ GraphBuilder::Memory GraphBuilder::memory(const GraphShape& shape, const GraphBu
              : packing::CodePacker::packed_bytes(options.packing, shape.code_bytes()));
     const uint64_t sample =
         uint64_t{scale_sample(shape, count)} * (shape.row_bytes() + 4u * shape.code_dims());
-    const uint64_t worker = count / 8 + (fills ? 4 * count : 0) + 128u * options.ef +
-                            16u * shape.code_dims() + (1u << 20);
+    const uint64_t worker =
+        count / 8 + (fills ? count : 0) + 128u * options.ef + 16u * shape.code_dims() + (1u << 20);
     const uint32_t dims = projected_dims(formats);
     const uint64_t projection =
         dims == 0 ? 0 : Projection::training_bytes(shape, dims) + dims * count;
@@ -162,10 +163,6 @@ Result<std::unique_ptr<GraphBuilder>> GraphBuilder::create(const GraphShape& sha
         GRAPE_TRY(blocks.memory.allocate(blocks.shape.bytes()));
     }
     out->place_new(std::move(entries));
-    out->workers_ = std::make_unique<Workers>(std::clamp(options.threads, 1u, kThreadsMax));
-    for (size_t i = 0; i < out->workers_->count(); ++i) {
-        out->scratch_.push_back(std::make_unique<LinkScratch>(blocks, shape.link_measure()));
-    }
     out->step_ = out->kept_ != 0 ? Step::reuse : Step::train;
     return out;
 }
@@ -183,10 +180,20 @@ void GraphBuilder::place_new(std::vector<VectorEntry> entries) {
     for (uint32_t i = 0; i < count; ++i) graph_.entries[node_of_[i]] = entries[i];
 }
 
+void GraphBuilder::start_workers() {
+    workers_ = std::make_unique<Workers>(std::clamp(threads_, 1u, kThreadsMax));
+    while (scratch_.size() < workers_->count()) {
+        scratch_.push_back(
+            std::make_unique<LinkScratch>(graph_.blocks, graph_.shape.link_measure()));
+    }
+    threads_started_ = threads_;
+}
+
 Status GraphBuilder::run(const std::function<bool()>& stop) {
     stop_ = &stop;
     while (step_ != Step::done) {
         if (stop && stop()) return Status::make_cancelled("graph build: stopped");
+        if (threads_ != threads_started_) start_workers();
         GRAPE_TRY(step());
     }
     return {};

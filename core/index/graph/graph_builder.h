@@ -71,6 +71,8 @@ class GraphBuilder {
     // next call continues from there. `stop` is called up to thousands of times per second. It may
     // block to pause the build, but other worker threads then still finish the current step.
     base::Status run(const std::function<bool()>& stop = {});
+    // Changes the number of threads from the next step on. `stop` may call it.
+    void set_threads(uint32_t threads) { threads_ = threads; }
     // Moves the finished graph out. Call it once, after run() has succeeded.
     BuiltGraph take();
 
@@ -102,6 +104,7 @@ class GraphBuilder {
 
     GraphBuilder(const GraphShape& shape, const GraphBuildOptions& options, ReadVectors read);
     void place_new(std::vector<VectorEntry> entries);
+    void start_workers();
     base::Status step();
     base::Status reuse();
     base::Status train();
@@ -131,6 +134,7 @@ class GraphBuilder {
     const std::vector<NeighbourFormat> formats_;  // the possible ones
     const ReadVectors read_;
     uint32_t ef_;
+    uint32_t threads_, threads_started_ = 0;
     GraphReuse reuse_;
     BuiltGraph graph_;
     Step step_ = Step::reuse;

@@ -35,6 +35,28 @@ TEST(GraphWorker, tries_again_a_minute_after_a_failure) {
     worker.stop();
 }
 
+TEST(GraphWorker, an_awaited_build_gives_way_only_if_it_lacks_vectors) {
+    for (const bool lacks : {false, true}) {
+        EngineParts parts(sizes_for_graphs());
+        Background background(parts.services(), *parts.commit_queue, *parts.garbage_collector);
+        ASSERT_TRUE(parts.commit_queue->run(*parts.change_of({pairs("points", 0, 1000)})).ok());
+        const uint32_t number =
+            (*parts.services().snapshots.current()->find("points"))->collection->number();
+        ASSERT_TRUE(background.flush_collection(number).ok());
+        bool adds = lacks;
+        const auto stop = [&] {
+            return std::exchange(adds, false) &&
+                   !parts.commit_queue->run(*parts.change_of({pairs("points", 1000, 9)})).ok();
+        };
+        GraphCounts counts;
+        const Status built =
+            build_graph(parts.services(), *parts.commit_queue, background.work_mutex(),
+                        {number, 0, [] { return true; }, true}, stop, counts);
+        EXPECT_EQ(built.code(), lacks ? base::Code::cancelled : base::Code::ok);
+        EXPECT_EQ(counts.vectors_linked, lacks ? 0u : 1000u);
+    }
+}
+
 // Imports points with background work disabled, so that no graph is built.
 void import_points(Graphs& graphs) {
     TestDatabase database(graphs.path(), sizes_for_graphs());
