@@ -68,6 +68,9 @@ class Blob {
     // A faster read() for bytes that are in memory and verified already. Returns null for others.
     // The range must be valid.
     virtual const uint8_t* peek(uint64_t /*offset*/, uint64_t /*size*/) const { return nullptr; }
+    // A hint that read() will follow. The reads of several hints run at the same time. The range
+    // must be valid.
+    virtual void announce(uint64_t /*offset*/, uint64_t /*size*/) const {}
     // Reads the whole file again and verifies every page.
     virtual base::Status verify() const = 0;
     // Memory that this blob uses: allocated bytes, and bytes of its memory-mapped file.

@@ -220,7 +220,7 @@ void search_unindexed(const Work& work, const std::shared_ptr<index::graph::Grap
     }
     const index::SegmentView view{memory, rows, {}};
     const index::FlatShape shape{work.shape.datatype, work.shape.distance, work.shape.dim};
-    index::unindexed::UnindexedVectors unindexed(segment);
+    index::unindexed::UnindexedVectors unindexed(shape);
     const double start = cpu_seconds();
     if (!unindexed.encode({&view, 1}).ok()) std::exit(1);
     const double encoded = cpu_seconds() - start;
@@ -241,7 +241,7 @@ void search_unindexed(const Work& work, const std::shared_ptr<index::graph::Grap
             const double reached = cpu_seconds();
             const index::FlatQuery flat{query.query, &top};
             const base::Status searched = way == 0
-                                              ? unindexed.search({&view, 1}, shape, flat)
+                                              ? unindexed.search({&view, 1}, flat)
                                               : index::flat_search({&view, 1}, shape, {&flat, 1});
             scanned += cpu_seconds() - reached;
             walked += reached - began;

@@ -303,6 +303,14 @@ Status File::sync_range([[maybe_unused]] uint64_t offset, [[maybe_unused]] uint6
     return {};
 }
 
+void File::begin_reading([[maybe_unused]] uint64_t offset,
+                         [[maybe_unused]] uint64_t size_bytes) const {
+#ifdef POSIX_FADV_WILLNEED
+    ::posix_fadvise(descriptor_, static_cast<off_t>(offset), static_cast<off_t>(size_bytes),
+                    POSIX_FADV_WILLNEED);
+#endif
+}
+
 Status File::begin_writing(uint64_t offset, uint64_t size_bytes) {
     return sync_range(offset, size_bytes, kBeginWriting);
 }

@@ -76,6 +76,8 @@ class File {
     Result<uint64_t> size() const;
     // Fills `out`. Returns Code::corrupt if the file ends before that.
     Status read_at(uint64_t offset, MutableBytes out) const;
+    // Asks the system to load a range into its cache, and does not wait for it.
+    void begin_reading(uint64_t offset, uint64_t size_bytes) const;
     // Writes the pieces one after another, starting at `offset`.
     Status write_at(uint64_t offset, std::span<const Bytes> pieces);
     Status write_at(uint64_t offset, Bytes bytes);

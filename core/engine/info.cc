@@ -4,6 +4,7 @@
 
 #include "core/engine/maintenance/graph_choice.h"
 #include "core/engine/read/shard_reader.h"
+#include "core/index/partition/partition_search.h"
 #include "core/query/field_order.h"
 #include "core/vector/distance.h"
 
@@ -29,12 +30,30 @@ Result<std::vector<reply::CollectionInfo::FieldInfo>> field_infos(const read::Sh
     return out;
 }
 
+reply::CollectionInfo::GraphInfo partition_info(const index::partition::PartitionIndex& index,
+                                                float target) {
+    reply::CollectionInfo::GraphInfo info;
+    info.layout = "partitions";
+    info.method = target >= 1 ? "scan" : "partitions";
+    info.codes = "quantized";
+    info.file_bytes = index.blob().identity().size_bytes;
+    info.recall =
+        index::partition::measured_recall(target != 0 ? target : index::partition::kDefaultRecall);
+    return info;
+}
+
 std::vector<reply::CollectionInfo::GraphInfo> graph_infos(const snapshot::Collection& collection,
                                                           const snapshot::ShardState& state) {
     std::vector<reply::CollectionInfo::GraphInfo> out;
     for (uint32_t vector = 0; vector < state.vectors.size(); ++vector) {
-        if (!state.vectors[vector].graph) continue;
-        const index::graph::GraphSegment& graph = *state.vectors[vector].graph->segment;
+        const snapshot::VectorSegments& segments = state.vectors[vector];
+        if (!segments.graph && segments.partitions) {
+            const float target = collection.recall();
+            out.push_back(partition_info(*segments.partitions->index, target));
+            out.back().vector = collection.vector(vector).name;
+        }
+        if (!segments.graph) continue;
+        const index::graph::GraphSegment& graph = *segments.graph->segment;
         reply::CollectionInfo::GraphInfo& info = out.emplace_back();
         info.vector = collection.vector(vector).name;
         info.layout = graph.neighbours().bits != 0 ? "fast" : "compact";
@@ -72,13 +91,14 @@ Result<reply::CollectionInfo> collection_info(const snapshot::Services& services
                  read::ShardReader::open(services, snapshot, request.collection));
     GRAPE_ASSIGN(out.fields, field_infos(*reader));
     out.points_count = state.rows.live();
-    if (maintenance::is_graph_due(services.sizes, *found->collection, state,
+    if (maintenance::is_index_due(services.sizes, *found->collection, state,
                                   maintenance::kUnindexedPercentIdle)) {
         out.status = "yellow";
     }
     for (uint32_t vector = 0; vector < state.vectors.size(); ++vector) {
         const snapshot::VectorSegments& segments = state.vectors[vector];
-        const uint64_t all = segments.current(), indexed = all - segments.unindexed();
+        const uint64_t all = segments.current(),
+                       indexed = all - segments.unindexed() + segments.partitioned();
         out.vector_counts.push_back({found->collection->vector(vector).name, all, indexed});
         out.segments_count += segments.all.size();
         out.vectors += all;

@@ -20,13 +20,16 @@ void at_most(Size& size, uint64_t bytes) {
 // - 1 for a running flush
 // - 3 for LevelDB: two memtables, the block cache and table metadata
 // - 4 for requests and replies
-// - 3 for graph builds
+// - 3 for builds of graphs and partitions
 // - 1 for pinned files and the codes of unindexed vectors
 // - 1 for cached results of payload indexes
 base::Result<MemoryPlan> MemoryPlan::make(uint64_t memory_bytes_max, snapshot::Sizes& sizes,
                                           storage::stores::StoreOptions& store) {
     MemoryPlan plan;
-    at_most(sizes.neighbour_codes_max, base::usable_machine().memory_bytes / 4);
+    const uint64_t usable_bytes = base::usable_machine().memory_bytes;
+    at_most(sizes.neighbour_codes_max, usable_bytes / 4);
+    at_most(sizes.graph_bytes_max, usable_bytes / 2);
+    at_most(sizes.partition_build_bytes_max, usable_bytes / 8);
     if (memory_bytes_max == 0) return plan;
     if (memory_bytes_max < base::limits::memory_bytes_min) {
         return base::Status::make_limit("memory_bytes_max: ", memory_bytes_max,
@@ -41,6 +44,7 @@ base::Result<MemoryPlan> MemoryPlan::make(uint64_t memory_bytes_max, snapshot::S
     at_most(sizes.batch_bytes, part / 2);
     at_most(sizes.transaction_bytes_max, part);
     at_most(sizes.neighbour_codes_max, part);
+    at_most(sizes.graph_build_bytes_max, 3 * part);
     at_most(store.write_buffer_bytes, 3 * part / 4);
     at_most(store.block_cache_bytes, part);
     plan.requests_bytes_max = 4 * part;

@@ -11,7 +11,7 @@ engine_lib = static_library('grape_engine', 'backup/backup.cc', 'backup/shard_co
   'maintenance/field_compaction.cc', 'maintenance/garbage_collector.cc',
   'maintenance/gathered_vectors.cc',
   'maintenance/graph_build.cc', 'maintenance/graph_choice.cc', 'maintenance/graph_vectors.cc',
-  'maintenance/graph_worker.cc',
+  'maintenance/graph_worker.cc', 'maintenance/index_marks.cc', 'maintenance/partition_build.cc',
   'maintenance/row_reuse.cc', 'memory_plan.cc', 'read/example_reader.cc',
   'read/explain_query.cc', 'read/idf_weights.cc', 'read/order_field.cc', 'read/query_groups.cc', 'read/query_planner.cc',
   'read/read_changes.cc', 'read/read_fields.cc', 'read/read_points.cc', 'read/search_matrix.cc', 'read/search_points.cc',
@@ -37,9 +37,9 @@ engine_lib = static_library('grape_engine', 'backup/backup.cc', 'backup/shard_co
   'run_erase.cc', 'run_upgrade.cc', 'upgrade/convert.cc', 'upgrade/old_database.cc', 'upgrade/old_vectors.cc',
   cpp_args: '-DGRAPE_VERSION="@0@"'.format(meson.project_version()),
   include_directories: root_inc,
-  dependencies: [base_dep, payload_dep, vector_dep, index_dep, graph_dep, unindexed_dep, recall_dep, sparse_dep, query_dep, formula_dep, request_dep, reply_dep, storage_dep],
+  dependencies: [base_dep, payload_dep, vector_dep, index_dep, graph_dep, partition_dep, unindexed_dep, recall_dep, sparse_dep, query_dep, formula_dep, request_dep, reply_dep, storage_dep],
   implicit_include_directories: false,
   gnu_symbol_visibility: 'hidden', pic: true,
 )
 engine_dep = declare_dependency(link_with: engine_lib, include_directories: root_inc,
-  dependencies: [base_dep, payload_dep, vector_dep, index_dep, graph_dep, unindexed_dep, recall_dep, sparse_dep, query_dep, formula_dep, request_dep, reply_dep, storage_dep])
+  dependencies: [base_dep, payload_dep, vector_dep, index_dep, graph_dep, partition_dep, unindexed_dep, recall_dep, sparse_dep, query_dep, formula_dep, request_dep, reply_dep, storage_dep])

@@ -47,6 +47,10 @@ FileNumbers graphs_with_deleted_nodes(const snapshot::Snapshot& snapshot) {
             const auto shard = collection->shard->loaded();
             if (shard == nullptr) return;
             for (const snapshot::VectorSegments& each : shard->vectors) {
+                if (each.partitions &&
+                    (each.outdated_entries() != 0 || each.partitions->index->facts().has_traces)) {
+                    files.insert(each.partitions->index->blob().identity().file_number);
+                }
                 if (!each.graph || each.graph->deleted.count() == 0) continue;
                 files.insert(each.graph->segment->blob().identity().file_number);
             }

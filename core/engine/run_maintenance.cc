@@ -40,6 +40,7 @@ void load_mapped_pages(const snapshot::VectorSegments& segments) {
             load(static_cast<const index::VectorFile&>(*segment.data).blob());
     }
     if (segments.graph) load(segments.graph->segment->blob());
+    if (segments.partitions) load(segments.partitions->index->blob());
 }
 
 }  // namespace

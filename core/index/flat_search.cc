@@ -18,7 +18,7 @@ struct Scan {
 
     bool skips(const SegmentView& segment, uint32_t position) const {
         return segment.deleted.test(position) ||
-               (scope == FlatScope::unindexed && segment.indexed.test(position));
+               (scope == FlatScope::unindexed && segment.is_covered(position));
     }
 };
 
@@ -85,7 +85,7 @@ Status flat_search(std::span<const SegmentView> segments, const FlatShape& shape
     Scan scan{shape, vector::score_block(shape.datatype, shape.distance), scope, {}};
     for (const SegmentView& segment : segments) {
         const bool any =
-            scope == FlatScope::all ? segment.current() != 0 : segment.unindexed() != 0;
+            scope == FlatScope::all ? segment.current() != 0 : segment.uncovered() != 0;
         if (any) GRAPE_TRY(search_segment(segment, 0, segment.length, scan, queries));
     }
     return {};

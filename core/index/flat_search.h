@@ -31,6 +31,7 @@ struct FlatShape {
     uint32_t dim = 0;
 };
 
+// `unindexed`: the vectors that are neither in the graph nor in the partitions.
 enum class FlatScope : uint8_t { all, unindexed };
 base::Status flat_search(std::span<const SegmentView> segments, const FlatShape& shape,
                          std::span<const FlatQuery> queries, FlatScope scope = FlatScope::all);

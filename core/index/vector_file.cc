@@ -254,6 +254,11 @@ const uint8_t* VectorFile::peek(uint32_t position) const {
     return blob_->peek(vectors_at_ + position * bytes, bytes);
 }
 
+void VectorFile::announce(uint32_t position) const {
+    const uint64_t bytes = shape_.dense_bytes();
+    blob_->announce(vectors_at_ + position * bytes, bytes);
+}
+
 Status VectorFile::rows(uint32_t first, std::span<uint32_t> rows) const {
     return read_column<uint32_t>(*blob_, rows_at_ + 4 * uint64_t{first}, rows.size(),
                                  [&](size_t i, uint32_t row) { rows[i] = row; });

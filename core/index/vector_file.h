@@ -48,6 +48,7 @@ class VectorFile final : public VectorSegment {
     uint32_t row_bytes() const override { return shape_.row_bytes(); }
     base::Result<VectorBlock> block(uint32_t first, uint32_t count_max) const override;
     const uint8_t* peek(uint32_t position) const override;
+    void announce(uint32_t position) const override;
     base::Status rows(uint32_t first, std::span<uint32_t> rows) const override;
     base::Status entries(uint32_t first, std::span<VectorEntry> entries) const override;
     bool in_file() const override { return true; }

@@ -86,6 +86,8 @@ class VectorSegment {
     virtual base::Result<VectorBlock> block(uint32_t first, uint32_t count_max) const = 0;
     // A faster block() for one dense vector. Returns null if that is needed instead.
     virtual const uint8_t* peek(uint32_t /*position*/) const { return nullptr; }
+    // A hint that block() will soon be called for one dense vector.
+    virtual void announce(uint32_t /*position*/) const {}
     // Reads the rows of the positions from `first` on; entries() also reads their versions.
     virtual base::Status rows(uint32_t first, std::span<uint32_t> rows) const = 0;
     virtual base::Status entries(uint32_t first, std::span<VectorEntry> entries) const = 0;
@@ -103,10 +105,19 @@ struct SegmentView {
     base::ChunkedBitset deleted;       // deleted or replaced positions
     base::ChunkedBitset indexed = {};  // positions that the graph indexes
     uint32_t deleted_indexed = 0;      // positions in both sets
+    // The same for the partitions. No position is both indexed and partitioned.
+    base::ChunkedBitset partitioned = {};
+    uint32_t deleted_partitioned = 0;
 
     uint32_t current() const { return length - deleted.count(); }
     // Number of vectors that are neither deleted nor indexed by the graph.
     uint32_t unindexed() const { return current() - (indexed.count() - deleted_indexed); }
+    uint32_t current_partitioned() const { return partitioned.count() - deleted_partitioned; }
+    // Number of unindexed vectors that are not in the partitions either.
+    uint32_t uncovered() const { return unindexed() - current_partitioned(); }
+    bool is_covered(uint32_t position) const {
+        return indexed.test(position) || partitioned.test(position);
+    }
     // Size of all vectors.
     uint64_t stored_bytes() const { return data->stored_bytes(length); }
     // Size of the deleted vectors. An estimate if vectors have different sizes.
@@ -118,6 +129,7 @@ struct SegmentView {
     bool mark_deleted(uint32_t position, uint64_t writer) {
         if (!deleted.set(position, writer)) return false;
         if (indexed.test(position)) ++deleted_indexed;
+        if (partitioned.test(position)) ++deleted_partitioned;
         return true;
     }
 };

@@ -4,8 +4,8 @@ query_lib = static_library('grape_query',
   'row_counts.cc', 'row_filter.cc', 'row_sets.cc', 'run_stage.cc', 'slice.cc', 'text_check.cc',
   'text_ranking.cc', 'value_check.cc', 'facet.cc', 'scalars.cc',
   include_directories: root_inc,
-  dependencies: [base_dep, payload_dep, index_dep, graph_dep, unindexed_dep, sparse_dep],
+  dependencies: [base_dep, payload_dep, index_dep, graph_dep, partition_dep, unindexed_dep, sparse_dep],
   implicit_include_directories: false,
   gnu_symbol_visibility: 'hidden', pic: true,
 )
-query_dep = declare_dependency(link_with: query_lib, dependencies: [base_dep, payload_dep, index_dep, graph_dep, unindexed_dep, sparse_dep])
+query_dep = declare_dependency(link_with: query_lib, dependencies: [base_dep, payload_dep, index_dep, graph_dep, partition_dep, unindexed_dep, sparse_dep])

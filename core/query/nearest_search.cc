@@ -6,7 +6,7 @@
 #include <limits>
 
 #include "core/index/graph/search_limits.h"
-#include "core/index/unindexed/segment_partitions.h"
+#include "core/index/partition/partition_search.h"
 #include "core/index/unindexed/unindexed_search.h"
 #include "core/query/row_filter.h"
 #include "core/vector/convert.h"
@@ -33,6 +33,8 @@ std::vector<Hit> hits_of(const std::vector<index::Candidate>& candidates,
 // Looking up the vector of a single row and scoring it costs about this many times as much as
 // scoring one vector in a scan of all segments.
 constexpr uint64_t kScanPerRow = 8;
+// And as much as comparing this many codes of partitions, in memory and from a file.
+constexpr uint64_t kCodesPerRow = 64, kColdCodesPerRow = 256;
 // With at most this many rows, comparing their codes first does not pay off.
 constexpr uint64_t kCodesRowsMin = 128;
 // If a filter has to read payloads, it is applied to the candidates after the graph search, which
@@ -81,6 +83,10 @@ class Search {
     // is not possible or too slow; the caller must then scan all segments.
     base::Result<bool> try_alone() {
         if (wanted() == 0) return true;
+        if (space_.is_searched != nullptr && !space_.is_searched->load(std::memory_order_relaxed) &&
+            !is_exact()) {
+            space_.is_searched->store(true, std::memory_order_relaxed);
+        }
         const SearchWay first = way();
         if (first == SearchWay::rows) {
             GRAPE_TRY(search_possible());
@@ -98,23 +104,24 @@ class Search {
         return true;
     }
     SearchWay way() const {
-        if (space_.graph == nullptr && uses_partitions()) return SearchWay::partitions;
+        if (space_.partitions != nullptr && space_.partitions->is_damaged()) return exact_way();
+        if (space_.graph == nullptr) return uses_partitions() ? SearchWay::partitions : exact_way();
         // A search that keeps many of the vectors as candidates is slower than a scan.
-        const bool uses_graph = space_.graph != nullptr && !space_.graph->is_damaged() &&
-                                !is_exact() && default_ef() != 0 &&
+        const bool uses_graph = !space_.graph->is_damaged() && !is_exact() && default_ef() != 0 &&
                                 kept() * 4 <= space_.graph->count() - space_.graph->zero_nodes();
-        if (!uses_graph) return few_rows(kScanPerRow) ? SearchWay::rows : SearchWay::scan;
+        if (!uses_graph) return exact_way();
         if (query_.filter == nullptr) return SearchWay::graph;
         const uint64_t rows = query_.filter->count_max();
         if (rows <= kCodesRowsMin) return SearchWay::rows;
         if (expected_visits() <= visits_like_rows()) return SearchWay::graph;
         if (has_codes()) return SearchWay::codes;
-        return few_rows(kScanPerRow) ? SearchWay::rows : SearchWay::scan;
+        return exact_way();
     }
     std::optional<float> expected_recall() const {
         const SearchWay first = way();
         if (first == SearchWay::rows || first == SearchWay::scan) return 1.0F;
-        if (first == SearchWay::partitions) return std::nullopt;
+        if (first == SearchWay::partitions)
+            return index::partition::measured_recall(reach_recall());
         const float measured = space_.graph->recall().recall_at(ef() != 0 ? ef() : default_ef());
         return measured == 0 ? std::nullopt : std::optional(measured);
     }
@@ -151,10 +158,14 @@ class Search {
     double visits_like_rows() const {
         return static_cast<double>(matching()) / costs_of(*space_.graph).rows_per_visit;
     }
+    SearchWay exact_way() const {
+        return few_rows(kScanPerRow) ? SearchWay::rows : SearchWay::scan;
+    }
+    // Without a graph. Under a selective filter, a search scans most partitions.
     bool uses_partitions() const {
-        return space_.partitions != nullptr && !is_exact() && query_.filter == nullptr &&
-               target() <= index::graph::RecallCurve::default_target &&
-               space_.partitions->can_search(space_.segments);
+        if (space_.partitions == nullptr || is_exact() || wanted() * 16 > current_) return false;
+        const bool is_cold = space_.partitions->blob().placement() == storage::Placement::cold;
+        return !few_rows(is_cold ? kColdCodesPerRow : kCodesPerRow);
     }
     uint64_t wanted() const { return candidates_wanted(query_, current_); }
     // The maximum number of vectors that can match the filter, regardless of the query's limit.
@@ -186,6 +197,7 @@ class Search {
     }
     uint32_t default_ef() const;
     uint32_t ef() const;
+    float reach_recall() const;
     double expected_visits() const;
     base::Result<bool> try_partitions();
     base::Result<bool> try_graph(SearchWay way);
@@ -264,25 +276,40 @@ double Search::expected_visits() const {
     return static_cast<double>(candidates) * costs_of(*space_.graph).visits_per_kept / share;
 }
 
+// The recall for the partitions. An `ef` counts as much as in a typical graph.
+float Search::reach_recall() const {
+    const uint32_t ef = query_.effort.ef;
+    if (ef == 0) return target() != 0 ? target() : index::partition::kDefaultRecall;
+    return 1 - 1.28F / static_cast<float>(ef);
+}
+
+// Searches the vectors that are not in the graph.
 base::Status Search::search_unindexed() {
     const index::FlatQuery query = flat();
-    std::span<const index::SegmentView> segments = space_.segments;
-    std::vector<index::SegmentView> others;
-    if (uses_partitions()) {
-        // A graph search keeps about ten candidates for each result.
-        const uint64_t results = std::max<uint64_t>(wanted(), query_.effort.ef / 10);
-        GRAPE_ASSIGN(others, space_.partitions->search(segments, query, results));
-        segments = others;
+    if (space_.partitions != nullptr) {
+        const auto find = [this](const index::partition::Estimate& entry) {
+            index::partition::Place place{.row = entry.item};
+            const index::SegmentView* const segment =
+                space_.shard.locate(space_.vector, place.row, &place.position);
+            if (segment != nullptr && segment->partitioned.test(place.position)) {
+                place.data = segment->data.get();
+            }
+            return place;
+        };
+        GRAPE_TRY(index::partition::search_partitions(*space_.partitions, query, find,
+                                                      reach_recall(), wanted()));
     }
-    if (space_.unindexed != nullptr) return space_.unindexed->search(segments, space_.shape, query);
-    return index::flat_search(segments, space_.shape, std::span(&query, 1),
+    if (space_.unindexed != nullptr) return space_.unindexed->search(space_.segments, query);
+    return index::flat_search(space_.segments, space_.shape, std::span(&query, 1),
                               index::FlatScope::unindexed);
 }
 
-// Returns false if there are too few results; the heap is then empty.
+// Returns false if the partitions are damaged; the heap is then empty.
 base::Result<bool> Search::try_partitions() {
-    GRAPE_TRY(search_unindexed());
-    if (has_enough()) return true;
+    const base::Status searched = search_unindexed();
+    if (searched.ok()) return true;
+    if (!space_.partitions->is_damaged()) return searched;
+    if (space_.on_damage) space_.on_damage();
     top_ = make_heap();
     return false;
 }
@@ -293,7 +320,9 @@ base::Result<bool> Search::try_graph(SearchWay way) {
     const base::Result<bool> found = search_graph(way == SearchWay::codes);
     if (!found.ok() && found.status().code() != base::Code::corrupt) return found.status();
     if (found.ok() && *found) return true;
-    if (space_.graph->is_damaged() && space_.on_damage) space_.on_damage();
+    const bool is_damaged = space_.graph->is_damaged() ||
+                            (space_.partitions != nullptr && space_.partitions->is_damaged());
+    if (is_damaged && space_.on_damage) space_.on_damage();
     top_ = make_heap();
     return false;
 }

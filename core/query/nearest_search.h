@@ -2,6 +2,7 @@
 // Thread-safe: no shared state. The SearchSpace must not change during a call.
 #pragma once
 
+#include <atomic>
 #include <functional>
 #include <span>
 
@@ -10,10 +11,12 @@
 #include "core/query/nearest.h"
 #include "core/query/shard_source.h"
 
+namespace grape::index::partition {
+class PartitionIndex;
+}
 namespace grape::index::unindexed {
-class SegmentPartitions;
 class UnindexedVectors;
-}  // namespace grape::index::unindexed
+}
 namespace grape::index::sparse {
 class SegmentIndexes;
 }
@@ -31,11 +34,13 @@ struct SearchSpace {
     const index::graph::GraphSegment* graph = nullptr;
     const base::ChunkedBitset* deleted_nodes = nullptr;
     index::graph::GraphScratchPool* scratch = nullptr;
-    // Searches unindexed vectors by their codes. If null, they all get exact scores.
+    // The index of the vectors that the segments mark as `partitioned`. May be null.
+    const index::partition::PartitionIndex* partitions = nullptr;
+    // Searches the other vectors by their codes. If null, they all get exact scores.
     index::unindexed::UnindexedVectors* unindexed = nullptr;
-    // Used instead while many vectors are unindexed. May be null.
-    index::unindexed::SegmentPartitions* partitions = nullptr;
-    // Called if a search finds the graph damaged. The search continues without the graph.
+    // Set by searches that need not be exact. May be null.
+    std::atomic<bool>* is_searched = nullptr;
+    // Called if a search finds an index damaged. The search continues without it.
     std::function<void()> on_damage = {};
     // The indexes of sparse vectors. If null, all segments are scanned.
     index::sparse::SegmentIndexes* sparse = nullptr;
@@ -44,7 +49,7 @@ struct SearchSpace {
 
 // How a query is answered. `rows` scores each row that passes the filter, `codes` first compares
 // the codes of these rows in the graph, `graph` searches the graph, `partitions` scans a part of
-// the vectors while there is no graph yet, and `scan` scores all vectors. If an approximate method
+// the vectors if there is no graph, and `scan` scores all vectors. If an approximate method
 // finds too few results, the query continues with another one.
 enum class SearchWay : uint8_t { rows, codes, graph, partitions, scan };
 SearchWay way_of(const SearchSpace& space, const Nearest& query);

@@ -60,6 +60,11 @@ class ShardSource : public index::RowOrder {
     virtual base::Result<index::VectorBlock> vector(uint32_t number, uint32_t row) const = 0;
     // A faster vector() for dense vectors. Returns null if that is needed instead.
     virtual const uint8_t* peek(uint32_t /*number*/, uint32_t /*row*/) const { return nullptr; }
+    // Returns the segment with the vector of a row, or null, and sets its position.
+    virtual const index::SegmentView* locate(uint32_t /*number*/, uint32_t /*row*/,
+                                             uint32_t* /*position*/) const {
+        return nullptr;
+    }
     // A hint that vector() will soon be called for the row.
     virtual void prefetch(uint32_t /*row*/) const {}
     // The payload in binary form (core/payload).

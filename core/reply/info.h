@@ -13,12 +13,12 @@
 namespace grape::reply {
 
 struct CollectionInfo {
-    std::string status = "green";  // green, yellow (a graph must be built) or red (damaged)
+    std::string status = "green";  // green, yellow (an index is due) or red (damaged)
     uint64_t points_count = 0;
     uint64_t segments_count = 0;     // segments of vectors, in files and in memory
     uint64_t unflushed_vectors = 0;  // vectors that are not flushed to a file yet
     uint64_t vectors = 0;            // a point with two named vectors counts twice
-    uint64_t indexed_vectors = 0;    // vectors in graphs; searches scan the others
+    uint64_t indexed_vectors = 0;    // vectors in indexes; searches scan the others
     uint64_t file_bytes = 0;
     uint64_t heap_bytes = 0;
     uint64_t vector_bytes = 0;   // of the current vectors, in files and in memory
@@ -36,7 +36,7 @@ struct CollectionInfo {
         std::string layout;  // fast or compact
         uint64_t file_bytes = 0;
         uint32_t default_ef = 0;
-        std::string method = "graph";  // of searches with the default settings: graph or scan
+        std::string method = "graph";  // of default searches: graph, partitions or scan
         std::string codes = "bytes";   // see GraphSegment::codes_name()
         float recall = 0;              // of these searches; 0: not measured
     };

@@ -60,6 +60,7 @@ class ColdBlob final : public Blob {
     uint64_t content_bytes() const override { return file_.layout().content_bytes; }
     Placement placement() const override { return Placement::cold; }
     Result<BlobView> read(uint64_t offset, uint64_t size) const override;
+    void announce(uint64_t offset, uint64_t size) const override;
     Status verify() const override {
         return verify_file(*directory_, file_.identity(), file_.name().kind);
     }
@@ -90,6 +91,14 @@ Result<BlobView> ColdBlob::read(uint64_t offset, uint64_t size) const {
     GRAPE_TRY(file_.read_pages(**descriptor, first, pages));
     return BlobView(std::move(pages), static_cast<size_t>(offset % kBlobPageBytes),
                     static_cast<size_t>(size));
+}
+
+void ColdBlob::announce(uint64_t offset, uint64_t size) const {
+    const auto descriptor = directory_->descriptors.open(path_);
+    if (!descriptor.ok()) return;  // read() reports it
+    const uint64_t table_page = offset / kBlobPageBytes / kHeadersPerTablePage;
+    (*descriptor)->begin_reading(file_.layout().table_page_offset(table_page), kBlobPageBytes);
+    (*descriptor)->begin_reading(BlobLayout::page_offset(0) + offset, size);
 }
 
 }  // namespace

@@ -195,6 +195,7 @@ engine::snapshot::Sizes tiny_sizes() {
     out.pending_bytes_max = 60;
     out.small_shard_bytes = 1;
     out.graph_vectors_min = 10;
+    out.partition_vectors_min = 2;
     out.dead_rows_min = 1;
     return out;
 }

@@ -78,6 +78,11 @@ Status Copier::copy_files() {
                 file.blob(), BlobKind::vectors, vector_id,
                 {{}, offset, length, file.id(), file.count(), state_.version.number, 0}));
         }
+        if (segments.partitions) {
+            GRAPE_TRY(copy_section(segments.partitions->index->blob(), BlobKind::graph,
+                                   storage::kGraphIndexBase + vector_id,
+                                   segments.partitions->record()));
+        }
         if (!segments.graph) continue;
         const index::graph::GraphSegment& graph = *segments.graph->segment;
         const auto [offset, length] = graph.location();
@@ -227,7 +232,10 @@ Status Copier::flush() {
     auto state = std::make_shared<snapshot::ShardState>(state_);
     state->row_files = nullptr;
     state->log_files.clear();
-    for (snapshot::VectorSegments& segments : state->vectors) segments.delete_graph();
+    for (snapshot::VectorSegments& segments : state->vectors) {
+        segments.delete_graph();
+        segments.delete_partitions();
+    }
     commit::CommitQueueState database;
     database.database.commit = copy_.commit;
     database.database.collections.set(

@@ -5,13 +5,15 @@ namespace grape::engine::commit {
 using base::Status;
 
 Status remove_segment_records(StagedCommit& staged, storage::ShardKey shard, uint32_t index,
-                              std::set<uint64_t>* files) {
+                              std::set<uint64_t>* files,
+                              const std::function<bool(const storage::SegmentRecord&)>& keeps) {
     return storage::scan(
         *staged.services().store, storage::shard_prefix(storage::Tree::segments, shard),
         [&](std::string_view raw_key, std::string_view value) -> Status {
             const auto key = storage::parse_segment_key(raw_key);
             if (!key || key->index != index) return {};
             GRAPE_ASSIGN(const storage::SegmentRecord record, storage::decode_segment(value));
+            if (keeps && keeps(record)) return {};
             files->insert(record.blob.file_number);
             staged.batch().remove(raw_key);
             return {};

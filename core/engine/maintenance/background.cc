@@ -8,6 +8,7 @@
 #include "core/engine/commit/idempotency.h"
 #include "core/engine/maintenance/compaction_choice.h"
 #include "core/engine/maintenance/row_reuse.h"
+#include "core/index/unindexed/unindexed_search.h"
 
 namespace grape::engine::maintenance {
 
@@ -21,6 +22,14 @@ namespace {
 constexpr std::chrono::seconds kSleepWhileCollecting{1};
 constexpr std::chrono::seconds kLongestSleep{60};
 constexpr uint64_t kRestUs = 60'000'000;  // delay before a failed compaction is retried
+
+// After an error, searches score the vectors exactly.
+void encode_new_vectors(const snapshot::ShardState& shard) {
+    for (const snapshot::VectorSegments& segments : shard.vectors) {
+        if (segments.codes == nullptr || !*segments.is_searched || !segments.last_is_open) continue;
+        static_cast<void>(segments.codes->encode(std::span(&segments.all.back(), 1)));
+    }
+}
 
 }  // namespace
 
@@ -224,6 +233,7 @@ Result<bool> Background::compact_one() {
         const std::shared_ptr<const snapshot::ShardState> shard =
             collection == nullptr ? nullptr : collection->shard->loaded();
         if (shard != nullptr && !rests(number)) {
+            encode_new_vectors(*shard);
             const CompactionPlan plan = compaction_plan(services_.sizes, number, *shard);
             if (plan.merge() || wants_flush(services_.sizes, *shard, false)) worked = compact(plan);
         }
@@ -265,6 +275,11 @@ Result<bool> Background::compact(const CompactionPlan& plan) {
     const uint64_t vectors = *done;
     ++(plan.merge() ? counts_.compactions_done : counts_.flushes_done);
     (plan.merge() ? counts_.vectors_compacted : counts_.vectors_flushed) += vectors;
+    // A flush is no commit, but can make partitions due.
+    const std::shared_ptr<const snapshot::Snapshot> snapshot = services_.snapshots.current();
+    const snapshot::CollectionState* found = snapshot->state().collections.find(plan.collection);
+    const auto shard = found == nullptr ? nullptr : found->shard->loaded();
+    if (shard != nullptr && services_.on_load) services_.on_load(plan.collection, *shard);
     recount_unflushed();
     return true;
 }

@@ -86,11 +86,12 @@ class Registration {
 void Registration::make_codes() const {
     for (uint32_t vector = 0; vector < outputs().size(); ++vector) {
         const VectorOutput& output = outputs()[vector];
-        const std::optional<snapshot::GraphState>& graph = sealed_.state->vectors[vector].graph;
-        if (output.file == nullptr || !graph) continue;
+        const snapshot::VectorSegments& segments = sealed_.state->vectors[vector];
+        if (output.file == nullptr || segments.codes == nullptr || !*segments.is_searched) continue;
         index::SegmentView segment{output.file, output.file->count(), {}};
         segment.indexed = output.indexed;
-        const Status made = graph->unindexed->encode(std::span(&segment, 1));
+        segment.partitioned = output.partitioned;
+        const Status made = segments.codes->encode(std::span(&segment, 1));
         // Not an error: searches use the full vectors instead, and a damaged graph must not prevent
         // a flush.
         if (!made.ok()) {
@@ -163,6 +164,7 @@ void Registration::swap_segments(snapshot::ShardState& state) {
             segments.add_file({output.file, output.file->count(), {}});
             index::SegmentView* added = segments.find(output.segment_id);
             if (segments.graph) added->indexed = output.indexed;
+            if (segments.partitions) added->partitioned = output.partitioned;
         }
     }
 }

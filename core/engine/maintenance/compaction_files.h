@@ -39,7 +39,7 @@ struct VectorOutput {
     std::vector<const index::SegmentView*> inputs;
     std::map<uint32_t, std::vector<uint32_t>> moved;  // segment -> old position -> new position
     std::vector<index::VectorEntry> entries, tombstones;
-    base::ChunkedBitset indexed;  // which entries are in the graph
+    base::ChunkedBitset indexed, partitioned;  // which entries are in the graph and the partitions
     uint32_t segment_id = 0;
     index::SectionLocation location;
     std::shared_ptr<index::VectorFile> file;  // null if there was nothing to write

@@ -4,13 +4,15 @@
 #include <utility>
 
 #include "core/base/machine.h"
+#include "core/base/nomem.h"
 #include "core/engine/commit/segment_records.h"
 #include "core/engine/maintenance/graph_vectors.h"
+#include "core/engine/maintenance/index_marks.h"
+#include "core/engine/maintenance/partition_build.h"
 #include "core/index/graph/graph_builder.h"
 #include "core/index/graph/scale_training.h"
 #include "core/index/recall/recall_measure.h"
 #include "core/index/recall/scale_choice.h"
-#include "core/index/unindexed/unindexed_search.h"
 
 namespace grape::engine::maintenance {
 
@@ -22,11 +24,12 @@ namespace {
 class GraphBuild {
   public:
     GraphBuild(snapshot::Services& services, commit::CommitQueue& commit_queue,
-               const GraphPlan& plan, const std::function<bool()>& stop)
+               base::Mutex& work_mutex, const GraphPlan& plan, const std::function<bool()>& stop)
         : services_(services),
           commit_queue_(commit_queue),
+          work_mutex_(work_mutex),
           plan_(plan),
-          stop_([this, &stop] { return stop() || gives_way(); }) {}
+          stop_([this, &stop] { return serve_searches(stop) || gives_way(); }) {}
     ~GraphBuild();
 
     // Returns false if there are no vectors to add. `anew`: build from scratch instead of extending
@@ -35,7 +38,6 @@ class GraphBuild {
     Status build(GraphCounts& counts);
     Status write();
     Status enter();
-    void release_partitions() const { segments().partitions->release(current_segments()); }
     bool reuses() const { return reuses_; }
     uint64_t linked() const { return linked_; }
 
@@ -49,19 +51,21 @@ class GraphBuild {
     void use_all_cores();
     uint64_t block_bytes_max() const;
     bool has_fast_layout() const;
-    std::vector<index::SegmentView> current_segments() const;
+    Result<CurrentVector> current() const {
+        return CurrentVector::find(services_, plan_.collection, plan_.vector_id);
+    }
+    bool serve_searches(const std::function<bool()>& stop);
     Result<index::graph::ScratchMaker> hold_memory(index::graph::GraphBuildOptions& options);
-    Status apply(commit::StagedCommit& staged);
-    static Status mark_newly_deleted(index::SegmentView& segment, const index::SegmentView& marked,
-                                     snapshot::GraphState& graph, uint64_t writer);
+    Status apply(commit::StagedCommit& staged, const IndexMarks& marks);
 
     snapshot::Services& services_;
     commit::CommitQueue& commit_queue_;
+    base::Mutex& work_mutex_;
     const GraphPlan& plan_;
     const std::function<bool()> stop_;
-    std::shared_ptr<const snapshot::Snapshot> snapshot_;
     std::shared_ptr<const snapshot::Collection> collection_;
     std::shared_ptr<const snapshot::ShardState> shard_;
+    uint64_t partitioned_ = 0;        // checkpoint of the shard at the last build of partitions
     uint32_t vector_ = 0;             // number of the vector in `collection_` and `shard_`
     index::graph::GraphShape shape_;  // with the chosen codes
     std::optional<GraphVectors> vectors_;
@@ -75,10 +79,9 @@ class GraphBuild {
     storage::BlobIdentity blob_;
     index::SectionLocation location_;
     std::shared_ptr<const index::graph::GraphSegment> segment_;
-    std::vector<index::SegmentView> marked_;
-    snapshot::GraphState marked_graph_;
     std::set<uint64_t> old_files_;
     bool reuses_ = false, handed_over_ = false;
+    bool may_partition_ = true;
     bool is_late_ = false;     // too late to give way
     bool floats_fit_ = false;  // whether there is memory for a graph with codes of floats
 };
@@ -86,7 +89,6 @@ class GraphBuild {
 GraphBuild::~GraphBuild() {
     if (handed_over_ || file_ == 0) return;
     segment_.reset();
-    marked_graph_ = {};
     services_.files->delete_when_unused(file_);
 }
 
@@ -120,14 +122,11 @@ Result<bool> GraphBuild::suits(const index::graph::CodeScale& scale) const {
 Result<bool> GraphBuild::prepare(bool anew) {
     builder_.reset();
     vectors_.reset();
-    snapshot_ = services_.snapshots.current();
-    const snapshot::CollectionState* found = snapshot_->state().collections.find(plan_.collection);
-    const std::optional<uint32_t> vector = vector_in(found);
-    if (!vector) return false;
-    vector_ = *vector;
-    collection_ = found->collection;
-    GRAPE_ASSIGN(shard_, found->shard->get());
-    snapshot_.reset();  // shard_ keeps the segments; keys are not read
+    GRAPE_ASSIGN(CurrentVector now, current());
+    if (now.shard == nullptr) return false;
+    vector_ = now.number;
+    collection_ = std::move(now.collection);
+    shard_ = std::move(now.shard);
     const std::optional<snapshot::GraphState>& old = segments().graph;
     if (old && old->segment->is_damaged()) {
         base::log(services_.logger, base::LogLevel::warning,
@@ -216,14 +215,31 @@ bool GraphBuild::has_fast_layout() const {
     return index::graph::GraphBuilder::has_fast_layout(vectors_->distinct().shape, options);
 }
 
-// Returns the segments of the newest snapshot; none if the vector was deleted.
-std::vector<index::SegmentView> GraphBuild::current_segments() const {
-    const std::shared_ptr<const snapshot::Snapshot> snapshot = services_.snapshots.current();
-    const snapshot::CollectionState* found = snapshot->state().collections.find(plan_.collection);
-    const std::optional<uint32_t> vector = vector_in(found);
-    const auto shard = vector ? found->shard->loaded() : nullptr;
-    if (shard == nullptr) return {};
-    return shard->vectors[*vector].all;
+// Pauses the build for partitions, if searches would have to scan many vectors until its end. A
+// graph of few vectors is finished within seconds. Returns the result of `stop`.
+bool GraphBuild::serve_searches(const std::function<bool()>& stop) {
+    // With little memory, partitions would be coarse and have many slices.
+    const base::MemoryBudget& budget = services_.build_memory;
+    if (!may_partition_ || !*segments().is_searched || budget.used() > budget.bytes_max() / 4 * 3) {
+        return stop();
+    }
+    const Status built = base::catch_nomem([&]() -> Status {
+        GRAPE_ASSIGN(const CurrentVector now, current());
+        if (now.shard == nullptr || now.shard->checkpoint == partitioned_ ||
+            now.segments().current() / 3 < services_.sizes.partition_vectors_min ||
+            !are_partitions_due(services_.sizes, *now.collection, *now.shard, now.number,
+                                kUnindexedPercentBusy)) {
+            return {};
+        }
+        partitioned_ = now.shard->checkpoint;
+        return build_partitions(services_, commit_queue_, work_mutex_, plan_, false, stop, nullptr);
+    });
+    may_partition_ = built.ok();
+    if (!built.ok() && built.code() != base::Code::cancelled) {
+        base::log_failure(services_.logger, base::LogLevel::warning, built,
+                          "searches have no partitions while a graph is built");
+    }
+    return stop();
 }
 
 // Reserves the memory of the build. Nodes that do not fit into the budget are put into a mapped
@@ -258,10 +274,10 @@ Result<index::graph::ScratchMaker> GraphBuild::hold_memory(
 
 // A build that has all vectors goes on.
 bool GraphBuild::gives_way() {
-    if (!plan_.may_give_way || is_late_ || !plan_.is_awaited()) return false;
-    uint64_t current = 0;
-    for (const index::SegmentView& segment : current_segments()) current += segment.current();
-    is_late_ = current == segments().current();
+    if (!plan_.may_give_way || is_late_ || !plan_.may_give_way()) return false;
+    const Result<CurrentVector> now = current();
+    is_late_ =
+        now.ok() && now->shard != nullptr && now->segments().current() == segments().current();
     return !is_late_;
 }
 
@@ -285,10 +301,6 @@ Status GraphBuild::build(GraphCounts& counts) {
             is_awaited = true;
             use_all_cores();
         }
-        if (segments().partitions->take_request()) {
-            segments().partitions->build(current_segments(), collection_->graph_shape(vector_),
-                                         services_.pinned_memory, stop_);
-        }
         return stop_();
     });
     counts.building = 0;
@@ -306,8 +318,6 @@ Status GraphBuild::write() {
     GRAPE_ASSIGN(location_, index::graph::write_graph_section(*out, graph));
     GRAPE_ASSIGN(blob_, out->finish());
     file_ = number;
-    // Partitions and pinned files share one budget.
-    if (services_.memory_is_limited()) segments().partitions->release({});
     GRAPE_ASSIGN(std::shared_ptr<storage::Blob> blob,
                  services_.files->open(blob_, storage::BlobKind::graph,
                                        collection_->vector(vector_).placement));
@@ -329,80 +339,53 @@ std::optional<uint32_t> GraphBuild::vector_in(const snapshot::CollectionState* c
 }
 
 Status GraphBuild::enter() {
-    const std::shared_ptr<const snapshot::Snapshot> snapshot = services_.snapshots.current();
-    const snapshot::CollectionState* found = snapshot->state().collections.find(plan_.collection);
-    const std::optional<uint32_t> vector = vector_in(found);
-    if (!vector) return {};
-    GRAPE_ASSIGN(const std::shared_ptr<const snapshot::ShardState> shard, found->shard->get());
-    marked_ = shard->vectors[*vector].all;
-    for (index::SegmentView& segment : marked_) {
-        segment.indexed = {};
-        segment.deleted_indexed = 0;
-    }
-    marked_graph_ = snapshot::GraphState::of(segment_, services_.pinned_memory);
-    GRAPE_TRY(
-        snapshot::mark_indexed(marked_graph_, marked_, shard->rows.high(), base::next_writer()));
-    // Quantise vectors that arrived during the build now, so that the first search does not pay for
-    // it.
-    GRAPE_TRY(marked_graph_.unindexed->encode(marked_));
+    const base::MutexLock work(work_mutex_);
+    GRAPE_ASSIGN(const CurrentVector now, current());
+    if (now.shard == nullptr) return {};
+    snapshot::GraphState graph = snapshot::GraphState::of(segment_);
+    // A graph that has caught up is followed by no other one for this reason.
+    const bool catches_up =
+        segments().graph && segments().graph->lags &&
+        segments().unindexed() * 100 <= segments().current() * kUnindexedPercentLarge;
+    graph.lags = !catches_up && now.shard->version.number != shard_->version.number;
+    IndexMarks marks;
+    GRAPE_TRY(marks.make(services_, now, std::move(graph), std::nullopt));
     commit::Change change;
     change.is_commit = false;
-    change.apply = [this](commit::StagedCommit& staged) { return apply(staged); };
+    change.apply = [&](commit::StagedCommit& staged) { return apply(staged, marks); };
     GRAPE_TRY(commit_queue_.run(change));
     if (!handed_over_) return {};
+    *segments().is_searched = false;
     for (const uint64_t file : old_files_) services_.files->delete_when_unused(file);
     return {};
 }
 
-// Marks nodes as deleted if their vectors were deleted or replaced after enter() marked the indexed
-// vectors.
-Status GraphBuild::mark_newly_deleted(index::SegmentView& segment, const index::SegmentView& marked,
-                                      snapshot::GraphState& graph, uint64_t writer) {
-    if (segment.deleted.count() == marked.deleted.count()) return {};
-    for (uint32_t position = 0; position < segment.length; ++position) {
-        if (!segment.indexed.test(position) || !segment.deleted.test(position)) continue;
-        ++segment.deleted_indexed;
-        uint32_t row = 0;
-        GRAPE_TRY(segment.data->rows(position, std::span(&row, 1)));
-        GRAPE_ASSIGN(const uint32_t node, graph.segment->find(row));
-        graph.deleted.set(node, writer);
-    }
-    return {};
-}
-
-Status GraphBuild::apply(commit::StagedCommit& staged) {
+Status GraphBuild::apply(commit::StagedCommit& staged, const IndexMarks& marks) {
     const snapshot::CollectionState* found = staged.state().collections.find(plan_.collection);
     const std::optional<uint32_t> vector = vector_in(found);
     if (!vector) return {};  // deleted meanwhile: the file is discarded
     GRAPE_ASSIGN(commit::StagedShard * shard, staged.shard(*found));
     snapshot::VectorSegments& now = shard->state->vectors[*vector];
-    snapshot::GraphState graph = marked_graph_;
-    graph.id = shard->state->next_segment_id++;
-    for (index::SegmentView& segment : now.all) {
-        segment.indexed = {};
-        segment.deleted_indexed = 0;
-        const auto same = std::find_if(marked_.begin(), marked_.end(),
-                                       [&segment](const index::SegmentView& each) {
-                                           return each.data->id() == segment.data->id();
-                                       });
-        if (same == marked_.end()) continue;
-        segment.indexed = same->indexed;
-        GRAPE_TRY(mark_newly_deleted(segment, *same, graph, staged.writer()));
-    }
+    const uint32_t id = shard->state->next_segment_id++;
+    GRAPE_TRY(marks.apply(now, id, staged.writer()));
+    if (now.partitions && now.partitioned() == 0) now.delete_partitions();
     const uint32_t index = storage::kGraphIndexBase + plan_.vector_id;
     old_files_.clear();
-    GRAPE_TRY(commit::remove_segment_records(staged, shard->change.shard, index, &old_files_));
+    GRAPE_TRY(commit::remove_segment_records(staged, shard->change.shard, index, &old_files_,
+                                             [&now](const storage::SegmentRecord& record) {
+                                                 return now.partitions &&
+                                                        snapshot::PartitionState::owns(record);
+                                             }));
     for (const uint64_t file : old_files_) staged.delete_file(file);
     storage::SegmentRecord record;
     record.blob = blob_;
     record.offset = location_.offset;
     record.length = location_.length;
-    record.segment_id = graph.id;
+    record.segment_id = id;
     record.count = segment_->count();
     record.recall = segment_->recall().encode();
-    staged.batch().put(storage::segment_key(shard->change.shard, index, graph.id),
+    staged.batch().put(storage::segment_key(shard->change.shard, index, id),
                        storage::encode(record));
-    now.graph = std::move(graph);
     staged.add_file(file_);
     handed_over_ = true;
     return {};
@@ -413,7 +396,7 @@ Status GraphBuild::apply(commit::StagedCommit& staged) {
 Status build_graph(snapshot::Services& services, commit::CommitQueue& commit_queue,
                    base::Mutex& work_mutex, const GraphPlan& plan,
                    const std::function<bool()>& stop, GraphCounts& counts) {
-    GraphBuild build(services, commit_queue, plan, stop);
+    GraphBuild build(services, commit_queue, work_mutex, plan, stop);
     bool started = false;
     const auto run = [&](bool anew) -> Result<bool> {
         GRAPE_ASSIGN(const bool any, build.prepare(anew));
@@ -427,13 +410,9 @@ Status build_graph(snapshot::Services& services, commit::CommitQueue& commit_que
     if (built.status().code() == base::Code::corrupt && build.reuses()) built = run(true);
     if (!built.ok() || !*built) return built.status();
     GRAPE_TRY(build.write());
-    {
-        const base::MutexLock work(work_mutex);
-        GRAPE_TRY(build.enter());
-    }
+    GRAPE_TRY(build.enter());
     ++counts.done;
     counts.vectors_linked += build.linked();
-    build.release_partitions();
     return {};
 }
 

@@ -2,12 +2,9 @@
 // old graph.
 //
 // 1. Build, from one snapshot and without a lock: from scratch, or by extending the old graph.
-//    If searches request partitions of the unindexed vectors, the build pauses to make them.
+//    If searches need partitions of the unindexed vectors, the build pauses to make them.
 //    A sample with exact results chooses the codes before, and measures the recall afterwards.
-// 2. Mark the vectors of the current snapshot that are nodes. Background::work_mutex() is locked
-//    from here on, so that no file is added or removed.
-// 3. Register, in the commit queue. Vectors that were deleted since step 2 are marked as deleted in
-//    the graph too.
+// 2. Mark the vectors that are nodes, and register the graph (index_marks.h).
 //
 // Memory: GraphBuilder::memory() and GraphVectors::bytes_per_vector.
 //
@@ -35,9 +32,9 @@ struct GraphPlan {
     uint32_t vector_id = 0;
     // Whether `optimize` waits for this build, which then uses all cores.
     std::function<bool()> is_awaited;
-    // Whether an awaited build ends with Code::cancelled instead, if another one would have to
-    // follow it and much of its work is still to do.
-    bool may_give_way = false;
+    // Whether it waits for the same collection. The build then ends with Code::cancelled instead,
+    // if another one would have to follow it and much of its work is still to do. May be empty.
+    std::function<bool()> may_give_way = {};
 };
 
 // `stop` is called often. If it returns true, the build ends with Code::cancelled and changes

@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "core/engine/maintenance/graph_vectors.h"
+
 namespace grape::engine::maintenance {
 
 namespace {
@@ -16,6 +18,26 @@ uint64_t graph_vectors_min(const snapshot::Sizes& sizes, const snapshot::Collect
     const uint64_t threshold_bytes = std::min(*threshold_kib, UINT64_MAX >> 10) << 10;
     const uint64_t vectors = threshold_bytes / collection.vector_shape(vector).dense_bytes();
     return std::min(sizes.graph_vectors_min, std::max(kFewest, vectors));
+}
+
+bool can_partition(const snapshot::Collection& collection, uint32_t vector) {
+    return collection.vector(vector).kind == vector::VectorKind::dense &&
+           index::partition::Space::suits(collection.flat_shape(vector));
+}
+
+// Whether partitions take the place of the graph, because even the smallest one is too large. Its
+// nodes can be built in a mapped file, unless the placement is `cold`.
+bool has_outgrown_graphs(const snapshot::Sizes& sizes, const snapshot::Collection& collection,
+                         uint32_t vector, uint64_t vectors) {
+    if (vectors < sizes.partition_vectors_min || !can_partition(collection, vector)) return false;
+    index::graph::GraphBuildOptions least;
+    least.block_bytes_max = 0;
+    const auto needed =
+        index::graph::GraphBuilder::memory(collection.graph_shape(vector), least, vectors);
+    const uint64_t others = needed.other_bytes + vectors * GraphVectors::bytes_per_vector;
+    const bool is_cold = collection.vector(vector).placement == storage::Placement::cold;
+    return others + needed.block_bytes > sizes.graph_bytes_max ||
+           others + (is_cold ? needed.block_bytes : 0) > sizes.graph_build_bytes_max;
 }
 
 }  // namespace
@@ -37,6 +59,7 @@ bool is_graph_due(const snapshot::Sizes& sizes, const snapshot::Collection& coll
     if (collection.vector(vector).kind != vector::VectorKind::dense) return false;
     const snapshot::VectorSegments& segments = shard.vectors[vector];
     const uint64_t vectors = segments.current();
+    if (has_outgrown_graphs(sizes, collection, vector, vectors)) return false;
     if (vectors != 0 && segments.graph && segments.graph->segment->is_damaged()) return true;
     const uint64_t vectors_min = graph_vectors_min(sizes, collection, vector, percent == 0);
     if (segments.graph && segments.graph->deleted.count() != 0 && vectors > vectors_min / 2 &&
@@ -48,29 +71,71 @@ bool is_graph_due(const snapshot::Sizes& sizes, const snapshot::Collection& coll
         (needs_rebuild(*segments.graph) || needs_packing(*segments.graph, collection, vector))) {
         return true;
     }
+    if (percent != 0 && segments.graph && can_partition(collection, vector) &&
+        segments.graph->segment->count() / 6 >= sizes.partition_vectors_min &&
+        !(percent == kUnindexedPercentIdle && segments.graph->lags)) {
+        percent = kUnindexedPercentLarge;
+    }
     const uint64_t base = std::max(vectors, 5 * vectors_min);
     return segments.unindexed() * 100 > base * percent;
 }
 
-bool is_graph_due(const snapshot::Sizes& sizes, const snapshot::Collection& collection,
+bool are_partitions_due(const snapshot::Sizes& sizes, const snapshot::Collection& collection,
+                        const snapshot::ShardState& shard, uint32_t vector, uint64_t percent) {
+    if (!can_partition(collection, vector)) return false;
+    const snapshot::VectorSegments& segments = shard.vectors[vector];
+    uint64_t uncovered = 0;
+    for (const index::SegmentView& segment : segments.all) {
+        if (segment.data->in_file()) uncovered += segment.uncovered();
+    }
+    if (segments.partitions) {
+        const index::partition::PartitionIndex& index = *segments.partitions->index;
+        const uint64_t outdated = segments.outdated_entries();
+        if (index.is_damaged() || outdated * 5 > index.count()) return true;
+        if (percent == 0 && (uncovered + outdated != 0 || index.facts().has_traces)) return true;
+    }
+    return segments.current() >= graph_vectors_min(sizes, collection, vector, percent == 0) &&
+           uncovered >= std::max(sizes.partition_vectors_min, segments.partitioned() / 20);
+}
+
+bool is_index_due(const snapshot::Sizes& sizes, const snapshot::Collection& collection,
                   const snapshot::ShardState& shard, uint64_t percent) {
     for (uint32_t vector = 0; vector < shard.vectors.size(); ++vector) {
-        if (is_graph_due(sizes, collection, shard, vector, percent)) return true;
+        if (is_graph_due(sizes, collection, shard, vector, percent) ||
+            are_partitions_due(sizes, collection, shard, vector, percent)) {
+            return true;
+        }
     }
     return false;
 }
 
 bool is_graph_obsolete(const snapshot::Sizes& sizes, const snapshot::Collection& collection,
-                       const snapshot::ShardState& shard, uint32_t vector) {
+                       const snapshot::ShardState& shard, uint32_t vector, bool erases) {
     const snapshot::VectorSegments& segments = shard.vectors[vector];
-    return segments.graph && segments.graph->deleted.count() != 0 &&
+    if (!segments.graph) return false;
+    if (has_outgrown_graphs(sizes, collection, vector, segments.current())) {
+        // Partitions must be able to follow.
+        return graph_vectors_min(sizes, collection, vector, erases) != UINT64_MAX &&
+               ((erases && segments.graph->deleted.count() != 0) ||
+                needs_rebuild(*segments.graph) || segments.unindexed() * 4 > segments.current());
+    }
+    return segments.graph->deleted.count() != 0 &&
            segments.current() <= graph_vectors_min(sizes, collection, vector, true) / 2;
 }
 
-bool has_obsolete_graph(const snapshot::Sizes& sizes, const snapshot::Collection& collection,
+bool are_partitions_obsolete(const snapshot::Sizes& sizes,
+                             const snapshot::VectorSegments& segments) {
+    return segments.partitions && segments.outdated_entries() != 0 &&
+           segments.partitioned() <= sizes.partition_vectors_min / 4;
+}
+
+bool has_obsolete_index(const snapshot::Sizes& sizes, const snapshot::Collection& collection,
                         const snapshot::ShardState& shard) {
     for (uint32_t vector = 0; vector < shard.vectors.size(); ++vector) {
-        if (is_graph_obsolete(sizes, collection, shard, vector)) return true;
+        if (is_graph_obsolete(sizes, collection, shard, vector) ||
+            are_partitions_obsolete(sizes, shard.vectors[vector])) {
+            return true;
+        }
     }
     return false;
 }

@@ -1,5 +1,5 @@
-// Decides when a vector gets its next graph, from one snapshot of its shard. Thread-safe: pure
-// functions.
+// Decides when a vector gets its next graph or partitions, from one snapshot of its shard.
+// Thread-safe: pure functions.
 #pragma once
 
 #include "core/engine/snapshot/services.h"
@@ -10,6 +10,8 @@ namespace grape::engine::maintenance {
 // vectors, but each new graph costs a rewrite of the old one. So more vectors may stay unindexed
 // while a collection is being written to. An `optimize` request uses 0 %.
 constexpr uint64_t kUnindexedPercentBusy = 10, kUnindexedPercentIdle = 1;
+// It replaces both for large graphs, whose new vectors get partitions.
+constexpr uint64_t kUnindexedPercentLarge = 25;
 
 // Whether more than `percent` percent of the vectors are unindexed, or more than a fifth of the
 // graph's nodes are deleted. With fewer than `graph_vectors_min` vectors, no graph is needed. With
@@ -20,14 +22,23 @@ constexpr uint64_t kUnindexedPercentBusy = 10, kUnindexedPercentIdle = 1;
 // percent, one deleted node is enough.
 bool is_graph_due(const snapshot::Sizes& sizes, const snapshot::Collection& collection,
                   const snapshot::ShardState& shard, uint32_t vector, uint64_t percent);
-// Whether a graph is due for at least one named vector of the shard.
-bool is_graph_due(const snapshot::Sizes& sizes, const snapshot::Collection& collection,
+// Whether the vectors in files that no index has are at least `partition_vectors_min`, and a
+// twentieth of the partitioned ones. Partitions are also due if they are damaged, or a fifth of
+// their entries is outdated. With 0 percent, one vector or entry is enough for existing ones.
+bool are_partitions_due(const snapshot::Sizes& sizes, const snapshot::Collection& collection,
+                        const snapshot::ShardState& shard, uint32_t vector, uint64_t percent);
+// Whether a graph or partitions are due for at least one named vector of the shard.
+bool is_index_due(const snapshot::Sizes& sizes, const snapshot::Collection& collection,
                   const snapshot::ShardState& shard, uint64_t percent);
 
-// Whether the graph has deleted nodes, and too few vectors remain to replace it.
+// Whether the graph has deleted nodes, and too few vectors remain to replace it, or whether
+// it is outdated and a new one would be too large. With `erases`, one deleted node outdates it.
 bool is_graph_obsolete(const snapshot::Sizes& sizes, const snapshot::Collection& collection,
-                       const snapshot::ShardState& shard, uint32_t vector);
-bool has_obsolete_graph(const snapshot::Sizes& sizes, const snapshot::Collection& collection,
+                       const snapshot::ShardState& shard, uint32_t vector, bool erases = false);
+// Whether too few vectors remain in the partitions.
+bool are_partitions_obsolete(const snapshot::Sizes& sizes,
+                             const snapshot::VectorSegments& segments);
+bool has_obsolete_index(const snapshot::Sizes& sizes, const snapshot::Collection& collection,
                         const snapshot::ShardState& shard);
 
 // Whether the next graph must be built from scratch, because this one is damaged or many of its

@@ -5,6 +5,8 @@
 #include <new>
 
 #include "core/base/nomem.h"
+#include "core/engine/maintenance/index_marks.h"
+#include "core/engine/maintenance/partition_build.h"
 #include "core/engine/maintenance/unused_indexes.h"
 
 namespace grape::engine::maintenance {
@@ -23,6 +25,7 @@ void look_for_damage(const snapshot::CollectionState& collection) {
     if (shard == nullptr) return;
     for (const snapshot::VectorSegments& segments : shard->vectors) {
         if (segments.graph) static_cast<void>(segments.graph->segment->verify_file());
+        if (segments.partitions) static_cast<void>(segments.partitions->index->verify_file());
     }
 }
 
@@ -56,8 +59,8 @@ void GraphWorker::resume() {
 }
 
 void GraphWorker::note(const snapshot::Collection& collection, const snapshot::ShardState& shard) {
-    if (is_graph_due(services_.sizes, collection, shard, kUnindexedPercentIdle) ||
-        has_obsolete_graph(services_.sizes, collection, shard)) {
+    if (is_index_due(services_.sizes, collection, shard, kUnindexedPercentIdle) ||
+        has_obsolete_index(services_.sizes, collection, shard)) {
         schedule(collection.number());
     }
 }
@@ -92,7 +95,8 @@ void GraphWorker::loop() {
         };
         end_task(*task, base::catch_nomem([&] {
             const auto is_awaited = [this] { return optimizing_ != 0; };
-            return update({task->collection, 0, is_awaited, true}, percent, stop);
+            const auto is_next = [&] { return optimized_ == task->collection; };
+            return update({task->collection, 0, is_awaited, is_next}, percent, stop);
         }));
     }
 }
@@ -143,11 +147,11 @@ void GraphWorker::note_failure(uint32_t collection, const Status& failure) const
     }));
 }
 
-// Builds the graphs of the collection that are due.
+// Builds the graphs and partitions of the collection that are due.
 Status GraphWorker::update(GraphPlan plan, uint64_t percent, const std::function<bool()>& stop) {
     const uint32_t collection = plan.collection;
     const base::MutexLock build(build_mutex_);
-    std::vector<uint32_t> due;
+    std::vector<uint32_t> due, all;
     bool in_files = false, cleans = percent == 0;
     {
         const std::shared_ptr<const snapshot::Snapshot> snapshot = services_.snapshots.current();
@@ -155,18 +159,17 @@ Status GraphWorker::update(GraphPlan plan, uint64_t percent, const std::function
         const auto shard = found == nullptr ? nullptr : found->shard->loaded();
         if (shard == nullptr) return {};
         for (uint32_t vector = 0; vector < shard->vectors.size(); ++vector) {
-            // A cancelled build may have left partitions that are no longer needed.
-            shard->vectors[vector].partitions->release(shard->vectors[vector].all);
             if (is_graph_due(services_.sizes, *found->collection, *shard, vector, percent)) {
                 due.push_back(found->collection->vector(vector).id);
             }
         }
+        all = found->collection->vector_ids();
         in_files = shard->unflushed_bytes == 0;
-        cleans = cleans || has_obsolete_graph(services_.sizes, *found->collection, *shard);
+        cleans = cleans || has_obsolete_index(services_.sizes, *found->collection, *shard);
     }
     if (cleans) {
         const base::MutexLock work(background_.work_mutex());
-        GRAPE_TRY(delete_unused_indexes(services_, commit_queue_, collection));
+        GRAPE_TRY(delete_unused_indexes(services_, commit_queue_, collection, percent == 0));
     }
     // Flush first, because a graph contains only vectors in files.
     if (!due.empty() && !in_files) GRAPE_TRY(background_.flush_collection(collection));
@@ -179,13 +182,39 @@ Status GraphWorker::update(GraphPlan plan, uint64_t percent, const std::function
         if (!built.ok() && built.code() != base::Code::nomem) return built;
         if (refused.ok()) refused = std::move(built);
     }
+    for (const uint32_t vector_id : all) {
+        plan.vector_id = vector_id;
+        Status built = update_partitions(plan, percent, !refused.ok(), stop);
+        if (!built.ok() && built.code() != base::Code::nomem) return built;
+        if (refused.ok()) refused = std::move(built);
+    }
     return refused;
+}
+
+// If a graph is due, its build makes the partitions that searches need.
+Status GraphWorker::update_partitions(const GraphPlan& plan, uint64_t percent, bool graph_failed,
+                                      const std::function<bool()>& stop) {
+    {
+        GRAPE_ASSIGN(const CurrentVector now,
+                     CurrentVector::find(services_, plan.collection, plan.vector_id));
+        const snapshot::Sizes& sizes = services_.sizes;
+        if (now.shard == nullptr ||
+            !are_partitions_due(sizes, *now.collection, *now.shard, now.number, percent) ||
+            (!graph_failed && percent != 0 &&
+             is_graph_due(sizes, *now.collection, *now.shard, now.number, percent))) {
+            return {};
+        }
+    }
+    return build_partitions(services_, commit_queue_, background_.work_mutex(), plan, percent == 0,
+                            stop, &counts_);
 }
 
 Status GraphWorker::optimize(std::optional<uint32_t> only, const std::function<bool()>& stop) {
     ++optimizing_;
-    const std::unique_ptr<GraphWorker, void (*)(GraphWorker*)> ends(
-        this, [](GraphWorker* worker) { --worker->optimizing_; });
+    const std::unique_ptr<GraphWorker, void (*)(GraphWorker*)> ends(this, [](GraphWorker* worker) {
+        worker->optimized_ = 0;
+        --worker->optimizing_;
+    });
     std::vector<uint32_t> all;
     services_.snapshots.current()->state().collections.for_each(
         [&](uint32_t number, const std::shared_ptr<const snapshot::CollectionState>& collection) {
@@ -194,6 +223,7 @@ Status GraphWorker::optimize(std::optional<uint32_t> only, const std::function<b
             all.push_back(number);
         });
     for (const uint32_t number : all) {
+        optimized_ = number;
         const Status updated = update({number, 0, [] { return true; }}, 0, stop);
         // Not an error: vectors without a graph are scanned. The other collections still get their
         // graphs.

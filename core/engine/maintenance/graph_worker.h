@@ -1,5 +1,5 @@
-// GraphWorker: builds graphs in the background, one at a time, on a thread of its own, so that
-// flushes do not wait for a build. The thread starts when the first graph is due.
+// GraphWorker: builds graphs and partitions in the background, one at a time, on a thread of its
+// own, so that flushes do not wait for a build. The thread starts when the first graph is due.
 //
 // Thread-safe. Lock order: `build_mutex_` (held during a build), then Background::work_mutex(). No
 // other lock is taken while `mutex_` is held.
@@ -57,6 +57,8 @@ class GraphWorker final : public commit::CommitObserver {
     void end_task(const Task& task, const base::Status& outcome) GRAPE_EXCLUDES(mutex_);
     base::Status update(GraphPlan plan, uint64_t percent, const std::function<bool()>& stop)
         GRAPE_EXCLUDES(build_mutex_);
+    base::Status update_partitions(const GraphPlan& plan, uint64_t percent, bool graph_failed,
+                                   const std::function<bool()>& stop);
     void note_failure(uint32_t collection, const base::Status& failure) const;
 
     snapshot::Services& services_;
@@ -66,6 +68,8 @@ class GraphWorker final : public commit::CommitObserver {
     base::Thread thread_;
     base::Mutex build_mutex_;              // locked before mutex_
     std::atomic<uint32_t> optimizing_{0};  // running calls; no background build starts meanwhile
+    // The collection that the last call of optimize() has reached. 0 after its end.
+    std::atomic<uint32_t> optimized_{0};
 
     base::Mutex mutex_;
     base::Condition wake_, changed_;

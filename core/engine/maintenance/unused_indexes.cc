@@ -11,14 +11,18 @@ using base::Status;
 namespace {
 
 // The next flush replaces all records of a payload index that exists but has no open files.
-bool is_index_in_use(const commit::StagedShard& shard, uint32_t index) {
+bool is_index_in_use(const commit::StagedShard& shard, uint32_t index,
+                     const storage::SegmentRecord& record) {
     const storage::IndexKind kind = storage::index_kind(index);
     if (kind == storage::IndexKind::field) {
         return shard.state->field(index - storage::kFieldIndexBase) != nullptr;
     }
     if (kind != storage::IndexKind::graph) return true;
     const auto vector = shard.collection->number_of_vector(index - storage::kGraphIndexBase);
-    return vector && shard.state->vectors[*vector].graph;
+    if (!vector) return false;
+    const snapshot::VectorSegments& segments = shard.state->vectors[*vector];
+    return snapshot::PartitionState::owns(record) ? segments.partitions.has_value()
+                                                  : segments.graph.has_value();
 }
 
 // `files` receives the files that no record names any more.
@@ -28,7 +32,7 @@ Status remove_unused_records(commit::StagedCommit& staged, const commit::StagedS
     const auto visit = [&](std::string_view raw_key, std::string_view value) -> Status {
         const auto key = storage::parse_segment_key(raw_key);
         GRAPE_ASSIGN(const storage::SegmentRecord record, storage::decode_segment(value));
-        const bool is_used = !key || is_index_in_use(shard, key->index);
+        const bool is_used = !key || is_index_in_use(shard, key->index, record);
         (is_used ? kept : files).insert(record.blob.file_number);
         if (!is_used) staged.batch().remove(raw_key);
         return {};
@@ -44,7 +48,7 @@ Status remove_unused_records(commit::StagedCommit& staged, const commit::StagedS
 }  // namespace
 
 Status delete_unused_indexes(snapshot::Services& services, commit::CommitQueue& commit_queue,
-                             uint32_t collection) {
+                             uint32_t collection, bool erases) {
     std::set<uint64_t> files;
     commit::Change change;
     change.is_commit = false;
@@ -55,8 +59,12 @@ Status delete_unused_indexes(snapshot::Services& services, commit::CommitQueue& 
         if (found == nullptr) return {};
         GRAPE_ASSIGN(commit::StagedShard * shard, staged.shard(*found));
         for (uint32_t vector = 0; vector < shard->state->vectors.size(); ++vector) {
-            if (is_graph_obsolete(services.sizes, *shard->collection, *shard->state, vector)) {
+            if (is_graph_obsolete(services.sizes, *shard->collection, *shard->state, vector,
+                                  erases)) {
                 shard->state->vectors[vector].delete_graph();
+            }
+            if (are_partitions_obsolete(services.sizes, shard->state->vectors[vector])) {
+                shard->state->vectors[vector].delete_partitions();
             }
         }
         return remove_unused_records(staged, *shard, files);

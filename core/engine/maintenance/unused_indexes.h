@@ -1,5 +1,6 @@
-// Deletes the graphs and payload indexes of a collection that no build will replace: graphs over
-// too few remaining vectors, and damaged or outdated files that the shard does not use.
+// Deletes the graphs and payload indexes of a collection that no build will replace: graphs and
+// partitions of too few remaining vectors, outgrown graphs, and damaged or outdated files that the
+// shard does not use.
 //
 // Threads: the caller holds Background::work_mutex(), and no graph is being built.
 #pragma once
@@ -8,8 +9,8 @@
 
 namespace grape::engine::maintenance {
 
-// It is not an error if the collection was deleted meanwhile.
+// `erases`: see is_graph_obsolete(). It is not an error if the collection was deleted meanwhile.
 base::Status delete_unused_indexes(snapshot::Services& services, commit::CommitQueue& commit_queue,
-                                   uint32_t collection);
+                                   uint32_t collection, bool erases);
 
 }  // namespace grape::engine::maintenance

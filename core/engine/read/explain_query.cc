@@ -29,7 +29,8 @@ base::Status explain_search(const ShardReader& reader, const request::ExplainQue
     const query::SearchSpace space = search_space(reader.shard(), number);
     const query::SearchWay way = query::way_of(space, plan);
     out.search = query::way_name(way);
-    if (space.graph != nullptr) out.recall = query::expected_recall(space, plan);
+    if (space.graph != nullptr || space.partitions != nullptr)
+        out.recall = query::expected_recall(space, plan);
     return {};
 }
 
@@ -88,7 +89,8 @@ Result<reply::ExplainReply> explain_query(const snapshot::Services& services, co
         GRAPE_TRY(explain_search(*reader, request, filter.get(), out));
     } else {
         GRAPE_ASSIGN(out.stage, run_query(services, view, *reader, request));
-        if (out.stage->method == "graph" || out.stage->method == "codes") {
+        const std::string& method = out.stage->method;
+        if (method == "graph" || method == "codes" || method == "partitions") {
             GRAPE_TRY(explain_search(*reader, request, filter.get(), out));
         }
         out.search = out.stage->method;

@@ -171,16 +171,17 @@ query::SearchSpace search_space(const snapshot::ShardSnapshot& shard, uint32_t n
     const snapshot::VectorSegments& segments = shard.state().vectors[number];
     query::SearchSpace space{shard, number, segments.all, shard.collection().flat_shape(number)};
     if (shard.published()) space.sparse = segments.sparse.get();
-    space.partitions = segments.partitions.get();
+    if (segments.partitions) space.partitions = segments.partitions->index.get();
+    space.is_searched = segments.is_searched.get();
     space.recall = shard.collection().recall();
     if (segments.graph) {
         space.graph = segments.graph->segment.get();
         space.deleted_nodes = &segments.graph->deleted;
         space.scratch = segments.graph->scratch.get();
-        // Do not use cached quantised vectors inside a transaction: it may overwrite vectors in its
-        // own in-memory segment, and the cache would then be wrong.
-        if (shard.published()) space.unindexed = segments.graph->unindexed.get();
     }
+    // Do not use cached quantised vectors inside a transaction: it may overwrite vectors in its
+    // own in-memory segment, and the cache would then be wrong.
+    if (shard.published()) space.unindexed = segments.codes.get();
     return space;
 }
 

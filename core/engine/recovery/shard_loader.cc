@@ -6,6 +6,8 @@
 #include "core/base/limits.h"
 #include "core/engine/recovery/field_loader.h"
 #include "core/engine/snapshot/file_table.h"
+#include "core/index/partition/partition_builder.h"
+#include "core/index/unindexed/unindexed_search.h"
 
 namespace grape::engine::recovery {
 namespace {
@@ -42,7 +44,8 @@ class Load {
     void offer(uint32_t vector, uint32_t row, uint64_t version, snapshot::Location location);
     void settle_locations();
     Status mark_old_deleted();
-    void load_graphs();
+    void load_indexes(bool partitions);
+    Status load_partitions(const storage::SegmentRecord& record, uint32_t vector);
     Status load_graph(const storage::SegmentRecord& record, uint32_t vector);
     Status meet(uint32_t row);
     Status check_version(uint64_t version) const;
@@ -82,7 +85,8 @@ Result<std::shared_ptr<const snapshot::ShardState>> Load::run() {
     GRAPE_TRY(gather_file_entries());
     settle_locations();
     GRAPE_TRY(mark_old_deleted());
-    load_graphs();
+    load_indexes(false);
+    load_indexes(true);  // their marks depend on those of the graphs
     GRAPE_TRY(load_fields(collection_, inputs_, store_, files_, logger_, *state_));
     state_->version = inputs_.version;
     state_->unflushed_since = inputs_.first_after_checkpoint();
@@ -361,21 +365,49 @@ void Load::settle_locations() {
     }
 }
 
-// Graphs are derived data. If one is damaged, searches scan its vectors until background work has
-// built a new graph.
-void Load::load_graphs() {
+// Graphs and partitions are derived data. If one is damaged, searches scan its vectors until
+// background work has built a new one.
+void Load::load_indexes(bool partitions) {
     for (const auto& [key, record] : inputs_.segments) {
         if (storage::index_kind(key.index) != storage::IndexKind::graph) continue;
         const auto vector = collection_.number_of_vector(key.index - storage::kGraphIndexBase);
-        if (!vector) continue;
-        const Status loaded = load_graph(record, *vector);
-        if (loaded.ok()) continue;
-        state_->vectors[*vector].delete_graph();
+        if (!vector || snapshot::PartitionState::owns(record) != partitions) continue;
+        snapshot::VectorSegments& segments = state_->vectors[*vector];
+        const Status loaded =
+            partitions ? load_partitions(record, *vector) : load_graph(record, *vector);
+        if (loaded.ok()) {
+            segments.codes = std::make_shared<index::unindexed::UnindexedVectors>(
+                collection_.flat_shape(*vector), &files_.pinned_memory());
+            continue;
+        }
+        partitions ? segments.delete_partitions() : segments.delete_graph();
+        const std::string_view what = partitions ? "the partitions" : "the graph";
         base::log(logger_, base::LogLevel::warning,
-                  base::cat("collection '", collection_.name(), "': the graph of vector '",
-                            collection_.vector(*vector).name, "': ", loaded.to_string(),
-                            "; the graph will be rebuilt"));
+                  base::cat("collection '", collection_.name(), "': ", what, " of vector '",
+                            collection_.vector(*vector).name, "': ", loaded.to_string(), "; ", what,
+                            " will be rebuilt"));
     }
+}
+
+Status Load::load_partitions(const storage::SegmentRecord& record, uint32_t vector) {
+    const storage::VectorRecord& about = collection_.vector(vector);
+    const auto curve = index::partition::ReachCurve::decode(record.recall);
+    if (about.kind != vector::VectorKind::dense || !curve) {
+        return Status::make_corrupt("their record is malformed");
+    }
+    GRAPE_ASSIGN(std::shared_ptr<storage::Blob> blob,
+                 files_.open(record.blob, storage::BlobKind::graph, about.placement));
+    GRAPE_ASSIGN(auto index, index::partition::PartitionIndex::open(
+                                 std::move(blob), about.id, collection_.flat_shape(vector)));
+    index->set_curve(*curve);
+    snapshot::VectorSegments& segments = state_->vectors[vector];
+    GRAPE_TRY(index::partition::mark_partitioned(*index, segments.all));
+    if (segments.partitioned() > index->count() ||
+        index->facts().versions.last != record.checkpoint) {
+        return index->damaged("they do not match the vectors");
+    }
+    segments.partitions = {std::move(index), record.segment_id};
+    return {};
 }
 
 Status Load::load_graph(const storage::SegmentRecord& record, uint32_t vector) {
@@ -389,8 +421,7 @@ Status Load::load_graph(const storage::SegmentRecord& record, uint32_t vector) {
                  index::graph::GraphSegment::open(std::move(blob), {record.offset, record.length},
                                                   collection_.graph_shape(vector)));
     segment->set_recall(index::graph::RecallCurve::decode(record.recall));
-    snapshot::GraphState graph =
-        snapshot::GraphState::of(std::move(segment), files_.pinned_memory());
+    snapshot::GraphState graph = snapshot::GraphState::of(std::move(segment));
     graph.id = record.segment_id;
     snapshot::VectorSegments& segments = state_->vectors[vector];
     GRAPE_TRY(snapshot::mark_indexed(graph, segments.all, state_->rows.high(), writer_));

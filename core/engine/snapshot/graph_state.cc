@@ -3,8 +3,6 @@
 #include <algorithm>
 #include <functional>
 
-#include "core/index/unindexed/unindexed_search.h"
-
 namespace grape::engine::snapshot {
 
 using base::Status;
@@ -33,11 +31,9 @@ struct NodeOfRow {
 
 }  // namespace
 
-GraphState GraphState::of(std::shared_ptr<const index::graph::GraphSegment> graph,
-                          base::MemoryBudget& memory) {
+GraphState GraphState::of(std::shared_ptr<const index::graph::GraphSegment> graph) {
     GraphState out;
     out.scratch = std::make_shared<index::graph::GraphScratchPool>();
-    out.unindexed = std::make_shared<index::unindexed::UnindexedVectors>(graph, &memory);
     out.segment = std::move(graph);
     return out;
 }

@@ -2,7 +2,7 @@
 //
 // Invariants: a position of a segment is marked `indexed` only if the graph has a node with the
 // same row and version. Deleting the vector at such a position also marks the node as `deleted`.
-// Searching the graph and scanning the unmarked positions therefore finds every live vector exactly
+// Searching the graph and the unmarked positions therefore finds every live vector exactly
 // once.
 // Immutable once it is part of a snapshot. Before that, not thread-safe.
 #pragma once
@@ -12,13 +12,6 @@
 
 #include "core/index/graph/graph_search.h"
 
-namespace grape::base {
-class MemoryBudget;
-}
-namespace grape::index::unindexed {
-class UnindexedVectors;
-}
-
 namespace grape::engine::snapshot {
 
 struct GraphState {
@@ -26,12 +19,12 @@ struct GraphState {
     uint32_t id = 0;              // segment id in the graph's record
     base::ChunkedBitset deleted;  // nodes whose vector was replaced or deleted
     std::shared_ptr<index::graph::GraphScratchPool> scratch;
-    std::shared_ptr<index::unindexed::UnindexedVectors> unindexed;
+    // Whether vectors arrived while it was built. They are added as soon as writes pause, so that a
+    // bulk load ends with a complete graph. Not stored.
+    bool lags = false;
 
-    // Creates the state of a graph without deleted nodes. `memory` limits quantised copies of
-    // unindexed vectors and must outlive all snapshots.
-    static GraphState of(std::shared_ptr<const index::graph::GraphSegment> graph,
-                         base::MemoryBudget& memory);
+    // Creates the state of a graph without deleted nodes.
+    static GraphState of(std::shared_ptr<const index::graph::GraphSegment> graph);
 };
 
 // Marks the positions of `segments` that the graph contains, and marks all other nodes as deleted.

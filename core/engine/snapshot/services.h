@@ -41,7 +41,7 @@ struct Services {
     std::unique_ptr<FileTable> files;
     std::shared_ptr<PinTable> pins = std::make_shared<PinTable>();
     SnapshotSlots snapshots;
-    // Called on any thread after a shard has been loaded. Set before the first request.
+    // Called on any thread after a shard was loaded or flushed. Set before the first request.
     std::function<void(uint32_t collection, const ShardState& shard)> on_load;
     // Called on any thread that finds a graph of the collection damaged. Set like `on_load`.
     std::function<void(uint32_t collection)> on_damaged_graph = [](uint32_t) {};

@@ -37,11 +37,9 @@ Result<index::VectorBlock> ShardSnapshot::vector(uint32_t number, uint32_t row) 
 }
 
 const uint8_t* ShardSnapshot::peek(uint32_t number, uint32_t row) const {
-    const Location location = state_.rows.location(row, number);
-    const index::SegmentView* const segment =
-        location.none() ? nullptr : state_.vectors[number].find(location.segment);
-    if (segment == nullptr || location.position >= segment->length) return nullptr;
-    return segment->data->peek(location.position);
+    uint32_t position = 0;
+    const index::SegmentView* const segment = state_.locate(number, row, &position);
+    return segment == nullptr ? nullptr : segment->data->peek(position);
 }
 
 Result<std::string> ShardSnapshot::payload(uint32_t row) const {

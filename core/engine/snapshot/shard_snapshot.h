@@ -49,6 +49,10 @@ class ShardSnapshot final : public query::ShardSource {
     bool has_vector(uint32_t row, std::string_view name) const override;
     base::Result<index::VectorBlock> vector(uint32_t number, uint32_t row) const override;
     const uint8_t* peek(uint32_t number, uint32_t row) const override;
+    const index::SegmentView* locate(uint32_t number, uint32_t row,
+                                     uint32_t* position) const override {
+        return state_.locate(number, row, position);
+    }
     void prefetch(uint32_t row) const override {
         if (state_.row_files != nullptr) state_.row_files->prefetch(row);
     }

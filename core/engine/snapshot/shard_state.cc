@@ -4,6 +4,18 @@
 
 namespace grape::engine::snapshot {
 
+storage::SegmentRecord PartitionState::record() const {
+    const index::partition::VersionRange versions = index->facts().versions;
+    return {index->blob().identity(),
+            0,
+            index->blob().content_bytes(),
+            id,
+            index->count(),
+            versions.last,
+            versions.after,
+            index->curve().encode()};
+}
+
 const index::SegmentView* VectorSegments::find(uint32_t segment_id) const {
     for (const index::SegmentView& segment : all) {
         if (segment.data->id() == segment_id) return &segment;
@@ -23,12 +35,33 @@ uint64_t VectorSegments::unindexed() const {
     return count;
 }
 
+uint64_t VectorSegments::partitioned() const {
+    uint64_t count = 0;
+    for (const index::SegmentView& segment : all) count += segment.current_partitioned();
+    return count;
+}
+
+uint64_t VectorSegments::outdated_entries() const {
+    const uint64_t entries = partitions ? partitions->index->count() : 0;
+    return entries - std::min(entries, partitioned());
+}
+
 void VectorSegments::delete_graph() {
     graph.reset();
     for (index::SegmentView& segment : all) {
         segment.indexed = {};
         segment.deleted_indexed = 0;
     }
+    codes = partitions && codes != nullptr ? codes->renewed() : nullptr;
+}
+
+void VectorSegments::delete_partitions() {
+    partitions.reset();
+    for (index::SegmentView& segment : all) {
+        segment.partitioned = {};
+        segment.deleted_partitioned = 0;
+    }
+    codes = graph && codes != nullptr ? codes->renewed() : nullptr;
 }
 
 index::SegmentView* VectorSegments::find(uint32_t segment_id) {
@@ -67,9 +100,10 @@ size_t ShardState::heap_bytes() const {
     for (const VectorSegments& each : vectors) {
         for (const index::SegmentView& segment : each.all)
             bytes += segment.data->heap_bytes(segment.length);
-        bytes += each.sparse->heap_bytes() + each.partitions->heap_bytes();
-        if (!each.graph) continue;
-        bytes += each.graph->scratch->heap_bytes() + each.graph->unindexed->heap_bytes();
+        bytes += each.sparse->heap_bytes();
+        if (each.graph) bytes += each.graph->scratch->heap_bytes();
+        if (each.partitions) bytes += each.partitions->index->heap_bytes();
+        if (each.codes != nullptr) bytes += each.codes->heap_bytes();
     }
     return bytes;
 }
@@ -132,6 +166,15 @@ uint64_t ShardState::unflushed_field_bytes() const {
     uint64_t bytes = 0;
     for (const FieldSegments& each : fields) bytes += each.memory_bytes();
     return bytes;
+}
+
+const index::SegmentView* ShardState::locate(uint32_t vector, uint32_t row,
+                                             uint32_t* position) const {
+    const Location location = rows.location(row, vector);
+    const index::SegmentView* const segment =
+        location.none() ? nullptr : vectors[vector].find(location.segment);
+    *position = location.position;
+    return segment != nullptr && location.position < segment->length ? segment : nullptr;
 }
 
 base::Result<index::VectorBlock> ShardState::vector_at(uint32_t vector, Location location) const {

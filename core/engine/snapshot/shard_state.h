@@ -4,6 +4,7 @@
 // Immutable once it is part of a snapshot. Before that, not thread-safe.
 #pragma once
 
+#include <atomic>
 #include <memory>
 #include <optional>
 #include <utility>
@@ -15,11 +16,24 @@
 #include "core/engine/snapshot/row_file.h"
 #include "core/engine/snapshot/row_set_cache.h"
 #include "core/engine/snapshot/row_table.h"
+#include "core/index/partition/partition_index.h"
 #include "core/index/sparse/segment_indexes.h"
-#include "core/index/unindexed/segment_partitions.h"
 #include "core/index/vector_memory_segment.h"
 
+namespace grape::index::unindexed {
+class UnindexedVectors;
+}
+
 namespace grape::engine::snapshot {
+
+struct PartitionState {
+    std::shared_ptr<const index::partition::PartitionIndex> index;
+    uint32_t id = 0;  // segment id in its record
+
+    storage::SegmentRecord record() const;
+    // Graphs and partitions have records under the same index number.
+    static bool owns(const storage::SegmentRecord& record) { return record.checkpoint != 0; }
+};
 
 // The segments of one named vector, in any order, except that an in-memory segment that still
 // accepts vectors comes last.
@@ -27,9 +41,12 @@ struct VectorSegments {
     std::vector<index::SegmentView> all;
     bool last_is_open = false;  // whether the last segment accepts new vectors
     std::optional<GraphState> graph;
-    // Dense vectors only. Shared by all snapshots of the shard.
-    std::shared_ptr<index::unindexed::SegmentPartitions> partitions =
-        std::make_shared<index::unindexed::SegmentPartitions>();
+    std::optional<PartitionState> partitions;
+    // The codes of the other vectors; null without a graph and partitions.
+    std::shared_ptr<index::unindexed::UnindexedVectors> codes;
+    // Whether there was an approximate search since the last build. A bulk load without searches
+    // needs neither codes nor partitions. Shared by all snapshots of the shard.
+    std::shared_ptr<std::atomic<bool>> is_searched = std::make_shared<std::atomic<bool>>(false);
     // Sparse vectors only. Shared by all snapshots of the shard.
     std::shared_ptr<index::sparse::SegmentIndexes> sparse =
         std::make_shared<index::sparse::SegmentIndexes>();
@@ -44,8 +61,13 @@ struct VectorSegments {
     uint64_t current() const;
     // Returns the number of vectors that are neither deleted nor in the graph.
     uint64_t unindexed() const;
-    // Removes the graph. Searches then scan all vectors.
+    // Returns the number of current vectors in the partitions.
+    uint64_t partitioned() const;
+    // Returns the number of entries in the partitions whose vectors are gone, or in the graph.
+    uint64_t outdated_entries() const;
+    // Remove an index. Searches then scan its vectors.
     void delete_graph();
+    void delete_partitions();
 };
 
 // A vector log file that the shard still needs: commits from `first_commit` to `last_commit` wrote
@@ -103,6 +125,8 @@ struct ShardState {
     const FieldSegments* field(uint32_t number) const;
     FieldSegments* field(uint32_t number);
     uint64_t unflushed_field_bytes() const;
+    // Returns the segment with the vector of a row, or null, and sets its position.
+    const index::SegmentView* locate(uint32_t vector, uint32_t row, uint32_t* position) const;
     // Returns the stored vector at a location. Fails with Code::corrupt if there is none.
     base::Result<index::VectorBlock> vector_at(uint32_t vector, Location location) const;
 };

@@ -28,6 +28,10 @@ struct Sizes {
     uint64_t erase_wait_ms = 10'000;            // how long `erase_deleted` waits for old snapshots
     uint64_t graph_vectors_min = 10'000;        // fewer vectors are scanned, without a graph
     uint64_t neighbour_codes_max = UINT64_MAX;  // bytes of a graph; larger ones have no such codes
+    uint64_t partition_vectors_min = 16'384;    // fewer new vectors are not added to partitions
+    // If a graph needs more bytes, or its build more memory, partitions take its place.
+    uint64_t graph_bytes_max = UINT64_MAX, graph_build_bytes_max = UINT64_MAX;
+    uint64_t partition_build_bytes_max = 1u << 30;
     uint64_t transaction_bytes_max = base::limits::transaction_bytes_max;
     uint64_t transactions_max = base::limits::transactions_max;
     uint64_t compared_commits_max = 65'536;  // commits kept to detect transaction conflicts

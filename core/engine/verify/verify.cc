@@ -234,7 +234,10 @@ void Verifier::verify_segments(const snapshot::Collection& collection,
         const Status graph = verify_graph(shard.vectors[vector], shard.rows.high(), out_);
         check(graph,
               base::cat(where, ": the graph of vector '", collection.vector(vector).name, "'"));
-        if (!graph.ok()) services_.on_damaged_graph(collection.number());
+        const Status partitions = verify_partitions(shard.vectors[vector], shard.rows.high(), out_);
+        check(partitions, base::cat(where, ": the partitions of vector '",
+                                    collection.vector(vector).name, "'"));
+        if (!graph.ok() || !partitions.ok()) services_.on_damaged_graph(collection.number());
         for (const index::SegmentView& segment : shard.vectors[vector].all) {
             if (stop_.is_requested()) return;
             std::vector<uint32_t> rows(segment.length);

@@ -35,4 +35,39 @@ base::Status verify_graph(const snapshot::VectorSegments& segments, uint32_t row
     return base::Status::make_corrupt(wrong, " deleted or indexed flags are wrong");
 }
 
+base::Status verify_partitions(const snapshot::VectorSegments& segments, uint32_t rows_high,
+                               reply::VerifyReply& out) {
+    if (!segments.partitions) return {};
+    const index::partition::PartitionIndex& index = *segments.partitions->index;
+    ++out.files;
+    out.pages += index.blob().identity().size_bytes / storage::blobs::kBlobPageBytes;
+    GRAPE_TRY(index.verify_file());
+    std::vector<bool> has_entry(rows_high);
+    for (uint32_t partition = 0; partition < index.partitions(); ++partition) {
+        GRAPE_ASSIGN(const auto held, index.read(partition));
+        for (uint32_t i = 0; i < held.list.count(); ++i) {
+            const uint32_t row = held.list.item(i);
+            if (row >= rows_high) continue;  // deleted, and not known since the last opening
+            if (has_entry[row]) return index.damaged("a row has two entries");
+            has_entry[row] = true;
+        }
+    }
+    uint64_t wrong = 0;
+    for (const index::SegmentView& segment : segments.all) {
+        std::vector<uint32_t> rows(segment.partitioned.empty() ? 0 : segment.length);
+        if (!rows.empty()) GRAPE_TRY(segment.data->rows(0, rows));
+        uint32_t deleted = 0;
+        for (uint32_t position = 0; position < rows.size(); ++position) {
+            if (!segment.partitioned.test(position)) continue;
+            if (segment.deleted.test(position)) {
+                ++deleted;
+            } else if (segment.indexed.test(position) || !has_entry[rows[position]]) {
+                ++wrong;
+            }
+        }
+        wrong += deleted != segment.deleted_partitioned ? 1 : 0;
+    }
+    return wrong == 0 ? base::Status() : index.damaged(base::cat(wrong, " flags are wrong"));
+}
+
 }  // namespace grape::engine::verify

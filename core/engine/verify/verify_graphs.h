@@ -12,5 +12,8 @@ namespace grape::engine::verify {
 // error.
 base::Status verify_graph(const snapshot::VectorSegments& segments, uint32_t rows_high,
                           reply::VerifyReply& out);
+// The same for the partitions: each marked vector must have one entry.
+base::Status verify_partitions(const snapshot::VectorSegments& segments, uint32_t rows_high,
+                               reply::VerifyReply& out);
 
 }  // namespace grape::engine::verify

@@ -60,6 +60,10 @@ Result<std::set<uint64_t>> remove_records(commit::StagedCommit& staged, storage:
         files.insert(segments.graph->segment->blob().identity().file_number);
         staged.batch().remove(storage::segment_key(shard, graph_index, segments.graph->id));
     }
+    if (segments.partitions) {
+        files.insert(segments.partitions->index->blob().identity().file_number);
+        staged.batch().remove(storage::segment_key(shard, graph_index, segments.partitions->id));
+    }
     for_each_file(segments, [&](uint64_t file, uint32_t segment) {
         files.insert(file);
         staged.batch().remove(storage::segment_key(shard, id, segment));

@@ -5,7 +5,7 @@
 #include <new>
 #include <utility>
 
-#include "core/index/unindexed/code_scan.h"
+#include "core/index/partition/candidates.h"
 
 namespace grape::index::unindexed {
 
@@ -14,24 +14,58 @@ using base::Status;
 
 namespace {
 
-// A block of codes covers this many bytes of vectors. Making one takes about half a millisecond, so
-// the first search after a large commit is not slow. An in-memory segment gets a new block only
-// once it has kBlockVectorsMin more vectors; until then, these get exact scores.
-constexpr uint32_t kBlockBytes = 1u << 20, kBlockVectorsMin = 128;
+// A block of codes covers this many bytes of vectors. Making one takes about two milliseconds, so
+// the first search after a large commit is not slow.
+constexpr uint32_t kBlockBytes = 1u << 20;
+// An in-memory segment gets a new block only once it has this many more vectors; until then, these
+// get exact scores.
+constexpr uint32_t kBlockVectorsMin = 256, kBlockVectorsMinOfSearch = 1024;
+constexpr uint32_t kCentreSample = 32;
+// Shorter vectors have too coarse codes, and are quick to compare.
+constexpr uint32_t kCodeDimsMin = 48;
+constexpr double kCodeDeviations = 2.8;
 
-// The codes of some unindexed vectors of a segment. Immutable once it is in the list.
-struct CodeBlock : CodeList {
-    uint32_t end = 0;  // this and earlier blocks cover all positions below
+// The codes of some vectors of a segment; their items are positions. Immutable once it is in the
+// list.
+struct CodeBlock {
+    std::vector<uint8_t> bytes;
+    std::optional<partition::CodeList> list;  // of `bytes`; missing if there are no vectors
+    uint32_t end = 0;                         // this and earlier blocks cover all positions below
     base::MemoryHold hold;
     std::atomic<CodeBlock*> next{nullptr};
 };
+
+// A large import is left to the partitions. Its codes would take long and might not fit.
+bool are_few(const partition::Space& space, std::span<const SegmentView> segments) {
+    constexpr uint64_t kVectorBytesMax = 1u << 30;
+    uint64_t count = 0;
+    for (const SegmentView& segment : segments) count += segment.uncovered();
+    return count * space.row_bytes() <= kVectorBytesMax;
+}
+
+// The mean of some of the vectors.
+Result<std::vector<float>> centre_of(const partition::Space& space, const VectorSegment& data,
+                                     std::span<const uint32_t> positions) {
+    std::vector<float> centre(space.dim());
+    const size_t count = std::min<size_t>(positions.size(), kCentreSample);
+    partition::Point point;
+    for (size_t i = 0; i < count; ++i) {
+        GRAPE_ASSIGN(const VectorBlock block,
+                     data.block(positions[i * positions.size() / count], 1));
+        space.point_of_stored(block.vectors, point);
+        for (size_t d = 0; d < centre.size(); ++d) {
+            centre[d] += point.values[d] / static_cast<float>(count);
+        }
+    }
+    return centre;
+}
 
 }  // namespace
 
 class SegmentCodes {
   public:
-    SegmentCodes(const graph::GraphSegment& graph, base::MemoryBudget* memory)
-        : graph_(graph), memory_(memory) {}
+    SegmentCodes(const partition::Space& space, base::MemoryBudget* memory)
+        : space_(space), memory_(memory) {}
     ~SegmentCodes() {
         for (CodeBlock* block = first_.load(); block != nullptr;) {
             delete std::exchange(block, block->next.load());
@@ -44,24 +78,25 @@ class SegmentCodes {
     // Quantises the next vectors that have no code yet and adds them as a block. Returns false if
     // there are none, too few for a block or not enough memory, or if another thread is adding a
     // block.
-    Result<bool> extend(const SegmentView& segment);
+    Result<bool> extend(const SegmentView& segment, uint32_t count_min);
 
   private:
-    Result<bool> add_block(const SegmentView& segment) GRAPE_REQUIRES(encoding_);
+    Result<bool> add_block(const SegmentView& segment, uint32_t count_min)
+        GRAPE_REQUIRES(encoding_);
     Status fill(const SegmentView& segment, CodeBlock& block) const;
 
-    const graph::GraphSegment& graph_;
+    const partition::Space& space_;
     base::MemoryBudget* const memory_;
     std::atomic<CodeBlock*> first_{nullptr};
     base::Mutex encoding_;
     CodeBlock* last_ GRAPE_GUARDED_BY(encoding_) = nullptr;
 };
 
-Result<bool> SegmentCodes::extend(const SegmentView& segment) {
+Result<bool> SegmentCodes::extend(const SegmentView& segment, uint32_t count_min) {
     if (!encoding_.try_lock()) return false;
     Result<bool> added = false;
     try {
-        added = add_block(segment);
+        added = add_block(segment, count_min);
     } catch (const std::bad_alloc&) {
     }
     encoding_.unlock();
@@ -69,10 +104,10 @@ Result<bool> SegmentCodes::extend(const SegmentView& segment) {
     return added;
 }
 
-Result<bool> SegmentCodes::add_block(const SegmentView& segment) {
+Result<bool> SegmentCodes::add_block(const SegmentView& segment, uint32_t count_min) {
     const uint32_t first = last_ == nullptr ? 0 : last_->end;
     if (first >= segment.length) return false;
-    if (!segment.data->in_file() && segment.length - first < kBlockVectorsMin) return false;
+    if (!segment.data->in_file() && segment.length - first < count_min) return false;
     auto block = std::make_unique<CodeBlock>();
     block->end = first;
     GRAPE_TRY(fill(segment, *block));
@@ -84,68 +119,83 @@ Result<bool> SegmentCodes::add_block(const SegmentView& segment) {
 
 // Includes deleted vectors, because older snapshots may still contain them.
 Status SegmentCodes::fill(const SegmentView& segment, CodeBlock& block) const {
-    const size_t row_bytes = segment.data->row_bytes(), code_bytes = graph_.shape().code_bytes();
-    const auto size_max = static_cast<uint32_t>(std::max<size_t>(kBlockBytes / row_bytes, 1));
-    const uint32_t size =
-        std::min({size_max, segment.length - block.end, segment.length - segment.indexed.count()});
-    if (memory_ != nullptr) block.hold = base::MemoryHold(*memory_);
-    GRAPE_TRY(block.hold.grow(size * (code_bytes + sizeof(uint32_t)), "quantised vectors"));
-    block.positions.reserve(size);
-    block.codes.resize(size * code_bytes);
-    uint8_t* const codes = block.codes.data();
-    std::vector<float> scratch;
-    while (block.end < segment.length && block.positions.size() < size) {
-        const auto left = static_cast<uint32_t>(size - block.positions.size());
-        uint32_t count = 0;
-        while (count < std::min(left, segment.length - block.end) &&
-               !segment.indexed.test(block.end + count)) {
-            ++count;
-        }
-        if (count == 0) {
-            ++block.end;
-            continue;
-        }
-        GRAPE_ASSIGN(const VectorBlock vectors, segment.data->block(block.end, count));
-        for (uint32_t i = 0; i < vectors.count; ++i) {
-            uint8_t* const code = codes + block.positions.size() * code_bytes;
-            const bool comparable =
-                graph_.scale().encode(vectors.vectors + i * row_bytes, code, scratch);
-            block.comparable = block.comparable && comparable;
-            block.positions.push_back(block.end++);
-        }
+    const partition::ListLayout layout{space_.dim(), space_.bits()};
+    const size_t size_max = std::max<size_t>(kBlockBytes / space_.row_bytes(), 1);
+    std::vector<uint32_t> positions;
+    for (; block.end < segment.length && positions.size() < size_max; ++block.end) {
+        if (!segment.is_covered(block.end)) positions.push_back(block.end);
     }
+    if (positions.empty()) return {};
+    if (memory_ != nullptr) block.hold = base::MemoryHold(*memory_);
+    GRAPE_TRY(block.hold.grow(layout.list_bytes(positions.size()), "quantised vectors"));
+    GRAPE_ASSIGN(const std::vector<float> centre, centre_of(space_, *segment.data, positions));
+    partition::EntryEncoder encoder(space_, layout.bits);
+    partition::Point point;
+    std::vector<uint8_t> bytes(positions.size() * layout.entry_bytes());
+    std::vector<const uint8_t*> entries;
+    VectorBlock vectors;
+    for (const uint32_t position : positions) {
+        if (position >= vectors.first + vectors.count) {
+            const uint32_t wanted = block_positions(segment.data->row_bytes());
+            GRAPE_ASSIGN(vectors,
+                         segment.data->block(position, std::min(wanted, block.end - position)));
+        }
+        space_.point_of_stored(vectors.at(position).data(), point);
+        uint8_t* const entry = &bytes[entries.size() * layout.entry_bytes()];
+        encoder.encode(point, centre.data(), position, entry);
+        entries.push_back(entry);
+    }
+    block.bytes = partition::make_list(layout, centre.data(), entries);
+    block.list = partition::CodeList::parse(layout, block.bytes);
     return {};
 }
 
-Status UnindexedVectors::search(std::span<const SegmentView> segments, const FlatShape& shape,
-                                const FlatQuery& query) {
-    const auto unindexed = [](const SegmentView& segment) { return segment.unindexed() != 0; };
-    if (std::none_of(segments.begin(), segments.end(), unindexed)) return {};
-    if (graph_->shape().has_floats) {
-        return flat_search(segments, shape, std::span(&query, 1), FlatScope::unindexed);
+bool UnindexedVectors::has_codes() const {
+    return partition::Space::suits(space_.shape()) && space_.dim() >= kCodeDimsMin;
+}
+
+Status UnindexedVectors::search(std::span<const SegmentView> segments, const FlatQuery& query) {
+    const auto is_left = [](const SegmentView& segment) { return segment.uncovered() != 0; };
+    if (std::ranges::none_of(segments, is_left)) return {};
+    if (!has_codes()) {
+        return flat_search(segments, space_.shape(), std::span(&query, 1), FlatScope::unindexed);
     }
-    const CodeQuery coded(graph_->shape(), graph_->scale(), query.query);
-    for (const SegmentView& segment : segments) {
-        if (!unindexed(segment)) continue;
+    const auto find = [segments](const partition::Estimate& entry) -> Result<partition::Place> {
+        const SegmentView& segment = segments[entry.list];
+        partition::Place place{segment.data.get(), entry.item};
+        // The vector may be newer than the snapshot.
+        if (entry.item >= segment.length || segment.deleted.test(entry.item)) {
+            return partition::Place();
+        }
+        GRAPE_TRY(segment.data->rows(entry.item, std::span(&place.row, 1)));
+        return place;
+    };
+    partition::Candidates candidates(space_, query, partition::Candidates::Items::positions, find,
+                                     kCodeDeviations);
+    const bool extends = are_few(space_, segments);
+    for (uint32_t number = 0; number < segments.size(); ++number) {
+        const SegmentView& segment = segments[number];
+        if (!is_left(segment)) continue;
         const std::shared_ptr<SegmentCodes> codes = codes_of(segment);
-        GRAPE_TRY(codes->extend(segment).status());
+        if (extends) GRAPE_TRY(codes->extend(segment, kBlockVectorsMinOfSearch).status());
         uint32_t end = 0;
-        for (const CodeBlock* block = codes->first(); block != nullptr;
+        for (const CodeBlock* block = codes->first(); block != nullptr && end < segment.length;
              block = block->next.load(std::memory_order_acquire)) {
-            GRAPE_TRY(scan_codes(segment, *block, coded, shape, query));
+            if (block->list) GRAPE_TRY(candidates.add(*block->list, number).status());
             end = block->end;
         }
-        GRAPE_TRY(search_unindexed(segment, end, segment.length, shape, query));
+        GRAPE_TRY(search_unindexed(segment, end, segment.length, space_.shape(), query));
     }
-    return {};
+    return candidates.finish();
 }
 
 Status UnindexedVectors::encode(std::span<const SegmentView> segments) {
+    if (!has_codes() || !are_few(space_, segments)) return {};
     for (const SegmentView& segment : segments) {
-        if (segment.unindexed() == 0 || graph_->shape().has_floats) continue;
+        if (segment.uncovered() == 0) continue;
         const std::shared_ptr<SegmentCodes> codes = codes_of(segment);
         for (bool added = true; added;) {
-            GRAPE_ASSIGN(added, codes->extend(segment));
+            GRAPE_ASSIGN(added, codes->extend(segment, kBlockVectorsMin));
         }
     }
     return {};
@@ -156,7 +206,7 @@ std::shared_ptr<SegmentCodes> UnindexedVectors::codes_of(const SegmentView& segm
     std::erase_if(codes_, [](const auto& each) { return each.first.expired(); });
     if (const auto found = codes_.find(segment.data); found != codes_.end()) return found->second;
     // Allocate first, so that a failure leaves no null entry.
-    auto codes = std::make_shared<SegmentCodes>(*graph_, memory_);
+    auto codes = std::make_shared<SegmentCodes>(space_, memory_);
     return codes_[segment.data] = std::move(codes);
 }
 
@@ -166,7 +216,7 @@ size_t UnindexedVectors::heap_bytes() const {
     for (const auto& [segment, codes] : codes_) {
         for (const CodeBlock* block = codes->first(); block != nullptr;
              block = block->next.load(std::memory_order_acquire)) {
-            sum += sizeof(*block) + block->heap_bytes();
+            sum += sizeof(*block) + block->bytes.size();
         }
     }
     return sum;

@@ -1,11 +1,12 @@
-// UnindexedVectors: approximate search of the vectors that a graph does not contain yet.
+// UnindexedVectors: approximate search of the vectors that are neither in the graph nor in the
+// partitions. It scans small codes (partition/code_list.h), and computes exact scores for the
+// vectors that may be results, and for those that have no code yet.
 //
-// It quantises vectors with the scale of the graph and scans their codes (code_scan.h).
+// Codes are kept in memory only, until their segment is gone. The background thread makes them, and
+// searches help if it is far behind. They leave out the vectors that an index has, so each change
+// of the indexes needs a new object.
 //
-// Each search quantises some of the vectors that have no code yet and computes exact scores for the
-// rest. Codes are kept in memory only, until their segment or the graph is gone.
-//
-// Thread-safe. While one thread quantises the vectors of a segment, other searches do not wait for
+// Thread-safe. While one thread encodes the vectors of a segment, other searches do not wait for
 // it.
 #pragma once
 
@@ -14,8 +15,7 @@
 
 #include "core/base/memory_budget.h"
 #include "core/base/mutex.h"
-#include "core/index/flat_search.h"
-#include "core/index/graph/graph_segment.h"
+#include "core/index/partition/code_list.h"
 
 namespace grape::index::unindexed {
 
@@ -25,22 +25,26 @@ class UnindexedVectors {
   public:
     // Vectors whose codes do not fit into `memory` get exact scores. Null means no limit. `memory`
     // must outlive this object.
-    explicit UnindexedVectors(std::shared_ptr<const graph::GraphSegment> graph,
-                              base::MemoryBudget* memory = nullptr)
-        : graph_(std::move(graph)), memory_(memory) {}
+    explicit UnindexedVectors(const FlatShape& shape, base::MemoryBudget* memory = nullptr)
+        : space_(shape), memory_(memory) {}
+    // Returns an object for the same vector, without codes.
+    std::shared_ptr<UnindexedVectors> renewed() const {
+        return std::make_shared<UnindexedVectors>(space_.shape(), memory_);
+    }
 
-    // Adds the nearest unindexed vectors of the segments to the query's heap. Search the graph
-    // first: its results reduce the number of exact scores.
-    base::Status search(std::span<const SegmentView> segments, const FlatShape& shape,
-                        const FlatQuery& query) GRAPE_EXCLUDES(mutex_);
-    // Quantises the unindexed vectors of the segments now, so that searches do not have to.
+    // Adds the nearest such vectors of the segments to the query's heap. Search the indexes first:
+    // their results reduce the number of exact scores.
+    base::Status search(std::span<const SegmentView> segments, const FlatQuery& query)
+        GRAPE_EXCLUDES(mutex_);
+    // Makes the missing codes now, so that searches do not have to.
     base::Status encode(std::span<const SegmentView> segments) GRAPE_EXCLUDES(mutex_);
     size_t heap_bytes() const GRAPE_EXCLUDES(mutex_);
 
   private:
+    bool has_codes() const;
     std::shared_ptr<SegmentCodes> codes_of(const SegmentView& segment) GRAPE_EXCLUDES(mutex_);
 
-    const std::shared_ptr<const graph::GraphSegment> graph_;
+    const partition::Space space_;
     base::MemoryBudget* const memory_;
     mutable base::Mutex mutex_;
     std::map<std::weak_ptr<const VectorSegment>, std::shared_ptr<SegmentCodes>, std::owner_less<>>

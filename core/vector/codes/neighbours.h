@@ -59,7 +59,7 @@ inline constexpr uint32_t kNeighbourEstimateMax = (1u << 30) - 64;
 
 // Returns the fastest kernel that this CPU supports. `bits` is 1 or 2. `distance` is the distance
 // between the query and the node. The kernel writes an estimate for each neighbour, and returns a
-// bit mask of those below `bound`. `query` and `codes` must be aligned to 64 bytes. Meanwhile, it
+// bit mask of those below `bound`. `query` must be aligned to 64 bytes. Meanwhile, it
 // prefetches the codes of another node from `ahead`, which may be equal to `codes`.
 NeighbourDistances neighbour_distances(uint32_t bits);
 // The kernel of one target, for tests. Null if the build or the CPU does not support the target.

@@ -49,6 +49,10 @@ engine::OpenOptions options_of(const std::string& path, uint64_t variant) {
     out.sizes.kept_commits_max = 16;
     out.sizes.dead_rows_min = 100;
     if (variant % 3 == 2) out.sizes.batch_bytes = 30u << 10;
+    if (variant % 2 == 1) {  // partitions, which are built again and again
+        out.sizes.graph_vectors_min = out.sizes.partition_vectors_min = 200;
+        out.sizes.graph_bytes_max = 0;
+    }
     return out;
 }
 

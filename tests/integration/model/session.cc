@@ -29,6 +29,8 @@ engine::OpenOptions options_of(uint64_t variant) {
     sizes.dead_rows_min = random.pick<uint64_t>({1, 50, 4096});
     sizes.graph_vectors_min = random.pick<uint64_t>({20, 60, 200, 1000});
     if (random.chance(25)) sizes.compared_commits_max = 5;
+    sizes.partition_vectors_min = random.pick<uint64_t>({4, 10, 40, 16'384});
+    if (random.chance(30)) sizes.graph_bytes_max = random.pick<uint64_t>({0, 1'900'000});
     return out;
 }
 
@@ -241,7 +243,7 @@ bool Session::uses_graph(const request::QueryPoints& request) {
     const Result<ReplyBody> plan = execute(explain);
     if (!plan.ok()) return false;
     const std::string& way = std::get<reply::ExplainReply>(*plan).search;
-    if (way == "graph" || way == "codes") return true;
+    if (way == "graph" || way == "codes" || way == "partitions") return true;
     // A graph that was replaced since the search may have answered.
     const Result<reply::DatabaseInfoReply> now = info();
     return now.ok() && now->graphs_started != graphs_done_;

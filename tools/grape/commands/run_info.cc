@@ -73,16 +73,21 @@ void print_collection(const std::string& name, const support::Json& info, suppor
     const support::Json grape = info["grape"];
     rows.push_back({"vector files", files_text(grape["file_bytes"])});
     for (const auto& [vector, graph] : grape["graphs"].members()) {
-        rows.push_back({vector.empty() ? "graph file" : "graph file " + vector,
-                        support::cat(support::bytes_text(graph["file_bytes"].number()), ", ",
-                                     graph["layout"].text(), " layout, default ef ",
-                                     graph["default_ef"].text())});
+        const bool is_graph = graph["layout"].text() != "partitions";
+        const std::string file = is_graph ? "graph file" : "partitions";
+        std::string about = support::bytes_text(graph["file_bytes"].number());
+        if (is_graph) {
+            about += support::cat(", ", graph["layout"].text(), " layout, default ef ",
+                                  graph["default_ef"].text());
+        }
+        rows.push_back({vector.empty() ? file : file + " " + vector, about});
         if (graph["recall"].raw() == "null") continue;
         rows.push_back({vector.empty() ? "recall" : "recall " + vector,
                         graph["method"].text() == "scan"
                             ? "1, by scanning all vectors"
                             : support::cat(graph["recall"].raw().substr(0, 5),
-                                           ", by a graph; codes: ", graph["codes"].text())});
+                                           is_graph ? ", by a graph" : ", by partitions",
+                                           "; codes: ", graph["codes"].text())});
     }
     rows.push_back({"memory", support::bytes_text(grape["heap_bytes"].number())});
     rows.push_back({"version", grape["version"].text()});

@@ -51,7 +51,7 @@ TEST(GraphWorker, an_awaited_build_gives_way_only_if_it_lacks_vectors) {
         GraphCounts counts;
         const Status built =
             build_graph(parts.services(), *parts.commit_queue, background.work_mutex(),
-                        {number, 0, [] { return true; }, true}, stop, counts);
+                        {number, 0, [] { return true; }, [] { return true; }}, stop, counts);
         EXPECT_EQ(built.code(), lacks ? base::Code::cancelled : base::Code::ok);
         EXPECT_EQ(counts.vectors_linked, lacks ? 0u : 1000u);
     }
@@ -104,6 +104,7 @@ TEST_F(Graphs, optimize_finds_and_repairs_damage) {
 TEST_F(Graphs, searches_use_partitions_during_a_large_build) {
     TestDatabase database(path(), sizes_for_graphs(), true);
     const auto uses_partitions = [&] {
+        find(database, draw(), false);
         return database.run(R"({"explain": {"collection_name": "a"}})").find("partitions") !=
                std::string::npos;
     };

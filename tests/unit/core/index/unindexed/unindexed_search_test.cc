@@ -6,7 +6,6 @@
 
 #include "core/base/cat.h"
 #include "core/base/radix.h"
-#include "core/index/unindexed/partitions.h"
 #include "tests/unit/core/index/graph/graph_fixture.h"
 
 namespace grape::index::unindexed {
@@ -14,7 +13,6 @@ namespace {
 
 using graph::clumped;
 using graph::graph_shape;
-using graph::GraphFiles;
 using graph::GraphShape;
 using graph::make_vectors;
 using graph::TestVectors;
@@ -35,25 +33,15 @@ class World {
   public:
     explicit World(TestVectors vectors, base::MemoryBudget* memory = nullptr)
         : vectors_(std::move(vectors)) {
-        TestVectors first = vectors_;
-        first.stored.resize(kIndexed * vectors_.shape.row_bytes());
+        const GraphShape& shape = vectors_.shape;
         unindexed_ = std::make_unique<UnindexedVectors>(
-            files_.open(files_.write(build_graph(first)), vectors_.shape), memory);
+            FlatShape{shape.datatype, shape.distance, shape.dim}, memory);
         const auto count = static_cast<uint32_t>(vectors_.count());
         add_segment(0, count / 2);
         add_segment(count / 2, count);
     }
 
-    // Makes searches by codes use partitions.
-    void partition(base::MemoryBudget& memory) {
-        for (const SegmentView& segment : segments) {
-            partitions.push_back(
-                *Partitions::build(segment, vectors_.shape, memory, [] { return false; }));
-        }
-    }
-
     std::vector<SegmentView> segments;
-    std::vector<std::shared_ptr<const Partitions>> partitions;
     UnindexedVectors& unindexed() { return *unindexed_; }
     const TestVectors& vectors() const { return vectors_; }
 
@@ -66,7 +54,7 @@ class World {
         TopK top(10, order_);
         const FlatQuery asked{encoded.data(), &top, test};
         const base::Status searched =
-            by_codes ? search_codes(flat, asked)
+            by_codes ? unindexed_->search(segments, asked)
                      : flat_search(segments, flat, std::span(&asked, 1), FlatScope::unindexed);
         EXPECT_TRUE(searched.ok()) << searched.to_string();
         return top.take();
@@ -86,12 +74,6 @@ class World {
   private:
     static constexpr uint32_t kIndexed = 500;
 
-    base::Status search_codes(const FlatShape& shape, const FlatQuery& query) {
-        if (partitions.empty()) return unindexed_->search(segments, shape, query);
-        for (size_t i = 0; i < segments.size(); ++i)
-            GRAPE_TRY(partitions[i]->search(segments[i], query, 10));
-        return {};
-    }
     void add_segment(uint32_t begin, uint32_t end) {
         const auto bytes = static_cast<uint32_t>(vectors_.shape.row_bytes());
         auto memory = std::make_shared<VectorMemorySegment>(begin, bytes);
@@ -107,7 +89,6 @@ class World {
     }
 
     const TestVectors vectors_;
-    GraphFiles files_;
     std::unique_ptr<UnindexedVectors> unindexed_;
     const RowNumbers order_;
 };
@@ -130,7 +111,7 @@ TEST(UnindexedVectors, come_first_for_their_own_values_among_near_duplicates) {
     for (const Distance distance :
          {Distance::cosine, Distance::dot, Distance::euclid, Distance::manhattan}) {
         SCOPED_TRACE(int(distance));
-        TestVectors vectors = make_vectors(graph_shape(40, distance), 6000, 2);
+        TestVectors vectors = make_vectors(graph_shape(48, distance), 6000, 2);
         std::mt19937_64 random(3);
         std::vector<float> own = vectors.queries.front();
         const auto store = [&](uint32_t i, const std::vector<float>& values) {
@@ -158,16 +139,13 @@ TEST(UnindexedVectors, are_found_among_zero_vectors) {
         for (size_t i = 500; i < 6000; ++i) {
             if (i % step != 1) std::memset(vectors.stored.data() + i * bytes, 0, bytes);
         }
-        base::MemoryBudget memory(base::MemoryBudget::kUnlimited);
         World world(std::move(vectors));
-        EXPECT_GE(world.recall(), 0.995);
-        world.partition(memory);
-        EXPECT_GE(world.recall(), 0.95) << step;
+        EXPECT_GE(world.recall(), 0.995) << step;
     }
 }
 
 TEST(UnindexedVectors, of_later_commits_are_not_found) {
-    World world(make_vectors(graph_shape(8), 3000, 3));
+    World world(make_vectors(graph_shape(64), 3000, 3));
     ASSERT_TRUE(world.unindexed().encode(world.segments).ok());
     for (uint32_t length = 1500; length > 0; length /= 2) {
         world.segments.back().length = length;
@@ -176,10 +154,10 @@ TEST(UnindexedVectors, of_later_commits_are_not_found) {
 }
 
 TEST(UnindexedVectors, lose_their_codes_with_their_run) {
-    World world(make_vectors(graph_shape(8), 3000, 5));
+    World world(make_vectors(graph_shape(64), 3000, 5));
     ASSERT_TRUE(world.unindexed().encode(world.segments).ok());
     const size_t before = world.unindexed().heap_bytes();
-    EXPECT_GT(before, 2000u * 64);
+    EXPECT_GT(before, 2000u * 24);
     world.segments.erase(world.segments.begin());
     world.search(world.vectors().queries.front(), true);
     EXPECT_LT(world.unindexed().heap_bytes(), before);
@@ -189,7 +167,7 @@ TEST(UnindexedVectors, are_found_without_memory_for_codes) {
     for (const uint64_t bytes : {uint64_t{0}, uint64_t{100'000}}) {
         base::MemoryBudget memory(bytes);
         {
-            World world(make_vectors(graph_shape(8), 30000, 7), &memory);
+            World world(make_vectors(graph_shape(64), 30000, 7), &memory);
             EXPECT_GE(world.recall(), 0.995);
             EXPECT_LE(memory.used(), bytes);
         }
@@ -198,7 +176,7 @@ TEST(UnindexedVectors, are_found_without_memory_for_codes) {
 }
 
 TEST(UnindexedVectors, are_encoded_and_searched_by_many_threads) {
-    World world(make_vectors(graph_shape(40), 60000, 6));
+    World world(make_vectors(graph_shape(48), 60000, 6));
     std::atomic<size_t> wrong{0};
     std::vector<std::thread> threads;
     for (int i = 0; i < 4; ++i) {
@@ -211,51 +189,6 @@ TEST(UnindexedVectors, are_encoded_and_searched_by_many_threads) {
     for (std::thread& thread : threads) thread.join();
     EXPECT_EQ(wrong, 0u);
     EXPECT_GE(world.recall(), 0.995);
-}
-
-TEST(Partitions, find_the_nearest_in_a_part_of_the_vectors) {
-    base::MemoryBudget memory;
-    for (const Distance distance :
-         {Distance::cosine, Distance::dot, Distance::euclid, Distance::manhattan}) {
-        for (const Datatype datatype : {Datatype::f32, Datatype::u8}) {
-            SCOPED_TRACE(base::cat(int(distance), " ", int(datatype)));
-            World world(make_vectors(graph_shape(12, distance, datatype), 6000, 1));
-            world.partition(memory);
-            EXPECT_GE(world.recall(), 0.97);
-            EXPECT_LT(world.partitions[0]->scanned_share(), 0.4);
-        }
-    }
-}
-
-TEST(Partitions, are_measured_by_exact_scores) {
-    // The first value is so large that the codes show little of the others.
-    TestVectors vectors = make_vectors(graph_shape(12, Distance::euclid), 6000, 1);
-    const auto level = [](size_t i) { return static_cast<float>(i % 4) * 300; };
-    for (size_t i = 0; i < vectors.count(); ++i) {
-        const float value = level(i);
-        std::memcpy(&vectors.stored[i * vectors.shape.row_bytes()], &value, sizeof(value));
-    }
-    for (size_t i = 0; i < vectors.queries.size(); ++i) vectors.queries[i][0] = level(i);
-    base::MemoryBudget memory;
-    World world(std::move(vectors));
-    world.partition(memory);
-    EXPECT_GE(world.recall(), 0.97);
-}
-
-TEST(Partitions, are_not_built_without_memory_or_after_a_stop) {
-    const World world(make_vectors(graph_shape(12), 2000, 1));
-    base::MemoryBudget memory;
-    const auto build = [&](bool stop) {
-        return Partitions::build(world.segments[0], world.vectors().shape, memory,
-                                 [&] { return stop; })
-            .status()
-            .code();
-    };
-    EXPECT_EQ(build(true), Code::cancelled);
-    memory.set_bytes_max(100'000);
-    EXPECT_EQ(build(false), Code::nomem);
-    memory.set_bytes_max(140'000);
-    EXPECT_EQ(build(false), Code::ok);
 }
 
 }  // namespace

@@ -1,0 +1,18 @@
+// Builds the next partitions of one named vector of a shard, and replaces the old ones. A large
+// build registers each slice that has more vectors than the current partitions, so that searches
+// gain at once and a restart continues from there. See docs/design/0022-partitions.md.
+//
+// Threads: only the thread that may build a graph of the database calls it.
+#pragma once
+
+#include "core/engine/maintenance/graph_build.h"
+
+namespace grape::engine::maintenance {
+
+// Like build_graph(). `erases`: deleted vectors must leave no trace. `counts` may be null.
+base::Status build_partitions(snapshot::Services& services, commit::CommitQueue& commit_queue,
+                              base::Mutex& work_mutex, const GraphPlan& plan, bool erases,
+                              const std::function<bool()>& stop, GraphCounts* counts)
+    GRAPE_EXCLUDES(work_mutex);
+
+}  // namespace grape::engine::maintenance

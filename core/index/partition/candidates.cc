@@ -1,0 +1,87 @@
+#include "core/index/partition/candidates.h"
+
+#include <algorithm>
+#include <tuple>
+
+namespace grape::index::partition {
+
+using base::Status;
+
+Candidates::Candidates(const Space& space, const FlatQuery& query, Items items, FindPlace find,
+                       double deviations)
+    : space_(space),
+      query_(query),
+      items_(items),
+      find_(std::move(find)),
+      deviations_(deviations),
+      scanner_(space, space.is_dot()) {
+    space.point_of_query(query.query, scanner_.point());
+    scanner_.start();
+}
+
+base::Result<double> Candidates::add(const CodeList& list, uint32_t number) {
+    constexpr size_t kPendingMax = 4096;
+    GRAPE_TRY(query_.stop.check());
+    const auto before = std::ssize(pending_);
+    const double centre = scanner_.scan(list, number, bound(), deviations_, pending_);
+    if (items_ == Items::rows && query_.test != nullptr) {
+        const auto fails = [this](const Estimate& each) {
+            return !query_.test->may_match(each.item);
+        };
+        pending_.erase(std::remove_if(pending_.begin() + before, pending_.end(), fails),
+                       pending_.end());
+    }
+    if (pending_.size() > kPendingMax) GRAPE_TRY(improve());
+    if (pending_.size() > kPendingMax / 2) GRAPE_TRY(finish());
+    return centre;
+}
+
+// Steps grow, because a filter may reject most candidates.
+Status Candidates::score_until(float Estimate::*value) {
+    const auto is_later = [](const Estimate& a, const Estimate& b) {
+        return std::tie(a.likely, a.list, a.item) > std::tie(b.likely, b.list, b.item);
+    };
+    for (std::ptrdiff_t step = 12;; step += step / 4) {
+        const double most = bound();
+        std::erase_if(pending_, [most](const Estimate& each) { return each.least > most; });
+        auto first = std::partition(pending_.begin(), pending_.end(),
+                                    [&](const Estimate& each) { return each.*value > most; });
+        if (first == pending_.end()) return {};
+        if (pending_.end() - first > step) {
+            std::nth_element(first, pending_.end() - step, pending_.end(), is_later);
+            first = pending_.end() - step;
+        }
+        GRAPE_TRY(score({first, pending_.end()}));
+        pending_.erase(first, pending_.end());
+    }
+}
+
+Status Candidates::score(std::span<const Estimate> entries) {
+    const FlatShape& shape = space_.shape();
+    places_.clear();
+    for (const Estimate& entry : entries) {
+        GRAPE_ASSIGN(const Place place, find_(entry));
+        if (place.data == nullptr) continue;
+        if (query_.test != nullptr && !query_.test->may_match(place.row)) continue;
+        place.data->announce(place.position);
+        places_.emplace_back(place, &entry);
+    }
+    const vector::ScoreBlock kernel = vector::score_block(shape.datatype, shape.distance);
+    for (const auto& [place, entry] : places_) {
+        GRAPE_TRY(query_.stop.check());
+        GRAPE_ASSIGN(const VectorBlock block, place.data->block(place.position, 1));
+        float score = 0;
+        kernel(query_.query, block.vectors, 0, 1, shape.dim, &score);
+        const float key = key_of_score(score, shape.distance);
+        if (key > query_.top->bound()) continue;
+        if (query_.test != nullptr) {
+            GRAPE_ASSIGN(const bool matches, query_.test->matches(place.row));
+            if (!matches) continue;
+        }
+        if (key < query_.top->bound()) hits_.push_back(*entry);
+        query_.top->offer({key, place.row});
+    }
+    return {};
+}
+
+}  // namespace grape::index::partition

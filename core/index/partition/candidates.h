@@ -1,0 +1,56 @@
+// Candidates: the entries of lists that may be results of one query, until they have exact scores.
+// The most likely ones get theirs first, which often rules out the others. The vectors of one step
+// are requested from the disk together.
+// Not thread-safe: belongs to one search.
+#pragma once
+
+#include <functional>
+
+#include "core/index/partition/list_scanner.h"
+
+namespace grape::index::partition {
+
+// Where the vector of an entry is. Without `data`, the entry is outdated.
+struct Place {
+    const VectorSegment* data = nullptr;
+    uint32_t position = 0, row = 0;
+};
+using FindPlace = std::function<base::Result<Place>(const Estimate& entry)>;
+
+class Candidates {
+  public:
+    // What the items of the entries are. Rows can be filtered before `find`.
+    enum class Items : uint8_t { rows, positions };
+
+    // `space` and what `query` refers to must outlive this object. See ListScanner::scan() for
+    // `deviations`.
+    Candidates(const Space& space, const FlatQuery& query, Items items, FindPlace find,
+               double deviations);
+
+    ListScanner& scanner() { return scanner_; }
+    // The highest value that a result can have.
+    double bound() const { return scanner_.value_of(query_.top->bound()); }
+    // Returns the value of the list's centre.
+    base::Result<double> add(const CodeList& list, uint32_t number);
+    // Scores the candidates that are likely to be results.
+    base::Status improve() { return score_until(&Estimate::likely); }
+    // Scores all candidates that may be results.
+    base::Status finish() { return score_until(&Estimate::least); }
+    // The entries whose exact scores were better than the bound of the heap.
+    std::span<const Estimate> hits() const { return hits_; }
+
+  private:
+    base::Status score_until(float Estimate::*value);
+    base::Status score(std::span<const Estimate> entries);
+
+    const Space& space_;
+    const FlatQuery query_;
+    const Items items_;
+    const FindPlace find_;
+    const double deviations_;
+    ListScanner scanner_;
+    std::vector<Estimate> pending_, hits_;
+    std::vector<std::pair<Place, const Estimate*>> places_;
+};
+
+}  // namespace grape::index::partition

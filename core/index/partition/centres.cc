@@ -1,0 +1,211 @@
+#include "core/index/partition/centres.h"
+
+#include <algorithm>
+#include <cmath>
+#include <limits>
+#include <numeric>
+#include <tuple>
+
+namespace grape::index::partition {
+namespace {
+
+using base::Result;
+using base::Status;
+
+constexpr uint32_t kRounds = 6;
+constexpr uint32_t kGroupsPerSample = 4;  // a group trains on at most 4 times the average sample
+
+uint32_t group_count(uint32_t centres) {
+    return static_cast<uint32_t>(std::ceil(std::sqrt(centres)));
+}
+
+uint64_t points_max(uint32_t centres) {
+    return uint64_t{kGroupsPerSample} * kSamplePerCentre * group_count(centres);
+}
+
+class Trainer {
+  public:
+    Trainer(const Space& space, const ReadPoint& read, graph::Workers& workers,
+            const std::function<bool()>& stop)
+        : space_(space), dim_(space.dim()), read_(read), workers_(workers), stop_(stop) {}
+
+    // Reads up to `count_max` of these points, evenly spaced.
+    Status load(std::span<const uint32_t> indexes, uint64_t count_max);
+    // Finds the nearest centre of each loaded point.
+    Status assign(const std::vector<float>& centres);
+    const std::vector<uint32_t>& nearest() const { return nearest_; }
+    Result<std::vector<float>> cluster(size_t count);
+
+  private:
+    const float* point(size_t index) const { return points_.data() + index * dim_; }
+    std::vector<float> means(size_t count) const;
+
+    const Space& space_;
+    const size_t dim_;
+    const ReadPoint& read_;
+    graph::Workers& workers_;
+    const std::function<bool()>& stop_;
+    std::vector<float> points_;
+    std::vector<uint32_t> nearest_;
+};
+
+Status Trainer::load(std::span<const uint32_t> indexes, uint64_t count_max) {
+    const auto count = static_cast<size_t>(std::min<uint64_t>(indexes.size(), count_max));
+    points_.resize(count * dim_);
+    nearest_.resize(count);
+    Point one;
+    for (size_t i = 0; i < count; ++i) {
+        GRAPE_TRY(read_(indexes[static_cast<size_t>(uint64_t{i} * indexes.size() / count)], one));
+        std::ranges::copy(one.values, points_.data() + i * dim_);
+    }
+    return {};
+}
+
+Status Trainer::assign(const std::vector<float>& centres) {
+    std::vector<std::vector<float>> distances(workers_.count(),
+                                              std::vector<float>(centres.size() / dim_));
+    return workers_.run(nearest_.size(), stop_, [&](size_t i, size_t worker) {
+        std::vector<float>& all = distances[worker];
+        space_.distances(point(i), centres.data(), all.size(), all.data());
+        nearest_[i] = static_cast<uint32_t>(std::ranges::min_element(all) - all.begin());
+    });
+}
+
+// Leaves out the centres without points.
+std::vector<float> Trainer::means(size_t count) const {
+    std::vector<double> sums(count * dim_);
+    std::vector<uint32_t> sizes(count);
+    for (size_t i = 0; i < nearest_.size(); ++i) {
+        double* const sum = sums.data() + nearest_[i] * dim_;
+        std::transform(sum, sum + dim_, point(i), sum, std::plus());
+        ++sizes[nearest_[i]];
+    }
+    std::vector<float> out;
+    for (size_t at = 0; at < sums.size(); ++at) {
+        if (sizes[at / dim_] != 0) out.push_back(static_cast<float>(sums[at] / sizes[at / dim_]));
+    }
+    return out;
+}
+
+Result<std::vector<float>> Trainer::cluster(size_t count) {
+    count = std::clamp<size_t>(count, 1, nearest_.size());
+    std::vector<float> centres;
+    for (size_t i = 0; i < count; ++i) {
+        const float* const first = point(i * nearest_.size() / count);
+        centres.insert(centres.end(), first, first + dim_);
+    }
+    for (uint32_t round = 0; round < kRounds; ++round) {
+        GRAPE_TRY(assign(centres));
+        centres = means(centres.size() / dim_);
+    }
+    return centres;
+}
+
+void add_group(const Space& space, const float* centre, const std::vector<float>& members,
+               Centres& out) {
+    const ListLayout layout{space.dim(), kCentreBits};
+    const size_t dim = space.dim(), count = members.size() / dim;
+    EntryEncoder encoder(space, kCentreBits);
+    std::vector<uint8_t> bytes(count * layout.entry_bytes());
+    std::vector<const uint8_t*> entries;
+    Point point;
+    for (size_t i = 0; i < count; ++i) {
+        point.values.assign(&members[i * dim], &members[i * dim] + dim);
+        uint8_t* const entry = &bytes[i * layout.entry_bytes()];
+        encoder.encode(point, centre, static_cast<uint32_t>(out.values.size() / dim + i), entry);
+        entries.push_back(entry);
+    }
+    out.groups.push_back(make_list(layout, centre, entries));
+    out.values.insert(out.values.end(), members.begin(), members.end());
+}
+
+}  // namespace
+
+uint64_t centres_bytes(const Space& space, uint32_t wanted) {
+    const uint64_t centres = uint64_t{wanted} + group_count(wanted);
+    return (centres * 5 / 4 + points_max(wanted)) * (space.dim() * sizeof(float) + 8) +
+           centres * kSamplePerCentre * 24;
+}
+
+Result<Centres> find_centres(const Space& space, uint32_t wanted, uint32_t sample_size,
+                             const ReadPoint& read, graph::Workers& workers,
+                             const std::function<bool()>& stop) {
+    const size_t dim = space.dim();
+    const auto at_once = static_cast<size_t>(points_max(wanted));
+    std::vector<uint32_t> all(sample_size);
+    std::iota(all.begin(), all.end(), 0u);
+    Trainer trainer(space, read, workers, stop);
+    GRAPE_TRY(trainer.load(all, at_once));
+    GRAPE_ASSIGN(const std::vector<float> groups, trainer.cluster(group_count(wanted)));
+
+    std::vector<std::vector<uint32_t>> members(groups.size() / dim);
+    for (std::span<const uint32_t> rest(all); !rest.empty();) {
+        const auto part = rest.first(std::min(rest.size(), at_once));
+        GRAPE_TRY(trainer.load(part, at_once));
+        GRAPE_TRY(trainer.assign(groups));
+        for (size_t i = 0; i < part.size(); ++i) members[trainer.nearest()[i]].push_back(part[i]);
+        rest = rest.subspan(part.size());
+    }
+    Centres out;
+    out.values.reserve((wanted + members.size()) * dim);
+    for (size_t group = 0; group < members.size(); ++group) {
+        if (members[group].empty()) continue;
+        GRAPE_TRY(trainer.load(members[group], at_once));
+        const uint64_t share = uint64_t{wanted} * members[group].size() / sample_size + 1;
+        GRAPE_ASSIGN(const std::vector<float> centres, trainer.cluster(static_cast<size_t>(share)));
+        add_group(space, &groups[group * dim], centres, out);
+    }
+    return out;
+}
+
+Assigner::Assigner(const Space& space, const Centres& centres)
+    : space_(space), centres_(centres), scanner_(space, false), encoder_(space, space.bits()) {
+    for (const std::vector<uint8_t>& group : centres.groups) {
+        const std::optional<CodeList> list = CodeList::parse({space.dim(), kCentreBits}, group);
+        GRAPE_DCHECK(list.has_value());
+        groups_.push_back(*list);
+    }
+}
+
+uint32_t Assigner::encode(const uint8_t* stored, uint32_t row, uint8_t* entry) {
+    space_.point_of_stored(stored, scanner_.point());
+    const uint32_t partition = nearest();
+    encoder_.encode(scanner_.point(), &centres_.values[size_t{partition} * space_.dim()], row,
+                    entry);
+    return partition;
+}
+
+// Estimates the distances of the centres in the nearest groups, and computes those of the best.
+uint32_t Assigner::nearest() {
+    constexpr size_t kGroupsMax = 8;
+    constexpr double kDeviations = 2;
+    const float* const point = scanner_.point().values.data();
+    const auto distance_of = [&](const void* centre) {
+        float distance = 0;
+        space_.distances(point, static_cast<const float*>(centre), 1, &distance);
+        return distance;
+    };
+    order_.clear();
+    for (uint32_t i = 0; i < groups_.size(); ++i) {
+        order_.emplace_back(distance_of(groups_[i].centre()), i);
+    }
+    const auto end =
+        order_.begin() + static_cast<std::ptrdiff_t>(std::min(order_.size(), kGroupsMax));
+    std::partial_sort(order_.begin(), end, order_.end());
+    std::pair<double, uint32_t> best(std::numeric_limits<double>::infinity(), 0);
+    for (auto group = order_.begin(); group != end; ++group) {
+        near_.clear();
+        scanner_.scan(groups_[group->second], 0, best.first, kDeviations, near_);
+        if (!near_.empty()) {
+            std::iter_swap(near_.begin(), std::ranges::min_element(near_, {}, &Estimate::likely));
+        }
+        for (const Estimate& each : near_) {
+            if (each.least > best.first) continue;
+            const double distance = distance_of(&centres_.values[size_t{each.item} * space_.dim()]);
+            best = std::min(best, {distance * distance, each.item});
+        }
+    }
+    return best.second;
+}
+
+}  // namespace grape::index::partition

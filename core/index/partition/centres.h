@@ -1,0 +1,51 @@
+// Centres: the centres of partitions, found by k-means in two levels. The first level divides the
+// vectors into groups, and the second one each group into partitions. A group is a list
+// (code_list.h) whose entries are the centres of its partitions.
+//
+// Invariant: the same vectors give the same centres on every CPU, with any number of threads.
+// Centres is immutable once it is made. An Assigner belongs to one thread.
+#pragma once
+
+#include "core/index/graph/workers.h"
+#include "core/index/partition/list_scanner.h"
+
+namespace grape::index::partition {
+
+inline constexpr uint32_t kCentreBits = 2;
+
+struct Centres {
+    std::vector<float> values;                 // of all partitions, one after the other
+    std::vector<std::vector<uint8_t>> groups;  // lists
+};
+
+// Reads vector number `index` of a sample.
+using ReadPoint = std::function<base::Status(uint32_t index, Point& out)>;
+inline constexpr uint32_t kSamplePerCentre = 32;
+// Makes about `wanted` centres, but at least one. Returns Code::cancelled if `stop` returns true.
+base::Result<Centres> find_centres(const Space& space, uint32_t wanted, uint32_t sample_size,
+                                   const ReadPoint& read, graph::Workers& workers,
+                                   const std::function<bool()>& stop);
+// The most memory that find_centres() needs.
+uint64_t centres_bytes(const Space& space, uint32_t wanted);
+
+// Chooses partitions for vectors: nearly always the one with the nearest centre.
+class Assigner {
+  public:
+    // Both arguments must outlive this object.
+    Assigner(const Space& space, const Centres& centres);
+    // Writes the entry of a stored vector, and returns its partition.
+    uint32_t encode(const uint8_t* stored, uint32_t row, uint8_t* entry);
+
+  private:
+    uint32_t nearest();
+
+    const Space& space_;
+    const Centres& centres_;
+    std::vector<CodeList> groups_;
+    ListScanner scanner_;
+    EntryEncoder encoder_;
+    std::vector<std::pair<float, uint32_t>> order_;
+    std::vector<Estimate> near_;
+};
+
+}  // namespace grape::index::partition

@@ -1,0 +1,145 @@
+#include "core/index/partition/list_scanner.h"
+
+#include <algorithm>
+#include <bit>
+#include <cmath>
+#include <cstring>
+#include <limits>
+
+#include "core/index/graph/neighbour_codes.h"
+
+namespace grape::index::partition {
+namespace {
+
+constexpr double kNoValue = -std::numeric_limits<double>::infinity();
+// The kernel returns whole numbers that are not negative. Values lie within kKernelRange of
+// kKernelZero.
+constexpr uint32_t kKernelZero = 1u << 27;
+constexpr double kKernelRange = 1u << 26;
+
+void add_all(const CodeList& list, uint32_t number, std::vector<Estimate>& out) {
+    constexpr auto kNone = static_cast<float>(kNoValue);
+    for (uint32_t i = 0; i < list.count(); ++i) out.push_back({kNone, kNone, list.item(i), number});
+}
+
+// How much the product of a vector with the levels of an entry is rarely off, from the error of the
+// code and from rounding the vector to `step`. The first can never exceed length * spread.
+double product_margin(const CodeList& list, double length, double step, double deviations) {
+    const double dim = list.layout().dim;
+    const double levels = (list.layout().bits == 2 ? 1.1 : 0.5) * std::sqrt(dim);
+    const double of_code = length * list.header().spread *
+                           std::min(1.0, deviations / std::sqrt(std::max(dim - 1, 1.0)));
+    const double of_step = deviations * step * levels / std::sqrt(12);
+    return std::sqrt(of_code * of_code + of_step * of_step) + 0x1p-10 * length * levels;
+}
+
+}  // namespace
+
+ListScanner::ListScanner(const Space& space, bool by_product)
+    : space_(space),
+      by_product_(by_product),
+      rest_(space.dim()),
+      rounded_(space.dim()),
+      tables_(graph::neighbour_query_bytes(space.dim())) {}
+
+void ListScanner::start() {
+    length_ = std::sqrt(double{space_.product(point_.values.data(), point_.values.data())});
+}
+
+// Allows for the rounding of exact scores and of the rotation. The length of an f16 vector differs
+// from 1 by up to 2^-11.
+double ListScanner::value_of(float key) const {
+    if (key == std::numeric_limits<float>::max()) return std::numeric_limits<double>::infinity();
+    if (by_product_) return 2.0 * key;
+    if (space_.shape().distance == vector::Distance::cosine) {
+        return 2 + 2.0 * key + (space_.shape().datatype == vector::Datatype::f16 ? 1.1e-3 : 4e-6);
+    }
+    const double distance = std::max(0.0, key * (1 + 2e-6)) + 2e-6 * length_;
+    return distance * distance + 1e-36;
+}
+
+double ListScanner::make_tables(const float* from, int32_t* sum) {
+    constexpr int kMost = vector::codes::kNeighbourValueMax;
+    const size_t dim = space_.dim();
+    int32_t most = std::bit_cast<int32_t>(1e-30F);  // bits have the order of the magnitudes
+    for (size_t d = 0; d < dim; ++d) {
+        most = std::max(most, std::bit_cast<int32_t>(from[d]) & INT32_MAX);
+    }
+    const float per_step = kMost / std::bit_cast<float>(most);
+    uint8_t* const rounded = rounded_.data();
+    for (size_t d = 0; d < dim; ++d) {
+        rounded[d] = static_cast<uint8_t>(
+            static_cast<int>(from[d] * per_step + (vector::codes::kCodeOrigin + 0.5F)));
+    }
+    *sum = vector::codes::search_kernels().make_tables(
+        rounded, dim, 1, tables_.data() + vector::codes::kCodeLineBytes);
+    return 1 / double{per_step};
+}
+
+// With v = point - centre, or v = point for products, the value of an entry is that of the centre,
+// plus r * r for distances, minus 2 (v * r). And v * r is about factor * (v * l).
+double ListScanner::scan(const CodeList& list, uint32_t number, double bound, double deviations,
+                         std::vector<Estimate>& out) {
+    const CodeList::Header& header = list.header();
+    const float* from = point_.values.data();
+    double length = length_, centre = 0, slack = 0;
+    if (by_product_) {
+        centre = -2.0 * space_.product(from, list.centre());
+        slack = 8e-6 * length * std::sqrt(space_.product(list.centre(), list.centre())) + 1e-36;
+    } else {
+        std::memcpy(rest_.data(), list.centre(), rest_.size() * sizeof(float));
+        std::transform(from, from + rest_.size(), rest_.begin(), rest_.begin(), std::minus());
+        from = rest_.data();
+        centre = space_.product(from, from);
+        length = std::sqrt(centre);
+        slack = 2e-6 * centre;
+    }
+    if (point_.is_clipped || !std::isfinite(centre + slack + header.spread)) {
+        add_all(list, number, out);
+        return kNoValue;
+    }
+    const double radius = header.radius, unit = header.unit;
+    const double extent = 2 * length * radius + (by_product_ ? 0 : radius * radius);
+    const double scale = kKernelRange / std::max(extent, 1e-36);
+    slack += 0x1p-15 * length * radius + 0x1p-18 * extent + 1 / scale;
+    const double limit = kKernelZero + (bound - centre + slack) * scale + 1;
+    if (limit < 1) return centre;
+
+    int32_t sum = 0;
+    const double step = make_tables(from, &sum);
+    const double margin = product_margin(list, length, step, deviations);
+    const uint32_t groups = vector::codes::neighbour_groups(space_.dim());
+    const double levels = (1 << list.layout().bits) - 1;
+    const double shift =
+        step * levels * (sum / 2.0 + 2.0 * vector::codes::kNeighbourOffset * groups);
+    // Without a radius, all factors are 0.
+    const double per_product = radius == 0 ? 0 : unit * scale;
+    const vector::codes::NeighbourQuery facts{
+        static_cast<float>(by_product_ ? 0 : unit * per_product * (1 - 0x1p-10)),
+        static_cast<float>(step * per_product), static_cast<float>((shift - margin) * per_product),
+        groups};
+    std::memcpy(tables_.data(), &facts, sizeof(facts));
+
+    const auto kernel = vector::codes::neighbour_distances(list.layout().bits);
+    const auto below = static_cast<uint32_t>(std::min<double>(limit, INT32_MAX));
+    const double base = centre - slack, per_unit = 1 / scale;
+    uint32_t values[kBlockEntries];
+    for (uint32_t first = 0; first < list.count(); first += kBlockEntries) {
+        const uint32_t left = list.count() - first;
+        uint32_t near = kernel(tables_.data(), list.block(first),
+                               list.block(left > kBlockEntries ? first + kBlockEntries : first),
+                               kKernelZero, below, values);
+        if (left < kBlockEntries) near &= (1u << left) - 1;
+        for (; near != 0; near &= near - 1) {
+            const auto i = static_cast<uint32_t>(std::countr_zero(near));
+            const double least = base + (values[i] - double{kKernelZero}) * per_unit;
+            const double likely = least + slack + 2 * margin * list.factor(first + i);
+            out.push_back({static_cast<float>(least),
+                           static_cast<float>(likely > least ? likely : least),
+                           list.item(first + i), number});
+        }
+    }
+    return centre;
+}
+
+}  // namespace grape::index::partition

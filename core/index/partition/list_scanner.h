@@ -1,0 +1,49 @@
+// ListScanner: estimates how near the entries of lists (code_list.h) are to one point. It compares
+// *values*: squared distances, or products times -2. Lower values are nearer.
+//
+// Invariant: estimates are the same on every CPU.
+// Not thread-safe: belongs to one search.
+#pragma once
+
+#include "core/index/graph/graph_blocks.h"
+#include "core/index/partition/code_list.h"
+
+namespace grape::index::partition {
+
+struct Estimate {
+    float least = 0;   // the value is rarely lower
+    float likely = 0;  // as often too high as too low
+    uint32_t item = 0;
+    uint32_t list = 0;  // a number from the caller
+};
+
+class ListScanner {
+  public:
+    // `space` must outlive this object.
+    ListScanner(const Space& space, bool by_product);
+
+    // Fill point(), then call start().
+    Point& point() { return point_; }
+    void start();
+    double length() const { return length_; }  // of the point
+    // The highest value that a vector with this key, or a nearer one, can have.
+    double value_of(float key) const;
+    // Appends the entries whose least value is at most `bound`. That value lies `deviations`
+    // standard deviations below the likely one. Returns the value of the centre.
+    double scan(const CodeList& list, uint32_t number, double bound, double deviations,
+                std::vector<Estimate>& out);
+
+  private:
+    // Makes the tables for `from`. Returns the step to which its values were rounded.
+    double make_tables(const float* from, int32_t* sum);
+
+    const Space& space_;
+    const bool by_product_;
+    Point point_;
+    double length_ = 0;
+    std::vector<float> rest_;
+    std::vector<uint8_t> rounded_;
+    graph::AlignedBytes tables_;
+};
+
+}  // namespace grape::index::partition

@@ -1,0 +1,313 @@
+#include "core/index/partition/partition_builder.h"
+
+#include <algorithm>
+#include <cmath>
+#include <deque>
+
+#include "core/base/radix.h"
+
+namespace grape::index::partition {
+namespace {
+
+using base::Result;
+using base::Status;
+
+constexpr VersionRange kAllVersions{0, UINT64_MAX};
+constexpr uint64_t kEncodedBytes = 512u << 10;  // of the vectors that are read at once
+
+// Calls visit(position, entry) for each position that is not deleted.
+template <typename Visit>
+Status for_each_current(const SegmentView& segment, Visit visit) {
+    std::vector<VectorEntry> entries(std::min(segment.length, 8192u));
+    for (uint32_t first = 0; first < segment.length;) {
+        const auto part =
+            std::span(entries).first(std::min<size_t>(entries.size(), segment.length - first));
+        GRAPE_TRY(segment.data->entries(first, part));
+        for (const VectorEntry& entry : part) {
+            if (!segment.deleted.test(first)) GRAPE_TRY(visit(first, entry));
+            ++first;
+        }
+    }
+    return {};
+}
+
+// Smaller partitions make a search scan less, but each needs a centre, tables and a read.
+uint32_t partitions_for(uint64_t count) {
+    const auto vectors = static_cast<double>(count);
+    return static_cast<uint32_t>(std::max(1.0, std::min(vectors / 192, 4 * std::sqrt(vectors))));
+}
+
+}  // namespace
+
+PartitionBuilder::PartitionBuilder(std::span<const SegmentView> segments, const FlatShape& shape,
+                                   std::shared_ptr<const PartitionIndex> old,
+                                   PartitionOptions options)
+    : segments_(segments),
+      space_(shape),
+      layout_{shape.dim, space_.bits()},
+      options_(std::move(options)),
+      workers_(options_.threads),
+      base_(std::move(old)) {}
+
+Status PartitionBuilder::visit(VersionRange range, const Visit& visit, bool in_files) const {
+    for (const SegmentView& segment : segments_) {
+        if (segment.data->in_file() != in_files) continue;
+        if (options_.stop()) return Status::make_cancelled("partitions: stopped");
+        GRAPE_TRY(for_each_current(segment, [&](uint32_t position, const VectorEntry& entry) {
+            return range.has(entry.version) ? visit(segment, position, entry) : Status();
+        }));
+    }
+    return {};
+}
+
+Result<uint64_t> PartitionBuilder::count(VersionRange range) const {
+    uint64_t out = 0;
+    GRAPE_TRY(visit(range, [&out](const SegmentView&, uint32_t, VectorEntry) {
+        ++out;
+        return Status();
+    }));
+    return out;
+}
+
+// Takes one vector from each of `size` stretches. Even spacing could follow a pattern in the data.
+Result<std::vector<PartitionBuilder::Source>> PartitionBuilder::sample(VersionRange range,
+                                                                       uint64_t size) const {
+    GRAPE_ASSIGN(const uint64_t all, count(range));
+    size = std::min(size, all);
+    std::vector<Source> out;
+    out.reserve(static_cast<size_t>(size));
+    uint64_t seen = 0, next = 0;
+    GRAPE_TRY(visit(range, [&](const SegmentView& segment, uint32_t position, VectorEntry entry) {
+        if (seen++ != next || out.size() == size) return Status();
+        out.push_back({segment.data.get(), position, entry.row});
+        const uint64_t taken = out.size();
+        next = taken * all / size + (taken * 0x9E3779B9u >> 8) % (all / size);
+        return Status();
+    }));
+    return out;
+}
+
+// Normally, the graph has the oldest vectors and the newest are in memory. After a recovery without
+// row files, a version can be in both places, and is left out.
+Status PartitionBuilder::choose_range() {
+    GRAPE_TRY(visit(kAllVersions, [&](const SegmentView& segment, uint32_t at, VectorEntry entry) {
+        if (segment.indexed.test(at)) range_.after = std::max(range_.after, entry.version);
+        range_.last = std::max(range_.last, entry.version);
+        return Status();
+    }));
+    const auto end_before = [this](const SegmentView&, uint32_t, VectorEntry entry) {
+        range_.last = std::min(range_.last, entry.version - 1);
+        return Status();
+    };
+    return visit(kAllVersions, end_before, false);
+}
+
+// The range may begin earlier than the old one if the last vectors of the graph were deleted, or
+// the graph is gone.
+Result<bool> PartitionBuilder::can_extend(uint64_t all) const {
+    if (base_ == nullptr || base_->is_damaged()) return false;
+    const PartitionFacts& old = base_->facts();
+    if (range_.after >= old.versions.last || all > uint64_t{2} * old.clustered ||
+        all < old.clustered / 4 || base_->crowding() > 2 * old.crowding ||
+        centres_bytes(space_, base_->partitions()) > options_.memory_bytes / 3 * 2) {
+        return false;
+    }
+    GRAPE_ASSIGN(const uint64_t earlier, count({range_.after, old.versions.after}));
+    return earlier == 0;
+}
+
+Result<bool> PartitionBuilder::prepare() {
+    GRAPE_TRY(choose_range());
+    GRAPE_ASSIGN(const uint64_t all, count(range_));
+    if (all == 0) return false;
+    GRAPE_ASSIGN(const bool extends, can_extend(all));
+    if (extends) {
+        facts_ = base_->facts();
+        GRAPE_ASSIGN(const uint64_t kept,
+                     count({range_.after, std::min(facts_.versions.last, range_.last)}));
+        facts_.has_traces = facts_.has_traces || kept != base_->count();
+        if (!options_.erases || !facts_.has_traces) {
+            facts_.versions = {range_.after, std::min(facts_.versions.last, range_.last)};
+            total_ = all - kept;
+            // Marks are missing if a graph had some of the vectors and is gone.
+            uint64_t marked = 0;
+            for (const SegmentView& segment : segments_) marked += segment.current_partitioned();
+            if (total_ == 0 && kept == base_->count() && marked == kept) return false;
+            GRAPE_ASSIGN(centres_, base_->read_centres());
+            return true;
+        }
+    }
+    base_.reset();
+    facts_ = {{range_.after, range_.after}, static_cast<uint32_t>(all)};
+    total_ = all;
+    GRAPE_TRY(cluster(all));
+    return true;
+}
+
+Status PartitionBuilder::cluster(uint64_t count) {
+    constexpr uint32_t kFewest = 16;
+    uint32_t wanted = partitions_for(count);
+    const auto fits = [&] { return centres_bytes(space_, wanted) <= options_.memory_bytes / 2; };
+    while (wanted > kFewest && !fits()) wanted -= wanted / 4;
+    if (!fits()) {
+        return Status::make_nomem("memory_bytes_max: too small to build partitions of ", count,
+                                  " vectors");
+    }
+    options_.progress(0, total_);
+    GRAPE_ASSIGN(const std::vector<Source> sources,
+                 sample(range_, uint64_t{wanted} * kSamplePerCentre));
+    const auto read = [&](uint32_t index, Point& out) -> Status {
+        GRAPE_ASSIGN(const VectorBlock block,
+                     sources[index].data->block(sources[index].position, 1));
+        space_.point_of_stored(block.vectors, out);
+        return {};
+    };
+    GRAPE_ASSIGN(centres_, find_centres(space_, wanted, static_cast<uint32_t>(sources.size()), read,
+                                        workers_, options_.stop));
+    return {};
+}
+
+// A slice has at least one version, whatever its size.
+Result<VersionRange> PartitionBuilder::next_slice(uint64_t count_max) const {
+    constexpr uint64_t kBuckets = 1024;
+    VersionRange slice{facts_.versions.last, range_.last};
+    if (total_ - done_ <= count_max) return slice;
+    for (uint64_t begin = slice.after, taken = 0;;) {
+        const uint64_t width = (slice.last - begin - 1) / kBuckets + 1;
+        std::vector<uint64_t> counts(kBuckets);
+        GRAPE_TRY(visit({begin, slice.last}, [&](const SegmentView&, uint32_t, VectorEntry entry) {
+            ++counts[static_cast<size_t>((entry.version - begin - 1) / width)];
+            return Status();
+        }));
+        for (const uint64_t count : counts) {
+            if (taken + count > count_max) break;
+            taken += count;
+            begin += width;
+        }
+        if (width == 1) return VersionRange{slice.after, taken == 0 ? begin + 1 : begin};
+        slice.last = std::min(slice.last, begin + width);
+    }
+}
+
+// `order` gets partition << 32 | number of the entry.
+Status PartitionBuilder::encode(VersionRange slice, std::vector<uint8_t>& entries,
+                                std::vector<uint64_t>& order) {
+    GRAPE_ASSIGN(const uint64_t size, count(slice));
+    const size_t row_bytes = space_.row_bytes(), entry_bytes = layout_.entry_bytes();
+    entries.resize(static_cast<size_t>(size) * entry_bytes);
+    order.resize(static_cast<size_t>(size));
+    std::deque<Assigner> assigners;
+    while (assigners.size() < workers_.count()) assigners.emplace_back(space_, centres_);
+    std::vector<uint8_t> vectors;
+    std::vector<uint32_t> rows;
+    size_t first = 0;
+    const auto encode_read = [&]() -> Status {
+        GRAPE_TRY(workers_.run(rows.size(), options_.stop, [&](size_t i, size_t worker) {
+            const uint64_t partition = assigners[worker].encode(
+                &vectors[i * row_bytes], rows[i], &entries[(first + i) * entry_bytes]);
+            order[first + i] = partition << 32 | (first + i);
+        }));
+        first += rows.size();
+        options_.progress(done_ + first, total_);
+        vectors.clear();
+        rows.clear();
+        return {};
+    };
+    const SegmentView* held = nullptr;
+    VectorBlock block;
+    GRAPE_TRY(
+        visit(slice, [&](const SegmentView& segment, uint32_t at, VectorEntry entry) -> Status {
+            if (held != &segment || at >= block.first + block.count) {
+                const uint32_t wanted = block_positions(static_cast<uint32_t>(row_bytes));
+                GRAPE_ASSIGN(block, segment.data->block(at, std::min(wanted, segment.length - at)));
+                held = &segment;
+            }
+            vectors.insert(vectors.end(), block.at(at).begin(), block.at(at).end());
+            rows.push_back(entry.row);
+            return vectors.size() < kEncodedBytes ? Status() : encode_read();
+        }));
+    GRAPE_TRY(encode_read());
+    std::ranges::sort(order);
+    return {};
+}
+
+// Copies the entries of the old list that are kept to `bytes`.
+Status PartitionBuilder::merge(uint32_t partition, const std::vector<bool>& is_kept,
+                               std::vector<uint8_t>& bytes, std::vector<const uint8_t*>& entries) {
+    GRAPE_ASSIGN(const PartitionIndex::HeldList held, base_->read(partition));
+    bytes.resize(held.list.count() * layout_.entry_bytes());
+    for (uint32_t i = 0; i < held.list.count(); ++i) {
+        const uint32_t row = held.list.item(i);
+        if (row >= is_kept.size() || !is_kept[row]) continue;
+        uint8_t* const entry = &bytes[i * layout_.entry_bytes()];
+        held.list.copy_entry(i, entry);
+        entries.push_back(entry);
+    }
+    return {};
+}
+
+Status PartitionBuilder::write_slice(storage::BlobWriter& out) {
+    const uint64_t count_max = options_.memory_bytes / 3 / (layout_.entry_bytes() + 8) + 1;
+    GRAPE_ASSIGN(slice_, next_slice(count_max));
+    std::vector<uint8_t> added, kept;
+    std::vector<uint64_t> order;
+    GRAPE_TRY(encode(slice_, added, order));
+    std::vector<bool> is_kept(options_.rows_high);
+    uint64_t missing = 0;
+    GRAPE_TRY(visit(facts_.versions, [&](const SegmentView&, uint32_t, VectorEntry entry) {
+        is_kept[entry.row] = true;
+        ++missing;
+        return Status();
+    }));
+    PartitionWriter writer(out, space_);
+    GRAPE_TRY(writer.add_groups(centres_));
+    std::vector<const uint8_t*> entries;
+    auto next = order.begin();
+    for (uint32_t i = 0; i < centres_.values.size() / layout_.dim; ++i) {
+        if (options_.stop()) return Status::make_cancelled("partitions: stopped");
+        entries.clear();
+        if (base_ != nullptr) GRAPE_TRY(merge(i, is_kept, kept, entries));
+        missing -= entries.size();
+        for (; next != order.end() && *next >> 32 == i; ++next) {
+            entries.push_back(&added[static_cast<uint32_t>(*next) * layout_.entry_bytes()]);
+        }
+        GRAPE_TRY(writer.add_list(
+            make_list(layout_, &centres_.values[size_t{i} * layout_.dim], entries)));
+    }
+    if (missing != 0) return base_->damaged("the entries do not match the vectors");
+    done_ += order.size();
+    facts_.versions.last = slice_.last;
+    PartitionFacts facts = facts_;
+    facts.has_traces = facts.has_traces || !is_done();
+    return writer.finish(options_.vector_id, facts);
+}
+
+Result<ReachCurve> PartitionBuilder::measure(const PartitionIndex& index,
+                                             const FindPlace& find) const {
+    std::vector<uint32_t> rows[2];
+    for (size_t kind = 0; kind < 2; ++kind) {
+        if (kind == 1 && slice_.after == facts_.versions.after) break;
+        GRAPE_ASSIGN(const std::vector<Source> sources,
+                     sample(kind == 0 ? facts_.versions : slice_, kQueriesPerKind));
+        for (const Source& each : sources) rows[kind].push_back(each.row);
+    }
+    return measure_reach(index, find, rows[0], rows[1], options_.stop);
+}
+
+Status mark_partitioned(const PartitionIndex& index, std::span<SegmentView> segments) {
+    const uint64_t writer = base::next_writer();
+    for (SegmentView& segment : segments) {
+        segment.partitioned = {};
+        segment.deleted_partitioned = 0;
+        if (!segment.data->in_file() || segment.unindexed() == 0) continue;
+        GRAPE_TRY(for_each_current(segment, [&](uint32_t position, const VectorEntry& entry) {
+            if (index.facts().versions.has(entry.version) && !segment.indexed.test(position)) {
+                segment.partitioned.set(position, writer);
+            }
+            return Status();
+        }));
+    }
+    return {};
+}
+
+}  // namespace grape::index::partition

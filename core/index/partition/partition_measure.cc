@@ -1,0 +1,148 @@
+#include "core/index/partition/partition_measure.h"
+
+#include <algorithm>
+#include <cmath>
+#include <deque>
+#include <limits>
+
+#include "core/vector/convert.h"
+
+namespace grape::index::partition {
+namespace {
+
+using base::Result;
+using base::Status;
+
+enum class QueryKind : uint8_t { any, newest, blend };
+
+struct Needs {
+    std::vector<float> reaches, ranks;
+};
+
+class RowsAscending final : public RowOrder {
+    bool before(uint32_t row_a, uint32_t row_b) const override { return row_a < row_b; }
+};
+
+// A query, which leaves out the rows that it was made from.
+class Probe {
+  public:
+    Probe(const PartitionIndex& index, const FindPlace& find, QueryKind kind,
+          std::span<const float> values, std::array<uint32_t, 2> own)
+        : kind_(kind),
+          query_(encoded(index.space().shape(), values)),
+          walk_(
+              index, {query_.data(), &top_},
+              [&find, own](const Estimate& entry) -> Result<Place> {
+                  return entry.item == own[0] || entry.item == own[1] ? Place() : find(entry);
+              },
+              kDeviations) {}
+
+    // Gives the pass over all partitions a good bound.
+    Status start() {
+        std::vector<PartitionWalk::Near> left = walk_.estimate_centres();
+        return walk_.scan_nearest(8, left, done_);
+    }
+    Status scan(const CodeList& list, uint32_t partition) {
+        return std::ranges::count(done_, partition) != 0 ? Status() : walk_.scan(list, partition);
+    }
+    // Appends what each true result needs.
+    Status finish(std::array<Needs, 3>& all) {
+        GRAPE_TRY(walk_.candidates().finish());
+        const double bound = walk_.candidates().bound();
+        const std::vector<PartitionWalk::Near> centres = walk_.estimate_centres();
+        const std::span<const Estimate> hits = walk_.candidates().hits();
+        for (const Candidate& result : top_.take()) {
+            const auto hit = std::ranges::find(hits, result.row, &Estimate::item);
+            if (hit == hits.end()) continue;  // as near as the last result
+            const PartitionWalk::Near own = centres[hit->list];
+            Needs& needs = all[static_cast<size_t>(kind_)];
+            needs.reaches.push_back(
+                static_cast<float>(std::clamp(walk_.reach_of(own, bound), 0.0, 1e30)));
+            needs.ranks.push_back(static_cast<float>(
+                std::ranges::count_if(centres, [own](const auto& each) { return each <= own; })));
+        }
+        return {};
+    }
+
+  private:
+    static constexpr double kDeviations = 3.5;
+    static std::vector<uint8_t> encoded(const FlatShape& shape, std::span<const float> values) {
+        std::vector<uint8_t> out(shape.dim * vector::query_element_bytes(shape.datatype));
+        vector::encode_query(values, shape.datatype, shape.distance, out.data());
+        return out;
+    }
+
+    const QueryKind kind_;
+    const std::vector<uint8_t> query_;
+    const RowsAscending order_{};
+    TopK top_{10, order_};
+    std::vector<uint32_t> done_;
+    PartitionWalk walk_;
+};
+
+Result<std::vector<float>> values_of(const FlatShape& shape, const FindPlace& find, uint32_t row) {
+    GRAPE_ASSIGN(const Place place, find({.item = row}));
+    if (GRAPE_NEVER(place.data == nullptr)) return Status::make_internal("a query has no vector");
+    GRAPE_ASSIGN(const VectorBlock block, place.data->block(place.position, 1));
+    std::vector<float> values(shape.dim);
+    vector::decode(block.vectors, shape.datatype, values);
+    return values;
+}
+
+// The users of a recommender need not resemble its items, so products get other signs.
+void blend(const FlatShape& shape, std::vector<float>& values, const std::vector<float>& other) {
+    const bool flips =
+        shape.distance == vector::Distance::dot && shape.datatype != vector::Datatype::u8;
+    for (size_t d = 0; d < values.size(); ++d) {
+        const float sign = flips && (d * 0x9E3779B9u >> 15 & 1) != 0 ? -1 : 1;
+        values[d] = sign * (0.625F * values[d] + 0.375F * other[d]);
+    }
+}
+
+void raise_to_quantiles(std::vector<float>& needed, std::span<float> out) {
+    std::ranges::sort(needed);
+    for (size_t i = 0; i < out.size() && !needed.empty(); ++i) {
+        const float place = ReachCurve::recalls[i] * static_cast<float>(needed.size());
+        out[i] = std::max(out[i], needed[static_cast<size_t>(place)]);
+    }
+}
+
+}  // namespace
+
+Result<ReachCurve> measure_reach(const PartitionIndex& index, const FindPlace& find,
+                                 std::span<const uint32_t> any_rows,
+                                 std::span<const uint32_t> new_rows,
+                                 const std::function<bool()>& stop) {
+    const FlatShape& shape = index.space().shape();
+    std::deque<Probe> probes;
+    const auto add = [&](QueryKind kind, uint32_t row, uint32_t second) -> Status {
+        GRAPE_ASSIGN(std::vector<float> values, values_of(shape, find, row));
+        if (kind == QueryKind::blend) {
+            GRAPE_ASSIGN(const std::vector<float> other, values_of(shape, find, second));
+            blend(shape, values, other);
+        }
+        // Such queries are exact, and would need a score of each vector.
+        if (std::ranges::count(values, 0.0F) == std::ssize(values)) return {};
+        return probes.emplace_back(index, find, kind, values, std::array{row, second}).start();
+    };
+    for (size_t i = 0; i < any_rows.size(); ++i) {
+        GRAPE_TRY(add(QueryKind::any, any_rows[i], any_rows[i]));
+        GRAPE_TRY(add(QueryKind::blend, any_rows[i], any_rows[(i * 29 + 17) % any_rows.size()]));
+    }
+    for (const uint32_t row : new_rows) GRAPE_TRY(add(QueryKind::newest, row, row));
+    for (uint32_t partition = 0; partition < index.partitions(); ++partition) {
+        if (stop()) return Status::make_cancelled("partitions: stopped");
+        GRAPE_ASSIGN(const PartitionIndex::HeldList held, index.read(partition));
+        for (Probe& probe : probes) GRAPE_TRY(probe.scan(held.list, partition));
+    }
+    std::array<Needs, 3> needed;
+    for (Probe& probe : probes) GRAPE_TRY(probe.finish(needed));
+    ReachCurve out;
+    for (Needs& needs : needed) {
+        raise_to_quantiles(needs.reaches, out.reaches);
+        raise_to_quantiles(needs.ranks, out.ranks);
+    }
+    return out;
+}
+
+}  // namespace grape::index::partition

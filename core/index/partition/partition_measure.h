@@ -1,0 +1,22 @@
+// Measures how far searches of a PartitionIndex must reach. Three kinds of queries are made from
+// its vectors, and the hardest kind counts: any vectors, the newest ones, and blends of two, which
+// stand for queries that resemble no vector. Their true results come from one pass over all
+// partitions, with exact scores for every vector whose code leaves a doubt.
+//
+// Invariant: the same index and rows give the same curve on every CPU.
+// Thread-safe: no shared state.
+#pragma once
+
+#include "core/index/partition/partition_search.h"
+
+namespace grape::index::partition {
+
+inline constexpr uint32_t kQueriesPerKind = 64;
+
+// `any_rows` and `new_rows` are the rows of the queries. All must have entries.
+base::Result<ReachCurve> measure_reach(const PartitionIndex& index, const FindPlace& find,
+                                       std::span<const uint32_t> any_rows,
+                                       std::span<const uint32_t> new_rows,
+                                       const std::function<bool()>& stop);
+
+}  // namespace grape::index::partition

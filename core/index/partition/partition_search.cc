@@ -1,0 +1,127 @@
+#include "core/index/partition/partition_search.h"
+
+#include <algorithm>
+#include <cmath>
+#include <limits>
+
+namespace grape::index::partition {
+namespace {
+
+using base::Status;
+
+constexpr double kEndless = std::numeric_limits<double>::infinity();
+// Each round reads its partitions together, and improves the bound for the next one.
+constexpr size_t kFirstRound = 4, kRoundMax = 32;
+
+// Returns the place of the first measured recall that is high enough, or the end.
+size_t step_of(float recall) {
+    return static_cast<size_t>(std::ranges::lower_bound(ReachCurve::recalls, recall) -
+                               ReachCurve::recalls.begin());
+}
+
+}  // namespace
+
+PartitionWalk::PartitionWalk(const PartitionIndex& index, const FlatQuery& query, FindPlace find,
+                             double deviations)
+    : index_(index),
+      candidates_(index.space(), query, Candidates::Items::rows, std::move(find), deviations),
+      nearest_(kEndless) {}
+
+std::vector<PartitionWalk::Near> PartitionWalk::estimate_centres() {
+    std::vector<Near> out;
+    out.reserve(index_.partitions());
+    std::vector<Estimate> estimates;
+    for (const CodeList& group : index_.groups()) {
+        estimates.clear();
+        candidates_.scanner().scan(group, 0, kEndless, 1, estimates);
+        for (const Estimate& each : estimates) out.emplace_back(each.least, each.item);
+    }
+    return out;
+}
+
+Status PartitionWalk::scan_nearest(size_t count, std::vector<Near>& left,
+                                   std::vector<uint32_t>& done) {
+    // With the dot product, the best vectors are often far from the centres.
+    const double length = index_.space().is_dot() ? candidates_.scanner().length() : 0;
+    const auto rank = [&](const Near& near) {
+        const double radius = std::min(index_.radius(near.second), 1e30F);
+        return std::pair(near.first - length * radius / 2, near.second);
+    };
+    const auto first = left.end() - static_cast<std::ptrdiff_t>(std::min(count, left.size()));
+    std::ranges::partial_sort(left.rbegin(), std::reverse_iterator(first), left.rend(), {}, rank);
+    for (auto each = first; each != left.end(); ++each) index_.announce(each->second);
+    for (auto each = left.end(); each != first;) {
+        const uint32_t partition = (--each)->second;
+        GRAPE_ASSIGN(const PartitionIndex::HeldList held, index_.read(partition));
+        GRAPE_TRY(scan(held.list, partition));
+        done.push_back(partition);
+    }
+    left.erase(first, left.end());
+    return candidates_.improve();
+}
+
+Status PartitionWalk::scan(const CodeList& list, uint32_t partition) {
+    GRAPE_ASSIGN(const double centre, candidates_.add(list, partition));
+    if (std::isfinite(centre)) nearest_ = std::min(nearest_, centre);
+    return {};
+}
+
+double PartitionWalk::reach_of(const Near& near, double bound) {
+    const double radius = index_.radius(near.second);
+    const bool is_cosine = index_.space().shape().distance == vector::Distance::cosine;
+    // Zero vectors are nearer to their centres than their scores say.
+    if (!std::isfinite(bound + radius + near.first) || (is_cosine && bound >= 2)) return -kEndless;
+    if (index_.space().is_dot()) {
+        return (near.first - bound) / std::max(2 * candidates_.scanner().length() * radius, 1e-36);
+    }
+    const auto root = [](double value) { return std::sqrt(std::max(value, 1e-36)); };
+    return (root(near.first) - root(std::max(nearest_, bound - radius * radius))) /
+           (2 * root(bound));
+}
+
+bool PartitionWalk::is_beyond_nearest(const Near& near, double bound) const {
+    const double radius = index_.radius(near.second);
+    return bound - radius * radius > nearest_;
+}
+
+float measured_recall(float recall) {
+    const size_t step = step_of(recall);
+    return step < ReachCurve::recalls.size() ? ReachCurve::recalls[step] : 1;
+}
+
+// Each of the two limits would miss its share, so both are a little wider than measured.
+Status search_partitions(const PartitionIndex& index, const FlatQuery& query, const FindPlace& find,
+                         float recall, uint64_t results) {
+    constexpr double kDeviations[] = {1.4, 1.7, 2, 2.3, 2.6, 3.5};
+    constexpr double kMoreReach = 1.1, kMoreRanks = 1.5;
+    const ReachCurve& curve = index.curve();
+    const size_t step = step_of(recall);
+    const bool has_rank_limit = query.test == nullptr && !index.space().is_dot();
+    const double more_ranks =
+        kMoreRanks * std::sqrt(std::max(1.0, static_cast<double>(results) / 10));
+    PartitionWalk walk(index, query, find, kDeviations[step]);
+    std::vector<PartitionWalk::Near> left = walk.estimate_centres();
+    std::vector<uint32_t> done;
+    for (size_t round = kFirstRound; !left.empty();) {
+        GRAPE_TRY(walk.scan_nearest(round, left, done));
+        round = std::min(2 * round, kRoundMax);
+        if (step == ReachCurve::recalls.size()) continue;
+        // If the nearest partitions have no result, the others have few, and misses matter less.
+        const bool matters = !walk.candidates().hits().empty() || query.test != nullptr;
+        const size_t now = matters ? step : step - std::min<size_t>(step, 2);
+        const double ranks_left =
+            has_rank_limit ? more_ranks * curve.ranks[now] - static_cast<double>(done.size())
+                           : kEndless;
+        const double bound = walk.candidates().bound();
+        std::erase_if(left, [&](const PartitionWalk::Near& near) {
+            const double reach = walk.reach_of(near, bound);
+            return reach > kMoreReach * curve.reaches[now] ||
+                   (ranks_left < 1 && reach != -kEndless && !walk.is_beyond_nearest(near, bound));
+        });
+        if (ranks_left >= 1)
+            round = static_cast<size_t>(std::min(static_cast<double>(round), ranks_left));
+    }
+    return walk.candidates().finish();
+}
+
+}  // namespace grape::index::partition

@@ -1,0 +1,162 @@
+// Tests partitions in a database: instead of a graph, and for the new vectors of a large one.
+#include <gtest/gtest.h>
+
+#include "core/engine/maintenance/graph_worker.h"
+#include "tests/support/wait_until.h"
+#include "tests/unit/core/engine/maintenance/graphs_fixture.h"
+#include "tests/unit/core/engine/services_fixture.h"
+
+namespace grape::engine::maintenance {
+namespace {
+
+// A graph of 1,200 vectors is large.
+snapshot::Sizes sizes_for_partitions(bool has_graphs) {
+    snapshot::Sizes sizes = sizes_for_graphs();
+    sizes.partition_vectors_min = 200;
+    if (!has_graphs) sizes.graph_bytes_max = 0;
+    return sizes;
+}
+
+class Partitioned : public Graphs {
+  public:
+    static reply::CollectionInfo about(TestDatabase& database) {
+        return database.ask<reply::CollectionInfo>(request::GetCollection{"a"});
+    }
+    static std::string layout(TestDatabase& database) {
+        const auto graphs = about(database).graphs;
+        return graphs.empty() ? "none" : graphs.front().layout;
+    }
+    void fill(TestDatabase& database, std::string_view memory = "cached") {
+        make(database, "Euclid", memory);
+        put(database, 0, 4000);
+        database.run(R"({"optimize": {}})");
+    }
+    static bool has_indexed(TestDatabase& database, uint64_t count) {
+        database.run(R"({"flush": {}})");
+        return test::wait_until([&] {
+            fake_clock().now_us += 100'000;
+            const reply::CollectionInfo info = about(database);
+            return info.indexed_vectors == count && info.status == "green";
+        });
+    }
+};
+
+TEST_F(Partitioned, collections_stay_right_through_writes_compactions_and_openings) {
+    TestDatabase database(path(), sizes_for_partitions(false));
+    fill(database, "cold");
+    EXPECT_EQ(layout(database), "partitions");
+    EXPECT_EQ(about(database).indexed_vectors, 4000u);
+    EXPECT_NE(database.run(R"({"explain": {"collection_name": "a"}})").find("partitions"),
+              std::string::npos);
+    for (uint64_t round = 0; round < 6; ++round) {
+        database.ask<reply::WriteReply>(deletion("a", 500 * round, 300));
+        put(database, 3900 - 100 * round, 150 + 200 * round);
+        expect_right(database);
+        database.run(round % 3 == 2 ? R"({"optimize": {}})" : R"({"flush": {}})");
+        const uint64_t indexed = about(database).indexed_vectors;
+        if (round % 2 == 0) database.reopen();
+        EXPECT_EQ(about(database).indexed_vectors, indexed);
+        expect_right(database);
+    }
+    EXPECT_EQ(about(database).indexed_vectors, about(database).vectors);
+    EXPECT_EQ(graph_files().size(), 1u);
+}
+
+TEST_F(Partitioned, new_vectors_leave_a_large_graph_alone_until_they_are_a_quarter) {
+    TestDatabase database(path(), sizes_for_partitions(true), true);
+    database.run(R"({"pause_background": {}})");
+    fill(database);
+    database.run(R"({"resume_background": {}})");
+    const std::vector<std::string> graph = graph_files();
+    for (uint64_t count = 4000; count < 5200; count += 400) {
+        put(database, count, 400);
+        ASSERT_TRUE(has_indexed(database, count + 400));
+        EXPECT_EQ(graph_files().front(), graph.front());
+        expect_right(database);
+    }
+    database.reopen();
+    EXPECT_EQ(about(database).indexed_vectors, 5200u);
+    put(database, 5200, 400);
+    ASSERT_TRUE(has_indexed(database, 5600));
+    EXPECT_TRUE(test::wait_until([&] { return info(database).vectors_linked == 1600; }));
+    database.reopen();
+    EXPECT_EQ(graph_files().size(), 1u);
+    expect_right(database);
+}
+
+TEST_F(Partitioned, collections_change_their_index_with_the_memory) {
+    for (const bool has_graphs : {true, false, true}) {
+        TestDatabase database(path(), sizes_for_partitions(has_graphs));
+        if (graph_files().empty()) fill(database);
+        put(database, 0, 10);
+        expect_right(database);
+        database.run(R"({"optimize": {}})");
+        EXPECT_EQ(layout(database), has_graphs ? "compact" : "partitions");
+        EXPECT_EQ(about(database).indexed_vectors, 4000u);
+        EXPECT_EQ(graph_files().size(), 1u);
+    }
+}
+
+TEST_F(Partitioned, damage_is_repaired_wherever_it_is) {
+    dim = 64;
+    TestDatabase database(path(), sizes_for_partitions(false), true);
+    fill(database);
+    for (const size_t first : {4096u, 3 * 4096u}) {  // found by opening, and by a search
+        ASSERT_TRUE(database.close().ok());
+        const std::string file = graph_files().at(0);
+        std::string bytes = storage::read_bytes(file);
+        for (size_t at = first; at < bytes.size() * 3 / 4; at += 4096) bytes[at] ^= 1;
+        storage::write_bytes(file, bytes);
+        database.open();
+        expect_right_answers(database);
+        EXPECT_TRUE(test::wait_until([&] { return graph_files().back() != file; }));
+        EXPECT_TRUE(has_indexed(database, 4000));
+        expect_right(database);
+    }
+    EXPECT_NE(database.logged().find("the partitions will be rebuilt"), std::string::npos);
+}
+
+TEST_F(Partitioned, erasing_replaces_or_deletes_the_file) {
+    TestDatabase database(path(), sizes_for_partitions(false));
+    fill(database);
+    const std::vector<std::string> before = graph_files();
+    database.ask<reply::WriteReply>(deletion("a", 0, 1));
+    database.ask<reply::WriteReply>(request::EraseDeleted{});
+    ASSERT_EQ(graph_files().size(), 1u);
+    EXPECT_NE(graph_files(), before);
+    database.ask<reply::WriteReply>(deletion("a", 1, 3990));
+    database.ask<reply::WriteReply>(request::EraseDeleted{});
+    EXPECT_TRUE(graph_files().empty());
+    expect_right(database);
+}
+
+TEST_F(Partitioned, a_failed_build_continues_after_its_last_slice) {
+    snapshot::Sizes sizes = sizes_for_partitions(false);
+    sizes.partition_build_bytes_max = 100'000;
+    EngineParts parts(sizes);
+    Background background(parts.services(), *parts.commit_queue, *parts.garbage_collector);
+    GraphWorker worker(parts.services(), *parts.commit_queue, background);
+    for (uint64_t first = 0; first < 6000; first += 500) {
+        ASSERT_TRUE(parts.commit_queue->run(*parts.change_of({pairs("points", first, 500)})).ok());
+    }
+    ASSERT_TRUE(background.drain(false).ok());
+    const auto partitioned = [&] {
+        const auto snapshot = parts.services().snapshots.current();
+        return (*snapshot->find("points"))->shard->loaded()->vectors[0].partitioned();
+    };
+    int files = 0;
+    parts.blobs->before_create = [&](storage::BlobKind) {
+        return ++files == 4 ? Status::make_io("no space left") : Status();
+    };
+    EXPECT_EQ(worker.optimize({}, [] { return false; }).code(), base::Code::io);
+    EXPECT_EQ(partitioned(), 3000u);
+    parts.commit_queue->observe({&worker});
+    worker.start();
+    worker.schedule((*parts.services().snapshots.current()->find("points"))->collection->number());
+    EXPECT_TRUE(test::wait_until([&] { return partitioned() == 6000; }));
+    worker.stop();
+    EXPECT_EQ(files, 7);
+}
+
+}  // namespace
+}  // namespace grape::engine::maintenance

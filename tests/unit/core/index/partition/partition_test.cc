@@ -1,0 +1,277 @@
+// Builds partitions of vectors of many shapes, and compares their searches with exact ones.
+#include "core/base/cat.h"
+#include "core/base/radix.h"
+#include "core/index/partition/partition_builder.h"
+#include "tests/unit/core/index/graph/graph_fixture.h"
+
+namespace grape::index::partition {
+namespace {
+
+using graph::graph_shape;
+using graph::make_vectors;
+using graph::TestVectors;
+using vector::Datatype;
+using vector::Distance;
+using Index = std::shared_ptr<PartitionIndex>;
+
+class Rows final : public RowTest {
+  public:
+    explicit Rows(std::function<bool(uint32_t)> has) : has_(std::move(has)) {}
+    bool may_match(uint32_t row) const override { return has_(row); }
+    base::Result<bool> matches(uint32_t row) override { return row % 11 != 0; }
+    uint64_t count_max() const override { return UINT64_MAX; }
+
+  private:
+    const std::function<bool(uint32_t)> has_;
+};
+
+// One vector file. A vector's row is its position, and each version has 100 vectors.
+class World {
+  public:
+    explicit World(TestVectors all) : vectors(std::move(all)) {
+        const auto count = static_cast<uint32_t>(vectors.count());
+        const VectorShape shape{3, vector::VectorKind::dense, flat.datatype, flat.dim};
+        std::vector<VectorEntry> entries;
+        for (uint32_t i = 0; i < count; ++i) entries.push_back({i, i / 100 + 1});
+        const auto out = create();
+        const auto location = write_section(*out, shape, entries, {}, [&](uint32_t i) {
+            return base::Result(base::Bytes(vectors.at(i), shape.row_bytes()));
+        });
+        segment = {*VectorFile::open(finish(*out), *location, shape, 1), count, {}};
+        options = {3, count, 1, 64u << 20, false, [] { return false; }, [](uint64_t, uint64_t) {}};
+    }
+
+    std::unique_ptr<storage::BlobWriter> create() {
+        return blobs_->create(++last_file_, storage::BlobKind::graph).value();
+    }
+    std::shared_ptr<storage::Blob> finish(storage::BlobWriter& out) {
+        return *blobs_->open(*out.finish(), storage::BlobKind::graph, storage::Placement::pinned);
+    }
+    // Replaces or extends `index`, and returns the number of slices.
+    int build() {
+        PartitionBuilder builder(std::span(&segment, 1), flat, index, options);
+        int slices = 0;
+        for (bool more = *builder.prepare(); more; more = !builder.is_done(), ++slices) {
+            const auto out = create();
+            EXPECT_TRUE(builder.write_slice(*out).ok());
+            index = *PartitionIndex::open(finish(*out), 3, flat);
+            builder.continue_from(index);
+        }
+        EXPECT_TRUE(mark_partitioned(*index, std::span(&segment, 1)).ok());
+        if (slices != 0) index->set_curve(*builder.measure(*index, find_));
+        return slices;
+    }
+    std::string content() const {
+        return std::string(
+            base::as_text(index->blob().read(0, index->blob().content_bytes())->bytes()));
+    }
+    void delete_if(const std::function<bool(uint32_t)>& is_gone) {
+        const uint64_t writer = base::next_writer();
+        for (uint32_t i = 0; i < segment.length; ++i) {
+            if (is_gone(i)) segment.mark_deleted(i, writer);
+        }
+    }
+    // The share of the exact results that searches find.
+    double recall(float wanted = kDefaultRecall, RowTest* test = nullptr, size_t results = 10) {
+        size_t found = 0, all = 0;
+        looked_up = 0;
+        for (const std::vector<float>& values : vectors.queries) {
+            std::vector<uint8_t> query(flat.dim * vector::query_element_bytes(flat.datatype));
+            vector::encode_query(values, flat.datatype, flat.distance, query.data());
+            TopK exact(results, order_), top(results, order_);
+            const FlatQuery scan{query.data(), &exact, test};
+            EXPECT_TRUE(flat_search(std::span(&segment, 1), flat, std::span(&scan, 1)).ok());
+            EXPECT_TRUE(
+                search_partitions(*index, {query.data(), &top, test}, find_, wanted, results).ok());
+            EXPECT_EQ(top.size(), exact.size());
+            const std::vector<Candidate> truth = exact.take();
+            for (const Candidate& each : top.take()) found += each.key <= truth.back().key ? 1 : 0;
+            all += truth.size();
+        }
+        return static_cast<double>(found) / static_cast<double>(all);
+    }
+
+    const TestVectors vectors;
+    const FlatShape flat{vectors.shape.datatype, vectors.shape.distance, vectors.shape.dim};
+    SegmentView segment;
+    PartitionOptions options;
+    Index index;
+    size_t looked_up = 0;  // candidates of the last recall()
+
+  private:
+    const std::unique_ptr<storage::BlobStore> blobs_ = storage::blobs::make_memory_blob_store();
+    uint64_t last_file_ = 0;
+    const RowNumbers order_;
+    const FindPlace find_ = [this](const Estimate& entry) {
+        ++looked_up;
+        const bool is_gone = entry.item >= segment.length || segment.deleted.test(entry.item);
+        return is_gone ? Place() : Place{segment.data.get(), entry.item, entry.item};
+    };
+};
+
+// Changes the f32 vectors and the queries, which count as vectors from `count` on.
+TestVectors changed(TestVectors vectors,
+                    const std::function<void(size_t, std::span<float>)>& change) {
+    std::vector<float> values(vectors.shape.dim);
+    for (size_t i = 0; i < vectors.count(); ++i) {
+        uint8_t* const stored = &vectors.stored[i * vectors.shape.row_bytes()];
+        vector::decode(stored, Datatype::f32, values);
+        change(i, values);
+        vector::encode(values, Datatype::f32, vectors.shape.distance, stored);
+    }
+    for (size_t i = 0; i < vectors.queries.size(); ++i)
+        change(vectors.count() + i, vectors.queries[i]);
+    return vectors;
+}
+
+TEST(Partitions, reach_their_recall_with_every_distance_type_and_size) {
+    for (const Distance distance : {Distance::cosine, Distance::dot, Distance::euclid}) {
+        for (const auto& [dim, datatype] : {std::pair(1u, Datatype::f32),
+                                            {3, Datatype::f16},
+                                            {20, Datatype::u8},
+                                            {70, Datatype::f32},
+                                            {300, Datatype::f16}}) {
+            SCOPED_TRACE(base::cat(int(distance), " ", dim));
+            World world(make_vectors(graph_shape(dim, distance, datatype), 8000, dim));
+            world.build();
+            EXPECT_GE(world.recall(), 0.96);
+            if (dim >= 20) {
+                EXPECT_LT(world.looked_up, 50u * 800);
+            }
+            EXPECT_GE(world.recall(0.9F), 0.87);
+            EXPECT_GE(world.recall(0.999F), 0.998);
+            EXPECT_GE(world.recall(kDefaultRecall, nullptr, 300), 0.96);
+        }
+    }
+}
+
+TEST(Partitions, reach_their_recall_on_badly_shaped_data) {
+    using Values = std::span<float>;
+    const auto times = [](Values values, float factor) {
+        for (float& value : values) value *= factor;
+    };
+    const std::pair<const char*, std::function<void(size_t, Values)>> shapes[] = {
+        {"tiny", [&](size_t, Values values) { times(values, 1e-15F); }},
+        {"huge", [&](size_t, Values values) { times(values, 1e17F); }},
+        {"outliers", [&](size_t i, Values values) { times(values, i % 997 == 0 ? 1e7F : 1); }},
+        {"lengths", [&](size_t i, Values values) { times(values, 0.1F * float(1 + i * i % 101)); }},
+        {"one large feature", [](size_t i, Values values) { values[0] = float(i % 7) * 3000; }},
+        {"far from the origin", [](size_t, Values values) { values[1] += 1e5F; }},
+        {"zeros", [&](size_t i, Values values) { times(values, i % 2 == 0 && i < 6000 ? 0 : 1); }},
+        {"copies",
+         [](size_t i, Values values) {
+             if (i % 3 != 0) std::ranges::fill(values.subspan(0), float(i % 5) - 2.5F);
+         }},
+        {"a small topic",
+         [&](size_t i, Values values) {
+             if (i >= 6000 || i % 200 == 0) times(values, 0.01F), values[2] += 30;
+         }},
+    };
+    for (const Distance distance : {Distance::cosine, Distance::dot, Distance::euclid}) {
+        for (const auto& [name, change] : shapes) {
+            SCOPED_TRACE(base::cat(int(distance), " ", name));
+            World world(changed(make_vectors(graph_shape(24, distance), 6000, 5), change));
+            world.build();
+            EXPECT_GE(world.recall(), 0.96);
+        }
+    }
+}
+
+TEST(Partitions, find_results_beyond_filtered_and_deleted_vectors) {
+    for (const Distance distance : {Distance::cosine, Distance::dot, Distance::euclid}) {
+        SCOPED_TRACE(int(distance));
+        World world(make_vectors(graph_shape(16, distance), 20'000, 2));
+        world.build();
+        const auto is_far = [&](uint32_t row) {
+            float first = 0;
+            std::memcpy(&first, world.vectors.at(row), sizeof(first));
+            return first > (distance == Distance::cosine ? 0.4F : 2);
+        };
+        Rows few([](uint32_t row) { return row % 100 == 1; }), far(is_far);
+        EXPECT_GE(world.recall(kDefaultRecall, &few), 0.96);
+        EXPECT_GE(world.recall(kDefaultRecall, &far), 0.96);
+        world.delete_if(std::not_fn(is_far));
+        EXPECT_GE(world.recall(), 0.96);
+    }
+}
+
+TEST(Partitions, do_not_depend_on_threads_and_are_complete_in_slices) {
+    World one(make_vectors(graph_shape(16), 9000, 3)), three(one.vectors);
+    one.options.memory_bytes = three.options.memory_bytes = 200'000;
+    three.options.threads = 3;
+    EXPECT_GT(one.build(), 3);
+    three.build();
+    EXPECT_TRUE(one.content() == three.content());
+    EXPECT_EQ(one.index->count(), 9000u);
+    EXPECT_FALSE(one.index->facts().has_traces);
+    EXPECT_GE(one.recall(0.999F), 0.998);
+}
+
+TEST(Partitions, keep_their_centres_until_the_vectors_have_doubled) {
+    World world(make_vectors(graph_shape(16), 9000, 4));
+    for (const auto& [length, clustered] : {std::pair(4000u, 4000u), {7000, 4000}, {9000, 9000}}) {
+        world.segment.length = length;
+        EXPECT_EQ(world.build(), 1);
+        EXPECT_EQ(world.index->count(), length);
+        EXPECT_EQ(world.index->facts().clustered, clustered);
+        EXPECT_GE(world.recall(), 0.96);
+    }
+    EXPECT_EQ(world.build(), 0);
+    world.segment.partitioned = {};
+    EXPECT_EQ(world.build(), 1);
+    world.delete_if([](uint32_t row) { return row % 3 == 0; });
+    world.build();
+    EXPECT_EQ(world.index->count(), 6000u);
+    EXPECT_TRUE(world.index->facts().has_traces);
+    world.options.erases = true;
+    world.build();
+    EXPECT_EQ(world.index->facts().clustered, 6000u);
+    EXPECT_FALSE(world.index->facts().has_traces);
+}
+
+TEST(Partitions, are_not_built_without_memory_or_after_a_stop) {
+    World world(make_vectors(graph_shape(12), 2000, 1));
+    const auto prepare = [&] {
+        PartitionBuilder builder(std::span(&world.segment, 1), world.flat, nullptr, world.options);
+        return builder.prepare().status().code();
+    };
+    world.options.memory_bytes = 10'000;
+    EXPECT_EQ(prepare(), base::Code::nomem);
+    world.options.stop = [] { return true; };
+    EXPECT_EQ(prepare(), base::Code::cancelled);
+}
+
+// Checksums hide such damage from a database, so only a sanitizer can show all of its effects.
+TEST(Partitions, with_any_bytes_are_refused_or_searched) {
+    World world(make_vectors(graph_shape(5), 600, 6, 1));
+    world.build();
+    const std::string good = world.content();
+    const ReachCurve curve = world.index->curve();
+    std::mt19937_64 random(7);
+    size_t refused = 0;
+    for (int round = 0; round < 3000; ++round) {
+        std::string bytes = good;
+        const size_t at =
+            round % 2 == 0 ? random() % bytes.size() : bytes.size() - 1 - random() % 128;
+        bytes[at] = static_cast<char>(round % 3 == 0 ? 0xFF : random());
+        const auto out = world.create();
+        ASSERT_TRUE(out->append(base::as_bytes(bytes)).ok());
+        const auto index = PartitionIndex::open(world.finish(*out), 3, world.flat);
+        base::Status status = index.status();
+        if (index.ok()) {
+            const RowNumbers order;
+            TopK top(10, order);
+            (*index)->set_curve(curve);
+            status = search_partitions(
+                **index, {world.vectors.at(0), &top}, [](const Estimate&) { return Place(); }, 0.9F,
+                10);
+            EXPECT_EQ((*index)->is_damaged(), !status.ok());
+        }
+        EXPECT_TRUE(status.ok() || status.code() == base::Code::corrupt) << status.to_string();
+        refused += status.ok() ? 0 : 1;
+    }
+    EXPECT_GT(refused, 300u);
+}
+
+}  // namespace
+}  // namespace grape::index::partition
