@@ -11,7 +11,7 @@
 #include "capi/operation_of.h"
 #include "capi/options.h"
 #include "core/base/limits.h"
-#include "core/base/machine.h"
+#include "core/base/system/machine.h"
 #include "core/base/utf8.h"
 
 namespace grape::capi {
@@ -75,7 +75,7 @@ std::unique_ptr<base::ThreadPool> make_pool(const grape_open_options& given) {
     options.threads_max =
         given.submit_threads_max != 0
             ? given.submit_threads_max
-            : std::min(base::usable_machine().cores, base::limits::submit_threads_max);
+            : std::min(base::system::usable_machine().cores, base::limits::submit_threads_max);
     options.waiting_max = submit_waiting_max(given);
     return std::make_unique<base::ThreadPool>(std::move(options));
 }

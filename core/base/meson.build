@@ -3,7 +3,7 @@ xxhash_dep = dependency('libxxhash').partial_dependency(compile_args: true, incl
 
 base_lib = static_library('grape_base',
   'bytes.cc', 'check.cc', 'checksum.cc', 'clock.cc', 'datetime.cc', 'file.cc', 'fork.cc', 'json.cc',
-  'json_parse.cc', 'json_split.cc', 'json_write.cc', 'machine.cc', 'path.cc', 'radix.cc',
+  'json_parse.cc', 'json_split.cc', 'json_write.cc', 'system/machine.cc', 'path.cc', 'radix.cc',
   'random.cc', 'status.cc', 'thread.cc', 'thread_pool.cc', 'utf8.cc',
   include_directories: root_inc,
   dependencies: [xxhash_dep, dependency('RapidJSON'), dependency('threads')],

@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "core/base/machine.h"
+#include "core/base/system/machine.h"
 #include "storage/stores/leveldb_store.h"
 
 namespace grape::engine {
@@ -26,7 +26,7 @@ void at_most(Size& size, uint64_t bytes) {
 base::Result<MemoryPlan> MemoryPlan::make(uint64_t memory_bytes_max, snapshot::Sizes& sizes,
                                           storage::stores::StoreOptions& store) {
     MemoryPlan plan;
-    const uint64_t usable_bytes = base::usable_machine().memory_bytes;
+    const uint64_t usable_bytes = base::system::usable_machine().memory_bytes;
     at_most(sizes.neighbour_codes_max, usable_bytes / 4);
     at_most(sizes.graph_bytes_max, usable_bytes / 2);
     at_most(sizes.partition_build_bytes_max, usable_bytes / 8);

@@ -5,7 +5,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "core/base/machine.h"
+#include "core/base/system/machine.h"
 #include "net/server/cluster/open.h"
 #include "net/server/grpc/calls.h"
 #include "net/server/http/protocols.h"
@@ -110,7 +110,7 @@ Status Server::start_loops(const Listeners& listeners) {
             http::make_http(services_.site, std::move(peer));
         return services_.settings.enable_tls ? tls_.wrap(std::move(plain)) : std::move(plain);
     };
-    const uint32_t loops = std::max(1u, base::usable_machine().cores / kCoresPerLoop);
+    const uint32_t loops = std::max(1u, base::system::usable_machine().cores / kCoresPerLoop);
     while (loops_.size() < loops) {
         GRAPE_ASSIGN(auto loop, transport::Loop::start(listeners, make_protocol, services_.limits));
         loops_.push_back(std::move(loop));

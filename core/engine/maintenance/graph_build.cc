@@ -3,8 +3,8 @@
 #include <algorithm>
 #include <utility>
 
-#include "core/base/machine.h"
 #include "core/base/nomem.h"
+#include "core/base/system/machine.h"
 #include "core/engine/commit/segment_records.h"
 #include "core/engine/maintenance/graph_vectors.h"
 #include "core/engine/maintenance/index_marks.h"
@@ -283,7 +283,7 @@ bool GraphBuild::gives_way() {
 
 // As far as there is memory for their threads.
 void GraphBuild::use_all_cores() {
-    const uint32_t cores = base::usable_machine().cores;
+    const uint32_t cores = base::system::usable_machine().cores;
     uint32_t threads = 1;
     while (threads < cores && memory_.grow(thread_bytes_, "graph").ok()) ++threads;
     builder_->set_threads(threads);

@@ -1,6 +1,6 @@
 #include "core/engine/maintenance/partition_build.h"
 
-#include "core/base/machine.h"
+#include "core/base/system/machine.h"
 #include "core/engine/commit/segment_records.h"
 #include "core/engine/maintenance/index_marks.h"
 #include "core/index/partition/partition_builder.h"
@@ -161,7 +161,7 @@ Status build_partitions(snapshot::Services& services, commit::CommitQueue& commi
                      CurrentVector::find(services, plan.collection, plan.vector_id));
         if (vector.shard == nullptr) return {};
         const uint32_t rows_high = vector.shard->rows.high();
-        const uint32_t threads = plan.is_awaited() ? base::usable_machine().cores : 1;
+        const uint32_t threads = plan.is_awaited() ? base::system::usable_machine().cores : 1;
         built = PartitionBuild(services, commit_queue, work_mutex, plan, std::move(vector))
                     .run({plan.vector_id, rows_high, threads, bytes, erases, stop, progress});
         if (built.code() != base::Code::corrupt) break;

@@ -9,7 +9,7 @@
 #include <fstream>
 
 #include "core/base/file.h"
-#include "core/base/machine.h"
+#include "core/base/system/machine.h"
 
 namespace grape::engine::strict {
 
@@ -29,7 +29,7 @@ Result<uint64_t> used_memory_percent() {
             "max_resident_memory_percent: cannot read /proc/self/statm");
     const auto page_bytes = static_cast<uint64_t>(::sysconf(_SC_PAGESIZE));
     return (resident - std::min(resident, mapped)) * page_bytes * 100 /
-           std::max<uint64_t>(base::usable_machine().memory_bytes, 1);
+           std::max<uint64_t>(base::system::usable_machine().memory_bytes, 1);
 }
 
 Result<uint64_t> used_disk_percent(const base::Path& directory) {

@@ -106,8 +106,8 @@ Status search_partitions(const PartitionIndex& index, const FlatQuery& query, co
         GRAPE_TRY(walk.scan_nearest(round, left, done));
         round = std::min(2 * round, kRoundMax);
         if (step == ReachCurve::recalls.size()) continue;
-        // If the nearest partitions have no result, the others have few, and misses matter less.
-        const bool matters = !walk.candidates().hits().empty() || query.test != nullptr;
+        // If most results come from elsewhere, misses matter less.
+        const bool matters = walk.candidates().hits().size() * 4 > results || query.test != nullptr;
         const size_t now = matters ? step : step - std::min<size_t>(step, 2);
         const double ranks_left =
             has_rank_limit ? more_ranks * curve.ranks[now] - static_cast<double>(done.size())

@@ -3,9 +3,9 @@
 #include <algorithm>
 #include <thread>
 
-#include "core/base/machine.h"
 #include "core/base/nomem.h"
 #include "core/base/random.h"
+#include "core/base/system/machine.h"
 #include "net/cluster/host/shard_codec.h"
 #include "net/cluster/host/transfer.h"
 #include "net/transport/run_on.h"
@@ -44,7 +44,7 @@ Status add_attempt(const base::Path& path) {
 }
 
 uint32_t cores() {
-    return base::usable_machine().cores;
+    return base::system::usable_machine().cores;
 }
 
 // Entries are applied during the read, so the index is taken afterwards.

@@ -3,8 +3,8 @@
 #include <algorithm>
 #include <utility>
 
-#include "core/base/machine.h"
 #include "core/base/nomem.h"
+#include "core/base/system/machine.h"
 #include "net/transport/run_on.h"
 
 namespace grape::net::server::call {
@@ -18,7 +18,7 @@ constexpr uint32_t kClusterReadsMax = 256;
 constexpr size_t kWaitingMax = 4096;
 
 uint32_t default_reads() {
-    return 2 * base::usable_machine().cores;
+    return 2 * base::system::usable_machine().cores;
 }
 
 }  // namespace

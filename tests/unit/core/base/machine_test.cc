@@ -1,5 +1,5 @@
 // The limits of control groups are read from files in a temporary directory.
-#include "core/base/machine.h"
+#include "core/base/system/machine.h"
 
 #include <gtest/gtest.h>
 #include <sched.h>
@@ -10,7 +10,7 @@
 
 #include "tests/support/temporary_directory.h"
 
-namespace grape::base {
+namespace grape::base::system {
 namespace {
 
 // Returns the cores and bytes that remain of a host with 64 cores and 1,000,000 bytes.
@@ -70,4 +70,4 @@ TEST(Machine, follows_the_affinity) {
 }
 
 }  // namespace
-}  // namespace grape::base
+}  // namespace grape::base::system

@@ -1,4 +1,4 @@
-#include "core/base/machine.h"
+#include "core/base/system/machine.h"
 
 #include <fcntl.h>
 #include <sched.h>
@@ -10,7 +10,7 @@
 #include <string_view>
 #include <thread>
 
-namespace grape::base {
+namespace grape::base::system {
 namespace {
 
 // Returns an empty text if the file cannot be read.
@@ -94,4 +94,4 @@ Machine usable_machine() {
     return limit_by_control_groups(machine);
 }
 
-}  // namespace grape::base
+}  // namespace grape::base::system

@@ -6,7 +6,7 @@
 #include <cstdint>
 #include <string>
 
-namespace grape::base {
+namespace grape::base::system {
 
 struct Machine {
     uint32_t cores = 1;
@@ -20,4 +20,4 @@ Machine usable_machine();
 // part of a core counts as a whole one. `root` is put before /proc and /sys.
 Machine limit_by_control_groups(Machine machine, const std::string& root = {});
 
-}  // namespace grape::base
+}  // namespace grape::base::system
