@@ -148,7 +148,7 @@ std::vector<uint8_t> make_list(const ListLayout& layout, const float* centre,
         uint8_t* const numbers = block + code_bytes * kBlockEntries + 4 * place;
         base::store_le(numbers, normal_half(own.squares / header.unit / header.unit));
         base::store_le(numbers + 2, normal_half(-2 * own.factor / header.unit));
-        base::store_le(numbers + 4 * kBlockEntries, own.item);
+        base::store_le(numbers + size_t{4} * kBlockEntries, own.item);
     }
     return out;
 }

@@ -120,14 +120,15 @@ class CodeList {
         return data_ + layout_.blocks_at() + index / kBlockEntries * layout_.block_bytes();
     }
     uint32_t item(uint32_t index) const {
-        return base::load_le<uint32_t>(numbers(index) + 4 * kBlockEntries);
+        return base::load_le<uint32_t>(numbers(index) + size_t{4} * kBlockEntries);
     }
     float factor(uint32_t index) const;
     void copy_entry(uint32_t index, uint8_t* entry) const;
 
   private:
     const uint8_t* numbers(uint32_t index) const {
-        return block(index) + layout_.code_bytes() * kBlockEntries + index % kBlockEntries * 4;
+        return block(index) + layout_.code_bytes() * kBlockEntries +
+               index % kBlockEntries * size_t{4};
     }
 
     ListLayout layout_;
