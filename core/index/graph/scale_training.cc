@@ -2,8 +2,6 @@
 
 #include <algorithm>
 
-#include "core/vector/convert.h"
-
 namespace grape::index::graph {
 
 using base::Result;
@@ -67,26 +65,6 @@ Result<float> longest_norm(const GraphShape& shape, uint32_t count, const ReadVe
 }
 
 }  // namespace
-
-Result<std::vector<bool>> find_zero_vectors(const GraphShape& shape, uint32_t count,
-                                            const ReadVectors& read,
-                                            const std::function<bool()>& stop) {
-    constexpr uint32_t kAtOnce = 32, kPerStop = 1024 * kAtOnce;
-    std::vector<bool> out(count);
-    if (shape.distance != vector::Distance::cosine) return out;
-    std::vector<uint8_t> rows(kAtOnce * shape.row_bytes());
-    for (uint32_t first = 0; first < count; first += kAtOnce) {
-        if ((first + kAtOnce) % kPerStop == 0 && stop())
-            return base::Status::make_cancelled("graph build: stopped");
-        const uint32_t size = std::min(kAtOnce, count - first);
-        GRAPE_TRY(read(first, size, rows.data()));
-        for (uint32_t i = 0; i < size; ++i) {
-            out[first + i] =
-                vector::is_zero(rows.data() + i * shape.row_bytes(), shape.datatype, shape.dim);
-        }
-    }
-    return out;
-}
 
 uint32_t scale_sample(const GraphShape& shape, uint64_t count) {
     const size_t fit = std::max<size_t>(kSampleBytes / shape.row_bytes(), kSampleVectorsMin);

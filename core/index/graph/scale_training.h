@@ -6,12 +6,6 @@
 
 namespace grape::index::graph {
 
-// Returns for each vector whether it is a zero vector with the cosine distance. Scales, links and
-// partitions must leave these out: their codes are as near to every query as a score of 0.5.
-base::Result<std::vector<bool>> find_zero_vectors(const GraphShape& shape, uint32_t count,
-                                                  const ReadVectors& read,
-                                                  const std::function<bool()>& stop);
-
 // The number of vectors, out of `count`, that a scale is trained on.
 uint32_t scale_sample(const GraphShape& shape, uint64_t count);
 

@@ -17,7 +17,7 @@ using base::Status;
 using vector::Distance;
 
 // With 1,000 results or more, a recall of 0.99 is measured to about 0.005.
-constexpr uint32_t kVectorsPerQuery = 128, kTypicalMin = 100;
+constexpr uint32_t kVectorsPerQuery = 128, kTypicalMin = 100, kTypicalMax = 256;
 constexpr uint32_t kRemoteMax = 24, kVectorsPerRemote = 200;
 // Near copies are among this many neighbours, and `kNearestKept` remain afterwards.
 constexpr size_t kNearestFound = 160, kNearestKept = 48;
@@ -150,12 +150,11 @@ size_t remote_rank(uint64_t index, uint64_t count, uint64_t ranks) {
 
 }  // namespace
 
-Result<ExactSample> draw_sample(const DistinctVectors& vectors, const std::function<bool()>& stop,
-                                uint32_t typical_max) {
+Result<ExactSample> draw_sample(const DistinctVectors& vectors, const std::function<bool()>& stop) {
     const uint32_t size = vectors.size();
     ExactSample out;
     out.typical.resize(
-        std::min({size / 4 + 1, std::max(size / kVectorsPerQuery, kTypicalMin), typical_max}));
+        std::min({size / 4 + 1, std::max(size / kVectorsPerQuery, kTypicalMin), kTypicalMax}));
     for (size_t i = 0; i < out.typical.size(); ++i) {
         // Evenly spaced queries could all have the same place in data that repeats a pattern.
         const uint64_t apart = size / out.typical.size();

@@ -45,7 +45,6 @@ struct ExactSample {
 
 // Reads all vectors twice. Returns Code::cancelled if `stop` returns true.
 base::Result<ExactSample> draw_sample(const DistinctVectors& vectors,
-                                      const std::function<bool()>& stop,
-                                      uint32_t typical_max = 256);
+                                      const std::function<bool()>& stop);
 
 }  // namespace grape::index::recall
