@@ -380,13 +380,16 @@ void GraphBuilder::search_links(uint32_t node, std::span<const uint32_t> entries
 }
 
 // If searches still find some of their ten nearest nodes in their second half, longer ones would
-// find more. The aim is one such node in ten searches.
+// find more. The aim is one such node in ten searches. With the dot product, most nodes are never
+// results, so their links matter less.
 void GraphBuilder::adapt_ef(uint32_t searches) {
     constexpr uint32_t kSearchesMin = 1024;
     uint32_t late_finds = 0;
     for (const auto& each : scratch_) late_finds += each->late_finds;
     if (searches < kSearchesMin) return;
-    if (late_finds > searches / 8) ef_ = std::min(ef_ + ef_ / 8, 2 * options_.ef);
+    const bool is_dot = graph_.shape.distance == vector::Distance::dot;
+    const uint32_t ef_max = options_.ef + options_.ef / (is_dot ? 3 : 1);
+    if (late_finds > searches / 8) ef_ = std::min(ef_ + ef_ / 8, ef_max);
     if (late_finds < searches / 12) ef_ = std::max(ef_ - ef_ / 8, options_.ef - options_.ef / 3);
 }
 
