@@ -19,7 +19,8 @@ peer_folder() {
 install_ann_peers() {
     "$1/bin/pip" install --quiet -c bench/ann/requirements.txt numpy pybind11 setuptools wheel &&
         CFLAGS="-O3 -march=native" CXXFLAGS="-O3 -march=native" "$1/bin/pip" install --quiet \
-            --no-binary hnswlib --no-build-isolation -r bench/ann/requirements.txt
+            --no-binary hnswlib --no-build-isolation -r bench/ann/requirements.txt &&
+        "$1/bin/pip" install --quiet -c bench/ann/requirements.txt -r bench/large/requirements.txt
 }
 
 install_engine_peers() {
@@ -109,11 +110,33 @@ bench_server() {
     "$BUILD/python/bin/python" -B bench/server.py "$@"
 }
 
-run_with_package() {
+build_package() {
     need_packages python3-dev
     need_python tests/python/requirements.txt
     configure python-release gcc "${RELEASE[@]}" -Dpython=true
     build python-release
+}
+
+# run_with_peers SCRIPT [ARGUMENT...]: runs SCRIPT with the Python package and the engines in build/peers.
+run_with_peers() {
+    local python
+    build_package
+    python=$(peer_folder peers install_ann_peers)
+    PYTHONPATH=$BUILD/python-release/bindings/python "$python" -B "$@"
+}
+
+# `./dev bench live --points 100000 1000000 --peers zvec,lancedb --doubling --out FILE.json`
+bench_live() {
+    run_with_peers bench/large/live.py "$@"
+}
+
+# `./dev bench large --points 10000000 --memory 1024 --peers faiss --keep --out FILE.json`
+bench_large() {
+    run_with_peers bench/large/large.py "$@"
+}
+
+run_with_package() {
+    build_package
     PYTHONPATH=$BUILD/python-release/bindings/python "$BUILD/python/bin/python" -B "$@"
 }
 

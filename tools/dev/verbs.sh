@@ -29,6 +29,10 @@ usage: ./dev COMMAND [OPTION...]
   bench engine --out FILE.json
                        compare with other embedded databases: import, upserts, reads,
                        filtered search, updates, opening, memory, disk space
+  bench live [--points N...] [--peers zvec,lancedb,qdrant-edge] [--doubling] [--out FILE.json]
+                       compare searches, filters and written bytes while a collection grows
+  bench large [--points N] [--memory MiB] [--peers faiss,lancedb] [--keep] [--out FILE.json]
+                       compare imports and searches with vectors on disk and little memory
   bench calls          measure the time of a search call in each language
   bench python         compare the Python package with those of other embedded databases
   bench relevance      measure how well searches by text and by vectors find relevant texts
@@ -129,7 +133,7 @@ verb_bench() {
         shift
     fi
     [ "${1:-}" = -- ] && shift
-    if [[ $name =~ ^(cluster|data|deleting|encryption|python|relevance|scaling|server)$ ]]; then
+    if [[ $name =~ ^(cluster|data|deleting|encryption|large|live|python|relevance|scaling|server)$ ]]; then
         "bench_$name" "$@"
         return
     fi
