@@ -53,8 +53,8 @@ bench_engine() {
     "$python" bench/engine/run.py --library "$BUILD/release/bench/engine/libengine_grape.so" "$@"
 }
 
-# run_with_package NAME [ARGUMENT...]: runs bench/NAME/run.py with the Python package of this checkout.
-run_with_package() {
+# run_with_wheel NAME [ARGUMENT...]: runs bench/NAME/run.py with the Python package of this checkout.
+run_with_wheel() {
     local name=$1 python
     shift
     verb_wheel >&2
@@ -69,7 +69,7 @@ install_python_peers() {
 
 # `./dev bench python`
 bench_python() {
-    run_with_package python "$@"
+    run_with_wheel python "$@"
 }
 
 install_relevance_peers() {
@@ -78,7 +78,7 @@ install_relevance_peers() {
 
 # `./dev bench relevance`
 bench_relevance() {
-    run_with_package relevance "$@"
+    run_with_wheel relevance "$@"
 }
 
 install_text_peers() {
