@@ -51,8 +51,9 @@ struct GraphCosts {
 
 GraphCosts costs_of(const index::graph::GraphSegment& graph) {
     const bool in_memory = graph.memory() != nullptr;
-    if (!graph.uses_neighbour_codes()) return {14, in_memory ? 4.0 : 1.0};
-    return {2, in_memory ? 12.0 : 1.0};
+    const double per_code = graph.sketches() != nullptr ? 2 : 1;
+    if (!graph.uses_neighbour_codes()) return {14, in_memory ? 4 * per_code : 1.0};
+    return {2, in_memory ? 12 * per_code : 1.0};
 }
 
 // With the dot product, the longest vector determines the step of all codes. If it is far longer
@@ -334,6 +335,10 @@ base::Result<bool> Search::search_graph(bool by_rows) {
     if (by_rows) {
         rows = possible_rows();
         query.rows = &rows;
+        if (query_.effort.ef != 0 || target() != 0) {
+            query.deviations =
+                std::max(query.deviations, index::partition::deviations_for(reach_recall()));
+        }
     }
     query.query = query_.vector.data();
     query.k = static_cast<uint32_t>(wanted());

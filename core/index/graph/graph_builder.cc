@@ -531,6 +531,7 @@ Status GraphBuilder::tune() {
     GRAPE_ASSIGN(const Tuning tuning, tune_graph(graph_, formats_, *workers_, *stop_));
     graph_.neighbours = tuning.neighbours;
     graph_.defaults = tuning.defaults;
+    if (linked_ >= options_.sketches_nodes_min) graph_.sketches = train_sketches(graph_);
     scratch_.clear();
     workers_.reset();
     step_ = Step::done;

@@ -62,6 +62,7 @@ struct GraphHeader {
     SearchDefaults defaults;
     uint32_t zero_nodes = 0, copies = 0;  // included in `count`
     uint32_t has_floats = 0;
+    uint32_t sketch_rows = 0;  // the rows below this have sketches (packing/sketches.h)
 
     uint32_t version() const;
     uint32_t linked_nodes() const { return count - zero_nodes - copies; }
@@ -77,7 +78,7 @@ struct GraphHeader {
 struct GraphLayout {
     BlockShape block;
     uint64_t centres, entry_points, packer, rows, versions, sorted, originals, projection, roots,
-        blocks, codes, end;
+        blocks, codes, sketches, end;
     uint32_t root_count;
     GraphLayout(const GraphHeader& header, const GraphShape& shape);
 };

@@ -181,12 +181,76 @@ Status compare_rows(const GraphSegment& segment, const GraphQuery& query, const 
     return {};
 }
 
+// The code distance beyond which no node is a result. If a filter may still reject candidates, all
+// of them are needed.
+double result_bound(const GraphSegment& segment, const GraphQuery& query,
+                    const CandidatePool& pool) {
+    const size_t rank = query.test == nullptr || query.test_is_exact ? query.k : pool.capacity();
+    if (rank == 0 || pool.answers() < rank) return UINT32_MAX;
+    const double distance = pool.distance_at(rank - 1);
+    return distance + segment.scale().blur(distance);
+}
+
+// Like compare_rows(), but only for the rows that their sketches do not rule out. Those that are
+// likely to be results come first, because they lower the bound.
+template <typename Nodes>
+Status compare_sketches(const GraphSegment& segment, const GraphQuery& query, const BeamQuery& beam,
+                        Nodes& nodes, BeamScratch& scratch, GraphReply* reply) {
+    using Near = packing::SketchScan::Near;
+    constexpr size_t kFirstRows = 32, kRowsMax = 8192, kCodesAtOnce = 24;
+    const packing::SketchScan scan(*segment.sketches(), segment.sketch_records(), beam.code,
+                                   query.deviations);
+    const auto all = [](uint32_t) { return true; };
+    const auto score = [&](std::span<const Near> rest) -> Status {
+        for (std::vector<uint32_t> fresh; !rest.empty(); fresh.clear()) {
+            GRAPE_TRY(query.stop.check());
+            const double bound = result_bound(segment, query, scratch.pool);
+            for (; !rest.empty() && fresh.size() < kCodesAtOnce; rest = rest.subspan(1)) {
+                const uint32_t node = rest.front().node, original = segment.original_of(node);
+                if (original == kNoNode) return segment.bad_link();
+                const bool is_deleted = query.deleted != nullptr && query.deleted->test(node);
+                if (rest.front().least > bound || is_deleted) continue;
+                if (scratch.visited.visit(original)) fresh.push_back(original);
+            }
+            reply->visits += fresh.size();
+            if (!score_into_pool(nodes, beam, fresh, scratch.pool, all)) return nodes.status();
+        }
+        return {};
+    };
+    std::vector<Near> pending;
+    std::span<const uint32_t> rows(*query.rows);
+    for (size_t size = kFirstRows; !rows.empty(); size = std::min(size * 3, kRowsMax)) {
+        GRAPE_TRY(query.stop.check());
+        const auto part = rows.first(std::min(size, rows.size()));
+        rows = rows.subspan(part.size());
+        const double bound = result_bound(segment, query, scratch.pool);
+        const auto before = std::ssize(pending);
+        GRAPE_TRY(segment.check_sketches(part));
+        scan.find(part, bound, pending);
+        const auto likely =
+            std::partition(pending.begin() + before, pending.end(),
+                           [bound](const Near& each) { return each.likely > bound; });
+        std::ranges::sort(likely, pending.end(), {},
+                          [](const Near& each) { return std::pair(each.likely, each.node); });
+        GRAPE_TRY(score({likely, pending.end()}));
+        pending.erase(likely, pending.end());
+    }
+    const double bound = result_bound(segment, query, scratch.pool);
+    std::erase_if(pending, [bound](const Near& each) { return each.least > bound; });
+    std::ranges::sort(pending, {},
+                      [](const Near& each) { return std::pair(each.likely, each.node); });
+    reply->complete = true;
+    return score(pending);
+}
+
 // Compares the rows in query.rows if there are any; otherwise searches the graph.
 template <typename Nodes>
 Status find_in(const GraphSegment& segment, const GraphQuery& query, const BeamQuery& beam,
                Nodes& nodes, BeamScratch& scratch, GraphReply* reply) {
-    return query.rows != nullptr ? compare_rows(segment, query, beam, nodes, scratch, reply)
-                                 : search_nodes(segment, query, beam, nodes, scratch, reply);
+    if (query.rows == nullptr) return search_nodes(segment, query, beam, nodes, scratch, reply);
+    return segment.sketches() != nullptr
+               ? compare_sketches(segment, query, beam, nodes, scratch, reply)
+               : compare_rows(segment, query, beam, nodes, scratch, reply);
 }
 
 // Returns what packed the codes that the search compares, or null.

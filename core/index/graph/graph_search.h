@@ -48,6 +48,7 @@ struct GraphQuery {
     // If set, the codes of these rows are compared instead of searching the graph. The rows must be
     // in ascending order; those without a node are skipped.
     const std::vector<uint32_t>* rows = nullptr;
+    double deviations = 2.3;  // of sketches that rule out some of these rows; see SketchScan
     ExactKeys exact_keys;
     TopK* top = nullptr;  // may already hold results, which reduce the number of exact scores
     StopToken stop = {};

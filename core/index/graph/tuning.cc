@@ -15,6 +15,9 @@ using base::Result;
 
 // In smaller graphs, a search visits a large part of the nodes.
 constexpr uint32_t kTunedNodesMin = 2048;
+// If it can, a large graph takes at most 1.25 times the bytes of its vectors as floats.
+constexpr uint32_t kLargeNodesMin = 500'000;
+constexpr size_t kLargeBytesPerDim = 5;
 // The size of the sample keeps tuning at a few percent of the time of a build.
 constexpr uint32_t kNodesPerQuery = 400, kQueriesMin = 32, kQueriesMax = 256;
 
@@ -138,9 +141,16 @@ Result<NeighbourFormat> Tuner::choose_format(std::span<const NeighbourFormat> fo
 
 Result<Tuning> tune_graph(const BuiltGraph& graph, std::span<const NeighbourFormat> formats,
                           Workers& workers, const std::function<bool()>& stop) {
+    const uint32_t nodes = graph.blocks.shape.count;
+    std::vector<NeighbourFormat> modest(formats.begin(), formats.end());
+    std::erase_if(modest, [&](NeighbourFormat format) {
+        const BlockShape block{1, graph.degree, graph.shape.code_bytes(),
+                               format.bytes(graph.shape)};
+        return nodes >= kLargeNodesMin && block.stride() > kLargeBytesPerDim * graph.shape.dim;
+    });
+    if (!modest.empty()) formats = modest;
     Tuning out;
     if (!formats.empty()) out = {formats.back(), kFastDefaults};
-    const uint32_t nodes = graph.blocks.shape.count;
     if (nodes < kTunedNodesMin || formats.size() < 2) return out;
     const uint32_t count = std::clamp(nodes / kNodesPerQuery, kQueriesMin, kQueriesMax);
     GRAPE_ASSIGN(std::vector<SampleQuery> queries,
@@ -148,6 +158,23 @@ Result<Tuning> tune_graph(const BuiltGraph& graph, std::span<const NeighbourForm
     const Tuner tuner(graph, std::move(queries), workers, stop);
     GRAPE_ASSIGN(out.neighbours, tuner.choose_format(formats));
     return out;
+}
+
+std::unique_ptr<const packing::Sketches> train_sketches(const BuiltGraph& graph) {
+    constexpr uint32_t kSample = 4096, kQueries = 16;
+    constexpr size_t kCodeBytesMin = 128;  // a smaller code is no larger than its sketch
+    const size_t bytes = graph.shape.code_bytes();
+    if (graph.packer != nullptr || bytes < kCodeBytesMin || graph.shape.has_floats ||
+        graph.shape.measure() != vector::codes::CodeMeasure::squares) {
+        return nullptr;
+    }
+    std::vector<const uint8_t*> queries = graph.sample_codes(kQueries);
+    AlignedBytes codes(queries.size() * bytes);
+    for (size_t i = 0; i < queries.size(); ++i) {
+        graph.scale.to_query(queries[i], codes.data() + i * bytes);
+        queries[i] = codes.data() + i * bytes;
+    }
+    return packing::Sketches::train(bytes, graph.sample_codes(kSample), queries);
 }
 
 }  // namespace grape::index::graph

@@ -22,4 +22,7 @@ struct Tuning {
 base::Result<Tuning> tune_graph(const BuiltGraph& graph, std::span<const NeighbourFormat> formats,
                                 Workers& workers, const std::function<bool()>& stop);
 
+// Returns null if sketches do not suit the graph.
+std::unique_ptr<const packing::Sketches> train_sketches(const BuiltGraph& graph);
+
 }  // namespace grape::index::graph

@@ -70,16 +70,19 @@ void BitsPacker::pack(const uint8_t* code, uint8_t* packed, std::vector<float>& 
     for (const Part& part : parts()) {
         const size_t bytes = part.bytes();
         std::memset(out, 0, bytes);
-        const auto levels = static_cast<float>(1u << part.bits);
+        const int levels = 1 << part.bits;
         const float per_level = deviation > 0 ? 1 / (kApart[part.bits] * deviation) : 0;
         const float weight = part.first == 0 ? 1 : kSecondHalf;
-        for (size_t i = 0; i < part.dims; ++i) {
-            const float value = scratch[part.first + i];
-            const float level =
-                std::clamp(std::floor(value * per_level) + levels / 2, 0.0F, levels - 1);
-            const auto field = static_cast<uint32_t>(level);
-            product += value * weight * (2 * level - (levels - 1));
-            out[i % bytes] |= static_cast<uint8_t>(field << i / bytes * part.bits);
+        const float* values = scratch.data() + part.first;
+        for (uint32_t shift = 0; shift < 8; shift += part.bits, values += bytes) {
+            for (size_t i = 0; i < bytes; ++i) {
+                const float scaled = values[i] * per_level;
+                const int whole = static_cast<int>(scaled);
+                const int below = whole - static_cast<int>(scaled < static_cast<float>(whole));
+                const int field = std::clamp(below + levels / 2, 0, levels - 1);
+                product += values[i] * weight * static_cast<float>(2 * field - (levels - 1));
+                out[i] |= static_cast<uint8_t>(field << shift);
+            }
         }
         out += bytes;
     }
@@ -128,16 +131,19 @@ void BitsPacker::pack_query(const uint8_t* code, uint8_t* query,
     std::memcpy(query, &facts, sizeof(facts));
 }
 
-// The estimate of x * q has a standard deviation of about |x| |q| times kErrors / sqrt(dimensions).
+double BitsPacker::error() const {
+    constexpr double kErrors[] = {0, 0.76, 0.56, 0.37, 0.11};
+    return kErrors[static_cast<size_t>(packing())] / std::sqrt(dims_);
+}
+
 // A code at distance d from the query has a squared length of about |q|^2 + d^2.
 double BitsPacker::reach(double code_distance, const uint8_t* query) const {
-    constexpr double kErrors[] = {0, 0.76, 0.56, 0.37, 0.11}, kDeviations = 3;
+    constexpr double kDeviations = 3;
     vector::codes::BitsQuery facts;
     std::memcpy(&facts, query, sizeof(facts));
     const double squares = facts.base / 2;
-    const double error = kErrors[static_cast<size_t>(packing())] / std::sqrt(dims_);
     const double lengths = std::sqrt(squares * (squares + code_distance));
-    return code_distance + squares + kDeviations * 2 * lengths * error;
+    return code_distance + squares + kDeviations * 2 * lengths * error();
 }
 
 }  // namespace grape::index::packing

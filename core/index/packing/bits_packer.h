@@ -30,6 +30,10 @@ class BitsPacker : public CodePacker {
         return vector::codes::bits_distances(packing());
     }
     double reach(double code_distance, const uint8_t* query) const override;
+    // The standard deviation of the estimate of x * q, divided by |x| |q|.
+    double error() const;
+    // Computes x.
+    void rotate(const uint8_t* code, std::vector<float>& out) const;
 
   private:
     // Some dimensions whose fields have the same size.
@@ -40,7 +44,6 @@ class BitsPacker : public CodePacker {
         // Size of its bytes in a query.
         size_t query_bytes() const { return 8 / bits * vector::codes::line_up(bytes()); }
     };
-    void rotate(const uint8_t* code, std::vector<float>& out) const;
     std::vector<Part> parts() const;
 
     size_t dims_ = 0;

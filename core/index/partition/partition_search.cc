@@ -79,6 +79,14 @@ double PartitionWalk::reach_of(const Near& near, double bound) {
            (2 * root(bound));
 }
 
+double PartitionWalk::value_beyond(double reach, double bound) const {
+    const bool is_cosine = index_.space().shape().distance == vector::Distance::cosine;
+    if (index_.space().is_dot() || (is_cosine && bound >= 2)) return kEndless;
+    const double distance = 2 * reach * std::sqrt(std::max(bound, 1e-36)) +
+                            std::sqrt(std::max({nearest_, bound, 1e-36}));
+    return distance * distance;
+}
+
 bool PartitionWalk::is_beyond_nearest(const Near& near, double bound) const {
     const double radius = index_.radius(near.second);
     return bound - radius * radius > nearest_;
@@ -89,17 +97,21 @@ float measured_recall(float recall) {
     return step < ReachCurve::recalls.size() ? ReachCurve::recalls[step] : 1;
 }
 
+double deviations_for(float recall) {
+    constexpr double kDeviations[] = {1.4, 1.7, 2, 2.3, 2.6, 3.5};
+    return kDeviations[step_of(recall)];
+}
+
 // Each of the two limits would miss its share, so both are a little wider than measured.
 Status search_partitions(const PartitionIndex& index, const FlatQuery& query, const FindPlace& find,
                          float recall, uint64_t results) {
-    constexpr double kDeviations[] = {1.4, 1.7, 2, 2.3, 2.6, 3.5};
     constexpr double kMoreReach = 1.1, kMoreRanks = 1.5;
     const ReachCurve& curve = index.curve();
     const size_t step = step_of(recall);
     const bool has_rank_limit = query.test == nullptr && !index.space().is_dot();
     const double more_ranks =
         kMoreRanks * std::sqrt(std::max(1.0, static_cast<double>(results) / 10));
-    PartitionWalk walk(index, query, find, kDeviations[step]);
+    PartitionWalk walk(index, query, find, deviations_for(recall));
     std::vector<PartitionWalk::Near> left = walk.estimate_centres();
     std::vector<uint32_t> done;
     for (size_t round = kFirstRound; !left.empty();) {
@@ -113,9 +125,13 @@ Status search_partitions(const PartitionIndex& index, const FlatQuery& query, co
             has_rank_limit ? more_ranks * curve.ranks[now] - static_cast<double>(done.size())
                            : kEndless;
         const double bound = walk.candidates().bound();
+        const double reach_max = kMoreReach * curve.reaches[now];
+        const double far = walk.value_beyond(reach_max, bound);
         std::erase_if(left, [&](const PartitionWalk::Near& near) {
+            if (near.first > far && std::isfinite(near.first + index.radius(near.second)))
+                return true;
             const double reach = walk.reach_of(near, bound);
-            return reach > kMoreReach * curve.reaches[now] ||
+            return reach > reach_max ||
                    (ranks_left < 1 && reach != -kEndless && !walk.is_beyond_nearest(near, bound));
         });
         if (ranks_left >= 1)

@@ -27,6 +27,8 @@ base::Status search_partitions(const PartitionIndex& index, const FlatQuery& que
                                const FindPlace& find, float recall, uint64_t results);
 // The measured recall of such a search, without the misses of the codes.
 float measured_recall(float recall);
+// How many standard deviations an estimate may be too far away and still get an exact score.
+double deviations_for(float recall);
 
 // The state of one search.
 class PartitionWalk {
@@ -43,6 +45,9 @@ class PartitionWalk {
     base::Status scan(const CodeList& list, uint32_t partition);
     // `bound` is that of the candidates.
     double reach_of(const Near& near, double bound);
+    // A quick test: no centre with a greater value is within this reach, unless its radius is
+    // infinite.
+    double value_beyond(double reach, double bound) const;
     // Whether results may be further away than the usual vector of the nearest partition would be.
     bool is_beyond_nearest(const Near& near, double bound) const;
     Candidates& candidates() { return candidates_; }

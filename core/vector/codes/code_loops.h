@@ -141,5 +141,6 @@ void score_bits(const uint8_t* query, const uint8_t* const* rows, size_t count, 
             {choose_fields<1>, choose_fields<2>}, hadamard<Lookup>,                               \
             {encode_values<Lookup>,                                                               \
              make_tables<Lookup>,                                                                 \
-             {insert_entries<Lookup, 16>, insert_entries<Lookup, 32>}},                           \
+             {insert_entries<Lookup, 16>, insert_entries<Lookup, 32>},                            \
+             weigh_bits<Lookup>},                                                                 \
     }
