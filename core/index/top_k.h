@@ -31,6 +31,11 @@ class TopK {
     // Lowers the bound, for example to a score threshold.
     void limit_bound(float key) { bound_ = key < bound_ ? key : bound_; }
     void offer(Candidate candidate);
+    // Whether offer() would keep the candidate.
+    bool takes(Candidate candidate) const {
+        return k_ != 0 && candidate.key <= bound_ &&
+               (heap_.size() < k_ || before(candidate, heap_.front()));
+    }
     size_t size() const { return heap_.size(); }
     // Returns the candidates, nearest first, and empties the heap.
     std::vector<Candidate> take();

@@ -32,25 +32,29 @@ float sum_of(std::span<const float> values) {
 }  // namespace
 
 ExampleScore nearest_score() {
-    return [](std::span<const float> similarities) { return similarities.front(); };
+    return {[](std::span<const float> similarities) { return similarities.front(); }};
 }
 
 ExampleScore best_score(size_t positive) {
-    return [positive](std::span<const float> similarities) {
+    const auto of = [positive](std::span<const float> similarities) {
         const float best = greatest(similarities.first(positive));
         const float worst = greatest(similarities.subspan(positive));
         return best > worst ? unit_sigmoid(best) : -unit_sigmoid(worst);
     };
+    return {.of = of, .leaders = positive, .ceiling = unit_sigmoid};
 }
 
-ExampleScore sum_scores(size_t positive) {
-    return [positive](std::span<const float> similarities) {
+ExampleScore sum_scores(size_t positive, size_t negative) {
+    const auto of = [positive](std::span<const float> similarities) {
         return sum_of(similarities.first(positive)) - sum_of(similarities.subspan(positive));
     };
+    std::vector<double> weights(positive, 1);
+    weights.resize(positive + negative, -1);
+    return {of, std::move(weights)};
 }
 
-ExampleScore discover_score() {
-    return [](std::span<const float> similarities) {
+ExampleScore discover_score(size_t pairs) {
+    const auto of = [](std::span<const float> similarities) {
         int rank = 0;
         for (size_t i = 1; i < similarities.size(); i += 2) {
             const float positive = similarities[i], negative = similarities[i + 1];
@@ -58,10 +62,14 @@ ExampleScore discover_score() {
         }
         return static_cast<float>(rank) + unit_sigmoid(similarities.front());
     };
+    const auto ceiling = [pairs](float similarity) {
+        return static_cast<float>(pairs) + unit_sigmoid(similarity);
+    };
+    return {.of = of, .leaders = 1, .ceiling = ceiling};
 }
 
 ExampleScore context_score() {
-    return [](std::span<const float> similarities) {
+    const auto of = [](std::span<const float> similarities) {
         float sum = 0;
         for (size_t i = 0; i < similarities.size(); i += 2) {
             const float lead =
@@ -70,6 +78,7 @@ ExampleScore context_score() {
         }
         return sum;
     };
+    return {.of = of, .best = 0.0F};
 }
 
 // The sum over all pairs is linear in the similarities, so each example has one factor.
@@ -84,11 +93,14 @@ ExampleScore feedback_score(std::vector<float> scores, float a, float b, float c
             factors[j] -= factor;
         }
     }
-    return [factors = std::move(factors), a](std::span<const float> similarities) {
+    std::vector<double> weights{a};
+    weights.insert(weights.end(), factors.begin(), factors.end());
+    auto of = [factors = std::move(factors), a](std::span<const float> similarities) {
         double sum = double{a} * double{similarities.front()};
         for (size_t i = 0; i < factors.size(); ++i) sum += factors[i] * double{similarities[i + 1]};
         return static_cast<float>(sum);
     };
+    return {std::move(of), std::move(weights)};
 }
 
 }  // namespace grape::query

@@ -4,23 +4,37 @@
 #pragma once
 
 #include <functional>
+#include <optional>
 #include <span>
 #include <vector>
 
 namespace grape::query {
 
-using ExampleScore = std::function<float(std::span<const float> similarities)>;
+// The other members tell how an index can find the best rows (example_search.h).
+struct ExampleScore {
+    std::function<float(std::span<const float> similarities)> of;
+    // If not empty, the score is the sum of the similarities times these.
+    std::vector<double> weights = {};
+    // A row that is at most this similar to each of the first `leaders` examples has at most the
+    // score ceiling(similarity).
+    size_t leaders = 0;
+    std::function<float(float similarity)> ceiling = {};
+    // The highest score, if many rows can have it.
+    std::optional<float> best = std::nullopt;
+
+    float operator()(std::span<const float> similarities) const { return of(similarities); }
+};
 
 // The similarity to the only example.
 ExampleScore nearest_score();
 // The first `positive` examples are positive, the others negative. A row's score depends on the
 // example that it is most similar to, or on the sum of its similarities.
 ExampleScore best_score(size_t positive);
-ExampleScore sum_scores(size_t positive);
+ExampleScore sum_scores(size_t positive, size_t negative);
 // The first example is the target; then come pairs of a positive and a negative example. A row
 // gains a rank for each pair whose positive example it is more similar to, and loses one for each
 // other pair. Rows with equal ranks are ordered by their similarity to the target.
-ExampleScore discover_score();
+ExampleScore discover_score(size_t pairs);
 // Only pairs. A row that is more similar to the positive example of each pair has the score 0; all
 // others have less.
 ExampleScore context_score();

@@ -1,6 +1,6 @@
 query_lib = static_library('grape_query',
-  'diversity.cc', 'example_scores.cc', 'examples.cc', 'nearest_search.cc', 'field_condition.cc',
-  'field_order.cc', 'explain_filter.cc', 'fusion.cc', 'payload_check.cc', 'posting_ranking.cc',
+  'diversity.cc', 'example_scores.cc', 'example_search.cc', 'examples.cc', 'nearest_search.cc',
+  'field_condition.cc', 'field_order.cc', 'explain_filter.cc', 'fusion.cc', 'payload_check.cc', 'posting_ranking.cc',
   'row_counts.cc', 'row_filter.cc', 'row_sets.cc', 'run_stage.cc', 'slice.cc', 'text_check.cc',
   'text_ranking.cc', 'value_check.cc', 'facet.cc', 'scalars.cc',
   include_directories: root_inc,

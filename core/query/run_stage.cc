@@ -7,6 +7,7 @@
 
 #include "core/index/sparse/segment_indexes.h"
 #include "core/query/diversity.h"
+#include "core/query/example_search.h"
 #include "core/query/field_order.h"
 #include "core/query/row_filter.h"
 #include "core/query/text_ranking.h"
@@ -155,7 +156,12 @@ Result<std::vector<Hit>> Runner::rank(const VectorField& field, std::span<const 
                     source_.shard);
     if (bound != -kInfinity) top.limit_bound(std::nextafter(-bound, -kInfinity));
     std::vector<float> similarities(examples.size());
+    const index::StopToken stop = source_.shard.stop();
     GRAPE_TRY(for_each_row([&](uint32_t row) -> Status {
+        // Once all results have the best score, only a lower id can replace one.
+        if (score.best && top.bound() == -*score.best && !top.takes({top.bound(), row})) {
+            return stop.is_requested() ? stop.check() : Status();
+        }
         GRAPE_ASSIGN(const bool present, compared.compare(row, similarities));
         if (!present) return {};
         const float key = index::key_of_score(score(similarities), vector::Distance::dot);
@@ -196,8 +202,20 @@ Result<StageResult> Runner::operator()(const ByDistance& order) const {
 }
 
 Result<StageResult> Runner::operator()(const ByExamples& order) const {
-    GRAPE_ASSIGN(std::vector<Hit> hits, rank(order.field, order.examples, order.score, stage_.limit,
-                                             stage_.score_threshold.value_or(-kInfinity)));
+    const auto rank_among = [&](const std::vector<uint32_t>* rows) {
+        return Runner(source_, stage_, rows)
+            .rank(order.field, order.examples, order.score, stage_.limit,
+                  stage_.score_threshold.value_or(-kInfinity));
+    };
+    if (candidates_ == nullptr && order.field.shape.kind == VectorKind::dense) {
+        const SearchSpace space = source_.space(order.field.number);
+        GRAPE_ASSIGN(std::optional<std::vector<Hit>> found,
+                     ExampleSearch(space, stage_, order, stage_.limit).run([&](const auto& rows) {
+                         return rank_among(&rows);
+                     }));
+        if (found) return StageResult{{std::move(*found)}};
+    }
+    GRAPE_ASSIGN(std::vector<Hit> hits, rank_among(candidates_));
     return StageResult{{std::move(hits)}};
 }
 
@@ -332,6 +350,13 @@ std::string_view method_of(const StageSource& source, const Stage& stage) {
         if (order->field.shape.kind == VectorKind::multi) return "scan";
         const SearchSpace space = source.space(order->field.number);
         return way_name(way_of(space, DenseSearch{stage, *order, stage.limit}.plan()));
+    }
+    const auto* examples = std::get_if<ByExamples>(&stage.order);
+    if (examples != nullptr && stage.inputs.empty() &&
+        examples->field.shape.kind == VectorKind::dense) {
+        const SearchSpace space = source.space(examples->field.number);
+        if (ExampleSearch(space, stage, *examples, stage.limit).uses_index())
+            return "examples_by_index";
     }
     constexpr std::string_view kNames[] = {"ids",  "",    "examples", "diversity", "order",
                                            "text", "rrf", "dbsf",     "formula",   "sample"};

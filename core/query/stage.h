@@ -28,6 +28,7 @@ struct ByExamples {
     VectorField field;
     std::vector<Example> examples;
     ExampleScore score;
+    Effort effort = {};
 };
 // Picks from the `candidates` nearest points so that they differ from each other: each next one has
 // the highest value of (1 - diversity) * similarity to the example - diversity * greatest

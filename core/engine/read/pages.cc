@@ -10,9 +10,13 @@ bool may_be_approximate(const request::QueryPoints& search) {
     if (const auto* nearest = std::get_if<request::Nearest>(&search.query)) {
         return !nearest->mmr && !std::holds_alternative<request::SparseData>(nearest->example);
     }
-    const auto* recommend = std::get_if<request::Recommend>(&search.query);
-    return recommend != nullptr &&
-           recommend->strategy == request::Recommend::Strategy::average_vector;
+    if (const auto* recommend = std::get_if<request::Recommend>(&search.query)) {
+        return recommend->strategy == request::Recommend::Strategy::average_vector ||
+               (!recommend->positive.empty() &&
+                !std::holds_alternative<request::SparseData>(recommend->positive.front()));
+    }
+    return std::holds_alternative<request::Discover>(search.query) ||
+           std::holds_alternative<request::RelevanceFeedback>(search.query);
 }
 
 // Returns the smallest limit of the prefetches with `expand`, or UINT64_MAX if there are none.

@@ -59,15 +59,15 @@ struct VectorPlanner {
         const size_t positive = all.size();
         GRAPE_TRY(append(query.negative, FieldPath(here, "negative"), all));
         const bool best = query.strategy == request::Recommend::Strategy::best_score;
-        return rank(std::move(all),
-                    best ? query::best_score(positive) : query::sum_scores(positive));
+        return rank(std::move(all), best ? query::best_score(positive)
+                                         : query::sum_scores(positive, query.negative.size()));
     }
     Status operator()(const request::Discover& query) {
         const FieldPath here(search.at, "discover");
         std::vector<query::Example> all;
         GRAPE_TRY(append(std::span(&query.target, 1), FieldPath(here, "target"), all));
         GRAPE_TRY(append_pairs(query.context, FieldPath(here, "context"), all));
-        return rank(std::move(all), query::discover_score());
+        return rank(std::move(all), query::discover_score(query.context.size()));
     }
     Status operator()(const request::ContextSearch& query) {
         std::vector<query::Example> all;
@@ -113,7 +113,8 @@ struct VectorPlanner {
         return {};
     }
     Status rank(std::vector<query::Example> all, query::ExampleScore score) {
-        search.stage.order = query::ByExamples{examples.field(), std::move(all), std::move(score)};
+        search.stage.order = query::ByExamples{examples.field(), std::move(all), std::move(score),
+                                               effort_of(search.params)};
         return {};
     }
 };

@@ -4,6 +4,7 @@
 #include "core/engine/read/pages.h"
 #include "core/engine/read/plain_search.h"
 #include "core/engine/read/reply_points.h"
+#include "core/query/example_search.h"
 
 namespace grape::engine::read {
 
@@ -20,8 +21,15 @@ constexpr uint64_t kPreparedBytesMax = 64u << 20;
 // Makes the stage exact in this case, and returns true.
 bool make_exact_like_first_page(const query::StageSource& source, uint64_t limit,
                                 query::Stage& stage) {
+    if (!stage.inputs.empty()) return false;
+    if (auto* const examples = std::get_if<query::ByExamples>(&stage.order)) {
+        if (examples->field.shape.kind != vector::VectorKind::dense) return true;
+        const query::SearchSpace space = source.space(examples->field.number);
+        examples->effort.exact = !query::ExampleSearch(space, stage, *examples, limit).uses_index();
+        return examples->effort.exact;
+    }
     auto* const order = std::get_if<query::ByDistance>(&stage.order);
-    if (order == nullptr || !stage.inputs.empty()) return false;
+    if (order == nullptr) return false;
     if (order->field.shape.kind != vector::VectorKind::dense) return true;
     const query::Nearest first{order->example.elements, limit + stage.excluded.size(),
                                stage.score_threshold, stage.filter, order->effort};

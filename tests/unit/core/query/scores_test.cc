@@ -74,8 +74,8 @@ TEST(ExampleScores, follow_their_definitions) {
     EXPECT_EQ(nearest_score()(similar), 3);
     EXPECT_EQ(best_score(1)(similar), 0.5F * (3.0F / 4 + 1));
     EXPECT_EQ(best_score(0)(similar), -0.5F * (3.0F / 4 + 1));
-    EXPECT_EQ(sum_scores(2)(similar), 3 + 1 + 1);
-    EXPECT_EQ(discover_score()(similar), 1 + 0.5F * (3.0F / 4 + 1));
+    EXPECT_EQ(sum_scores(2, 1)(similar), 3 + 1 + 1);
+    EXPECT_EQ(discover_score(1)(similar), 1 + 0.5F * (3.0F / 4 + 1));
     const std::vector<float> wrong{0, 1};
     EXPECT_NEAR(context_score()(wrong), -0.5F, 1e-6);
     const std::vector<float> right{1, 0};
