@@ -241,11 +241,15 @@ Status Registration::put_records(commit::StagedCommit& staged, const snapshot::S
     }
     std::set_difference(gone.begin(), gone.end(), kept.begin(), kept.end(),
                         std::back_inserter(old_files_));
-    if (files_.has_all_rows()) {
-        std::set<uint64_t> row_files;
-        GRAPE_TRY(commit::remove_segment_records(staged, key, storage::kRowTableIndex, &row_files));
-        old_files_.insert(old_files_.end(), row_files.begin(), row_files.end());
-    }
+    std::set<uint64_t> row_files;
+    const auto is_kept = [this](const storage::SegmentRecord& record) {
+        return std::ranges::any_of(files_.row_files()->files(), [&record](const auto& file) {
+            return file->file_number() == record.blob.file_number;
+        });
+    };
+    GRAPE_TRY(
+        commit::remove_segment_records(staged, key, storage::kRowTableIndex, &row_files, is_kept));
+    old_files_.insert(old_files_.end(), row_files.begin(), row_files.end());
     for (const uint64_t file : old_files_) staged.delete_file(file);
     const storage::SegmentRecord rows{files_.rows_blob(), 0, 0, 0, files_.row_files()->high(),
                                       sealed_.version,    0};

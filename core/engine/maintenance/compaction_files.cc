@@ -13,12 +13,6 @@ using base::Status;
 using index::VectorEntry;
 using storage::Tree;
 
-namespace {
-
-constexpr size_t kRowFilesMax = 4;
-
-}  // namespace
-
 CompactionFiles::CompactionFiles(snapshot::Services& services, const SealedShard& sealed,
                                  const CompactionPlan& plan)
     : services_(services),
@@ -185,26 +179,29 @@ snapshot::RowTable CompactionFiles::moved_rows() const {
     return rows;
 }
 
-// Chooses the chunks of rows that changed since the last row file. Chooses all chunks if more than
-// half changed or if there are too many row files.
-std::vector<uint32_t> CompactionFiles::choose_chunks(const snapshot::RowTable& rows) {
-    const uint32_t chunks = (rows.high() + snapshot::kRowChunk - 1) / snapshot::kRowChunk;
-    std::set<uint32_t> changed;
+// Chooses the chunks of rows that changed since the last row file, and those of the newest `files`,
+// which it removes. Each remaining file has over twice as many chunks as the next one. So there are
+// few files, and a chunk is rewritten only when it joins many others.
+std::vector<uint32_t> CompactionFiles::choose_chunks(
+    const snapshot::RowTable& rows, std::vector<std::shared_ptr<const snapshot::RowFile>>& files) {
+    std::set<uint32_t> chosen;
     rows.overlay().for_each([&](uint32_t leaf, const std::shared_ptr<const snapshot::RowLeaf>&) {
-        changed.insert(leaf / (snapshot::kRowChunk / snapshot::RowLeaf::kRows));
+        chosen.insert(leaf / (snapshot::kRowChunk / snapshot::RowLeaf::kRows));
     });
-    const auto& old = before_.row_files;
-    has_all_rows_ = plan_.all_indexes || old == nullptr || old->files().size() >= kRowFilesMax ||
-                    changed.size() * 2 > chunks;
-    if (!has_all_rows_) return {changed.begin(), changed.end()};
-    std::vector<uint32_t> all(chunks);
+    for (; !files.empty() && files.back()->chunks().size() <= 2 * chosen.size(); files.pop_back()) {
+        for (const auto& chunk : files.back()->chunks()) chosen.insert(chunk.number);
+    }
+    if (!files.empty()) return {chosen.begin(), chosen.end()};
+    std::vector<uint32_t> all((rows.high() + snapshot::kRowChunk - 1) / snapshot::kRowChunk);
     std::iota(all.begin(), all.end(), 0u);
     return all;
 }
 
 Status CompactionFiles::write_rows() {
     const snapshot::RowTable rows = moved_rows();
-    const std::vector<uint32_t> chunks = choose_chunks(rows);
+    std::vector<std::shared_ptr<const snapshot::RowFile>> files;
+    if (before_.row_files != nullptr && !plan_.all_indexes) files = before_.row_files->files();
+    const std::vector<uint32_t> chunks = choose_chunks(rows, files);
     GRAPE_ASSIGN(const uint64_t number, services_.next_file_number());
     GRAPE_ASSIGN(const std::unique_ptr<storage::BlobWriter> out,
                  services_.blobs->create(number, storage::BlobKind::rows, collection_.number()));
@@ -216,8 +213,6 @@ Status CompactionFiles::write_rows() {
         services_.files->open(rows_blob_, storage::BlobKind::rows, collection_.side_placement()));
     GRAPE_ASSIGN(std::shared_ptr<const snapshot::RowFile> file,
                  snapshot::RowFile::open(std::move(blob)));
-    std::vector<std::shared_ptr<const snapshot::RowFile>> files;
-    if (!has_all_rows_) files = before_.row_files->files();
     files.push_back(std::move(file));
     row_files_ = snapshot::RowFiles::make(std::move(files), collection_.vector_ids());
     return {};

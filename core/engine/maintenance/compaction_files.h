@@ -69,8 +69,6 @@ class CompactionFiles {
     const storage::BlobIdentity& vectors_blob() const { return vectors_blob_; }
     const storage::BlobIdentity& rows_blob() const { return rows_blob_; }
     const std::shared_ptr<const snapshot::RowFiles>& row_files() const { return row_files_; }
-    // Whether the new row file replaces all older ones.
-    bool has_all_rows() const { return has_all_rows_; }
 
   private:
     base::Status gather();
@@ -82,7 +80,9 @@ class CompactionFiles {
     base::Status open_vectors();
     base::Status write_rows();
     snapshot::RowTable moved_rows() const;
-    std::vector<uint32_t> choose_chunks(const snapshot::RowTable& rows);
+    static std::vector<uint32_t> choose_chunks(
+        const snapshot::RowTable& rows,
+        std::vector<std::shared_ptr<const snapshot::RowFile>>& files);
 
     snapshot::Services& services_;
     const CompactionPlan& plan_;
@@ -94,7 +94,6 @@ class CompactionFiles {
     std::vector<std::unordered_map<uint32_t, uint64_t>> tombstone_versions_;  // tombstones by row
     storage::BlobIdentity vectors_blob_, rows_blob_;
     std::shared_ptr<const snapshot::RowFiles> row_files_;
-    bool has_all_rows_ = false;
     std::vector<uint64_t> new_files_;
 };
 

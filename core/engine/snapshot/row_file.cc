@@ -1,6 +1,7 @@
 #include "core/engine/snapshot/row_file.h"
 
 #include <algorithm>
+#include <array>
 #include <bit>
 
 #include "core/base/bytes.h"
@@ -11,67 +12,96 @@ namespace {
 
 using base::Result;
 using base::Status;
+using payload::IdKind;
 
 constexpr uint32_t kMagic = 0x31575247;  // "GRW1"
-constexpr uint32_t kVersion = 1;
+constexpr uint32_t kFixedVersion = 1, kVersion = 2;
 constexpr size_t kAlignment = 8;
 constexpr size_t kChunkEntryBytes = 24;  // number, rows, offset u64, string bytes, zero
-constexpr size_t kFixedRecordBytes = 40;
+constexpr uint8_t kCounts = 0x80;        // added to the width of a column
+
+// The columns. A segment and a position for each vector follow. Kind 0 marks a deleted row.
+enum : uint32_t {
+    kIdKind,
+    kTextSize,
+    kTextAt,
+    kIdHigh,
+    kIdLow,
+    kRowVersion,
+    kPayloadVersion,
+    kLocations
+};
 
 size_t align_up(size_t size) {
     return (size + kAlignment - 1) / kAlignment * kAlignment;
 }
 
-// A record: kind u8, string length u8, 2 zero bytes, string offset u32, id high u64, id low u64,
-// version u64, payload version u64, then for each vector: segment u32, position u32. Kind 0 marks a
-// deleted row.
-size_t record_bytes(uint32_t vectors) {
-    return kFixedRecordBytes + size_t{8} * vectors;
+uint32_t column_count(size_t vectors) {
+    return static_cast<uint32_t>(kLocations + 2 * vectors);
 }
 
-void append_record(std::string& records, std::string& strings, const RowLeaf& leaf, uint32_t slot,
-                   uint32_t vectors) {
-    const size_t start = records.size();
-    if ((leaf.alive >> slot & 1) == 0) {
-        records.resize(start + record_bytes(vectors), '\0');
-        return;
+// The numbers of one column in a chunk. Rows without a number get the field 0.
+class ColumnValues {
+  public:
+    void add(uint32_t place, uint64_t value) { values_.emplace_back(place, value); }
+    // The narrower one of the two ways to store them.
+    RowFile::Column fit() const {
+        RowFile::Column best;
+        for (uint8_t counts = 0; counts < 2 && !values_.empty(); ++counts) {
+            uint64_t least = UINT64_MAX, most = 0;
+            for (const auto& [place, value] : values_) {
+                const uint64_t shifted = value + uint64_t{kRowChunk - place} * counts;
+                least = std::min(least, shifted);
+                most = std::max(most, shifted);
+            }
+            const auto width = static_cast<uint8_t>((std::bit_width(most - least) + 7) / 8);
+            if (counts == 0 || width < best.width) {
+                best = {least - uint64_t{kRowChunk} * counts, 0, width, counts};
+            }
+        }
+        return best;
     }
+    void write(const RowFile::Column& column, size_t record_bytes, char* records) const {
+        for (const auto& [place, value] : values_) {
+            uint64_t field = value - column.base - uint64_t{place} * column.counts;
+            char* const end = records + place * record_bytes + column.end;
+            for (char* at = end - column.width; at != end; field >>= 8) {
+                *at++ = static_cast<char>(field);
+            }
+        }
+    }
+
+  private:
+    std::vector<std::pair<uint32_t, uint64_t>> values_;
+};
+
+void add_row(const RowLeaf& leaf, uint32_t slot, uint32_t place, std::span<ColumnValues> columns,
+             std::string& strings) {
     const payload::PointId& id = leaf.ids[slot];
-    uint64_t high = 0;
-    uint64_t low = 0;
-    const std::string_view text = id.as_string();
-    if (id.kind() == payload::IdKind::number) high = id.as_number();
-    if (id.kind() == payload::IdKind::uuid) {
+    columns[kIdKind].add(place, static_cast<uint64_t>(id.kind()));
+    if (id.kind() == IdKind::number) {
+        columns[kIdHigh].add(place, id.as_number());
+    } else if (id.kind() == IdKind::uuid) {
         const payload::UuidBytes uuid = id.as_uuid();
-        high = base::load_be<uint64_t>(uuid.data());
-        low = base::load_be<uint64_t>(uuid.data() + 8);
+        columns[kIdHigh].add(place, base::load_be<uint64_t>(uuid.data()));
+        columns[kIdLow].add(place, base::load_be<uint64_t>(uuid.data() + 8));
+    } else {
+        columns[kTextSize].add(place, id.as_string().size());
+        columns[kTextAt].add(place, strings.size());
+        strings.append(id.as_string());
     }
-    records.push_back(static_cast<char>(id.kind()));
-    records.push_back(static_cast<char>(text.size()));
-    records.append(2, '\0');
-    base::append_le(records, static_cast<uint32_t>(strings.size()));
-    strings.append(text);
-    base::append_le(records, high);
-    base::append_le(records, low);
-    base::append_le(records, leaf.versions[slot]);
-    base::append_le(records, leaf.payload_versions[slot]);
-    for (uint32_t vector = 0; vector < vectors; ++vector) {
-        const Location location = leaf.locations[size_t{slot} * vectors + vector];
-        base::append_le(records, location.segment);
-        base::append_le(records, location.position);
+    columns[kRowVersion].add(place, leaf.versions[slot]);
+    columns[kPayloadVersion].add(place, leaf.payload_versions[slot]);
+    const size_t vectors = leaf.locations.size() / RowLeaf::kRows;
+    for (size_t vector = 0; vector < vectors; ++vector) {
+        const Location location = leaf.locations[slot * vectors + vector];
+        columns[column_count(vector)].add(place, location.segment);
+        if (!location.none()) columns[column_count(vector) + 1].add(place, location.position);
     }
-}
-
-bool is_sound_id(const uint8_t* record, const RowFile::Chunk& chunk) {
-    const auto kind = static_cast<payload::IdKind>(record[0]);
-    const uint64_t text_at = base::load_le<uint32_t>(record + 4);
-    if (kind > payload::IdKind::string || text_at + record[1] > chunk.string_bytes) return false;
-    return kind != payload::IdKind::string ||
-           payload::PointId::is_stored_text({chunk.strings + text_at, record[1]});
 }
 
 struct EncodedChunk {
-    std::string records, strings;
+    std::string numbers, strings;
     uint32_t rows = 0;
 };
 
@@ -79,19 +109,70 @@ struct EncodedChunk {
 // entry.
 EncodedChunk encode_chunk(const RowTable& table, uint32_t chunk) {
     EncodedChunk out;
+    std::vector<ColumnValues> values(column_count(table.vectors()));
     const uint32_t first = chunk * kRowChunk;
-    const uint32_t end = std::min(table.high(), first + kRowChunk);
-    for (uint32_t row = first; row < end; row += RowLeaf::kRows) {
-        const RowLeaf leaf = table.leaf(row / RowLeaf::kRows);
-        if (leaf.alive == 0) continue;
-        const auto slots = static_cast<uint32_t>(std::bit_width(leaf.alive));
-        out.records.resize((row - first) * record_bytes(table.vectors()), '\0');
-        for (uint32_t slot = 0; slot < slots; ++slot) {
-            append_record(out.records, out.strings, leaf, slot, table.vectors());
+    const uint32_t count = std::min(table.high() - std::min(table.high(), first), kRowChunk);
+    for (uint32_t start = 0; start < count; start += RowLeaf::kRows) {
+        const RowLeaf leaf = table.leaf((first + start) / RowLeaf::kRows);
+        for (uint64_t left = leaf.alive; left != 0; left &= left - 1) {
+            const auto slot = static_cast<uint32_t>(std::countr_zero(left));
+            for (; out.rows < start + slot; ++out.rows) values[kIdKind].add(out.rows, 0);
+            add_row(leaf, slot, out.rows++, values, out.strings);
         }
-        out.rows = row - first + slots;
+    }
+    if (out.rows == 0) return out;
+    std::vector<RowFile::Column> columns;
+    uint16_t record_bytes = 0;
+    for (const ColumnValues& each : values) {
+        RowFile::Column& column = columns.emplace_back(each.fit());
+        column.end = record_bytes = static_cast<uint16_t>(record_bytes + column.width);
+        base::append_le(out.numbers, column.base);
+        out.numbers.push_back(static_cast<char>(column.width + kCounts * column.counts));
+    }
+    const size_t records_at = out.numbers.size();
+    out.numbers.resize(records_at + size_t{out.rows} * record_bytes);
+    for (size_t i = 0; i < columns.size(); ++i) {
+        values[i].write(columns[i], record_bytes, out.numbers.data() + records_at);
     }
     return out;
+}
+
+// In version 1, all fields have their full width, and two bytes follow the size of the text.
+void read_columns(base::ByteReader& in, uint32_t version, RowFile::Chunk& chunk) {
+    constexpr std::array<uint8_t, kLocations + 1> kFixedWidths = {1, 1, 4, 8, 8, 8, 8, 4};
+    for (size_t i = 0; i < chunk.columns.size(); ++i) {
+        RowFile::Column& column = chunk.columns[i];
+        if (version == kFixedVersion) {
+            column.width = kFixedWidths[std::min<size_t>(i, kLocations)];
+            if (i == kTextAt) chunk.record_bytes += 2;
+        } else {
+            column.base = in.le<uint64_t>();
+            const auto form = in.le<uint8_t>();
+            column.width = form % kCounts;
+            column.counts = form / kCounts;
+            if (column.width > sizeof(uint64_t)) in.fail();
+        }
+        chunk.record_bytes += column.width;
+        column.end = static_cast<uint16_t>(chunk.record_bytes);
+    }
+}
+
+bool has_sound_ids(const RowFile::Chunk& chunk) {
+    constexpr auto kString = static_cast<uint64_t>(IdKind::string);
+    const RowFile::Column& kinds = chunk.columns[kIdKind];
+    if (kinds.width == 0 && kinds.counts == 0 && kinds.base < kString) return true;
+    for (uint32_t place = 0; place < chunk.rows; ++place) {
+        const uint8_t* const record = chunk.records + size_t{place} * chunk.record_bytes;
+        const uint64_t kind = kinds.at(record, place);
+        if (kind < kString) continue;
+        const uint64_t at = chunk.columns[kTextAt].at(record, place);
+        const uint64_t size = chunk.columns[kTextSize].at(record, place);
+        if (kind != kString || at > chunk.string_bytes || size > chunk.string_bytes - at ||
+            !payload::PointId::is_stored_text({chunk.strings + at, static_cast<size_t>(size)})) {
+            return false;
+        }
+    }
+    return true;
 }
 
 }  // namespace
@@ -118,12 +199,12 @@ Status write_row_file(storage::BlobWriter& out, const RowTable& table,
         base::append_le(head, offset);
         base::append_le(head, static_cast<uint32_t>(encoded.strings.size()));
         base::append_le(head, uint32_t{0});
-        offset += align_up(encoded.records.size() + encoded.strings.size());
+        offset += align_up(encoded.numbers.size() + encoded.strings.size());
     }
     GRAPE_TRY(out.append(base::as_bytes(head)));
     for (const uint32_t chunk : chunks) {
         const EncodedChunk encoded = encode_chunk(table, chunk);
-        GRAPE_TRY(out.append(base::as_bytes(encoded.records)));
+        GRAPE_TRY(out.append(base::as_bytes(encoded.numbers)));
         GRAPE_TRY(out.append(base::as_bytes(encoded.strings)));
         GRAPE_TRY(out.align(kAlignment));
     }
@@ -139,102 +220,104 @@ Result<std::shared_ptr<const RowFile>> RowFile::open(std::shared_ptr<storage::Bl
     return std::shared_ptr<const RowFile>(std::move(file));
 }
 
-size_t RowFile::record_bytes() const {
-    return snapshot::record_bytes(static_cast<uint32_t>(vector_ids_.size()));
-}
-
 Status RowFile::parse(base::Bytes content) {
     const Status malformed = Status::make_corrupt("row file ", file_number(), " is malformed");
     base::ByteReader in(base::as_text(content));
-    const bool same = in.le<uint32_t>() == kMagic && in.le<uint32_t>() == kVersion;
-    const auto vectors = in.le<uint32_t>();
+    const auto magic = in.le<uint32_t>(), version = in.le<uint32_t>(), vectors = in.le<uint32_t>();
     high_ = in.le<uint32_t>();
     live_ = in.le<uint32_t>();
     const auto count = in.le<uint32_t>();
-    if (!same || vectors > base::limits::vectors_per_collection_max) return malformed;
+    if (magic != kMagic || (version != kVersion && version != kFixedVersion) ||
+        vectors > base::limits::vectors_per_collection_max) {
+        return malformed;
+    }
     for (uint32_t i = 0; i < vectors; ++i) vector_ids_.push_back(in.le<uint32_t>());
     in.bytes(align_up(in.position()) - in.position());
     if (!in.ok() || live_ > high_ || count > in.remaining() / kChunkEntryBytes) return malformed;
     for (uint32_t i = 0; i < count; ++i) {
-        if (!parse_chunk(in, content)) return malformed;
+        if (!parse_chunk(in, content, version)) return malformed;
     }
     return {};
 }
 
-bool RowFile::parse_chunk(base::ByteReader& in, base::Bytes content) {
-    Chunk chunk;
+bool RowFile::parse_chunk(base::ByteReader& in, base::Bytes content, uint32_t version) {
+    Chunk& chunk = chunks_.emplace_back();
     chunk.number = in.le<uint32_t>();
     chunk.rows = in.le<uint32_t>();
     const auto offset = in.le<uint64_t>();
     chunk.string_bytes = in.le<uint32_t>();
     in.le<uint32_t>();
-    const uint64_t bytes = uint64_t{chunk.rows} * record_bytes();
     if (chunk.rows > kRowChunk || chunk.number > UINT32_MAX / kRowChunk ||
-        uint64_t{chunk.number} * kRowChunk + chunk.rows > high_ || offset > content.size() ||
-        bytes + chunk.string_bytes > content.size() - offset) {
+        uint64_t{chunk.number} * kRowChunk + chunk.rows > high_ || offset < in.position() ||
+        offset > content.size()) {
         return false;
     }
-    chunk.records = content.data() + offset;
+    if (chunk.rows == 0) return true;
+    base::ByteReader body(base::as_text(content.subspan(static_cast<size_t>(offset))));
+    chunk.columns.resize(column_count(vector_ids_.size()));
+    read_columns(body, version, chunk);
+    const uint64_t bytes = uint64_t{chunk.rows} * chunk.record_bytes;
+    if (!body.ok() || bytes + chunk.string_bytes > body.remaining()) return false;
+    chunk.records = content.data() + offset + body.position();
     chunk.strings = reinterpret_cast<const char*>(chunk.records + bytes);
-    for (uint32_t row = 0; row < chunk.rows; ++row) {
-        if (!is_sound_id(chunk.records + row * record_bytes(), chunk)) return false;
-    }
-    chunks_.push_back(chunk);
-    return true;
+    return has_sound_ids(chunk);
 }
 
 std::shared_ptr<const RowFiles> RowFiles::make(std::vector<std::shared_ptr<const RowFile>> files,
                                                const std::vector<uint32_t>& vector_ids) {
     auto out = std::make_shared<RowFiles>();
     out->files_ = std::move(files);
+    out->segment_columns_.reserve(out->files_.size());
     for (const auto& file : out->files_) {
         out->high_ = std::max(out->high_, file->high());
         const std::vector<uint32_t>& there = file->vector_ids();
-        std::vector<size_t> locations_at;
+        std::vector<uint32_t>& segments = out->segment_columns_.emplace_back();
         for (const uint32_t id : vector_ids) {
-            const auto found = std::find(there.begin(), there.end(), id);
-            const auto column = static_cast<uint32_t>(found - there.begin());
-            locations_at.push_back(found == there.end() ? 0 : record_bytes(column));
+            const auto before = static_cast<size_t>(std::ranges::find(there, id) - there.begin());
+            segments.push_back(before == there.size() ? 0 : column_count(before));
         }
-        const auto shared = std::make_shared<const std::vector<size_t>>(std::move(locations_at));
         for (const RowFile::Chunk& chunk : file->chunks()) {
             if (chunk.number >= out->parts_.size()) out->parts_.resize(chunk.number + 1);
-            out->parts_[chunk.number] = {&chunk, file->record_bytes(), shared};
+            out->parts_[chunk.number] = {chunk.rows,           chunk.record_bytes, chunk.records,
+                                         chunk.columns.data(), segments.data(),    chunk.strings};
         }
     }
     return out;
 }
 
-const uint8_t* RowFiles::record_address(uint32_t row) const {
-    const uint32_t number = row / kRowChunk;
-    if (number >= parts_.size() || parts_[number].chunk == nullptr) return nullptr;
-    const Part& part = parts_[number];
-    if (row % kRowChunk >= part.chunk->rows) return nullptr;
-    return part.chunk->records + (row % kRowChunk) * part.record_bytes;
-}
+struct RowFiles::Record {
+    const Part* part = nullptr;  // null if the row is deleted or in no file
+    const uint8_t* bytes = nullptr;
+    uint32_t place = 0;
 
-const uint8_t* RowFiles::record(uint32_t row) const {
-    const uint8_t* const found = record_address(row);
-    return found == nullptr || found[0] == 0 ? nullptr : found;
+    [[gnu::always_inline]] uint64_t operator[](uint32_t column) const {
+        return part == nullptr ? 0 : part->columns[column].at(bytes, place);
+    }
+};
+
+[[gnu::always_inline]] inline RowFiles::Record RowFiles::record(uint32_t row) const {
+    const uint32_t number = row / kRowChunk, place = row % kRowChunk;
+    if (number >= parts_.size() || place >= parts_[number].rows) return {};
+    const Part& part = parts_[number];
+    const Record found{&part, part.records + size_t{place} * part.record_bytes, place};
+    return found[kIdKind] == 0 ? Record() : found;
 }
 
 bool RowFiles::alive(uint32_t row) const {
-    return record(row) != nullptr;
+    return record(row).part != nullptr;
 }
 
 payload::PointId RowFiles::id(uint32_t row) const {
-    const uint8_t* found = record(row);
-    if (found == nullptr) return {};
-    const auto kind = static_cast<payload::IdKind>(found[0]);
-    if (kind == payload::IdKind::number)
-        return payload::PointId::number(base::load_le<uint64_t>(found + 8));
+    const Record found = record(row);
+    if (found.part == nullptr) return {};
+    const auto kind = static_cast<IdKind>(found[kIdKind]);
+    if (kind == IdKind::number) return payload::PointId::number(found[kIdHigh]);
     std::string key(1, static_cast<char>(kind));
-    if (kind == payload::IdKind::uuid) {
-        base::append_be(key, base::load_le<uint64_t>(found + 8));
-        base::append_be(key, base::load_le<uint64_t>(found + 16));
+    if (kind == IdKind::uuid) {
+        base::append_be(key, found[kIdHigh]);
+        base::append_be(key, found[kIdLow]);
     } else {
-        key.append(parts_[row / kRowChunk].chunk->strings + base::load_le<uint32_t>(found + 4),
-                   found[1]);
+        key.append(found.part->strings + found[kTextAt], static_cast<size_t>(found[kTextSize]));
     }
     // This cannot fail: open() verified the record.
     auto id = payload::PointId::from_key(key);
@@ -242,27 +325,34 @@ payload::PointId RowFiles::id(uint32_t row) const {
 }
 
 uint64_t RowFiles::version(uint32_t row) const {
-    const uint8_t* found = record(row);
-    return found == nullptr ? 0 : base::load_le<uint64_t>(found + 24);
+    return record(row)[kRowVersion];
 }
 
 uint64_t RowFiles::payload_version(uint32_t row) const {
-    const uint8_t* found = record(row);
-    return found == nullptr ? 0 : base::load_le<uint64_t>(found + 32);
+    return record(row)[kPayloadVersion];
 }
 
 Location RowFiles::location(uint32_t row, uint32_t vector) const {
-    const uint8_t* found = record(row);
-    if (found == nullptr) return {};
-    const size_t at = (*parts_[row / kRowChunk].locations_at)[vector];
-    if (at == 0) return {};  // the vector was created after the file
-    return {base::load_le<uint32_t>(found + at), base::load_le<uint32_t>(found + at + 4)};
+    const Record found = record(row);
+    const uint32_t column = found.part == nullptr ? 0 : found.part->segment_columns[vector];
+    const auto segment = column == 0 ? 0 : static_cast<uint32_t>(found[column]);
+    return segment == 0 ? Location() : Location{segment, static_cast<uint32_t>(found[column + 1])};
+}
+
+uint32_t RowFiles::run_length(uint32_t row, uint32_t vector) const {
+    const Part& part = parts_[row / kRowChunk];
+    const auto is_plain = [&part](uint32_t column, uint8_t counts) {
+        return part.columns[column].width == 0 && part.columns[column].counts == counts;
+    };
+    const uint32_t segment = part.segment_columns[vector];
+    const bool is_run = is_plain(kIdKind, 0) && is_plain(segment, 0) && is_plain(segment + 1, 1);
+    return is_run ? part.rows - row % kRowChunk : 1;
 }
 
 void RowFiles::fill(uint32_t leaf, RowLeaf& out) const {
     for (uint32_t slot = 0; slot < RowLeaf::kRows; ++slot) {
         const uint32_t row = leaf * RowLeaf::kRows + slot;
-        if (record(row) == nullptr) continue;
+        if (!alive(row)) continue;
         out.alive |= uint64_t{1} << slot;
         out.ids[slot] = id(row);
         out.versions[slot] = version(row);

@@ -1,4 +1,5 @@
-// Row files store a shard's row table in blob files, in chunks of 4,096 rows. Each flush writes a
+// Row files store a shard's row table in blob files, in chunks of 4,096 rows. A row takes only the
+// bytes in which it differs from the others of its chunk. Each flush writes a
 // file with the chunks that have changed; the newest file with a chunk is the valid one. Row files
 // are derived data: a damaged one is rebuilt from points, vector files and vector log
 // (docs/formats/row_file.md).
@@ -24,23 +25,36 @@ class RowFile {
     uint64_t file_number() const { return blob_->identity().file_number; }
     uint32_t high() const { return high_; }
     uint32_t live() const { return live_; }  // live rows in the shard at the time of writing
+    // One number of each row: a base, plus the row's place in the chunk if it counts, plus a field
+    // of its record.
+    struct Column {
+        uint64_t base = 0;
+        uint16_t end = 0;  // of the field in the record
+        uint8_t width = 0, counts = 0;
+
+        // Loads the 8 bytes before the end of the field, which all belong to the file.
+        uint64_t at(const uint8_t* record, uint32_t place) const {
+            const auto word = base::load_le<uint64_t>(record + end - sizeof(uint64_t));
+            return base + uint64_t{place} * counts + (width == 0 ? 0 : word >> (64 - 8 * width));
+        }
+    };
     struct Chunk {
         uint32_t number = 0;
         uint32_t rows = 0;
+        uint32_t record_bytes = 0, string_bytes = 0;
         const uint8_t* records = nullptr;
         const char* strings = nullptr;
-        uint32_t string_bytes = 0;
+        std::vector<Column> columns;
     };
     const std::vector<Chunk>& chunks() const { return chunks_; }
     // The vectors for which the file has locations. Vectors may have been created or deleted since.
     const std::vector<uint32_t>& vector_ids() const { return vector_ids_; }
-    size_t record_bytes() const;
     size_t bytes() const { return content_.bytes().size(); }
 
   private:
     base::Status parse(base::Bytes content);
     // Returns false if the chunk is malformed.
-    bool parse_chunk(base::ByteReader& in, base::Bytes content);
+    bool parse_chunk(base::ByteReader& in, base::Bytes content, uint32_t version);
     std::shared_ptr<storage::Blob> blob_;
     storage::BlobView content_;
     std::vector<uint32_t> vector_ids_;
@@ -62,28 +76,32 @@ class RowFiles final : public RowBase {
     uint64_t version(uint32_t row) const override;
     uint64_t payload_version(uint32_t row) const override;
     Location location(uint32_t row, uint32_t vector) const override;
+    uint32_t run_length(uint32_t row, uint32_t vector) const override;
     // Starts to load the record of a row into the CPU's cache.
     void prefetch(uint32_t row) const {
-        constexpr size_t kFirstLocationEnd = 47;  // a record may lie in two cache lines
-        const uint8_t* const record = record_address(row);
-        if (record == nullptr) return;
-        __builtin_prefetch(record);
-        __builtin_prefetch(record + kFirstLocationEnd);
+        if (row / kRowChunk >= parts_.size()) return;
+        const Part& part = parts_[row / kRowChunk];
+        if (row % kRowChunk >= part.rows) return;
+        __builtin_prefetch(part.columns);
+        __builtin_prefetch(part.records + size_t{row % kRowChunk} * part.record_bytes);
     }
     const std::vector<std::shared_ptr<const RowFile>>& files() const { return files_; }
 
   private:
-    // A chunk, and for each vector the offset of its location in the records; 0: not in the file.
+    // The valid version of a chunk.
     struct Part {
-        const RowFile::Chunk* chunk = nullptr;
-        size_t record_bytes = 0;
-        std::shared_ptr<const std::vector<size_t>> locations_at;
+        uint32_t rows = 0, record_bytes = 0;
+        const uint8_t* records = nullptr;
+        const RowFile::Column* columns = nullptr;
+        const uint32_t* segment_columns = nullptr;  // by vector; 0: it is not in the file
+        const char* strings = nullptr;
     };
-    const uint8_t* record(uint32_t row) const;  // null if the row is deleted or in no file
-    // Like record(), but also for deleted rows.
-    const uint8_t* record_address(uint32_t row) const;
+    struct Record;
+    Record record(uint32_t row) const;
+
     std::vector<std::shared_ptr<const RowFile>> files_;
-    std::vector<Part> parts_;  // by number of the chunk
+    std::vector<std::vector<uint32_t>> segment_columns_;  // by file
+    std::vector<Part> parts_;                             // by number of the chunk
     uint32_t high_ = 0;
 };
 

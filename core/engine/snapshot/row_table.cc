@@ -43,6 +43,11 @@ Location RowTable::location(uint32_t row, uint32_t vector) const {
     return base_ != nullptr && row < base_->high() ? base_->location(row, vector) : Location();
 }
 
+uint32_t RowTable::run_length(uint32_t row, uint32_t vector) const {
+    if (overlay_.find(leaf_of(row)) != nullptr) return 1;
+    return std::min(base_->run_length(row, vector), RowLeaf::kRows - slot_of(row));
+}
+
 RowLeaf& RowTable::own(uint32_t row, uint64_t writer) {
     const uint32_t index = leaf_of(row);
     const RowLeaf* found = overlay_.find(index);

@@ -54,6 +54,8 @@ class RowBase {
     virtual uint64_t version(uint32_t row) const = 0;
     virtual uint64_t payload_version(uint32_t row) const = 0;
     virtual Location location(uint32_t row, uint32_t vector) const = 0;
+    // See RowTable::run_length().
+    virtual uint32_t run_length(uint32_t /*row*/, uint32_t /*vector*/) const { return 1; }
 };
 
 class RowTable {
@@ -72,6 +74,9 @@ class RowTable {
     uint64_t own_version(uint32_t row) const;
     uint64_t payload_version(uint32_t row) const;
     Location location(uint32_t row, uint32_t vector) const;
+    // For a row that has the vector: a number of rows from this one on, at least 1, whose vectors
+    // are known to follow each other in one segment.
+    uint32_t run_length(uint32_t row, uint32_t vector) const;
 
     // The following change the table. The first change with a new `writer` number copies the leaf;
     // later ones modify the copy (core/base/radix.h).

@@ -163,6 +163,27 @@ TEST_F(RowFileTest, dead_rows_take_no_room) {
     expect_equal(table_over({full, changed}), next);
 }
 
+TEST_F(RowFileTest, regular_rows_take_few_bytes) {
+    for (const uint64_t first : {uint64_t{0}, uint64_t{1} << 40, UINT64_MAX - 5000}) {
+        RowTable table(kVectors);
+        const uint64_t edit = base::next_writer();
+        for (uint32_t row = 0; row < 20'000; ++row) {
+            table.insert(row, payload::PointId::number(first + row), edit);
+            table.set_version(row, 1'000'000 + row / 100, edit);
+            table.set_payload_version(row, 1'000'000 + row / 100, edit);
+            table.set_location(row, 1, {7 + row / 15'000, row % 15'000}, edit);
+        }
+        const auto file = RowFile::open(write(table, all_chunks(table))).value();
+        EXPECT_LT(file->bytes(), 20'000u * 5);
+        RowTable over = table_over({file});
+        expect_equal(over, table);
+        over.remove(70, base::next_writer());
+        EXPECT_EQ(over.run_length(3, 1), 61u);
+        EXPECT_EQ(over.run_length(69, 1), 1u);
+        EXPECT_EQ(over.run_length(14'999, 1), 1u);
+    }
+}
+
 TEST_F(RowFileTest, equal_tables_have_equal_bytes) {
     std::string first;
     for (int round = 0; round < 2; ++round) {
@@ -204,19 +225,49 @@ RowTable small_table() {
     return table;
 }
 
-// Offsets in the file of small_table(), and the size of a record.
+// Offsets in the file of small_table() in format version 1, and the size of a record.
 constexpr size_t kDirectory = 32, kRecords = 56, kRecord = 56, kStrings = kRecords + 3 * kRecord;
 
+std::string small_file_of_version_1() {
+    std::string out = "GRW1";
+    for (const uint32_t number : {1u, kVectors, 3u, 3u, 1u, 3u, 8u, 0u, 3u, 56u, 0u, 8u, 0u}) {
+        base::append_le(out, number);
+    }
+    for (const auto& [start, high] :
+         {std::pair<uint64_t, uint64_t>(1, 7), {0x803, 0}, {2, 0x0102030000000000}}) {
+        for (const uint64_t number : {start, high}) base::append_le(out, number);
+        out.append(kRecord - 16, '\0');
+    }
+    return out + "ash tree";
+}
+
+TEST_F(RowFileTest, reads_format_version_1) {
+    std::string content = small_file_of_version_1();
+    RowTable table = small_table();
+    const uint64_t edit = base::next_writer();
+    char* const last = &content[kStrings - kRecord];
+    base::store_le(last + 24, uint64_t{5} << 40);
+    table.set_version(2, uint64_t{5} << 40, edit);
+    base::store_le(last + 32, uint64_t{4});
+    table.set_payload_version(2, 4, edit);
+    base::store_le(last + 48, uint64_t{70'000} << 32 | 9);
+    table.set_location(2, 1, {9, 70'000}, edit);
+    expect_equal(table_over({RowFile::open(write_raw(content)).value()}), table);
+}
+
 TEST_F(RowFileTest, refuses_files_that_were_cut) {
-    const std::string content = content_of(*write(small_table(), {0}));
-    for (size_t size = 0; size < kStrings + 8; ++size) {
-        EXPECT_EQ(RowFile::open(write_raw(content.substr(0, size))).status().code(), Code::corrupt)
-            << size;
+    for (const auto& content :
+         {content_of(*write(small_table(), {0})), small_file_of_version_1()}) {
+        for (size_t size = 0; size < content.find("ash tree") + 8; ++size) {
+            EXPECT_EQ(RowFile::open(write_raw(content.substr(0, size))).status().code(),
+                      Code::corrupt)
+                << size;
+        }
     }
 }
 
 TEST_F(RowFileTest, refuses_ids_that_are_none) {
-    const std::string content = content_of(*write(small_table(), {0}));
+    const std::string content = small_file_of_version_1();
     ASSERT_EQ(content.substr(kStrings, 8), "ash tree");
     const auto code_of = [&](const auto& change) {
         std::string damaged = content;
