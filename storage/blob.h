@@ -4,7 +4,7 @@
 //   pinned  read into memory and verified when opened
 //   cached  memory-mapped; each page is verified when first used. If the disk fails under a page
 //           that is already mapped, SIGBUS kills the process, as with any memory-mapped file.
-//   cold    read with pread() and verified on every access; never mapped
+//   cold    read with pread() and verified, unless the cache of blocks has them; never mapped
 //
 // A file has a header page, the content in pages of 4096 bytes, and a table with a checksum for
 // each page. The table comes after the content, so that the content is contiguous when mapped.
@@ -38,21 +38,18 @@ struct BlobIdentity {
 };
 
 // Some bytes of a blob. It either borrows them from the Blob (pinned, cached), which must then
-// outlive it, or owns them (cold).
+// outlive it, or keeps them alive (cold).
 class BlobView {
   public:
     BlobView() = default;
-    explicit BlobView(base::Bytes borrowed) : bytes_(borrowed) {}
-    explicit BlobView(std::vector<uint8_t> owned) : owned_(std::move(owned)), bytes_(owned_) {}
-    // Refers to the bytes [offset, offset + size) of `owned`.
-    BlobView(std::vector<uint8_t> owned, size_t offset, size_t size)
-        : owned_(std::move(owned)), bytes_(base::Bytes(owned_).subspan(offset, size)) {}
+    explicit BlobView(base::Bytes bytes, std::shared_ptr<const void> owner = nullptr)
+        : owner_(std::move(owner)), bytes_(bytes) {}
     BlobView(BlobView&&) = default;
     BlobView& operator=(BlobView&&) = default;
     base::Bytes bytes() const { return bytes_; }
 
   private:
-    std::vector<uint8_t> owned_;
+    std::shared_ptr<const void> owner_;
     base::Bytes bytes_;
 };
 
@@ -95,6 +92,11 @@ class BlobWriter {
     uint64_t written_ = 0;
 };
 
+// Of the cache for cold blobs. Each miss is a read of a file.
+struct CacheCounts {
+    uint64_t bytes = 0, hits = 0, misses = 0;
+};
+
 // The blob files of one database directory.
 class BlobStore {
   public:
@@ -104,6 +106,7 @@ class BlobStore {
                                                              uint32_t collection = 0) = 0;
     // Whether blobs can be `cached`. Encrypted ones cannot; open() treats that placement as `cold`.
     virtual bool can_map() const { return true; }
+    virtual CacheCounts cache_counts() const { return {}; }
     virtual base::Result<std::shared_ptr<Blob>> open(const BlobIdentity& identity, BlobKind kind,
                                                      Placement placement) = 0;
     virtual base::Status remove(uint64_t file_number) = 0;

@@ -24,7 +24,7 @@ storage_lib = static_library('grape_storage',
   # base class.
   'stores/encrypted_store.cc', 'stores/leveldb_cache.cc', 'stores/leveldb_store.cc', 'stores/memory_store.cc',
   'blobs/blob_cached.cc', 'blobs/blob_file.cc', 'blobs/blob_format.cc', 'blobs/blob_memory.cc',
-  'blobs/blob_placements.cc', 'blobs/blob_store.cc', 'blobs/blob_writer.cc',
+  'blobs/blob_placements.cc', 'blobs/blob_store.cc', 'blobs/blob_writer.cc', 'blobs/block_cache.cc',
   'vlog/checksum_stream.cc', 'vlog/direct_writer.cc', 'vlog/log_disk.cc', 'vlog/log_format.cc',
   'vlog/log_memory.cc', 'vlog/log_scan.cc',
   'salvage/leveldb_records.cc', 'salvage/store_remains.cc',

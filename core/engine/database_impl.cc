@@ -130,8 +130,8 @@ Status DatabaseImpl::open_stores() {
         GRAPE_TRY(open_directory(store));
         GRAPE_ASSIGN(const base::Path files,
                      storage::directory::bind_folder(services_.directory / "files"));
-        services_.blobs =
-            storage::blobs::make_disk_blob_store(files, store.database_id, store.keys);
+        services_.blobs = storage::blobs::make_disk_blob_store(
+            files, store.database_id, store.keys, static_cast<size_t>(services_.sizes.cache_bytes));
         services_.log =
             storage::vlog::make_vector_log(files, store.database_id, services_.sizes.log_file_bytes,
                                            next_file, nullptr, store.keys);

@@ -22,7 +22,9 @@ void at_most(Size& size, uint64_t bytes) {
 // - 4 for requests and replies
 // - 3 for builds of graphs and partitions
 // - 1 for pinned files and the codes of unindexed vectors
-// - 1 for cached results of payload indexes
+// - 1 for cached results of payload indexes, and for blocks of cold files
+//
+// The blocks also get what LevelDB leaves of its parts.
 base::Result<MemoryPlan> MemoryPlan::make(uint64_t memory_bytes_max, snapshot::Sizes& sizes,
                                           storage::stores::StoreOptions& store) {
     MemoryPlan plan;
@@ -51,7 +53,11 @@ base::Result<MemoryPlan> MemoryPlan::make(uint64_t memory_bytes_max, snapshot::S
     plan.request_bytes_max = 2 * part;
     plan.builds_bytes_max = 3 * part;
     plan.pinned_bytes_max = part;
-    at_most(plan.field_answers_bytes, part);
+    at_most(plan.field_answers_bytes, part / 2);
+    const uint64_t store_bytes = 4 * uint64_t{store.write_buffer_bytes} + store.block_cache_bytes;
+    sizes.cache_bytes =
+        part - plan.field_answers_bytes + (3 * part - std::min(3 * part, store_bytes));
+    at_most(sizes.cache_bytes, std::min<uint64_t>(usable_bytes / 4, SIZE_MAX / 8));
     return plan;
 }
 

@@ -197,7 +197,8 @@ Status CachedBlob::verify_extent(uint64_t first, uint64_t end) const {
         }
         if (pages_.get(page)) continue;
         const Bytes bytes = mapped_page(BlobLayout::page_offset(page));
-        GRAPE_TRY(file_.check_content_page(page, bytes, table));
+        const auto slot = static_cast<size_t>(page % kHeadersPerTablePage);
+        GRAPE_TRY(file_.check_content_page(page, bytes, checksum_in_table_page(table, slot)));
         pages_.set(page);
     }
     return {};

@@ -20,6 +20,7 @@
 #include "storage/blob.h"
 #include "storage/blobs/blob_format.h"
 #include "storage/blobs/blob_store.h"
+#include "storage/blobs/block_cache.h"
 #include "storage/crypto/keyring.h"
 
 namespace grape::storage::blobs {
@@ -35,6 +36,7 @@ struct DiskBlobOptions {
     size_t maps_max = 4096;
     uint64_t mapped_bytes_max = kMappedBytesMax;
     size_t descriptors_max = 256;  // number of cold blobs whose files stay open
+    size_t cache_bytes = 0;        // for blocks of cold blobs
     base::FileFaults* faults = nullptr;
 };
 
@@ -71,12 +73,13 @@ std::string blob_file_name(uint64_t file_number, BlobKind kind);
 // Shared by a blob store and its blobs, which may outlive the store.
 struct BlobDirectory {
     explicit BlobDirectory(const DiskBlobOptions& with)
-        : options(with), descriptors(with.descriptors_max, with.faults) {}
+        : options(with), descriptors(with.descriptors_max, with.faults), cache(with.cache_bytes) {}
 
     base::Path path_of(uint64_t file_number, BlobKind kind) const;
 
     const DiskBlobOptions options;
     DescriptorCache descriptors;
+    BlockCache cache;
     std::atomic<size_t> maps{0};
     std::atomic<uint64_t> mapped_bytes{0};
 };
@@ -100,17 +103,28 @@ class BlobFile {
     size_t heap_bytes() const { return index_.capacity() * sizeof(uint64_t) + path_.capacity(); }
 
     base::Status check_table_page(uint64_t table_page, base::Bytes bytes) const;
-    // `table_page` must be the verified table page that covers `page`.
-    base::Status check_content_page(uint64_t page, base::Bytes bytes, base::Bytes table_page) const;
+    // `expected` comes from a verified table page.
+    base::Status check_content_page(uint64_t page, base::Bytes bytes, uint64_t expected) const;
     // Fills `out` with verified and decrypted content pages, starting with content page `first`.
-    // The size of `out` must be a multiple of the page size.
-    base::Status read_pages(const base::File& file, uint64_t first, base::MutableBytes out) const;
+    // The size of `out` must be a multiple of the page size. `cache` may be null, and otherwise
+    // keeps the table pages of this `blob`.
+    base::Status read_pages(const base::File& file, uint64_t first, base::MutableBytes out,
+                            BlockCache* cache = nullptr, uint64_t blob = 0) const;
+    // The first one and the number of the table pages to read for this one. A cache that has room
+    // also gets the neighbours.
+    std::pair<uint64_t, uint64_t> tables_to_read(uint64_t table_page,
+                                                 const BlockCache* cache) const;
     // Reads and verifies every content page, at most 85 pages at a time.
     base::Status read_all(const base::File& file) const;
     base::Status damaged(const base::Status& why) const { return why.with_context(path_); }
 
   private:
     base::Status find_key(const crypto::Keyring* keys);
+    BlockCache::Block keep_table(base::Bytes page, BlockCache* cache,
+                                 const BlockCache::Key& key) const;
+    // Returns the verified table page, or only its checksums if the file is not encrypted.
+    base::Result<BlockCache::Block> read_table(const base::File& file, BlockCache* cache,
+                                               const BlockCache::Key& key) const;
 
     std::string path_;
     BlobName name_;

@@ -1,5 +1,6 @@
 #include <algorithm>
 #include <iterator>
+#include <tuple>
 
 #include "storage/blobs/blob_disk.h"
 
@@ -134,26 +135,74 @@ Status BlobFile::check_table_page(uint64_t table_page, Bytes bytes) const {
     return Status::make_corrupt(path_, ": page ", table_page, " of the page table is damaged");
 }
 
-Status BlobFile::check_content_page(uint64_t page, Bytes bytes, Bytes table_page) const {
-    const uint64_t expected =
-        checksum_in_table_page(table_page, static_cast<size_t>(page % kHeadersPerTablePage));
+Status BlobFile::check_content_page(uint64_t page, Bytes bytes, uint64_t expected) const {
     if (content_page_checksum(name_, page, bytes) == expected) return {};
     return Status::make_corrupt(path_, ": page ", page, " is damaged");
 }
 
-Status BlobFile::read_pages(const base::File& file, uint64_t first, MutableBytes out) const {
-    BlobPage table;
+BlockCache::Block BlobFile::keep_table(Bytes page, BlockCache* cache,
+                                       const BlockCache::Key& key) const {
+    const size_t size = key_ ? page.size() : kHeadersPerTablePage * sizeof(uint64_t);
+    const std::shared_ptr<uint8_t[]> out(new uint8_t[size]);
+    if (key_) std::ranges::copy(page, out.get());
+    for (size_t slot = 0; !key_ && slot < kHeadersPerTablePage; ++slot) {
+        base::store_le(out.get() + slot * sizeof(uint64_t), checksum_in_table_page(page, slot));
+    }
+    if (cache != nullptr) cache->offer(key, out, size);
+    return out;
+}
+
+std::pair<uint64_t, uint64_t> BlobFile::tables_to_read(uint64_t table_page,
+                                                       const BlockCache* cache) const {
+    constexpr uint64_t kAtOnce = 8;
+    if (cache == nullptr || !cache->has_room_for_tables()) return {table_page, 1};
+    const uint64_t first = table_page / kAtOnce * kAtOnce;
+    return {first, std::min(kAtOnce, layout_.table_page_count - first)};
+}
+
+Result<BlockCache::Block> BlobFile::read_table(const base::File& file, BlockCache* cache,
+                                               const BlockCache::Key& key) const {
+    if (cache != nullptr) {
+        if (BlockCache::Block kept = cache->find(key)) return kept;
+    }
+    auto [first, count] = tables_to_read(key.first, cache);
+    std::vector<uint8_t> pages(static_cast<size_t>(count) * kBlobPageBytes);
+    Status read = file.read_at(layout_.table_page_offset(first), pages);
+    if (!read.ok() && count > 1) {  // a bad sector may affect only a neighbour
+        std::tie(first, count) = std::pair(key.first, 1);
+        read = file.read_at(layout_.table_page_offset(first),
+                            MutableBytes(pages).first(kBlobPageBytes));
+    }
+    GRAPE_TRY(read);
+    BlockCache::Block out;
+    for (size_t i = 0; i < count; ++i) {
+        const Bytes page = Bytes(pages).subspan(i * kBlobPageBytes, kBlobPageBytes);
+        const Status checked = check_table_page(first + i, page);
+        if (first + i == key.first) GRAPE_TRY(checked);
+        if (!checked.ok()) continue;
+        BlockCache::Block kept = keep_table(page, cache, {key.blob, first + i, 0});
+        if (first + i == key.first) out = std::move(kept);
+    }
+    return out;
+}
+
+Status BlobFile::read_pages(const base::File& file, uint64_t first, MutableBytes out,
+                            BlockCache* cache, uint64_t blob) const {
     uint64_t page = first;
     while (!out.empty()) {
         const uint64_t table_page = page / kHeadersPerTablePage;
-        GRAPE_TRY(file.read_at(layout_.table_page_offset(table_page), table));
-        GRAPE_TRY(check_table_page(table_page, table));
+        GRAPE_ASSIGN(const BlockCache::Block kept, read_table(file, cache, {blob, table_page, 0}));
+        const Bytes table(kept.get(), key_ ? kBlobPageBytes : 0);
         const auto pages = static_cast<size_t>((table_page + 1) * kHeadersPerTablePage - page);
         MutableBytes part = out.first(std::min(out.size(), pages * kBlobPageBytes));
         GRAPE_TRY(file.read_at(BlobLayout::page_offset(page), part));
         out = out.subspan(part.size());
         for (; !part.empty(); part = part.subspan(kBlobPageBytes), ++page) {
-            GRAPE_TRY(check_content_page(page, part.first(kBlobPageBytes), table));
+            const auto slot = static_cast<size_t>(page % kHeadersPerTablePage);
+            const uint64_t expected =
+                key_ ? checksum_in_table_page(table, slot)
+                     : base::load_le<uint64_t>(kept.get() + slot * sizeof(uint64_t));
+            GRAPE_TRY(check_content_page(page, part.first(kBlobPageBytes), expected));
             if (!key_) continue;
             const Status status =
                 decrypt_content_page(*key_, page, part.first(kBlobPageBytes), table);

@@ -1,5 +1,5 @@
-// Pinned blobs, which are read into memory when opened, and cold blobs, which are read on each
-// access.
+// Pinned blobs, which are read into memory when opened, and cold blobs, which are read through
+// the cache of blocks.
 #include "storage/blobs/blob_disk.h"
 #include "storage/memory_block.h"
 
@@ -55,7 +55,11 @@ class ColdBlob final : public Blob {
     ColdBlob(std::shared_ptr<BlobDirectory> directory, BlobFile file)
         : directory_(std::move(directory)),
           file_(std::move(file)),
-          path_(directory_->path_of(file_.name().file_number, file_.name().kind)) {}
+          path_(directory_->path_of(file_.name().file_number, file_.name().kind)),
+          number_(directory_->cache.add_blob()) {}
+    ~ColdBlob() override { directory_->cache.remove_blob(number_); }
+    ColdBlob(const ColdBlob&) = delete;
+    ColdBlob& operator=(const ColdBlob&) = delete;
 
     uint64_t content_bytes() const override { return file_.layout().content_bytes; }
     Placement placement() const override { return Placement::cold; }
@@ -69,35 +73,56 @@ class ColdBlob final : public Blob {
     const BlobIdentity& identity() const override { return file_.identity(); }
 
   private:
+    // `size` must not be 0.
+    BlockCache::Key key_of(uint64_t offset, uint64_t size) const {
+        const uint64_t first = offset / kBlobPageBytes;
+        return {number_, first, (offset + size - 1) / kBlobPageBytes - first + 1};
+    }
+    Result<BlockCache::Block> read_block(const BlockCache::Key& key) const;
+
     const std::shared_ptr<BlobDirectory> directory_;
     const BlobFile file_;
     const base::Path path_;
+    const uint64_t number_;  // in the cache
 };
 
-Result<BlobView> ColdBlob::read(uint64_t offset, uint64_t size) const {
-    GRAPE_TRY(check_blob_range(file_.path(), content_bytes(), offset, size));
-    if (size == 0) return BlobView();
+Result<BlockCache::Block> ColdBlob::read_block(const BlockCache::Key& key) const {
+    BlockCache& cache = directory_->cache;
+    if (BlockCache::Block kept = cache.find(key)) return kept;
     auto descriptor = directory_->descriptors.open(path_);
     if (!descriptor.ok()) {
         if (descriptor.status().code() != base::Code::not_found) return descriptor.status();
         return Status::make_corrupt(file_.path(), ": the file is missing");
     }
-    const uint64_t first = offset / kBlobPageBytes;
-    const uint64_t last = (offset + size - 1) / kBlobPageBytes;
-    if (last - first >= PTRDIFF_MAX / kBlobPageBytes) {
+    const auto size = static_cast<size_t>(key.pages) * kBlobPageBytes;
+    const std::shared_ptr<uint8_t[]> pages(new uint8_t[size]);
+    GRAPE_TRY(file_.read_pages(**descriptor, key.first, {pages.get(), size}, &cache, number_));
+    cache.offer(key, pages, size);
+    return BlockCache::Block(pages);
+}
+
+Result<BlobView> ColdBlob::read(uint64_t offset, uint64_t size) const {
+    GRAPE_TRY(check_blob_range(file_.path(), content_bytes(), offset, size));
+    if (size == 0) return BlobView();
+    const BlockCache::Key key = key_of(offset, size);
+    if (key.pages > PTRDIFF_MAX / kBlobPageBytes) {
         return Status::make_limit(file_.path(), ": cannot read ", size, " bytes at once");
     }
-    std::vector<uint8_t> pages(static_cast<size_t>(last - first + 1) * kBlobPageBytes);
-    GRAPE_TRY(file_.read_pages(**descriptor, first, pages));
-    return BlobView(std::move(pages), static_cast<size_t>(offset % kBlobPageBytes),
-                    static_cast<size_t>(size));
+    GRAPE_ASSIGN(BlockCache::Block block, read_block(key));
+    const Bytes bytes(block.get() + offset % kBlobPageBytes, static_cast<size_t>(size));
+    return BlobView(bytes, std::move(block));
 }
 
 void ColdBlob::announce(uint64_t offset, uint64_t size) const {
+    if (size == 0 || directory_->cache.has(key_of(offset, size))) return;
     const auto descriptor = directory_->descriptors.open(path_);
     if (!descriptor.ok()) return;  // read() reports it
     const uint64_t table_page = offset / kBlobPageBytes / kHeadersPerTablePage;
-    (*descriptor)->begin_reading(file_.layout().table_page_offset(table_page), kBlobPageBytes);
+    if (!directory_->cache.has({number_, table_page, 0})) {
+        const auto [first, count] = file_.tables_to_read(table_page, &directory_->cache);
+        (*descriptor)
+            ->begin_reading(file_.layout().table_page_offset(first), count * kBlobPageBytes);
+    }
     (*descriptor)->begin_reading(BlobLayout::page_offset(0) + offset, size);
 }
 

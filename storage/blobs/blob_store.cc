@@ -21,6 +21,7 @@ class DiskBlobStore final : public BlobStore {
         return create_blob_writer(directory_, file_number, kind, collection);
     }
     bool can_map() const override { return !is_encrypted(); }
+    CacheCounts cache_counts() const override { return directory_->cache.counts(); }
     Result<std::shared_ptr<Blob>> open(const BlobIdentity& identity, BlobKind kind,
                                        Placement placement) override;
     Status remove(uint64_t file_number) override;
@@ -109,8 +110,10 @@ Status link_blob_file(const base::Path& from, const base::Path& to, uint64_t fil
 }
 
 std::unique_ptr<BlobStore> make_disk_blob_store(const base::Path& directory, uint64_t database_id,
-                                                std::shared_ptr<const crypto::Keyring> keys) {
+                                                std::shared_ptr<const crypto::Keyring> keys,
+                                                size_t cache_bytes) {
     DiskBlobOptions options;
+    options.cache_bytes = cache_bytes;
     options.keys = std::move(keys);
     options.directory = directory;
     options.database_id = database_id;

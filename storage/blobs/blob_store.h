@@ -11,10 +11,10 @@
 namespace grape::storage::blobs {
 
 // `directory` is the database's folder `files`; it is created if missing. Remove a file only when
-// no blob of it is open.
+// no blob of it is open. `cache_bytes` is for the blocks of cold blobs.
 std::unique_ptr<BlobStore> make_disk_blob_store(
     const base::Path& directory, uint64_t database_id,
-    std::shared_ptr<const crypto::Keyring> keys = nullptr);
+    std::shared_ptr<const crypto::Keyring> keys = nullptr, size_t cache_bytes = 0);
 std::unique_ptr<BlobStore> make_memory_blob_store();
 // Adds a blob file from the folder `files` of one database to that of another with the same id, as
 // a hard link. Fails if the file system does not allow this; the caller then copies the file.

@@ -13,8 +13,8 @@ test('storage', test_storage, suite: ['unit', 'many_syncs'], timeout: 300)
 
 # Tests of files, blobs and the vector log.
 test_storage_files = executable('test_storage_files',
-  'blobs/blob_damage_test.cc', 'blobs/blob_test.cc', 'vlog/direct_writer_test.cc',
-  'encryption_test.cc', 'file_test.cc', 'scratch_test.cc', 'vlog/vector_log_damage_test.cc',
+  'blobs/blob_damage_test.cc', 'blobs/blob_test.cc', 'blobs/block_cache_test.cc',
+  'vlog/direct_writer_test.cc', 'encryption_test.cc', 'file_test.cc', 'scratch_test.cc', 'vlog/vector_log_damage_test.cc',
   'vlog/vector_log_test.cc',
   dependencies: [storage_dep, gtest_dep],
   override_options: quick_build,

@@ -1,0 +1,81 @@
+// Tests the cache of blocks through cold blobs.
+#include <gtest/gtest.h>
+
+#include <algorithm>
+#include <random>
+
+#include "storage/blobs/blob_disk.h"
+#include "tests/unit/storage/file_fixture.h"
+#include "tests/unit/storage/store_fixture.h"
+
+namespace grape::storage::blobs {
+namespace {
+
+class CachedBlocks : public testing::Test {
+  protected:
+    static constexpr size_t kCacheBytes = 400'000, kPages = 1000;
+
+    std::shared_ptr<Blob> add(uint64_t number, const std::vector<uint8_t>& bytes) {
+        const auto writer = store->create(number, BlobKind::vectors).value();
+        EXPECT_TRUE(writer->append(bytes).ok());
+        return store->open(writer->finish().value(), BlobKind::vectors, Placement::cold).value();
+    }
+    // Returns the number of reads of the file.
+    uint64_t read_pages(const Blob& blob, size_t first, size_t end) const {
+        const uint64_t before = store->cache_counts().misses;
+        for (size_t page = first; page < end; ++page) {
+            EXPECT_TRUE(blob.read(page * kBlobPageBytes, 100).ok());
+        }
+        return store->cache_counts().misses - before;
+    }
+
+    const TemporaryDirectory directory;
+    const std::unique_ptr<BlobStore> store =
+        make_disk_blob_store(directory.path() + "/files", 1, nullptr, kCacheBytes);
+    const std::vector<uint8_t> content = random_bytes(kPages * kBlobPageBytes, 1);
+};
+
+TEST_F(CachedBlocks, give_the_bytes_of_their_blob_within_the_limit) {
+    const std::vector<uint8_t> contents[] = {content, random_bytes(content.size(), 2)};
+    const std::shared_ptr<Blob> blobs[] = {add(1, contents[0]), add(2, contents[1])};
+    std::mt19937 random(1);
+    for (int i = 0; i < 5000; ++i) {
+        const size_t blob = random() % 2, size = random() % 3 * 5000 + 1;
+        const size_t offset = random() % (i % 2 == 0 ? 5 : 300) * 13'001;
+        blobs[blob]->announce(offset, size);
+        const BlobView view = blobs[blob]->read(offset, size).value();
+        ASSERT_TRUE(
+            std::ranges::equal(view.bytes(), std::span(contents[blob]).subspan(offset, size)));
+        ASSERT_LE(store->cache_counts().bytes, kCacheBytes);
+    }
+    EXPECT_GT(store->cache_counts().hits, 4000u);
+}
+
+TEST_F(CachedBlocks, stay_during_scans_and_leave_with_their_blob) {
+    auto blob = add(1, content);
+    EXPECT_EQ(read_pages(*blob, 0, 1), 2u);  // and its table page
+    EXPECT_EQ(read_pages(*blob, 0, 1), 1u);
+    EXPECT_EQ(read_pages(*blob, 0, 1), 0u);
+    EXPECT_EQ(read_pages(*blob, 1, kPages), kPages);  // and the last table pages
+    EXPECT_EQ(read_pages(*blob, 1, kPages), kPages - 1);
+    EXPECT_EQ(read_pages(*blob, 0, 1), 0u);
+    blob.reset();
+    EXPECT_EQ(store->cache_counts().bytes, 0u);
+}
+
+TEST_F(CachedBlocks, do_not_hide_damage) {
+    const auto blob = add(1, content);
+    for (int i = 0; i < 2; ++i) read_pages(*blob, 0, 1);
+    const std::string path = directory.path() + "/files/000001.vec";
+    std::string bytes = read_bytes(path);
+    for (const size_t page : {0u, 1u}) bytes[BlobLayout::page_offset(page)] ^= 1;
+    write_bytes(path, bytes);
+    EXPECT_EQ(blob->read(0, 1)->bytes()[0], content[0]);
+    for (int i = 0; i < 3; ++i) {
+        EXPECT_EQ(blob->read(kBlobPageBytes, 1).status().code(), base::Code::corrupt);
+    }
+    EXPECT_EQ(blob->verify().code(), base::Code::corrupt);
+}
+
+}  // namespace
+}  // namespace grape::storage::blobs
