@@ -6,7 +6,7 @@
 namespace grape::engine::maintenance {
 namespace {
 
-constexpr uint32_t kSmallFilesToJoin = 4;
+constexpr uint32_t kFilesToJoin = 4;
 // Less unused space in a file is not worth a compaction.
 constexpr uint64_t kUnusedBytesMin = 4096;
 
@@ -49,6 +49,26 @@ std::vector<uint32_t> segments_of_wasteful_file(const snapshot::ShardState& stat
         }
     }
     return {};
+}
+
+// If there are too many files, returns the smallest ones of a similar size. A vector is thus
+// rewritten once each time the collection grows fourfold, and a join writes a small part of it.
+std::vector<uint32_t> surplus_files(const snapshot::Sizes& sizes,
+                                    const snapshot::VectorSegments& segments) {
+    if (segments.all.size() <= sizes.vector_files_max) return {};
+    std::vector<std::pair<uint64_t, uint32_t>> files;
+    for (const index::SegmentView& segment : segments.all) {
+        if (segment.data->in_file()) files.emplace_back(segment.stored_bytes(), segment.data->id());
+    }
+    if (files.size() <= sizes.vector_files_max) return {};
+    std::ranges::sort(files);
+    std::vector<uint32_t> out;
+    for (size_t first = 0; out.empty() && first + kFilesToJoin <= files.size(); ++first) {
+        const auto some = std::span(files).subspan(first, kFilesToJoin);
+        if (some.back().first > 2 * some.front().first) continue;
+        for (const auto& [bytes, id] : some) out.push_back(id);
+    }
+    return out;
 }
 
 uint64_t entries_in_files(const snapshot::FieldSegments& field) {
@@ -100,6 +120,12 @@ bool wants_flush(const snapshot::Sizes& sizes, const snapshot::ShardState& state
     // Rows that changed since the last row file are kept in memory, like unflushed vectors.
     const uint64_t row_bytes = state.changed_row_bytes();
     if (state.unflushed_bytes >= sizes.flush_vector_bytes) return true;
+    // Each search compares all unflushed vectors, which takes longer than a search of the graph.
+    const auto is_slowed = [](const auto& each) { return each.graph && *each.is_searched; };
+    if (state.unflushed_bytes > sizes.flush_vector_bytes / 2 &&
+        std::ranges::any_of(state.vectors, is_slowed)) {
+        return true;
+    }
     if (row_bytes >= sizes.flush_row_bytes) return true;
     if (is_mostly_dead(sizes, state)) return true;
     // Each flush writes a row file, so the row files of this shard were damaged.
@@ -117,7 +143,6 @@ bool wants_flush(const snapshot::Sizes& sizes, const snapshot::ShardState& state
 CompactionPlan compaction_plan(const snapshot::Sizes& sizes, uint32_t collection,
                                const snapshot::ShardState& state) {
     CompactionPlan plan{collection, {}};
-    const uint64_t file_max = std::max(sizes.vector_file_bytes, state.live_vector_bytes() / 8);
     for (const snapshot::VectorSegments& segments : state.vectors) {
         std::vector<uint32_t> small;
         for (const index::SegmentView& segment : segments.all) {
@@ -127,12 +152,12 @@ CompactionPlan compaction_plan(const snapshot::Sizes& sizes, uint32_t collection
                 plan.files = {segment.data->id()};
                 return plan;
             }
-            if (segment.stored_bytes() * 4 < file_max) small.push_back(segment.data->id());
+            if (segment.stored_bytes() * 4 < sizes.vector_file_bytes)
+                small.push_back(segment.data->id());
         }
-        if (small.size() >= kSmallFilesToJoin) {
-            plan.files = std::move(small);
-            return plan;
-        }
+        plan.files =
+            small.size() >= kFilesToJoin ? std::move(small) : surplus_files(sizes, segments);
+        if (!plan.files.empty()) return plan;
     }
     plan.files = segments_of_wasteful_file(state);
     return plan;

@@ -12,7 +12,8 @@ namespace grape::engine::maintenance {
 bool wants_flush(const snapshot::Sizes& sizes, const snapshot::ShardState& state, bool force);
 
 // Chooses vector files that are worth a compaction, all of the same named vector: one file with
-// many deleted entries, or several small files. The plan is empty if there are none.
+// many deleted entries, or several files that are small or too many. The plan is empty if there are
+// none.
 CompactionPlan compaction_plan(const snapshot::Sizes& sizes, uint32_t collection,
                                const snapshot::ShardState& state);
 

@@ -17,8 +17,13 @@ storage::SegmentRecord PartitionState::record() const {
 }
 
 const index::SegmentView* VectorSegments::find(uint32_t segment_id) const {
-    for (const index::SegmentView& segment : all) {
-        if (segment.data->id() == segment_id) return &segment;
+    auto* const hint = places == nullptr ? nullptr : &(*places)[segment_id % places->size()];
+    const size_t hinted = hint == nullptr ? 0 : hint->load(std::memory_order_relaxed);
+    if (hinted < all.size() && all[hinted].data->id() == segment_id) return &all[hinted];
+    for (size_t i = 0; i < all.size(); ++i) {
+        if (all[i].data->id() != segment_id) continue;
+        if (hint != nullptr) hint->store(static_cast<uint8_t>(i), std::memory_order_relaxed);
+        return &all[i];
     }
     return nullptr;
 }

@@ -4,6 +4,7 @@
 // Immutable once it is part of a snapshot. Before that, not thread-safe.
 #pragma once
 
+#include <array>
 #include <atomic>
 #include <memory>
 #include <optional>
@@ -50,11 +51,16 @@ struct VectorSegments {
     // Sparse vectors only. Shared by all snapshots of the shard.
     std::shared_ptr<index::sparse::SegmentIndexes> sparse =
         std::make_shared<index::sparse::SegmentIndexes>();
+    // Where find() last saw an id in `all`. Only a hint, which all snapshots share.
+    using Places = std::array<std::atomic<uint8_t>, 1024>;
+    std::shared_ptr<Places> places;
 
     const index::SegmentView* find(uint32_t segment_id) const;
     index::SegmentView* find(uint32_t segment_id);
     // Inserts a segment before the open in-memory segment.
     void add_file(index::SegmentView segment) {
+        constexpr size_t kFewSegments = 4;
+        if (places == nullptr && all.size() >= kFewSegments) places = std::make_shared<Places>();
         all.insert(all.end() - (last_is_open ? 1 : 0), std::move(segment));
     }
     // Returns the number of vectors that are not deleted.

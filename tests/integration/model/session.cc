@@ -31,6 +31,8 @@ engine::OpenOptions options_of(uint64_t variant) {
     if (random.chance(25)) sizes.compared_commits_max = 5;
     sizes.partition_vectors_min = random.pick<uint64_t>({4, 10, 40, 16'384});
     if (random.chance(30)) sizes.graph_bytes_max = random.pick<uint64_t>({0, 1'900'000});
+    sizes.vector_files_max = random.pick<uint64_t>({4, 96});
+    sizes.cache_bytes = random.pick<uint64_t>({0, 200'000, 32u << 20});
     return out;
 }
 

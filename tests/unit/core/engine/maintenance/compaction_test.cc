@@ -4,6 +4,7 @@
 
 #include <random>
 
+#include "core/engine/maintenance/compaction_choice.h"
 #include "core/engine/read/search_points.h"
 #include "tests/unit/core/engine/services_fixture.h"
 
@@ -67,6 +68,35 @@ TEST(Compaction, a_flush_moves_tails_into_a_file) {
     EXPECT_TRUE(parts.services().log->list()->empty());
     EXPECT_EQ(parts.commit(), 4u);  // a flush is not a commit
     EXPECT_EQ(problems(parts), "");
+    parts.reopen();
+    EXPECT_EQ(seen(parts), before);
+    EXPECT_EQ(problems(parts), "");
+}
+
+TEST(Compaction, a_growing_collection_has_few_files_and_small_joins) {
+    snapshot::Sizes sizes = log_sizes();
+    sizes.vector_file_bytes = 1;
+    sizes.vector_files_max = 12;
+    EngineParts parts(sizes);
+    constexpr uint64_t kFlushes = 64, kPoints = 1500;
+    uint64_t joined = 0, chunks = 0;
+    for (uint64_t flushes = 1; flushes <= kFlushes; ++flushes) {
+        ASSERT_TRUE(parts.run(pairs("points", (flushes - 1) * kPoints, kPoints)).ok());
+        ASSERT_TRUE(run_compaction(parts.services(), *parts.commit_queue, {1, {}}).ok());
+        chunks += parts.shard()->row_files->files().back()->chunks().size();
+        const CompactionPlan plan = compaction_plan(sizes, 1, *parts.shard());
+        if (plan.merge()) {
+            const uint64_t written =
+                run_compaction(parts.services(), *parts.commit_queue, plan).value();
+            EXPECT_LE(written * 2, flushes * kPoints);
+            joined += written;
+        }
+        ASSERT_LE(segments_in_files(parts).size(), sizes.vector_files_max);
+        ASSERT_LE(parts.shard()->row_files->files().size(), 4u);
+    }
+    EXPECT_LE(joined, 2 * kFlushes * kPoints);
+    EXPECT_LE(chunks, 4 * kFlushes);
+    const Seen before = seen(parts);
     parts.reopen();
     EXPECT_EQ(seen(parts), before);
     EXPECT_EQ(problems(parts), "");
