@@ -39,6 +39,15 @@ const (
 	UpdateOnly UpdateMode = "update_only"
 )
 
+// VectorIndex is one of the constants of this type.
+type VectorIndex string
+
+const (
+	Automatic  VectorIndex = "automatic"
+	Graph      VectorIndex = "graph"
+	Partitions VectorIndex = "partitions"
+)
+
 // VectorParams contains the settings of a vector.
 type VectorParams struct {
 	// Number of dimensions. Required.
@@ -113,6 +122,8 @@ type CreateCollection struct {
 	// The share of the nearest points that searches should find, above 0 and up to 1. Default:
 	// about 0.99.
 	Recall float64
+	// The index of dense vectors. Default: "automatic", a graph if it fits into memory.
+	VectorIndex VectorIndex
 	// Succeed if the collection exists with the same vectors.
 	IfNotExists bool
 	WriteOptions
@@ -132,6 +143,7 @@ func (r CreateCollection) encode(m *message) {
 	m.value("strict_mode_config", r.StrictModeConfig)
 	m.integer("change_feed_commits", r.ChangeFeedCommits)
 	m.number("recall", r.Recall)
+	m.text("vector_index", string(r.VectorIndex))
 	m.flag("if_not_exists", r.IfNotExists)
 	m.close()
 }
@@ -192,6 +204,8 @@ type UpdateCollection struct {
 	ChangeFeedCommits *uint64
 	// Another Recall; 0: the default. Default: unchanged.
 	Recall *float64
+	// Another VectorIndex. Default: unchanged.
+	VectorIndex VectorIndex
 	WriteOptions
 }
 
@@ -208,6 +222,7 @@ func (r UpdateCollection) encode(m *message) {
 	m.value("strict_mode_config", r.StrictModeConfig)
 	m.optionalInteger("change_feed_commits", r.ChangeFeedCommits)
 	m.optionalNumber("recall", r.Recall)
+	m.text("vector_index", string(r.VectorIndex))
 	m.close()
 }
 

@@ -189,7 +189,11 @@ reply::DatabaseInfoReply database_info(const snapshot::Services& services,
     const snapshot::FileTable::Totals files = services.files->totals();
     out.file_bytes = files.file_bytes;
     out.mapped_bytes = files.mapped_bytes;
-    out.heap_bytes += files.heap_bytes + services.store->memory_bytes();
+    const storage::CacheCounts cache = services.blobs->cache_counts();
+    out.cache_bytes = cache.bytes;
+    out.cache_hits = cache.hits;
+    out.cache_misses = cache.misses;
+    out.heap_bytes += files.heap_bytes + cache.bytes + services.store->memory_bytes();
     out.log_bytes = services.unflushed_bytes;
     out.discarded_log_bytes = services.discarded_log_bytes;
     const Status failure = services.is_read_only() ? services.directory.check_marker() : health;

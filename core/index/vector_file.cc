@@ -109,9 +109,8 @@ Status append_entries(storage::BlobWriter& out, std::span<const VectorEntry> ent
     return append_column<uint64_t>(out, entries, [](const VectorEntry& e) { return e.version; });
 }
 
-template <typename Number>
-Status read_column(const storage::Blob& blob, uint64_t offset, size_t count,
-                   const std::function<void(size_t, Number)>& put) {
+template <typename Number, typename Put>
+Status read_column(const storage::Blob& blob, uint64_t offset, size_t count, const Put& put) {
     if (count == 0) return {};
     GRAPE_ASSIGN(const storage::BlobView view, blob.read(offset, count * sizeof(Number)));
     for (size_t i = 0; i < count; ++i) {

@@ -80,6 +80,7 @@ struct DatabaseInfoReply {
     uint64_t heap_bytes = 0, mapped_bytes = 0;
     uint64_t discarded_log_bytes = 0;  // incomplete writes removed at open
     std::string health;                // "ok", or the reason why writes are refused
+    uint64_t cache_bytes = 0, cache_hits = 0, cache_misses = 0;  // blocks of cold files
 };
 struct VerifyReply {
     uint64_t files = 0, pages = 0, keys = 0, points = 0, commits = 0;

@@ -91,6 +91,10 @@ void write_config(const request::CollectionConfig& config, JsonWriter& out) {
     if (config.change_feed_commits != 0)
         out.key("change_feed_commits").value(uint64_t{config.change_feed_commits});
     if (config.recall) out.key("recall").value(*config.recall);
+    if (config.vector_index) {
+        out.key("vector_index")
+            .value(request::kVectorIndexNames[static_cast<size_t>(*config.vector_index)]);
+    }
     out.end_object();
 }
 
@@ -173,6 +177,15 @@ void write_database_info(const DatabaseInfoReply& info, JsonWriter& out) {
     out.key("log_bytes").value(info.log_bytes);
     out.key("heap_bytes").value(info.heap_bytes);
     out.key("mapped_bytes").value(info.mapped_bytes);
+    out.key("cache").begin_object();
+    out.key("bytes").value(info.cache_bytes);
+    out.key("hits").value(info.cache_hits);
+    out.key("misses").value(info.cache_misses);
+    if (const uint64_t lookups = info.cache_hits + info.cache_misses; lookups != 0) {
+        out.key("hit_rate")
+            .value(static_cast<float>(info.cache_hits) / static_cast<float>(lookups));
+    }
+    out.end_object();
     out.key("discarded_log_bytes").value(info.discarded_log_bytes);
     out.key("recovered_tail_bytes").value(info.discarded_log_bytes);  // deprecated
     out.end_object();

@@ -72,7 +72,9 @@ Offset<fb::CollectionConfig> encode_config(Builder& builder,
     return fb::CreateCollectionConfig(
         builder, list, builder.CreateString(metadata), sparse_list, hnsw, optimizers, wal,
         quantization, ttl_field, strict_mode, 0, config.change_feed_commits,
-        config.recall ? flatbuffers::Optional<float>(*config.recall) : flatbuffers::nullopt);
+        config.recall ? flatbuffers::Optional<float>(*config.recall) : flatbuffers::nullopt,
+        static_cast<fb::VectorIndex>(
+            config.vector_index ? 1 + static_cast<int>(*config.vector_index) : 0));
 }
 
 // Encodes the body of a reply; one overload for each type.
@@ -246,6 +248,9 @@ Result<Body> Encoder::operator()(const DatabaseInfoReply& in) {
     out.add_log_bytes(in.log_bytes);
     out.add_heap_bytes(in.heap_bytes);
     out.add_mapped_bytes(in.mapped_bytes);
+    out.add_cache_bytes(in.cache_bytes);
+    out.add_cache_hits(in.cache_hits);
+    out.add_cache_misses(in.cache_misses);
     out.add_discarded_log_bytes(in.discarded_log_bytes);
     out.add_health(health);
     return body(fb::ReplyBody::DatabaseInfoReply, out.Finish());

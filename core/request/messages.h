@@ -69,6 +69,8 @@ struct CollectionConfig {
     // the share of the nearest points that searches should find, above 0 and up to 1; missing:
     // about 0.99
     std::optional<float> recall = std::nullopt;
+    // the index of dense vectors; missing: `"automatic"`, a graph if it fits into memory
+    std::optional<VectorIndex> vector_index = std::nullopt;
 };
 
 // Creates a collection.
@@ -125,6 +127,8 @@ struct UpdateCollection {
     std::optional<uint32_t> change_feed_commits = std::nullopt;
     // another `recall`; 0: the default; missing: unchanged
     std::optional<float> recall = std::nullopt;
+    // another `vector_index`; missing: unchanged
+    std::optional<VectorIndex> vector_index = std::nullopt;
 };
 
 // Deletes a collection with all its points.

@@ -72,6 +72,8 @@ struct NamedVector {
 using FilterPtr = std::shared_ptr<const query::Filter>;  // null: every point
 
 enum class UpdateMode : uint8_t { upsert = 0, insert_only = 1, update_only = 2 };
+enum class VectorIndex : uint8_t { automatic, graph, partitions };
+inline constexpr std::string_view kVectorIndexNames[] = {"automatic", "graph", "partitions"};
 enum class Durability : uint8_t { full = 1, group = 2, none = 3 };  // as in common.fbs and grape.h
 
 // The settings of a payload index. Only `kind` and `text` have an effect; the others are stored and

@@ -53,7 +53,7 @@ ONLY_TYPES = {"WithPayload", "WithVectors", "Query", "OrderBy"}
 TABLES = {"PointId": "payload::PointId", "IdColumn": "std::vector<payload::PointId>"}
 LISTS = {"NamedVector": "std::vector<NamedVector>"}
 ENUMS = {"Distance": "vector::Distance", "Datatype": "vector::Datatype",
-         "Placement": "storage::Placement", "UpdateMode": "UpdateMode"}
+         "Placement": "storage::Placement", "UpdateMode": "UpdateMode", "VectorIndex": "VectorIndex"}
 # Fields whose values are read into another member.
 INTO = {"Columns": "points"}
 

@@ -54,6 +54,7 @@ ABOUT = {
     "SparseVectorParams": "Settings of sparse vectors", "VectorDiff": "New settings of vectors",
     "SparseVectorDiff": "New settings of sparse vectors",
     "UpdateMode": "Which points an upsert writes: all, only new ones, or only those that exist",
+    "VectorIndex": "The index of dense vectors. With `Automatic`, it is a graph if that fits into memory",
     "VectorParams": "Settings of vectors",
 }
 

@@ -34,6 +34,7 @@ WORDS = {
     "Datatype": ["float32", "float16", "uint8"],
     "Placement": ["cached", "pinned", "cold"],
     "UpdateMode": ["upsert", "insert_only", "update_only"],
+    "VectorIndex": ["automatic", "graph", "partitions"],
 }
 # The maximum lengths of lists that the schema does not state.
 LENGTHS = {"Points": "points_per_request_max", "PointVectors": "points_per_request_max",

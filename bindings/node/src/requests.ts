@@ -60,6 +60,8 @@ export interface CollectionConfig {
    * 0.99.
    */
   recall?: number;
+  /** The index of dense vectors. Default: `"automatic"`, a graph if it fits into memory. */
+  vector_index?: 'automatic' | 'graph' | 'partitions';
 }
 
 /** Creates a collection. */
@@ -94,6 +96,8 @@ export interface CreateCollection {
    * 0.99.
    */
   recall?: number;
+  /** The index of dense vectors. Default: `"automatic"`, a graph if it fits into memory. */
+  vector_index?: 'automatic' | 'graph' | 'partitions';
   /** Succeed if the collection exists with the same vectors. Default: `false`. */
   if_not_exists?: boolean;
 }
@@ -136,6 +140,8 @@ export interface UpdateCollection {
   change_feed_commits?: number;
   /** Another `recall`; 0: the default. Default: unchanged. */
   recall?: number;
+  /** Another `vector_index`. Default: unchanged. */
+  vector_index?: 'automatic' | 'graph' | 'partitions';
 }
 
 /** Deletes a collection with all its points. */

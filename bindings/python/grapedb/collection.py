@@ -403,6 +403,7 @@ class Collection:
                metadata: Mapping[str, Any] | None = None, ttl_field: str | None = None,
                quantization_config: Mapping[str, Any] | Literal["Disabled"] | None = None,
                change_feed_commits: int | None = None, recall: float | None = None,
+               vector_index: Literal["automatic", "graph", "partitions"] | None = None,
                durability: Durability | None = None, idempotency_key: str | None = None) -> None:
         """Changes settings of the collection.
 
@@ -414,11 +415,13 @@ class Collection:
             quantization_config: See `Database.create_collection()`. "Disabled" removes it.
             change_feed_commits: How many of the latest commits `changes()` can return. 0 deletes the feed.
             recall: See `Database.create_collection()`. 0 restores the default.
+            vector_index: See `Database.create_collection()`.
         """
         self._send("update_collection", {"vectors": vectors, "metadata": metadata,
                                          "ttl_field": ttl_field,
                                          "quantization_config": quantization_config,
-                                         "change_feed_commits": change_feed_commits, "recall": recall},
+                                         "change_feed_commits": change_feed_commits, "recall": recall,
+                                         "vector_index": vector_index},
                    durability, idempotency_key)
 
     def create_vector(self, name: str, params: VectorParams, *, durability: Durability | None = None,

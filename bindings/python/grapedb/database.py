@@ -7,7 +7,7 @@ import json
 import os
 from collections.abc import Callable, Iterable, Mapping
 from types import TracebackType
-from typing import Any, Self
+from typing import Any, Literal, Self
 
 from . import _replies as replies
 from . import _requests as requests
@@ -93,6 +93,7 @@ class Database:
                           metadata: Mapping[str, Any] | None = None, ttl_field: str | None = None,
                           quantization_config: Mapping[str, Any] | None = None,
                           change_feed_commits: int | None = None, recall: float | None = None,
+                          vector_index: Literal["automatic", "graph", "partitions"] | None = None,
                           if_not_exists: bool = False,
                           durability: Durability | None = None, idempotency_key: str | None = None
                           ) -> Collection:
@@ -115,6 +116,8 @@ class Database:
                 docs/quantization.md describes all settings.
             change_feed_commits: Enables `Collection.changes()`, which keeps this many commits.
             recall: The share of the nearest points that searches should find. The default is about 0.99.
+            vector_index: By default, dense vectors get a graph if it fits into memory, and otherwise
+                partitions, which are slower but far smaller and quicker to build.
             if_not_exists: If a collection with this name and the same vectors exists, return it
                 instead of raising ExistsError.
         """
@@ -131,7 +134,7 @@ class Database:
                                          "ttl_field": ttl_field,
                                          "quantization_config": quantization_config,
                                          "change_feed_commits": change_feed_commits, "recall": recall,
-                                         "if_not_exists": if_not_exists},
+                                         "vector_index": vector_index, "if_not_exists": if_not_exists},
                    durability, idempotency_key)
         return self.collection(name)
 

@@ -227,6 +227,7 @@ bool GraphBuild::serve_searches(const std::function<bool()>& stop) {
         GRAPE_ASSIGN(const CurrentVector now, current());
         if (now.shard == nullptr || now.shard->checkpoint == partitioned_ ||
             now.segments().current() / 3 < services_.sizes.partition_vectors_min ||
+            is_graph_replaced(services_.sizes, *now.collection, now.segments(), now.number) ||
             !are_partitions_due(services_.sizes, *now.collection, *now.shard, now.number,
                                 kUnindexedPercentBusy)) {
             return {};

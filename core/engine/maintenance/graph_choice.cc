@@ -25,11 +25,20 @@ bool can_partition(const snapshot::Collection& collection, uint32_t vector) {
            index::partition::Space::suits(collection.flat_shape(vector));
 }
 
-// Whether partitions take the place of the graph, because even the smallest one is too large. Its
-// nodes can be built in a mapped file, unless the placement is `cold`.
+// New vectors of a large graph get partitions.
+bool has_large_graph(const snapshot::Sizes& sizes, const snapshot::VectorSegments& segments) {
+    return segments.graph && segments.graph->segment->count() / 6 >= sizes.partition_vectors_min;
+}
+
+}  // namespace
+
+// The nodes of a graph can be built in a mapped file, unless the placement is `cold`.
 bool has_outgrown_graphs(const snapshot::Sizes& sizes, const snapshot::Collection& collection,
                          uint32_t vector, uint64_t vectors) {
     if (vectors < sizes.partition_vectors_min || !can_partition(collection, vector)) return false;
+    if (collection.vector_index() != request::VectorIndex::automatic) {
+        return collection.vector_index() == request::VectorIndex::partitions;
+    }
     index::graph::GraphBuildOptions least;
     least.block_bytes_max = 0;
     const auto needed =
@@ -39,8 +48,6 @@ bool has_outgrown_graphs(const snapshot::Sizes& sizes, const snapshot::Collectio
     return others + needed.block_bytes > sizes.graph_bytes_max ||
            others + (is_cold ? needed.block_bytes : 0) > sizes.graph_build_bytes_max;
 }
-
-}  // namespace
 
 bool needs_rebuild(const snapshot::GraphState& graph) {
     return graph.segment->is_damaged() || graph.segment->recall().steps.empty() ||
@@ -71,8 +78,7 @@ bool is_graph_due(const snapshot::Sizes& sizes, const snapshot::Collection& coll
         (needs_rebuild(*segments.graph) || needs_packing(*segments.graph, collection, vector))) {
         return true;
     }
-    if (percent != 0 && segments.graph && can_partition(collection, vector) &&
-        segments.graph->segment->count() / 6 >= sizes.partition_vectors_min &&
+    if (percent != 0 && has_large_graph(sizes, segments) && can_partition(collection, vector) &&
         !(percent == kUnindexedPercentIdle && segments.graph->lags)) {
         percent = kUnindexedPercentLarge;
     }
@@ -80,13 +86,23 @@ bool is_graph_due(const snapshot::Sizes& sizes, const snapshot::Collection& coll
     return segments.unindexed() * 100 > base * percent;
 }
 
+bool is_graph_replaced(const snapshot::Sizes& sizes, const snapshot::Collection& collection,
+                       const snapshot::VectorSegments& segments, uint32_t vector) {
+    return segments.graph && has_outgrown_graphs(sizes, collection, vector, segments.current()) &&
+           (collection.vector_index() == request::VectorIndex::partitions ||
+            needs_rebuild(*segments.graph) || segments.unindexed() * 4 > segments.current());
+}
+
 bool are_partitions_due(const snapshot::Sizes& sizes, const snapshot::Collection& collection,
                         const snapshot::ShardState& shard, uint32_t vector, uint64_t percent) {
     if (!can_partition(collection, vector)) return false;
     const snapshot::VectorSegments& segments = shard.vectors[vector];
+    const bool replaces = is_graph_replaced(sizes, collection, segments, vector);
+    const bool flushes = has_outgrown_graphs(sizes, collection, vector, segments.current());
     uint64_t uncovered = 0;
     for (const index::SegmentView& segment : segments.all) {
-        if (segment.data->in_file()) uncovered += segment.uncovered();
+        if (!segment.data->in_file() && !flushes) continue;
+        uncovered += replaces ? segment.current() : segment.uncovered();
     }
     if (segments.partitions) {
         const index::partition::PartitionIndex& index = *segments.partitions->index;
@@ -94,8 +110,9 @@ bool are_partitions_due(const snapshot::Sizes& sizes, const snapshot::Collection
         if (index.is_damaged() || outdated * 5 > index.count()) return true;
         if (percent == 0 && (uncovered + outdated != 0 || index.facts().has_traces)) return true;
     }
+    const uint64_t least = sizes.partition_vectors_min / (has_large_graph(sizes, segments) ? 2 : 1);
     return segments.current() >= graph_vectors_min(sizes, collection, vector, percent == 0) &&
-           uncovered >= std::max(sizes.partition_vectors_min, segments.partitioned() / 20);
+           uncovered >= std::max(least, segments.partitioned() / 20);
 }
 
 bool is_index_due(const snapshot::Sizes& sizes, const snapshot::Collection& collection,
@@ -117,7 +134,8 @@ bool is_graph_obsolete(const snapshot::Sizes& sizes, const snapshot::Collection&
         // Partitions must be able to follow.
         return graph_vectors_min(sizes, collection, vector, erases) != UINT64_MAX &&
                ((erases && segments.graph->deleted.count() != 0) ||
-                needs_rebuild(*segments.graph) || segments.unindexed() * 4 > segments.current());
+                segments.graph->segment->is_damaged() ||
+                segments.graph->deleted.count() == segments.graph->segment->count());
     }
     return segments.graph->deleted.count() != 0 &&
            segments.current() <= graph_vectors_min(sizes, collection, vector, true) / 2;

@@ -22,9 +22,17 @@ constexpr uint64_t kUnindexedPercentLarge = 25;
 // percent, one deleted node is enough.
 bool is_graph_due(const snapshot::Sizes& sizes, const snapshot::Collection& collection,
                   const snapshot::ShardState& shard, uint32_t vector, uint64_t percent);
-// Whether the vectors in files that no index has are at least `partition_vectors_min`, and a
-// twentieth of the partitioned ones. Partitions are also due if they are damaged, or a fifth of
-// their entries is outdated. With 0 percent, one vector or entry is enough for existing ones.
+// Whether partitions take the place of the graph, because the collection asks for it or even the
+// smallest one is too large. Vectors in memory then count for are_partitions_due() too.
+bool has_outgrown_graphs(const snapshot::Sizes& sizes, const snapshot::Collection& collection,
+                         uint32_t vector, uint64_t vectors);
+// Whether the next partitions take all vectors, and the graph ends when they are complete.
+bool is_graph_replaced(const snapshot::Sizes& sizes, const snapshot::Collection& collection,
+                       const snapshot::VectorSegments& segments, uint32_t vector);
+// Whether the vectors in files that no index has are at least `partition_vectors_min` (half as many
+// next to a large graph), and a twentieth of the partitioned ones. Partitions are also due if they
+// are damaged, or a fifth of their entries is outdated. With 0 percent, one vector or entry is
+// enough for existing ones.
 bool are_partitions_due(const snapshot::Sizes& sizes, const snapshot::Collection& collection,
                         const snapshot::ShardState& shard, uint32_t vector, uint64_t percent);
 // Whether a graph or partitions are due for at least one named vector of the shard.
@@ -32,7 +40,7 @@ bool is_index_due(const snapshot::Sizes& sizes, const snapshot::Collection& coll
                   const snapshot::ShardState& shard, uint64_t percent);
 
 // Whether the graph has deleted nodes, and too few vectors remain to replace it, or whether
-// it is outdated and a new one would be too large. With `erases`, one deleted node outdates it.
+// it is useless and a new one would be too large. With `erases`, one deleted node is enough.
 bool is_graph_obsolete(const snapshot::Sizes& sizes, const snapshot::Collection& collection,
                        const snapshot::ShardState& shard, uint32_t vector, bool erases = false);
 // Whether too few vectors remain in the partitions.

@@ -176,8 +176,7 @@ Status GraphWorker::update(GraphPlan plan, uint64_t percent, const std::function
     Status refused;
     for (const uint32_t vector_id : due) {
         plan.vector_id = vector_id;
-        Status built =
-            build_graph(services_, commit_queue_, background_.work_mutex(), plan, stop, counts_);
+        Status built = update_graph(plan, percent, stop);
         // After Code::nomem, continue: the next graph may need less memory.
         if (!built.ok() && built.code() != base::Code::nomem) return built;
         if (refused.ok()) refused = std::move(built);
@@ -191,9 +190,24 @@ Status GraphWorker::update(GraphPlan plan, uint64_t percent, const std::function
     return refused;
 }
 
+// The vectors may have outgrown graphs during the flush.
+Status GraphWorker::update_graph(const GraphPlan& plan, uint64_t percent,
+                                 const std::function<bool()>& stop) {
+    {
+        GRAPE_ASSIGN(const CurrentVector now,
+                     CurrentVector::find(services_, plan.collection, plan.vector_id));
+        if (now.shard == nullptr ||
+            !is_graph_due(services_.sizes, *now.collection, *now.shard, now.number, percent)) {
+            return {};
+        }
+    }
+    return build_graph(services_, commit_queue_, background_.work_mutex(), plan, stop, counts_);
+}
+
 // If a graph is due, its build makes the partitions that searches need.
 Status GraphWorker::update_partitions(const GraphPlan& plan, uint64_t percent, bool graph_failed,
                                       const std::function<bool()>& stop) {
+    bool flushes = false;
     {
         GRAPE_ASSIGN(const CurrentVector now,
                      CurrentVector::find(services_, plan.collection, plan.vector_id));
@@ -204,7 +218,10 @@ Status GraphWorker::update_partitions(const GraphPlan& plan, uint64_t percent, b
              is_graph_due(sizes, *now.collection, *now.shard, now.number, percent))) {
             return {};
         }
+        flushes = now.shard->unflushed_bytes != 0 &&
+                  has_outgrown_graphs(sizes, *now.collection, now.number, now.segments().current());
     }
+    if (flushes) GRAPE_TRY(background_.flush_collection(plan.collection));
     return build_partitions(services_, commit_queue_, background_.work_mutex(), plan, percent == 0,
                             stop, &counts_);
 }

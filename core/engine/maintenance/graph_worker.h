@@ -57,6 +57,8 @@ class GraphWorker final : public commit::CommitObserver {
     void end_task(const Task& task, const base::Status& outcome) GRAPE_EXCLUDES(mutex_);
     base::Status update(GraphPlan plan, uint64_t percent, const std::function<bool()>& stop)
         GRAPE_EXCLUDES(build_mutex_);
+    base::Status update_graph(const GraphPlan& plan, uint64_t percent,
+                              const std::function<bool()>& stop);
     base::Status update_partitions(const GraphPlan& plan, uint64_t percent, bool graph_failed,
                                    const std::function<bool()>& stop);
     void note_failure(uint32_t collection, const base::Status& failure) const;

@@ -41,11 +41,11 @@ base::Result<CurrentVector> CurrentVector::find(const snapshot::Services& servic
 
 Status IndexMarks::make(snapshot::Services& services, const CurrentVector& vector,
                         std::optional<snapshot::GraphState> graph,
-                        std::optional<snapshot::PartitionState> partitions) {
+                        std::optional<snapshot::PartitionState> partitions, bool ends_graph) {
     marked_ = vector.segments();
     has_new_graph_ = graph.has_value();
+    if (graph || ends_graph) marked_.delete_graph();
     if (graph) {
-        marked_.delete_graph();
         GRAPE_TRY(snapshot::mark_indexed(*graph, marked_.all, vector.shard->rows.high(),
                                          base::next_writer()));
         marked_.graph = std::move(graph);
@@ -64,7 +64,7 @@ Status IndexMarks::apply(snapshot::VectorSegments& now, uint32_t id, uint64_t wr
     // A commit may have dropped the old graph since, and the codes leave out its vectors.
     const bool has_lost_graph = !has_new_graph_ && marked_.graph && !now.graph;
     now.partitions = marked_.partitions;
-    if (has_new_graph_) {
+    if (has_new_graph_ || !marked_.graph) {
         now.delete_graph();
         now.graph = marked_.graph;
     }

@@ -23,10 +23,11 @@ struct CurrentVector {
 
 class IndexMarks {
   public:
-    // `graph` or `partitions` replace the index of that kind.
+    // `graph` or `partitions` replace the index of that kind. With `ends_graph`, partitions replace
+    // both.
     base::Status make(snapshot::Services& services, const CurrentVector& vector,
                       std::optional<snapshot::GraphState> graph,
-                      std::optional<snapshot::PartitionState> partitions);
+                      std::optional<snapshot::PartitionState> partitions, bool ends_graph = false);
     // Gives `now` the marks and the new index, whose id is `id`.
     base::Status apply(snapshot::VectorSegments& now, uint32_t id, uint64_t writer) const;
 

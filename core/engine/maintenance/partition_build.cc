@@ -23,7 +23,9 @@ class PartitionBuild {
           commit_queue_(commit_queue),
           work_mutex_(work_mutex),
           plan_(plan),
-          vector_(std::move(vector)) {}
+          vector_(std::move(vector)),
+          ends_graph_(is_graph_replaced(services.sizes, *vector_.collection, vector_.segments(),
+                                        vector_.number)) {}
     ~PartitionBuild() { discard(); }
 
     Status run(index::partition::PartitionOptions options);
@@ -39,6 +41,7 @@ class PartitionBuild {
     base::Mutex& work_mutex_;
     const GraphPlan& plan_;
     const CurrentVector vector_;
+    const bool ends_graph_;
     std::shared_ptr<PartitionIndex> index_;  // of the last slice
     uint64_t file_ = 0;                      // its file, unless it was handed over
     std::set<uint64_t> old_files_;
@@ -50,7 +53,8 @@ void PartitionBuild::discard() {
 }
 
 Status PartitionBuild::run(index::partition::PartitionOptions options) {
-    const snapshot::VectorSegments& segments = vector_.segments();
+    snapshot::VectorSegments segments = vector_.segments();
+    if (ends_graph_) segments.delete_graph();
     const auto old = segments.partitions ? segments.partitions->index : nullptr;
     if (old != nullptr && old->is_damaged()) {
         base::log(services_.logger, base::LogLevel::warning,
@@ -66,7 +70,8 @@ Status PartitionBuild::run(index::partition::PartitionOptions options) {
     do {
         GRAPE_TRY(write(builder));
         builder.continue_from(index_);
-        if (builder.is_done() || index_->count() > old_count) GRAPE_TRY(enter(builder));
+        const bool is_better = !ends_graph_ && index_->count() > old_count;
+        if (builder.is_done() || is_better) GRAPE_TRY(enter(builder));
     } while (!builder.is_done());
     return {};
 }
@@ -103,7 +108,8 @@ Status PartitionBuild::enter(PartitionBuilder& builder) {
                  CurrentVector::find(services_, plan_.collection, plan_.vector_id));
     if (now.shard == nullptr) return Status::make_cancelled("partitions: the vector was deleted");
     IndexMarks marks;
-    GRAPE_TRY(marks.make(services_, now, std::nullopt, snapshot::PartitionState{index_}));
+    GRAPE_TRY(
+        marks.make(services_, now, std::nullopt, snapshot::PartitionState{index_}, ends_graph_));
     commit::Change change;
     change.is_commit = false;
     change.apply = [&](commit::StagedCommit& staged) { return apply(staged, marks); };
@@ -128,7 +134,10 @@ Status PartitionBuild::apply(commit::StagedCommit& staged, const IndexMarks& mar
     const uint32_t index = storage::kGraphIndexBase + plan_.vector_id;
     old_files_.clear();
     GRAPE_TRY(commit::remove_segment_records(staged, shard->change.shard, index, &old_files_,
-                                             std::not_fn(snapshot::PartitionState::owns)));
+                                             [this](const storage::SegmentRecord& record) {
+                                                 return !ends_graph_ &&
+                                                        !snapshot::PartitionState::owns(record);
+                                             }));
     for (const uint64_t file : old_files_) staged.delete_file(file);
     staged.batch().put(storage::segment_key(shard->change.shard, index, now.partitions->id),
                        storage::encode(now.partitions->record()));
@@ -161,7 +170,9 @@ Status build_partitions(snapshot::Services& services, commit::CommitQueue& commi
                      CurrentVector::find(services, plan.collection, plan.vector_id));
         if (vector.shard == nullptr) return {};
         const uint32_t rows_high = vector.shard->rows.high();
-        const uint32_t threads = plan.is_awaited() ? base::system::usable_machine().cores : 1;
+        const auto threads = [&plan, cores = base::system::usable_machine().cores] {
+            return plan.is_awaited() ? cores : 1;
+        };
         built = PartitionBuild(services, commit_queue, work_mutex, plan, std::move(vector))
                     .run({plan.vector_id, rows_high, threads, bytes, erases, stop, progress});
         if (built.code() != base::Code::corrupt) break;

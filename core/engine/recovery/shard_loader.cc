@@ -44,6 +44,7 @@ class Load {
     void offer(uint32_t vector, uint32_t row, uint64_t version, snapshot::Location location);
     void settle_locations();
     Status mark_old_deleted();
+    Status mark_old_deleted(uint32_t vector, index::SegmentView& segment);
     void load_indexes(bool partitions);
     Status load_partitions(const storage::SegmentRecord& record, uint32_t vector);
     Status load_graph(const storage::SegmentRecord& record, uint32_t vector);
@@ -167,7 +168,7 @@ Status Load::open_segments() {
         GRAPE_ASSIGN(const std::shared_ptr<index::VectorFile> file,
                      index::VectorFile::open(std::move(blob), {record.offset, record.length},
                                              collection_.vector_shape(vector), record.segment_id));
-        state_->vectors[vector].all.push_back({file, file->count(), {}});
+        state_->vectors[vector].add_file({file, file->count(), {}});
     }
     return {};
 }
@@ -401,7 +402,14 @@ Status Load::load_partitions(const storage::SegmentRecord& record, uint32_t vect
                                  std::move(blob), about.id, collection_.flat_shape(vector)));
     index->set_curve(*curve);
     snapshot::VectorSegments& segments = state_->vectors[vector];
-    GRAPE_TRY(index::partition::mark_partitioned(*index, segments.all));
+    const auto newest = [&](const index::SegmentView& segment) {
+        for (const auto& [key, each] : inputs_.segments) {
+            if (key.index == about.id && each.segment_id == segment.data->id())
+                return each.checkpoint;
+        }
+        return UINT64_MAX;
+    };
+    GRAPE_TRY(index::partition::mark_partitioned(*index, segments.all, newest));
     if (segments.partitioned() > index->count() ||
         index->facts().versions.last != record.checkpoint) {
         return index->damaged("they do not match the vectors");
@@ -429,28 +437,43 @@ Status Load::load_graph(const storage::SegmentRecord& record, uint32_t vector) {
     return {};
 }
 
+Status Load::mark_old_deleted(uint32_t vector, index::SegmentView& segment) {
+    std::vector<uint32_t> rows(segment.length);
+    GRAPE_TRY(segment.data->rows(0, rows));
+    if (!rows.empty()) GRAPE_TRY(meet(std::ranges::max(rows)));
+    for (snapshot::Location own{segment.data->id(), 0}; own.position < segment.length;) {
+        const uint32_t first = rows[own.position];
+        if (state_->rows.location(first, vector) != own) {
+            segment.deleted.set(own.position++, writer_);
+            continue;
+        }
+        const uint32_t end = first + state_->rows.run_length(first, vector);
+        for (uint32_t row = first;
+             row < end && own.position < segment.length && rows[own.position] == row; ++row) {
+            ++own.position;
+        }
+    }
+    return {};
+}
+
 // Marks replaced and deleted positions in the segments. Also checks that rows and segments agree:
 // each location in the row table must exist in a segment.
 Status Load::mark_old_deleted() {
     uint64_t current = 0;
     for (uint32_t vector = 0; vector < state_->vectors.size(); ++vector) {
         for (index::SegmentView& segment : state_->vectors[vector].all) {
-            std::vector<uint32_t> rows(segment.length);
-            GRAPE_TRY(segment.data->rows(0, rows));
-            for (uint32_t position = 0; position < segment.length; ++position) {
-                GRAPE_TRY(meet(rows[position]));
-                if (state_->rows.location(rows[position], vector) !=
-                    snapshot::Location{segment.data->id(), position}) {
-                    segment.deleted.set(position, writer_);
-                }
-            }
+            GRAPE_TRY(mark_old_deleted(vector, segment));
             current += segment.current();
         }
     }
     uint64_t claimed = 0;
-    for (uint32_t row = 0; row < state_->rows.high(); ++row) {
-        for (uint32_t vector = 0; vector < collection_.vectors(); ++vector) {
-            claimed += state_->rows.location(row, vector).none() ? 0 : 1;
+    const snapshot::RowTable& rows = state_->rows;
+    for (uint32_t vector = 0; vector < collection_.vectors(); ++vector) {
+        for (uint32_t row = 0; row < rows.high();) {
+            const uint32_t run =
+                rows.location(row, vector).none() ? 0 : rows.run_length(row, vector);
+            claimed += run;
+            row += std::max(run, 1u);
         }
     }
     if (claimed == current) return {};

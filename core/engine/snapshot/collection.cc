@@ -59,6 +59,13 @@ void decode_settings(const std::string& stored, request::CollectionConfig& confi
     if (const base::JsonValue* recall = settings.find("recall"); recall && recall->is_number()) {
         config.recall = static_cast<float>(std::clamp(recall->as_real(), 0.0, 1.0));
     }
+    const base::JsonValue* const index = settings.find("vector_index");
+    for (size_t i = 0; i < std::size(request::kVectorIndexNames); ++i) {
+        if (index != nullptr && index->is(base::JsonKind::string) &&
+            index->as_string() == request::kVectorIndexNames[i]) {
+            config.vector_index = static_cast<request::VectorIndex>(i);
+        }
+    }
     for (request::VectorParams& each : config.vectors) {
         each.in_object = each.name.empty() && settings.find(kInObject) != nullptr;
     }
@@ -102,6 +109,12 @@ std::string encode_settings(const request::CollectionConfig& config) {
     });
     if (config.recall)
         out.members().emplace_back("recall", base::JsonValue::of_real(*config.recall));
+    if (config.vector_index.value_or(request::VectorIndex::automatic) !=
+        request::VectorIndex::automatic) {
+        const std::string name(
+            request::kVectorIndexNames[static_cast<size_t>(*config.vector_index)]);
+        out.members().emplace_back("vector_index", base::JsonValue::of_string(name));
+    }
     for (const request::VectorParams& each : config.vectors) {
         if (each.in_object) out.members().emplace_back(kInObject, base::JsonValue::of(true));
     }
@@ -137,6 +150,7 @@ base::Status Collection::read_settings() {
         graphs_[*find_vector(each.name)] = {packing_of(each, given), graph_scope_of(each, given)};
     }
     recall_ = given.recall.value_or(0);
+    vector_index_ = given.vector_index.value_or(request::VectorIndex::automatic);
     if (given.optimizers_config) {
         indexing_threshold_kib_ = number_in(&*given.optimizers_config, "indexing_threshold");
     }

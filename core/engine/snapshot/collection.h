@@ -64,6 +64,7 @@ class Collection {
     GraphScope graph_scope(uint32_t vector) const { return graphs_[vector].scope; }
     // The recall that searches should reach; 0: the default.
     float recall() const { return recall_; }
+    request::VectorIndex vector_index() const { return vector_index_; }
     // `indexing_threshold` of `optimizers_config`.
     std::optional<uint64_t> indexing_threshold_kib() const { return indexing_threshold_kib_; }
     // Whether the vector has the cosine distance, and `stored` is or contains a zero vector.
@@ -94,6 +95,7 @@ class Collection {
     std::vector<Field> fields_;
     std::vector<GraphSettings> graphs_;  // by vector
     float recall_ = 0;
+    request::VectorIndex vector_index_ = request::VectorIndex::automatic;
     std::optional<uint64_t> indexing_threshold_kib_;
     std::unique_ptr<const request::StrictMode> strict_mode_;
 };

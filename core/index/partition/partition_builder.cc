@@ -46,8 +46,14 @@ PartitionBuilder::PartitionBuilder(std::span<const SegmentView> segments, const 
       space_(shape),
       layout_{shape.dim, space_.bits()},
       options_(std::move(options)),
-      workers_(options_.threads),
       base_(std::move(old)) {}
+
+graph::Workers& PartitionBuilder::workers() {
+    if (const uint32_t wanted = options_.threads(); wanted != threads_ || !workers_) {
+        workers_.emplace(threads_ = wanted);
+    }
+    return *workers_;
+}
 
 Status PartitionBuilder::visit(VersionRange range, const Visit& visit, bool in_files) const {
     for (const SegmentView& segment : segments_) {
@@ -163,7 +169,7 @@ Status PartitionBuilder::cluster(uint64_t count) {
         return {};
     };
     GRAPE_ASSIGN(centres_, find_centres(space_, wanted, static_cast<uint32_t>(sources.size()), read,
-                                        workers_, options_.stop));
+                                        workers(), options_.stop));
     return {};
 }
 
@@ -197,12 +203,13 @@ Status PartitionBuilder::encode(VersionRange slice, std::vector<uint8_t>& entrie
     entries.resize(static_cast<size_t>(size) * entry_bytes);
     order.resize(static_cast<size_t>(size));
     std::deque<Assigner> assigners;
-    while (assigners.size() < workers_.count()) assigners.emplace_back(space_, centres_);
     std::vector<uint8_t> vectors;
     std::vector<uint32_t> rows;
     size_t first = 0;
     const auto encode_read = [&]() -> Status {
-        GRAPE_TRY(workers_.run(rows.size(), options_.stop, [&](size_t i, size_t worker) {
+        graph::Workers& all = workers();
+        while (assigners.size() < all.count()) assigners.emplace_back(space_, centres_);
+        GRAPE_TRY(all.run(rows.size(), options_.stop, [&](size_t i, size_t worker) {
             const uint64_t partition = assigners[worker].encode(
                 &vectors[i * row_bytes], rows[i], &entries[(first + i) * entry_bytes]);
             order[first + i] = partition << 32 | (first + i);
@@ -294,14 +301,22 @@ Result<ReachCurve> PartitionBuilder::measure(const PartitionIndex& index,
     return measure_reach(index, find, rows[0], rows[1], options_.stop);
 }
 
-Status mark_partitioned(const PartitionIndex& index, std::span<SegmentView> segments) {
+Status mark_partitioned(const PartitionIndex& index, std::span<SegmentView> segments,
+                        const std::function<uint64_t(const SegmentView&)>& newest) {
+    const VersionRange versions = index.facts().versions;
     const uint64_t writer = base::next_writer();
     for (SegmentView& segment : segments) {
         segment.partitioned = {};
         segment.deleted_partitioned = 0;
         if (!segment.data->in_file() || segment.unindexed() == 0) continue;
+        if (newest && versions.after == 0 && newest(segment) <= versions.last &&
+            segment.indexed.empty()) {
+            for (uint32_t at = 0; at < segment.length; ++at) segment.partitioned.set(at, writer);
+            segment.deleted_partitioned = segment.deleted.count();
+            continue;
+        }
         GRAPE_TRY(for_each_current(segment, [&](uint32_t position, const VectorEntry& entry) {
-            if (index.facts().versions.has(entry.version) && !segment.indexed.test(position)) {
+            if (versions.has(entry.version) && !segment.indexed.test(position)) {
                 segment.partitioned.set(position, writer);
             }
             return Status();

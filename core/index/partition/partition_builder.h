@@ -15,8 +15,8 @@ namespace grape::index::partition {
 
 struct PartitionOptions {
     uint32_t vector_id = 0;
-    uint32_t rows_high = 0;  // all rows are less
-    uint32_t threads = 1;
+    uint32_t rows_high = 0;                                 // all rows are less
+    std::function<uint32_t()> threads = [] { return 1u; };  // may change during the build
     uint64_t memory_bytes = 0;
     bool erases = false;         // whether deleted vectors must leave no trace
     std::function<bool()> stop;  // if it returns true, calls end with Code::cancelled
@@ -48,6 +48,7 @@ class PartitionBuilder {
     base::Status visit(VersionRange range, const Visit& visit, bool in_files = true) const;
     base::Result<uint64_t> count(VersionRange range) const;
     base::Result<std::vector<Source>> sample(VersionRange range, uint64_t size) const;
+    graph::Workers& workers();
     base::Status choose_range();
     base::Result<bool> can_extend(uint64_t all) const;
     base::Status cluster(uint64_t count);
@@ -61,7 +62,8 @@ class PartitionBuilder {
     const Space space_;
     const ListLayout layout_;
     const PartitionOptions options_;
-    graph::Workers workers_;
+    std::optional<graph::Workers> workers_;
+    uint32_t threads_ = 0;
     std::shared_ptr<const PartitionIndex> base_;
     VersionRange range_, slice_;  // of all vectors, and of the last slice
     PartitionFacts facts_;
@@ -69,7 +71,9 @@ class PartitionBuilder {
     uint64_t done_ = 0, total_ = 0;  // new vectors
 };
 
-// Marks the current positions in files that the index has and the graph lacks.
-base::Status mark_partitioned(const PartitionIndex& index, std::span<SegmentView> segments);
+// Marks the current positions in files that the index has and the graph lacks. `newest` may give
+// for each segment a version that none of its vectors exceeds, which can save reading them all.
+base::Status mark_partitioned(const PartitionIndex& index, std::span<SegmentView> segments,
+                              const std::function<uint64_t(const SegmentView&)>& newest = {});
 
 }  // namespace grape::index::partition

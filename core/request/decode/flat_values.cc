@@ -186,6 +186,11 @@ Status read(const FlatField& value, const Place& place, UpdateMode& out) {
     return {};
 }
 
+Status read(const FlatField& value, const Place& place, VectorIndex& out) {
+    using enum VectorIndex;
+    return read_enum(value, place, {automatic, graph, partitions}, out);
+}
+
 Status read(const FlatField& value, const Place& place, PointId& out) {
     GRAPE_ASSIGN(out, read_id(&table_of<fb::PointId>(value), place.at, place.context));
     return {};

@@ -137,6 +137,13 @@ Status read(const Json& value, const Place& place, UpdateMode& out) {
     return {};
 }
 
+Status read(const Json& value, const Place& place, VectorIndex& out) {
+    const auto& [automatic, graph, partitions] = kVectorIndexNames;
+    GRAPE_ASSIGN(const size_t index, read_word(value, place.at, {automatic, graph, partitions}));
+    out = static_cast<VectorIndex>(index);
+    return {};
+}
+
 Status read(const Json& value, const Place& place, PointId& out) {
     if (value.is(JsonKind::string)) {
         GRAPE_ASSIGN(out, PointId::from_text(value.as_string(), place.at.text()));

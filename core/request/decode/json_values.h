@@ -20,6 +20,7 @@ base::Status read(const Json& value, const Place& place, vector::Distance& out);
 base::Status read(const Json& value, const Place& place, vector::Datatype& out);
 base::Status read(const Json& value, const Place& place, storage::Placement& out);
 base::Status read(const Json& value, const Place& place, UpdateMode& out);
+base::Status read(const Json& value, const Place& place, VectorIndex& out);
 base::Status read(const Json& value, const Place& place, payload::PointId& out);
 base::Status read(const Json& value, const Place& place, std::vector<payload::PointId>& out);
 base::Status read(const Json& value, const Place& place, std::vector<VectorParams>& out);

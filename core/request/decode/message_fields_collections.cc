@@ -41,6 +41,7 @@ constexpr Field kCollectionConfig[] = {
     field<&CollectionConfig::qdrant_settings, as::Object>("", 9),
     field<&CollectionConfig::change_feed_commits>("change_feed_commits", 10),
     field<&CollectionConfig::recall>("recall", 11),
+    field<&CollectionConfig::vector_index>("vector_index", 12),
 };
 constexpr Field kCreateCollection[] = {
     field<&CreateCollection::collection, as::CollectionName>("collection_name", 0,
@@ -75,6 +76,7 @@ constexpr Field kUpdateCollection[] = {
     field<&UpdateCollection::qdrant_settings, as::Object>("", 9),
     field<&UpdateCollection::change_feed_commits>("change_feed_commits", 10),
     field<&UpdateCollection::recall>("recall", 11),
+    field<&UpdateCollection::vector_index>("vector_index", 12),
 };
 constexpr Field kDeleteCollection[] = {
     field<&DeleteCollection::collection, as::CollectionName>("collection_name", 0,

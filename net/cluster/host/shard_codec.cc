@@ -19,6 +19,7 @@ GRAPE_ENUM_FORM(request::Durability, full, none);
 GRAPE_ENUM_FORM(request::Fusion::Kind, rrf, dbsf);
 GRAPE_ENUM_FORM(request::Recommend::Strategy, average_vector, sum_scores);
 GRAPE_ENUM_FORM(request::UpdateMode, upsert, update_only);
+GRAPE_ENUM_FORM(request::VectorIndex, automatic, partitions);
 GRAPE_ENUM_FORM(request::WithPayload::Kind, none, exclude);
 GRAPE_ENUM_FORM(request::WithVectors::Kind, none, some);
 GRAPE_ENUM_FORM(storage::Placement, cached, cold);

@@ -15,6 +15,11 @@ def create_makes_database_and_collection(folder):
     assert grape(folder, "create", "db", "d", "-d", 3, "--json").json() == {"created": "d"}
     grape(folder, "create", "other", "c", "-d", 3, "--recall", 2, code=2, text="--recall")
     grape(folder, "create", "other", "c", "-d", 3, "--recall", 0.9)
+    grape(folder, "create", "other", "p", "-d", 3, "--vector-index", "tree", code=2, text="--vector-index")
+    grape(folder, "create", "other", "p", "-d", 3, "--vector-index", "partitions")
+    grape(folder, "export", "other", "p", "p.jsonl")
+    grape(folder, "import", "other", "q", "p.jsonl", "--create")
+    assert grape(folder, "info", "other", "q", "--json").json()["config"]["vector_index"] == "partitions"
     assert '"recall":0.9' in grape(folder, "info", "other", "c", "--json").out
     names = [c["name"] for c in grape(folder, "info", "db", "--json").json()["collections"]]
     assert names == ["c", "d"]

@@ -100,6 +100,12 @@ support::Exit run_create(const syntax::Arguments& arguments, support::Output& ou
             throw arguments.wrong("--recall: must be above 0, and at most 1");
         members += ",\"recall\":" + std::to_string(*recall);
     }
+    if (arguments.has("vector-index")) {
+        const std::string index = arguments.text("vector-index");
+        if (index != "automatic" && index != "graph" && index != "partitions")
+            throw arguments.wrong("--vector-index: must be automatic, graph or partitions");
+        members += ",\"vector_index\":" + support::quote(index);
+    }
     Session session(arguments, requests::Access::create);
     session.request(request_text("create_collection", collection, members));
     session.close();

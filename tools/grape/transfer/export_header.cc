@@ -18,18 +18,27 @@ std::string indexes_json(const support::Json& schema) {
     return json + "}";
 }
 
+// The settings that a collection has only if they were set, each after a comma.
+std::string optional_members(const support::Json& object) {
+    std::string out;
+    for (const std::string_view name : {"recall", "vector_index"}) {
+        if (const std::optional<support::Json> value = object.find(name)) {
+            out += support::cat(",", support::quote(name), ":", value->raw());
+        }
+    }
+    return out;
+}
+
 }  // namespace
 
 std::string export_header(const support::Json& info, uint64_t points) {
     const support::Json config = info["config"], params = config["params"];
-    const std::optional<support::Json> recall = config.find("recall");
     return support::cat("{\"grape_export\":", kVersion, ",\"points\":", std::to_string(points),
                         ",\"vectors\":", params["vectors"].raw(),
                         ",\"sparse_vectors\":", params["sparse_vectors"].raw(),
                         ",\"quantization_config\":", config["quantization_config"].raw(),
                         ",\"metadata\":", config["metadata"].raw(),
-                        ",\"ttl_field\":", config["ttl_field"].raw(),
-                        recall ? support::cat(",\"recall\":", recall->raw()) : "",
+                        ",\"ttl_field\":", config["ttl_field"].raw(), optional_members(config),
                         ",\"indexes\":", indexes_json(info["payload_schema"]), "}");
 }
 
@@ -51,9 +60,7 @@ std::optional<ExportHeader> read_export_header(const input::ObjectReader& lines,
         header.collection.members += support::cat(header.collection.members.empty() ? "" : ",",
                                                   support::quote(name), ":", object[name].raw());
     }
-    if (const std::optional<support::Json> recall = object.find("recall")) {
-        header.collection.members += support::cat(",\"recall\":", recall->raw());
-    }
+    header.collection.members += optional_members(object);
     for (const auto& [field, settings] : object["indexes"].members()) {
         header.collection.indexes.emplace_back(field, settings.raw());
     }

@@ -102,6 +102,37 @@ func (v Placement) String() string {
 	return "Placement(" + strconv.FormatInt(int64(v), 10) + ")"
 }
 
+// / The index of dense vectors. With AUTOMATIC, it is a graph if that fits into memory.
+type VectorIndex byte
+
+const (
+	VectorIndexUNSET      VectorIndex = 0
+	VectorIndexAUTOMATIC  VectorIndex = 1
+	VectorIndexGRAPH      VectorIndex = 2
+	VectorIndexPARTITIONS VectorIndex = 3
+)
+
+var EnumNamesVectorIndex = map[VectorIndex]string{
+	VectorIndexUNSET:      "UNSET",
+	VectorIndexAUTOMATIC:  "AUTOMATIC",
+	VectorIndexGRAPH:      "GRAPH",
+	VectorIndexPARTITIONS: "PARTITIONS",
+}
+
+var EnumValuesVectorIndex = map[string]VectorIndex{
+	"UNSET":      VectorIndexUNSET,
+	"AUTOMATIC":  VectorIndexAUTOMATIC,
+	"GRAPH":      VectorIndexGRAPH,
+	"PARTITIONS": VectorIndexPARTITIONS,
+}
+
+func (v VectorIndex) String() string {
+	if s, ok := EnumNamesVectorIndex[v]; ok {
+		return s
+	}
+	return "VectorIndex(" + strconv.FormatInt(int64(v), 10) + ")"
+}
+
 // / When a write is on disk: FULL before the reply, GROUP some milliseconds after it, NONE when the
 // / operating system writes it.
 type Durability byte
@@ -818,8 +849,22 @@ func (rcv *CollectionConfig) MutateRecall(n float32) bool {
 	return rcv._tab.MutateFloat32Slot(26, n)
 }
 
+// / the index of dense vectors; missing: `"automatic"`, a graph if it fits into memory
+func (rcv *CollectionConfig) VectorIndex() VectorIndex {
+	o := flatbuffers.UOffsetT(rcv._tab.Offset(28))
+	if o != 0 {
+		return VectorIndex(rcv._tab.GetByte(o + rcv._tab.Pos))
+	}
+	return 0
+}
+
+// / the index of dense vectors; missing: `"automatic"`, a graph if it fits into memory
+func (rcv *CollectionConfig) MutateVectorIndex(n VectorIndex) bool {
+	return rcv._tab.MutateByteSlot(28, byte(n))
+}
+
 func CollectionConfigStart(builder *flatbuffers.Builder) {
-	builder.StartObject(12)
+	builder.StartObject(13)
 }
 func CollectionConfigAddVectors(builder *flatbuffers.Builder, vectors flatbuffers.UOffsetT) {
 	builder.PrependUOffsetTSlot(0, flatbuffers.UOffsetT(vectors), 0)
@@ -863,6 +908,9 @@ func CollectionConfigAddChangeFeedCommits(builder *flatbuffers.Builder, changeFe
 func CollectionConfigAddRecall(builder *flatbuffers.Builder, recall float32) {
 	builder.PrependFloat32(recall)
 	builder.Slot(11)
+}
+func CollectionConfigAddVectorIndex(builder *flatbuffers.Builder, vectorIndex VectorIndex) {
+	builder.PrependByteSlot(12, byte(vectorIndex), 0)
 }
 func CollectionConfigEnd(builder *flatbuffers.Builder) flatbuffers.UOffsetT {
 	return builder.EndObject()

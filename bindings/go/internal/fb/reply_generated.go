@@ -2932,8 +2932,44 @@ func (rcv *DatabaseInfoReply) MutateGraphVectorsLinked(n uint64) bool {
 	return rcv._tab.MutateUint64Slot(54, n)
 }
 
+func (rcv *DatabaseInfoReply) CacheBytes() uint64 {
+	o := flatbuffers.UOffsetT(rcv._tab.Offset(56))
+	if o != 0 {
+		return rcv._tab.GetUint64(o + rcv._tab.Pos)
+	}
+	return 0
+}
+
+func (rcv *DatabaseInfoReply) MutateCacheBytes(n uint64) bool {
+	return rcv._tab.MutateUint64Slot(56, n)
+}
+
+func (rcv *DatabaseInfoReply) CacheHits() uint64 {
+	o := flatbuffers.UOffsetT(rcv._tab.Offset(58))
+	if o != 0 {
+		return rcv._tab.GetUint64(o + rcv._tab.Pos)
+	}
+	return 0
+}
+
+func (rcv *DatabaseInfoReply) MutateCacheHits(n uint64) bool {
+	return rcv._tab.MutateUint64Slot(58, n)
+}
+
+func (rcv *DatabaseInfoReply) CacheMisses() uint64 {
+	o := flatbuffers.UOffsetT(rcv._tab.Offset(60))
+	if o != 0 {
+		return rcv._tab.GetUint64(o + rcv._tab.Pos)
+	}
+	return 0
+}
+
+func (rcv *DatabaseInfoReply) MutateCacheMisses(n uint64) bool {
+	return rcv._tab.MutateUint64Slot(60, n)
+}
+
 func DatabaseInfoReplyStart(builder *flatbuffers.Builder) {
-	builder.StartObject(26)
+	builder.StartObject(29)
 }
 func DatabaseInfoReplyAddVersion(builder *flatbuffers.Builder, version flatbuffers.UOffsetT) {
 	builder.PrependUOffsetTSlot(0, flatbuffers.UOffsetT(version), 0)
@@ -3012,6 +3048,15 @@ func DatabaseInfoReplyAddGraphVectors(builder *flatbuffers.Builder, graphVectors
 }
 func DatabaseInfoReplyAddGraphVectorsLinked(builder *flatbuffers.Builder, graphVectorsLinked uint64) {
 	builder.PrependUint64Slot(25, graphVectorsLinked, 0)
+}
+func DatabaseInfoReplyAddCacheBytes(builder *flatbuffers.Builder, cacheBytes uint64) {
+	builder.PrependUint64Slot(26, cacheBytes, 0)
+}
+func DatabaseInfoReplyAddCacheHits(builder *flatbuffers.Builder, cacheHits uint64) {
+	builder.PrependUint64Slot(27, cacheHits, 0)
+}
+func DatabaseInfoReplyAddCacheMisses(builder *flatbuffers.Builder, cacheMisses uint64) {
+	builder.PrependUint64Slot(28, cacheMisses, 0)
 }
 func DatabaseInfoReplyEnd(builder *flatbuffers.Builder) flatbuffers.UOffsetT {
 	return builder.EndObject()

@@ -312,6 +312,100 @@ impl<'a> flatbuffers::Verifiable for Placement {
 
 impl flatbuffers::SimpleToVerifyInSlice for Placement {}
 #[deprecated(since = "2.0.0", note = "Use associated constants instead. This will no longer be generated in 2021.")]
+pub const ENUM_MIN_VECTOR_INDEX: u8 = 0;
+#[deprecated(since = "2.0.0", note = "Use associated constants instead. This will no longer be generated in 2021.")]
+pub const ENUM_MAX_VECTOR_INDEX: u8 = 3;
+#[deprecated(since = "2.0.0", note = "Use associated constants instead. This will no longer be generated in 2021.")]
+#[allow(non_camel_case_types)]
+pub const ENUM_VALUES_VECTOR_INDEX: [VectorIndex; 4] = [
+  VectorIndex::UNSET,
+  VectorIndex::AUTOMATIC,
+  VectorIndex::GRAPH,
+  VectorIndex::PARTITIONS,
+];
+
+/// The index of dense vectors. With AUTOMATIC, it is a graph if that fits into memory.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Default)]
+#[repr(transparent)]
+pub struct VectorIndex(pub u8);
+#[allow(non_upper_case_globals)]
+impl VectorIndex {
+  pub const UNSET: Self = Self(0);
+  pub const AUTOMATIC: Self = Self(1);
+  pub const GRAPH: Self = Self(2);
+  pub const PARTITIONS: Self = Self(3);
+
+  pub const ENUM_MIN: u8 = 0;
+  pub const ENUM_MAX: u8 = 3;
+  pub const ENUM_VALUES: &'static [Self] = &[
+    Self::UNSET,
+    Self::AUTOMATIC,
+    Self::GRAPH,
+    Self::PARTITIONS,
+  ];
+  /// Returns the variant's name or "" if unknown.
+  pub fn variant_name(self) -> Option<&'static str> {
+    match self {
+      Self::UNSET => Some("UNSET"),
+      Self::AUTOMATIC => Some("AUTOMATIC"),
+      Self::GRAPH => Some("GRAPH"),
+      Self::PARTITIONS => Some("PARTITIONS"),
+      _ => None,
+    }
+  }
+}
+impl core::fmt::Debug for VectorIndex {
+  fn fmt(&self, f: &mut core::fmt::Formatter) -> core::fmt::Result {
+    if let Some(name) = self.variant_name() {
+      f.write_str(name)
+    } else {
+      f.write_fmt(format_args!("<UNKNOWN {:?}>", self.0))
+    }
+  }
+}
+impl<'a> flatbuffers::Follow<'a> for VectorIndex {
+  type Inner = Self;
+  #[inline]
+  unsafe fn follow(buf: &'a [u8], loc: usize) -> Self::Inner {
+    let b = flatbuffers::read_scalar_at::<u8>(buf, loc);
+    Self(b)
+  }
+}
+
+impl flatbuffers::Push for VectorIndex {
+    type Output = VectorIndex;
+    #[inline]
+    unsafe fn push(&self, dst: &mut [u8], _written_len: usize) {
+        flatbuffers::emplace_scalar::<u8>(dst, self.0);
+    }
+}
+
+impl flatbuffers::EndianScalar for VectorIndex {
+  type Scalar = u8;
+  #[inline]
+  fn to_little_endian(self) -> u8 {
+    self.0.to_le()
+  }
+  #[inline]
+  #[allow(clippy::wrong_self_convention)]
+  fn from_little_endian(v: u8) -> Self {
+    let b = u8::from_le(v);
+    Self(b)
+  }
+}
+
+impl<'a> flatbuffers::Verifiable for VectorIndex {
+  #[inline]
+  fn run_verifier(
+    v: &mut flatbuffers::Verifier, pos: usize
+  ) -> Result<(), flatbuffers::InvalidFlatbuffer> {
+    use self::flatbuffers::Verifiable;
+    u8::run_verifier(v, pos)
+  }
+}
+
+impl flatbuffers::SimpleToVerifyInSlice for VectorIndex {}
+#[deprecated(since = "2.0.0", note = "Use associated constants instead. This will no longer be generated in 2021.")]
 pub const ENUM_MIN_DURABILITY: u8 = 0;
 #[deprecated(since = "2.0.0", note = "Use associated constants instead. This will no longer be generated in 2021.")]
 pub const ENUM_MAX_DURABILITY: u8 = 3;
@@ -1470,6 +1564,7 @@ impl<'a> CollectionConfig<'a> {
   pub const VT_QDRANT_SETTINGS: flatbuffers::VOffsetT = 22;
   pub const VT_CHANGE_FEED_COMMITS: flatbuffers::VOffsetT = 24;
   pub const VT_RECALL: flatbuffers::VOffsetT = 26;
+  pub const VT_VECTOR_INDEX: flatbuffers::VOffsetT = 28;
 
   #[inline]
   pub unsafe fn init_from_table(table: flatbuffers::Table<'a>) -> Self {
@@ -1493,6 +1588,7 @@ impl<'a> CollectionConfig<'a> {
     if let Some(x) = args.sparse_vectors { builder.add_sparse_vectors(x); }
     if let Some(x) = args.metadata { builder.add_metadata(x); }
     if let Some(x) = args.vectors { builder.add_vectors(x); }
+    builder.add_vector_index(args.vector_index);
     builder.finish()
   }
 
@@ -1593,6 +1689,14 @@ impl<'a> CollectionConfig<'a> {
     // which contains a valid value in this slot
     unsafe { self._tab.get::<f32>(CollectionConfig::VT_RECALL, None)}
   }
+  /// the index of dense vectors; missing: `"automatic"`, a graph if it fits into memory
+  #[inline]
+  pub fn vector_index(&self) -> VectorIndex {
+    // Safety:
+    // Created from valid Table for this object
+    // which contains a valid value in this slot
+    unsafe { self._tab.get::<VectorIndex>(CollectionConfig::VT_VECTOR_INDEX, Some(VectorIndex::UNSET)).unwrap()}
+  }
 }
 
 impl flatbuffers::Verifiable for CollectionConfig<'_> {
@@ -1614,6 +1718,7 @@ impl flatbuffers::Verifiable for CollectionConfig<'_> {
      .visit_field::<flatbuffers::ForwardsUOffset<&str>>("qdrant_settings", Self::VT_QDRANT_SETTINGS, false)?
      .visit_field::<u32>("change_feed_commits", Self::VT_CHANGE_FEED_COMMITS, false)?
      .visit_field::<f32>("recall", Self::VT_RECALL, false)?
+     .visit_field::<VectorIndex>("vector_index", Self::VT_VECTOR_INDEX, false)?
      .finish();
     Ok(())
   }
@@ -1631,6 +1736,7 @@ pub struct CollectionConfigArgs<'a> {
     pub qdrant_settings: Option<flatbuffers::WIPOffset<&'a str>>,
     pub change_feed_commits: u32,
     pub recall: Option<f32>,
+    pub vector_index: VectorIndex,
 }
 impl<'a> Default for CollectionConfigArgs<'a> {
   #[inline]
@@ -1648,6 +1754,7 @@ impl<'a> Default for CollectionConfigArgs<'a> {
       qdrant_settings: None,
       change_feed_commits: 0,
       recall: None,
+      vector_index: VectorIndex::UNSET,
     }
   }
 }
@@ -1706,6 +1813,10 @@ impl<'a: 'b, 'b> CollectionConfigBuilder<'a, 'b> {
     self.fbb_.push_slot_always::<f32>(CollectionConfig::VT_RECALL, recall);
   }
   #[inline]
+  pub fn add_vector_index(&mut self, vector_index: VectorIndex) {
+    self.fbb_.push_slot::<VectorIndex>(CollectionConfig::VT_VECTOR_INDEX, vector_index, VectorIndex::UNSET);
+  }
+  #[inline]
   pub fn new(_fbb: &'b mut flatbuffers::FlatBufferBuilder<'a>) -> CollectionConfigBuilder<'a, 'b> {
     let start = _fbb.start_table();
     CollectionConfigBuilder {
@@ -1735,6 +1846,7 @@ impl core::fmt::Debug for CollectionConfig<'_> {
       ds.field("qdrant_settings", &self.qdrant_settings());
       ds.field("change_feed_commits", &self.change_feed_commits());
       ds.field("recall", &self.recall());
+      ds.field("vector_index", &self.vector_index());
       ds.finish()
   }
 }
@@ -5344,6 +5456,9 @@ impl<'a> DatabaseInfoReply<'a> {
   pub const VT_VECTORS_LINKED: flatbuffers::VOffsetT = 50;
   pub const VT_GRAPH_VECTORS: flatbuffers::VOffsetT = 52;
   pub const VT_GRAPH_VECTORS_LINKED: flatbuffers::VOffsetT = 54;
+  pub const VT_CACHE_BYTES: flatbuffers::VOffsetT = 56;
+  pub const VT_CACHE_HITS: flatbuffers::VOffsetT = 58;
+  pub const VT_CACHE_MISSES: flatbuffers::VOffsetT = 60;
 
   #[inline]
   pub unsafe fn init_from_table(table: flatbuffers::Table<'a>) -> Self {
@@ -5355,6 +5470,9 @@ impl<'a> DatabaseInfoReply<'a> {
     args: &'args DatabaseInfoReplyArgs<'args>
   ) -> flatbuffers::WIPOffset<DatabaseInfoReply<'bldr>> {
     let mut builder = DatabaseInfoReplyBuilder::new(_fbb);
+    builder.add_cache_misses(args.cache_misses);
+    builder.add_cache_hits(args.cache_hits);
+    builder.add_cache_bytes(args.cache_bytes);
     builder.add_graph_vectors_linked(args.graph_vectors_linked);
     builder.add_graph_vectors(args.graph_vectors);
     builder.add_vectors_linked(args.vectors_linked);
@@ -5567,6 +5685,27 @@ impl<'a> DatabaseInfoReply<'a> {
     // which contains a valid value in this slot
     unsafe { self._tab.get::<u64>(DatabaseInfoReply::VT_GRAPH_VECTORS_LINKED, Some(0)).unwrap()}
   }
+  #[inline]
+  pub fn cache_bytes(&self) -> u64 {
+    // Safety:
+    // Created from valid Table for this object
+    // which contains a valid value in this slot
+    unsafe { self._tab.get::<u64>(DatabaseInfoReply::VT_CACHE_BYTES, Some(0)).unwrap()}
+  }
+  #[inline]
+  pub fn cache_hits(&self) -> u64 {
+    // Safety:
+    // Created from valid Table for this object
+    // which contains a valid value in this slot
+    unsafe { self._tab.get::<u64>(DatabaseInfoReply::VT_CACHE_HITS, Some(0)).unwrap()}
+  }
+  #[inline]
+  pub fn cache_misses(&self) -> u64 {
+    // Safety:
+    // Created from valid Table for this object
+    // which contains a valid value in this slot
+    unsafe { self._tab.get::<u64>(DatabaseInfoReply::VT_CACHE_MISSES, Some(0)).unwrap()}
+  }
 }
 
 impl flatbuffers::Verifiable for DatabaseInfoReply<'_> {
@@ -5602,6 +5741,9 @@ impl flatbuffers::Verifiable for DatabaseInfoReply<'_> {
      .visit_field::<u64>("vectors_linked", Self::VT_VECTORS_LINKED, false)?
      .visit_field::<u64>("graph_vectors", Self::VT_GRAPH_VECTORS, false)?
      .visit_field::<u64>("graph_vectors_linked", Self::VT_GRAPH_VECTORS_LINKED, false)?
+     .visit_field::<u64>("cache_bytes", Self::VT_CACHE_BYTES, false)?
+     .visit_field::<u64>("cache_hits", Self::VT_CACHE_HITS, false)?
+     .visit_field::<u64>("cache_misses", Self::VT_CACHE_MISSES, false)?
      .finish();
     Ok(())
   }
@@ -5633,6 +5775,9 @@ pub struct DatabaseInfoReplyArgs<'a> {
     pub vectors_linked: u64,
     pub graph_vectors: u64,
     pub graph_vectors_linked: u64,
+    pub cache_bytes: u64,
+    pub cache_hits: u64,
+    pub cache_misses: u64,
 }
 impl<'a> Default for DatabaseInfoReplyArgs<'a> {
   #[inline]
@@ -5664,6 +5809,9 @@ impl<'a> Default for DatabaseInfoReplyArgs<'a> {
       vectors_linked: 0,
       graph_vectors: 0,
       graph_vectors_linked: 0,
+      cache_bytes: 0,
+      cache_hits: 0,
+      cache_misses: 0,
     }
   }
 }
@@ -5778,6 +5926,18 @@ impl<'a: 'b, 'b> DatabaseInfoReplyBuilder<'a, 'b> {
     self.fbb_.push_slot::<u64>(DatabaseInfoReply::VT_GRAPH_VECTORS_LINKED, graph_vectors_linked, 0);
   }
   #[inline]
+  pub fn add_cache_bytes(&mut self, cache_bytes: u64) {
+    self.fbb_.push_slot::<u64>(DatabaseInfoReply::VT_CACHE_BYTES, cache_bytes, 0);
+  }
+  #[inline]
+  pub fn add_cache_hits(&mut self, cache_hits: u64) {
+    self.fbb_.push_slot::<u64>(DatabaseInfoReply::VT_CACHE_HITS, cache_hits, 0);
+  }
+  #[inline]
+  pub fn add_cache_misses(&mut self, cache_misses: u64) {
+    self.fbb_.push_slot::<u64>(DatabaseInfoReply::VT_CACHE_MISSES, cache_misses, 0);
+  }
+  #[inline]
   pub fn new(_fbb: &'b mut flatbuffers::FlatBufferBuilder<'a>) -> DatabaseInfoReplyBuilder<'a, 'b> {
     let start = _fbb.start_table();
     DatabaseInfoReplyBuilder {
@@ -5821,6 +5981,9 @@ impl core::fmt::Debug for DatabaseInfoReply<'_> {
       ds.field("vectors_linked", &self.vectors_linked());
       ds.field("graph_vectors", &self.graph_vectors());
       ds.field("graph_vectors_linked", &self.graph_vectors_linked());
+      ds.field("cache_bytes", &self.cache_bytes());
+      ds.field("cache_hits", &self.cache_hits());
+      ds.field("cache_misses", &self.cache_misses());
       ds.finish()
   }
 }

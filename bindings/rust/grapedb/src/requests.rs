@@ -100,6 +100,27 @@ impl Encode for UpdateMode {
     }
 }
 
+/// The index of dense vectors. With `Automatic`, it is a graph if that fits into memory.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum VectorIndex {
+    /// `automatic`
+    Automatic,
+    /// `graph`
+    Graph,
+    /// `partitions`
+    Partitions,
+}
+
+impl Encode for VectorIndex {
+    fn encode(&self, out: &mut Message) {
+        out.value(match self {
+            Self::Automatic => "automatic",
+            Self::Graph => "graph",
+            Self::Partitions => "partitions",
+        });
+    }
+}
+
 /// Settings of vectors.
 #[derive(Clone, Debug)]
 pub struct VectorParams {
@@ -212,6 +233,7 @@ pub struct CreateCollection {
     pub(crate) strict_mode_config: Option<Json>,
     pub(crate) change_feed_commits: Option<u64>,
     pub(crate) recall: Option<f64>,
+    pub(crate) vector_index: Option<VectorIndex>,
     pub(crate) if_not_exists: Option<bool>,
 }
 
@@ -228,6 +250,7 @@ impl Members for CreateCollection {
         out.member("strict_mode_config", &self.strict_mode_config);
         out.member("change_feed_commits", &self.change_feed_commits);
         out.member("recall", &self.recall);
+        out.member("vector_index", &self.vector_index);
         out.member("if_not_exists", &self.if_not_exists);
     }
 }
@@ -298,6 +321,12 @@ impl<T> Call<'_, CreateCollection, T> {
     /// about 0.99.
     pub fn recall(mut self, value: f64) -> Self {
         self.request.recall = Some(value);
+        self
+    }
+
+    /// The index of dense vectors. Default: `"automatic"`, a graph if it fits into memory.
+    pub fn vector_index(mut self, value: VectorIndex) -> Self {
+        self.request.vector_index = Some(value);
         self
     }
 
@@ -379,6 +408,7 @@ pub struct UpdateCollection {
     pub(crate) strict_mode_config: Option<Json>,
     pub(crate) change_feed_commits: Option<u64>,
     pub(crate) recall: Option<f64>,
+    pub(crate) vector_index: Option<VectorIndex>,
 }
 
 impl Members for UpdateCollection {
@@ -393,6 +423,7 @@ impl Members for UpdateCollection {
         out.member("strict_mode_config", &self.strict_mode_config);
         out.member("change_feed_commits", &self.change_feed_commits);
         out.member("recall", &self.recall);
+        out.member("vector_index", &self.vector_index);
     }
 }
 
@@ -454,6 +485,12 @@ impl<T> Call<'_, UpdateCollection, T> {
     /// Another `recall`; 0: the default. Default: unchanged.
     pub fn recall(mut self, value: f64) -> Self {
         self.request.recall = Some(value);
+        self
+    }
+
+    /// Another `vector_index`. Default: unchanged.
+    pub fn vector_index(mut self, value: VectorIndex) -> Self {
+        self.request.vector_index = Some(value);
         self
     }
 }

@@ -97,6 +97,33 @@ TEST_F(Partitioned, collections_change_their_index_with_the_memory) {
     }
 }
 
+TEST_F(Partitioned, the_setting_overrides_the_choice_and_an_index_always_answers) {
+    for (const bool has_graphs : {true, false}) {
+        TestDatabase database(base::cat(path(), int{has_graphs}), sizes_for_partitions(has_graphs),
+                              true);
+        fill(database);
+        for (const std::string index : {"partitions", "graph", "partitions", "graph"}) {
+            database.run(
+                base::cat(R"({"update_collection": {"collection_name": "a", "vector_index": ")",
+                          index, "\"}}"));
+            EXPECT_TRUE(test::wait_until([&] {
+                EXPECT_EQ(about(database).indexed_vectors, 4000u);
+                return (layout(database) == "partitions") == (index == "partitions");
+            }));
+            database.reopen();
+            EXPECT_EQ(status(database), "green");
+            expect_right(database);
+        }
+    }
+}
+
+TEST_F(Partitioned, need_no_flush_by_the_user) {
+    TestDatabase database(path(), sizes_for_partitions(false), true);
+    make(database);
+    put(database, 0, 1000);
+    EXPECT_TRUE(test::wait_until([&] { return about(database).indexed_vectors == 1000; }));
+}
+
 TEST_F(Partitioned, damage_is_repaired_wherever_it_is) {
     dim = 64;
     TestDatabase database(path(), sizes_for_partitions(false), true);

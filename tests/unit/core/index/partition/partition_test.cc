@@ -38,7 +38,13 @@ class World {
             return base::Result(base::Bytes(vectors.at(i), shape.row_bytes()));
         });
         segment = {*VectorFile::open(finish(*out), *location, shape, 1), count, {}};
-        options = {3, count, 1, 64u << 20, false, [] { return false; }, [](uint64_t, uint64_t) {}};
+        options = {3,
+                   count,
+                   [] { return 1u; },
+                   64u << 20,
+                   false,
+                   [] { return false; },
+                   [](uint64_t, uint64_t) {}};
     }
 
     std::unique_ptr<storage::BlobWriter> create() {
@@ -198,7 +204,7 @@ TEST(Partitions, find_results_beyond_filtered_and_deleted_vectors) {
 TEST(Partitions, do_not_depend_on_threads_and_are_complete_in_slices) {
     World one(make_vectors(graph_shape(16), 9000, 3)), three(one.vectors);
     one.options.memory_bytes = three.options.memory_bytes = 200'000;
-    three.options.threads = 3;
+    three.options.threads = [calls = 0u]() mutable { return ++calls % 3 + 1; };
     EXPECT_GT(one.build(), 3);
     three.build();
     EXPECT_TRUE(one.content() == three.content());

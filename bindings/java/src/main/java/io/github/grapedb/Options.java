@@ -204,6 +204,13 @@ public final class Options {
             return this;
         }
 
+        /** The index of dense vectors. Default: {@code "automatic"}, a graph if it fits into
+         *  memory. */
+        public CreateCollection vectorIndex(VectorIndex value) {
+            set("vector_index", value);
+            return this;
+        }
+
         /** Succeed if the collection exists with the same vectors. Default: {@code false}. */
         public CreateCollection ifNotExists(boolean value) {
             set("if_not_exists", value);
@@ -370,6 +377,12 @@ public final class Options {
         /** Another {@code recall}; 0: the default. Default: unchanged. */
         public UpdateCollection recall(double value) {
             set("recall", value);
+            return this;
+        }
+
+        /** Another {@code vector_index}. Default: unchanged. */
+        public UpdateCollection vectorIndex(VectorIndex value) {
+            set("vector_index", value);
             return this;
         }
 
