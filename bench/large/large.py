@@ -3,8 +3,8 @@
 
 Each engine imports the points and builds its index. A new process then searches with default settings and with
 rising efforts: with the files in the system's cache (`cached`), and after evicting them before each search
-(`evicted`). Eviction does not affect the memory of an engine, such as its own cache. The recall is that of all
-queries, of which `evicted` uses the first ones. Times of searches are medians of the wall-clock time.
+(`evicted`). `cached` repeats the queries, so an engine's own cache helps. For `evicted`, the engine is opened
+again and gets the first queries once. The recall is that of all queries. Times are medians of the wall-clock time.
 
 Engines are configured for the given memory, but nothing enforces it. Peaks are above the level of the process
 before it opened the database. Resident memory includes the pages of mapped files, and anonymous memory does not.
@@ -95,6 +95,9 @@ def search(setup: Setup, folder: Path) -> Row:
         if effort and searches[-1]["recall"] >= RECALL_MAX:
             break
     for point in searches:
+        engine.close()
+        engine = kind(setup, False)
+        engine.search(data.queries[-1], point["effort"], None)  # engines may load their index at the first search
         point["evicted"] = timed(engine, data.queries[:EVICTED_QUERIES], point["effort"], setup.folder)
         report(setup, "search", {key: point[key] for key in ("effort", "recall", "evicted")})
     engine.close()
