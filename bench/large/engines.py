@@ -16,14 +16,14 @@ Effort = dict[str, int]
 
 EF_VALUES = (10, 14, 20, 28, 40, 56, 80, 112, 160, 224, 320, 448, 640, 896, 1280)
 PROBES = (1, 2, 4, 8, 12, 16, 24, 32, 48, 64, 96, 128, 192, 256, 384, 512, 768, 1024)
-# name: (package, module, class). A module is imported only in the process that measures its engine.
+# name: (package, file, class). A file is imported only in the process that measures its engine.
 ADAPTERS = {
-    "grape": ("grapedb", "grape_engine", "Grape"),
-    "zvec": ("zvec", "zvec_engine", "Zvec"),
-    "zvec-diskann": ("zvec", "zvec_engine", "ZvecDiskAnn"),
-    "lancedb": ("lancedb", "lancedb_engine", "LanceDb"),
-    "qdrant-edge": ("qdrant_edge", "qdrant_edge_engine", "QdrantEdge"),
-    "faiss": ("faiss", "faiss_engine", "Faiss"),
+    "grape": ("grapedb", "grape_engine.py", "Grape"),
+    "zvec": ("zvec", "zvec_engine.py", "Zvec"),
+    "zvec-diskann": ("zvec", "zvec_engine.py", "ZvecDiskAnn"),
+    "lancedb": ("lancedb", "lancedb_engine.py", "LanceDb"),
+    "qdrant-edge": ("qdrant_edge", "qdrant_edge_engine.py", "QdrantEdge"),
+    "faiss": ("faiss", "faiss_engine.py", "Faiss"),
 }
 
 
@@ -70,6 +70,6 @@ class Engine(Protocol):
 
 
 def load(name: str) -> type[Engine]:
-    _, module, attribute = ADAPTERS[name]
-    kind: type[Engine] = getattr(importlib.import_module(module), attribute)
+    _, file, attribute = ADAPTERS[name]
+    kind: type[Engine] = getattr(importlib.import_module(Path(file).stem), attribute)
     return kind

@@ -114,7 +114,9 @@ def replaced_files_are_refused_or_harmless(folder):
 
 def a_cut_file_of_cold_vectors_is_an_error(folder):
     """Other kinds of vectors are mapped, so that cutting their files raises SIGBUS."""
-    db = create_database(folder + "/db", 12000, memory="cold")
+    create_database(folder + "/db", 12000, memory="cold").close()  # empties the cache of blocks
+    db = Database(folder + "/db")
+    assert db.count("a") == 12000
     for path in files_below(folder + "/db/files"):
         os.truncate(path, 4096)
     expect("search", "CORRUPT IO", lambda: db.search("a", [3] * DIM))

@@ -21,7 +21,8 @@ def test_partitions_on_disk_are_cached_and_survive_a_backup():
     for key in (None, "passphrase:oak and ash"):
         with tempfile.TemporaryDirectory() as folder:
             with grapedb.open(f"{folder}/db", key=key, memory_bytes_max=256 << 20) as db:
-                points = db.create_collection("c", vectors={"": {"dim": 32, "memory": "cold"}}, vector_index="partitions")
+                points = db.create_collection("c", vectors={"": {"dim": 32, "memory": "cold"}},
+                                              vector_index="partitions")
                 points.upsert(np.arange(20_000, dtype="u8"), embeddings(1, 20_000))
                 db.optimize()
                 db.backup(f"{folder}/copy")

@@ -18,7 +18,7 @@ Packing packing_of(size_t code_bytes) {
 }  // namespace
 
 Sketches::Sketches(std::vector<uint8_t> mean)
-    : packer_(packing_of(mean.size()), mean.size(), mean) {}
+    : packer_{packing_of(mean.size()), mean.size(), std::move(mean)} {}
 
 size_t Sketches::record_bytes(size_t code_bytes) {
     return vector::codes::line_up(BitsPacker::packed_bytes(packing_of(code_bytes), code_bytes) +
@@ -78,7 +78,7 @@ SketchScan::SketchScan(const Sketches& sketches, base::Bytes records, const uint
         for (size_t byte = 0; byte < bytes; ++byte) {
             const float size = std::fabs(values[byte]) * per_unit;
             const auto weight =
-                static_cast<uint64_t>(std::min(static_cast<int>(size + 0.5F), kWeightMax));
+                static_cast<uint64_t>(std::min((static_cast<int>(2 * size) + 1) / 2, kWeightMax));
             const size_t place = byte % 8 * 8 + bit;
             vector::codes::BitWeights& word = weights_[byte / 8];
             word.inverted |= uint64_t{values[byte] < 0} << place;
