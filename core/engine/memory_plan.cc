@@ -29,7 +29,7 @@ base::Result<MemoryPlan> MemoryPlan::make(uint64_t memory_bytes_max, snapshot::S
                                           storage::stores::StoreOptions& store) {
     MemoryPlan plan;
     const uint64_t usable_bytes = base::system::usable_machine().memory_bytes;
-    at_most(sizes.neighbour_codes_max, usable_bytes / 4);
+    at_most(sizes.neighbour_codes_max, usable_bytes / 3);
     at_most(sizes.graph_bytes_max, usable_bytes / 2);
     at_most(sizes.partition_build_bytes_max, usable_bytes / 8);
     if (memory_bytes_max == 0) return plan;

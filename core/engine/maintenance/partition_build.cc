@@ -15,6 +15,17 @@ namespace {
 using index::partition::PartitionBuilder;
 using index::partition::PartitionIndex;
 
+// A measurement takes longer than a small extension, and searches scan the new vectors meanwhile.
+// So partitions next to a graph are measured again only at each further quarter of the vectors for
+// which their centres were made.
+bool keeps_curve(const PartitionIndex& old, const PartitionIndex& now) {
+    const index::partition::PartitionFacts &before = old.facts(), &after = now.facts();
+    const uint32_t quarter = after.clustered / 4 + 1;
+    return after.versions.after != 0 && before.clustered == after.clustered &&
+           old.count() < now.count() && now.count() > after.clustered &&
+           old.count() / quarter == now.count() / quarter;
+}
+
 class PartitionBuild {
   public:
     PartitionBuild(snapshot::Services& services, commit::CommitQueue& commit_queue,
@@ -101,8 +112,13 @@ Status PartitionBuild::enter(PartitionBuilder& builder) {
         if (segment != nullptr) place.data = segment->data.get();
         return place;
     };
-    GRAPE_ASSIGN(const index::partition::ReachCurve curve, builder.measure(*index_, find));
-    index_->set_curve(curve);
+    const std::optional<snapshot::PartitionState>& old = vector_.segments().partitions;
+    if (old && keeps_curve(*old->index, *index_)) {
+        index_->set_curve(old->index->curve());
+    } else {
+        GRAPE_ASSIGN(const index::partition::ReachCurve curve, builder.measure(*index_, find));
+        index_->set_curve(curve);
+    }
     const base::MutexLock work(work_mutex_);
     GRAPE_ASSIGN(const CurrentVector now,
                  CurrentVector::find(services_, plan_.collection, plan_.vector_id));

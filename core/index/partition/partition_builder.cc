@@ -58,6 +58,8 @@ graph::Workers& PartitionBuilder::workers() {
 Status PartitionBuilder::visit(VersionRange range, const Visit& visit, bool in_files) const {
     for (const SegmentView& segment : segments_) {
         if (segment.data->in_file() != in_files) continue;
+        // No vector of the graph is newer than `range_.after`.
+        if (range.after != 0 && range.after >= range_.after && segment.unindexed() == 0) continue;
         if (options_.stop()) return Status::make_cancelled("partitions: stopped");
         GRAPE_TRY(for_each_current(segment, [&](uint32_t position, const VectorEntry& entry) {
             return range.has(entry.version) ? visit(segment, position, entry) : Status();
