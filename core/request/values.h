@@ -1,7 +1,5 @@
 // The types of values in requests that are written by hand, because their JSON has no fixed shape
-// or because the engine uses them directly. The structs in messages.h, which is generated, consist
-// of them.
-//
+// or because the engine uses them directly. The generated structs in messages.h consist of them.
 // The empty structs in the namespace `as` are tags. The schema names them in the attribute `as`,
 // and they select how a value is read and checked (decode/json_values.h, decode/flat_values.h).
 //

@@ -36,7 +36,7 @@ class BlockCache {
     Block find(const Key& key) GRAPE_EXCLUDES(mutex_);
     // Counts neither as a hit nor as a use.
     bool has(const Key& key) const GRAPE_EXCLUDES(mutex_);
-    // Whether table pages that nobody has asked for yet would displace no others.
+    // Whether table pages that are read ahead would displace no others.
     bool has_room_for_tables() const GRAPE_EXCLUDES(mutex_);
     // Call this after a miss.
     void offer(const Key& key, Block block, size_t size_bytes) GRAPE_EXCLUDES(mutex_);
