@@ -51,7 +51,7 @@ struct GraphCosts {
 
 GraphCosts costs_of(const index::graph::GraphSegment& graph) {
     const bool in_memory = graph.memory() != nullptr;
-    const double per_code = graph.sketches() != nullptr ? 2 : 1;
+    const double per_code = graph.sketches() != nullptr ? 1.5 : 1;
     if (!graph.uses_neighbour_codes()) return {14, in_memory ? 4 * per_code : 1.0};
     return {2, in_memory ? 12 * per_code : 1.0};
 }
