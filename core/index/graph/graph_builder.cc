@@ -388,7 +388,7 @@ void GraphBuilder::adapt_ef(uint32_t searches) {
     for (const auto& each : scratch_) late_finds += each->late_finds;
     if (searches < kSearchesMin) return;
     const bool is_dot = graph_.shape.distance == vector::Distance::dot;
-    const uint32_t ef_max = options_.ef + options_.ef / (is_dot ? 3 : 1);
+    const uint32_t ef_max = options_.ef + options_.ef / (is_dot ? 10 : 1);
     if (late_finds > searches / 8) ef_ = std::min(ef_ + ef_ / 8, ef_max);
     if (late_finds < searches / 12) ef_ = std::max(ef_ - ef_ / 8, options_.ef - options_.ef / 3);
 }
