@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "core/base/bytes.h"
+#include "core/base/check.h"
 
 namespace grape::index::field {
 
@@ -46,6 +47,30 @@ void RowBitset::or_with_both(const RowBitset& a, const RowBitset& b) {
 void RowBitset::and_not(const RowBitset& other) {
     const size_t common = std::min(words_.size(), other.words_.size());
     for (size_t i = 0; i < common; ++i) words_[i] &= ~other.words_[i];
+}
+
+// The number of rows in a word is hard to predict, so the first three are written without a branch.
+std::vector<uint32_t> RowBitset::list(size_t count) const {
+    GRAPE_DCHECK(count == this->count());
+    std::vector<uint32_t> rows(count + 1);
+    uint32_t* out = rows.data();
+    for (size_t first = 0; first < words_.size(); first += kWordsAtOnce) {
+        const size_t end = std::min(first + kWordsAtOnce, words_.size());
+        if (!any_of(first, end)) continue;
+        for (size_t i = first; i < end; ++i) {
+            uint64_t word = words_[i];
+            const auto take = [&] {
+                *out = static_cast<uint32_t>(i * 64) +
+                       static_cast<uint32_t>(std::countr_zero(word | uint64_t{1} << 63));
+                out += word != 0 ? 1 : 0;
+                word &= word - 1;
+            };
+            take(), take(), take();
+            while (word != 0) take();
+        }
+    }
+    rows.pop_back();
+    return rows;
 }
 
 uint32_t RowBitset::count() const {

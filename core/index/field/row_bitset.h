@@ -46,6 +46,8 @@ class RowBitset {
     bool any() const;
     // Returns the first row in the set that is not less than `from`, or size() if there is none.
     uint32_t next(uint32_t from) const;
+    // Returns the rows in ascending order. `count` must be count().
+    std::vector<uint32_t> list(size_t count) const;
 
     template <typename Visit>
     void for_each(Visit&& visit) const {

@@ -33,6 +33,8 @@ struct BuiltGraph {
     GraphMemory projected;            // the projected code of each node
     std::vector<uint32_t> originals;  // for each copy: the position of its original in `order`
     std::unique_ptr<const packing::Sketches> sketches;  // null: the file gets none
+    AlignedBytes region_centres;                        // empty: the sketches get no regions
+    std::vector<uint8_t> regions;                       // by node
 
     vector::codes::Packing packing() const {
         return packer == nullptr ? vector::codes::Packing::none : packer->packing();

@@ -6,6 +6,7 @@
 
 #include "core/base/bytes.h"
 #include "core/index/graph/projection.h"
+#include "core/index/packing/regions.h"
 #include "core/index/packing/sketches.h"
 
 namespace grape::index::graph {
@@ -13,7 +14,7 @@ namespace {
 
 constexpr uint32_t kMagic = 0x31524747;  // "GGR1"
 constexpr uint32_t kVersion = 4, kVersionWithZeroNodes = 5, kVersionWithCopies = 6;
-constexpr uint32_t kVersionWithSketches = 7;
+constexpr uint32_t kVersionWithSketches = 7, kVersionWithRegions = 8;
 constexpr uint32_t kStoredEntryPointsMax = 4096;
 constexpr uint32_t kDegreeMaxStored = 64;
 
@@ -83,6 +84,7 @@ RecallCurve RecallCurve::decode(std::string_view bytes) {
 
 // The oldest version that can describe the graph.
 uint32_t GraphHeader::version() const {
+    if (regions != 0) return kVersionWithRegions;
     if (sketch_rows != 0) return kVersionWithSketches;
     if (copies != 0 || has_floats != 0) return kVersionWithCopies;
     return zero_nodes != 0 ? kVersionWithZeroNodes : kVersion;
@@ -97,7 +99,8 @@ bool GraphHeader::has_shape(const GraphShape& shape) const {
 bool GraphHeader::is_sane() const {
     return count > uint64_t{zero_nodes} + copies && has_floats <= 1 &&
            (has_floats == 0 || (packing == 0 && neighbours.bits == 0)) &&
-           (sketch_rows == 0 || (packing == 0 && has_floats == 0)) && count < kNoNode &&
+           (sketch_rows == 0 || (packing == 0 && has_floats == 0)) &&
+           regions <= (sketch_rows == 0 ? 0 : packing::Regions::count_max) && count < kNoNode &&
            entry_points > 0 && entry_points <= kStoredEntryPointsMax && degree > 0 &&
            degree <= kDegreeMaxStored && degree % kDegreeStep == 0 &&
            packing <= vector::codes::kPackingMax && has_sane_neighbours(*this) && defaults.ef > 0 &&
@@ -138,6 +141,9 @@ GraphLayout::GraphLayout(const GraphHeader& header, const GraphShape& shape) {
         const uint64_t record = packing::Sketches::record_bytes(shape.code_bytes());
         end = sketches + shape.code_bytes() + record * header.sketch_rows;
     }
+    regions = end;
+    if (header.regions != 0)
+        end += uint64_t{shape.code_bytes()} * header.regions + header.sketch_rows;
 }
 
 std::string encode_header(const GraphHeader& header) {
@@ -164,7 +170,8 @@ std::string encode_header(const GraphHeader& header) {
                                   header.zero_nodes,
                                   header.copies,
                                   header.has_floats,
-                                  header.sketch_rows}) {
+                                  header.sketch_rows,
+                                  header.regions}) {
         base::append_le(out, number);
     }
     out.resize(kGraphHeaderBytes, '\0');
@@ -193,6 +200,7 @@ bool decode_header(base::Bytes bytes, GraphHeader* header) {
     header->copies = in.le<uint32_t>();
     header->has_floats = in.le<uint32_t>();
     header->sketch_rows = in.le<uint32_t>();
+    header->regions = in.le<uint32_t>();
     return in.ok() && version == header->version();
 }
 

@@ -63,6 +63,7 @@ struct GraphHeader {
     uint32_t zero_nodes = 0, copies = 0;  // included in `count`
     uint32_t has_floats = 0;
     uint32_t sketch_rows = 0;  // the rows below this have sketches (packing/sketches.h)
+    uint32_t regions = 0;      // see packing/regions.h
 
     uint32_t version() const;
     uint32_t linked_nodes() const { return count - zero_nodes - copies; }
@@ -78,7 +79,7 @@ struct GraphHeader {
 struct GraphLayout {
     BlockShape block;
     uint64_t centres, entry_points, packer, rows, versions, sorted, originals, projection, roots,
-        blocks, codes, sketches, end;
+        blocks, codes, sketches, regions, end;
     uint32_t root_count;
     GraphLayout(const GraphHeader& header, const GraphShape& shape);
 };

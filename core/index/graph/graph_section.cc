@@ -6,6 +6,7 @@
 #include "core/index/graph/block_encoder.h"
 #include "core/index/graph/graph_header.h"
 #include "core/index/graph/graph_segment.h"
+#include "core/index/packing/regions.h"
 
 namespace grape::index::graph {
 
@@ -134,17 +135,22 @@ Status append_sketches(storage::BlobWriter& out, const BuiltGraph& graph, uint32
     }
     std::vector<uint8_t> record(graph.sketches->record_bytes());
     std::vector<float> scratch;
+    std::vector<uint8_t> regions;
     for (const uint32_t position : positions) {
         const uint8_t* code = nullptr;
+        regions.push_back(packing::Regions::none);
         if (position != kNoNode) {
             const uint32_t original =
                 position < linked ? position : graph.originals[position - linked];
             code = graph.blocks.code(graph.order[original]);
+            if (!graph.regions.empty()) regions.back() = graph.regions[graph.order[original]];
         }
         graph.sketches->make(code, position, record.data(), scratch);
         GRAPE_TRY(out.append(record));
     }
-    return {};
+    if (graph.regions.empty()) return {};
+    GRAPE_TRY(out.append(graph.region_centres.bytes()));
+    return out.append(regions);
 }
 
 }  // namespace
@@ -188,6 +194,9 @@ Result<SectionLocation> write_graph_section(storage::BlobWriter& out, const Buil
     header.zero_nodes = header.count - graph.blocks.shape.count - header.copies;
     header.has_floats = graph.shape.has_floats ? 1 : 0;
     header.sketch_rows = sketch_rows(graph);
+    if (header.sketch_rows != 0) {
+        header.regions = static_cast<uint32_t>(graph.region_centres.size() / header.code_bytes);
+    }
     header.entry_points = static_cast<uint32_t>(graph.entry_points.size());
     header.step = scale.step;
     header.norm_max = scale.norm_max;

@@ -87,7 +87,7 @@ Result<std::shared_ptr<GraphSegment>> GraphSegment::open(std::shared_ptr<storage
     GRAPE_TRY(segment->read_projection(location.offset + layout.projection, header));
     GRAPE_TRY(segment->read_roots(location.offset + layout.roots, layout.root_count));
     GRAPE_TRY(segment->place_memory());
-    GRAPE_TRY(segment->read_sketches(location.offset + layout.sketches, header.sketch_rows));
+    GRAPE_TRY(segment->read_sketches(location.offset + layout.sketches, header));
     return segment;
 }
 
@@ -184,7 +184,8 @@ Status GraphSegment::place_memory() {
     return {};
 }
 
-Status GraphSegment::read_sketches(uint64_t at, uint32_t rows) {
+Status GraphSegment::read_sketches(uint64_t at, const GraphHeader& header) {
+    const uint32_t rows = header.sketch_rows;
     if (rows == 0 || memory_ == nullptr) return {};
     GRAPE_ASSIGN(const storage::BlobView mean, read(at, shape_.code_bytes()));
     sketches_ = std::make_unique<packing::Sketches>(
@@ -192,11 +193,18 @@ Status GraphSegment::read_sketches(uint64_t at, uint32_t rows) {
     const size_t bytes = size_t{rows} * sketches_->record_bytes();
     sketches_at_ = at + shape_.code_bytes();
     sketch_records_ = {mean.bytes().data() + shape_.code_bytes(), bytes};
-    checked_sketches_ = std::vector<std::atomic<bool>>(rows / kSketchesPerPiece + 1);
+    checked_sketches_ = std::vector<std::atomic<bool>>((rows - 1) / kSketchesPerPiece + 1);
+    unchecked_sketches_ = checked_sketches_.size();
+    if (header.regions == 0) return {};
+    const size_t centre_bytes = shape_.code_bytes() * header.regions;
+    GRAPE_ASSIGN(const storage::BlobView regions, read(sketches_at_ + bytes, centre_bytes + rows));
+    regions_ = {shape_.code_bytes(), regions.bytes().first(centre_bytes),
+                regions.bytes().subspan(centre_bytes)};
     return {};
 }
 
 Status GraphSegment::check_sketches(std::span<const uint32_t> rows) const {
+    if (unchecked_sketches_.load(std::memory_order_acquire) == 0) return {};
     const uint64_t piece_bytes = uint64_t{kSketchesPerPiece} * sketches_->record_bytes();
     for (const uint32_t row : rows) {
         const uint32_t piece = row / kSketchesPerPiece;
@@ -206,7 +214,8 @@ Status GraphSegment::check_sketches(std::span<const uint32_t> rows) const {
         const uint64_t at = piece * piece_bytes;
         GRAPE_TRY(
             read(sketches_at_ + at, std::min(piece_bytes, sketch_records_.size() - at)).status());
-        checked_sketches_[piece].store(true, std::memory_order_release);
+        if (!checked_sketches_[piece].exchange(true, std::memory_order_acq_rel))
+            --unchecked_sketches_;
     }
     return {};
 }

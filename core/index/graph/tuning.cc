@@ -7,6 +7,7 @@
 #include "core/index/graph/neighbour_search.h"
 #include "core/index/graph/query_sample.h"
 #include "core/index/graph/workers.h"
+#include "core/index/packing/regions.h"
 
 namespace grape::index::graph {
 namespace {
@@ -175,6 +176,27 @@ std::unique_ptr<const packing::Sketches> train_sketches(const BuiltGraph& graph)
         queries[i] = codes.data() + i * bytes;
     }
     return packing::Sketches::train(bytes, graph.sample_codes(kSample), queries);
+}
+
+base::Status add_regions(BuiltGraph& graph, Workers& workers, const std::function<bool()>& stop) {
+    using packing::Regions;
+    constexpr int kRegionRounds = 6;
+    const size_t bytes = graph.shape.code_bytes();
+    const std::vector<const uint8_t*> seeds = graph.sample_codes(Regions::count_max);
+    const std::vector<const uint8_t*> sample =
+        graph.sample_codes(Regions::count_max * Regions::sample_per_region);
+    AlignedBytes& centres = graph.region_centres;
+    centres.resize(seeds.size() * bytes);
+    for (size_t i = 0; i < seeds.size(); ++i)
+        std::copy_n(seeds[i], bytes, centres.data() + i * bytes);
+    for (int round = 0; round < kRegionRounds; ++round) {
+        Regions::improve(bytes, sample, {centres.data(), centres.size()});
+    }
+    const Regions regions(bytes, centres.bytes());
+    graph.regions.resize(graph.blocks.shape.count);
+    return workers.run(graph.regions.size(), stop, [&](size_t node, size_t) {
+        graph.regions[node] = regions.nearest(graph.blocks.code(static_cast<uint32_t>(node)));
+    });
 }
 
 }  // namespace grape::index::graph

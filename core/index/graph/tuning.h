@@ -25,4 +25,7 @@ base::Result<Tuning> tune_graph(const BuiltGraph& graph, std::span<const Neighbo
 // Returns null if sketches do not suit the graph.
 std::unique_ptr<const packing::Sketches> train_sketches(const BuiltGraph& graph);
 
+// Sets the regions of a graph with sketches.
+base::Status add_regions(BuiltGraph& graph, Workers& workers, const std::function<bool()>& stop);
+
 }  // namespace grape::index::graph

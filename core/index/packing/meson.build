@@ -1,5 +1,5 @@
 packing_lib = static_library('grape_packing',
-  'bits_packer.cc', 'code_packer.cc', 'product_packer.cc', 'sketches.cc',
+  'bits_packer.cc', 'code_packer.cc', 'product_packer.cc', 'regions.cc', 'sketches.cc',
   include_directories: root_inc,
   dependencies: [base_dep, vector_dep],
   implicit_include_directories: false,

@@ -42,7 +42,8 @@ class SketchScan {
     // The least distances lie `deviations` standard deviations below the likely ones.
     SketchScan(const Sketches& sketches, base::Bytes records, const uint8_t* query_code,
                double deviations);
-    // Appends the nodes of `rows` whose least distance is at most `bound`. The rows must ascend.
+    // Appends the nodes of `rows` whose least distance is at most `bound`. Rows without a
+    // sketch must come last.
     void find(std::span<const uint32_t> rows, double bound, std::vector<Near>& out) const;
 
   private:
