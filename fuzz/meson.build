@@ -3,6 +3,7 @@
 # put inputs into corpus/.
 fuzz_gtest_dep = dependency('gtest')  # fuzz_filter uses test data from tests/unit/core/query
 fuzz_targets = {
+  'fuzz_code_index': [tenant_dep, storage_dep],
   'fuzz_filter': [query_dep, request_dep, storage_dep, fuzz_gtest_dep],
   'fuzz_flatbuffers_request': [request_dep, storage_dep],
   'fuzz_json': payload_dep,

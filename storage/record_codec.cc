@@ -194,10 +194,11 @@ Result<CollectionRecord> decode_collection(std::string_view bytes) {
 std::string encode(const SegmentRecord& in) {
     flatbuffers::FlatBufferBuilder builder;
     const auto recall = in.recall.empty() ? 0 : bytes_vector(builder, in.recall);
-    return finish(builder, record::CreateSegmentRecord(
-                               builder, in.blob.file_number, in.blob.size_bytes,
-                               in.blob.root_checksum, in.offset, in.length, in.segment_id, in.count,
-                               in.checkpoint, in.after_version, recall));
+    return finish(builder, record::CreateSegmentRecord(builder, in.blob.file_number,
+                                                       in.blob.size_bytes, in.blob.root_checksum,
+                                                       in.offset, in.length, in.segment_id,
+                                                       in.count, in.checkpoint, in.after_version,
+                                                       recall, static_cast<uint8_t>(in.role)));
 }
 
 Result<SegmentRecord> decode_segment(std::string_view bytes) {
@@ -213,6 +214,7 @@ Result<SegmentRecord> decode_segment(std::string_view bytes) {
     out.checkpoint = in->checkpoint();
     out.after_version = in->after_version();
     out.recall = text(in->recall());
+    out.role = static_cast<IndexRole>(in->role());
     return out;
 }
 

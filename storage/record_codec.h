@@ -56,6 +56,8 @@ struct CollectionRecord {
     std::string ttl_field;  // payload field with the time at which a point expires; empty: none
     uint32_t change_feed_commits = 0;  // number of commits that the change feed keeps; 0: no feed
 };
+// What a record with the index number of a graph names. The values are stored.
+enum class IndexRole : uint8_t { graph_or_partitions = 0, tenants = 1, draft = 2 };
 struct SegmentRecord {
     BlobIdentity blob;
     uint64_t offset = 0, length = 0;
@@ -64,6 +66,7 @@ struct SegmentRecord {
     uint64_t checkpoint = 0;
     uint64_t after_version = 0;
     std::string recall = {};  // of a graph; empty if it was not measured
+    IndexRole role = IndexRole::graph_or_partitions;
 };
 // Each commit that changes points of a shard creates the shard's next version. Databases that
 // applied the same changes to a shard have the same hash for each version.

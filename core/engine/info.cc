@@ -5,6 +5,7 @@
 #include "core/engine/maintenance/graph_choice.h"
 #include "core/engine/read/shard_reader.h"
 #include "core/index/partition/partition_search.h"
+#include "core/index/partition/token_search.h"
 #include "core/query/field_order.h"
 #include "core/vector/distance.h"
 
@@ -34,11 +35,12 @@ reply::CollectionInfo::GraphInfo partition_info(const index::partition::Partitio
                                                 float target) {
     reply::CollectionInfo::GraphInfo info;
     info.layout = "partitions";
-    info.method = target >= 1 ? "scan" : "partitions";
     info.codes = "quantized";
     info.file_bytes = index.blob().identity().size_bytes;
-    info.recall =
-        index::partition::measured_recall(target != 0 ? target : index::partition::kDefaultRecall);
+    if (target == 0) target = index::partition::kDefaultRecall;
+    const index::partition::TokenEffort effort = effort_for(index, target);
+    info.method = (index.is_multi() ? effort.effort == 0 : target >= 1) ? "scan" : "partitions";
+    info.recall = index.is_multi() ? effort.recall : index::partition::measured_recall(target);
     return info;
 }
 

@@ -34,12 +34,14 @@ engine_lib = static_library('grape_engine', 'backup/backup.cc', 'backup/shard_co
   'commit/staged_payloads.cc', 'read/group_search.cc', 'read/pages.cc', 'read/reply_points.cc',
   'read/reply_size.cc', 'read/plain_search.cc', 'snapshot/staged_fields.cc',
   'maintenance/background_space.cc', 'maintenance/store_compaction.cc', 'maintenance/unused_indexes.cc',
+  'maintenance/graph_draft.cc', 'maintenance/index_file.cc', 'maintenance/tenant_build.cc',
+  'recovery/index_loader.cc', 'snapshot/tenant_state.cc',
   'run_erase.cc', 'run_upgrade.cc', 'upgrade/convert.cc', 'upgrade/old_database.cc', 'upgrade/old_vectors.cc',
   cpp_args: '-DGRAPE_VERSION="@0@"'.format(meson.project_version()),
   include_directories: root_inc,
-  dependencies: [base_dep, payload_dep, vector_dep, index_dep, graph_dep, partition_dep, unindexed_dep, recall_dep, sparse_dep, query_dep, formula_dep, request_dep, reply_dep, storage_dep],
+  dependencies: [base_dep, payload_dep, vector_dep, index_dep, graph_dep, partition_dep, tenant_dep, unindexed_dep, recall_dep, sparse_dep, query_dep, formula_dep, request_dep, reply_dep, storage_dep],
   implicit_include_directories: false,
   gnu_symbol_visibility: 'hidden', pic: true,
 )
 engine_dep = declare_dependency(link_with: engine_lib, include_directories: root_inc,
-  dependencies: [base_dep, payload_dep, vector_dep, index_dep, graph_dep, partition_dep, unindexed_dep, recall_dep, sparse_dep, query_dep, formula_dep, request_dep, reply_dep, storage_dep])
+  dependencies: [base_dep, payload_dep, vector_dep, index_dep, graph_dep, partition_dep, tenant_dep, unindexed_dep, recall_dep, sparse_dep, query_dep, formula_dep, request_dep, reply_dep, storage_dep])

@@ -41,6 +41,7 @@ void load_mapped_pages(const snapshot::VectorSegments& segments) {
     }
     if (segments.graph) load(segments.graph->segment->blob());
     if (segments.partitions) load(segments.partitions->index->blob());
+    if (segments.tenants) load(segments.tenants->index->blob());
 }
 
 }  // namespace

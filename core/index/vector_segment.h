@@ -8,6 +8,7 @@
 // Thread-safe for reads.
 #pragma once
 
+#include <algorithm>
 #include <cstdint>
 #include <memory>
 #include <span>
@@ -133,6 +134,22 @@ struct SegmentView {
         return true;
     }
 };
+
+// Calls visit(position, entry) for each position that is not deleted.
+template <typename Visit>
+base::Status for_each_current(const SegmentView& segment, Visit visit) {
+    std::vector<VectorEntry> entries(std::min(segment.length, 8192u));
+    for (uint32_t first = 0; first < segment.length;) {
+        const auto part =
+            std::span(entries).first(std::min<size_t>(entries.size(), segment.length - first));
+        GRAPE_TRY(segment.data->entries(first, part));
+        for (const VectorEntry& entry : part) {
+            if (!segment.deleted.test(first)) GRAPE_TRY(visit(first, entry));
+            ++first;
+        }
+    }
+    return {};
+}
 
 // Size of blocks that fit into the L2 cache, and the number of positions to request from block()
 // for that. A segment whose vectors can have any size returns fewer vectors if they are too large.

@@ -1,7 +1,7 @@
 #include "core/query/examples.h"
 
 #include <algorithm>
-#include <cmath>
+#include <limits>
 
 #include "core/vector/convert.h"
 
@@ -62,43 +62,24 @@ Result<std::optional<Example>> example_of_row(const ShardSource& shard, const Ve
     return std::optional(std::move(out));
 }
 
-float similarity_of_score(float score, Distance distance) {
-    if (vector::higher_is_better(distance)) return score;
-    return distance == Distance::euclid ? -(score * score) : -score;
-}
-
-float score_of_similarity(float similarity, Distance distance) {
-    if (vector::higher_is_better(distance)) return similarity;
-    // Adding zero turns -0 into 0.
-    return distance == Distance::euclid ? std::sqrt(-similarity + 0.0F) : -similarity + 0.0F;
-}
-
-// Stores how similar one vector of an example is to `count` stored vectors.
-void Examples::compare_vector(const uint8_t* query, const uint8_t* stored, size_t count) {
-    const size_t row_bytes = field_.shape.dense_bytes(), dim = field_.shape.dim;
-    similarities_.resize(count);
+float Examples::compare_dense(const Example& example, base::Bytes stored) {
+    if (examples_.size() == 1 || field_.distance != Distance::euclid ||
+        field_.shape.datatype == vector::Datatype::u8) {
+        return max_sim_.similarity(example.elements, stored);
+    }
     // Scores of several examples are subtracted from each other. The square of a rounded distance
     // would be too inaccurate for that.
-    if (examples_.size() > 1 && field_.distance == Distance::euclid &&
-        field_.shape.datatype != vector::Datatype::u8) {
-        decoded_.resize(dim);
-        for (size_t i = 0; i < count; ++i) {
-            vector::decode(stored + i * row_bytes, field_.shape.datatype, decoded_);
-            similarities_[i] = -squared_distance(reinterpret_cast<const float*>(query), decoded_);
-        }
-        return;
-    }
-    kernel_(query, stored, row_bytes, count, dim, similarities_.data());
-    for (float& each : similarities_) each = similarity_of_score(each, field_.distance);
-}
-
-float Examples::compare_dense(const Example& example, base::Bytes stored) {
-    const size_t count = stored.size() / field_.shape.dense_bytes();
+    decoded_.resize(field_.shape.dim);
     float sum = 0;
     for (size_t at = 0; at < example.elements.size(); at += query_bytes(field_)) {
         if (at != 0 && stop_.is_requested()) break;
-        compare_vector(example.elements.data() + at, stored.data(), count);
-        sum += *std::max_element(similarities_.begin(), similarities_.end());
+        const auto* const token = reinterpret_cast<const float*>(&example.elements[at]);
+        float least = std::numeric_limits<float>::infinity();
+        for (size_t from = 0; from < stored.size(); from += field_.shape.dense_bytes()) {
+            vector::decode(&stored[from], field_.shape.datatype, decoded_);
+            least = std::min(least, squared_distance(token, decoded_));
+        }
+        sum -= least;
     }
     return sum;
 }

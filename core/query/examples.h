@@ -1,9 +1,6 @@
-// Examples: vectors that a query compares with the stored vectors of one name. How similar two
-// vectors are is a number that is higher for nearer vectors: the score of cosine and dot, the
-// negative square of the Euclidean distance, and the negative Manhattan distance. For
-// multi-vectors, it is the sum, over the vectors of the example, of the greatest similarity to one
-// of the row's. Two sparse vectors without a common index have similarity 0. Not thread-safe: an
-// Examples object belongs to one query.
+// Examples: vectors that a query compares with the stored vectors of one name. max_sim.h defines
+// how similar dense vectors and multi-vectors are. Two sparse vectors without a common index have
+// similarity 0. Not thread-safe: an Examples object belongs to one query.
 #pragma once
 
 #include <functional>
@@ -11,8 +8,8 @@
 #include <span>
 #include <vector>
 
+#include "core/index/max_sim.h"
 #include "core/query/shard_source.h"
-#include "core/vector/distance.h"
 #include "core/vector/sparse.h"
 
 namespace grape::query {
@@ -49,7 +46,7 @@ class Examples {
           field_(field),
           examples_(examples),
           skips_unrelated_(skips_unrelated),
-          kernel_(vector::score_block(field.shape.datatype, field.distance)),
+          max_sim_({field.shape.datatype, field.distance, field.shape.dim}, shard.stop()),
           stop_(shard.stop()) {}
 
     // Stores in out[i] how similar the row's vector is to example i. Returns false if the row has
@@ -59,19 +56,17 @@ class Examples {
   private:
     // The result is undefined once `stop_` has asked to stop.
     float compare_dense(const Example& example, base::Bytes stored);
-    void compare_vector(const uint8_t* query, const uint8_t* stored, size_t count);
 
     const ShardSource& shard_;
     const VectorField field_;
     const std::span<const Example> examples_;
     const bool skips_unrelated_;
-    const vector::ScoreBlock kernel_;
+    index::MaxSim max_sim_;
     const index::StopToken stop_;
-    std::vector<float> similarities_, decoded_;
+    std::vector<float> decoded_;
 };
 
-// Converts between the score that a search for the nearest points returns and similarity.
-float similarity_of_score(float score, vector::Distance distance);
-float score_of_similarity(float similarity, vector::Distance distance);
+using index::score_of_similarity;
+using index::similarity_of_score;
 
 }  // namespace grape::query

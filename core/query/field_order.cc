@@ -134,18 +134,27 @@ std::optional<std::string> first_key(const std::vector<std::unique_ptr<Lane>>& l
 
 }  // namespace
 
-Status visit_in_order(const FieldRows& of, bool descending, std::optional<std::string> from,
-                      const OrderedVisit& visit) {
+Status visit_values(const FieldRows& of, bool descending, std::optional<std::string> from,
+                    const ValueVisit& visit) {
     GRAPE_ASSIGN(const std::vector<std::unique_ptr<Lane>> lanes, open_lanes(of, descending, from));
     std::vector<uint32_t> rows;
-    std::vector<std::pair<payload::PointId, uint32_t>> heap;
-    const auto is_later = [](const auto& a, const auto& b) { return b.first < a.first; };
     while (const std::optional<std::string> key = first_key(lanes, descending)) {
         GRAPE_TRY(of.rows.stop().check());
         rows.clear();
         for (const auto& lane : lanes) {
             while (!lane->done() && lane->key() == *key) GRAPE_TRY(lane->take(of, rows));
         }
+        GRAPE_ASSIGN(const bool more, visit(*key, rows));
+        if (!more) break;
+    }
+    return {};
+}
+
+Status visit_in_order(const FieldRows& of, bool descending, std::optional<std::string> from,
+                      const OrderedVisit& visit) {
+    std::vector<std::pair<payload::PointId, uint32_t>> heap;
+    const auto is_later = [](const auto& a, const auto& b) { return b.first < a.first; };
+    const auto visit_rows = [&](std::string_view key, std::vector<uint32_t>& rows) -> Result<bool> {
         // Many rows can have the same key, and callers often need only the first ones.
         heap.clear();
         for (const uint32_t row : rows) heap.emplace_back(of.rows.id(row), row);
@@ -154,11 +163,12 @@ Status visit_in_order(const FieldRows& of, bool descending, std::optional<std::s
             std::pop_heap(heap.begin(), heap.end(), is_later);
             const uint32_t row = heap.back().second;
             if (std::exchange(last, row) == row) continue;
-            GRAPE_ASSIGN(const bool more, visit(row, *key));
-            if (!more) return {};
+            GRAPE_ASSIGN(const bool more, visit(row, key));
+            if (!more) return false;
         }
-    }
-    return {};
+        return true;
+    };
+    return visit_values(of, descending, std::move(from), visit_rows);
 }
 
 Result<uint64_t> count_rows_with_values(const FieldRows& of) {

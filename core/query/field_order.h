@@ -27,6 +27,13 @@ using OrderedVisit = std::function<base::Result<bool>(uint32_t row, std::string_
 base::Status visit_in_order(const FieldRows& of, bool descending, std::optional<std::string> from,
                             const OrderedVisit& visit);
 
+// The same for all rows of a value at once, unsorted and possibly repeated. `visit` may change
+// them.
+using ValueVisit =
+    std::function<base::Result<bool>(std::string_view key, std::vector<uint32_t>& rows)>;
+base::Status visit_values(const FieldRows& of, bool descending, std::optional<std::string> from,
+                          const ValueVisit& visit);
+
 // Counts the rows that have an indexed value. Rows that the index does not cover yet are left out
 // if there are too many to read their payloads quickly.
 base::Result<uint64_t> count_rows_with_values(const FieldRows& of);

@@ -7,6 +7,7 @@
 
 #include "core/index/graph/search_limits.h"
 #include "core/index/partition/partition_search.h"
+#include "core/index/tenant/tenant_search.h"
 #include "core/index/unindexed/unindexed_search.h"
 #include "core/query/row_filter.h"
 #include "core/vector/convert.h"
@@ -51,7 +52,7 @@ struct GraphCosts {
 
 GraphCosts costs_of(const index::graph::GraphSegment& graph) {
     const bool in_memory = graph.memory() != nullptr;
-    const double per_code = graph.sketches() != nullptr ? 1.5 : 1;
+    const double per_code = !graph.regions().empty() ? 2 : graph.sketches() != nullptr ? 1.5 : 1;
     if (!graph.uses_neighbour_codes()) return {14, in_memory ? 4 * per_code : 1.0};
     return {2, in_memory ? 12 * per_code : 1.0};
 }
@@ -84,11 +85,12 @@ class Search {
     // is not possible or too slow; the caller must then scan all segments.
     base::Result<bool> try_alone() {
         if (wanted() == 0) return true;
-        if (space_.is_searched != nullptr && !space_.is_searched->load(std::memory_order_relaxed) &&
-            !is_exact()) {
-            space_.is_searched->store(true, std::memory_order_relaxed);
-        }
+        if (!is_exact()) space_.note_search();
         const SearchWay first = way();
+        if (const auto tenants = plan_tenants(first)) {
+            GRAPE_ASSIGN(const bool found, try_tenants(*tenants));
+            if (found) return true;
+        }
         if (first == SearchWay::rows) {
             GRAPE_TRY(search_possible());
             return true;
@@ -104,6 +106,11 @@ class Search {
         GRAPE_TRY(search_possible());
         return true;
     }
+    SearchWay first_way() const {
+        const SearchWay other = way();
+        return plan_tenants(other) ? SearchWay::tenants : other;
+    }
+    // Without the tenant index.
     SearchWay way() const {
         if (space_.partitions != nullptr && space_.partitions->is_damaged()) return exact_way();
         if (space_.graph == nullptr) return uses_partitions() ? SearchWay::partitions : exact_way();
@@ -119,8 +126,9 @@ class Search {
         return exact_way();
     }
     std::optional<float> expected_recall() const {
-        const SearchWay first = way();
+        const SearchWay first = first_way();
         if (first == SearchWay::rows || first == SearchWay::scan) return 1.0F;
+        if (first == SearchWay::tenants) return index::partition::measured_recall(tenant_recall());
         if (first == SearchWay::partitions)
             return index::partition::measured_recall(reach_recall());
         const float measured = space_.graph->recall().recall_at(ef() != 0 ? ef() : default_ef());
@@ -177,10 +185,7 @@ class Search {
         return query_.filter != nullptr && query_.filter->count_max() * part < current_;
     }
     std::vector<uint32_t> possible_rows() const {
-        std::vector<uint32_t> rows;
-        rows.reserve(static_cast<size_t>(query_.filter->count_max()));
-        query_.filter->possible().for_each([&](uint32_t row) { rows.push_back(row); });
-        return rows;
+        return query_.filter->possible().list(static_cast<size_t>(query_.filter->count_max()));
     }
     base::Status search_possible() {
         return index::search_rows(
@@ -198,7 +203,14 @@ class Search {
     }
     uint32_t default_ef() const;
     uint32_t ef() const;
-    float reach_recall() const;
+    float reach_recall() const {
+        return space_.recall_of(query_.effort, index::partition::kDefaultRecall);
+    }
+    float tenant_recall() const {
+        return space_.recall_of(query_.effort, index::graph::RecallCurve::default_target);
+    }
+    std::optional<index::tenant::TenantSearch> plan_tenants(SearchWay other) const;
+    base::Result<bool> try_tenants(const index::tenant::TenantSearch& search);
     double expected_visits() const;
     base::Result<bool> try_partitions();
     base::Result<bool> try_graph(SearchWay way);
@@ -277,11 +289,46 @@ double Search::expected_visits() const {
     return static_cast<double>(candidates) * costs_of(*space_.graph).visits_per_kept / share;
 }
 
-// The recall for the partitions. An `ef` counts as much as in a typical graph.
-float Search::reach_recall() const {
-    const uint32_t ef = query_.effort.ef;
-    if (ef == 0) return target() != 0 ? target() : index::partition::kDefaultRecall;
-    return 1 - 1.28F / static_cast<float>(ef);
+// Returns nothing if the other way is faster.
+std::optional<index::tenant::TenantSearch> Search::plan_tenants(SearchWay other) const {
+    if (space_.tenants == nullptr || query_.filter == nullptr || matching() <= kCodesRowsMin ||
+        space_.tenants->is_damaged() || is_exact() || wanted() * 8 > matching()) {
+        return std::nullopt;
+    }
+    // In comparisons of codes.
+    constexpr uint64_t kExactCost = 32, kSketchCost = 12;
+    const bool is_cold = space_.tenants->blob().placement() == storage::Placement::cold;
+    const uint64_t row_cost = is_cold ? kColdCodesPerRow : kExactCost, rows = matching();
+    uint64_t budget = std::min(rows * row_cost, current_ * kScanPerRow) / 4 * 3;
+    if (other == SearchWay::codes) budget = rows * kSketchCost;
+    if (other == SearchWay::partitions) budget = current_ / 3;
+    if (other == SearchWay::graph) {
+        budget = static_cast<uint64_t>(expected_visits() * costs_of(*space_.graph).rows_per_visit *
+                                       static_cast<double>(is_cold ? row_cost : kSketchCost));
+    }
+    if (index::tenant::TenantSearch::cost_min(rows) > budget) return std::nullopt;
+    index::tenant::TenantSearch search(*space_.tenants, *space_.outdated_rows,
+                                       query_.filter->possible(), row_cost);
+    return search.cost() <= budget ? std::optional(std::move(search)) : std::nullopt;
+}
+
+// Returns false if the index is damaged; the heap is then empty.
+base::Result<bool> Search::try_tenants(const index::tenant::TenantSearch& search) {
+    const auto find = [this](const index::partition::Estimate& entry) {
+        return space_.place_of(entry.item, false);
+    };
+    const base::Status searched =
+        search.run(flat(), query_.filter->is_exact(), find, tenant_recall(), wanted());
+    if (!searched.ok()) {
+        if (!space_.tenants->is_damaged()) return searched;
+        if (space_.on_damage) space_.on_damage();
+        top_ = make_heap();
+        return false;
+    }
+    GRAPE_TRY(index::search_rows(
+        search.other_rows(), [this](uint32_t row) { return vector_of(row); }, space_.shape,
+        flat()));
+    return true;
 }
 
 // Searches the vectors that are not in the graph.
@@ -289,13 +336,7 @@ base::Status Search::search_unindexed() {
     const index::FlatQuery query = flat();
     if (space_.partitions != nullptr) {
         const auto find = [this](const index::partition::Estimate& entry) {
-            index::partition::Place place{.row = entry.item};
-            const index::SegmentView* const segment =
-                space_.shard.locate(space_.vector, place.row, &place.position);
-            if (segment != nullptr && segment->partitioned.test(place.position)) {
-                place.data = segment->data.get();
-            }
-            return place;
+            return space_.place_of(entry.item, true);
         };
         GRAPE_TRY(index::partition::search_partitions(*space_.partitions, query, find,
                                                       reach_recall(), wanted()));
@@ -392,13 +433,34 @@ uint64_t current_of(const SearchSpace& space) {
 
 }  // namespace
 
+index::partition::Place SearchSpace::place_of(uint32_t row, bool is_partitioned) const {
+    index::partition::Place place{.row = row};
+    const index::SegmentView* const segment = shard.locate(vector, row, &place.position);
+    if (segment != nullptr && (!is_partitioned || segment->partitioned.test(place.position))) {
+        place.data = segment->data.get();
+    }
+    return place;
+}
+
+float SearchSpace::recall_of(const Effort& effort, float otherwise) const {
+    if (effort.ef != 0) return 1 - 1.28F / static_cast<float>(effort.ef);
+    return effort.recall != 0 ? effort.recall : recall != 0 ? recall : otherwise;
+}
+
+void SearchSpace::note_search() const {
+    if (is_searched != nullptr && !is_searched->load(std::memory_order_relaxed)) {
+        is_searched->store(true, std::memory_order_relaxed);
+    }
+}
+
 std::string_view way_name(SearchWay way) {
-    constexpr std::string_view kNames[] = {"rows", "codes", "graph", "partitions", "scan"};
+    constexpr std::string_view kNames[] = {"rows",       "codes", "graph",
+                                           "partitions", "scan",  "tenants"};
     return kNames[static_cast<size_t>(way)];
 }
 
 SearchWay way_of(const SearchSpace& space, const Nearest& query) {
-    return Search(space, query, current_of(space)).way();
+    return Search(space, query, current_of(space)).first_way();
 }
 
 std::optional<float> expected_recall(const SearchSpace& space, const Nearest& query) {

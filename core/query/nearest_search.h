@@ -13,6 +13,10 @@
 
 namespace grape::index::partition {
 class PartitionIndex;
+struct Place;
+}  // namespace grape::index::partition
+namespace grape::index::tenant {
+class TenantIndex;
 }
 namespace grape::index::unindexed {
 class UnindexedVectors;
@@ -45,13 +49,23 @@ struct SearchSpace {
     // The indexes of sparse vectors. If null, all segments are scanned.
     index::sparse::SegmentIndexes* sparse = nullptr;
     float recall = 0;  // for queries that ask for none; 0: the default
+    // The index by tenant, and its outdated rows. Null if there is none.
+    const index::tenant::TenantIndex* tenants = nullptr;
+    const base::ChunkedBitset* outdated_rows = nullptr;
+
+    // Where the vector of a row is. With `is_partitioned`, only if the partitions have it.
+    index::partition::Place place_of(uint32_t row, bool is_partitioned) const;
+    // The recall that a search wants of partitions. An `ef` counts as much as in a typical graph.
+    float recall_of(const Effort& effort, float otherwise) const;
+    void note_search() const;
 };
 
 // How a query is answered. `rows` scores each row that passes the filter, `codes` first compares
 // the codes of these rows in the graph, `graph` searches the graph, `partitions` scans a part of
-// the vectors if there is no graph, and `scan` scores all vectors. If an approximate method
-// finds too few results, the query continues with another one.
-enum class SearchWay : uint8_t { rows, codes, graph, partitions, scan };
+// the vectors if there is no graph, `tenants` scans the codes of the tenants of the rows, and
+// `scan` scores all vectors. If an approximate method finds too few results, the query continues
+// with another one.
+enum class SearchWay : uint8_t { rows, codes, graph, partitions, scan, tenants };
 SearchWay way_of(const SearchSpace& space, const Nearest& query);
 std::string_view way_name(SearchWay way);
 // The recall that was measured for the effort of this query, without a filter and for ten results.

@@ -9,6 +9,7 @@
 #include "core/query/diversity.h"
 #include "core/query/example_search.h"
 #include "core/query/field_order.h"
+#include "core/query/multi_search.h"
 #include "core/query/row_filter.h"
 #include "core/query/text_ranking.h"
 
@@ -24,7 +25,7 @@ bool is_excluded(const Stage& stage, uint32_t row) {
     return std::binary_search(stage.excluded.begin(), stage.excluded.end(), row);
 }
 
-// A search of dense vectors in the whole shard, which the graph may answer.
+// A search of dense vectors or multi-vectors in the whole shard, which an index may answer.
 struct DenseSearch {
     const Stage& stage;
     const ByDistance& order;
@@ -190,10 +191,20 @@ Result<Ranking> Runner::nearest(const ByDistance& order, uint64_t limit) const {
     const float bound = stage_.score_threshold
                             ? similarity_of_score(*stage_.score_threshold, distance)
                             : -kInfinity;
-    GRAPE_ASSIGN(std::vector<Hit> hits, rank(order.field, std::span(&order.example, 1),
-                                             nearest_score(), limit, bound, true));
-    for (Hit& hit : hits) hit.score = score_of_similarity(hit.score, distance);
-    return Ranking{std::move(hits), lower};
+    std::optional<std::vector<Hit>> hits;
+    if (candidates_ == nullptr && order.field.shape.kind == VectorKind::multi) {
+        const DenseSearch search{stage_, order, limit};
+        Nearest plan = search.plan();
+        if (plan.score_threshold) plan.score_threshold = bound;
+        GRAPE_ASSIGN(hits, run_multi(source_.space(order.field.number), plan));
+        if (hits) hits = search.finish(*std::move(hits)).hits;
+    }
+    if (!hits) {
+        GRAPE_ASSIGN(hits, rank(order.field, std::span(&order.example, 1), nearest_score(), limit,
+                                bound, true));
+    }
+    for (Hit& hit : *hits) hit.score = score_of_similarity(hit.score, distance);
+    return Ranking{*std::move(hits), lower};
 }
 
 Result<StageResult> Runner::operator()(const ByDistance& order) const {
@@ -347,9 +358,10 @@ std::string_view method_of(const StageSource& source, const Stage& stage) {
     if (order != nullptr) {
         if (!stage.inputs.empty()) return "rescore";
         if (order->field.shape.kind == VectorKind::sparse) return "sparse";
-        if (order->field.shape.kind == VectorKind::multi) return "scan";
         const SearchSpace space = source.space(order->field.number);
-        return way_name(way_of(space, DenseSearch{stage, *order, stage.limit}.plan()));
+        const Nearest plan = DenseSearch{stage, *order, stage.limit}.plan();
+        if (order->field.shape.kind == VectorKind::dense) return way_name(way_of(space, plan));
+        return multi_recall(space, plan) ? "partitions" : "scan";
     }
     const auto* examples = std::get_if<ByExamples>(&stage.order);
     if (examples != nullptr && stage.inputs.empty() &&

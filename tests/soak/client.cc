@@ -196,6 +196,7 @@ engine::snapshot::Sizes tiny_sizes() {
     out.small_shard_bytes = 1;
     out.graph_vectors_min = 10;
     out.partition_vectors_min = 2;
+    out.draft_nodes_min = 8;
     out.dead_rows_min = 1;
     return out;
 }
@@ -204,6 +205,8 @@ void create_with_files(Client& client, uint64_t points) {
     client.require(request_for("create_collection", "files", kFourDimensions));
     client.require(request_for("create_field_index", "files",
                                R"("field_name": "n", "field_schema": "integer")"));
+    client.require(request_for("create_field_index", "files", R"("field_name": "tenant",
+        "field_schema": {"type": "keyword", "is_tenant": true})"));
     client.require(upsert_of("files", 0, points));
     client.require(R"({"optimize": {}})");
 }

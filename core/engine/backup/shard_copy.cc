@@ -78,23 +78,19 @@ Status Copier::copy_files() {
                 file.blob(), BlobKind::vectors, vector_id,
                 {{}, offset, length, file.id(), file.count(), state_.version.number, 0}));
         }
-        if (segments.partitions) {
-            GRAPE_TRY(copy_section(segments.partitions->index->blob(), BlobKind::graph,
-                                   storage::kGraphIndexBase + vector_id,
-                                   segments.partitions->record()));
+        const auto copy_index = [&](const storage::Blob& blob, storage::SegmentRecord record) {
+            return copy_section(blob, BlobKind::graph, storage::kGraphIndexBase + vector_id,
+                                std::move(record));
+        };
+        if (const auto& own = segments.partitions) {
+            GRAPE_TRY(copy_index(own->index->blob(), own->record()));
         }
-        if (!segments.graph) continue;
-        const index::graph::GraphSegment& graph = *segments.graph->segment;
-        const auto [offset, length] = graph.location();
-        GRAPE_TRY(copy_section(graph.blob(), BlobKind::graph, storage::kGraphIndexBase + vector_id,
-                               {{},
-                                offset,
-                                length,
-                                segments.graph->id,
-                                graph.count(),
-                                0,
-                                0,
-                                graph.recall().encode()}));
+        if (const auto& own = segments.tenants) {
+            GRAPE_TRY(copy_index(own->index->blob(), own->record()));
+        }
+        if (const auto& own = segments.graph) {
+            GRAPE_TRY(copy_index(own->segment->blob(), own->record()));
+        }
     }
     for (const snapshot::FieldSegments& field : state_.fields) {
         for (const auto& segment : field.files) {

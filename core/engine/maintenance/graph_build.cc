@@ -5,9 +5,9 @@
 
 #include "core/base/nomem.h"
 #include "core/base/system/machine.h"
-#include "core/engine/commit/segment_records.h"
+#include "core/engine/maintenance/graph_draft.h"
 #include "core/engine/maintenance/graph_vectors.h"
-#include "core/engine/maintenance/index_marks.h"
+#include "core/engine/maintenance/index_file.h"
 #include "core/engine/maintenance/partition_build.h"
 #include "core/index/graph/graph_builder.h"
 #include "core/index/graph/scale_training.h"
@@ -29,8 +29,9 @@ class GraphBuild {
           commit_queue_(commit_queue),
           work_mutex_(work_mutex),
           plan_(plan),
-          stop_([this, &stop] { return serve_searches(stop) || gives_way(); }) {}
-    ~GraphBuild();
+          must_end_(stop),
+          stop_([this] { return serve_searches(must_end_) || gives_way(); }),
+          file_(services, commit_queue, plan) {}
 
     // Returns false if there are no vectors to add. `anew`: build from scratch instead of extending
     // the old graph.
@@ -43,8 +44,8 @@ class GraphBuild {
 
   private:
     const snapshot::VectorSegments& segments() const { return shard_->vectors[vector_]; }
-    std::optional<uint32_t> vector_in(const snapshot::CollectionState* collection) const;
-    const snapshot::GraphState* extensible() const;
+    Status choose_base(const CurrentVector& vector);
+    void save_draft();
     Result<bool> suits(const index::graph::CodeScale& scale) const;
     Status create_builder();
     bool gives_way();
@@ -56,18 +57,20 @@ class GraphBuild {
     }
     bool serve_searches(const std::function<bool()>& stop);
     Result<index::graph::ScratchMaker> hold_memory(index::graph::GraphBuildOptions& options);
-    Status apply(commit::StagedCommit& staged, const IndexMarks& marks);
 
     snapshot::Services& services_;
     commit::CommitQueue& commit_queue_;
     base::Mutex& work_mutex_;
     const GraphPlan& plan_;
-    const std::function<bool()> stop_;
+    const std::function<bool()>& must_end_;
+    const std::function<bool()> stop_;  // also true if the build gives way
+    IndexFile file_;
     std::shared_ptr<const snapshot::Collection> collection_;
     std::shared_ptr<const snapshot::ShardState> shard_;
     uint64_t partitioned_ = 0;        // checkpoint of the shard at the last build of partitions
     uint32_t vector_ = 0;             // number of the vector in `collection_` and `shard_`
     index::graph::GraphShape shape_;  // with the chosen codes
+    std::optional<snapshot::GraphState> base_;  // the old graph or a draft, to extend
     std::optional<GraphVectors> vectors_;
     index::recall::ExactSample sample_;
     base::MemoryHold memory_;
@@ -75,30 +78,26 @@ class GraphBuild {
     uint64_t kept_ = 0;          // nodes taken from the old graph
     uint64_t linked_ = 0;        // other nodes
     uint64_t thread_bytes_ = 0;  // the memory of each further thread
-    uint64_t file_ = 0;
-    storage::BlobIdentity blob_;
-    index::SectionLocation location_;
     std::shared_ptr<const index::graph::GraphSegment> segment_;
-    std::set<uint64_t> old_files_;
-    bool reuses_ = false, handed_over_ = false;
+    bool reuses_ = false, has_draft_ = false;
     bool may_partition_ = true;
     bool is_late_ = false;     // too late to give way
     bool floats_fit_ = false;  // whether there is memory for a graph with codes of floats
 };
 
-GraphBuild::~GraphBuild() {
-    if (handed_over_ || file_ == 0) return;
-    segment_.reset();
-    services_.files->delete_when_unused(file_);
-}
-
-// Returns the old graph, unless the new one must be built from scratch for the sake of its links.
-const snapshot::GraphState* GraphBuild::extensible() const {
-    const std::optional<snapshot::GraphState>& old = segments().graph;
-    if (!old || needs_rebuild(*old)) return nullptr;
-    // A single node can be a zero vector; see GraphVectors::gather().
-    const uint32_t linked = old->segment->linked_nodes();
-    return linked == 1 || uint64_t{old->deleted.count()} * 5 > linked ? nullptr : &*old;
+// Takes the draft or the old graph, unless the new one must be built from scratch for the sake of
+// its links.
+Status GraphBuild::choose_base(const CurrentVector& vector) {
+    const auto has_enough_links = [](const snapshot::GraphState& graph) {
+        // A single node can be a zero vector; see GraphVectors::gather().
+        const uint32_t linked = graph.segment->linked_nodes();
+        return linked != 1 && uint64_t{graph.deleted.count()} * 3 <= linked;
+    };
+    GRAPE_ASSIGN(base_, open_graph_draft(services_, vector));
+    has_draft_ = base_ && has_enough_links(*base_);
+    if (!has_draft_) base_ = vector.segments().graph;
+    if (!has_draft_ && base_ && (is_unusable(*base_) || !has_enough_links(*base_))) base_.reset();
+    return {};
 }
 
 // Whether the scale of the old graph also describes the new vectors.
@@ -111,7 +110,7 @@ Result<bool> GraphBuild::suits(const index::graph::CodeScale& scale) const {
     if (scale.shape().has_floats) {
         if (!floats_fit_) return false;
         // The vectors that needed floats may be gone.
-        if (segments().graph->deleted.count() == 0) return true;
+        if (base_->deleted.count() == 0) return true;
         GRAPE_ASSIGN(const auto best,
                      index::recall::choose_scale(vectors_->distinct(), sample_, has_fast_layout()));
         return best.shape().has_floats;
@@ -124,6 +123,8 @@ Result<bool> GraphBuild::prepare(bool anew) {
     vectors_.reset();
     GRAPE_ASSIGN(CurrentVector now, current());
     if (now.shard == nullptr) return false;
+    base_.reset();
+    if (!anew) GRAPE_TRY(choose_base(now));
     vector_ = now.number;
     collection_ = std::move(now.collection);
     shard_ = std::move(now.shard);
@@ -135,15 +136,14 @@ Result<bool> GraphBuild::prepare(bool anew) {
                             old->segment->blob().identity().file_number,
                             " is damaged; the graph will be rebuilt"));
     }
-    const snapshot::GraphState* const extended = anew ? nullptr : extensible();
-    reuses_ = extended != nullptr;
+    reuses_ = base_.has_value();
     vectors_.emplace(segments().all, collection_->graph_shape(vector_));
-    GRAPE_TRY(vectors_->gather(extended, stop_));
+    GRAPE_TRY(vectors_->gather(reuses_ ? &*base_ : nullptr, stop_));
     if (vectors_->count() == 0) return false;
     // A graph without new vectors is only written to pack its codes differently, or to remove
     // nodes.
-    if (reuses_ && old->deleted.count() == 0 && vectors_->count() == old->segment->count() &&
-        !needs_packing(*old, *collection_, vector_)) {
+    if (reuses_ && !has_draft_ && old->deleted.count() == 0 &&
+        vectors_->count() == old->segment->count() && !needs_packing(*old, *collection_, vector_)) {
         return false;
     }
     // The sample is expensive, so it is not drawn if even the smallest graph does not fit.
@@ -155,7 +155,7 @@ Result<bool> GraphBuild::prepare(bool anew) {
     floats_fit_ = hold_memory(least).ok();
     GRAPE_ASSIGN(sample_, index::recall::draw_sample(vectors_->distinct(), stop_));
     if (reuses_) {
-        GRAPE_ASSIGN(reuses_, suits(old->segment->scale()));
+        GRAPE_ASSIGN(reuses_, suits(base_->segment->scale()));
     }
     GRAPE_TRY(create_builder());
     return true;
@@ -165,7 +165,7 @@ Status GraphBuild::create_builder() {
     index::graph::GraphBuildOptions options;
     index::graph::GraphReuse from;
     if (reuses_) {
-        from = {segments().graph->segment, segments().graph->deleted};
+        from = {base_->segment, base_->deleted};
         // The builder knows only linked nodes. write() adds the others again.
         const uint64_t writer = base::next_writer();
         for (uint32_t node = from.graph->linked_nodes(); node < from.graph->count(); ++node) {
@@ -182,6 +182,7 @@ Status GraphBuild::create_builder() {
             options = {};
         }
     }
+    base_.reset();
     GraphVectors::NewNodes nodes = vectors_->new_nodes(reuses_);
     linked_ = nodes.entries.size();
     kept_ = vectors_->distinct().size() - linked_;
@@ -290,11 +291,24 @@ void GraphBuild::use_all_cores() {
     builder_->set_threads(threads);
 }
 
+// The build also works without it.
+void GraphBuild::save_draft() {
+    const Status saved = base::catch_nomem([this]() -> Status {
+        GRAPE_ASSIGN(storage::BlobWriter* const out, file_.create());
+        GRAPE_TRY(builder_->write_draft(*out));
+        GRAPE_TRY(file_.finish());
+        return file_.enter_draft(0);
+    });
+    if (saved.ok()) return;
+    base::log_failure(services_.logger, base::LogLevel::warning, saved,
+                      "the progress of a graph build was not saved");
+}
+
 Status GraphBuild::build(GraphCounts& counts) {
-    bool is_awaited = false;
+    bool is_awaited = false, saves = false;
+    uint64_t saved = kept_;
     const index::graph::GraphProgress& progress = builder_->progress();
-    counts.building = linked_;
-    const Status built = builder_->run([&] {
+    const std::function<bool()> pauses = [&] {
         const uint64_t linked = progress.nodes_linked;
         counts.building_linked = linked - std::min(linked, kept_);
         is_late_ = is_late_ || 4 * counts.building_linked >= 3 * linked_;
@@ -302,8 +316,19 @@ Status GraphBuild::build(GraphCounts& counts) {
             is_awaited = true;
             use_all_cores();
         }
-        return stop_();
-    });
+        saves = is_draft_due(services_.sizes, saved, linked, false) && !must_end_();
+        return saves || stop_();
+    };
+    counts.building = linked_;
+    Status built = builder_->run(pauses);
+    for (; saves && built.code() == base::Code::cancelled; built = builder_->run(pauses)) {
+        save_draft();
+        saved = progress.nodes_linked;
+    }
+    if (built.code() == base::Code::cancelled && must_end_() &&
+        is_draft_due(services_.sizes, saved, progress.nodes_linked, true)) {
+        save_draft();
+    }
     counts.building = 0;
     counts.building_linked = 0;
     return built;
@@ -313,30 +338,24 @@ Status GraphBuild::write() {
     index::graph::BuiltGraph graph = builder_->take();
     vectors_->add_unlinked(graph);
     builder_.reset();
-    GRAPE_ASSIGN(const uint64_t number, services_.next_file_number());
-    GRAPE_ASSIGN(const std::unique_ptr<storage::BlobWriter> out,
-                 services_.blobs->create(number, storage::BlobKind::graph, collection_->number()));
-    GRAPE_ASSIGN(location_, index::graph::write_graph_section(*out, graph));
-    GRAPE_ASSIGN(blob_, out->finish());
-    file_ = number;
+    GRAPE_ASSIGN(storage::BlobWriter* const out, file_.create());
+    GRAPE_ASSIGN(const index::SectionLocation location,
+                 index::graph::write_graph_section(*out, graph));
+    GRAPE_TRY(file_.finish());
     GRAPE_ASSIGN(std::shared_ptr<storage::Blob> blob,
-                 services_.files->open(blob_, storage::BlobKind::graph,
-                                       collection_->vector(vector_).placement));
+                 file_.open(collection_->vector(vector_).placement));
     GRAPE_ASSIGN(const std::shared_ptr<index::graph::GraphSegment> segment,
-                 index::graph::GraphSegment::open(std::move(blob), location_, shape_));
+                 index::graph::GraphSegment::open(std::move(blob), location, shape_));
     segment_ = segment;
     // Check and map the pages now, while they are cached. Otherwise each of the first searches
     // would take 2 to 4 ms longer.
     GRAPE_TRY(segment->check_all());
-    return index::recall::measure_recall(*segment, vectors_->distinct(), sample_,
-                                         collection_->recall(), stop_);
-}
-
-// Returns the number that the vector has now. Returns nothing if it was deleted, or if `collection`
-// is null.
-std::optional<uint32_t> GraphBuild::vector_in(const snapshot::CollectionState* collection) const {
-    if (collection == nullptr) return std::nullopt;
-    return collection->collection->number_of_vector(plan_.vector_id);
+    Status measured = index::recall::measure_recall(*segment, vectors_->distinct(), sample_,
+                                                    collection_->recall(), stop_);
+    if (measured.code() == base::Code::cancelled && linked_ > services_.sizes.draft_nodes_min / 8) {
+        GRAPE_TRY(file_.enter_draft(0));
+    }
+    return measured;
 }
 
 Status GraphBuild::enter() {
@@ -351,44 +370,15 @@ Status GraphBuild::enter() {
     graph.lags = !catches_up && now.shard->version.number != shard_->version.number;
     IndexMarks marks;
     GRAPE_TRY(marks.make(services_, now, std::move(graph), std::nullopt));
-    commit::Change change;
-    change.is_commit = false;
-    change.apply = [&](commit::StagedCommit& staged) { return apply(staged, marks); };
-    GRAPE_TRY(commit_queue_.run(change));
-    if (!handed_over_) return {};
+    const auto place = [&](snapshot::VectorSegments& newest, uint32_t id,
+                           uint64_t writer) -> Status {
+        GRAPE_TRY(marks.apply(newest, id, writer));
+        if (newest.partitions && newest.partitioned() == 0) newest.delete_partitions();
+        newest.draft.reset();
+        return {};
+    };
+    GRAPE_TRY(file_.enter(place).status());
     *segments().is_searched = false;
-    for (const uint64_t file : old_files_) services_.files->delete_when_unused(file);
-    return {};
-}
-
-Status GraphBuild::apply(commit::StagedCommit& staged, const IndexMarks& marks) {
-    const snapshot::CollectionState* found = staged.state().collections.find(plan_.collection);
-    const std::optional<uint32_t> vector = vector_in(found);
-    if (!vector) return {};  // deleted meanwhile: the file is discarded
-    GRAPE_ASSIGN(commit::StagedShard * shard, staged.shard(*found));
-    snapshot::VectorSegments& now = shard->state->vectors[*vector];
-    const uint32_t id = shard->state->next_segment_id++;
-    GRAPE_TRY(marks.apply(now, id, staged.writer()));
-    if (now.partitions && now.partitioned() == 0) now.delete_partitions();
-    const uint32_t index = storage::kGraphIndexBase + plan_.vector_id;
-    old_files_.clear();
-    GRAPE_TRY(commit::remove_segment_records(staged, shard->change.shard, index, &old_files_,
-                                             [&now](const storage::SegmentRecord& record) {
-                                                 return now.partitions &&
-                                                        snapshot::PartitionState::owns(record);
-                                             }));
-    for (const uint64_t file : old_files_) staged.delete_file(file);
-    storage::SegmentRecord record;
-    record.blob = blob_;
-    record.offset = location_.offset;
-    record.length = location_.length;
-    record.segment_id = id;
-    record.count = segment_->count();
-    record.recall = segment_->recall().encode();
-    staged.batch().put(storage::segment_key(shard->change.shard, index, id),
-                       storage::encode(record));
-    staged.add_file(file_);
-    handed_over_ = true;
     return {};
 }
 

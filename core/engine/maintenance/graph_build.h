@@ -1,7 +1,8 @@
 // Builds the next graph of one named vector of a shard, from the vectors in files, and replaces the
 // old graph.
 //
-// 1. Build, from one snapshot and without a lock: from scratch, or by extending the old graph.
+// 1. Build, from one snapshot and without a lock: from scratch, or by extending the old graph
+//    or a draft (graph_draft.h).
 //    If searches need partitions of the unindexed vectors, the build pauses to make them.
 //    A sample with exact results chooses the codes before, and measures the recall afterwards.
 // 2. Mark the vectors that are nodes, and register the graph (index_marks.h).
@@ -37,8 +38,8 @@ struct GraphPlan {
     std::function<bool()> may_give_way = {};
 };
 
-// `stop` is called often. If it returns true, the build ends with Code::cancelled and changes
-// nothing. It is not an error if the collection or the vector was deleted meanwhile.
+// `stop` is called often. If it returns true, the build ends with Code::cancelled and leaves
+// at most a draft. It is not an error if the collection or the vector was deleted meanwhile.
 base::Status build_graph(snapshot::Services& services, commit::CommitQueue& commit_queue,
                          base::Mutex& work_mutex, const GraphPlan& plan,
                          const std::function<bool()>& stop, GraphCounts& counts)

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "core/engine/maintenance/graph_vectors.h"
+#include "core/index/partition/partition_builder.h"
 
 namespace grape::engine::maintenance {
 
@@ -23,6 +24,13 @@ uint64_t graph_vectors_min(const snapshot::Sizes& sizes, const snapshot::Collect
 bool can_partition(const snapshot::Collection& collection, uint32_t vector) {
     return collection.vector(vector).kind == vector::VectorKind::dense &&
            index::partition::Space::suits(collection.flat_shape(vector));
+}
+
+// Qdrant's users turn off the index of multi-vectors that only rank the results of a prefetch.
+bool has_token_index(const snapshot::Collection& collection, uint32_t vector) {
+    return collection.vector(vector).kind == vector::VectorKind::multi &&
+           index::partition::Space::suits(collection.flat_shape(vector)) &&
+           collection.graph_scope(vector) != snapshot::Collection::GraphScope::none;
 }
 
 // New vectors of a large graph get partitions.
@@ -49,9 +57,12 @@ bool has_outgrown_graphs(const snapshot::Sizes& sizes, const snapshot::Collectio
            others + (is_cold ? needed.block_bytes : 0) > sizes.graph_build_bytes_max;
 }
 
+bool is_unusable(const snapshot::GraphState& graph) {
+    return graph.segment->is_damaged() || graph.segment->recall().steps.empty();
+}
+
 bool needs_rebuild(const snapshot::GraphState& graph) {
-    return graph.segment->is_damaged() || graph.segment->recall().steps.empty() ||
-           uint64_t{graph.deleted.count()} * 5 > graph.segment->count();
+    return is_unusable(graph) || uint64_t{graph.deleted.count()} * 5 > graph.segment->count();
 }
 
 bool needs_packing(const snapshot::GraphState& graph, const snapshot::Collection& collection,
@@ -93,12 +104,19 @@ bool is_graph_replaced(const snapshot::Sizes& sizes, const snapshot::Collection&
             needs_rebuild(*segments.graph) || segments.unindexed() * 4 > segments.current());
 }
 
+bool has_only_partitions(const snapshot::Sizes& sizes, const snapshot::Collection& collection,
+                         const snapshot::VectorSegments& segments, uint32_t vector) {
+    return has_token_index(collection, vector) ||
+           has_outgrown_graphs(sizes, collection, vector, segments.current());
+}
+
 bool are_partitions_due(const snapshot::Sizes& sizes, const snapshot::Collection& collection,
                         const snapshot::ShardState& shard, uint32_t vector, uint64_t percent) {
-    if (!can_partition(collection, vector)) return false;
     const snapshot::VectorSegments& segments = shard.vectors[vector];
+    const bool is_multi = has_token_index(collection, vector);
+    if (!is_multi && !can_partition(collection, vector)) return false;
     const bool replaces = is_graph_replaced(sizes, collection, segments, vector);
-    const bool flushes = has_outgrown_graphs(sizes, collection, vector, segments.current());
+    const bool flushes = has_only_partitions(sizes, collection, segments, vector);
     uint64_t uncovered = 0;
     for (const index::SegmentView& segment : segments.all) {
         if (!segment.data->in_file() && !flushes) continue;
@@ -111,15 +129,52 @@ bool are_partitions_due(const snapshot::Sizes& sizes, const snapshot::Collection
         if (percent == 0 && (uncovered + outdated != 0 || index.facts().has_traces)) return true;
     }
     const uint64_t least = sizes.partition_vectors_min / (has_large_graph(sizes, segments) ? 2 : 1);
-    return segments.current() >= graph_vectors_min(sizes, collection, vector, percent == 0) &&
-           uncovered >= std::max(least, segments.partitioned() / 20);
+    const uint64_t width = index::partition::vectors_per_row(
+        segments.all, collection.vector_shape(vector).dense_bytes());
+    const bool is_loading = percent == kUnindexedPercentBusy && !*segments.is_searched;
+    const uint64_t part = is_multi ? (is_loading ? 4 : 64) : segments.graph ? 40 : 20;
+    return segments.current() * width >=
+               graph_vectors_min(sizes, collection, vector, percent == 0) &&
+           segments.current() >= least / 64 && uncovered * width >= least &&
+           uncovered >= segments.partitioned() / part;
+}
+
+bool needs_regrouping(const snapshot::TenantState& tenants, uint32_t field) {
+    const index::tenant::TenantIndex& index = *tenants.index;
+    return index.is_damaged() || index.facts().field != field ||
+           uint64_t{tenants.covered()} * 5 < index.entries() * 4;
+}
+
+bool are_tenants_due(const snapshot::Sizes& sizes, const snapshot::Collection& collection,
+                     const snapshot::ShardState& shard, uint32_t vector, uint64_t percent) {
+    const snapshot::Collection::Field* const field = collection.tenant_field();
+    if (field == nullptr || !can_partition(collection, vector)) return false;
+    const snapshot::VectorSegments& segments = shard.vectors[vector];
+    const uint64_t vectors = segments.current();
+    if (!segments.tenants) {
+        return vectors >= std::max(sizes.partition_vectors_min,
+                                   graph_vectors_min(sizes, collection, vector, percent == 0));
+    }
+    const snapshot::TenantState& tenants = *segments.tenants;
+    if (are_tenants_obsolete(sizes, collection, segments)) return false;
+    if (needs_regrouping(tenants, field->number)) return true;
+    if (percent == 0) {
+        return tenants.index->facts().version != shard.version.number ||
+               tenants.index->facts().grouped != tenants.index->entries();
+    }
+    // A bulk load would regroup all vectors again and again.
+    const bool is_loading = percent == kUnindexedPercentBusy && !*segments.is_searched;
+    return vectors - tenants.covered() >=
+           std::max<uint64_t>(sizes.partition_vectors_min / 4,
+                              tenants.covered() / (is_loading ? 1 : 16));
 }
 
 bool is_index_due(const snapshot::Sizes& sizes, const snapshot::Collection& collection,
                   const snapshot::ShardState& shard, uint64_t percent) {
     for (uint32_t vector = 0; vector < shard.vectors.size(); ++vector) {
         if (is_graph_due(sizes, collection, shard, vector, percent) ||
-            are_partitions_due(sizes, collection, shard, vector, percent)) {
+            are_partitions_due(sizes, collection, shard, vector, percent) ||
+            are_tenants_due(sizes, collection, shard, vector, percent)) {
             return true;
         }
     }
@@ -141,17 +196,39 @@ bool is_graph_obsolete(const snapshot::Sizes& sizes, const snapshot::Collection&
            segments.current() <= graph_vectors_min(sizes, collection, vector, true) / 2;
 }
 
-bool are_partitions_obsolete(const snapshot::Sizes& sizes,
-                             const snapshot::VectorSegments& segments) {
-    return segments.partitions && segments.outdated_entries() != 0 &&
-           segments.partitioned() <= sizes.partition_vectors_min / 4;
+bool are_partitions_obsolete(const snapshot::Sizes& sizes, const snapshot::Collection& collection,
+                             const snapshot::ShardState& shard, uint32_t vector) {
+    const snapshot::VectorSegments& segments = shard.vectors[vector];
+    if (!segments.partitions) return false;
+    const index::partition::PartitionIndex& index = *segments.partitions->index;
+    if (index.is_multi() && !has_token_index(collection, vector)) return true;
+    return segments.outdated_entries() != 0 &&
+           segments.partitioned() * (index.entries() / index.count()) <=
+               sizes.partition_vectors_min / 4;
+}
+
+bool are_tenants_obsolete(const snapshot::Sizes& sizes, const snapshot::Collection& collection,
+                          const snapshot::VectorSegments& segments) {
+    return segments.tenants && (collection.tenant_field() == nullptr ||
+                                segments.current() <= sizes.partition_vectors_min / 4);
+}
+
+bool is_draft_obsolete(const snapshot::Sizes& sizes, const snapshot::Collection& collection,
+                       const snapshot::ShardState& shard, uint32_t vector) {
+    const snapshot::VectorSegments& segments = shard.vectors[vector];
+    return segments.draft != nullptr &&
+           !(snapshot::PartitionState::owns(*segments.draft)
+                 ? is_graph_replaced(sizes, collection, segments, vector)
+                 : is_graph_due(sizes, collection, shard, vector, 0));
 }
 
 bool has_obsolete_index(const snapshot::Sizes& sizes, const snapshot::Collection& collection,
                         const snapshot::ShardState& shard) {
     for (uint32_t vector = 0; vector < shard.vectors.size(); ++vector) {
         if (is_graph_obsolete(sizes, collection, shard, vector) ||
-            are_partitions_obsolete(sizes, shard.vectors[vector])) {
+            are_partitions_obsolete(sizes, collection, shard, vector) ||
+            are_tenants_obsolete(sizes, collection, shard.vectors[vector]) ||
+            is_draft_obsolete(sizes, collection, shard, vector)) {
             return true;
         }
     }

@@ -30,12 +30,22 @@ bool has_outgrown_graphs(const snapshot::Sizes& sizes, const snapshot::Collectio
 bool is_graph_replaced(const snapshot::Sizes& sizes, const snapshot::Collection& collection,
                        const snapshot::VectorSegments& segments, uint32_t vector);
 // Whether the vectors in files that no index has are at least `partition_vectors_min` (half as many
-// next to a large graph), and a twentieth of the partitioned ones. Partitions are also due if they
-// are damaged, or a fifth of their entries is outdated. With 0 percent, one vector or entry is
-// enough for existing ones.
+// next to a large graph), and a small part of the partitioned ones. A multi-vector counts as all
+// its vectors, and new ones are due earlier once they are searched, because they have no codes.
+// Partitions are also due if they are damaged, or a fifth of their entries is outdated. With 0
+// percent, one vector or entry is enough for existing ones.
 bool are_partitions_due(const snapshot::Sizes& sizes, const snapshot::Collection& collection,
                         const snapshot::ShardState& shard, uint32_t vector, uint64_t percent);
-// Whether a graph or partitions are due for at least one named vector of the shard.
+// Whether vectors in memory are flushed for partitions, because no graph will take them.
+bool has_only_partitions(const snapshot::Sizes& sizes, const snapshot::Collection& collection,
+                         const snapshot::VectorSegments& segments, uint32_t vector);
+// Whether a field has the option `is_tenant`, there are `partition_vectors_min` vectors, and the
+// tenant index needs regrouping or lacks a sixteenth of them. With 0 percent, any change is enough.
+bool are_tenants_due(const snapshot::Sizes& sizes, const snapshot::Collection& collection,
+                     const snapshot::ShardState& shard, uint32_t vector, uint64_t percent);
+// Whether the index is damaged, is for another field, or a fifth of its entries is outdated.
+bool needs_regrouping(const snapshot::TenantState& tenants, uint32_t field);
+// Whether any index is due for at least one named vector of the shard.
 bool is_index_due(const snapshot::Sizes& sizes, const snapshot::Collection& collection,
                   const snapshot::ShardState& shard, uint64_t percent);
 
@@ -43,14 +53,21 @@ bool is_index_due(const snapshot::Sizes& sizes, const snapshot::Collection& coll
 // it is useless and a new one would be too large. With `erases`, one deleted node is enough.
 bool is_graph_obsolete(const snapshot::Sizes& sizes, const snapshot::Collection& collection,
                        const snapshot::ShardState& shard, uint32_t vector, bool erases = false);
-// Whether too few vectors remain in the partitions.
-bool are_partitions_obsolete(const snapshot::Sizes& sizes,
-                             const snapshot::VectorSegments& segments);
+// Whether too few vectors remain in the partitions, or their multi-vectors are to have no index.
+bool are_partitions_obsolete(const snapshot::Sizes& sizes, const snapshot::Collection& collection,
+                             const snapshot::ShardState& shard, uint32_t vector);
+// Whether the field is gone, or too few vectors remain.
+bool are_tenants_obsolete(const snapshot::Sizes& sizes, const snapshot::Collection& collection,
+                          const snapshot::VectorSegments& segments);
+// Whether no build would continue from the draft.
+bool is_draft_obsolete(const snapshot::Sizes& sizes, const snapshot::Collection& collection,
+                       const snapshot::ShardState& shard, uint32_t vector);
 bool has_obsolete_index(const snapshot::Sizes& sizes, const snapshot::Collection& collection,
                         const snapshot::ShardState& shard);
 
-// Whether the next graph must be built from scratch, because this one is damaged or many of its
-// nodes are deleted.
+// Whether the next graph must be built from scratch, because this one is damaged or not measured.
+bool is_unusable(const snapshot::GraphState& graph);
+// Whether it is unusable, or a fifth of its nodes is deleted.
 bool needs_rebuild(const snapshot::GraphState& graph);
 // Whether the codes of the graph are not packed as the collection asks. Floats are never packed.
 bool needs_packing(const snapshot::GraphState& graph, const snapshot::Collection& collection,

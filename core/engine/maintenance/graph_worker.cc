@@ -7,7 +7,7 @@
 #include "core/base/nomem.h"
 #include "core/engine/maintenance/index_marks.h"
 #include "core/engine/maintenance/partition_build.h"
-#include "core/engine/maintenance/unused_indexes.h"
+#include "core/engine/maintenance/tenant_build.h"
 
 namespace grape::engine::maintenance {
 
@@ -26,7 +26,16 @@ void look_for_damage(const snapshot::CollectionState& collection) {
     for (const snapshot::VectorSegments& segments : shard->vectors) {
         if (segments.graph) static_cast<void>(segments.graph->segment->verify_file());
         if (segments.partitions) static_cast<void>(segments.partitions->index->verify_file());
+        if (segments.tenants) static_cast<void>(segments.tenants->index->verify());
     }
+}
+
+bool has_drafts(const snapshot::Services& services, uint32_t collection) {
+    const std::shared_ptr<const snapshot::Snapshot> snapshot = services.snapshots.current();
+    const snapshot::CollectionState* found = snapshot->state().collections.find(collection);
+    const auto shard = found == nullptr ? nullptr : found->shard->loaded();
+    const auto has_draft = [](const auto& segments) { return segments.draft != nullptr; };
+    return shard != nullptr && std::ranges::any_of(shard->vectors, has_draft);
 }
 
 }  // namespace
@@ -167,27 +176,52 @@ Status GraphWorker::update(GraphPlan plan, uint64_t percent, const std::function
         in_files = shard->unflushed_bytes == 0;
         cleans = cleans || has_obsolete_index(services_.sizes, *found->collection, *shard);
     }
-    if (cleans) {
-        const base::MutexLock work(background_.work_mutex());
-        GRAPE_TRY(delete_unused_indexes(services_, commit_queue_, collection, percent == 0));
-    }
+    if (cleans) GRAPE_TRY(clean(collection, percent == 0 ? Cleaning::erases : Cleaning::obsolete));
     // Flush first, because a graph contains only vectors in files.
     if (!due.empty() && !in_files) GRAPE_TRY(background_.flush_collection(collection));
     Status refused;
-    for (const uint32_t vector_id : due) {
-        plan.vector_id = vector_id;
-        Status built = update_graph(plan, percent, stop);
-        // After Code::nomem, continue: the next graph may need less memory.
-        if (!built.ok() && built.code() != base::Code::nomem) return built;
-        if (refused.ok()) refused = std::move(built);
-    }
-    for (const uint32_t vector_id : all) {
-        plan.vector_id = vector_id;
-        Status built = update_partitions(plan, percent, !refused.ok(), stop);
-        if (!built.ok() && built.code() != base::Code::nomem) return built;
-        if (refused.ok()) refused = std::move(built);
-    }
+    // After Code::nomem, continue: the next index may need less memory.
+    const auto for_each = [&](std::span<const uint32_t> ids, const auto& update_one) -> Status {
+        for (const uint32_t vector_id : ids) {
+            plan.vector_id = vector_id;
+            Status built = update_one();
+            if (!built.ok() && built.code() != base::Code::nomem) return built;
+            if (refused.ok()) refused = std::move(built);
+        }
+        return {};
+    };
+    GRAPE_TRY(for_each(due, [&] { return update_graph(plan, percent, stop); }));
+    GRAPE_TRY(for_each(all, [&] { return update_partitions(plan, percent, !refused.ok(), stop); }));
+    GRAPE_TRY(for_each(all, [&] { return update_tenants(plan, percent, stop); }));
+    // A draft that no build has finished may have deleted vectors.
+    if (percent == 0 && has_drafts(services_, collection))
+        GRAPE_TRY(clean(collection, Cleaning::drafts));
     return refused;
+}
+
+Status GraphWorker::clean(uint32_t collection, Cleaning cleaning) {
+    const base::MutexLock work(background_.work_mutex());
+    return delete_unused_indexes(services_, commit_queue_, collection, cleaning);
+}
+
+Status GraphWorker::update_tenants(const GraphPlan& plan, uint64_t percent,
+                                   const std::function<bool()>& stop) {
+    bool flushes = false;
+    {
+        GRAPE_ASSIGN(const CurrentVector now,
+                     CurrentVector::find(services_, plan.collection, plan.vector_id));
+        if (now.shard == nullptr ||
+            !are_tenants_due(services_.sizes, *now.collection, *now.shard, now.number, percent)) {
+            return {};
+        }
+        // A flush also completes the payload index.
+        const auto* const field = now.shard->field(now.collection->tenant_field()->number);
+        flushes = now.shard->checkpoint != now.shard->version.number ||
+                  (field != nullptr && (field->covered_after != 0 || field->is_damaged()));
+    }
+    if (flushes) GRAPE_TRY(background_.flush_collection(plan.collection));
+    return build_tenants(services_, commit_queue_, background_.work_mutex(), plan, percent == 0,
+                         stop, counts_);
 }
 
 // The vectors may have outgrown graphs during the flush.
@@ -219,7 +253,7 @@ Status GraphWorker::update_partitions(const GraphPlan& plan, uint64_t percent, b
             return {};
         }
         flushes = now.shard->unflushed_bytes != 0 &&
-                  has_outgrown_graphs(sizes, *now.collection, now.number, now.segments().current());
+                  has_only_partitions(sizes, *now.collection, now.segments(), now.number);
     }
     if (flushes) GRAPE_TRY(background_.flush_collection(plan.collection));
     return build_partitions(services_, commit_queue_, background_.work_mutex(), plan, percent == 0,

@@ -11,6 +11,7 @@
 #include "core/base/thread.h"
 #include "core/engine/maintenance/background.h"
 #include "core/engine/maintenance/graph_build.h"
+#include "core/engine/maintenance/unused_indexes.h"
 
 namespace grape::engine::maintenance {
 
@@ -61,6 +62,9 @@ class GraphWorker final : public commit::CommitObserver {
                               const std::function<bool()>& stop);
     base::Status update_partitions(const GraphPlan& plan, uint64_t percent, bool graph_failed,
                                    const std::function<bool()>& stop);
+    base::Status update_tenants(const GraphPlan& plan, uint64_t percent,
+                                const std::function<bool()>& stop);
+    base::Status clean(uint32_t collection, Cleaning cleaning);
     void note_failure(uint32_t collection, const base::Status& failure) const;
 
     snapshot::Services& services_;

@@ -39,6 +39,15 @@ base::Result<CurrentVector> CurrentVector::find(const snapshot::Services& servic
     return CurrentVector{found->collection, std::move(shard), *number};
 }
 
+index::partition::FindPlace CurrentVector::places() const {
+    return [this](const index::partition::Estimate& entry) {
+        index::partition::Place place{.row = entry.item};
+        const auto* const segment = shard->locate(number, place.row, &place.position);
+        if (segment != nullptr) place.data = segment->data.get();
+        return place;
+    };
+}
+
 Status IndexMarks::make(snapshot::Services& services, const CurrentVector& vector,
                         std::optional<snapshot::GraphState> graph,
                         std::optional<snapshot::PartitionState> partitions, bool ends_graph) {
@@ -54,6 +63,7 @@ Status IndexMarks::make(snapshot::Services& services, const CurrentVector& vecto
     if (marked_.partitions) {
         GRAPE_TRY(index::partition::mark_partitioned(*marked_.partitions->index, marked_.all));
     }
+    if (vector.collection->vector(vector.number).kind != vector::VectorKind::dense) return {};
     marked_.codes = std::make_shared<index::unindexed::UnindexedVectors>(
         vector.collection->flat_shape(vector.number), &services.pinned_memory);
     // The first search must not pay for the vectors that arrived during the build.

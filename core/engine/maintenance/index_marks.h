@@ -7,6 +7,7 @@
 #pragma once
 
 #include "core/engine/snapshot/services.h"
+#include "core/index/partition/candidates.h"
 
 namespace grape::engine::maintenance {
 
@@ -19,6 +20,8 @@ struct CurrentVector {
     static base::Result<CurrentVector> find(const snapshot::Services& services, uint32_t collection,
                                             uint32_t vector_id);
     const snapshot::VectorSegments& segments() const { return shard->vectors[number]; }
+    // Finds the vectors of rows. This object must outlive the result.
+    index::partition::FindPlace places() const;
 };
 
 class IndexMarks {

@@ -6,6 +6,7 @@
 #pragma once
 
 #include "core/engine/maintenance/graph_build.h"
+#include "core/index/partition/partition_builder.h"
 
 namespace grape::engine::maintenance {
 
@@ -14,5 +15,10 @@ base::Status build_partitions(snapshot::Services& services, commit::CommitQueue&
                               base::Mutex& work_mutex, const GraphPlan& plan, bool erases,
                               const std::function<bool()>& stop, GraphCounts* counts)
     GRAPE_EXCLUDES(work_mutex);
+
+// The options of a build, except `rows_high` and `progress`. `memory` reserves its memory.
+base::Result<index::partition::PartitionOptions> partition_options(
+    const snapshot::Services& services, const GraphPlan& plan, const std::function<bool()>& stop,
+    base::MemoryHold& memory);
 
 }  // namespace grape::engine::maintenance

@@ -19,10 +19,7 @@ bool is_index_in_use(const commit::StagedShard& shard, uint32_t index,
     }
     if (kind != storage::IndexKind::graph) return true;
     const auto vector = shard.collection->number_of_vector(index - storage::kGraphIndexBase);
-    if (!vector) return false;
-    const snapshot::VectorSegments& segments = shard.state->vectors[*vector];
-    return snapshot::PartitionState::owns(record) ? segments.partitions.has_value()
-                                                  : segments.graph.has_value();
+    return vector && shard.state->vectors[*vector].uses(record);
 }
 
 // `files` receives the files that no record names any more.
@@ -48,7 +45,7 @@ Status remove_unused_records(commit::StagedCommit& staged, const commit::StagedS
 }  // namespace
 
 Status delete_unused_indexes(snapshot::Services& services, commit::CommitQueue& commit_queue,
-                             uint32_t collection, bool erases) {
+                             uint32_t collection, Cleaning cleaning) {
     std::set<uint64_t> files;
     commit::Change change;
     change.is_commit = false;
@@ -59,12 +56,17 @@ Status delete_unused_indexes(snapshot::Services& services, commit::CommitQueue& 
         if (found == nullptr) return {};
         GRAPE_ASSIGN(commit::StagedShard * shard, staged.shard(*found));
         for (uint32_t vector = 0; vector < shard->state->vectors.size(); ++vector) {
-            if (is_graph_obsolete(services.sizes, *shard->collection, *shard->state, vector,
-                                  erases)) {
-                shard->state->vectors[vector].delete_graph();
+            const snapshot::Sizes& sizes = services.sizes;
+            const snapshot::Collection& about = *shard->collection;
+            snapshot::ShardState& state = *shard->state;
+            snapshot::VectorSegments& segments = state.vectors[vector];
+            if (is_graph_obsolete(sizes, about, state, vector, cleaning != Cleaning::obsolete)) {
+                segments.delete_graph();
             }
-            if (are_partitions_obsolete(services.sizes, shard->state->vectors[vector])) {
-                shard->state->vectors[vector].delete_partitions();
+            if (are_partitions_obsolete(sizes, about, state, vector)) segments.delete_partitions();
+            if (are_tenants_obsolete(sizes, about, segments)) segments.tenants.reset();
+            if (cleaning == Cleaning::drafts || is_draft_obsolete(sizes, about, state, vector)) {
+                segments.draft.reset();
             }
         }
         return remove_unused_records(staged, *shard, files);

@@ -9,8 +9,12 @@
 
 namespace grape::engine::maintenance {
 
-// `erases`: see is_graph_obsolete(). It is not an error if the collection was deleted meanwhile.
+// Each deletes more than the one before: also graphs with a deleted node that no build will replace
+// (is_graph_obsolete()), and also all drafts.
+enum class Cleaning : uint8_t { obsolete, erases, drafts };
+
+// It is not an error if the collection was deleted meanwhile.
 base::Status delete_unused_indexes(snapshot::Services& services, commit::CommitQueue& commit_queue,
-                                   uint32_t collection, bool erases);
+                                   uint32_t collection, Cleaning cleaning);
 
 }  // namespace grape::engine::maintenance

@@ -4,7 +4,7 @@
 #include "core/engine/read/search_points.h"
 #include "core/engine/read/shard_reader.h"
 #include "core/query/explain_filter.h"
-#include "core/query/nearest_search.h"
+#include "core/query/multi_search.h"
 
 namespace grape::engine::read {
 
@@ -18,8 +18,8 @@ base::Status explain_search(const ShardReader& reader, const request::ExplainQue
     GRAPE_ASSIGN(const uint32_t number,
                  reader.collection().require_vector(request.using_vector, "using"));
     const vector::VectorKind kind = reader.collection().vector(number).kind;
-    if (kind != vector::VectorKind::dense) {
-        out.search = kind == vector::VectorKind::sparse ? "sparse" : "scan";
+    if (kind == vector::VectorKind::sparse) {
+        out.search = "sparse";
         return {};
     }
     query::Nearest plan;
@@ -27,9 +27,14 @@ base::Status explain_search(const ShardReader& reader, const request::ExplainQue
     plan.effort = effort_of(request.params);
     plan.filter = filter;
     const query::SearchSpace space = search_space(reader.shard(), number);
+    if (kind == vector::VectorKind::multi) {
+        out.recall = query::multi_recall(space, plan);
+        out.search = out.recall ? "partitions" : "scan";
+        return {};
+    }
     const query::SearchWay way = query::way_of(space, plan);
     out.search = query::way_name(way);
-    if (space.graph != nullptr || space.partitions != nullptr)
+    if (space.graph != nullptr || space.partitions != nullptr || space.tenants != nullptr)
         out.recall = query::expected_recall(space, plan);
     return {};
 }
@@ -90,7 +95,8 @@ Result<reply::ExplainReply> explain_query(const snapshot::Services& services, co
     } else {
         GRAPE_ASSIGN(out.stage, run_query(services, view, *reader, request));
         const std::string& method = out.stage->method;
-        if (method == "graph" || method == "codes" || method == "partitions") {
+        if (method == "graph" || method == "codes" || method == "partitions" ||
+            method == "tenants") {
             GRAPE_TRY(explain_search(*reader, request, filter.get(), out));
         }
         out.search = out.stage->method;

@@ -187,6 +187,10 @@ query::SearchSpace search_space(const snapshot::ShardSnapshot& shard, uint32_t n
         space.deleted_nodes = &segments.graph->deleted;
         space.scratch = segments.graph->scratch.get();
     }
+    if (segments.tenants) {
+        space.tenants = segments.tenants->index.get();
+        space.outdated_rows = &segments.tenants->outdated;
+    }
     // Do not use cached quantised vectors inside a transaction: it may overwrite vectors in its
     // own in-memory segment, and the cache would then be wrong.
     if (shard.published()) space.unindexed = segments.codes.get();

@@ -5,9 +5,8 @@
 
 #include "core/base/limits.h"
 #include "core/engine/recovery/field_loader.h"
+#include "core/engine/recovery/index_loader.h"
 #include "core/engine/snapshot/file_table.h"
-#include "core/index/partition/partition_builder.h"
-#include "core/index/unindexed/unindexed_search.h"
 
 namespace grape::engine::recovery {
 namespace {
@@ -45,9 +44,6 @@ class Load {
     void settle_locations();
     Status mark_old_deleted();
     Status mark_old_deleted(uint32_t vector, index::SegmentView& segment);
-    void load_indexes(bool partitions);
-    Status load_partitions(const storage::SegmentRecord& record, uint32_t vector);
-    Status load_graph(const storage::SegmentRecord& record, uint32_t vector);
     Status meet(uint32_t row);
     Status check_version(uint64_t version) const;
 
@@ -86,8 +82,7 @@ Result<std::shared_ptr<const snapshot::ShardState>> Load::run() {
     GRAPE_TRY(gather_file_entries());
     settle_locations();
     GRAPE_TRY(mark_old_deleted());
-    load_indexes(false);
-    load_indexes(true);  // their marks depend on those of the graphs
+    load_indexes(collection_, inputs_, files_, logger_, *state_);
     GRAPE_TRY(load_fields(collection_, inputs_, store_, files_, logger_, *state_));
     state_->version = inputs_.version;
     state_->unflushed_since = inputs_.first_after_checkpoint();
@@ -364,77 +359,6 @@ void Load::settle_locations() {
             rows.set_version(row, std::max(rows.own_version(row), best.version), writer_);
         }
     }
-}
-
-// Graphs and partitions are derived data. If one is damaged, searches scan its vectors until
-// background work has built a new one.
-void Load::load_indexes(bool partitions) {
-    for (const auto& [key, record] : inputs_.segments) {
-        if (storage::index_kind(key.index) != storage::IndexKind::graph) continue;
-        const auto vector = collection_.number_of_vector(key.index - storage::kGraphIndexBase);
-        if (!vector || snapshot::PartitionState::owns(record) != partitions) continue;
-        snapshot::VectorSegments& segments = state_->vectors[*vector];
-        const Status loaded =
-            partitions ? load_partitions(record, *vector) : load_graph(record, *vector);
-        if (loaded.ok()) {
-            segments.codes = std::make_shared<index::unindexed::UnindexedVectors>(
-                collection_.flat_shape(*vector), &files_.pinned_memory());
-            continue;
-        }
-        partitions ? segments.delete_partitions() : segments.delete_graph();
-        const std::string_view what = partitions ? "the partitions" : "the graph";
-        base::log(logger_, base::LogLevel::warning,
-                  base::cat("collection '", collection_.name(), "': ", what, " of vector '",
-                            collection_.vector(*vector).name, "': ", loaded.to_string(), "; ", what,
-                            " will be rebuilt"));
-    }
-}
-
-Status Load::load_partitions(const storage::SegmentRecord& record, uint32_t vector) {
-    const storage::VectorRecord& about = collection_.vector(vector);
-    const auto curve = index::partition::ReachCurve::decode(record.recall);
-    if (about.kind != vector::VectorKind::dense || !curve) {
-        return Status::make_corrupt("their record is malformed");
-    }
-    GRAPE_ASSIGN(std::shared_ptr<storage::Blob> blob,
-                 files_.open(record.blob, storage::BlobKind::graph, about.placement));
-    GRAPE_ASSIGN(auto index, index::partition::PartitionIndex::open(
-                                 std::move(blob), about.id, collection_.flat_shape(vector)));
-    index->set_curve(*curve);
-    snapshot::VectorSegments& segments = state_->vectors[vector];
-    const auto newest = [&](const index::SegmentView& segment) {
-        for (const auto& [key, each] : inputs_.segments) {
-            if (key.index == about.id && each.segment_id == segment.data->id())
-                return each.checkpoint;
-        }
-        return UINT64_MAX;
-    };
-    GRAPE_TRY(index::partition::mark_partitioned(*index, segments.all, newest));
-    if (segments.partitioned() > index->count() ||
-        index->facts().versions.last != record.checkpoint) {
-        return index->damaged("they do not match the vectors");
-    }
-    segments.partitions = {std::move(index), record.segment_id};
-    return {};
-}
-
-Status Load::load_graph(const storage::SegmentRecord& record, uint32_t vector) {
-    if (collection_.vector(vector).kind != vector::VectorKind::dense) {
-        return Status::make_corrupt("only dense vectors have graphs");
-    }
-    GRAPE_ASSIGN(
-        std::shared_ptr<storage::Blob> blob,
-        files_.open(record.blob, storage::BlobKind::graph, collection_.vector(vector).placement));
-    GRAPE_ASSIGN(std::shared_ptr<index::graph::GraphSegment> segment,
-                 index::graph::GraphSegment::open(std::move(blob), {record.offset, record.length},
-                                                  collection_.graph_shape(vector)));
-    segment->set_recall(index::graph::RecallCurve::decode(record.recall));
-    snapshot::GraphState graph = snapshot::GraphState::of(std::move(segment));
-    graph.id = record.segment_id;
-    snapshot::VectorSegments& segments = state_->vectors[vector];
-    GRAPE_TRY(snapshot::mark_indexed(graph, segments.all, state_->rows.high(), writer_));
-    segments.graph = std::move(graph);
-    return {};
 }
 
 Status Load::mark_old_deleted(uint32_t vector, index::SegmentView& segment) {

@@ -164,6 +164,12 @@ base::Status Collection::read_settings() {
     return {};
 }
 
+const Collection::Field* Collection::tenant_field() const {
+    const auto found = std::ranges::find_if(
+        fields_, [](const Field& field) { return field.schema.is_tenant.value_or(false); });
+    return found == fields_.end() ? nullptr : &*found;
+}
+
 const Collection::Field* Collection::field_of_number(uint32_t number) const {
     for (const Field& each : fields_) {
         if (each.number == number) return &each;

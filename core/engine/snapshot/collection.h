@@ -77,6 +77,8 @@ class Collection {
     // Returns the index on exactly this path, or null.
     const Field* find_field(const payload::JsonPath& path) const;
     const Field* field_of_number(uint32_t number) const;
+    // The first one with the option `is_tenant`, or null.
+    const Field* tenant_field() const;
     // Extracts the payload from a point's stored value. Fails with Code::corrupt, naming the point,
     // if the value is missing or malformed.
     base::Result<std::string_view> payload_of(const payload::PointId& id,

@@ -38,6 +38,15 @@ GraphState GraphState::of(std::shared_ptr<const index::graph::GraphSegment> grap
     return out;
 }
 
+storage::SegmentRecord GraphState::record() const {
+    return {.blob = segment->blob().identity(),
+            .offset = segment->location().offset,
+            .length = segment->location().length,
+            .segment_id = id,
+            .count = segment->count(),
+            .recall = segment->recall().encode()};
+}
+
 Status mark_indexed(GraphState& graph, std::vector<index::SegmentView>& segments,
                     uint32_t rows_high, uint64_t writer) {
     std::vector<NodeOfRow> nodes(rows_high);

@@ -11,6 +11,7 @@
 #include <vector>
 
 #include "core/index/graph/graph_search.h"
+#include "storage/record_codec.h"
 
 namespace grape::engine::snapshot {
 
@@ -25,6 +26,7 @@ struct GraphState {
 
     // Creates the state of a graph without deleted nodes.
     static GraphState of(std::shared_ptr<const index::graph::GraphSegment> graph);
+    storage::SegmentRecord record() const;
 };
 
 // Marks the positions of `segments` that the graph contains, and marks all other nodes as deleted.

@@ -51,6 +51,21 @@ uint64_t VectorSegments::outdated_entries() const {
     return entries - std::min(entries, partitioned());
 }
 
+std::vector<storage::SegmentRecord> VectorSegments::index_records() const {
+    std::vector<storage::SegmentRecord> out;
+    if (graph) out.push_back(graph->record());
+    if (partitions) out.push_back(partitions->record());
+    if (tenants) out.push_back(tenants->record());
+    if (draft != nullptr) out.push_back(*draft);
+    return out;
+}
+
+bool VectorSegments::uses(const storage::SegmentRecord& record) const {
+    const uint32_t id = record.segment_id;
+    return (graph && graph->id == id) || (partitions && partitions->id == id) ||
+           (tenants && tenants->id == id) || (draft != nullptr && draft->segment_id == id);
+}
+
 void VectorSegments::delete_graph() {
     graph.reset();
     for (index::SegmentView& segment : all) {
@@ -108,6 +123,7 @@ size_t ShardState::heap_bytes() const {
         bytes += each.sparse->heap_bytes();
         if (each.graph) bytes += each.graph->scratch->heap_bytes();
         if (each.partitions) bytes += each.partitions->index->heap_bytes();
+        if (each.tenants) bytes += each.tenants->index->heap_bytes();
         if (each.codes != nullptr) bytes += each.codes->heap_bytes();
     }
     return bytes;
@@ -139,6 +155,9 @@ void ShardState::mark_deleted(uint32_t vector, Location location, uint64_t write
     if (segment == nullptr || !segment->mark_deleted(location.position, writer)) return;
     if (segment->indexed.test(location.position))
         mark_node_deleted(vectors[vector], *segment, location.position, writer);
+    std::optional<TenantState>& tenants = vectors[vector].tenants;
+    if (tenants && !tenants->mark_deleted(*segment, location.position, writer).ok())
+        tenants.reset();
 }
 
 // If the node cannot be found, for example because its file is unreadable, drops the whole graph:

@@ -17,6 +17,7 @@
 #include "core/engine/snapshot/row_file.h"
 #include "core/engine/snapshot/row_set_cache.h"
 #include "core/engine/snapshot/row_table.h"
+#include "core/engine/snapshot/tenant_state.h"
 #include "core/index/partition/partition_index.h"
 #include "core/index/sparse/segment_indexes.h"
 #include "core/index/vector_memory_segment.h"
@@ -43,7 +44,11 @@ struct VectorSegments {
     bool last_is_open = false;  // whether the last segment accepts new vectors
     std::optional<GraphState> graph;
     std::optional<PartitionState> partitions;
-    // The codes of the other vectors; null without a graph and partitions.
+    std::optional<TenantState> tenants;
+    // The record of an unfinished graph, or of unfinished partitions that will replace the graph.
+    // The next build continues from it. May be null.
+    std::shared_ptr<const storage::SegmentRecord> draft;
+    // The codes of the other dense vectors; null without a graph and partitions.
     std::shared_ptr<index::unindexed::UnindexedVectors> codes;
     // Whether there was an approximate search since the last build. A bulk load without searches
     // needs neither codes nor partitions. Shared by all snapshots of the shard.
@@ -71,6 +76,10 @@ struct VectorSegments {
     uint64_t partitioned() const;
     // Returns the number of entries in the partitions whose vectors are gone, or in the graph.
     uint64_t outdated_entries() const;
+    // The records of its indexes and its draft. They have the index number of the graph.
+    std::vector<storage::SegmentRecord> index_records() const;
+    // Whether it has an index or a draft with the id of this record.
+    bool uses(const storage::SegmentRecord& record) const;
     // Remove an index. Searches then scan its vectors.
     void delete_graph();
     void delete_partitions();
@@ -123,7 +132,7 @@ struct ShardState {
     // Gives the shard the vectors of `after` instead of those of `before`. Vectors that are in both
     // keep their data.
     void change_vectors(const Collection& before, const Collection& after, uint64_t writer);
-    // Marks the vector at a location as deleted, in its segment and in the graph.
+    // Marks the vector at a location as deleted, in its segment and in the indexes.
     void mark_deleted(uint32_t vector, Location location, uint64_t writer);
     static void mark_node_deleted(VectorSegments& segments, const index::SegmentView& segment,
                                   uint32_t position, uint64_t writer);

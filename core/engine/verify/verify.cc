@@ -237,7 +237,12 @@ void Verifier::verify_segments(const snapshot::Collection& collection,
         const Status partitions = verify_partitions(shard.vectors[vector], shard.rows.high(), out_);
         check(partitions, base::cat(where, ": the partitions of vector '",
                                     collection.vector(vector).name, "'"));
-        if (!graph.ok() || !partitions.ok()) services_.on_damaged_graph(collection.number());
+        const Status tenants = verify_tenants(shard.vectors[vector], out_);
+        check(tenants, base::cat(where, ": the tenant index of vector '",
+                                 collection.vector(vector).name, "'"));
+        if (!graph.ok() || !partitions.ok() || !tenants.ok()) {
+            services_.on_damaged_graph(collection.number());
+        }
         for (const index::SegmentView& segment : shard.vectors[vector].all) {
             if (stop_.is_requested()) return;
             std::vector<uint32_t> rows(segment.length);

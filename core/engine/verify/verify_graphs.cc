@@ -48,7 +48,7 @@ base::Status verify_partitions(const snapshot::VectorSegments& segments, uint32_
         for (uint32_t i = 0; i < held.list.count(); ++i) {
             const uint32_t row = held.list.item(i);
             if (row >= rows_high) continue;  // deleted, and not known since the last opening
-            if (has_entry[row]) return index.damaged("a row has two entries");
+            if (has_entry[row] && !index.is_multi()) return index.damaged("a row has two entries");
             has_entry[row] = true;
         }
     }
@@ -66,6 +66,21 @@ base::Status verify_partitions(const snapshot::VectorSegments& segments, uint32_
             }
         }
         wrong += deleted != segment.deleted_partitioned ? 1 : 0;
+    }
+    return wrong == 0 ? base::Status() : index.damaged(base::cat(wrong, " flags are wrong"));
+}
+
+base::Status verify_tenants(const snapshot::VectorSegments& segments, reply::VerifyReply& out) {
+    if (!segments.tenants) return {};
+    const index::tenant::TenantIndex& index = *segments.tenants->index;
+    ++out.files;
+    out.pages += index.blob().identity().size_bytes / storage::blobs::kBlobPageBytes;
+    GRAPE_TRY(index.verify());
+    GRAPE_ASSIGN(const snapshot::TenantState again,
+                 snapshot::TenantState::of(segments.tenants->index, segments.all));
+    uint64_t wrong = 0;
+    for (uint32_t row = 0; row < index.rows(); ++row) {
+        wrong += again.outdated.test(row) != segments.tenants->outdated.test(row) ? 1 : 0;
     }
     return wrong == 0 ? base::Status() : index.damaged(base::cat(wrong, " flags are wrong"));
 }

@@ -56,13 +56,9 @@ Result<std::set<uint64_t>> remove_records(commit::StagedCommit& staged, storage:
     const uint32_t graph_index = storage::kGraphIndexBase + id;
     std::set<uint64_t> files;
     GRAPE_TRY(commit::remove_segment_records(staged, shard, graph_index, &files));
-    if (segments.graph) {
-        files.insert(segments.graph->segment->blob().identity().file_number);
-        staged.batch().remove(storage::segment_key(shard, graph_index, segments.graph->id));
-    }
-    if (segments.partitions) {
-        files.insert(segments.partitions->index->blob().identity().file_number);
-        staged.batch().remove(storage::segment_key(shard, graph_index, segments.partitions->id));
+    for (const storage::SegmentRecord& record : segments.index_records()) {
+        files.insert(record.blob.file_number);
+        staged.batch().remove(storage::segment_key(shard, graph_index, record.segment_id));
     }
     for_each_file(segments, [&](uint64_t file, uint32_t segment) {
         files.insert(file);

@@ -2,7 +2,9 @@
 
 #include <algorithm>
 #include <iterator>
+#include <numeric>
 
+#include "core/base/nomem.h"
 #include "core/index/graph/beam_search.h"
 #include "core/index/graph/connect.h"
 #include "core/index/graph/entry_points.h"
@@ -231,7 +233,7 @@ Status GraphBuilder::step() {
 
 Status GraphBuilder::reuse() {
     graph_.scale = reuse_.graph->scale();
-    GRAPE_TRY(load_kept(*reuse_.graph, reuse_.dead, graph_));
+    GRAPE_TRY(load_kept(*reuse_.graph, reuse_.dead, graph_, *workers_, *stop_));
     reuse_ = {};
     linked_ = kept_;
     progress_.nodes_linked = linked_;
@@ -532,10 +534,35 @@ Status GraphBuilder::tune() {
     graph_.neighbours = tuning.neighbours;
     graph_.defaults = tuning.defaults;
     if (linked_ >= options_.sketches_nodes_min) graph_.sketches = train_sketches(graph_);
+    if (graph_.sketches != nullptr && linked_ >= options_.regions_nodes_min) {
+        GRAPE_TRY(add_regions(graph_, *workers_, *stop_));
+    }
     scratch_.clear();
     workers_.reset();
     step_ = Step::done;
     return {};
+}
+
+// No linked node has a link to a later one. The draft borrows the large parts.
+Status GraphBuilder::write_draft(storage::BlobWriter& out) {
+    GRAPE_DCHECK(linked_ != 0);
+    BuiltGraph draft;
+    draft.shape = graph_.shape;
+    draft.scale = graph_.scale;
+    draft.blocks.shape = graph_.blocks.shape;
+    draft.blocks.shape.count = linked_;
+    draft.degree = graph_.blocks.shape.degree;
+    draft.entry_points = {0};
+    draft.order.resize(linked_);
+    std::iota(draft.order.begin(), draft.order.end(), 0u);
+    const auto swap = [&] {
+        std::swap(draft.blocks.memory, graph_.blocks.memory);
+        std::swap(draft.entries, graph_.entries);
+    };
+    swap();
+    Status written = base::catch_nomem([&] { return write_graph_section(out, draft).status(); });
+    swap();
+    return written;
 }
 
 BuiltGraph GraphBuilder::take() {

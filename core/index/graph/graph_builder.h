@@ -37,6 +37,7 @@ struct GraphBuildOptions {
     std::optional<CodeScale> scale = std::nullopt;
     // With this many nodes, the file gets sketches (packing/sketches.h) if they suit the vectors.
     uint32_t sketches_nodes_min = 32'768;
+    uint32_t regions_nodes_min = 262'144;  // the same for their regions (packing/regions.h)
 };
 
 // Copies the stored vectors of the new entries [first, first + count) to `out`, without gaps.
@@ -75,6 +76,9 @@ class GraphBuilder {
     base::Status run(const std::function<bool()>& stop = {});
     // Changes the number of threads from the next step on. `stop` may call it.
     void set_threads(uint32_t threads) { threads_ = threads; }
+    // Writes a graph section with the nodes that have their links, which only serves for
+    // GraphReuse. Call it after run() was cancelled, if progress() has any nodes.
+    base::Status write_draft(storage::BlobWriter& out);
     // Moves the finished graph out. Call it once, after run() has succeeded.
     BuiltGraph take();
 

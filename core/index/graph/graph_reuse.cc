@@ -2,9 +2,11 @@
 
 #include <algorithm>
 #include <cstring>
+#include <deque>
 
 #include "core/index/graph/graph_segment.h"
 #include "core/index/graph/link_choice.h"
+#include "core/index/graph/workers.h"
 
 namespace grape::index::graph {
 namespace {
@@ -13,28 +15,37 @@ using base::Status;
 
 constexpr uint32_t kNodesAtOnce = 256;
 
+// The buffers of one worker.
+struct Relinker {
+    explicit Relinker(const BuiltGraph& graph)
+        : chooser(graph.blocks, graph.shape.link_measure()) {}
+    LinkChooser chooser;
+    std::vector<uint32_t> targets, lost;
+    std::vector<uint64_t> candidates;
+    Status failure;
+};
+
 class Loader {
   public:
     Loader(const GraphSegment& old, BuiltGraph& graph) : old_(old), graph_(graph) {}
 
     void number(const base::ChunkedBitset& dead);
     Status copy();
-    Status link_again();
+    Status link_again(Workers& workers, const std::function<bool()>& stop);
 
   private:
     Status copy_piece(uint32_t first, uint32_t count);
     Status copy_links(const uint8_t* links, uint32_t node);
-    Status link_node(uint32_t old_node, uint32_t node, LinkChooser& chooser);
-    // Appends the neighbours of `old_node` to targets_, with their new numbers. Deleted neighbours
+    Status link_node(uint32_t old_node, uint32_t node, Relinker& own);
+    // Appends the neighbours of `old_node` to `targets`, with their new numbers. Deleted neighbours
     // go to `lost` with their old numbers, unless it is null.
-    Status add_targets(uint32_t old_node, std::vector<uint32_t>* lost);
+    Status add_targets(uint32_t old_node, std::vector<uint32_t>& targets,
+                       std::vector<uint32_t>* lost) const;
 
     const GraphSegment& old_;
     BuiltGraph& graph_;
     std::vector<uint32_t> new_of_;                      // by old node; kNoNode if deleted
     std::vector<std::pair<uint32_t, uint32_t>> again_;  // nodes that lost a link: old, new
-    std::vector<uint32_t> targets_, lost_, none_;
-    std::vector<uint64_t> candidates_;
 };
 
 void Loader::number(const base::ChunkedBitset& dead) {
@@ -92,7 +103,8 @@ Status Loader::copy_links(const uint8_t* links, uint32_t node) {
     return {};
 }
 
-Status Loader::add_targets(uint32_t old_node, std::vector<uint32_t>* lost) {
+Status Loader::add_targets(uint32_t old_node, std::vector<uint32_t>& targets,
+                           std::vector<uint32_t>* lost) const {
     GRAPE_ASSIGN(const storage::BlobView view, old_.blocks(old_node, 1));
     const uint8_t* links = view.bytes().data() + old_.block_shape().links_at();
     const uint32_t degree = old_.block_shape().degree;
@@ -100,7 +112,7 @@ Status Loader::add_targets(uint32_t old_node, std::vector<uint32_t>* lost) {
         const uint32_t target = link_at(links, i);
         if (target >= old_.linked_nodes()) return old_.bad_link();
         if (new_of_[target] != kNoNode) {
-            targets_.push_back(new_of_[target]);
+            targets.push_back(new_of_[target]);
         } else if (lost != nullptr) {
             lost->push_back(target);
         }
@@ -108,18 +120,19 @@ Status Loader::add_targets(uint32_t old_node, std::vector<uint32_t>* lost) {
     return {};
 }
 
-Status Loader::link_node(uint32_t old_node, uint32_t node, LinkChooser& chooser) {
-    targets_.clear();
-    lost_.clear();
-    GRAPE_TRY(add_targets(old_node, &lost_));
-    for (const uint32_t dead : lost_) GRAPE_TRY(add_targets(dead, nullptr));
-    std::sort(targets_.begin(), targets_.end());
-    targets_.erase(std::unique(targets_.begin(), targets_.end()), targets_.end());
-    targets_.erase(std::remove(targets_.begin(), targets_.end(), node), targets_.end());
-    candidates_.clear();
-    chooser.measure(node, targets_, candidates_);
-    std::sort(candidates_.begin(), candidates_.end());
-    const auto links = chooser.choose(candidates_, graph_.degree);
+Status Loader::link_node(uint32_t old_node, uint32_t node, Relinker& own) {
+    std::vector<uint32_t>& targets = own.targets;
+    targets.clear();
+    own.lost.clear();
+    GRAPE_TRY(add_targets(old_node, targets, &own.lost));
+    for (const uint32_t dead : own.lost) GRAPE_TRY(add_targets(dead, targets, nullptr));
+    std::sort(targets.begin(), targets.end());
+    targets.erase(std::unique(targets.begin(), targets.end()), targets.end());
+    std::erase(targets, node);
+    own.candidates.clear();
+    own.chooser.measure(node, targets, own.candidates);
+    std::sort(own.candidates.begin(), own.candidates.end());
+    const auto links = own.chooser.choose(own.candidates, graph_.degree);
     uint8_t* out = graph_.blocks.links(node);
     for (uint32_t i = 0; i < graph_.blocks.shape.degree; ++i) {
         set_link(out, i, i < links.size() ? links[i] : kNoNode);
@@ -127,19 +140,25 @@ Status Loader::link_node(uint32_t old_node, uint32_t node, LinkChooser& chooser)
     return {};
 }
 
-Status Loader::link_again() {
-    LinkChooser chooser(graph_.blocks, graph_.shape.link_measure());
-    for (const auto& [old_node, node] : again_) GRAPE_TRY(link_node(old_node, node, chooser));
+Status Loader::link_again(Workers& workers, const std::function<bool()>& stop) {
+    std::deque<Relinker> all;
+    while (all.size() < workers.count()) all.emplace_back(graph_);
+    GRAPE_TRY(workers.run(again_.size(), stop, [&](size_t item, size_t worker) {
+        Relinker& own = all[worker];
+        if (own.failure.ok()) own.failure = link_node(again_[item].first, again_[item].second, own);
+    }));
+    for (const Relinker& each : all) GRAPE_TRY(each.failure);
     return {};
 }
 
 }  // namespace
 
-Status load_kept(const GraphSegment& old, const base::ChunkedBitset& dead, BuiltGraph& graph) {
+Status load_kept(const GraphSegment& old, const base::ChunkedBitset& dead, BuiltGraph& graph,
+                 Workers& workers, const std::function<bool()>& stop) {
     Loader loader(old, graph);
     loader.number(dead);
     GRAPE_TRY(loader.copy());
-    return loader.link_again();
+    return loader.link_again(workers, stop);
 }
 
 }  // namespace grape::index::graph

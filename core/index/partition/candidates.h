@@ -17,6 +17,11 @@ struct Place {
 };
 using FindPlace = std::function<base::Result<Place>(const Estimate& entry)>;
 
+// For searches that only measure.
+class RowsAscending final : public RowOrder {
+    bool before(uint32_t row_a, uint32_t row_b) const override { return row_a < row_b; }
+};
+
 class Candidates {
   public:
     // What the items of the entries are. Rows can be filtered before `find`.

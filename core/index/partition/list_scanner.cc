@@ -44,6 +44,7 @@ ListScanner::ListScanner(const Space& space, bool by_product)
 
 void ListScanner::start() {
     length_ = std::sqrt(double{space_.product(point_.values.data(), point_.values.data())});
+    if (by_product_) make_tables(point_.values.data());
 }
 
 // Allows for the rounding of exact scores and of the rotation. The length of an f16 vector differs
@@ -58,7 +59,7 @@ double ListScanner::value_of(float key) const {
     return distance * distance + 1e-36;
 }
 
-double ListScanner::make_tables(const float* from, int32_t* sum) {
+void ListScanner::make_tables(const float* from) {
     constexpr int kMost = vector::codes::kNeighbourValueMax;
     const size_t dim = space_.dim();
     int32_t most = std::bit_cast<int32_t>(1e-30F);  // bits have the order of the magnitudes
@@ -71,9 +72,9 @@ double ListScanner::make_tables(const float* from, int32_t* sum) {
         rounded[d] = static_cast<uint8_t>(
             static_cast<int>(from[d] * per_step + (vector::codes::kCodeOrigin + 0.5F)));
     }
-    *sum = vector::codes::search_kernels().make_tables(
+    sum_ = vector::codes::search_kernels().make_tables(
         rounded, dim, 1, tables_.data() + vector::codes::kCodeLineBytes);
-    return 1 / double{per_step};
+    step_ = 1 / double{per_step};
 }
 
 // With v = point - centre, or v = point for products, the value of an entry is that of the centre,
@@ -105,13 +106,13 @@ double ListScanner::scan(const CodeList& list, uint32_t number, double bound, do
     const double limit = kKernelZero + (bound - centre + slack) * scale + 1;
     if (limit < 1) return centre;
 
-    int32_t sum = 0;
-    const double step = make_tables(from, &sum);
+    if (!by_product_) make_tables(from);
+    const double step = step_;
     const double margin = product_margin(list, length, step, deviations);
     const uint32_t groups = vector::codes::neighbour_groups(space_.dim());
     const double levels = (1 << list.layout().bits) - 1;
     const double shift =
-        step * levels * (sum / 2.0 + 2.0 * vector::codes::kNeighbourOffset * groups);
+        step * levels * (sum_ / 2.0 + 2.0 * vector::codes::kNeighbourOffset * groups);
     // Without a radius, all factors are 0.
     const double per_product = radius == 0 ? 0 : unit * scale;
     const vector::codes::NeighbourQuery facts{

@@ -34,13 +34,14 @@ class ListScanner {
                 std::vector<Estimate>& out);
 
   private:
-    // Makes the tables for `from`. Returns the step to which its values were rounded.
-    double make_tables(const float* from, int32_t* sum);
+    void make_tables(const float* from);
 
     const Space& space_;
     const bool by_product_;
     Point point_;
     double length_ = 0;
+    double step_ = 0;  // to which the values in the tables were rounded
+    int32_t sum_ = 0;  // of these values
     std::vector<float> rest_;
     std::vector<uint8_t> rounded_;
     graph::AlignedBytes tables_;

@@ -5,6 +5,7 @@
 #include <deque>
 
 #include "core/base/radix.h"
+#include "core/index/partition/token_measure.h"
 
 namespace grape::index::partition {
 namespace {
@@ -15,29 +16,35 @@ using base::Status;
 constexpr VersionRange kAllVersions{0, UINT64_MAX};
 constexpr uint64_t kEncodedBytes = 512u << 10;  // of the vectors that are read at once
 
-// Calls visit(position, entry) for each position that is not deleted.
-template <typename Visit>
-Status for_each_current(const SegmentView& segment, Visit visit) {
-    std::vector<VectorEntry> entries(std::min(segment.length, 8192u));
-    for (uint32_t first = 0; first < segment.length;) {
-        const auto part =
-            std::span(entries).first(std::min<size_t>(entries.size(), segment.length - first));
-        GRAPE_TRY(segment.data->entries(first, part));
-        for (const VectorEntry& entry : part) {
-            if (!segment.deleted.test(first)) GRAPE_TRY(visit(first, entry));
-            ++first;
-        }
-    }
-    return {};
-}
-
 // Smaller partitions make a search scan less, but each needs a centre, tables and a read.
 uint32_t partitions_for(uint64_t count) {
     const auto vectors = static_cast<double>(count);
     return static_cast<uint32_t>(std::max(1.0, std::min(vectors / 192, 4 * std::sqrt(vectors))));
 }
 
+// Searches scan all new vectors while centres are made. So partitions next to a graph, which grow
+// quickly, get centres for more vectors than they have.
+uint64_t head_start(VersionRange range) {
+    return range.after != 0 ? 2 : 1;
+}
+
 }  // namespace
+
+// The rows whose old entries stay.
+struct PartitionBuilder::KeptRows {
+    std::vector<bool> is_kept, is_found;
+    uint64_t count = 0, found = 0;
+};
+
+uint64_t vectors_per_row(std::span<const SegmentView> segments, size_t vector_bytes) {
+    uint64_t bytes = 0, rows = 0;
+    for (const SegmentView& segment : segments) {
+        if (segment.data->row_bytes() != kAnySize) return 1;
+        bytes += segment.stored_bytes();
+        rows += segment.length;
+    }
+    return rows == 0 ? 1 : std::max<uint64_t>((bytes / vector_bytes + rows / 2) / rows, 1);
+}
 
 PartitionBuilder::PartitionBuilder(std::span<const SegmentView> segments, const FlatShape& shape,
                                    std::shared_ptr<const PartitionIndex> old,
@@ -46,6 +53,8 @@ PartitionBuilder::PartitionBuilder(std::span<const SegmentView> segments, const 
       space_(shape),
       layout_{shape.dim, space_.bits()},
       options_(std::move(options)),
+      is_multi_(!segments.empty() && segments.front().data->row_bytes() == kAnySize),
+      width_(vectors_per_row(segments, space_.row_bytes())),
       base_(std::move(old)) {}
 
 graph::Workers& PartitionBuilder::workers() {
@@ -72,6 +81,16 @@ Result<uint64_t> PartitionBuilder::count(VersionRange range) const {
     uint64_t out = 0;
     GRAPE_TRY(visit(range, [&out](const SegmentView&, uint32_t, VectorEntry) {
         ++out;
+        return Status();
+    }));
+    return out;
+}
+
+// An estimate for multi-vectors.
+Result<uint64_t> PartitionBuilder::entries_in(VersionRange range) const {
+    uint64_t out = 0;
+    GRAPE_TRY(visit(range, [&](const SegmentView& segment, uint32_t, VectorEntry) {
+        out += vectors_per_row({&segment, 1}, space_.row_bytes());
         return Status();
     }));
     return out;
@@ -115,13 +134,23 @@ Status PartitionBuilder::choose_range() {
 Result<bool> PartitionBuilder::can_extend(uint64_t all) const {
     if (base_ == nullptr || base_->is_damaged()) return false;
     const PartitionFacts& old = base_->facts();
-    if (range_.after >= old.versions.last || all > uint64_t{2} * old.clustered ||
+    if (range_.after >= old.versions.last || all > 2 * head_start(range_) * old.clustered ||
         all < old.clustered / 4 || base_->crowding() > 2 * old.crowding ||
         centres_bytes(space_, base_->partitions()) > options_.memory_bytes / 3 * 2) {
         return false;
     }
     GRAPE_ASSIGN(const uint64_t earlier, count({range_.after, old.versions.after}));
     return earlier == 0;
+}
+
+// `kept` vectors of the old index are left. The centres of an unfinished build have no traces if
+// all their vectors still exist.
+Result<bool> PartitionBuilder::has_traces(uint64_t kept) const {
+    const PartitionFacts& old = base_->facts();
+    if (kept != base_->count()) return true;
+    if (old.shaped_until <= old.versions.last) return old.has_traces;
+    GRAPE_ASSIGN(const uint64_t left, count({old.versions.after, old.shaped_until}));
+    return left != old.clustered;
 }
 
 Result<bool> PartitionBuilder::prepare() {
@@ -133,7 +162,8 @@ Result<bool> PartitionBuilder::prepare() {
         facts_ = base_->facts();
         GRAPE_ASSIGN(const uint64_t kept,
                      count({range_.after, std::min(facts_.versions.last, range_.last)}));
-        facts_.has_traces = facts_.has_traces || kept != base_->count();
+        GRAPE_ASSIGN(facts_.has_traces, has_traces(kept));
+        if (facts_.has_traces) facts_.shaped_until = 0;
         if (!options_.erases || !facts_.has_traces) {
             facts_.versions = {range_.after, std::min(facts_.versions.last, range_.last)};
             total_ = all - kept;
@@ -147,6 +177,7 @@ Result<bool> PartitionBuilder::prepare() {
     }
     base_.reset();
     facts_ = {{range_.after, range_.after}, static_cast<uint32_t>(all)};
+    facts_.shaped_until = range_.last;
     total_ = all;
     GRAPE_TRY(cluster(all));
     return true;
@@ -154,7 +185,7 @@ Result<bool> PartitionBuilder::prepare() {
 
 Status PartitionBuilder::cluster(uint64_t count) {
     constexpr uint32_t kFewest = 16;
-    uint32_t wanted = partitions_for(count);
+    uint32_t wanted = partitions_for(count * width_ * head_start(range_));
     const auto fits = [&] { return centres_bytes(space_, wanted) <= options_.memory_bytes / 2; };
     while (wanted > kFewest && !fits()) wanted -= wanted / 4;
     if (!fits()) {
@@ -164,29 +195,37 @@ Status PartitionBuilder::cluster(uint64_t count) {
     options_.progress(0, total_);
     GRAPE_ASSIGN(const std::vector<Source> sources,
                  sample(range_, uint64_t{wanted} * kSamplePerCentre));
+    // A multi-vector gives several of its vectors.
+    const uint64_t size = std::min(uint64_t{wanted} * kSamplePerCentre, sources.size() * width_);
     const auto read = [&](uint32_t index, Point& out) -> Status {
-        GRAPE_ASSIGN(const VectorBlock block,
-                     sources[index].data->block(sources[index].position, 1));
-        space_.point_of_stored(block.vectors, out);
+        const Source& source =
+            sources[static_cast<size_t>(uint64_t{index} * sources.size() / size)];
+        GRAPE_ASSIGN(const VectorBlock block, source.data->block(source.position, 1));
+        const base::Bytes stored = block.at(block.first);
+        const uint64_t token = uint64_t{index} * 0x9E3779B1u % (stored.size() / space_.row_bytes());
+        space_.point_of_stored(&stored[static_cast<size_t>(token) * space_.row_bytes()], out);
         return {};
     };
-    GRAPE_ASSIGN(centres_, find_centres(space_, wanted, static_cast<uint32_t>(sources.size()), read,
+    GRAPE_ASSIGN(centres_, find_centres(space_, wanted, static_cast<uint32_t>(size), read,
                                         workers(), options_.stop));
     return {};
 }
 
-// A slice has at least one version, whatever its size.
+// A slice has at least one version, whatever its size. `count_max` are entries.
 Result<VersionRange> PartitionBuilder::next_slice(uint64_t count_max) const {
     constexpr uint64_t kBuckets = 1024;
     VersionRange slice{facts_.versions.last, range_.last};
-    if (total_ - done_ <= count_max) return slice;
+    GRAPE_ASSIGN(const uint64_t all, is_multi_ ? entries_in(slice) : total_ - done_);
+    if (all <= count_max) return slice;
     for (uint64_t begin = slice.after, taken = 0;;) {
         const uint64_t width = (slice.last - begin - 1) / kBuckets + 1;
         std::vector<uint64_t> counts(kBuckets);
-        GRAPE_TRY(visit({begin, slice.last}, [&](const SegmentView&, uint32_t, VectorEntry entry) {
-            ++counts[static_cast<size_t>((entry.version - begin - 1) / width)];
-            return Status();
-        }));
+        GRAPE_TRY(visit({begin, slice.last},
+                        [&](const SegmentView& segment, uint32_t, VectorEntry entry) {
+                            counts[static_cast<size_t>((entry.version - begin - 1) / width)] +=
+                                vectors_per_row({&segment, 1}, space_.row_bytes());
+                            return Status();
+                        }));
         for (const uint64_t count : counts) {
             if (taken + count > count_max) break;
             taken += count;
@@ -197,18 +236,22 @@ Result<VersionRange> PartitionBuilder::next_slice(uint64_t count_max) const {
     }
 }
 
-// `order` gets partition << 32 | number of the entry.
-Status PartitionBuilder::encode(VersionRange slice, std::vector<uint8_t>& entries,
+// Encodes the `count` rows of the slice. `order` gets partition << 32 | number of the entry.
+Status PartitionBuilder::encode(uint64_t count, std::vector<uint8_t>& entries,
                                 std::vector<uint64_t>& order) {
-    GRAPE_ASSIGN(const uint64_t size, count(slice));
     const size_t row_bytes = space_.row_bytes(), entry_bytes = layout_.entry_bytes();
-    entries.resize(static_cast<size_t>(size) * entry_bytes);
-    order.resize(static_cast<size_t>(size));
+    GRAPE_ASSIGN(const uint64_t usual, is_multi_ ? entries_in(slice_) : count);
+    const auto expected = static_cast<size_t>(is_multi_ ? usual + usual / 8 + count / 2 : count);
+    entries.reserve(expected * entry_bytes);
+    order.reserve(expected);
     std::deque<Assigner> assigners;
     std::vector<uint8_t> vectors;
     std::vector<uint32_t> rows;
-    size_t first = 0;
+    uint64_t rows_read = 0;
     const auto encode_read = [&]() -> Status {
+        const size_t first = order.size();
+        order.resize(first + rows.size());
+        entries.resize(order.size() * entry_bytes);
         graph::Workers& all = workers();
         while (assigners.size() < all.count()) assigners.emplace_back(space_, centres_);
         GRAPE_TRY(all.run(rows.size(), options_.stop, [&](size_t i, size_t worker) {
@@ -216,8 +259,7 @@ Status PartitionBuilder::encode(VersionRange slice, std::vector<uint8_t>& entrie
                 &vectors[i * row_bytes], rows[i], &entries[(first + i) * entry_bytes]);
             order[first + i] = partition << 32 | (first + i);
         }));
-        first += rows.size();
-        options_.progress(done_ + first, total_);
+        options_.progress(done_ + rows_read, total_);
         vectors.clear();
         rows.clear();
         return {};
@@ -225,14 +267,15 @@ Status PartitionBuilder::encode(VersionRange slice, std::vector<uint8_t>& entrie
     const SegmentView* held = nullptr;
     VectorBlock block;
     GRAPE_TRY(
-        visit(slice, [&](const SegmentView& segment, uint32_t at, VectorEntry entry) -> Status {
+        visit(slice_, [&](const SegmentView& segment, uint32_t at, VectorEntry entry) -> Status {
             if (held != &segment || at >= block.first + block.count) {
                 const uint32_t wanted = block_positions(static_cast<uint32_t>(row_bytes));
                 GRAPE_ASSIGN(block, segment.data->block(at, std::min(wanted, segment.length - at)));
                 held = &segment;
             }
             vectors.insert(vectors.end(), block.at(at).begin(), block.at(at).end());
-            rows.push_back(entry.row);
+            rows.resize(vectors.size() / row_bytes, entry.row);
+            ++rows_read;
             return vectors.size() < kEncodedBytes ? Status() : encode_read();
         }));
     GRAPE_TRY(encode_read());
@@ -241,13 +284,16 @@ Status PartitionBuilder::encode(VersionRange slice, std::vector<uint8_t>& entrie
 }
 
 // Copies the entries of the old list that are kept to `bytes`.
-Status PartitionBuilder::merge(uint32_t partition, const std::vector<bool>& is_kept,
-                               std::vector<uint8_t>& bytes, std::vector<const uint8_t*>& entries) {
+Status PartitionBuilder::merge(uint32_t partition, KeptRows& kept, std::vector<uint8_t>& bytes,
+                               std::vector<const uint8_t*>& entries) {
     GRAPE_ASSIGN(const PartitionIndex::HeldList held, base_->read(partition));
     bytes.resize(held.list.count() * layout_.entry_bytes());
     for (uint32_t i = 0; i < held.list.count(); ++i) {
         const uint32_t row = held.list.item(i);
-        if (row >= is_kept.size() || !is_kept[row]) continue;
+        if (row >= kept.is_kept.size() || !kept.is_kept[row]) continue;
+        if (kept.is_found[row] && !is_multi_) return base_->damaged("a row has two entries");
+        kept.found += kept.is_found[row] ? 0 : 1;
+        kept.is_found[row] = true;
         uint8_t* const entry = &bytes[i * layout_.entry_bytes()];
         held.list.copy_entry(i, entry);
         entries.push_back(entry);
@@ -256,16 +302,15 @@ Status PartitionBuilder::merge(uint32_t partition, const std::vector<bool>& is_k
 }
 
 Status PartitionBuilder::write_slice(storage::BlobWriter& out) {
-    const uint64_t count_max = options_.memory_bytes / 3 / (layout_.entry_bytes() + 8) + 1;
-    GRAPE_ASSIGN(slice_, next_slice(count_max));
-    std::vector<uint8_t> added, kept;
+    GRAPE_ASSIGN(slice_, next_slice(options_.memory_bytes / 3 / (layout_.entry_bytes() + 8) + 1));
+    GRAPE_ASSIGN(const uint64_t new_rows, count(slice_));
+    std::vector<uint8_t> added, copied;
     std::vector<uint64_t> order;
-    GRAPE_TRY(encode(slice_, added, order));
-    std::vector<bool> is_kept(options_.rows_high);
-    uint64_t missing = 0;
+    GRAPE_TRY(encode(new_rows, added, order));
+    KeptRows kept{std::vector<bool>(options_.rows_high), std::vector<bool>(options_.rows_high)};
     GRAPE_TRY(visit(facts_.versions, [&](const SegmentView&, uint32_t, VectorEntry entry) {
-        is_kept[entry.row] = true;
-        ++missing;
+        kept.is_kept[entry.row] = true;
+        ++kept.count;
         return Status();
     }));
     PartitionWriter writer(out, space_);
@@ -275,19 +320,19 @@ Status PartitionBuilder::write_slice(storage::BlobWriter& out) {
     for (uint32_t i = 0; i < centres_.values.size() / layout_.dim; ++i) {
         if (options_.stop()) return Status::make_cancelled("partitions: stopped");
         entries.clear();
-        if (base_ != nullptr) GRAPE_TRY(merge(i, is_kept, kept, entries));
-        missing -= entries.size();
+        if (base_ != nullptr) GRAPE_TRY(merge(i, kept, copied, entries));
         for (; next != order.end() && *next >> 32 == i; ++next) {
             entries.push_back(&added[static_cast<uint32_t>(*next) * layout_.entry_bytes()]);
         }
         GRAPE_TRY(writer.add_list(
             make_list(layout_, &centres_.values[size_t{i} * layout_.dim], entries)));
     }
-    if (missing != 0) return base_->damaged("the entries do not match the vectors");
-    done_ += order.size();
+    if (kept.found != kept.count) return base_->damaged("the entries do not match the vectors");
+    done_ += new_rows;
     facts_.versions.last = slice_.last;
+    facts_.multi_vectors = is_multi_ ? static_cast<uint32_t>(kept.count + new_rows) : 0;
     PartitionFacts facts = facts_;
-    facts.has_traces = facts.has_traces || !is_done();
+    facts.has_traces = facts.has_traces || facts.shaped_until > slice_.last;
     return writer.finish(options_.vector_id, facts);
 }
 
@@ -300,7 +345,14 @@ Result<ReachCurve> PartitionBuilder::measure(const PartitionIndex& index,
                      sample(kind == 0 ? facts_.versions : slice_, kQueriesPerKind));
         for (const Source& each : sources) rows[kind].push_back(each.row);
     }
-    return measure_reach(index, find, rows[0], rows[1], options_.stop);
+    if (!is_multi_) return measure_reach(index, find, rows[0], rows[1], options_.stop);
+    const auto for_each_row = [this](const VisitRow& each) {
+        return visit(facts_.versions,
+                     [&](const SegmentView& segment, uint32_t at, VectorEntry entry) {
+                         return each({segment.data.get(), at, entry.row});
+                     });
+    };
+    return measure_efforts(index, find, rows[0], for_each_row, options_.stop);
 }
 
 Status mark_partitioned(const PartitionIndex& index, std::span<SegmentView> segments,

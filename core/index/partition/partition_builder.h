@@ -47,21 +47,26 @@ class PartitionBuilder {
     using Visit = std::function<base::Status(const SegmentView&, uint32_t position, VectorEntry)>;
     base::Status visit(VersionRange range, const Visit& visit, bool in_files = true) const;
     base::Result<uint64_t> count(VersionRange range) const;
+    base::Result<uint64_t> entries_in(VersionRange range) const;
     base::Result<std::vector<Source>> sample(VersionRange range, uint64_t size) const;
     graph::Workers& workers();
     base::Status choose_range();
     base::Result<bool> can_extend(uint64_t all) const;
+    base::Result<bool> has_traces(uint64_t kept) const;
     base::Status cluster(uint64_t count);
     base::Result<VersionRange> next_slice(uint64_t count_max) const;
-    base::Status encode(VersionRange slice, std::vector<uint8_t>& entries,
+    base::Status encode(uint64_t count, std::vector<uint8_t>& entries,
                         std::vector<uint64_t>& order);
-    base::Status merge(uint32_t partition, const std::vector<bool>& is_kept,
-                       std::vector<uint8_t>& bytes, std::vector<const uint8_t*>& entries);
+    struct KeptRows;
+    base::Status merge(uint32_t partition, KeptRows& kept, std::vector<uint8_t>& bytes,
+                       std::vector<const uint8_t*>& entries);
 
     const std::span<const SegmentView> segments_;
     const Space space_;
     const ListLayout layout_;
     const PartitionOptions options_;
+    const bool is_multi_;
+    const uint64_t width_;  // the usual number of entries of a row
     std::optional<graph::Workers> workers_;
     uint32_t threads_ = 0;
     std::shared_ptr<const PartitionIndex> base_;
@@ -70,6 +75,9 @@ class PartitionBuilder {
     Centres centres_;
     uint64_t done_ = 0, total_ = 0;  // new vectors
 };
+
+// The mean number of vectors of a row, which is 1 unless they are multi-vectors.
+uint64_t vectors_per_row(std::span<const SegmentView> segments, size_t vector_bytes);
 
 // Marks the current positions in files that the index has and the graph lacks. `newest` may give
 // for each segment a version that none of its vectors exceeds, which can save reading them all.

@@ -89,21 +89,24 @@ Status PartitionWriter::finish(uint32_t vector_id, PartitionFacts facts) {
     base::append_le(footer, facts.versions.last);
     append_float(footer, facts.crowding != 0 ? facts.crowding : crowding_of(counts_));
     base::append_le(footer, uint32_t{facts.has_traces});
-    footer.resize(kPartitionFooterBytes);
+    base::append_le(footer, facts.multi_vectors);
+    const uint64_t later = facts.shaped_until - std::min(facts.shaped_until, facts.versions.last);
+    base::append_le(footer, static_cast<uint32_t>(later <= UINT32_MAX ? later : 0));
     return out_.append(base::as_bytes(directory_ + footer));
 }
 
 PartitionIndex::PartitionIndex(std::shared_ptr<storage::Blob> blob, const FlatShape& shape)
     : blob_(std::move(blob)), space_(shape) {}
 
-Result<std::shared_ptr<PartitionIndex>> PartitionIndex::open(std::shared_ptr<storage::Blob> blob,
-                                                             uint32_t vector_id,
-                                                             const FlatShape& shape) {
-    const uint64_t size = blob->content_bytes();
+Result<std::shared_ptr<PartitionIndex>> PartitionIndex::open(
+    std::shared_ptr<storage::Blob> blob, uint32_t vector_id, const FlatShape& shape,
+    std::optional<SectionLocation> section) {
+    const auto [offset, size] = section.value_or(SectionLocation{0, blob->content_bytes()});
     std::shared_ptr<PartitionIndex> out(new PartitionIndex(std::move(blob), shape));
     if (size < kPartitionFooterBytes) return out->damaged("there is no footer");
+    const uint64_t rest = size - kPartitionFooterBytes;
     GRAPE_ASSIGN(const storage::BlobView footer,
-                 out->blob_->read(size - kPartitionFooterBytes, kPartitionFooterBytes));
+                 out->blob_->read(offset + rest, kPartitionFooterBytes));
     base::ByteReader in(base::as_text(footer.bytes()));
     for (const uint32_t wanted : {kPartitionMagic, vector_id, static_cast<uint32_t>(shape.datatype),
                                   static_cast<uint32_t>(shape.distance), shape.dim}) {
@@ -114,18 +117,23 @@ Result<std::shared_ptr<PartitionIndex>> PartitionIndex::open(std::shared_ptr<sto
     out->facts_.versions = {in.le<uint64_t>(), in.le<uint64_t>()};
     out->facts_.crowding = read_float(in);
     out->facts_.has_traces = in.le<uint32_t>() != 0;
-    GRAPE_TRY(out->read_directory(groups, partitions));
+    out->facts_.multi_vectors = in.le<uint32_t>();
+    out->facts_.shaped_until = out->facts_.versions.last + in.le<uint32_t>();
+    GRAPE_TRY(out->read_directory({offset, rest}, groups, partitions));
     return out;
 }
 
-Status PartitionIndex::read_directory(uint32_t groups, uint32_t partitions) {
-    const uint64_t end = blob_->content_bytes() - kPartitionFooterBytes;
+Status PartitionIndex::read_directory(SectionLocation section, uint32_t groups,
+                                      uint32_t partitions) {
+    const uint64_t end = section.offset + section.length;
     const uint64_t bytes = (uint64_t{groups} + partitions) * kDirectoryEntryBytes;
-    if (groups == 0 || partitions == 0 || bytes > end) return damaged("there is no directory");
+    if (groups == 0 || partitions == 0 || bytes > section.length) {
+        return damaged("there is no directory");
+    }
     GRAPE_ASSIGN(const storage::BlobView view, blob_->read(end - bytes, bytes));
     base::ByteReader in(base::as_text(view.bytes()));
     std::vector<uint32_t> group_counts;
-    uint64_t offset = 0, total = 0;
+    uint64_t offset = section.offset;
     for (uint64_t i = 0; !in.at_end() && offset <= end; ++i) {
         const auto count = in.le<uint32_t>();
         const float radius = read_float(in);
@@ -136,20 +144,20 @@ Status PartitionIndex::read_directory(uint32_t groups, uint32_t partitions) {
             counts_.push_back(count);
             radii_.push_back(radius);
             offsets_.push_back(offset);
-            total += count;
+            entries_ += count;
         }
         offset +=
             ListLayout{space_.dim(), i < groups ? kCentreBits : space_.bits()}.list_bytes(count);
     }
-    if (offset != end - bytes || total > UINT32_MAX) return damaged("the lists do not fill it");
+    if (offset != end - bytes) return damaged("the lists do not fill it");
+    if (is_multi() ? entries_ < count() : entries_ != count()) return damaged("a count is wrong");
     offsets_.push_back(offset);
-    count_ = static_cast<uint32_t>(total);
-    return read_groups(group_counts);
+    return read_groups(section.offset, group_counts);
 }
 
 // The groups must name all partitions in their order.
-Status PartitionIndex::read_groups(std::span<const uint32_t> counts) {
-    GRAPE_ASSIGN(group_bytes_, blob_->read(0, offsets_.front()));
+Status PartitionIndex::read_groups(uint64_t offset, std::span<const uint32_t> counts) {
+    GRAPE_ASSIGN(group_bytes_, blob_->read(offset, offsets_.front() - offset));
     const ListLayout layout{space_.dim(), kCentreBits};
     base::Bytes rest = group_bytes_.bytes();
     uint32_t next = 0;

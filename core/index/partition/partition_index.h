@@ -3,7 +3,7 @@
 // docs/formats/partition_section.md describes the format, and docs/design/0022 its use.
 //
 // Invariant: it has one entry for each vector that was current when it was written, and whose
-// version is in its range.
+// version is in its range. A multi-vector has one for each of its vectors.
 // Thread-safe. The index itself is immutable.
 #pragma once
 
@@ -12,6 +12,7 @@
 #include <memory>
 
 #include "core/index/partition/centres.h"
+#include "core/index/vector_file.h"
 
 namespace grape::index::partition {
 
@@ -25,10 +26,13 @@ struct PartitionFacts {
     uint32_t clustered = 0;   // the number of vectors for which the centres were made
     float crowding = 0;       // PartitionIndex::crowding() at that time
     bool has_traces = false;  // whether vectors without an entry may have shaped the centres
+    // If it is above the range, only the vectors up to this version did, which a build will add.
+    uint64_t shaped_until = 0;
+    uint32_t multi_vectors = 0;  // with entries; 0 for dense vectors
 };
 
 // How far searches must reach (partition_search.h) to find a share of the ten nearest vectors, and
-// how many of the nearest partitions hold that share.
+// how many of the nearest partitions hold that share. For multi-vectors, see token_search.h.
 struct ReachCurve {
     static constexpr std::array<float, 5> recalls = {0.9F, 0.95F, 0.98F, 0.99F, 0.995F};
     std::array<float, recalls.size()> reaches{}, ranks{};
@@ -58,10 +62,10 @@ class PartitionWriter {
 
 class PartitionIndex {
   public:
-    // Returns Code::corrupt if the blob is no index of this vector.
-    static base::Result<std::shared_ptr<PartitionIndex>> open(std::shared_ptr<storage::Blob> blob,
-                                                              uint32_t vector_id,
-                                                              const FlatShape& shape);
+    // Returns Code::corrupt if the section, by default the whole blob, is no index of this vector.
+    static base::Result<std::shared_ptr<PartitionIndex>> open(
+        std::shared_ptr<storage::Blob> blob, uint32_t vector_id, const FlatShape& shape,
+        std::optional<SectionLocation> section = {});
     // Call this before the index is shared.
     void set_curve(const ReachCurve& curve) { curve_ = curve; }
     const ReachCurve& curve() const { return curve_; }
@@ -69,7 +73,12 @@ class PartitionIndex {
     const Space& space() const { return space_; }
     const PartitionFacts& facts() const { return facts_; }
     const storage::Blob& blob() const { return *blob_; }
-    uint32_t count() const { return count_; }
+    bool is_multi() const { return facts_.multi_vectors != 0; }
+    // Of the rows that have entries.
+    uint32_t count() const {
+        return is_multi() ? facts_.multi_vectors : static_cast<uint32_t>(entries_);
+    }
+    uint64_t entries() const { return entries_; }
     uint32_t partitions() const { return static_cast<uint32_t>(counts_.size()); }
     uint32_t count_of(uint32_t partition) const { return counts_[partition]; }
     // With the dot product, the greatest radius of the list; otherwise the usual one.
@@ -96,15 +105,15 @@ class PartitionIndex {
 
   private:
     PartitionIndex(std::shared_ptr<storage::Blob> blob, const FlatShape& shape);
-    base::Status read_directory(uint32_t groups, uint32_t partitions);
-    base::Status read_groups(std::span<const uint32_t> counts);
+    base::Status read_directory(SectionLocation section, uint32_t groups, uint32_t partitions);
+    base::Status read_groups(uint64_t offset, std::span<const uint32_t> counts);
     base::Status noted(base::Status status) const;
 
     const std::shared_ptr<storage::Blob> blob_;
     const Space space_;
     PartitionFacts facts_;
     ReachCurve curve_;
-    uint32_t count_ = 0;
+    uint64_t entries_ = 0;
     std::vector<uint32_t> counts_;
     std::vector<float> radii_;
     std::vector<uint64_t> offsets_;  // of each list, and of the directory

@@ -19,10 +19,6 @@ struct Needs {
     std::vector<float> reaches, ranks;
 };
 
-class RowsAscending final : public RowOrder {
-    bool before(uint32_t row_a, uint32_t row_b) const override { return row_a < row_b; }
-};
-
 // A query, which leaves out the rows that it was made from.
 class Probe {
   public:

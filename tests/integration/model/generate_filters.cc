@@ -143,6 +143,8 @@ request::RequestBody Generator::field_index(Kind kind) {
     out.collection = name;
     out.field = field();
     out.schema.kind = random_.pick(kIndexed);
+    if (out.schema.kind == index::field::FieldKind::keyword)
+        out.schema.is_tenant = random_.chance(60);
     return out;
 }
 

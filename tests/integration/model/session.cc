@@ -33,6 +33,7 @@ engine::OpenOptions options_of(uint64_t variant) {
     if (random.chance(30)) sizes.graph_bytes_max = random.pick<uint64_t>({0, 1'900'000});
     sizes.vector_files_max = random.pick<uint64_t>({4, 96});
     sizes.cache_bytes = random.pick<uint64_t>({0, 200'000, 32u << 20});
+    sizes.draft_nodes_min = random.pick<uint64_t>({8, 65'536});
     return out;
 }
 
@@ -245,7 +246,7 @@ bool Session::uses_graph(const request::QueryPoints& request) {
     const Result<ReplyBody> plan = execute(explain);
     if (!plan.ok()) return false;
     const std::string& way = std::get<reply::ExplainReply>(*plan).search;
-    if (way == "graph" || way == "codes" || way == "partitions") return true;
+    if (way == "graph" || way == "codes" || way == "partitions" || way == "tenants") return true;
     // A graph that was replaced since the search may have answered.
     const Result<reply::DatabaseInfoReply> now = info();
     return now.ok() && now->graphs_started != graphs_done_;

@@ -166,7 +166,11 @@ TEST_F(Graphs, go_on_from_the_old_one_until_it_is_worn) {
     expect_right(database);
     database.ask<reply::WriteReply>(deletion("a", 0, 400));
     database.run(R"({"optimize": {}})");
-    EXPECT_EQ(info(database).vectors_linked, 2000u);
+    EXPECT_EQ(info(database).vectors_linked, 1200u);
+    expect_right(database);
+    database.ask<reply::WriteReply>(deletion("a", 400, 300));
+    database.run(R"({"optimize": {}})");
+    EXPECT_EQ(info(database).vectors_linked, 1700u);
     expect_right(database);
 }
 

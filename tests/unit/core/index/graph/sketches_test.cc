@@ -7,8 +7,9 @@ namespace grape::index::graph {
 namespace {
 
 // The test vectors have every seventh row, and the others are copies and zero nodes.
-BuiltGraph sketched_graph(const TestVectors& vectors) {
+BuiltGraph sketched_graph(const TestVectors& vectors, bool has_regions = true) {
     GraphBuildOptions options;
+    if (has_regions) options.regions_nodes_min = 0;
     options.sketches_nodes_min = 0;
     options.block_bytes_max = 0;
     BuiltGraph graph = build_graph(vectors, options);
@@ -41,12 +42,15 @@ class Listed final : public RowTest {
 
 TEST(Sketches, rule_out_most_rows_and_keep_the_results) {
     for (const Distance distance : {Distance::cosine, Distance::dot, Distance::euclid}) {
-        for (const uint32_t dim : {100u, 400u}) {
+        for (const auto& [dim, has_regions] : {std::pair(100u, false), {100, true}, {400, true}}) {
             SCOPED_TRACE(base::cat(int(distance), " ", dim));
-            const TestVectors vectors = make_vectors(graph_shape(dim, distance), 3000, dim);
+            const TestVectors vectors = make_vectors(graph_shape(dim, distance),
+                                                     dim == 100 && has_regions ? 6000 : 3000, dim);
             GraphFiles files;
-            const auto segment = files.open(files.write(sketched_graph(vectors)), vectors.shape);
+            const auto segment =
+                files.open(files.write(sketched_graph(vectors, has_regions)), vectors.shape);
             ASSERT_NE(segment->sketches(), nullptr);
+            ASSERT_NE(segment->regions().empty(), has_regions);
             base::ChunkedBitset deleted;
             Listed listed(vectors.count());
             for (size_t i = 0; i < listed.rows.size() / 2; i += 9) {
@@ -76,6 +80,26 @@ TEST(Sketches, rule_out_most_rows_and_keep_the_results) {
     }
 }
 
+TEST(Sketches, regions_put_near_rows_first) {
+    const TestVectors vectors = make_vectors(graph_shape(128), 3000, 1);
+    GraphFiles files;
+    const auto segment = files.open(files.write(sketched_graph(vectors)), vectors.shape);
+    std::vector<uint32_t> rows;
+    for (uint32_t i = 0; i < 3000; ++i)
+        rows.insert(rows.end(), {TestVectors::row(i), TestVectors::row(i) + 2});
+    GraphTester tester(vectors);
+    size_t early = 0;
+    for (size_t query = 0; query < vectors.queries.size(); ++query) {
+        const auto truth = tester.exact(query, 10, [](uint32_t) { return true; });
+        const auto code = segment->codes(segment->find(truth[0].row).value(), 1).value();
+        const std::vector<uint32_t> ordered = segment->regions().order(code.at(0), rows).rows;
+        ASSERT_EQ(ordered.size(), 3000u);
+        for (const Candidate& each : truth)
+            early += std::ranges::find(ordered, each.row) - ordered.begin() < 300 ? 1 : 0;
+    }
+    EXPECT_GT(early, vectors.queries.size() * 9);
+}
+
 TEST(Sketches, are_left_out_if_they_would_not_help) {
     TestVectors vectors = make_vectors(graph_shape(256), 1000, 1);
     std::mt19937_64 random(1);
@@ -89,7 +113,8 @@ TEST(Sketches, stand_hostile_bytes) {
     GraphFiles files;
     const GraphFiles::Section section = files.write(sketched_graph(vectors));
     const std::string content = files.content(section);
-    const size_t bytes = files.open(section, vectors.shape)->sketch_records().size() + 128;
+    const size_t bytes = files.open(section, vectors.shape)->sketch_records().size() + 256 * 128 +
+                         TestVectors::row(600);
     const Listed listed(vectors.count());
     std::mt19937 random(1);
     size_t refused = 0;

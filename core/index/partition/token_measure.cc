@@ -1,0 +1,121 @@
+#include "core/index/partition/token_measure.h"
+
+#include <algorithm>
+
+#include "core/index/max_sim.h"
+#include "core/vector/convert.h"
+
+namespace grape::index::partition {
+namespace {
+
+using base::Result;
+using base::Status;
+
+constexpr size_t kTokenResults = 10, kQueryTokens = 8;
+
+struct TokenProbe {
+    std::vector<uint8_t> tokens;
+    std::array<uint32_t, 3> own;
+    TopK exact;
+};
+
+// Returns a vector of the row as floats.
+Result<std::vector<float>> token_of(const Space& space, const FindPlace& find, uint32_t row,
+                                    size_t number) {
+    GRAPE_ASSIGN(const Place place, find({.item = row}));
+    if (GRAPE_NEVER(place.data == nullptr)) return Status::make_internal("a query has no vector");
+    GRAPE_ASSIGN(const VectorBlock block, place.data->block(place.position, 1));
+    const base::Bytes stored = block.at(block.first);
+    const uint64_t token =
+        (uint64_t{row} + number) * 0x9E3779B1u % (stored.size() / space.row_bytes());
+    std::vector<float> values(space.dim());
+    vector::decode(&stored[static_cast<size_t>(token) * space.row_bytes()], space.shape().datatype,
+                   values);
+    return values;
+}
+
+Result<std::vector<uint8_t>> make_tokens(const Space& space, const FindPlace& find,
+                                         std::array<uint32_t, 3> own) {
+    constexpr float kShifts[] = {0.7F, 1, 1.5F, 1.5F};
+    const FlatShape& shape = space.shape();
+    const size_t token_bytes = shape.dim * vector::query_element_bytes(shape.datatype);
+    std::vector<uint8_t> out(kQueryTokens * token_bytes);
+    for (size_t i = 0; i < kQueryTokens; ++i) {
+        GRAPE_ASSIGN(std::vector<float> values, token_of(space, find, own[0], i));
+        GRAPE_ASSIGN(const std::vector<float> other, token_of(space, find, own[1], i));
+        GRAPE_ASSIGN(const std::vector<float> third, token_of(space, find, own[2], i));
+        for (size_t d = 0; d < values.size(); ++d) {
+            values[d] += kShifts[i % std::size(kShifts)] * (other[d] - third[d]);
+            values[d] = shape.datatype == vector::Datatype::u8
+                            ? std::clamp(values[d], 0.0F, 255.0F)
+                            : std::clamp(values[d], -1e30F, 1e30F);
+        }
+        vector::encode_query(values, shape.datatype, shape.distance, &out[i * token_bytes]);
+    }
+    return out;
+}
+
+// Returns nothing if most searches give up.
+Result<std::optional<float>> recall_with(const PartitionIndex& index, const FindPlace& find,
+                                         std::span<const TokenProbe> probes, uint32_t effort,
+                                         const std::function<bool()>& stop) {
+    const RowsAscending order;
+    size_t wanted = 0, found = 0, scans = 0;
+    for (const TokenProbe& probe : probes) {
+        const auto find_other = [&](const Estimate& entry) -> Result<Place> {
+            if (stop()) return Status::make_cancelled("partitions: stopped");
+            return std::ranges::count(probe.own, entry.item) != 0 ? Place() : find(entry);
+        };
+        TopK top(kTokenResults, order);
+        GRAPE_ASSIGN(const bool is_complete,
+                     search_tokens(index, {probe.tokens, &top, kTokenResults}, find_other, effort));
+        scans += is_complete ? 0 : 1;
+        wanted += probe.exact.size();
+        if (!is_complete) found += probe.exact.size();
+        for (const Candidate& each : is_complete ? top.take() : std::vector<Candidate>()) {
+            found += each.key <= probe.exact.bound() ? 1 : 0;
+        }
+    }
+    if (2 * scans >= probes.size() || wanted == 0) return std::optional<float>();
+    return std::optional(static_cast<float>(found) / static_cast<float>(wanted));
+}
+
+}  // namespace
+
+Result<ReachCurve> measure_efforts(const PartitionIndex& index, const FindPlace& find,
+                                   std::span<const uint32_t> rows,
+                                   const std::function<Status(const VisitRow&)>& for_each_row,
+                                   const std::function<bool()>& stop) {
+    const RowsAscending order;
+    std::vector<TokenProbe> probes;
+    for (size_t i = 0; i < rows.size(); ++i) {
+        const std::array own{rows[i], rows[(i * 29 + 17) % rows.size()],
+                             rows[(i * 13 + 5) % rows.size()]};
+        GRAPE_ASSIGN(std::vector<uint8_t> tokens, make_tokens(index.space(), find, own));
+        probes.push_back({std::move(tokens), own, TopK(kTokenResults, order)});
+    }
+    MaxSim max_sim(index.space().shape());
+    GRAPE_TRY(for_each_row([&](const Place& place) -> Status {
+        if (stop()) return Status::make_cancelled("partitions: stopped");
+        GRAPE_ASSIGN(const VectorBlock block, place.data->block(place.position, 1));
+        for (TokenProbe& probe : probes) {
+            if (std::ranges::count(probe.own, place.row) != 0) continue;
+            probe.exact.offer({max_sim.key(probe.tokens, block.at(block.first)), place.row});
+        }
+        return {};
+    }));
+    ReachCurve out;
+    size_t step = 0;
+    for (uint32_t effort = 1; effort <= kEffortMax && step < out.recalls.size(); ++effort) {
+        GRAPE_ASSIGN(const std::optional<float> recall,
+                     recall_with(index, find, probes, effort, stop));
+        if (!recall) break;
+        // The sample is easier than real queries, so each higher recall takes a higher effort.
+        for (; step < out.recalls.size() && *recall >= out.recalls[step] && effort > step; ++step) {
+            out.ranks[step] = static_cast<float>(effort);
+        }
+    }
+    return out;
+}
+
+}  // namespace grape::index::partition

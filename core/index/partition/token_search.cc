@@ -1,0 +1,292 @@
+#include "core/index/partition/token_search.h"
+
+#include <algorithm>
+#include <bit>
+#include <cmath>
+#include <limits>
+#include <utility>
+
+#include "core/index/max_sim.h"
+
+namespace grape::index::partition {
+namespace {
+
+using base::Result;
+using base::Status;
+
+struct EffortStep {
+    uint32_t patience = 0, probes = 0;
+};
+constexpr EffortStep kEffortSteps[kEffortMax] = {{2, 64},  {2, 144},  {4, 144}, {6, 192},
+                                                 {9, 256}, {16, 384}, {24, 768}};
+// A row gains for entries that are nearer than the centre at this part of the scanned partitions.
+constexpr size_t kCutoffPart = 32;
+
+// Tokens that lie close together, as their mean.
+struct TokenGroup {
+    std::vector<float> sum;
+    float count = 0;
+};
+
+// The usual distance of a vector from its centre. For products, relative to its length.
+double usual_radius(const PartitionIndex& index) {
+    constexpr uint32_t kSample = 32;
+    const Space& space = index.space();
+    double radii = 0, lengths = 0;
+    for (uint32_t i = 0; i < kSample; ++i) {
+        // The index has the greatest radius for the dot product.
+        const double radius =
+            index.radius(static_cast<uint32_t>(uint64_t{i} * index.partitions() / kSample)) *
+            (space.is_dot() ? 0.75 : 1);
+        const CodeList& group = index.groups()[i * index.groups().size() / kSample];
+        radii += radius * radius;
+        lengths += space.product(group.centre(), group.centre()) + radius * radius +
+                   group.header().usual_radius * group.header().usual_radius;
+    }
+    const double radius = std::sqrt(radii / (space.is_dot() ? lengths : kSample));
+    return std::isfinite(radius) ? radius : 0;
+}
+
+// Joins each token to the nearest earlier one that began a group, if that is within `distance`.
+// Models that pad queries make many such tokens.
+std::vector<TokenGroup> group_tokens(const Space& space, base::Bytes tokens, size_t token_bytes,
+                                     double distance) {
+    constexpr size_t kComparedMax = 256;
+    std::vector<TokenGroup> out;
+    std::vector<float> firsts, distances, scaled;
+    Point point;
+    for (size_t at = 0; at < tokens.size(); at += token_bytes) {
+        space.point_of_query(&tokens[at], point);
+        scaled = point.values;
+        if (space.is_dot()) {
+            const float length = std::sqrt(space.product(scaled.data(), scaled.data()));
+            for (float& value : scaled) value /= std::max(length, 1e-30F);
+        }
+        distances.resize(firsts.size() / space.dim());
+        space.distances(scaled.data(), firsts.data(), distances.size(), distances.data());
+        const auto nearest = std::ranges::min_element(distances);
+        if (nearest != distances.end() && *nearest <= distance) {
+            TokenGroup& group = out[static_cast<size_t>(nearest - distances.begin())];
+            std::ranges::transform(group.sum, point.values, group.sum.begin(), std::plus());
+            ++group.count;
+            continue;
+        }
+        out.push_back({point.values, 1});
+        if (out.size() <= kComparedMax) firsts.insert(firsts.end(), scaled.begin(), scaled.end());
+    }
+    return out;
+}
+
+// The rows that have gained: a hash table, or an array by row if that is hardly larger.
+class Gains {
+  public:
+    Gains(uint64_t rows, uint64_t expected)
+        : is_array_(rows <= 4 * expected),
+          slots_(static_cast<size_t>(is_array_ ? rows : std::bit_ceil(2 * expected + 2))) {}
+    // Tokens must come in ascending order.
+    void add(uint32_t row, uint32_t token, float gain) {
+        while (is_array_ ? row >= slots_.size() : 2 * used_ >= slots_.size()) grow();
+        Slot& slot = is_array_ ? slots_[row] : slot_of(row);
+        used_ += slot.row == kFree ? 1 : 0;
+        const float before = slot.token == token ? slot.best : 0;
+        slot = {row, token, std::max(before, gain), slot.sum + std::max(gain - before, 0.0F)};
+    }
+    // Returns the sums with their rows.
+    std::vector<std::pair<float, uint32_t>> sums() const {
+        std::vector<std::pair<float, uint32_t>> out(used_ + 1);
+        size_t size = 0;
+        for (const Slot& slot : slots_) {
+            out[size] = {slot.sum, slot.row};
+            size += slot.row != kFree ? 1 : 0;
+        }
+        out.resize(size);
+        return out;
+    }
+
+  private:
+    static constexpr uint32_t kFree = UINT32_MAX;
+    struct Slot {
+        uint32_t row = kFree, token = 0;
+        float best = 0, sum = 0;  // of the last token, and of all
+    };
+    Slot& slot_of(uint32_t row) {
+        const size_t mask = slots_.size() - 1;
+        auto at = static_cast<size_t>(uint64_t{row * 0x9E3779B1u} * slots_.size() >> 32);
+        while (slots_[at].row != row && slots_[at].row != kFree) at = (at + 1) & mask;
+        return slots_[at];
+    }
+    // Deletions leave gaps between the rows, which can be of any size.
+    void grow() {
+        std::vector<Slot> old(std::bit_ceil(2 * slots_.size() + 2));
+        old.swap(slots_);
+        is_array_ = is_array_ && std::exchange(may_grow_, false);
+        for (const Slot& slot : old) {
+            if (slot.row != kFree) (is_array_ ? slots_[slot.row] : slot_of(slot.row)) = slot;
+        }
+    }
+
+    bool is_array_, may_grow_ = true;
+    std::vector<Slot> slots_;
+    size_t used_ = 0;
+};
+
+class TokenSearch {
+  public:
+    TokenSearch(const PartitionIndex& index, const TokenQuery& query, const FindPlace& find)
+        : index_(index),
+          query_(query),
+          find_(find),
+          max_sim_(index.space().shape(), query.stop),
+          scanner_(index.space(), index.space().shape().distance != vector::Distance::euclid) {}
+
+    Result<bool> run(EffortStep step);
+
+  private:
+    void find_centres(size_t count);
+    Status add_gains(const TokenGroup& group, uint32_t token, size_t probes, Gains& gains);
+    Status score(uint32_t row);
+    bool is_done(uint32_t patience) const;
+
+    const PartitionIndex& index_;
+    const TokenQuery& query_;
+    const FindPlace& find_;
+    MaxSim max_sim_;
+    ListScanner scanner_;
+    std::vector<std::pair<double, uint32_t>> groups_;
+    std::vector<Estimate> centres_, entries_;
+    uint64_t scored_ = 0;
+    std::vector<uint64_t> hits_;  // `scored_` whenever the heap took a row
+};
+
+// Leaves the nearest centres in `centres_`, in their order. The nearest groups give a bound first.
+void TokenSearch::find_centres(size_t count) {
+    constexpr double kNoBound = std::numeric_limits<double>::infinity();
+    const auto order = [](const Estimate& each) { return std::pair(each.likely, each.item); };
+    groups_.clear();
+    for (uint32_t i = 0; i < index_.groups().size(); ++i) {
+        const double value = scanner_.scan(index_.groups()[i], 0, -kNoBound, 0, centres_);
+        groups_.emplace_back(value, i);
+    }
+    std::ranges::sort(groups_);
+    centres_.clear();
+    double bound = kNoBound;
+    for (const auto& [value, group] : groups_) {
+        scanner_.scan(index_.groups()[group], 0, bound, 0, centres_);
+        if (centres_.size() < 2 * count) continue;
+        const auto last = centres_.begin() + static_cast<std::ptrdiff_t>(count - 1);
+        std::ranges::nth_element(centres_, last, {}, order);
+        bound = last->likely;
+        centres_.resize(count);
+    }
+    std::ranges::sort(centres_, {}, order);
+    GRAPE_DCHECK(!centres_.empty());
+    centres_.resize(std::min(count, centres_.size()));
+}
+
+Status TokenSearch::add_gains(const TokenGroup& group, uint32_t token, size_t probes,
+                              Gains& gains) {
+    GRAPE_TRY(query_.stop.check());
+    scanner_.point().values = group.sum;
+    for (float& value : scanner_.point().values) value /= group.count;
+    scanner_.start();
+    find_centres(std::min<size_t>(probes, index_.partitions()));
+    const float cutoff = centres_[std::min(probes / kCutoffPart, centres_.size() - 1)].likely;
+    for (const Estimate& centre : centres_) index_.announce(centre.item);
+    for (const Estimate& centre : centres_) {
+        GRAPE_ASSIGN(const PartitionIndex::HeldList held, index_.read(centre.item));
+        entries_.clear();
+        scanner_.scan(held.list, 0, cutoff, 0, entries_);
+        for (const Estimate& entry : entries_) {
+            if (query_.test != nullptr && !query_.test->may_match(entry.item)) continue;
+            // Vectors that are too long have no estimate.
+            constexpr float kMost = 1e30F;
+            const float gain = group.count * (cutoff - entry.likely);
+            gains.add(entry.item, token, gain < kMost ? gain : kMost);
+        }
+    }
+    return {};
+}
+
+Status TokenSearch::score(uint32_t row) {
+    GRAPE_ASSIGN(const Place place, find_({.item = row}));
+    if (place.data == nullptr) return {};
+    if (query_.test != nullptr) {
+        GRAPE_ASSIGN(const bool matches, query_.test->matches(row));
+        if (!matches) return {};
+    }
+    GRAPE_ASSIGN(const VectorBlock block, place.data->block(place.position, 1));
+    const Candidate candidate{max_sim_.key(query_.tokens, block.at(block.first)), row};
+    GRAPE_TRY(query_.stop.check());
+    ++scored_;
+    if (!query_.top->takes(candidate)) return {};
+    query_.top->offer(candidate);
+    hits_.push_back(scored_);
+    return {};
+}
+
+// Long lists of results may miss a few.
+bool TokenSearch::is_done(uint32_t patience) const {
+    constexpr uint64_t kResultsPerMiss = 40, kRowsMin = 10;
+    const auto spared = static_cast<size_t>(query_.results / kResultsPerMiss);
+    const uint64_t needed = hits_.size() > spared ? hits_[hits_.size() - 1 - spared] : 0;
+    return scored_ >= patience * std::max({needed, query_.results, kRowsMin});
+}
+
+Result<bool> TokenSearch::run(EffortStep step) {
+    constexpr double kScoredPerResult =
+        16;  // times the patience, before more partitions are scanned
+    const uint64_t rows = index_.count();
+    const uint64_t matching = query_.test ? std::min(rows, query_.test->count_max()) : rows;
+    // Results that are many, or pass a filter, lie further away.
+    const double depth = std::sqrt(std::max(1.0, static_cast<double>(query_.results) / 10) *
+                                   static_cast<double>(rows) / static_cast<double>(matching + 1));
+    double distance = usual_radius(index_);
+    std::vector<uint32_t> tried;
+    for (double more = 1;; more *= 3, distance /= 2) {
+        const auto probes = static_cast<size_t>(std::ceil(step.probes * more * depth));
+        if (more > 1 && probes / kCutoffPart > index_.partitions()) return false;
+        const std::vector<TokenGroup> groups =
+            group_tokens(index_.space(), query_.tokens, max_sim_.token_bytes(), distance);
+        // About a tenth of the scanned entries gains.
+        const uint64_t scanned = std::min<uint64_t>(groups.size() * probes, index_.partitions());
+        Gains gains(rows, scanned * (index_.entries() / index_.partitions()) / 10);
+        for (uint32_t i = 0; i < groups.size(); ++i)
+            GRAPE_TRY(add_gains(groups[i], i, probes, gains));
+        std::vector<std::pair<float, uint32_t>> heap = gains.sums();
+        std::ranges::make_heap(heap);
+        std::ranges::sort(tried);
+        const auto earlier = std::ssize(tried);
+        const double scored_max =
+            kScoredPerResult * more *
+            static_cast<double>(step.patience * std::max<uint64_t>(query_.results, 10));
+        for (; !heap.empty() && static_cast<double>(scored_) < scored_max; heap.pop_back()) {
+            std::ranges::pop_heap(heap);
+            const uint32_t row = heap.back().second;
+            if (std::binary_search(tried.begin(), tried.begin() + earlier, row)) continue;
+            tried.push_back(row);
+            GRAPE_TRY(score(row));
+            if (is_done(step.patience)) return true;
+            if (scored_ > matching / 3) return false;
+        }
+    }
+}
+
+}  // namespace
+
+TokenEffort effort_for(const PartitionIndex& index, float recall) {
+    const ReachCurve& curve = index.curve();
+    const auto step = static_cast<size_t>(std::ranges::lower_bound(curve.recalls, recall) -
+                                          curve.recalls.begin());
+    if (step == curve.recalls.size() || curve.ranks[step] < 1 || curve.ranks[step] > kEffortMax) {
+        return {};
+    }
+    return {static_cast<uint32_t>(curve.ranks[step]), curve.recalls[step]};
+}
+
+Result<bool> search_tokens(const PartitionIndex& index, const TokenQuery& query,
+                           const FindPlace& find, uint32_t effort) {
+    GRAPE_DCHECK(index.is_multi() && effort >= 1 && effort <= kEffortMax);
+    return TokenSearch(index, query, find).run(kEffortSteps[effort - 1]);
+}
+
+}  // namespace grape::index::partition

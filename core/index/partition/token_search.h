@@ -1,0 +1,42 @@
+// Searches a PartitionIndex of multi-vectors (Scheerer et al., "WARP", 2025). Each token of the
+// query scans its nearest partitions; tokens that lie close together do so as one. A row *gains* by
+// how much its best entry there is nearer than the centres that follow. The rows with the highest
+// sums of gains get exact scores.
+//
+// The search ends when it has scored *patience* times as many rows as it took to find the results.
+// So a query whose gains say little continues, and scans more partitions as it goes.
+//
+// An *effort* is a number that stands for a patience and a first number of partitions. In the
+// ReachCurve of such an index, `ranks` are the efforts for its recalls, or 0 if only a scan reaches
+// one.
+//
+// Thread-safe if concurrent calls use different heaps and row tests.
+#pragma once
+
+#include "core/index/partition/candidates.h"
+#include "core/index/partition/partition_index.h"
+
+namespace grape::index::partition {
+
+inline constexpr uint32_t kEffortMax = 7;
+
+struct TokenQuery {
+    base::Bytes tokens;   // from vector::encode_query()
+    TopK* top = nullptr;  // gets the keys of MaxSim
+    uint64_t results = 0;
+    RowTest* test = nullptr;  // null: all rows match
+    StopToken stop = {};
+};
+
+struct TokenEffort {
+    uint32_t effort = 0;  // 0: scan
+    float recall = 1;
+};
+TokenEffort effort_for(const PartitionIndex& index, float recall);
+
+// Adds the best rows of the index to the query's heap. Returns false if it has given up, because a
+// scan is hardly slower. The heap then has only some of them.
+base::Result<bool> search_tokens(const PartitionIndex& index, const TokenQuery& query,
+                                 const FindPlace& find, uint32_t effort);
+
+}  // namespace grape::index::partition

@@ -1,0 +1,99 @@
+#include "core/index/tenant/tenant_search.h"
+
+#include <algorithm>
+
+#include "core/index/partition/partition_search.h"
+
+namespace grape::index::tenant {
+
+using base::Result;
+using base::Status;
+
+TenantSearch::TenantSearch(const TenantIndex& index, const base::ChunkedBitset& outdated,
+                           const field::RowBitset& rows, uint64_t row_cost)
+    : index_(index), outdated_(outdated) {
+    std::vector<uint32_t> counts(index.slots().size());
+    const bool has_outdated = !outdated.empty();
+    const auto slot_of = [&](uint32_t row) {
+        return has_outdated && outdated.test(row) ? kNoSlot : index.slot_of(row);
+    };
+    // Most rows have the slot of the one before, which is counted in a register.
+    uint32_t last = kNoSlot, run = 0;
+    const auto end_run = [&](uint32_t next) {
+        if (last != kNoSlot && counts[last] == 0) slots_.emplace_back(0, last);
+        if (last != kNoSlot) counts[last] += run;
+        last = next;
+        run = 0;
+    };
+    rows.for_each([&](uint32_t row) {
+        const uint32_t slot = slot_of(row);
+        if (slot != last) end_run(slot);
+        if (slot == kNoSlot) other_rows_.push_back(row);
+        ++run;
+    });
+    end_run(kNoSlot);
+    bool has_unused = false;
+    for (auto& [count, number] : slots_) {
+        // Partitions leave out about three quarters, but less under a narrow filter.
+        constexpr uint64_t kSlotCost = 128;
+        const Slot& slot = index.slots()[number];
+        count = counts[number];
+        const uint64_t part = slot.has_partitions && count > slot.count / 4 ? 4 : 1;
+        const uint64_t cost = kSlotCost + slot.count / part;
+        if (cost < count * row_cost) {
+            cost_ += cost;
+        } else {
+            count = counts[number] = 0;
+            has_unused = true;
+        }
+    }
+    std::erase_if(slots_, [](const auto& each) { return each.first == 0; });
+    std::ranges::sort(slots_, std::greater());
+    if (has_unused) {
+        rows.for_each([&](uint32_t row) {
+            const uint32_t slot = slot_of(row);
+            if (slot != kNoSlot && counts[slot] == 0) other_rows_.push_back(row);
+        });
+    }
+    cost_ += other_rows_.size() * row_cost;
+}
+
+Status TenantSearch::run(const FlatQuery& query, bool is_exact, const partition::FindPlace& find,
+                         float recall, uint64_t results) const {
+    const auto find_in = [&](uint32_t slot, const partition::Estimate& entry) {
+        const bool is_current = index_.slot_of(entry.item) == slot && !outdated_.test(entry.item);
+        return is_current && query.test->may_match(entry.item) ? find(entry) : partition::Place();
+    };
+    for (const auto& [count, number] : slots_) {
+        const Slot& slot = index_.slots()[number];
+        if (!slot.has_partitions) index_.blob().announce(slot.bytes.offset, slot.bytes.length);
+    }
+    for (const auto& [count, number] : slots_) {
+        const partition::PartitionIndex* const partitions = index_.partitions(number);
+        if (partitions == nullptr) continue;
+        // Without a test, the search may end at the measured rank.
+        FlatQuery own = query;
+        if (is_exact && count > partitions->count() / 5 * 4) own.test = nullptr;
+        const auto find_here = [&, slot = number](const partition::Estimate& entry) {
+            return find_in(slot, entry);
+        };
+        const Status searched = search_partitions(*partitions, own, find_here, recall, results);
+        if (!searched.ok()) return partitions->is_damaged() ? index_.noted(searched) : searched;
+    }
+    partition::Candidates candidates(
+        index_.space(), query, partition::Candidates::Items::rows,
+        [&](const partition::Estimate& entry) { return find_in(entry.list, entry); },
+        partition::deviations_for(recall));
+    // The bound improves less and less, and each step costs a wait for vectors.
+    uint32_t lists = 0;
+    for (const auto& [count, number] : slots_) {
+        if (index_.slots()[number].has_partitions) continue;
+        GRAPE_TRY(index_.for_each_list(number, [&, slot = number](const partition::CodeList& list) {
+            GRAPE_TRY(candidates.add(list, slot).status());
+            return ++lists == 1 || lists == 6 ? candidates.improve() : Status();
+        }));
+    }
+    return candidates.finish();
+}
+
+}  // namespace grape::index::tenant

@@ -1,0 +1,136 @@
+// Changes bytes of valid partitions and of a tenant index, below their checksums. Opening and
+// searching may fail, but must not crash. The first byte chooses the file, and each three further
+// ones give a place and its new value.
+#include <numeric>
+
+#include "core/index/partition/partition_search.h"
+#include "core/index/partition/token_search.h"
+#include "core/index/tenant/tenant_builder.h"
+#include "core/index/tenant/tenant_search.h"
+#include "fuzz/target.h"
+#include "storage/blobs/blob_store.h"
+
+namespace {
+
+using namespace grape;
+using namespace grape::index;
+
+constexpr uint32_t kRows = 1500, kDim = 4;
+constexpr FlatShape kShape{vector::Datatype::f32, vector::Distance::euclid, kDim};
+
+class AllRows final : public RowTest {
+    bool may_match(uint32_t row) const override { return row < kRows; }
+    base::Result<bool> matches(uint32_t) override { return true; }
+    uint64_t count_max() const override { return kRows; }
+};
+
+class Files {
+  public:
+    Files() {
+        std::vector<VectorEntry> entries;
+        for (uint32_t row = 0; row < kRows; ++row) entries.push_back({row, 1});
+        for (uint32_t i = 0; i < 2 * kRows * kDim; ++i)
+            values_.push_back(static_cast<float>(i * i % 1009));
+        for (const auto kind : {vector::VectorKind::dense, vector::VectorKind::multi}) {
+            const VectorShape shape{1, kind, kShape.datatype, kDim};
+            const size_t size = kind == vector::VectorKind::dense ? kDim : 2 * kDim;
+            SectionLocation location;
+            const auto blob = write([&](storage::BlobWriter& out) {
+                location = *write_section(out, shape, entries, {}, [&](uint32_t row) {
+                    return base::Result(bytes_of(&values_[row * size], size));
+                });
+            });
+            segments_.push_back({*VectorFile::open(blob, location, shape, 1), kRows, {}});
+            partition::PartitionBuilder builder({&segments_.back(), 1}, kShape, nullptr, options());
+            fuzz_check(*builder.prepare());
+            keep(write(
+                [&](storage::BlobWriter& out) { fuzz_check(builder.write_slice(out).ok()); }));
+        }
+        std::vector<uint32_t> rows(kRows);
+        std::iota(rows.begin(), rows.end(), 0u);
+        keep(write([&](storage::BlobWriter& out) {
+            tenant::TenantBuilder builder(out, kShape, find(0), {options(), 64, 600});
+            fuzz_check(builder.add(std::span(rows).first(300)).ok() &&
+                       builder.add(std::span(rows).subspan(300)).ok() && builder.finish({}).ok());
+        }));
+    }
+    static base::Bytes bytes_of(const float* values, size_t count) {
+        return {reinterpret_cast<const uint8_t*>(values), count * sizeof(float)};
+    }
+    static std::shared_ptr<storage::Blob> write(
+        const std::function<void(storage::BlobWriter&)>& fill) {
+        const auto blobs = storage::blobs::make_memory_blob_store();
+        const auto out = blobs->create(1, storage::BlobKind::graph).value();
+        fill(*out);
+        return *blobs->open(*out->finish(), storage::BlobKind::graph, storage::Placement::pinned);
+    }
+    partition::FindPlace find(size_t kind) const {
+        return [data = segments_[kind].data.get()](const partition::Estimate& entry) {
+            return entry.item < kRows ? partition::Place{data, entry.item, entry.item}
+                                      : partition::Place();
+        };
+    }
+
+    std::vector<std::string> contents;  // of dense vectors, multi-vectors and tenants
+
+  private:
+    static partition::PartitionOptions options() {
+        return {1,
+                kRows,
+                [] { return 1u; },
+                16u << 20,
+                false,
+                [] { return false; },
+                [](uint64_t, uint64_t) {}};
+    }
+    void keep(const std::shared_ptr<storage::Blob>& blob) {
+        contents.emplace_back(base::as_text(blob->read(0, blob->content_bytes())->bytes()));
+    }
+
+    std::vector<float> values_;
+    std::vector<SegmentView> segments_;
+};
+
+base::Status search(const Files& files, size_t kind, std::shared_ptr<storage::Blob> blob,
+                    TopK& top) {
+    constexpr float kQuery[2 * kDim] = {1, 200, 30, 400, 900, 5, 60, 7};
+    AllRows all;
+    if (kind == 2) {
+        GRAPE_ASSIGN(const auto index, tenant::TenantIndex::open(std::move(blob), 1, kShape));
+        static_cast<void>(index->verify());
+        field::RowBitset rows(kRows);
+        rows.set_all();
+        const base::ChunkedBitset outdated;
+        return tenant::TenantSearch(*index, outdated, rows, 32)
+            .run({kQuery, &top, &all}, true, files.find(0), 0.99F, 10);
+    }
+    GRAPE_ASSIGN(const auto index, partition::PartitionIndex::open(std::move(blob), 1, kShape));
+    static_cast<void>(index->read_centres());
+    if (!index->is_multi())
+        return search_partitions(*index, {kQuery, &top, &all}, files.find(0), 1, 10);
+    return search_tokens(*index, {Files::bytes_of(kQuery, std::size(kQuery)), &top, 10},
+                         files.find(1), 1)
+        .status();
+}
+
+}  // namespace
+
+int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
+    static const Files files;
+    if (size == 0) return 0;
+    const size_t kind = data[0] % files.contents.size();
+    std::string content = files.contents[kind];
+    for (size_t at = 1; at + 3 <= size; at += 3) {
+        const size_t from_end = base::load_le<uint16_t>(data + at) % content.size();
+        content[content.size() - 1 - from_end] = static_cast<char>(data[at + 2]);
+    }
+    const partition::RowsAscending order;
+    TopK top(10, order);
+    const auto fill = [&](storage::BlobWriter& out) {
+        fuzz_check(out.append(base::as_bytes(content)).ok());
+    };
+    const base::Status searched = search(files, kind, Files::write(fill), top);
+    fuzz_check(searched.ok() || searched.code() == base::Code::corrupt);
+    if (size < 4) fuzz_check(searched.ok() && top.size() == 10);
+    return 0;
+}

@@ -1,0 +1,100 @@
+"""Tests the index of multi-vectors against exact searches."""
+
+import tempfile
+
+import grapedb
+import numpy as np
+
+DIM = 32
+
+
+def texts(seed, count, shortest, longest):
+    """Tokens are noisy words, of which a few are frequent."""
+    words, rng = np.random.default_rng(0).normal(size=(3000, DIM)), np.random.default_rng(seed)
+    words /= np.linalg.norm(words, axis=1, keepdims=True)
+    return [(words[(3000 * rng.random(length) ** 2).astype(int)] + rng.normal(size=(length, DIM)) / 16).astype("f4")
+            for length in rng.integers(shortest, longest + 1, count)]
+
+
+def create(db, distance="cosine", **more):
+    return db.create_collection("c", vectors={"": {"dim": DIM, "distance": distance, "multi": True, **more}})
+
+
+def share_of_exact(points, queries, limit=10, **options):
+    same = []
+    for query in queries:
+        found, exact = ([(hit.id, hit.score) for hit in points.search(query, limit, exact=exact, **options)]
+                        for exact in (False, True))
+        assert len(set(found)) == len(exact)
+        same.append(len(set(found) & set(exact)) / max(len(exact), 1))
+    return np.mean(same)
+
+
+def method(db, **more):
+    return db.request({"explain": {"collection_name": "c", **more}})["search"]
+
+
+def test_searches_find_the_best_while_points_change():
+    queries = texts(2, 30, 1, 8)
+    for distance, more in (("cosine", {}), ("dot", {"memory": "cold"}), ("euclid", {"datatype": "float16"})):
+        with tempfile.TemporaryDirectory() as folder:
+            with grapedb.open(f"{folder}/db") as db:
+                points = create(db, distance, **more)
+                points.upsert(list(range(3000)), texts(1, 3000, 1, 24), [{"n": n % 4} for n in range(3000)])
+                db.optimize()
+                assert points.info()["grape"]["graphs"][""]["method"] == method(db) == "partitions"
+                assert method(db, params={"exact": True}) == "scan"
+                assert share_of_exact(points, queries) >= 0.95
+                points.delete(list(range(0, 300)))
+                points.upsert(list(range(2800, 3200)), texts(3, 400, 1, 24))
+                assert share_of_exact(points, queries) >= 0.95
+                assert share_of_exact(points, queries, filter=grapedb.Field("n") == 1) >= 0.95
+                assert share_of_exact(points, queries[:8], 50) >= 0.95
+                for query in queries[:8]:
+                    best = points.search(query, 4, exact=True)
+                    threshold = (best[2].score + best[3].score) / 2
+                    found = points.search(query, score_threshold=threshold)
+                    assert found and {hit.id for hit in found} <= {hit.id for hit in best[:3]}
+                assert 2900 not in [hit.id for hit in points.search(2900)]
+                db.optimize()
+                db.backup(f"{folder}/copy")
+            with grapedb.open(f"{folder}/copy") as db:
+                points = db.collection("c")
+                assert points.info()["indexed_vectors_count"] == 2900
+                assert share_of_exact(points, queries) >= 0.95
+                assert db.request({"verify": {}})["problems"] == []
+
+
+def test_a_search_reads_a_small_part_of_the_points():
+    with tempfile.TemporaryDirectory() as folder, grapedb.open(folder) as db:
+        points = create(db, memory="cold")
+        points.upsert(list(range(6000)), texts(1, 6000, 4, 12))
+        db.optimize()
+
+        def reads(**options):
+            before = db.info()["cache"]
+            for query in texts(2, 10, 3, 6):
+                points.search(query, payload=False, **options)
+            return sum(db.info()["cache"][name] - before[name] for name in ("hits", "misses"))
+
+        assert reads() * 8 < reads(exact=True)
+
+
+def test_tokens_without_structure_cost_time_and_not_recall():
+    rng = np.random.default_rng(4)
+    with tempfile.TemporaryDirectory() as folder, grapedb.open(folder) as db:
+        points = create(db, "dot")
+        points.upsert(list(range(2000)), list(rng.normal(size=(2000, 12, DIM)).astype("f4")))
+        db.optimize()
+        assert points.info()["indexed_vectors_count"] == 2000
+        assert share_of_exact(points, rng.normal(size=(30, 16, DIM)).astype("f4")) >= 0.95
+
+
+def test_m_0_turns_the_index_off():
+    with tempfile.TemporaryDirectory() as folder, grapedb.open(folder) as db:
+        points = create(db)
+        points.upsert(list(range(2000)), texts(1, 2000, 10, 10))
+        for m, indexed in ((16, 2000), (0, 0)):
+            db.request({"update_collection": {"collection_name": "c", "hnsw_config": {"m": m}}})
+            db.optimize()
+            assert points.info()["indexed_vectors_count"] == indexed

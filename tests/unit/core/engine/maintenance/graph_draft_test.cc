@@ -1,0 +1,140 @@
+// Tests that builds continue from their drafts after a crash or a stop.
+#include "core/engine/maintenance/graph_draft.h"
+
+#include <gtest/gtest.h>
+
+#include "core/engine/maintenance/graph_worker.h"
+#include "tests/unit/core/engine/maintenance/graphs_fixture.h"
+#include "tests/unit/core/engine/services_fixture.h"
+
+namespace grape::engine::maintenance {
+namespace {
+
+snapshot::Sizes sizes_for_drafts(uint64_t nodes_min) {
+    snapshot::Sizes sizes = sizes_for_graphs();
+    sizes.draft_nodes_min = nodes_min;
+    return sizes;
+}
+
+// 6,000 points in files.
+class DraftedShard : public EngineParts {
+  public:
+    explicit DraftedShard(const snapshot::Sizes& sizes) : EngineParts(sizes) {
+        for (uint64_t first = 0; first < 6000; first += 500) {
+            EXPECT_TRUE(run(pairs("points", first, 500)).ok());
+        }
+        EXPECT_TRUE(flush().ok());
+    }
+    // Stops when it has linked `stop_at` nodes. Returns the nodes that a finished build has linked.
+    std::optional<uint64_t> optimize(uint64_t stop_at = UINT64_MAX) {
+        shard();  // loads it
+        Background background(services(), *commit_queue, *garbage_collector);
+        GraphWorker worker(services(), *commit_queue, background);
+        bool stops = false;
+        const auto stop = [&] { return stops |= worker.counts().building_linked >= stop_at; };
+        if (!worker.optimize({}, stop).ok()) return std::nullopt;
+        return worker.counts().vectors_linked;
+    }
+    // Lets the next `count` files of indexes succeed, and no later one.
+    void allow_files(int count) {
+        blobs->before_create = [this, count](storage::BlobKind kind) {
+            if (kind != storage::BlobKind::graph) return Status();
+            return ++files > count ? Status::make_io("no space left") : Status();
+        };
+        files = 0;
+    }
+    snapshot::VectorSegments segments() const { return shard()->vectors[0]; }
+    void expect_only(bool has_graph) {
+        EXPECT_EQ(segments().index_records().size(), 1u);
+        EXPECT_EQ(
+            has_graph ? segments().current() - segments().unindexed() : segments().partitioned(),
+            segments().current());
+        const auto verified = verify::verify(services(), *services().snapshots.current(), {});
+        EXPECT_EQ(verified->problems, std::vector<std::string>());
+    }
+
+    int files = 0;
+};
+
+TEST(Drafts, a_stopped_build_links_only_the_rest_although_points_have_changed) {
+    DraftedShard parts(sizes_for_drafts(8000));
+    EXPECT_FALSE(parts.optimize(4000));
+    EXPECT_FALSE(parts.segments().graph);
+    parts.reopen();
+    ASSERT_TRUE(parts.run(deletion("points", 0, 600)).ok());
+    ASSERT_TRUE(parts.run(pairs("points", 5900, 300)).ok());
+    const uint64_t linked = parts.optimize().value();
+    EXPECT_TRUE(linked > 1500 && linked < 2200) << linked;
+    parts.expect_only(true);
+}
+
+TEST(Drafts, a_crash_loses_at_most_a_third) {
+    DraftedShard parts(sizes_for_drafts(1000));
+    parts.allow_files(4);  // at about 1,000, 2,000, 3,100 and 4,800 nodes
+    EXPECT_FALSE(parts.optimize());
+    parts.reopen();
+    parts.allow_files(100);
+    const uint64_t linked = parts.optimize().value();
+    EXPECT_TRUE(linked > 0 && linked < 2000) << linked;
+    parts.expect_only(true);
+}
+
+TEST(Drafts, end_with_the_need_for_a_graph) {
+    DraftedShard parts(sizes_for_drafts(8000));
+    EXPECT_FALSE(parts.optimize(4000));
+    ASSERT_NE(parts.segments().draft, nullptr);
+    const uint64_t file = parts.segments().draft->blob.file_number;
+    ASSERT_TRUE(parts.run(deletion("points", 0, 5900)).ok());
+    EXPECT_EQ(parts.optimize(), 0u);
+    EXPECT_EQ(std::ranges::count(*parts.blobs->list(), file), 0);
+    parts.reopen();
+    EXPECT_EQ(parts.segments().draft, nullptr);
+}
+
+TEST(Drafts, a_missing_one_only_costs_time) {
+    DraftedShard parts(sizes_for_drafts(8000));
+    EXPECT_FALSE(parts.optimize(4000));
+    ASSERT_TRUE(parts.blobs->remove(parts.segments().draft->blob.file_number).ok());
+    EXPECT_EQ(parts.optimize(), 6000u);
+    parts.expect_only(true);
+}
+
+TEST(Drafts, partitions_continue_whether_or_not_they_replace_a_graph) {
+    for (const bool has_graph : {true, false}) {
+        snapshot::Sizes sizes = sizes_for_drafts(8000);
+        sizes.partition_vectors_min = 200;
+        sizes.partition_build_bytes_max = 100'000;  // six slices
+        DraftedShard parts(sizes);
+        if (has_graph) {
+            EXPECT_EQ(parts.optimize(), 6000u);
+            ASSERT_TRUE(parts.run(pairs("points", 6000, 2500)).ok());
+        }
+        parts.services().sizes.graph_bytes_max = 0;
+        parts.allow_files(3);
+        EXPECT_FALSE(parts.optimize());
+        EXPECT_EQ(parts.segments().graph.has_value(), has_graph);
+        parts.reopen();
+        parts.allow_files(100);
+        EXPECT_EQ(parts.optimize(), 0u);
+        EXPECT_EQ(parts.files, has_graph ? 5 : 3);
+        EXPECT_FALSE(parts.segments().partitions->index->facts().has_traces);
+        parts.expect_only(false);
+    }
+}
+
+TEST_F(Graphs, keep_their_links_and_their_recall_while_points_are_replaced) {
+    TestDatabase database(path(), sizes_for_drafts(500));
+    make(database);
+    put(database, 0, 4000);
+    database.run(R"({"optimize": {}})");
+    for (uint64_t round = 1; round <= 8; ++round) {
+        put(database, round % 4 * 1000, 1000);
+        database.run(R"({"optimize": {}})");
+        EXPECT_EQ(info(database).vectors_linked, 4000 + round * 1000);
+    }
+    EXPECT_EQ(graph_files().size(), 1u);
+    expect_right(database);
+}
+
+}  // namespace
+}  // namespace grape::engine::maintenance
