@@ -7,6 +7,7 @@ import argparse
 import gzip
 import io
 import json
+import string
 import sys
 from collections.abc import Callable
 from pathlib import Path
@@ -14,11 +15,15 @@ from typing import Any
 
 import cv2
 import numpy
+import torch
 import wordnet
+from huggingface_hub import hf_hub_download
 from numpy.typing import NDArray
+from safetensors.torch import load_file
 from sentence_transformers import SentenceTransformer
 from sklearn.decomposition import TruncatedSVD
 from sklearn.feature_extraction.text import TfidfVectorizer
+from transformers import AutoModel, AutoTokenizer
 
 Array = NDArray[Any]
 Contents = tuple[Array | bytes, ...]
@@ -67,6 +72,36 @@ def mpnet() -> Contents:
     return vectors[:50_000], vectors[50_000:]
 
 
+def colbert() -> Contents:
+    """A vector for each token, as in Khattab and Zaharia, "ColBERT", 2020. The queries are example sentences."""
+    name, query_mark, text_mark, query_tokens = "colbert-ir/colbertv2.0", 1, 2, 32
+    tokenizer, model = AutoTokenizer.from_pretrained(name), AutoModel.from_pretrained(name)
+    projection = load_file(hf_hub_download(name, "model.safetensors"))["linear.weight"].T
+    punctuation = tokenizer.convert_tokens_to_ids(list(string.punctuation))
+
+    def tokens(texts: list[str], mark: int, most: int) -> list[list[int]]:
+        return [[ids[0], mark, *ids[1:]] for ids in tokenizer(texts, truncation=True, max_length=most - 1).input_ids]
+
+    def encode(batch: list[list[int]], length: int) -> Array:
+        ids = torch.tensor([each + [tokenizer.mask_token_id] * (length - len(each)) for each in batch])
+        with torch.inference_mode():
+            vectors = model(ids, attention_mask=ids != tokenizer.mask_token_id).last_hidden_state @ projection
+            return numpy.asarray(torch.nn.functional.normalize(vectors, dim=2), numpy.float16)
+
+    entries, examples = wordnet.read(WORDNET)
+    texts = [f"{', '.join(entry['words'])}: {entry['definition']}" for entry in entries[:20_000]]
+    documents, vectors = tokens(texts, text_mark, 64), {}
+    by_length = sorted(range(len(documents)), key=lambda number: len(documents[number]))
+    for first in range(0, len(by_length), 64):
+        numbers = by_length[first:first + 64]
+        batch = [documents[number] for number in numbers]
+        for number, ids, rows in zip(numbers, batch, encode(batch, len(batch[-1])), strict=True):
+            vectors[number] = rows[:len(ids)][~numpy.isin(ids, punctuation)]
+    parts = [vectors[number] for number in range(len(documents))]
+    queries = encode(tokens(examples[::len(examples) // 200][:200], query_mark, query_tokens), query_tokens)
+    return numpy.vstack(parts), numpy.cumsum([len(part) for part in parts]), queries
+
+
 def topics(dim: int, norm: str | None) -> Array:
     """TF-IDF and SVD of all definitions and examples, in a fixed random order."""
     entries, examples = wordnet.read(WORDNET)
@@ -95,6 +130,7 @@ SETS: dict[str, tuple[Callable[[], Contents], tuple[str, ...]]] = {
     "dot": (dot, ("dot128-base.npy", "dot128-query.npy")),
     "gloss": (gloss, ("gloss384-base-i8.npy", "gloss384-query-i8.npy", "gloss384-payload.jsonl.gz")),
     "mpnet": (mpnet, ("mpnet768-base.npy", "mpnet768-query.npy")),
+    "colbert": (colbert, ("colbert128-base-f16.npy", "colbert128-ends.npy", "colbert128-query-f16.npy")),
 }
 
 

@@ -135,9 +135,19 @@ bench_large() {
     run_with_peers bench/large/large.py "$@"
 }
 
+# `./dev bench multi --join 1 4 --engines grape qdrant-edge`
+bench_multi() {
+    run_with_peers bench/large/multi.py "$@"
+}
+
 run_with_package() {
     build_package
     PYTHONPATH=$BUILD/python-release/bindings/python "$BUILD/python/bin/python" -B "$@"
+}
+
+# `./dev bench tenants --points 1000000 --cold`
+bench_tenants() {
+    run_with_package bench/large/tenants.py "$@"
 }
 
 bench_encryption() {

@@ -22,7 +22,7 @@ usage: ./dev COMMAND [OPTION...]
                        options as `test`
   bench [NAME] [-- OPTION...]
                        build and run all benchmarks in bench/, or the one called NAME
-  bench data [--sets fashion,lsi,sift200,dot,gloss,mpnet]
+  bench data [--sets fashion,lsi,sift200,dot,gloss,mpnet,colbert]
                        make the data sets of the benchmarks, in build/data
   bench ann --out FILE.json [--sets fashion,lsi,sift200,gloss] [--peers symphonyqg,hnswlib]
                        compare with other libraries: recall, speed, build time, memory
@@ -33,6 +33,9 @@ usage: ./dev COMMAND [OPTION...]
                        compare searches, filters and written bytes while a collection grows
   bench large [--points N] [--memory MiB] [--peers faiss,lancedb] [--keep] [--out FILE.json]
                        compare imports and searches with vectors on disk and little memory
+  bench multi          compare searches of multi-vectors with Qdrant Edge
+  bench tenants [--points N] [--cold]
+                       compare the search of a tenant with that of a collection of its size
   bench calls          measure the time of a search call in each language
   bench python         compare the Python package with those of other embedded databases
   bench relevance      measure how well searches by text and by vectors find relevant texts
@@ -133,7 +136,7 @@ verb_bench() {
         shift
     fi
     [ "${1:-}" = -- ] && shift
-    if [[ $name =~ ^(cluster|data|deleting|encryption|large|live|python|relevance|scaling|server)$ ]]; then
+    if [[ $name =~ ^(cluster|data|deleting|encryption|large|live|multi|python|relevance|scaling|server|tenants)$ ]]; then
         "bench_$name" "$@"
         return
     fi
