@@ -10,10 +10,8 @@
 #include "fuzz/target.h"
 #include "storage/blobs/blob_store.h"
 
+namespace grape::index {
 namespace {
-
-using namespace grape;
-using namespace grape::index;
 
 constexpr uint32_t kRows = 1500, kDim = 4;
 constexpr FlatShape kShape{vector::Datatype::f32, vector::Distance::euclid, kDim};
@@ -113,11 +111,8 @@ base::Status search(const Files& files, size_t kind, std::shared_ptr<storage::Bl
         .status();
 }
 
-}  // namespace
-
-int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
+void try_input(const uint8_t* data, size_t size) {
     static const Files files;
-    if (size == 0) return 0;
     const size_t kind = data[0] % files.contents.size();
     std::string content = files.contents[kind];
     for (size_t at = 1; at + 3 <= size; at += 3) {
@@ -132,5 +127,12 @@ int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
     const base::Status searched = search(files, kind, Files::write(fill), top);
     fuzz_check(searched.ok() || searched.code() == base::Code::corrupt);
     if (size < 4) fuzz_check(searched.ok() && top.size() == 10);
+}
+
+}  // namespace
+}  // namespace grape::index
+
+int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
+    if (size != 0) grape::index::try_input(data, size);
     return 0;
 }

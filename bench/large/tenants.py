@@ -49,7 +49,8 @@ def measure(db: grapedb.Database, data: Mixtures, stage: str) -> None:
         def search(number: int, part: int = part, count: int = count, among: grapedb.Collection = shared,
                    **options: Any) -> list[int]:
             where = grapedb.Field("tenant") == f"t{part + number % count}" if among.name == "all" else None
-            return [int(hit.id) for hit in among.search(data.queries[number], K, filter=where, payload=False, **options)]
+            hits = among.search(data.queries[number], K, filter=where, payload=False, **options)
+            return [int(hit.id) for hit in hits]
 
         def search_alone(number: int, among: grapedb.Collection = alone) -> list[int]:
             return search(number, among=among)

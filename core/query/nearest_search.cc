@@ -291,20 +291,21 @@ double Search::expected_visits() const {
 
 // Returns nothing if the other way is faster.
 std::optional<index::tenant::TenantSearch> Search::plan_tenants(SearchWay other) const {
-    if (space_.tenants == nullptr || query_.filter == nullptr || matching() <= kCodesRowsMin ||
-        space_.tenants->is_damaged() || is_exact() || wanted() * 8 > matching()) {
+    if (space_.tenants == nullptr || query_.filter == nullptr || space_.tenants->is_damaged() ||
+        is_exact() || wanted() * 4 > matching()) {
         return std::nullopt;
     }
     // In comparisons of codes.
-    constexpr uint64_t kExactCost = 32, kSketchCost = 12;
+    constexpr uint64_t kExactCost = 32, kSketchCost = 12, kVisitedRowCost = 3;
     const bool is_cold = space_.tenants->blob().placement() == storage::Placement::cold;
+    if (!is_cold && matching() <= kCodesRowsMin) return std::nullopt;
     const uint64_t row_cost = is_cold ? kColdCodesPerRow : kExactCost, rows = matching();
     uint64_t budget = std::min(rows * row_cost, current_ * kScanPerRow) / 4 * 3;
     if (other == SearchWay::codes) budget = rows * kSketchCost;
     if (other == SearchWay::partitions) budget = current_ / 3;
     if (other == SearchWay::graph) {
         budget = static_cast<uint64_t>(expected_visits() * costs_of(*space_.graph).rows_per_visit *
-                                       static_cast<double>(is_cold ? row_cost : kSketchCost));
+                                       static_cast<double>(is_cold ? row_cost : kVisitedRowCost));
     }
     if (index::tenant::TenantSearch::cost_min(rows) > budget) return std::nullopt;
     index::tenant::TenantSearch search(*space_.tenants, *space_.outdated_rows,

@@ -45,7 +45,7 @@ def test_searches_find_the_best_while_points_change():
                 assert points.info()["grape"]["graphs"][""]["method"] == method(db) == "partitions"
                 assert method(db, params={"exact": True}) == "scan"
                 assert share_of_exact(points, queries) >= 0.95
-                points.delete(list(range(0, 300)))
+                points.delete(list(range(300)))
                 points.upsert(list(range(2800, 3200)), texts(3, 400, 1, 24))
                 assert share_of_exact(points, queries) >= 0.95
                 assert share_of_exact(points, queries, filter=grapedb.Field("n") == 1) >= 0.95

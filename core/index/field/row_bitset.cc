@@ -74,14 +74,21 @@ std::vector<uint32_t> RowBitset::list(size_t count) const {
 }
 
 uint32_t RowBitset::count() const {
-    // Filters often match few rows, so empty words are skipped in groups of eight.
-    constexpr size_t kAtOnce = 8;
+    // Filters often match few rows, so empty words are skipped in groups of eight. The bits of a
+    // group are added by byte, which the compiler does with vectors.
+    constexpr uint64_t kOnes = 0x0101010101010101, kPairs = 0x00FF00FF00FF00FF;
     size_t count = 0, i = 0;
-    for (; i + kAtOnce <= words_.size(); i += kAtOnce) {
-        uint64_t any = 0;
-        for (size_t k = 0; k < kAtOnce; ++k) any |= words_[i + k];
-        if (any == 0) continue;
-        for (size_t k = 0; k < kAtOnce; ++k) count += base::bit_count(words_[i + k]);
+    for (; i + kWordsAtOnce <= words_.size(); i += kWordsAtOnce) {
+        if (!any_of(i, i + kWordsAtOnce)) continue;
+        uint64_t bytes = 0;
+        for (size_t k = 0; k < kWordsAtOnce; ++k) {
+            uint64_t word = words_[i + k];
+            word -= word >> 1 & 0x55 * kOnes;
+            word = (word & 0x33 * kOnes) + (word >> 2 & 0x33 * kOnes);
+            bytes += (word + (word >> 4)) & 0x0F * kOnes;
+        }
+        count += static_cast<size_t>(
+            ((bytes & kPairs) + (bytes >> 8 & kPairs)) * 0x0001000100010001 >> 48);
     }
     for (; i < words_.size(); ++i) count += base::bit_count(words_[i]);
     return static_cast<uint32_t>(count);

@@ -13,10 +13,15 @@ TenantSearch::TenantSearch(const TenantIndex& index, const base::ChunkedBitset& 
                            const field::RowBitset& rows, uint64_t row_cost)
     : index_(index), outdated_(outdated) {
     std::vector<uint32_t> counts(index.slots().size());
-    const bool has_outdated = !outdated.empty();
-    const auto slot_of = [&](uint32_t row) {
-        return has_outdated && outdated.test(row) ? kNoSlot : index.slot_of(row);
-    };
+    // A loop without branches lets the lookups wait for the memory together.
+    const std::vector<uint32_t> listed = rows.list(rows.count());
+    std::vector<uint16_t> slots(listed.size());
+    std::ranges::transform(listed, slots.begin(), [&index](uint32_t row) {
+        return static_cast<uint16_t>(index.slot_of(row));
+    });
+    for (size_t i = 0; !outdated.empty() && i < listed.size(); ++i) {
+        if (outdated.test(listed[i])) slots[i] = kNoSlot;
+    }
     // Most rows have the slot of the one before, which is counted in a register.
     uint32_t last = kNoSlot, run = 0;
     const auto end_run = [&](uint32_t next) {
@@ -25,12 +30,10 @@ TenantSearch::TenantSearch(const TenantIndex& index, const base::ChunkedBitset& 
         last = next;
         run = 0;
     };
-    rows.for_each([&](uint32_t row) {
-        const uint32_t slot = slot_of(row);
-        if (slot != last) end_run(slot);
-        if (slot == kNoSlot) other_rows_.push_back(row);
-        ++run;
-    });
+    for (size_t i = 0; i < listed.size(); ++i, ++run) {
+        if (slots[i] != last) end_run(slots[i]);
+        if (slots[i] == kNoSlot) other_rows_.push_back(listed[i]);
+    }
     end_run(kNoSlot);
     bool has_unused = false;
     for (auto& [count, number] : slots_) {
@@ -49,11 +52,8 @@ TenantSearch::TenantSearch(const TenantIndex& index, const base::ChunkedBitset& 
     }
     std::erase_if(slots_, [](const auto& each) { return each.first == 0; });
     std::ranges::sort(slots_, std::greater());
-    if (has_unused) {
-        rows.for_each([&](uint32_t row) {
-            const uint32_t slot = slot_of(row);
-            if (slot != kNoSlot && counts[slot] == 0) other_rows_.push_back(row);
-        });
+    for (size_t i = 0; has_unused && i < listed.size(); ++i) {
+        if (slots[i] != kNoSlot && counts[slots[i]] == 0) other_rows_.push_back(listed[i]);
     }
     cost_ += other_rows_.size() * row_cost;
 }

@@ -70,7 +70,8 @@ TEST(Sketches, rule_out_most_rows_and_keep_the_results) {
                     asked.deleted = &deleted;
                 });
                 for (const Candidate& each : answer.found) {
-                    right += std::ranges::count(truth, each.key, &Candidate::key);
+                    right +=
+                        static_cast<size_t>(std::ranges::count(truth, each.key, &Candidate::key));
                 }
                 visits += answer.reply.visits;
             }
