@@ -23,9 +23,14 @@ uint32_t partitions_for(uint64_t count) {
 }
 
 // Searches scan all new vectors while centres are made. So partitions next to a graph, which grow
-// quickly, get centres for more vectors than they have.
+// quickly, get centres for more vectors than they have, and keep them longer.
 uint64_t head_start(VersionRange range) {
-    return range.after != 0 ? 2 : 1;
+    return range.after != 0 ? 4 : 1;
+}
+
+uint64_t growth_max(VersionRange range, uint32_t clustered) {
+    constexpr uint32_t kQuicklyClustered = 32'768;
+    return range.after == 0 ? 2 : clustered < kQuicklyClustered ? 4 : 16;
 }
 
 }  // namespace
@@ -134,8 +139,9 @@ Status PartitionBuilder::choose_range() {
 Result<bool> PartitionBuilder::can_extend(uint64_t all) const {
     if (base_ == nullptr || base_->is_damaged()) return false;
     const PartitionFacts& old = base_->facts();
-    if (range_.after >= old.versions.last || all > 2 * head_start(range_) * old.clustered ||
-        all < old.clustered / 4 || base_->crowding() > 2 * old.crowding ||
+    if (range_.after >= old.versions.last ||
+        all > growth_max(range_, old.clustered) * old.clustered || all < old.clustered / 4 ||
+        base_->crowding() > 2 * old.crowding ||
         centres_bytes(space_, base_->partitions()) > options_.memory_bytes / 3 * 2) {
         return false;
     }
