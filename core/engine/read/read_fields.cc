@@ -4,7 +4,7 @@
 
 #include "core/engine/read/order_field.h"
 #include "core/engine/read/reply_points.h"
-#include "core/query/facet.h"
+#include "core/query/facet/facet.h"
 #include "core/query/field_order.h"
 
 namespace grape::engine::read {
@@ -61,7 +61,8 @@ Result<reply::FacetReply> facet_points(const snapshot::Services& services, const
     const query::FieldIndex* field = find_own_index(*reader, request.key, kFacetKinds);
     const index::field::RowBitset& rows =
         filter != nullptr ? filter->possible() : reader->shard().live_rows();
-    GRAPE_ASSIGN(query::Facet facet, query::count_facet(reader->shard(), request.key, field, rows));
+    GRAPE_ASSIGN(query::facet::Facet facet,
+                 query::facet::count_facet(reader->shard(), request.key, field, rows));
     if (field == nullptr || facet.payload_reads > 0) {
         out.payload_reads = out.payload_reads.value_or(0) + facet.payload_reads;
     }

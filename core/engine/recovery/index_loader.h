@@ -3,6 +3,7 @@
 // new one. Thread-safe: no shared state.
 #pragma once
 
+#include "core/base/log.h"
 #include "core/engine/recovery/shard_inputs.h"
 #include "core/engine/snapshot/file_table.h"
 #include "core/engine/snapshot/shard_state.h"

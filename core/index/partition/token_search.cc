@@ -111,7 +111,8 @@ class Gains {
     };
     Slot& slot_of(uint32_t row) {
         const size_t mask = slots_.size() - 1;
-        auto at = static_cast<size_t>(uint64_t{row * 0x9E3779B1u} * slots_.size() >> 32);
+        const uint32_t hash = row * 0x9E3779B1u;
+        auto at = static_cast<size_t>(uint64_t{hash} * slots_.size() >> 32);
         while (slots_[at].row != row && slots_[at].row != kFree) at = (at + 1) & mask;
         return slots_[at];
     }

@@ -90,7 +90,8 @@ Status TenantSearch::run(const FlatQuery& query, bool is_exact, const partition:
         if (index_.slots()[number].has_partitions) continue;
         GRAPE_TRY(index_.for_each_list(number, [&, slot = number](const partition::CodeList& list) {
             GRAPE_TRY(candidates.add(list, slot).status());
-            return ++lists == 1 || lists == 6 ? candidates.improve() : Status();
+            ++lists;
+            return lists == 1 || lists == 6 ? candidates.improve() : Status();
         }));
     }
     return candidates.finish();

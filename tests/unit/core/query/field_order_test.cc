@@ -3,7 +3,7 @@
 
 #include <algorithm>
 
-#include "core/query/facet.h"
+#include "core/query/facet/facet.h"
 #include "core/request/decode/json_filter.h"
 #include "tests/unit/core/query/plain_shard.h"
 #include "tests/unit/core/query/random_filters.h"
@@ -133,8 +133,9 @@ TEST(FieldOrder, leaves_out_what_the_filter_does_not_let_through) {
         std::map<int64_t, uint64_t> counted;
         for (const auto& [value, row] : wanted) ++counted[value];
         const FieldRows field = of.field();
-        auto facet = count_facet(of.rows, field.path, &field.field, (*made)->possible());
-        auto plain = count_facet(of.rows, field.path, nullptr, (*made)->possible());
+        auto facet =
+            query::facet::count_facet(of.rows, field.path, &field.field, (*made)->possible());
+        auto plain = query::facet::count_facet(of.rows, field.path, nullptr, (*made)->possible());
         ASSERT_TRUE(facet.ok() && plain.ok());
         const auto counts = std::move(facet->counts).sorted();
         ASSERT_EQ(counts, std::move(plain->counts).sorted());
@@ -186,7 +187,7 @@ TEST(FieldOrder, a_payload_that_cannot_be_read_is_an_error) {
     rows.failure = base::Status::make_corrupt("damaged");
     const payload::JsonPath path = index::field::path_of("n");
     const FieldRows of{rows, path, *rows.field(path), nullptr};
-    EXPECT_EQ(count_facet(rows, path, &of.field, rows.live_rows()).status().code(),
+    EXPECT_EQ(query::facet::count_facet(rows, path, &of.field, rows.live_rows()).status().code(),
               base::Code::corrupt);
 }
 

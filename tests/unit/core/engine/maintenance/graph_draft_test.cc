@@ -103,7 +103,7 @@ TEST(Drafts, partitions_continue_whether_or_not_they_replace_a_graph) {
     for (const bool has_graph : {true, false}) {
         snapshot::Sizes sizes = sizes_for_drafts(8000);
         sizes.partition_vectors_min = 200;
-        sizes.partition_build_bytes_max = 100'000;  // six slices
+        sizes.partition_build_bytes_max = 100'000;  // 1,000 points, or one commit
         DraftedShard parts(sizes);
         if (has_graph) {
             EXPECT_EQ(parts.optimize(), 6000u);
@@ -116,7 +116,7 @@ TEST(Drafts, partitions_continue_whether_or_not_they_replace_a_graph) {
         parts.reopen();
         parts.allow_files(100);
         EXPECT_EQ(parts.optimize(), 0u);
-        EXPECT_EQ(parts.files, has_graph ? 5 : 3);
+        EXPECT_EQ(parts.files, has_graph ? 4 : 3);
         EXPECT_FALSE(parts.segments().partitions->index->facts().has_traces);
         parts.expect_only(false);
     }

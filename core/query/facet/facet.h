@@ -6,7 +6,7 @@
 #include "core/query/scalars.h"
 #include "core/query/shard_source.h"
 
-namespace grape::query {
+namespace grape::query::facet {
 
 struct Facet {
     ScalarCounts counts;
@@ -18,4 +18,4 @@ struct Facet {
 base::Result<Facet> count_facet(const ShardSource& shard, const payload::JsonPath& path,
                                 const FieldIndex* field, const index::field::RowBitset& rows);
 
-}  // namespace grape::query
+}  // namespace grape::query::facet

@@ -1,10 +1,10 @@
-#include "core/query/facet.h"
+#include "core/query/facet/facet.h"
 
 #include <bit>
 
 #include "core/base/check.h"
 
-namespace grape::query {
+namespace grape::query::facet {
 namespace {
 
 using base::Result;
@@ -90,4 +90,4 @@ Result<Facet> count_facet(const ShardSource& shard, const payload::JsonPath& pat
     return out;
 }
 
-}  // namespace grape::query
+}  // namespace grape::query::facet
