@@ -299,6 +299,9 @@ std::optional<index::tenant::TenantSearch> Search::plan_tenants(SearchWay other)
     constexpr uint64_t kExactCost = 32, kSketchCost = 12, kVisitedRowCost = 3;
     const bool is_cold = space_.tenants->blob().placement() == storage::Placement::cold;
     if (!is_cold && matching() <= kCodesRowsMin) return std::nullopt;
+    // The cost of a graph search in memory falls with the number of rows, and that of slots rises.
+    constexpr uint64_t kGraphRowsMin = 50'000;
+    if (!is_cold && other == SearchWay::graph && matching() > kGraphRowsMin) return std::nullopt;
     const uint64_t row_cost = is_cold ? kColdCodesPerRow : kExactCost, rows = matching();
     uint64_t budget = std::min(rows * row_cost, current_ * kScanPerRow) / 4 * 3;
     if (other == SearchWay::codes) budget = rows * kSketchCost;
