@@ -138,13 +138,17 @@ TEST_F(Tenants, new_points_get_slots_in_the_background) {
 TEST_F(Tenants, damage_is_repaired_wherever_it_is) {
     TestDatabase database(path(), sizes_for_tenants(), true);
     fill(database);
-    for (const size_t eighths : {8u, 1u}) {  // found by opening, and by a search
+    for (const size_t part : {1u, 24u}) {  // found by opening, and by a search
         ASSERT_TRUE(database.close().ok());
         const std::string file = graph_files().back();
         std::string bytes = storage::read_bytes(file);
-        for (size_t at = 4096; at < bytes.size() * eighths / 8; at += 4096) bytes[at] ^= 1;
+        for (size_t at = 4096; at < bytes.size() / part; at += 4096) bytes[at] ^= 1;
         storage::write_bytes(file, bytes);
         database.open();
+        if (part != 1) {
+            EXPECT_TRUE(uses_index(database, R"("a")"));
+            EXPECT_EQ(graph_files().back(), file);
+        }
         database.run(base::cat(R"({"query_points": {"collection_name": "a", "query": 1, )",
                                among(R"("a")"), "}}"));
         EXPECT_TRUE(test::wait_until(
