@@ -3,7 +3,7 @@
 
 The points are the set `colbert`. With `--join N`, a point has the tokens of N texts. Each engine builds its index
 and searches with rising effort, in one thread. The engines take turns, and a time is the median of three
-rounds of the process's mean CPU time. Each build of Qdrant Edge takes over ten minutes, so later runs reuse it.
+rounds of the process's mean CPU time. Each build of Qdrant Edge takes minutes, so later runs reuse it.
 """
 
 import argparse
