@@ -2,6 +2,10 @@
 #include <atomic>
 #include <initializer_list>
 
+#if defined(__AARCH64EL__) && defined(__linux__)
+#include <sys/auxv.h>
+#endif
+
 #include "core/base/check.h"
 #include "core/vector/codes/code_distance.h"
 #include "core/vector/codes/neighbours.h"
@@ -29,6 +33,7 @@ bool can_run(CodeTarget target) {
         case CodeTarget::vnni:
             return can_run(CodeTarget::avx512) && __builtin_cpu_supports("avx512vnni") != 0;
         case CodeTarget::neon:
+        case CodeTarget::dotprod:
             return false;
     }
     return false;
@@ -47,16 +52,23 @@ const CodeKernels* kernels_of(CodeTarget target) {
         case CodeTarget::vnni:
             return &vnni_code_kernels;
         case CodeTarget::neon:
+        case CodeTarget::dotprod:
             return nullptr;
     }
     return nullptr;
 }
 #elif defined(__AARCH64EL__)
 bool can_run(CodeTarget target) {
+#if defined(__ARM_FEATURE_DOTPROD)
+    if (target == CodeTarget::dotprod) return true;
+#elif defined(__linux__)
+    if (target == CodeTarget::dotprod) return (getauxval(AT_HWCAP) & HWCAP_ASIMDDP) != 0;
+#endif
     return target == CodeTarget::scalar || target == CodeTarget::neon;
 }
 
 const CodeKernels* kernels_of(CodeTarget target) {
+    if (target == CodeTarget::dotprod) return &dotprod_code_kernels;
     if (target == CodeTarget::neon) return &neon_code_kernels;
     return target == CodeTarget::scalar ? &scalar_code_kernels : nullptr;
 }
@@ -72,7 +84,7 @@ const CodeKernels* kernels_of(CodeTarget target) {
 
 CodeTarget detect_code_target() {
     for (const CodeTarget target : {CodeTarget::vnni, CodeTarget::avx512, CodeTarget::avx2,
-                                    CodeTarget::sse41, CodeTarget::neon}) {
+                                    CodeTarget::sse41, CodeTarget::dotprod, CodeTarget::neon}) {
         if (can_run(target)) return target;
     }
     return CodeTarget::scalar;

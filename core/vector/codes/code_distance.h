@@ -37,7 +37,7 @@ enum class CodeMeasure : uint8_t {
 using CodeDistances = void (*)(const uint8_t* query, const uint8_t* const* rows, size_t count,
                                size_t bytes, uint32_t* distances);
 
-enum class CodeTarget : uint8_t { scalar, sse41, avx2, avx512, vnni, neon };
+enum class CodeTarget : uint8_t { scalar, sse41, avx2, avx512, vnni, neon, dotprod };
 
 // The fastest kernel that this CPU supports.
 CodeDistances code_distances(CodeMeasure measure);
@@ -108,5 +108,6 @@ extern const CodeKernels avx2_code_kernels;
 extern const CodeKernels avx512_code_kernels;
 extern const CodeKernels vnni_code_kernels;
 extern const CodeKernels neon_code_kernels;
+extern const CodeKernels dotprod_code_kernels;
 
 }  // namespace grape::vector::codes

@@ -66,6 +66,10 @@ inline void prefetch_code(const uint8_t* row, size_t bytes) {
 template <class Simd, class Measure>
 void score_codes(const uint8_t* query, const uint8_t* const* rows, size_t count, size_t bytes,
                  uint32_t* distances) {
+    if (count == 1) {
+        distances[0] = sum_codes<Simd, Measure>(query, rows[0], bytes);
+        return;
+    }
     constexpr size_t kAheadBytes = 4096;  // roughly what a CPU can load at the same time
     const size_t ahead = bytes >= kAheadBytes / 2 ? 2 : kAheadBytes / bytes;
     for (size_t i = 0; i < ahead && i < count; ++i) prefetch_code(rows[i], bytes);
@@ -74,6 +78,10 @@ void score_codes(const uint8_t* query, const uint8_t* const* rows, size_t count,
         distances[i] = sum_codes<Simd, Measure>(query, rows[i], bytes);
     }
 }
+
+// A target may replace the kernel.
+template <class Simd, class Measure>
+constexpr CodeDistances kCodeKernel = score_codes<Simd, Measure>;
 
 // The sum of field * query byte over all fields of `bits` bits in `bytes` bytes.
 template <class Simd, int bits>
@@ -135,7 +143,7 @@ void score_bits(const uint8_t* query, const uint8_t* const* rows, size_t count, 
 
 #define GRAPE_CODE_KERNELS(Simd, Lookup)                                                          \
     {                                                                                             \
-        {score_codes<Simd, CodeSquares>, score_codes<Simd, CodeDifferences>},                     \
+        {kCodeKernel<Simd, CodeSquares>, kCodeKernel<Simd, CodeDifferences>},                     \
             {score_bits<Simd, 1>, score_bits<Simd, 0>, score_bits<Simd, 2>, score_bits<Simd, 4>}, \
             {kNeighbourKernel<Lookup, 1>, kNeighbourKernel<Lookup, 2>},                           \
             {choose_fields<1>, choose_fields<2>}, hadamard<Lookup>,                               \

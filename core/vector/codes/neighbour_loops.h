@@ -7,6 +7,7 @@
 //   the table
 //   Doubles                 a register with numbers of 64 bits
 //   move_up(low, high, one, two)   `high`, moved up by one and two places, after the end of `low`
+//   smaller, larger, add_odd, weigh   optional replacements for the plain code
 // All other operations use the vector types of the compiler, which knows the instructions of each
 // target.
 //
@@ -37,6 +38,18 @@ struct Lookup16 {
     }
 };
 
+// Return `b` if `a` is NaN. Only on x86 does the compiler find the instructions by itself.
+template <class Lookup, class Numbers>
+[[gnu::always_inline]] inline Numbers smaller(const Numbers& a, const Numbers& b) {
+    if constexpr (requires { Lookup::smaller(a, b); }) return Lookup::smaller(a, b);
+    return a < b ? a : b;
+}
+template <class Lookup, class Numbers>
+[[gnu::always_inline]] inline Numbers larger(const Numbers& a, const Numbers& b) {
+    if constexpr (requires { Lookup::larger(a, b); }) return Lookup::larger(a, b);
+    return a > b ? a : b;
+}
+
 // The sums of table entries of all neighbours, in their order.
 template <class Lookup>
 struct NeighbourSums {
@@ -57,12 +70,11 @@ template <class Lookup, int bits>
     using Words = typename Lookup::Words;
     // `odd` has the sums of bytes 1, 3, 5 ..., and `both` these, times 256, plus the others.
     Pairs both[bits][parts] = {}, odd[bits][parts] = {};
-#pragma GCC unroll 2
-    for (uint32_t group = 0; group < groups; ++group, tables += 32) {
-        __builtin_prefetch(ahead + size_t{group} * kNeighbourCount * bits);
+    const auto add_group = [&] {
         Bytes low, high;
         Lookup::repeat(tables, low);
         Lookup::repeat(tables + 16, high);
+        tables += 32;
         for (int bit = 0; bit < bits; ++bit) {
             for (size_t part = 0; part < parts; ++part, codes += width) {
                 Bytes code, first, second;
@@ -71,9 +83,18 @@ template <class Lookup, int bits>
                 Lookup::look_up(high, code >> 4, second);
                 const Pairs sum = __builtin_bit_cast(Pairs, first + second);
                 both[bit][part] += sum;
-                odd[bit][part] += sum >> 8;
+                if constexpr (requires { Lookup::add_odd(sum, sum); }) {
+                    odd[bit][part] = Lookup::add_odd(odd[bit][part], sum);
+                } else {
+                    odd[bit][part] += sum >> 8;
+                }
             }
         }
+    };
+    for (const uint8_t* const end = tables + size_t{32} * groups; tables < end;) {
+        for (int line = 0; line < bits; ++line, ahead += kCodeLineBytes) __builtin_prefetch(ahead);
+        add_group();
+        add_group();
     }
     for (size_t part = 0; part < parts; ++part) {
         Words first = {}, second = {}, third = {}, fourth = {};  // by byte within a word
@@ -113,9 +134,8 @@ template <class Lookup, class Words = typename Lookup::Words, class Ints = typen
     const Floats estimate = widen(a_and_b << 16) * facts.a_unit + widen(a_and_b) * product +
                             static_cast<float>(distance);
     // The bits of floats have the same order as their values, unless both are negative.
-    Ints limited = __builtin_bit_cast(Ints, estimate);
-    limited = limited > 0 ? limited : Ints{};
-    limited = limited < kMost ? limited : Ints{} + kMost;
+    const Ints limited =
+        smaller<Lookup>(larger<Lookup>(__builtin_bit_cast(Ints, estimate), Ints{}), Ints{} + kMost);
     return __builtin_convertvector(__builtin_bit_cast(Floats, limited), Ints);
 }
 

@@ -6,7 +6,7 @@
 #pragma once
 
 #include "core/vector/codes/code_encode.h"
-#include "core/vector/codes/neighbours.h"
+#include "core/vector/codes/neighbour_loops.h"
 
 namespace grape::vector::codes {
 namespace {
@@ -22,8 +22,7 @@ void encode_values(const float* values, const float* centres, size_t size, float
     const auto place_of = [per_step](const auto& value, const auto& centre, auto& place) {
         const auto none = decltype(value - centre){};
         place = (value - centre) * per_step + kShift;
-        place = place > none ? place : none;
-        place = place < none + kMost ? place : none + kMost;
+        place = smaller<Lookup>(larger<Lookup>(place, none), none + kMost);
     };
     size_t i = 0;
     for (; i + kPiece <= size; i += kPiece) {
@@ -102,17 +101,14 @@ void insert_entries(double* list, size_t size, const double* entries, size_t cou
         parts[k] = left > static_cast<double>(k * kAtOnce) ? parts[k] : kNone - Doubles{};
     }
     const auto merge = [&parts](const Doubles& first, const Doubles& second) {
-        const Doubles low = first < second ? first : second, high = first > second ? first : second;
-        Doubles previous = {};
+        const Doubles low = smaller<Lookup>(first, second), high = larger<Lookup>(first, second);
 #pragma GCC unroll 16
-        for (size_t k = 0; k < kParts; ++k) {
+        for (size_t done = 0; done < kParts; ++done) {
+            const size_t k = kParts - 1 - done;  // from the end, so that no part needs a copy
             Doubles one_up, two_up;
-            Lookup::move_up(previous, parts[k], one_up, two_up);
-            previous = parts[k];
-            two_up = two_up > high ? two_up : high;
-            two_up = two_up < previous ? two_up : previous;
-            one_up = one_up > low ? one_up : low;
-            parts[k] = one_up < two_up ? one_up : two_up;
+            Lookup::move_up(k == 0 ? Doubles{} : parts[k - 1], parts[k], one_up, two_up);
+            two_up = smaller<Lookup>(larger<Lookup>(two_up, high), parts[k]);
+            parts[k] = smaller<Lookup>(larger<Lookup>(one_up, low), two_up);
         }
     };
     const double none = kNone;
@@ -124,6 +120,23 @@ void insert_entries(double* list, size_t size, const double* entries, size_t cou
     for (size_t k = 0; k < kParts; ++k) {
         __builtin_memcpy(list + k * kAtOnce, &parts[k], sizeof(Doubles));
     }
+}
+
+template <class Lookup>
+[[gnu::always_inline]] inline uint32_t weigh(const BitWeights* weights, const uint8_t* row,
+                                             size_t words) {
+    if constexpr (requires { Lookup::weigh(weights, row, words); })
+        return Lookup::weigh(weights, row, words);
+    int ones = 0, twos = 0, fours = 0;
+    for (size_t w = 0; w < words; ++w) {
+        uint64_t word = 0;
+        __builtin_memcpy(&word, row + 8 * w, sizeof(word));
+        word ^= weights[w].inverted;
+        ones += __builtin_popcountll(word & weights[w].digits[0]);
+        twos += __builtin_popcountll(word & weights[w].digits[1]);
+        fours += __builtin_popcountll(word & weights[w].digits[2]);
+    }
+    return static_cast<uint32_t>(ones + 2 * twos + 4 * fours);
 }
 
 // Rows come from memory, so it is enough that this keeps pace with the prefetches.
@@ -138,17 +151,7 @@ void weigh_bits(const BitWeights* weights, const BitRows& bits, const uint32_t* 
             for (size_t at = 0; at < stride; at += kCodeLineBytes)
                 __builtin_prefetch(ahead + at, 0, 2);
         }
-        const uint8_t* const row = bits.data + rows[i] * stride;
-        int ones = 0, twos = 0, fours = 0;
-        for (size_t w = 0; w < words; ++w) {
-            uint64_t word = 0;
-            __builtin_memcpy(&word, row + 8 * w, sizeof(word));
-            word ^= weights[w].inverted;
-            ones += __builtin_popcountll(word & weights[w].digits[0]);
-            twos += __builtin_popcountll(word & weights[w].digits[1]);
-            fours += __builtin_popcountll(word & weights[w].digits[2]);
-        }
-        sums[i] = static_cast<uint32_t>(ones + 2 * twos + 4 * fours);
+        sums[i] = weigh<Lookup>(weights, bits.data + rows[i] * stride, words);
     }
 }
 

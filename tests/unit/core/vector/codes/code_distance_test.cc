@@ -13,7 +13,8 @@ namespace grape::vector::codes {
 namespace {
 
 constexpr CodeTarget kTargets[] = {CodeTarget::scalar, CodeTarget::sse41, CodeTarget::avx2,
-                                   CodeTarget::avx512, CodeTarget::vnni,  CodeTarget::neon};
+                                   CodeTarget::avx512, CodeTarget::vnni,  CodeTarget::neon,
+                                   CodeTarget::dotprod};
 constexpr CodeMeasure kMeasures[] = {CodeMeasure::squares, CodeMeasure::differences};
 
 struct alignas(kCodeLineBytes) Line {

@@ -70,9 +70,9 @@ uint32_t expected_distance(NeighbourCase& each, uint32_t neighbour, uint32_t dis
     return estimate > 0 ? static_cast<uint32_t>(estimate) : 0;
 }
 
-constexpr CodeTarget kNeighbourTargets[] = {CodeTarget::scalar, CodeTarget::sse41,
-                                            CodeTarget::avx2,   CodeTarget::avx512,
-                                            CodeTarget::vnni,   CodeTarget::neon};
+constexpr CodeTarget kNeighbourTargets[] = {CodeTarget::scalar, CodeTarget::sse41, CodeTarget::avx2,
+                                            CodeTarget::avx512, CodeTarget::vnni,  CodeTarget::neon,
+                                            CodeTarget::dotprod};
 
 TEST(Neighbours, kernels_agree_with_plain_sums) {
     std::mt19937_64 random(7);

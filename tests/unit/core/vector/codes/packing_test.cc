@@ -104,7 +104,7 @@ TEST(BitsDistances, every_target_gives_the_same) {
             uint32_t first = 0;
             for (const CodeTarget target :
                  {CodeTarget::scalar, CodeTarget::sse41, CodeTarget::avx2, CodeTarget::avx512,
-                  CodeTarget::vnni, CodeTarget::neon}) {
+                  CodeTarget::vnni, CodeTarget::neon, CodeTarget::dotprod}) {
                 const CodeDistances kernel = bits_distances_for(target, packing);
                 if (kernel == nullptr) continue;
                 ++targets;

@@ -14,7 +14,7 @@ namespace {
 
 std::vector<const SearchKernels*> all_search_kernels() {
     std::vector<const SearchKernels*> out;
-    for (int target = 0; target <= static_cast<int>(CodeTarget::neon); ++target) {
+    for (int target = 0; target <= static_cast<int>(CodeTarget::dotprod); ++target) {
         out.push_back(search_kernels_for(static_cast<CodeTarget>(target)));
     }
     std::erase(out, nullptr);
