@@ -12,3 +12,10 @@ shared_library('ann_grape', 'grape_calls.c', bench_c_calls,
   implicit_include_directories: false,
   gnu_symbol_visibility: 'hidden',
 )
+
+# Run by bench/ann/instructions.py.
+executable('counted_searches', 'counted_searches.c', '../c_calls.c',
+  dependencies: grape_dep,
+  include_directories: root_inc,
+  implicit_include_directories: false,
+)

@@ -46,6 +46,16 @@ bench_ann() {
     "$python" bench/ann/run.py --library "$BUILD/release/bench/ann/libann_grape.so" "$@"
 }
 
+# `./dev bench arm --sets gloss --functions 20`
+bench_arm() {
+    need_cross arm64 libbenchmark-dev:arm64
+    need_python tests/python/requirements.txt
+    configure arm64-release gcc --cross-file packaging/cross/arm64.txt "${RELEASE[@]}" -Dbench=true
+    build arm64-release bench/ann/counted_searches
+    "$BUILD/python/bin/python" -B bench/ann/instructions.py --native "$BUILD/release" \
+        --arm "$BUILD/arm64-release" --work "$BUILD/databases/arm" "$@"
+}
+
 # `./dev bench engine --out FILE.json`
 bench_engine() {
     local python

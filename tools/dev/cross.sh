@@ -6,19 +6,24 @@
 CROSS_LIBRARIES=(libleveldb-dev libsnappy-dev libxxhash-dev libutf8proc-dev libstemmer-dev libflatbuffers-dev
     zlib1g-dev libgtest-dev libjson-c-dev)
 
+# need_cross arm64|armhf [PACKAGE...]: installs the compiler, the emulator and the libraries.
+need_cross() {
+    local compiler=g++-arm-linux-gnueabihf
+    [ "$1" = arm64 ] && compiler=g++-aarch64-linux-gnu
+    dpkg --print-foreign-architectures | grep -qx "$1" || as_root dpkg --add-architecture "$1"
+    need_packages "${BUILD_PACKAGES[@]}" "$compiler" qemu-user-static "${CROSS_LIBRARIES[@]/%/:$1}" "${@:2}"
+}
+
 verb_cross() {
-    local architecture=${1:-} compiler emulator profile
+    local architecture=${1:-} emulator profile
     case "$architecture" in
-        arm64) compiler=g++-aarch64-linux-gnu emulator=qemu-aarch64-static profile=full ;;
+        arm64) emulator=qemu-aarch64-static profile=full ;;
         # Small devices often have this CPU, so the tests use the library for small devices.
-        armhf) compiler=g++-arm-linux-gnueabihf emulator=qemu-arm-static profile=edge ;;
+        armhf) emulator=qemu-arm-static profile=edge ;;
         *) fail "usage: ./dev cross arm64|armhf [OPTION...]" ;;
     esac
     shift
-    dpkg --print-foreign-architectures | grep -qx "$architecture" ||
-        as_root dpkg --add-architecture "$architecture"
-    need_packages "${BUILD_PACKAGES[@]}" "$compiler" qemu-user-static \
-        "${CROSS_LIBRARIES[@]/%/:$architecture}"
+    need_cross "$architecture"
     configure "$architecture" gcc --cross-file "packaging/cross/$architecture.txt" \
         -Dprofile="$profile" -Doptimization=2 -Ddebug=false -Ddebug_checks=true -Dtests=true \
         -Dcpp_args=-D_GLIBCXX_ASSERTIONS

@@ -26,6 +26,8 @@ usage: ./dev COMMAND [OPTION...]
                        make the data sets of the benchmarks, in build/data
   bench ann --out FILE.json [--sets fashion,lsi,sift200,gloss] [--peers symphonyqg,hnswlib]
                        compare with other libraries: recall, speed, build time, memory
+  bench arm [--sets gloss lsi] [--functions 20]
+                       count the instructions of a search on 64-bit ARM, in an emulator
   bench engine --out FILE.json
                        compare with other embedded databases: import, upserts, reads,
                        filtered search, updates, opening, memory, disk space
@@ -142,7 +144,7 @@ verb_bench() {
     fi
     configure_release
     build release
-    if [[ $name =~ ^(ann|calls|engine|text)$ ]]; then
+    if [[ $name =~ ^(ann|arm|calls|engine|text)$ ]]; then
         "bench_$name" "$@"
         return
     fi
