@@ -29,7 +29,7 @@ def make_database(name: str, arguments: argparse.Namespace) -> int:
     vectors, queries, distance = sets.load(arguments.folder, name, arguments.rows, arguments.queries)
     folder = arguments.work / name
     if not folder.exists():
-        kind = peers.load("grape")
+        kind = peers.load("grape")  # type: ignore[no-untyped-call]
         kind.shared_object = str(arguments.native / "bench/ann/libann_grape.so")
         peer = kind(vectors.shape[1], distance)
         peer.build(vectors)
