@@ -96,8 +96,8 @@ base::Status search(const Files& files, size_t kind, std::shared_ptr<storage::Bl
     if (kind == 2) {
         GRAPE_ASSIGN(const auto index, tenant::TenantIndex::open(std::move(blob), 1, kShape));
         static_cast<void>(index->verify());
-        field::RowBitset rows(kRows);
-        rows.set_all();
+        std::vector<uint32_t> rows(kRows);
+        std::iota(rows.begin(), rows.end(), 0u);
         const base::ChunkedBitset outdated;
         return tenant::TenantSearch(*index, outdated, rows, 32)
             .run({kQuery, &top, &all}, true, files.find(0), 0.99F, 10);

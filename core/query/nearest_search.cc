@@ -311,8 +311,8 @@ std::optional<index::tenant::TenantSearch> Search::plan_tenants(SearchWay other)
                                        static_cast<double>(is_cold ? row_cost : kVisitedRowCost));
     }
     if (index::tenant::TenantSearch::cost_min(rows) > budget) return std::nullopt;
-    index::tenant::TenantSearch search(*space_.tenants, *space_.outdated_rows,
-                                       query_.filter->possible(), row_cost);
+    index::tenant::TenantSearch search(*space_.tenants, *space_.outdated_rows, possible_rows(),
+                                       row_cost);
     return search.cost() <= budget ? std::optional(std::move(search)) : std::nullopt;
 }
 

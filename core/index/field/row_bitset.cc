@@ -6,6 +6,12 @@
 #include "core/base/check.h"
 
 namespace grape::index::field {
+namespace {
+
+// Empty blocks are skipped. Smaller ones would often be empty by chance, which costs more.
+constexpr size_t kWordsOfBlock = 64;
+
+}  // namespace
 
 void RowBitset::set(std::span<const uint32_t> rows) {
     for (const uint32_t row : rows) set(row);
@@ -49,19 +55,25 @@ void RowBitset::and_not(const RowBitset& other) {
     for (size_t i = 0; i < common; ++i) words_[i] &= ~other.words_[i];
 }
 
-// The number of rows in a word is hard to predict, so the first three are written without a branch.
+// Which words have rows, and how many, is hard to predict. So the former are collected without a
+// branch, and so are the first three rows of each.
 std::vector<uint32_t> RowBitset::list(size_t count) const {
     GRAPE_DCHECK(count == this->count());
     std::vector<uint32_t> rows(count + 1);
     uint32_t* out = rows.data();
-    for (size_t first = 0; first < words_.size(); first += kWordsAtOnce) {
-        const size_t end = std::min(first + kWordsAtOnce, words_.size());
+    for (size_t first = 0; first < words_.size(); first += kWordsOfBlock) {
+        const size_t end = std::min(first + kWordsOfBlock, words_.size());
         if (!any_of(first, end)) continue;
+        uint32_t used[kWordsOfBlock];
+        size_t size = 0;
         for (size_t i = first; i < end; ++i) {
+            used[size] = static_cast<uint32_t>(i);
+            size += words_[i] != 0 ? 1 : 0;
+        }
+        for (const uint32_t i : std::span(used, size)) {
             uint64_t word = words_[i];
             const auto take = [&] {
-                *out = static_cast<uint32_t>(i * 64) +
-                       static_cast<uint32_t>(std::countr_zero(word | uint64_t{1} << 63));
+                *out = i * 64 + static_cast<uint32_t>(std::countr_zero(word | uint64_t{1} << 63));
                 out += word != 0 ? 1 : 0;
                 word &= word - 1;
             };
@@ -73,29 +85,34 @@ std::vector<uint32_t> RowBitset::list(size_t count) const {
     return rows;
 }
 
+// Adds the bits of 16 words by byte, which the compiler does with vectors.
 uint32_t RowBitset::count() const {
-    // Filters often match few rows, so empty words are skipped in groups of eight. The bits of a
-    // group are added by byte, which the compiler does with vectors.
     constexpr uint64_t kOnes = 0x0101010101010101, kPairs = 0x00FF00FF00FF00FF;
+    const auto by_byte = [](uint64_t word) {
+        word -= word >> 1 & 0x55 * kOnes;
+        word = (word & 0x33 * kOnes) + (word >> 2 & 0x33 * kOnes);
+        return (word + (word >> 4)) & 0x0F * kOnes;
+    };
     size_t count = 0, i = 0;
-    for (; i + kWordsAtOnce <= words_.size(); i += kWordsAtOnce) {
-        if (!any_of(i, i + kWordsAtOnce)) continue;
-        uint64_t bytes = 0;
-        for (size_t k = 0; k < kWordsAtOnce; ++k) {
-            uint64_t word = words_[i + k];
-            word -= word >> 1 & 0x55 * kOnes;
-            word = (word & 0x33 * kOnes) + (word >> 2 & 0x33 * kOnes);
-            bytes += (word + (word >> 4)) & 0x0F * kOnes;
+    for (; i + kWordsOfBlock <= words_.size(); i += kWordsOfBlock) {
+        if (!any_of(i, i + kWordsOfBlock)) continue;
+        uint64_t pairs = 0;
+        for (size_t part = 0; part < kWordsOfBlock; part += kWordsOfBlock / 4) {
+            uint64_t bytes = 0;
+            for (size_t k = 0; k < kWordsOfBlock / 4; ++k) bytes += by_byte(words_[i + part + k]);
+            pairs += (bytes & kPairs) + (bytes >> 8 & kPairs);
         }
-        count += static_cast<size_t>(
-            ((bytes & kPairs) + (bytes >> 8 & kPairs)) * 0x0001000100010001 >> 48);
+        count += static_cast<size_t>(pairs * 0x0001000100010001 >> 48);
     }
     for (; i < words_.size(); ++i) count += base::bit_count(words_[i]);
     return static_cast<uint32_t>(count);
 }
 
 bool RowBitset::any() const {
-    return std::any_of(words_.begin(), words_.end(), [](uint64_t word) { return word != 0; });
+    for (size_t first = 0; first < words_.size(); first += kWordsOfBlock) {
+        if (any_of(first, std::min(first + kWordsOfBlock, words_.size()))) return true;
+    }
+    return false;
 }
 
 uint32_t RowBitset::next(uint32_t from) const {

@@ -10,17 +10,16 @@ using base::Result;
 using base::Status;
 
 TenantSearch::TenantSearch(const TenantIndex& index, const base::ChunkedBitset& outdated,
-                           const field::RowBitset& rows, uint64_t row_cost)
+                           std::span<const uint32_t> rows, uint64_t row_cost)
     : index_(index), outdated_(outdated) {
     std::vector<uint32_t> counts(index.slots().size());
     // A loop without branches lets the lookups wait for the memory together.
-    const std::vector<uint32_t> listed = rows.list(rows.count());
-    std::vector<uint16_t> slots(listed.size());
-    std::ranges::transform(listed, slots.begin(), [&index](uint32_t row) {
+    std::vector<uint16_t> slots(rows.size());
+    std::ranges::transform(rows, slots.begin(), [&index](uint32_t row) {
         return static_cast<uint16_t>(index.slot_of(row));
     });
-    for (size_t i = 0; !outdated.empty() && i < listed.size(); ++i) {
-        if (outdated.test(listed[i])) slots[i] = kNoSlot;
+    for (size_t i = 0; !outdated.empty() && i < rows.size(); ++i) {
+        if (outdated.test(rows[i])) slots[i] = kNoSlot;
     }
     // Most rows have the slot of the one before, which is counted in a register.
     uint32_t last = kNoSlot, run = 0;
@@ -30,9 +29,9 @@ TenantSearch::TenantSearch(const TenantIndex& index, const base::ChunkedBitset& 
         last = next;
         run = 0;
     };
-    for (size_t i = 0; i < listed.size(); ++i, ++run) {
+    for (size_t i = 0; i < rows.size(); ++i, ++run) {
         if (slots[i] != last) end_run(slots[i]);
-        if (slots[i] == kNoSlot) other_rows_.push_back(listed[i]);
+        if (slots[i] == kNoSlot) other_rows_.push_back(rows[i]);
     }
     end_run(kNoSlot);
     bool has_unused = false;
@@ -52,8 +51,8 @@ TenantSearch::TenantSearch(const TenantIndex& index, const base::ChunkedBitset& 
     }
     std::erase_if(slots_, [](const auto& each) { return each.first == 0; });
     std::ranges::sort(slots_, std::greater());
-    for (size_t i = 0; has_unused && i < listed.size(); ++i) {
-        if (slots[i] != kNoSlot && counts[slots[i]] == 0) other_rows_.push_back(listed[i]);
+    for (size_t i = 0; has_unused && i < rows.size(); ++i) {
+        if (slots[i] != kNoSlot && counts[slots[i]] == 0) other_rows_.push_back(rows[i]);
     }
     cost_ += other_rows_.size() * row_cost;
 }

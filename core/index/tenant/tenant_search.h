@@ -4,7 +4,6 @@
 // Not thread-safe: belongs to one search.
 #pragma once
 
-#include "core/index/field/row_bitset.h"
 #include "core/index/partition/candidates.h"
 #include "core/index/tenant/tenant_index.h"
 
@@ -15,7 +14,7 @@ class TenantSearch {
     // All arguments must outlive this object. `outdated` are the rows with a slot whose vectors
     // have changed. Costs are in comparisons of codes, and an exact score costs `row_cost`.
     TenantSearch(const TenantIndex& index, const base::ChunkedBitset& outdated,
-                 const field::RowBitset& rows, uint64_t row_cost);
+                 std::span<const uint32_t> rows, uint64_t row_cost);
 
     // The least cost for this many rows, which includes making this object.
     static uint64_t cost_min(uint64_t rows) { return rows / 2; }

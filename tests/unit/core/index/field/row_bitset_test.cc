@@ -91,6 +91,22 @@ TEST(RowBitset, combines_sets_of_any_sizes) {
     }
 }
 
+TEST(RowBitset, counts_and_lists_sets_of_any_density) {
+    std::mt19937_64 random(1);
+    for (const uint32_t size : {0u, 4095u, 4096u, 20'000u}) {
+        for (const uint32_t one_in : {1u, 2u, 40u, 9000u, UINT32_MAX}) {
+            std::set<uint32_t> rows;
+            for (uint32_t row = 0; row < size; ++row) {
+                if (random() % one_in == 0) rows.insert(row);
+            }
+            const RowBitset bitset = bitset_of(rows, size);
+            ASSERT_EQ(bitset.count(), rows.size());
+            EXPECT_EQ(bitset.any(), !rows.empty());
+            EXPECT_EQ(bitset.list(rows.size()), std::vector(rows.begin(), rows.end()));
+        }
+    }
+}
+
 TEST(RowBitset, adds_what_is_in_both_of_two_sets) {
     RowBitset out = bitset_of({1}, 70);
     out.or_with_both(bitset_of({2, 65, 69, 100}, 130), bitset_of({3, 65, 100}, 200));
