@@ -5,7 +5,15 @@
 
 namespace grape::base {
 
+uint64_t checksum_avx2(const uint8_t* bytes, size_t size, uint64_t seed);
+
 uint64_t checksum(Bytes bytes, uint64_t seed) {
+#if defined(__x86_64__)
+    // Shorter inputs use no vectors.
+    if (bytes.size() > 240 && __builtin_cpu_supports("avx2")) {
+        return checksum_avx2(bytes.data(), bytes.size(), seed);
+    }
+#endif
     return XXH3_64bits_withSeed(bytes.data(), bytes.size(), seed);
 }
 

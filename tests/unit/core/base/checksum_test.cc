@@ -15,6 +15,17 @@ TEST(Checksum, is_xxh3_of_64_bits) {
     EXPECT_EQ(checksum("abc"), 0x78af5f94892f3950ull);
 }
 
+// Long inputs have their own code for some CPUs. The result is that of xxHash's scalar code.
+TEST(Checksum, is_the_same_on_every_cpu) {
+    std::string text;
+    uint64_t all = 0;
+    for (uint64_t size = 0; size < 5000; ++size) {
+        all = checksum(text, all);
+        text += static_cast<char>(size * size >> 3);
+    }
+    EXPECT_EQ(all, 0x861d2ebfbf580d5cull);
+}
+
 TEST(Checksum, depends_on_the_seed_and_on_every_bit) {
     EXPECT_NE(checksum("abc", 1), checksum("abc", 2));
     std::string text(300, 'x');
