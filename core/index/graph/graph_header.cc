@@ -141,7 +141,6 @@ GraphLayout::GraphLayout(const GraphHeader& header, const GraphShape& shape) {
         const uint64_t record = packing::Sketches::record_bytes(shape.code_bytes());
         end = sketches + shape.code_bytes() + record * header.sketch_rows;
     }
-    regions = end;
     if (header.regions != 0)
         end += uint64_t{shape.code_bytes()} * header.regions + header.sketch_rows;
 }

@@ -79,7 +79,7 @@ struct GraphHeader {
 struct GraphLayout {
     BlockShape block;
     uint64_t centres, entry_points, packer, rows, versions, sorted, originals, projection, roots,
-        blocks, codes, sketches, regions, end;
+        blocks, codes, sketches, end;
     uint32_t root_count;
     GraphLayout(const GraphHeader& header, const GraphShape& shape);
 };

@@ -127,6 +127,22 @@ uint64_t centres_bytes(const Space& space, uint32_t wanted) {
            centres * kSamplePerCentre * 24;
 }
 
+Result<std::vector<float>> mean_of(const Space& space, const VectorSegment& data,
+                                   std::span<const uint32_t> positions, size_t sample_max) {
+    std::vector<float> mean(space.dim());
+    const size_t count = std::min(positions.size(), sample_max);
+    Point point;
+    for (size_t i = 0; i < count; ++i) {
+        GRAPE_ASSIGN(const VectorBlock block,
+                     data.block(positions[i * positions.size() / count], 1));
+        space.point_of_stored(block.vectors, point);
+        for (size_t d = 0; d < mean.size(); ++d) {
+            mean[d] += point.values[d] / static_cast<float>(count);
+        }
+    }
+    return mean;
+}
+
 Result<Centres> find_centres(const Space& space, uint32_t wanted, uint32_t sample_size,
                              const ReadPoint& read, graph::Workers& workers,
                              const std::function<bool()>& stop) {

@@ -27,6 +27,9 @@ base::Result<Centres> find_centres(const Space& space, uint32_t wanted, uint32_t
                                    const std::function<bool()>& stop);
 // The most memory that find_centres() needs.
 uint64_t centres_bytes(const Space& space, uint32_t wanted);
+// The mean of up to `sample_max` of the vectors at these positions.
+base::Result<std::vector<float>> mean_of(const Space& space, const VectorSegment& data,
+                                         std::span<const uint32_t> positions, size_t sample_max);
 
 // Chooses partitions for vectors: nearly always the one with the nearest centre.
 class Assigner {

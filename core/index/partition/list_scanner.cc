@@ -5,6 +5,7 @@
 #include <cmath>
 #include <cstring>
 #include <limits>
+#include <utility>
 
 #include "core/index/graph/neighbour_codes.h"
 
@@ -16,11 +17,6 @@ constexpr double kNoValue = -std::numeric_limits<double>::infinity();
 // kKernelZero.
 constexpr uint32_t kKernelZero = 1u << 27;
 constexpr double kKernelRange = 1u << 26;
-
-void add_all(const CodeList& list, uint32_t number, std::vector<Estimate>& out) {
-    constexpr auto kNone = static_cast<float>(kNoValue);
-    for (uint32_t i = 0; i < list.count(); ++i) out.push_back({kNone, kNone, list.item(i), number});
-}
 
 // How much the product of a vector with the levels of an entry is rarely off, from the error of the
 // code and from rounding the vector to `step`. The first can never exceed length * spread.
@@ -39,7 +35,6 @@ ListScanner::ListScanner(const Space& space, bool by_product)
     : space_(space),
       by_product_(by_product),
       rest_(space.dim()),
-      rounded_(space.dim()),
       tables_(graph::neighbour_query_bytes(space.dim())) {}
 
 void ListScanner::start() {
@@ -60,27 +55,16 @@ double ListScanner::value_of(float key) const {
 }
 
 void ListScanner::make_tables(const float* from) {
-    constexpr int kMost = vector::codes::kNeighbourValueMax;
-    const size_t dim = space_.dim();
-    int32_t most = std::bit_cast<int32_t>(1e-30F);  // bits have the order of the magnitudes
-    for (size_t d = 0; d < dim; ++d) {
-        most = std::max(most, std::bit_cast<int32_t>(from[d]) & INT32_MAX);
-    }
-    const float per_step = kMost / std::bit_cast<float>(most);
-    uint8_t* const rounded = rounded_.data();
-    for (size_t d = 0; d < dim; ++d) {
-        rounded[d] = static_cast<uint8_t>(
-            static_cast<int>(from[d] * per_step + (vector::codes::kCodeOrigin + 0.5F)));
-    }
-    sum_ = vector::codes::search_kernels().make_tables(
-        rounded, dim, 1, tables_.data() + vector::codes::kCodeLineBytes);
+    float per_step = 0;
+    sum_ = kernels_.scale_to_tables(from, space_.dim(), &per_step,
+                                    tables_.data() + vector::codes::kCodeLineBytes);
     step_ = 1 / double{per_step};
 }
 
 // With v = point - centre, or v = point for products, the value of an entry is that of the centre,
 // plus r * r for distances, minus 2 (v * r). And v * r is about factor * (v * l).
-double ListScanner::scan(const CodeList& list, uint32_t number, double bound, double deviations,
-                         std::vector<Estimate>& out) {
+template <typename Add>
+double ListScanner::estimate(const CodeList& list, double bound, double deviations, Add add) {
     const CodeList::Header& header = list.header();
     const float* from = point_.values.data();
     double length = length_, centre = 0, slack = 0;
@@ -88,15 +72,18 @@ double ListScanner::scan(const CodeList& list, uint32_t number, double bound, do
         centre = -2.0 * space_.product(from, list.centre());
         slack = 8e-6 * length * std::sqrt(space_.product(list.centre(), list.centre())) + 1e-36;
     } else {
-        std::memcpy(rest_.data(), list.centre(), rest_.size() * sizeof(float));
-        std::transform(from, from + rest_.size(), rest_.begin(), rest_.begin(), std::minus());
+        if (!std::exchange(keeps_centre_, false)) {
+            kernels_.subtract(from, list.centre(), rest_.size(), rest_.data());
+            rest_squares_ = space_.product(rest_.data(), rest_.data());
+            has_tables_ = false;
+        }
         from = rest_.data();
-        centre = space_.product(from, from);
+        centre = rest_squares_;
         length = std::sqrt(centre);
         slack = 2e-6 * centre;
     }
     if (point_.is_clipped || !std::isfinite(centre + slack + header.spread)) {
-        add_all(list, number, out);
+        for (uint32_t i = 0; i < list.count(); ++i) add(i, kNoValue, 0.0, 0.0);
         return kNoValue;
     }
     const double radius = header.radius, unit = header.unit;
@@ -106,7 +93,7 @@ double ListScanner::scan(const CodeList& list, uint32_t number, double bound, do
     const double limit = kKernelZero + (bound - centre + slack) * scale + 1;
     if (limit < 1) return centre;
 
-    if (!by_product_) make_tables(from);
+    if (!by_product_ && !std::exchange(has_tables_, true)) make_tables(from);
     const double step = step_;
     const double margin = product_margin(list, length, step, deviations);
     const uint32_t groups = vector::codes::neighbour_groups(space_.dim());
@@ -124,23 +111,40 @@ double ListScanner::scan(const CodeList& list, uint32_t number, double bound, do
     const auto kernel = vector::codes::neighbour_distances(list.layout().bits);
     const auto below = static_cast<uint32_t>(std::min<double>(limit, INT32_MAX));
     const double base = centre - slack, per_unit = 1 / scale;
+    const size_t code_bytes = list.layout().code_bytes() * kBlockEntries;
     uint32_t values[kBlockEntries];
     for (uint32_t first = 0; first < list.count(); first += kBlockEntries) {
         const uint32_t left = list.count() - first;
-        uint32_t near = kernel(tables_.data(), list.block(first),
-                               list.block(left > kBlockEntries ? first + kBlockEntries : first),
-                               kKernelZero, below, values);
+        // The kernel prefetches only the codes of a block, not its numbers.
+        const uint32_t later = std::min(first + 2 * kBlockEntries, list.count() - 1);
+        const uint8_t* const numbers = list.block(later) + code_bytes;
+        __builtin_prefetch(numbers);
+        __builtin_prefetch(numbers + vector::codes::kCodeLineBytes);
+        uint32_t near = kernel(tables_.data(), list.block(first), list.block(later), kKernelZero,
+                               below, values);
         if (left < kBlockEntries) near &= (1u << left) - 1;
         for (; near != 0; near &= near - 1) {
             const auto i = static_cast<uint32_t>(std::countr_zero(near));
-            const double least = base + (values[i] - double{kKernelZero}) * per_unit;
-            const double likely = least + slack + 2 * margin * list.factor(first + i);
-            out.push_back({static_cast<float>(least),
-                           static_cast<float>(likely > least ? likely : least),
-                           list.item(first + i), number});
+            add(first + i, base + (values[i] - double{kKernelZero}) * per_unit, slack, margin);
         }
     }
     return centre;
+}
+
+double ListScanner::scan(const CodeList& list, uint32_t number, double bound, double deviations,
+                         std::vector<Estimate>& out) {
+    const auto add = [&](uint32_t i, double least, double slack, double margin) {
+        const double likely = least + slack + 2 * margin * list.factor(i);
+        out.push_back({static_cast<float>(least),
+                       static_cast<float>(likely > least ? likely : least), list.item(i), number});
+    };
+    return estimate(list, bound, deviations, add);
+}
+
+void ListScanner::scan_all(const CodeList& list, double deviations, std::vector<float>& least) {
+    estimate(list, -kNoValue, deviations, [&least](uint32_t, double value, double, double) {
+        least.push_back(static_cast<float>(value));
+    });
 }
 
 }  // namespace grape::index::partition

@@ -32,18 +32,26 @@ class ListScanner {
     // standard deviations below the likely one. Returns the value of the centre.
     double scan(const CodeList& list, uint32_t number, double bound, double deviations,
                 std::vector<Estimate>& out);
+    // Says that the next list has the centre of the last one, which saves time.
+    void keep_centre() { keeps_centre_ = true; }
+    // Appends the least value of each entry, which is faster.
+    void scan_all(const CodeList& list, double deviations, std::vector<float>& least);
 
   private:
     void make_tables(const float* from);
+    template <typename Add>
+    double estimate(const CodeList& list, double bound, double deviations, Add add);
 
     const Space& space_;
+    const vector::codes::SearchKernels& kernels_ = vector::codes::search_kernels();
     const bool by_product_;
     Point point_;
     double length_ = 0;
     double step_ = 0;  // to which the values in the tables were rounded
     int32_t sum_ = 0;  // of these values
-    std::vector<float> rest_;
-    std::vector<uint8_t> rounded_;
+    bool keeps_centre_ = false, has_tables_ = false;
+    double rest_squares_ = 0;
+    std::vector<float> rest_;  // the point minus the last centre
     graph::AlignedBytes tables_;
 };
 

@@ -122,11 +122,18 @@ Result<std::vector<PartitionBuilder::Source>> PartitionBuilder::sample(VersionRa
 // Normally, the graph has the oldest vectors and the newest are in memory. After a recovery without
 // row files, a version can be in both places, and is left out.
 Status PartitionBuilder::choose_range() {
-    GRAPE_TRY(visit(kAllVersions, [&](const SegmentView& segment, uint32_t at, VectorEntry entry) {
-        if (segment.indexed.test(at)) range_.after = std::max(range_.after, entry.version);
-        range_.last = std::max(range_.last, entry.version);
-        return Status();
-    }));
+    // Not by visit(), which takes several times as long for all vectors of a graph.
+    for (const SegmentView& segment : segments_) {
+        if (!segment.data->in_file()) continue;
+        if (options_.stop()) return Status::make_cancelled("partitions: stopped");
+        const bool has_others = segment.unindexed() != 0;
+        GRAPE_TRY(for_each_current(segment, [&](uint32_t at, const VectorEntry& entry) {
+            if (entry.version > range_.after && (!has_others || segment.indexed.test(at)))
+                range_.after = entry.version;
+            range_.last = std::max(range_.last, entry.version);
+            return Status();
+        }));
+    }
     const auto end_before = [this](const SegmentView&, uint32_t, VectorEntry entry) {
         range_.last = std::min(range_.last, entry.version - 1);
         return Status();

@@ -28,27 +28,29 @@ PartitionWalk::PartitionWalk(const PartitionIndex& index, const FlatQuery& query
       nearest_(kEndless) {}
 
 std::vector<PartitionWalk::Near> PartitionWalk::estimate_centres() {
-    std::vector<Near> out;
-    out.reserve(index_.partitions());
-    std::vector<Estimate> estimates;
-    for (const CodeList& group : index_.groups()) {
-        estimates.clear();
-        candidates_.scanner().scan(group, 0, kEndless, 1, estimates);
-        for (const Estimate& each : estimates) out.emplace_back(each.least, each.item);
-    }
+    std::vector<float> values;
+    values.reserve(index_.partitions());
+    for (const CodeList& group : index_.groups()) candidates_.scanner().scan_all(group, 1, values);
+    GRAPE_DCHECK(values.size() == index_.partitions());
+    std::vector<Near> out(values.size());
+    for (uint32_t i = 0; i < out.size(); ++i) out[i] = {values[i], i};
     return out;
 }
 
 Status PartitionWalk::scan_nearest(size_t count, std::vector<Near>& left,
                                    std::vector<uint32_t>& done) {
     // With the dot product, the best vectors are often far from the centres.
-    const double length = index_.space().is_dot() ? candidates_.scanner().length() : 0;
-    const auto rank = [&](const Near& near) {
+    const auto rank = [this](const Near& near) {
         const double radius = std::min(index_.radius(near.second), 1e30F);
-        return std::pair(near.first - length * radius / 2, near.second);
+        return std::pair(near.first - candidates_.scanner().length() * radius / 2, near.second);
     };
     const auto first = left.end() - static_cast<std::ptrdiff_t>(std::min(count, left.size()));
-    std::ranges::partial_sort(left.rbegin(), std::reverse_iterator(first), left.rend(), {}, rank);
+    if (index_.space().is_dot()) {
+        std::ranges::partial_sort(left.rbegin(), std::reverse_iterator(first), left.rend(), {},
+                                  rank);
+    } else {
+        std::partial_sort(left.rbegin(), std::reverse_iterator(first), left.rend());
+    }
     for (auto each = first; each != left.end(); ++each) index_.announce(each->second);
     for (auto each = left.end(); each != first;) {
         const uint32_t partition = (--each)->second;

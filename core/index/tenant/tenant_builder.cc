@@ -1,6 +1,7 @@
 #include "core/index/tenant/tenant_builder.h"
 
 #include <algorithm>
+#include <numeric>
 
 namespace grape::index::tenant {
 namespace {
@@ -130,16 +131,12 @@ Status TenantBuilder::write_list(std::span<const uint32_t> rows) {
     if (options_.build.stop()) return Status::make_cancelled("tenants: stopped");
     constexpr uint32_t kCentreSample = 64;
     const RowsSegment vectors(rows, find_, space_.row_bytes());
-    const auto count = static_cast<uint32_t>(rows.size()), sample = std::min(count, kCentreSample);
+    const auto count = static_cast<uint32_t>(rows.size());
+    std::vector<uint32_t> positions(count);
+    std::iota(positions.begin(), positions.end(), 0u);
+    GRAPE_ASSIGN(const std::vector<float> centre,
+                 partition::mean_of(space_, vectors, positions, kCentreSample));
     partition::Point point;
-    std::vector<float> centre(space_.dim());
-    for (uint32_t i = 0; i < sample; ++i) {
-        GRAPE_ASSIGN(const VectorBlock block, vectors.block(i * count / sample, 1));
-        space_.point_of_stored(block.vectors, point);
-        for (size_t d = 0; d < centre.size(); ++d) {
-            centre[d] += point.values[d] / static_cast<float>(sample);
-        }
-    }
     const partition::ListLayout layout{space_.dim(), space_.bits()};
     partition::EntryEncoder encoder(space_, layout.bits);
     std::vector<uint8_t> bytes(count * layout.entry_bytes());

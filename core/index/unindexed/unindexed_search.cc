@@ -2,10 +2,12 @@
 
 #include <algorithm>
 #include <atomic>
+#include <cstring>
 #include <new>
 #include <utility>
 
 #include "core/index/partition/candidates.h"
+#include "core/index/partition/centres.h"
 
 namespace grape::index::unindexed {
 
@@ -19,7 +21,7 @@ namespace {
 constexpr uint32_t kBlockBytes = 1u << 20;
 // An in-memory segment gets a new block only once it has this many more vectors; until then, these
 // get exact scores.
-constexpr uint32_t kBlockVectorsMin = 256, kBlockVectorsMinOfSearch = 1024;
+constexpr uint32_t kBlockVectorsMin = 128, kBlockVectorsMinOfSearch = 1024;
 constexpr uint32_t kCentreSample = 32;
 // Shorter vectors have too coarse codes, and are quick to compare.
 constexpr uint32_t kCodeDimsMin = 48;
@@ -32,6 +34,7 @@ struct CodeBlock {
     std::optional<partition::CodeList> list;  // of `bytes`; missing if there are no vectors
     uint32_t end = 0;                         // this and earlier blocks cover all positions below
     base::MemoryHold hold;
+    bool repeats_centre = false;  // of the list in the block before
     std::atomic<CodeBlock*> next{nullptr};
 };
 
@@ -43,21 +46,18 @@ bool are_few(const partition::Space& space, std::span<const SegmentView> segment
     return count * space.row_bytes() <= kVectorBytesMax;
 }
 
-// The mean of some of the vectors.
-Result<std::vector<float>> centre_of(const partition::Space& space, const VectorSegment& data,
-                                     std::span<const uint32_t> positions) {
-    std::vector<float> centre(space.dim());
-    const size_t count = std::min<size_t>(positions.size(), kCentreSample);
-    partition::Point point;
-    for (size_t i = 0; i < count; ++i) {
-        GRAPE_ASSIGN(const VectorBlock block,
-                     data.block(positions[i * positions.size() / count], 1));
-        space.point_of_stored(block.vectors, point);
-        for (size_t d = 0; d < centre.size(); ++d) {
-            centre[d] += point.values[d] / static_cast<float>(count);
-        }
-    }
-    return centre;
+// Replaces `mean` by the centre of a list if that makes the codes hardly coarser. A search needs
+// tables for each centre, which take as long as 200 codes.
+bool adopt_centre(const partition::Space& space, const partition::CodeList& list,
+                  std::vector<float>& mean) {
+    constexpr float kRadiusPart = 0.35F;  // two samples of the same vectors are 0.25 apart
+    std::vector<float> centre(mean.size());
+    std::memcpy(centre.data(), list.centre(), centre.size() * sizeof(float));
+    float apart = 0;
+    space.distances(mean.data(), centre.data(), 1, &apart);
+    if (!(apart < kRadiusPart * list.header().usual_radius)) return false;
+    mean = std::move(centre);
+    return true;
 }
 
 }  // namespace
@@ -83,7 +83,7 @@ class SegmentCodes {
   private:
     Result<bool> add_block(const SegmentView& segment, uint32_t count_min)
         GRAPE_REQUIRES(encoding_);
-    Status fill(const SegmentView& segment, CodeBlock& block) const;
+    Status fill(const SegmentView& segment, CodeBlock& block) const GRAPE_REQUIRES(encoding_);
 
     const partition::Space& space_;
     base::MemoryBudget* const memory_;
@@ -120,7 +120,9 @@ Result<bool> SegmentCodes::add_block(const SegmentView& segment, uint32_t count_
 // Includes deleted vectors, because older snapshots may still contain them.
 Status SegmentCodes::fill(const SegmentView& segment, CodeBlock& block) const {
     const partition::ListLayout layout{space_.dim(), space_.bits()};
-    const size_t size_max = std::max<size_t>(kBlockBytes / space_.row_bytes(), 1);
+    size_t size_max = std::max<size_t>(kBlockBytes / space_.row_bytes(), 1);
+    // The rest would be too small for a block.
+    if (segment.length - block.end < size_max + kBlockVectorsMin) size_max += kBlockVectorsMin;
     std::vector<uint32_t> positions;
     for (; block.end < segment.length && positions.size() < size_max; ++block.end) {
         if (!segment.is_covered(block.end)) positions.push_back(block.end);
@@ -128,7 +130,10 @@ Status SegmentCodes::fill(const SegmentView& segment, CodeBlock& block) const {
     if (positions.empty()) return {};
     if (memory_ != nullptr) block.hold = base::MemoryHold(*memory_);
     GRAPE_TRY(block.hold.grow(layout.list_bytes(positions.size()), "quantised vectors"));
-    GRAPE_ASSIGN(const std::vector<float> centre, centre_of(space_, *segment.data, positions));
+    GRAPE_ASSIGN(std::vector<float> centre,
+                 partition::mean_of(space_, *segment.data, positions, kCentreSample));
+    block.repeats_centre =
+        last_ != nullptr && last_->list && adopt_centre(space_, *last_->list, centre);
     partition::EntryEncoder encoder(space_, layout.bits);
     partition::Point point;
     std::vector<uint8_t> bytes(positions.size() * layout.entry_bytes());
@@ -177,10 +182,13 @@ Status UnindexedVectors::search(std::span<const SegmentView> segments, const Fla
         const SegmentView& segment = segments[number];
         if (!is_left(segment)) continue;
         const std::shared_ptr<SegmentCodes> codes = codes_of(segment);
-        if (extends) GRAPE_TRY(codes->extend(segment, kBlockVectorsMinOfSearch).status());
+        const bool grows = number + 1 == segments.size();
+        const uint32_t count_min = grows ? kBlockVectorsMinOfSearch : kBlockVectorsMin;
+        if (extends) GRAPE_TRY(codes->extend(segment, count_min).status());
         uint32_t end = 0;
         for (const CodeBlock* block = codes->first(); block != nullptr && end < segment.length;
              block = block->next.load(std::memory_order_acquire)) {
+            if (block->repeats_centre) candidates.scanner().keep_centre();
             if (block->list) GRAPE_TRY(candidates.add(*block->list, number).status());
             end = block->end;
         }

@@ -83,6 +83,10 @@ struct SearchKernels {
     // Writes the tables of a NeighbourQuery (neighbours.h) for the values of `code`, relative to
     // kCodeOrigin and multiplied by `per_unit`. Returns the sum of the rounded values.
     int32_t (*make_tables)(const uint8_t* code, size_t dims, float per_unit, uint8_t* tables);
+    // The same for floats, whose greatest magnitude becomes the greatest value. Sets the factor.
+    int32_t (*scale_to_tables)(const float* values, size_t dims, float* per_step, uint8_t* tables);
+    // `others` are floats without alignment.
+    void (*subtract)(const float* values, const uint8_t* others, size_t size, float* out);
     // Insert positive numbers into a sorted list of `size`, and keep the smallest 16 or 32. They
     // write that many places.
     void (*insert[2])(double* list, size_t size, const double* entries, size_t count);

@@ -16,6 +16,7 @@
 #pragma once
 
 #include "core/vector/codes/code_distance.h"
+#include "core/vector/codes/field_loops.h"
 #include "core/vector/codes/neighbour_loops.h"
 #include "core/vector/codes/packing.h"
 #include "core/vector/codes/rotation_loops.h"
@@ -149,6 +150,8 @@ void score_bits(const uint8_t* query, const uint8_t* const* rows, size_t count, 
             {choose_fields<1>, choose_fields<2>}, hadamard<Lookup>,                               \
             {encode_values<Lookup>,                                                               \
              make_tables<Lookup>,                                                                 \
+             scale_to_tables<Lookup>,                                                             \
+             subtract_floats,                                                                     \
              {insert_entries<Lookup, 16>, insert_entries<Lookup, 32>},                            \
              weigh_bits<Lookup>},                                                                 \
     }

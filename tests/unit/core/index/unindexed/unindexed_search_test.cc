@@ -106,6 +106,24 @@ TEST(UnindexedVectors, are_found_by_every_distance_and_type) {
     }
 }
 
+// Some blocks of codes share the centre of the one before, and others cannot.
+TEST(UnindexedVectors, are_found_when_topics_arrive_one_after_the_other) {
+    for (const Distance distance : {Distance::cosine, Distance::euclid}) {
+        TestVectors vectors = make_vectors(graph_shape(384, distance), 9000, 8, 4);
+        const std::vector<std::vector<float>> topics = std::exchange(vectors.queries, {});
+        std::mt19937_64 random(9);
+        for (uint32_t i = 0; i < vectors.count(); ++i) {
+            const std::vector<float>& topic = topics[i / 2250];
+            vector::encode(clumped(random, topic, 0.3F), Datatype::f32, distance,
+                           &vectors.stored[i * vectors.shape.row_bytes()]);
+            if (i % 200 == 0) vectors.queries.push_back(clumped(random, topic, 0.3F));
+        }
+        World world(std::move(vectors));
+        ASSERT_TRUE(world.unindexed().encode(world.segments).ok());
+        EXPECT_GE(world.recall(), 0.99) << int(distance);
+    }
+}
+
 // The duplicates differ from the vector by less than the resolution of codes.
 TEST(UnindexedVectors, come_first_for_their_own_values_among_near_duplicates) {
     for (const Distance distance :
