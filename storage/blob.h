@@ -68,6 +68,9 @@ class Blob {
     // A hint that read() will follow. The reads of several hints run at the same time. The range
     // must be valid.
     virtual void announce(uint64_t /*offset*/, uint64_t /*size*/) const {}
+    // A hint that small reads will soon cover the blob, but that it is replaced before moves to
+    // huge pages pay off. A mapped file is loaded and verified now.
+    virtual base::Status load_for_short_use() const { return {}; }
     // Reads the whole file again and verifies every page.
     virtual base::Status verify() const = 0;
     // Memory that this blob uses: allocated bytes, and bytes of its memory-mapped file.

@@ -42,6 +42,18 @@ void finish_committed(const base::Logger& logger, const Work& work) {
                       "a request succeeded, but some of its work is postponed");
 }
 
+// The background thread does this too, but not while it flushes.
+void encode_written(const snapshot::Services& services, const snapshot::Collection& collection) {
+    finish_committed(services.logger, [&]() -> Status {
+        const std::shared_ptr<const snapshot::Snapshot> snapshot = services.snapshots.current();
+        const auto* const found = snapshot->state().collections.find(collection.number());
+        if (const auto shard = found != nullptr ? found->shard->loaded() : nullptr) {
+            maintenance::encode_new_vectors(*shard);
+        }
+        return {};
+    });
+}
+
 }  // namespace
 
 Status DatabaseImpl::check_memory(uint64_t bytes) const {
@@ -137,6 +149,7 @@ Result<reply::ReplyBody> DatabaseImpl::write_points(
     GRAPE_ASSIGN(reply::WriteReply reply,
                  commit(change, options, CommitBytes{checked->vector_bytes, all_bytes}));
     if (!reply.repeated) reply.points = points;
+    if (checked->vector_bytes != 0) encode_written(services_, *checked->collections.back());
     return reply::ReplyBody(reply);
 }
 

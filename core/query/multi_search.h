@@ -10,7 +10,7 @@ namespace grape::query {
 // In these functions, the `vector` of the query has all its tokens, and scores are similarities
 // (index/max_sim.h).
 
-// The recall that was measured for the effort of this query. Missing if all rows get exact scores.
+// The recall that the effort of this query aims at. Missing if all rows get exact scores.
 std::optional<float> multi_recall(const SearchSpace& space, const Nearest& query);
 // Returns nothing if the caller must score all rows.
 base::Result<std::optional<std::vector<Hit>>> run_multi(const SearchSpace& space,

@@ -109,6 +109,9 @@ class FileMap {
     // Loads the file's bytes [offset, offset + size) into memory, or returns the read error.
     Status populate(uint64_t offset, uint64_t size, const std::string& path) const;
     void note_small_read(uint64_t offset, uint64_t size) const;
+    void end_moves() const {
+        for (auto& each : heat_) each.store(kHotPages, std::memory_order_relaxed);
+    }
     size_t heap_bytes() const { return heat_.size(); }
 
   private:
@@ -134,6 +137,8 @@ class CachedBlob final : public Blob {
     Placement placement() const override { return Placement::cached; }
     Result<BlobView> read(uint64_t offset, uint64_t size) const override;
     const uint8_t* peek(uint64_t offset, uint64_t size) const override;
+    void announce(uint64_t offset, uint64_t size) const override;
+    Status load_for_short_use() const override;
     Status verify() const override;
     size_t heap_bytes() const override;
     size_t mapped_bytes() const override { return map_->size(); }
@@ -176,6 +181,19 @@ const uint8_t* CachedBlob::peek(uint64_t offset, uint64_t size) const {
     if (!pages_.all() && !pages_.all_of(offset / kBlobPageBytes, end)) return nullptr;
     if (size <= kSmallReadBytes) map_->note_small_read(BlobLayout::page_offset(0) + offset, size);
     return map_->data() + BlobLayout::page_offset(0) + offset;
+}
+
+// The CPU itself prefetches the rest.
+void CachedBlob::announce(uint64_t offset, uint64_t size) const {
+    constexpr uint64_t kBytesMax = 256, kLine = 64;
+    const uint8_t* const from = map_->data() + BlobLayout::page_offset(0) + offset;
+    for (uint64_t i = 0; i < std::min(size, kBytesMax); i += kLine)
+        __builtin_prefetch(from + i, 0, 2);
+}
+
+Status CachedBlob::load_for_short_use() const {
+    map_->end_moves();
+    return verify_pages(0, file_.layout().page_count);
 }
 
 Status CachedBlob::verify_pages(uint64_t first, uint64_t end) const {
@@ -249,7 +267,7 @@ void FileMap::note_small_read(uint64_t offset, uint64_t size) const {
     uint8_t* const start = static_cast<uint8_t*>(data_) + index * kHugePageBytes;
     if (::madvise(start, kHugePageBytes, MADV_COLLAPSE) == 0) return;
     // A failure does no harm, but may be as slow as a move.
-    for (auto& each : heat_) each.store(kHotPages, std::memory_order_relaxed);
+    end_moves();
 }
 
 Status FileMap::populate(uint64_t offset, uint64_t size, const std::string& path) const {

@@ -12,6 +12,7 @@
 #include <functional>
 #include <string>
 
+#include "core/base/file.h"
 #include "core/base/path.h"
 #include "core/engine/snapshot/services.h"
 

@@ -23,6 +23,8 @@ constexpr std::chrono::seconds kSleepWhileCollecting{1};
 constexpr std::chrono::seconds kLongestSleep{60};
 constexpr uint64_t kRestUs = 60'000'000;  // delay before a failed compaction is retried
 
+}  // namespace
+
 // After an error, searches score the vectors exactly.
 void encode_new_vectors(const snapshot::ShardState& shard) {
     for (const snapshot::VectorSegments& segments : shard.vectors) {
@@ -30,8 +32,6 @@ void encode_new_vectors(const snapshot::ShardState& shard) {
         static_cast<void>(segments.codes->encode(std::span(&segments.all.back(), 1)));
     }
 }
-
-}  // namespace
 
 Status Background::start() {
     {

@@ -25,6 +25,9 @@ struct BackgroundCounts {
     std::atomic<uint64_t> failures{0};
 };
 
+// Gives the newest vectors codes, if they are searched next to an index. Any thread may call it.
+void encode_new_vectors(const snapshot::ShardState& shard);
+
 class Background final : public commit::CommitObserver {
   public:
     Background(snapshot::Services& services, commit::CommitQueue& commit_queue,

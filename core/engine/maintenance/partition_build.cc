@@ -95,6 +95,8 @@ Status PartitionBuild::write(PartitionBuilder& builder) {
 }
 
 Status PartitionBuild::enter(PartitionBuilder& builder) {
+    // Next to a graph, they are small and often replaced. Searches must not pay for that each time.
+    if (vector_.segments().graph && !ends_graph_) GRAPE_TRY(index_->blob().load_for_short_use());
     const std::optional<snapshot::PartitionState>& old = vector_.segments().partitions;
     if (old && keeps_curve(*old->index, *index_)) {
         index_->set_curve(old->index->curve());

@@ -95,6 +95,7 @@ TEST_F(BlobDamage, in_one_page_leaves_the_other_pages_readable) {
         EXPECT_NE(bad.message().find("page 120 is damaged"), std::string::npos) << bad.message();
         EXPECT_EQ((*blob)->read(0, 200 * 4096).status().code(), Code::corrupt);
         EXPECT_EQ((*blob)->verify().code(), Code::corrupt);
+        EXPECT_EQ((*blob)->load_for_short_use().ok(), placement == Placement::cold);
     }
     EXPECT_EQ(store_->open(identity_, kind_, Placement::pinned).status().code(), Code::corrupt);
 }

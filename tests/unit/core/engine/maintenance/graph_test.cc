@@ -98,6 +98,28 @@ TEST_F(Graphs, begin_anew_for_vectors_that_do_not_fit) {
     expect_right(database);
 }
 
+// The background thread may be busy, and here there is none.
+TEST_F(Graphs, let_writers_make_codes_of_new_vectors_once_they_are_searched) {
+    dim = 64;
+    TestDatabase database(path(), sizes_for_graphs());
+    make(database);
+    put(database, 0, 500);
+    database.run(R"({"optimize": {}})");
+    put(database, 500, 600);
+    const auto bytes_of_next = [&](uint64_t id) {
+        const auto heap = [&] {
+            return database.ask<reply::CollectionInfo>(request::GetCollection{"a"}).heap_bytes;
+        };
+        const uint64_t before = heap();
+        put(database, id, 1);
+        return heap() - before;
+    };
+    EXPECT_LT(bytes_of_next(1100), 600u * 16);
+    find(database, draw(), false);
+    EXPECT_GT(bytes_of_next(1101), 600u * 16);
+    expect_right(database);
+}
+
 // Tests filtered searches with a payload index and without one, for indexed and unindexed vectors.
 TEST_F(Graphs, filters_find_what_scans_find) {
     TestDatabase database(path(), sizes_for_graphs());
