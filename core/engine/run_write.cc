@@ -149,7 +149,10 @@ Result<reply::ReplyBody> DatabaseImpl::write_points(
     GRAPE_ASSIGN(reply::WriteReply reply,
                  commit(change, options, CommitBytes{checked->vector_bytes, all_bytes}));
     if (!reply.repeated) reply.points = points;
-    if (checked->vector_bytes != 0) encode_written(services_, *checked->collections.back());
+    for (size_t i = 0; checked->vector_bytes != 0 && i < operations.size(); ++i) {
+        const auto& each = checked->collections[i];
+        if (i == 0 || each != checked->collections[i - 1]) encode_written(services_, *each);
+    }
     return reply::ReplyBody(reply);
 }
 

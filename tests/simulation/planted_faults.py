@@ -78,7 +78,7 @@ def compile_unchanged(folder):
         objects[name] = compile_together(folder, name.replace("/", "_"), others)
     objects["shim"] = compile_source(folder, folder / "net/raft/shim.c")
     objects["base"] = compile_together(folder, "base", [
-        ROOT / "core/base" / each for each in ["bytes.cc", "check.cc", "checksum.cc", "status.cc"]])
+        ROOT / "core/base" / each for each in ["bytes.cc", "check.cc", "checksum.cc", "checksum_avx2.cc", "status.cc"]])
     return objects
 
 

@@ -11,7 +11,7 @@ namespace grape::index::tenant {
 
 class TenantSearch {
   public:
-    // All arguments must outlive this object. `outdated` are the rows with a slot whose vectors
+    // The references must outlive this object. `outdated` are the rows with a slot whose vectors
     // have changed. Costs are in comparisons of codes, and an exact score costs `row_cost`.
     TenantSearch(const TenantIndex& index, const base::ChunkedBitset& outdated,
                  std::span<const uint32_t> rows, uint64_t row_cost);

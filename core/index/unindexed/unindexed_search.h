@@ -2,8 +2,8 @@
 // partitions. It scans small codes (partition/code_list.h), and computes exact scores for the
 // vectors that may be results, and for those that have no code yet.
 //
-// Codes are kept in memory only, until their segment is gone. The background thread makes them, and
-// searches help if it is far behind. They leave out the vectors that an index has, so each change
+// Codes are kept in memory only, until their segment is gone. Writers and background work make
+// them, and searches help if needed. They leave out the vectors that an index has, so each change
 // of the indexes needs a new object.
 //
 // Thread-safe. While one thread encodes the vectors of a segment, other searches do not wait for
