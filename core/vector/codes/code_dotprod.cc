@@ -5,6 +5,8 @@
 
 namespace grape::vector::codes {
 
+#if defined(__aarch64__)
 const CodeKernels dotprod_code_kernels = GRAPE_CODE_KERNELS(Neon, Lookup);
+#endif
 
 }  // namespace grape::vector::codes

@@ -4,6 +4,7 @@
 // Thread-safe: pure functions.
 #pragma once
 
+#if defined(__aarch64__)  // linters also read this file on other CPUs
 #include <arm_neon.h>
 
 #include "core/vector/codes/code_loops.h"
@@ -113,3 +114,4 @@ struct Lookup : Lookup16 {
 
 }  // namespace
 }  // namespace grape::vector::codes
+#endif
