@@ -25,8 +25,12 @@ Result<std::shared_ptr<Keyring>> read_keys(const base::Path& directory, const Id
 
 Result<std::shared_ptr<Keyring>> open_keys(const base::Path& directory, Identity& identity,
                                            std::string_view user_key) {
-    if (user_key.empty() || identity.is_encrypted || identity.has_store) {
-        return read_keys(directory, identity, user_key);
+    if (user_key.empty() || identity.has_store) return read_keys(directory, identity, user_key);
+    if (identity.is_encrypted) {
+        GRAPE_ASSIGN(std::shared_ptr<Keyring> keys, read_keys(directory, identity, user_key));
+        // A killed process may not have synced this flag. An encrypted store must not outlive it.
+        GRAPE_TRY(write_identity(directory, identity));
+        return keys;
     }
     GRAPE_ASSIGN(const auto store_files, base::list_directory(directory / "store", nullptr));
     if (!store_files.empty()) return read_keys(directory, identity, user_key);

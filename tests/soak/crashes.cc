@@ -229,7 +229,10 @@ void Crashes::run() {
             return report(Finding::silently_wrong, "the journal differs from the real files");
         }
         const bool is_killed = opening + 1 < kOpenings && random_.chance(50);
-        if (!replay(events, is_killed ? random_.below(events.size()) : events.size())) return;
+        size_t count = is_killed ? random_.below(events.size()) : events.size();
+        // Chance would rarely hit each step of creating an encrypted database.
+        if (opening == 0 && job_.seed % 8 == 1) count = std::min<size_t>(count, job_.seed / 8 % 32);
+        if (!replay(events, count)) return;
     }
 }
 
