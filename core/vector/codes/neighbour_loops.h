@@ -91,7 +91,8 @@ template <class Lookup, int bits>
             }
         }
     };
-    for (const uint8_t* const end = tables + size_t{32} * groups; tables < end;) {
+    const uint8_t* const end = tables + size_t{32} * groups;
+    while (tables < end) {
         for (int line = 0; line < bits; ++line, ahead += kCodeLineBytes) __builtin_prefetch(ahead);
         add_group();
         add_group();
