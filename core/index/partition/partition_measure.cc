@@ -13,7 +13,8 @@ namespace {
 using base::Result;
 using base::Status;
 
-enum class QueryKind : uint8_t { any, newest, blend };
+enum class QueryKind : uint8_t { any, newest, blend, foreign };
+constexpr size_t kKinds = 4;
 
 struct Needs {
     std::vector<float> reaches, ranks;
@@ -36,13 +37,18 @@ class Probe {
     // Gives the pass over all partitions a good bound.
     Status start() {
         std::vector<PartitionWalk::Near> left = walk_.estimate_centres();
+        if (kind_ == QueryKind::foreign) {
+            const auto own = std::ranges::min_element(left);
+            done_.push_back(own->second);
+            left.erase(own);
+        }
         return walk_.scan_nearest(8, left, done_);
     }
     Status scan(const CodeList& list, uint32_t partition) {
         return std::ranges::count(done_, partition) != 0 ? Status() : walk_.scan(list, partition);
     }
     // Appends what each true result needs.
-    Status finish(std::array<Needs, 3>& all) {
+    Status finish(std::array<Needs, kKinds>& all) {
         GRAPE_TRY(walk_.candidates().finish());
         const double bound = walk_.candidates().bound();
         const std::vector<PartitionWalk::Near> centres = walk_.estimate_centres();
@@ -54,8 +60,10 @@ class Probe {
             Needs& needs = all[static_cast<size_t>(kind_)];
             needs.reaches.push_back(
                 static_cast<float>(std::clamp(walk_.reach_of(own, bound), 0.0, 1e30)));
-            needs.ranks.push_back(static_cast<float>(
-                std::ranges::count_if(centres, [own](const auto& each) { return each <= own; })));
+            const auto rank = static_cast<float>(
+                std::ranges::count_if(centres, [own](const auto& each) { return each <= own; }));
+            // They are harder than real queries by about the margin that searches add.
+            needs.ranks.push_back(kind_ == QueryKind::foreign ? rank * 2 / 3 : rank);
         }
         return {};
     }
@@ -123,15 +131,19 @@ Result<ReachCurve> measure_reach(const PartitionIndex& index, const FindPlace& f
     };
     for (size_t i = 0; i < any_rows.size(); ++i) {
         GRAPE_TRY(add(QueryKind::any, any_rows[i], any_rows[i]));
+        GRAPE_TRY(add(QueryKind::foreign, any_rows[i], any_rows[i]));
         GRAPE_TRY(add(QueryKind::blend, any_rows[i], any_rows[(i * 29 + 17) % any_rows.size()]));
     }
-    for (const uint32_t row : new_rows) GRAPE_TRY(add(QueryKind::newest, row, row));
+    // A single odd vector must not decide.
+    const QueryKind of_new =
+        new_rows.size() < kQueriesPerKind / 4 ? QueryKind::any : QueryKind::newest;
+    for (const uint32_t row : new_rows) GRAPE_TRY(add(of_new, row, row));
     for (uint32_t partition = 0; partition < index.partitions(); ++partition) {
         if (stop()) return Status::make_cancelled("partitions: stopped");
         GRAPE_ASSIGN(const PartitionIndex::HeldList held, index.read(partition));
         for (Probe& probe : probes) GRAPE_TRY(probe.scan(held.list, partition));
     }
-    std::array<Needs, 3> needed;
+    std::array<Needs, kKinds> needed;
     for (Probe& probe : probes) GRAPE_TRY(probe.finish(needed));
     ReachCurve out;
     for (Needs& needs : needed) {

@@ -1,6 +1,7 @@
-// Measures how far searches of a PartitionIndex must reach. Three kinds of queries are made from
-// its vectors, and the hardest kind counts: any vectors, the newest ones, and blends of two, which
-// stand for queries that resemble no vector. Their true results come from one pass over all
+// Measures how far searches of a PartitionIndex must reach. Four kinds of queries are made from its
+// vectors, and the hardest kind counts: any vectors, the newest ones, blends of two, and vectors
+// whose nearest partition is left out. The last two stand for queries that resemble no vector;
+// among many near copies, only the last kind does. Their true results come from one pass over all
 // partitions, with exact scores for every vector whose code leaves a doubt.
 //
 // Invariant: the same index and rows give the same curve on every CPU.

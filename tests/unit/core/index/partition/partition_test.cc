@@ -183,6 +183,20 @@ TEST(Partitions, reach_their_recall_on_badly_shaped_data) {
     }
 }
 
+TEST(Partitions, reach_their_recall_if_all_vectors_have_near_copies_and_queries_have_none) {
+    constexpr size_t kCount = 24'000, kOriginals = 400;
+    const auto copy = [](size_t i, std::span<float> values) {
+        std::mt19937 original(static_cast<uint32_t>(i < kCount ? i % kOriginals : i));
+        std::normal_distribution<float> normal;
+        for (float& value : values) value = value / 20 + normal(original);
+    };
+    TestVectors vectors = make_vectors(graph_shape(48), kCount, 8);
+    vectors.queries.resize(500, std::vector<float>(48));
+    World world(changed(std::move(vectors), copy));
+    world.build();
+    EXPECT_GE(world.recall(), 0.96);
+}
+
 TEST(Partitions, find_results_beyond_filtered_and_deleted_vectors) {
     for (const Distance distance : {Distance::cosine, Distance::dot, Distance::euclid}) {
         SCOPED_TRACE(int(distance));
