@@ -4,6 +4,7 @@
 #include <cmath>
 #include <cstring>
 
+#include "core/query/multi_search.h"
 #include "core/query/row_filter.h"
 
 namespace grape::query {
@@ -48,6 +49,17 @@ std::optional<Example> mix(const ByExamples& order) {
     return dense_example(field, values);
 }
 
+// Returns nothing if the multi-vectors have different weights.
+std::optional<Example> join(const ByExamples& order) {
+    const std::vector<double>& weights = order.score.weights;
+    if (std::ranges::count(weights, weights.front()) != std::ssize(weights)) return std::nullopt;
+    Example out;
+    for (const Example& each : order.examples) {
+        out.elements.insert(out.elements.end(), each.elements.begin(), each.elements.end());
+    }
+    return out;
+}
+
 }  // namespace
 
 ExampleSearch::ExampleSearch(const SearchSpace& space, const Stage& stage, const ByExamples& order,
@@ -59,9 +71,9 @@ ExampleSearch::ExampleSearch(const SearchSpace& space, const Stage& stage, const
         searches_.push_back({leader.elements, wanted, std::nullopt, stage.filter, order.effort});
     }
     if (std::ranges::none_of(order.score.weights, [](double weight) { return weight > 0; })) return;
-    if (std::optional<Example> mixed = mix(order)) {
-        searches_.push_back({std::move(mixed->elements), kMixedTimes * wanted, std::nullopt,
-                             stage.filter, order.effort});
+    if (std::optional<Example> mixed = is_multi() ? join(order) : mix(order)) {
+        searches_.push_back({std::move(mixed->elements), (is_multi() ? 1 : kMixedTimes) * wanted,
+                             std::nullopt, stage.filter, order.effort});
     }
 }
 
@@ -69,20 +81,39 @@ bool ExampleSearch::uses_index() const {
     if (searches_.empty()) return false;
     const uint64_t rows =
         stage_.filter != nullptr ? stage_.filter->count_max() : space_.shard.live();
+    if (searches_.front().limit * searches_.size() * 2 * kRowsPerFound > rows) return false;
+    if (is_multi()) return multi_recall(space_, searches_.front()).has_value();
     const SearchWay way = way_of(space_, searches_.front());
-    return way != SearchWay::scan && way != SearchWay::rows &&
-           searches_.front().limit * searches_.size() * 2 * kRowsPerFound <= rows;
+    return way != SearchWay::scan && way != SearchWay::rows;
+}
+
+base::Result<std::vector<std::vector<Hit>>> ExampleSearch::find_lists() const {
+    std::vector<std::vector<Hit>> lists;
+    if (!is_multi()) {
+        GRAPE_ASSIGN(lists, run_nearest(space_, searches_));
+        for (std::vector<Hit>& list : lists) {
+            for (Hit& hit : list) hit.score = similarity_of_score(hit.score, order_.field.distance);
+        }
+        return lists;
+    }
+    for (const Nearest& search : searches_) {
+        GRAPE_ASSIGN(std::optional<std::vector<Hit>> list, run_multi(space_, search));
+        if (!list) return std::vector<std::vector<Hit>>();
+        lists.push_back(*std::move(list));
+    }
+    return lists;
 }
 
 base::Result<std::optional<std::vector<Hit>>> ExampleSearch::run(const Rank& rank) {
     while (uses_index()) {
-        GRAPE_ASSIGN(const std::vector<std::vector<Hit>> lists, run_nearest(space_, searches_));
+        GRAPE_ASSIGN(const std::vector<std::vector<Hit>> lists, find_lists());
+        if (lists.empty()) break;
         std::vector<uint32_t> rows;
         float last = -kInfinity;  // no other row is more similar to an example
         for (const std::vector<Hit>& list : lists) {
             for (const Hit& hit : list) rows.push_back(hit.row);
             if (list.empty() || list.size() < searches_.front().limit) continue;
-            last = std::max(last, similarity_of_score(list.back().score, order_.field.distance));
+            last = std::max(last, list.back().score);
         }
         std::ranges::sort(rows);
         rows.erase(std::unique(rows.begin(), rows.end()), rows.end());

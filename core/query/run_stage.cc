@@ -218,7 +218,7 @@ Result<StageResult> Runner::operator()(const ByExamples& order) const {
             .rank(order.field, order.examples, order.score, stage_.limit,
                   stage_.score_threshold.value_or(-kInfinity));
     };
-    if (candidates_ == nullptr && order.field.shape.kind == VectorKind::dense) {
+    if (candidates_ == nullptr && order.field.shape.kind != VectorKind::sparse) {
         const SearchSpace space = source_.space(order.field.number);
         GRAPE_ASSIGN(std::optional<std::vector<Hit>> found,
                      ExampleSearch(space, stage_, order, stage_.limit).run([&](const auto& rows) {
@@ -365,7 +365,7 @@ std::string_view method_of(const StageSource& source, const Stage& stage) {
     }
     const auto* examples = std::get_if<ByExamples>(&stage.order);
     if (examples != nullptr && stage.inputs.empty() &&
-        examples->field.shape.kind == VectorKind::dense) {
+        examples->field.shape.kind != VectorKind::sparse) {
         const SearchSpace space = source.space(examples->field.number);
         if (ExampleSearch(space, stage, *examples, stage.limit).uses_index())
             return "examples_by_index";

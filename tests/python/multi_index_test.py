@@ -80,6 +80,24 @@ def test_a_search_reads_a_small_part_of_the_points():
         assert reads() * 8 < reads(exact=True)
 
 
+def test_examples_use_the_index_and_pages_have_each_point_once():
+    with tempfile.TemporaryDirectory() as folder, grapedb.open(folder) as db:
+        points = create(db, "euclid")
+        points.upsert(list(range(6000)), texts(1, 6000, 4, 12))
+        db.optimize()
+        examples = np.random.default_rng(5).integers(6000, size=(10, 3)).tolist()
+        for positive, negative, strategy, used in ((2, 1, "best_score", "examples_by_index"),
+                                                   (3, 0, "sum_scores", "examples_by_index"),
+                                                   (2, 1, "sum_scores", "examples")):
+            queries = [{"recommend": {"positive": ids[:positive], "negative": ids[3 - negative:],
+                                      "strategy": strategy}} for ids in examples]
+            assert points.explain(query=queries[0])["stage"]["method"] == used
+            assert share_of_exact(points, queries) >= 0.95, strategy
+        for query in texts(2, 20, 6, 8):
+            found = [hit.id for offset in range(0, 60, 5) for hit in points.search(query, 5, offset=offset, recall=0.9)]
+            assert len(set(found)) == 60
+
+
 def test_tokens_without_structure_cost_time_and_not_recall():
     rng = np.random.default_rng(4)
     with tempfile.TemporaryDirectory() as folder, grapedb.open(folder) as db:

@@ -5,6 +5,7 @@
 #include "core/engine/read/plain_search.h"
 #include "core/engine/read/reply_points.h"
 #include "core/query/example_search.h"
+#include "core/query/multi_search.h"
 
 namespace grape::engine::read {
 
@@ -23,18 +24,23 @@ bool make_exact_like_first_page(const query::StageSource& source, uint64_t limit
                                 query::Stage& stage) {
     if (!stage.inputs.empty()) return false;
     if (auto* const examples = std::get_if<query::ByExamples>(&stage.order)) {
-        if (examples->field.shape.kind != vector::VectorKind::dense) return true;
+        if (examples->field.shape.kind == vector::VectorKind::sparse) return true;
         const query::SearchSpace space = source.space(examples->field.number);
         examples->effort.exact = !query::ExampleSearch(space, stage, *examples, limit).uses_index();
         return examples->effort.exact;
     }
     auto* const order = std::get_if<query::ByDistance>(&stage.order);
     if (order == nullptr) return false;
-    if (order->field.shape.kind != vector::VectorKind::dense) return true;
+    if (order->field.shape.kind == vector::VectorKind::sparse) return true;
     const query::Nearest first{order->example.elements, limit + stage.excluded.size(),
                                stage.score_threshold, stage.filter, order->effort};
-    const query::SearchWay way = query::way_of(source.space(order->field.number), first);
-    order->effort.exact = way == query::SearchWay::scan || way == query::SearchWay::rows;
+    const query::SearchSpace space = source.space(order->field.number);
+    if (order->field.shape.kind == vector::VectorKind::multi) {
+        order->effort.exact = !query::multi_recall(space, first);
+    } else {
+        const query::SearchWay way = query::way_of(space, first);
+        order->effort.exact = way == query::SearchWay::scan || way == query::SearchWay::rows;
+    }
     return order->effort.exact;
 }
 
