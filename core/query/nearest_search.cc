@@ -52,7 +52,7 @@ struct GraphCosts {
 
 GraphCosts costs_of(const index::graph::GraphSegment& graph) {
     const bool in_memory = graph.memory() != nullptr;
-    const double per_code = !graph.regions().empty() ? 2 : graph.sketches() != nullptr ? 1.5 : 1;
+    const double per_code = !graph.regions().empty() ? 3 : graph.sketches() != nullptr ? 1.5 : 1;
     if (!graph.uses_neighbour_codes()) return {14, in_memory ? 4 * per_code : 1.0};
     return {2, in_memory ? 12 * per_code : 1.0};
 }
@@ -137,6 +137,7 @@ class Search {
     index::FlatQuery flat() {
         return {query_.vector.data(), &top_, query_.filter, space_.shard.stop()};
     }
+    void forget_rows() { rows_.reset(); }
     std::vector<Hit> hits() { return hits_of(top_.take(), space_.shape.distance); }
 
   private:
@@ -184,8 +185,14 @@ class Search {
     bool few_rows(uint64_t part) const {
         return query_.filter != nullptr && query_.filter->count_max() * part < current_;
     }
-    std::vector<uint32_t> possible_rows() const {
-        return query_.filter->possible().list(static_cast<size_t>(query_.filter->count_max()));
+    // Valid until the next call.
+    const std::vector<uint32_t>& possible_rows() const {
+        const RowFilter& filter = *query_.filter;
+        if (filter.few_rows() && filter.few_rows()->size() == filter.count_max())
+            return *filter.few_rows();
+        if (!rows_ || rows_->size() != filter.count_max())
+            rows_ = filter.possible().list(static_cast<size_t>(filter.count_max()));
+        return *rows_;
     }
     base::Status search_possible() {
         return index::search_rows(
@@ -223,6 +230,7 @@ class Search {
     const Nearest& query_;
     const uint64_t current_;
     index::TopK top_;
+    mutable std::optional<std::vector<uint32_t>> rows_;
 };
 
 base::Status Search::exact_keys(std::span<const index::graph::GraphCandidate> candidates,
@@ -310,7 +318,10 @@ std::optional<index::tenant::TenantSearch> Search::plan_tenants(SearchWay other)
         budget = static_cast<uint64_t>(expected_visits() * costs_of(*space_.graph).rows_per_visit *
                                        static_cast<double>(is_cold ? row_cost : kVisitedRowCost));
     }
-    if (index::tenant::TenantSearch::cost_min(rows) > budget) return std::nullopt;
+    if (index::tenant::TenantSearch::cost_min(rows) > budget ||
+        !index::tenant::TenantSearch::may_fit(*space_.tenants, possible_rows(), row_cost, budget)) {
+        return std::nullopt;
+    }
     index::tenant::TenantSearch search(*space_.tenants, *space_.outdated_rows, possible_rows(),
                                        row_cost);
     return search.cost() <= budget ? std::optional(std::move(search)) : std::nullopt;
@@ -376,10 +387,8 @@ base::Result<bool> Search::try_graph(SearchWay way) {
 // Returns false if results may be incomplete.
 base::Result<bool> Search::search_graph(bool by_rows) {
     index::graph::GraphQuery query;
-    std::vector<uint32_t> rows;
     if (by_rows) {
-        rows = possible_rows();
-        query.rows = &rows;
+        query.rows = &possible_rows();
         if (query_.effort.ef != 0 || target() != 0) {
             query.deviations =
                 std::max(query.deviations, index::partition::deviations_for(reach_recall()));
@@ -490,6 +499,7 @@ base::Result<std::vector<std::vector<Hit>>> run_nearest(const SearchSpace& space
     for (const Nearest& query : queries) {
         Search& search = searches.emplace_back(space, query, current);
         GRAPE_ASSIGN(const bool answered, search.try_alone());
+        search.forget_rows();
         if (!answered) scans.push_back(search.flat());
     }
     if (!scans.empty()) GRAPE_TRY(index::flat_search(space.segments, space.shape, scans));

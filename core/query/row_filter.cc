@@ -1,5 +1,7 @@
 #include "core/query/row_filter.h"
 
+#include <algorithm>
+
 namespace grape::query {
 
 using base::Result;
@@ -28,6 +30,17 @@ class RowFacts final : public PointFacts {
     bool was_read_ = false;
 };
 
+// Gives the list up if a pass over all rows is faster.
+void sort_few(RowSets& sets) {
+    constexpr size_t kWordsPerSortedRow = 16;
+    if (!sets.few || std::ranges::is_sorted(*sets.few)) return;
+    if (sets.few->size() * kWordsPerSortedRow < sets.possible.words().size()) {
+        std::ranges::sort(*sets.few);
+    } else {
+        sets.few.reset();
+    }
+}
+
 }  // namespace
 
 std::optional<TextField> text_field(const ShardSource& rows, const payload::JsonPath& path) {
@@ -39,7 +52,9 @@ std::optional<TextField> text_field(const ShardSource& rows, const payload::Json
 Result<std::unique_ptr<RowFilter>> RowFilter::make(const Filter& filter, const ShardSource& rows) {
     std::unique_ptr<RowFilter> out(new RowFilter(rows));
     GRAPE_ASSIGN(out->sets_, find_rows(filter, rows));
-    out->count_ = out->sets_.possible.count();
+    out->count_ = out->sets_.few ? out->sets_.few->size() : out->sets_.possible.count();
+    GRAPE_DCHECK(out->count_ == out->sets_.possible.count());
+    sort_few(out->sets_);
     if (out->sets_.sure == out->sets_.possible) out->sets_.sure.reset();
     if (out->sets_.exact()) return out;
     GRAPE_ASSIGN(out->check_, PayloadCheck::make(filter, [&rows](const payload::JsonPath& path) {

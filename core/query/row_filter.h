@@ -28,6 +28,9 @@ class RowFilter final : public index::RowTest {
     bool is_exact() const { return sets_.exact(); }
 
     const index::field::RowBitset& possible() const { return sets_.possible; }
+    // The same rows in ascending order, if they are known without a pass over all rows. The list
+    // keeps the rows that matches() rejects later.
+    const std::optional<std::vector<uint32_t>>& few_rows() const { return sets_.few; }
     const index::field::RowBitset& sure() const { return sets_.surely(); }
     // Checks all undecided rows. Afterwards, possible() is the exact result.
     base::Status settle();

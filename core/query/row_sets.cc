@@ -50,7 +50,7 @@ class Finder {
         RowSets out = nothing();
         for (const payload::PointId& id : condition.ids) {
             GRAPE_ASSIGN(const std::optional<uint32_t> row, rows_.find_row(id));
-            if (row) out.possible.set(*row);
+            if (row) out.add(*row);
         }
         return out;
     }
@@ -64,7 +64,7 @@ class Finder {
     Result<RowSets> operator()(const Nested& condition) const;
 
   private:
-    RowSets nothing() const { return {RowBitset(rows_.high()), {}}; }
+    RowSets nothing() const { return RowSets::nothing(rows_.high()); }
     RowSets everything() const { return {rows_.live_rows(), {}}; }
     RowSets unknown() const { return {rows_.live_rows(), RowBitset(rows_.high())}; }
     RowSets negation(const RowSets& of) const {
@@ -89,7 +89,7 @@ class Finder {
         among.for_each([&](uint32_t row) {
             if (vector != nullptr ? rows_.has_vector(row, vector->name)
                                   : slice_of(rows_.id(row), slice->total) == slice->index) {
-                out.possible.set(row);
+                out.add(row);
             }
         });
         return out;
@@ -99,9 +99,9 @@ class Finder {
     Result<std::optional<RowBitset>> open_rows(const FieldIndex& field,
                                                const FieldQuestion& question) const;
     Status add_entries(const FieldIndex& field, const index::field::FieldLookup& lookup,
-                       RowBitset& out) const;
+                       RowSets& out) const;
     Status add_source(const index::field::FieldSource& source,
-                      const index::field::FieldLookup& lookup, RowBitset& out) const;
+                      const index::field::FieldLookup& lookup, RowSets& out) const;
     Result<std::shared_ptr<const RowBitset>> answer_of_segment(
         const index::field::FieldSegment& segment, const index::field::FieldLookup& lookup) const;
     // `conditions` must not be empty.
@@ -114,8 +114,11 @@ class Finder {
 
 // Adds the rows to `out` whose current index entry matches the lookup.
 Status Finder::add_entries(const FieldIndex& field, const index::field::FieldLookup& lookup,
-                           RowBitset& out) const {
-    if (field.overlay != nullptr) field.overlay->find(lookup, out);
+                           RowSets& out) const {
+    if (field.overlay != nullptr) {
+        out.few.reset();
+        field.overlay->find(lookup, out.possible);
+    }
     for (const auto& source : field.sources) {
         if (field.overlay_replaces_memory && source->as_memory() != nullptr) continue;
         const index::field::FieldSegment* segment = source->as_segment();
@@ -124,7 +127,8 @@ Status Finder::add_entries(const FieldIndex& field, const index::field::FieldLoo
             GRAPE_ASSIGN(known, answer_of_segment(*segment, lookup));
         }
         if (known != nullptr) {
-            out.or_with_both(*known, rows_.written_in(segment->interval()));
+            out.few.reset();
+            out.possible.or_with_both(*known, rows_.written_in(segment->interval()));
         } else {
             GRAPE_TRY(add_source(*source, lookup, out));
         }
@@ -133,7 +137,7 @@ Status Finder::add_entries(const FieldIndex& field, const index::field::FieldLoo
 }
 
 Status Finder::add_source(const index::field::FieldSource& source,
-                          const index::field::FieldLookup& lookup, RowBitset& out) const {
+                          const index::field::FieldLookup& lookup, RowSets& out) const {
     return source.find(lookup,
                        [&](std::span<const uint32_t> rows, index::field::VersionInterval interval) {
                            // An in-memory segment reports the rows of one version at a time.
@@ -142,14 +146,11 @@ Status Finder::add_source(const index::field::FieldSource& source,
                            if (interval.high - interval.low == 1) {
                                for (const uint32_t row : rows) {
                                    if (rows_.alive(row) && rows_.written_at(row) == interval.high)
-                                       out.set(row);
+                                       out.add(row);
                                }
                                return;
                            }
-                           const RowBitset& current = rows_.written_in(interval);
-                           for (const uint32_t row : rows) {
-                               if (current.test(row)) out.set(row);
-                           }
+                           out.add(rows, rows_.written_in(interval));
                        });
 }
 
@@ -174,21 +175,26 @@ Result<std::shared_ptr<const RowBitset>> Finder::answer_of_segment(
 // Returns the rows that the index does not cover or cannot decide. Their payloads must be checked.
 Result<std::optional<RowBitset>> Finder::open_rows(const FieldIndex& field,
                                                    const FieldQuestion& question) const {
-    RowBitset out(rows_.high());
+    RowSets out = nothing();
     if (question.unknown) GRAPE_TRY(add_entries(field, *question.unknown, out));
-    if (field.covered_after != 0) out.or_with(rows_.written_in({0, field.covered_after}));
+    const auto add = [&](index::field::VersionInterval versions) {
+        out.few.reset();
+        out.possible.or_with(rows_.written_in(versions));
+    };
+    if (field.covered_after != 0) add({0, field.covered_after});
     if (field.covered_until != UINT64_MAX && field.overlay == nullptr) {
-        out.or_with(rows_.written_in({field.covered_until, UINT64_MAX}));
+        add({field.covered_until, UINT64_MAX});
     }
-    return out.any() ? std::optional(std::move(out)) : std::nullopt;
+    return out.any() ? std::optional(std::move(out.possible)) : std::nullopt;
 }
 
 Result<RowSets> Finder::answer(const FieldIndex& field, const FieldQuestion& question) const {
     RowSets out = nothing();
-    GRAPE_TRY(add_entries(field, question.lookup, out.possible));
+    GRAPE_TRY(add_entries(field, question.lookup, out));
     if (question.sure_if) {
-        out.sure.emplace(rows_.high());
-        GRAPE_TRY(add_entries(field, *question.sure_if, *out.sure));
+        RowSets sure = nothing();
+        GRAPE_TRY(add_entries(field, *question.sure_if, sure));
+        out.sure = std::move(sure.possible);
         out.sure->and_with(out.possible);
     }
     GRAPE_ASSIGN(const std::optional<RowBitset> open, open_rows(field, question));
@@ -196,6 +202,7 @@ Result<RowSets> Finder::answer(const FieldIndex& field, const FieldQuestion& que
     if (open) {
         if (out.exact()) out.sure = out.possible;
         if (question.negated) out.sure->and_not(*open);
+        out.few.reset();
         out.possible.or_with(*open);
     }
     return out;
@@ -211,7 +218,7 @@ Result<RowSets> Finder::all_of(const std::vector<Condition>& conditions) const {
         } else {
             out = std::move(found);
         }
-        if (!out->possible.any()) break;
+        if (!out->any()) break;
     }
     if (!out) out = everything();
     for (const Condition& each : conditions) {
@@ -306,16 +313,44 @@ Result<RowSets> Finder::find(const Filter& filter) const {
 
 }  // namespace
 
+void RowSets::add(uint32_t row) {
+    if (few && few->size() >= possible.words().size()) few.reset();
+    if (few && row < possible.size() && !possible.test(row)) few->push_back(row);
+    possible.set(row);
+}
+
+void RowSets::add(std::span<const uint32_t> rows, const RowBitset& among) {
+    if (few && few->size() + rows.size() > possible.words().size()) few.reset();
+    uint32_t* next = nullptr;
+    if (few) {
+        few->resize(few->size() + rows.size());
+        next = few->data() + few->size() - rows.size();
+    }
+    for (const uint32_t row : rows) {
+        if (row >= possible.size() || !among.test(row) || possible.test(row)) continue;
+        possible.set(row);
+        if (next != nullptr) *next++ = row;
+    }
+    if (few) few->resize(static_cast<size_t>(next - few->data()));
+}
+
 void RowSets::narrow(const RowSets& by) {
     if (exact() && !by.exact()) sure = possible;
     if (sure) sure->and_with(by.surely());
     possible.and_with(by.possible);
+    if (!few) few = by.few;
+    if (few) std::erase_if(*few, [this](uint32_t row) { return !possible.test(row); });
 }
 
 void RowSets::widen(const RowSets& by) {
     if (exact() && !by.exact()) sure = possible;
     if (sure) sure->or_with(by.surely());
-    possible.or_with(by.possible);
+    if (by.few) {
+        add(*by.few, by.possible);
+    } else {
+        few.reset();
+        possible.or_with(by.possible);
+    }
 }
 
 Result<RowSets> find_rows(const Filter& filter, const ShardSource& rows) {

@@ -15,7 +15,17 @@ struct RowSets {
     index::field::RowBitset possible;
     // The rows that match for certain. Absent if these are all rows in `possible`.
     std::optional<index::field::RowBitset> sure;
+    // The rows of `possible` in any order, as long as they are few and were added one by one. They
+    // save passes over all rows of the shard.
+    std::optional<std::vector<uint32_t>> few = std::nullopt;
 
+    static RowSets nothing(uint32_t size) {
+        return {index::field::RowBitset(size), std::nullopt, std::vector<uint32_t>()};
+    }
+    // Adds those of the rows that are in `among`.
+    void add(std::span<const uint32_t> rows, const index::field::RowBitset& among);
+    void add(uint32_t row);
+    bool any() const { return few ? !few->empty() : possible.any(); }
     bool exact() const { return !sure.has_value(); }
     const index::field::RowBitset& surely() const { return sure ? *sure : possible; }
     // Combine this with another condition: narrow() for "and", widen() for "or".

@@ -1,6 +1,7 @@
 #include "core/index/tenant/tenant_search.h"
 
 #include <algorithm>
+#include <array>
 
 #include "core/index/partition/partition_search.h"
 
@@ -8,6 +9,43 @@ namespace grape::index::tenant {
 
 using base::Result;
 using base::Status;
+
+namespace {
+
+// Of finding `count` of its rows. Partitions leave out about three quarters, but less under a
+// narrow filter.
+uint64_t cost_of(const Slot& slot, uint64_t count) {
+    constexpr uint64_t kSlotCost = 128;
+    return kSlotCost + slot.count / (slot.has_partitions && count > slot.count / 4 ? 4 : 1);
+}
+
+}  // namespace
+
+// The slots that the sample has once or twice tell how many it misses (Chao, 1984).
+bool TenantSearch::may_fit(const TenantIndex& index, std::span<const uint32_t> rows,
+                           uint64_t row_cost, uint64_t budget) {
+    constexpr size_t kSample = 128;
+    const size_t step = rows.size() / kSample;
+    if (step < 8) return true;
+    std::array<uint32_t, kSample> slots;
+    for (size_t i = 0; i < kSample; ++i) slots[i] = index.slot_of(rows[i * step]);
+    std::ranges::sort(slots);
+    uint64_t cost = 0, once = 0, twice = 0, cost_of_once = 0;
+    for (auto first = slots.begin(); first != slots.end();) {
+        const auto end = std::upper_bound(first, slots.end(), *first);
+        const uint64_t count = static_cast<uint64_t>(end - first) * step;
+        const uint64_t own =
+            *first == kNoSlot ? count * row_cost
+                              : std::min(count * row_cost, cost_of(index.slots()[*first], count));
+        cost += own;
+        once += count == step ? 1 : 0;
+        cost_of_once += count == step ? own : 0;
+        twice += count == 2 * step ? 1 : 0;
+        first = end;
+    }
+    if (once != 0) cost += cost_of_once * (once - 1) / (2 * twice + 2);
+    return cost <= budget + budget / 4;
+}
 
 TenantSearch::TenantSearch(const TenantIndex& index, const base::ChunkedBitset& outdated,
                            std::span<const uint32_t> rows, uint64_t row_cost)
@@ -36,12 +74,8 @@ TenantSearch::TenantSearch(const TenantIndex& index, const base::ChunkedBitset& 
     end_run(kNoSlot);
     bool has_unused = false;
     for (auto& [count, number] : slots_) {
-        // Partitions leave out about three quarters, but less under a narrow filter.
-        constexpr uint64_t kSlotCost = 128;
-        const Slot& slot = index.slots()[number];
         count = counts[number];
-        const uint64_t part = slot.has_partitions && count > slot.count / 4 ? 4 : 1;
-        const uint64_t cost = kSlotCost + slot.count / part;
+        const uint64_t cost = cost_of(index.slots()[number], count);
         if (cost < count * row_cost) {
             cost_ += cost;
         } else {

@@ -18,6 +18,9 @@ class TenantSearch {
 
     // The least cost for this many rows, which includes making this object.
     static uint64_t cost_min(uint64_t rows) { return rows / 2; }
+    // Judges from a sample whether cost() can be within the budget.
+    static bool may_fit(const TenantIndex& index, std::span<const uint32_t> rows, uint64_t row_cost,
+                        uint64_t budget);
     uint64_t cost() const { return cost_; }
     // These need exact scores.
     std::span<const uint32_t> other_rows() const { return other_rows_; }
