@@ -114,11 +114,11 @@ Result<BlobView> ColdBlob::read(uint64_t offset, uint64_t size) const {
 }
 
 void ColdBlob::announce(uint64_t offset, uint64_t size) const {
-    if (size == 0 || directory_->cache.has(key_of(offset, size))) return;
+    if (size == 0 || directory_->cache.announce(key_of(offset, size))) return;
     const auto descriptor = directory_->descriptors.open(path_);
     if (!descriptor.ok()) return;  // read() reports it
     const uint64_t table_page = offset / kBlobPageBytes / kHeadersPerTablePage;
-    if (!directory_->cache.has({number_, table_page, 0})) {
+    if (!directory_->cache.announce({number_, table_page, 0})) {
         const auto [first, count] = file_.tables_to_read(table_page, &directory_->cache);
         (*descriptor)
             ->begin_reading(file_.layout().table_page_offset(first), count * kBlobPageBytes);

@@ -22,6 +22,9 @@ class DiskBlobStore final : public BlobStore {
     }
     bool can_map() const override { return !is_encrypted(); }
     CacheCounts cache_counts() const override { return directory_->cache.counts(); }
+    size_t resize_cache(size_t bytes_max) noexcept override {
+        return directory_->cache.resize(bytes_max);
+    }
     Result<std::shared_ptr<Blob>> open(const BlobIdentity& identity, BlobKind kind,
                                        Placement placement) override;
     Status remove(uint64_t file_number) override;

@@ -1,102 +1,154 @@
 #include "storage/blobs/block_cache.h"
 
-#include <iterator>
+#include <algorithm>
 #include <utility>
 
 #include "core/base/check.h"
+#include "core/base/system/machine.h"
 
 namespace grape::storage::blobs {
 namespace {
 
-constexpr size_t kEntryBytes = 224;  // the nodes of the list and the map, and the owner
+constexpr size_t kEntryBytes = 224;  // up to four places in the table, and the owner
 // Misses are remembered about as long as a block of this size would stay in the cache.
 constexpr size_t kUsualBlockBytes = 32u << 10;
 constexpr size_t kBlocksMin = 16;  // a block takes at most this part of the cache
+constexpr uint64_t kOdd = 0x9E3779B97F4A7C15u;
+
+uint32_t hash_of(const BlockCache::Key& key) {
+    const uint64_t mixed = (key.blob * kOdd + key.first) * kOdd + key.pages;
+    return static_cast<uint32_t>((mixed ^ mixed >> 32) * kOdd >> 32);
+}
 
 }  // namespace
 
-size_t BlockCache::Hash::operator()(const Key& key) const {
-    constexpr uint64_t kOdd = 0x9E3779B97F4A7C15u;
-    const uint64_t mixed = ((key.blob * kOdd + key.first) * kOdd + key.pages) * kOdd;
-    return static_cast<size_t>(mixed ^ mixed >> 32);
-}
+BlockCache::BlockCache(size_t bytes_max) : bytes_max_(bytes_max), entries_(kBlocksMin) {}
 
-BlockCache::BlockCache(size_t bytes_max) : bytes_max_(bytes_max) {}
+size_t BlockCache::resize(size_t bytes_max) noexcept {
+    const base::MutexLock lock(mutex_);
+    const size_t before = bytes();
+    bytes_max_ = bytes_max;
+    shrink();
+    released_at_ = std::min(released_at_.value_or(0), bytes());
+    return before - bytes();
+}
 
 uint64_t BlockCache::add_blob() {
     const base::MutexLock lock(mutex_);
     return ++blobs_;
 }
 
+// remove() moves no unvisited entry to a place before the current one.
 void BlockCache::remove_blob(uint64_t blob) {
     const base::MutexLock lock(mutex_);
-    const auto found = places_.find(blob);
-    if (found == places_.end()) return;
-    while (!found->second.empty()) remove(found->second.begin()->second);
-    places_.erase(found);
+    const auto count = counts_.find(blob);
+    if (count == counts_.end()) return;
+    for (size_t place = 0; count->second != 0; ++place) {
+        while (entries_[place].key.blob == blob) remove(place);
+    }
+    counts_.erase(count);
 }
 
-const BlockCache::Place* BlockCache::place_of(const Key& key) const {
-    const auto blob = places_.find(key.blob);
-    if (blob == places_.end()) return nullptr;
-    const auto found = blob->second.find(key);
-    return found == blob->second.end() ? nullptr : &found->second;
+size_t BlockCache::place_of(const Key& key) const {
+    GRAPE_DCHECK(key.blob != 0);
+    for (size_t place = hash_of(key);; ++place) {
+        place &= entries_.size() - 1;
+        if (entries_[place].key == key || entries_[place].key.blob == 0) return place;
+    }
 }
 
 BlockCache::Block BlockCache::find(const Key& key) {
     const base::MutexLock lock(mutex_);
-    const Place* const place = place_of(key);
-    ++(place == nullptr ? misses_ : hits_);
-    if (place == nullptr) return nullptr;
-    std::list<Entry>& entries = queue_of(key).entries;
-    entries.splice(entries.begin(), entries, *place);
-    return (*place)->block;
+    Entry& entry = entries_[place_of(key)];
+    entry.is_used = entry.block != nullptr;
+    ++(entry.is_used ? hits_ : misses_);
+    return entry.block;
 }
 
-bool BlockCache::has(const Key& key) const {
+bool BlockCache::announce(const Key& key) {
     const base::MutexLock lock(mutex_);
-    return place_of(key) != nullptr;
+    const uint8_t* const block = entries_[place_of(key)].block.get();
+    if (block != nullptr) {
+        __builtin_prefetch(block);
+    } else if (key.pages != 0 && bytes() < bytes_max_ - bytes_max_ / kBlocksMin) {
+        was_missed(key);
+    }
+    return block != nullptr;
 }
 
 bool BlockCache::has_room_for_tables() const {
     const base::MutexLock lock(mutex_);
-    return tables_.bytes < bytes_max_ / 2;
+    return table_bytes_ < bytes_max_ / 2;
 }
 
 bool BlockCache::was_missed(const Key& key) {
     missed_.resize(bytes_max_ / kUsualBlockBytes + kBlocksMin);
-    const size_t hash = Hash()(key);
+    const uint32_t hash = hash_of(key);
     return std::exchange(missed_[hash % missed_.size()], hash) == hash;
 }
 
 void BlockCache::offer(const Key& key, Block block, size_t size_bytes) {
-    const size_t bytes = size_bytes + kEntryBytes;
-    if (bytes > bytes_max_ / kBlocksMin) return;
+    if (add(key, std::move(block), size_bytes)) base::system::release_free_memory();
+}
+
+// Returns whether it is time to release memory.
+bool BlockCache::add(const Key& key, Block block, size_t size_bytes) {
+    const size_t size = size_bytes + kEntryBytes;
     const base::MutexLock lock(mutex_);
-    if (key.pages != 0 && !was_missed(key)) return;
-    // The allocations come first, so that a failure changes nothing.
-    std::list<Entry> added{{key, std::move(block), bytes}};
-    if (!places_[key.blob].try_emplace(key, added.begin()).second) return;
-    Queue& queue = queue_of(key);
-    queue.entries.splice(queue.entries.begin(), added);
-    queue.bytes += bytes;
-    while (tables_.bytes + content_.bytes > bytes_max_) {
-        Queue& full = tables_.bytes > bytes_max_ / 4 * 3 ? tables_ : content_;
-        GRAPE_DCHECK(!full.entries.empty());
-        remove(std::prev(full.entries.end()));
+    if (size > std::min<size_t>(bytes_max_ / kBlocksMin, UINT32_MAX)) return false;
+    if (key.pages != 0 && !was_missed(key)) return false;
+    if (2 * count_ >= entries_.size()) rehash(2 * entries_.size());
+    if (8 * count_ + kBlocksMin < entries_.size()) rehash(entries_.size() / 2);
+    Entry& entry = entries_[place_of(key)];
+    if (entry.block != nullptr) return false;
+    ++counts_[key.blob];
+    entry = {key, std::move(block), static_cast<uint32_t>(size), true};
+    bytes_of(key) += size;
+    ++count_;
+    shrink();
+    if (!released_at_ || bytes() < *released_at_ + bytes_max_ / 4) return false;
+    released_at_ = bytes();
+    return true;
+}
+
+// A failure changes nothing.
+void BlockCache::rehash(size_t places) {
+    std::vector<Entry> other(places);
+    entries_.swap(other);
+    for (Entry& each : other) {
+        if (each.block != nullptr) entries_[place_of(each.key)] = std::move(each);
     }
 }
 
-void BlockCache::remove(Place place) {
-    Queue& queue = queue_of(place->key);
-    queue.bytes -= place->bytes;
-    places_.find(place->key.blob)->second.erase(place->key);
-    queue.entries.erase(place);
+// The hand takes long steps, because short ones would leave a full stretch in front of it.
+void BlockCache::shrink() {
+    while (bytes() > bytes_max_) {
+        hand_ = (hand_ + static_cast<size_t>(kOdd)) & (entries_.size() - 1);
+        Entry& entry = entries_[hand_];
+        const bool takes_table = table_bytes_ > bytes_max_ / 4 * 3;
+        if (entry.block == nullptr || (entry.key.pages == 0) != takes_table) continue;
+        if (!std::exchange(entry.is_used, false)) remove(hand_);
+    }
+}
+
+// Fills the gap with later entries whose search would end there.
+void BlockCache::remove(size_t place) {
+    const size_t mask = entries_.size() - 1;
+    bytes_of(entries_[place].key) -= entries_[place].bytes;
+    --count_;
+    --counts_.find(entries_[place].key.blob)->second;
+    for (size_t next = (place + 1) & mask; entries_[next].block != nullptr;
+         next = (next + 1) & mask) {
+        if (((next - hash_of(entries_[next].key)) & mask) < ((next - place) & mask)) continue;
+        entries_[place] = std::move(entries_[next]);
+        place = next;
+    }
+    entries_[place] = {};
 }
 
 CacheCounts BlockCache::counts() const {
     const base::MutexLock lock(mutex_);
-    return {tables_.bytes + content_.bytes, hits_, misses_};
+    return {bytes(), hits_, misses_};
 }
 
 }  // namespace grape::storage::blobs

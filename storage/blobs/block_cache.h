@@ -2,14 +2,15 @@
 // pages, or the part of a table page that is needed to verify them.
 //
 // Content enters the cache when it is read again soon, so that scans do not displace hot blocks.
-// The least recently used block leaves first. Table pages save the most reads for each byte, so
-// content cannot displace them until they fill three quarters of the cache.
+// While there is room, one read is enough for blocks that were announced. A block leaves when a
+// clock hand meets it twice without a use in between. Table pages save the most reads for each
+// byte, so content cannot displace them until they fill three quarters of the cache.
 //
 // Thread-safe.
 #pragma once
 
-#include <list>
 #include <memory>
+#include <optional>
 #include <unordered_map>
 #include <vector>
 
@@ -30,12 +31,14 @@ class BlockCache {
 
     explicit BlockCache(size_t bytes_max);
 
+    // Returns the bytes that have left.
+    size_t resize(size_t bytes_max) noexcept GRAPE_EXCLUDES(mutex_);
     uint64_t add_blob() GRAPE_EXCLUDES(mutex_);
     void remove_blob(uint64_t blob) GRAPE_EXCLUDES(mutex_);
     // Returns null for a miss.
     Block find(const Key& key) GRAPE_EXCLUDES(mutex_);
-    // Counts neither as a hit nor as a use.
-    bool has(const Key& key) const GRAPE_EXCLUDES(mutex_);
+    // Says that find() will follow, and returns whether it has the block.
+    bool announce(const Key& key) GRAPE_EXCLUDES(mutex_);
     // Whether table pages that are read ahead would displace no others.
     bool has_room_for_tables() const GRAPE_EXCLUDES(mutex_);
     // Call this after a miss.
@@ -43,33 +46,36 @@ class BlockCache {
     CacheCounts counts() const GRAPE_EXCLUDES(mutex_);
 
   private:
-    struct Hash {
-        size_t operator()(const Key& key) const;
-    };
     struct Entry {
-        Key key;
+        Key key;  // its blob is 0 in an empty place
         Block block;
-        size_t bytes = 0;
+        uint32_t bytes = 0;
+        bool is_used = false;  // since the hand has passed
     };
-    struct Queue {
-        std::list<Entry> entries;  // most recently used first
-        size_t bytes = 0;
-    };
-    using Place = std::list<Entry>::iterator;
-    using Places = std::unordered_map<Key, Place, Hash>;
 
-    Queue& queue_of(const Key& key) GRAPE_REQUIRES(mutex_) {
-        return key.pages == 0 ? tables_ : content_;
+    // The place of the key, or the empty one for it.
+    size_t place_of(const Key& key) const GRAPE_REQUIRES(mutex_);
+    size_t& bytes_of(const Key& key) GRAPE_REQUIRES(mutex_) {
+        return key.pages == 0 ? table_bytes_ : content_bytes_;
     }
-    const Place* place_of(const Key& key) const GRAPE_REQUIRES(mutex_);
+    size_t bytes() const GRAPE_REQUIRES(mutex_) { return table_bytes_ + content_bytes_; }
     bool was_missed(const Key& key) GRAPE_REQUIRES(mutex_);
-    void remove(Place place) GRAPE_REQUIRES(mutex_);
+    bool add(const Key& key, Block block, size_t size_bytes) GRAPE_EXCLUDES(mutex_);
+    void rehash(size_t places) GRAPE_REQUIRES(mutex_);
+    void remove(size_t place) GRAPE_REQUIRES(mutex_);
+    void shrink() GRAPE_REQUIRES(mutex_);
 
-    const size_t bytes_max_;
     mutable base::Mutex mutex_;
-    Queue tables_ GRAPE_GUARDED_BY(mutex_), content_ GRAPE_GUARDED_BY(mutex_);
-    std::unordered_map<uint64_t, Places> places_ GRAPE_GUARDED_BY(mutex_);  // by blob
-    std::vector<size_t> missed_ GRAPE_GUARDED_BY(mutex_);  // hashes of recent misses
+    size_t bytes_max_ GRAPE_GUARDED_BY(mutex_);
+    size_t table_bytes_ GRAPE_GUARDED_BY(mutex_) = 0, content_bytes_ GRAPE_GUARDED_BY(mutex_) = 0;
+    // A hash table with linear probing. Its size is a power of two, and it is at most half full.
+    std::vector<Entry> entries_ GRAPE_GUARDED_BY(mutex_);
+    size_t count_ GRAPE_GUARDED_BY(mutex_) = 0, hand_ GRAPE_GUARDED_BY(mutex_) = 0;
+    std::unordered_map<uint64_t, size_t> counts_ GRAPE_GUARDED_BY(mutex_);  // by blob
+    // If the size changes, it borrows memory that malloc() may still keep for its last user. This
+    // is the size at which that was last released.
+    std::optional<size_t> released_at_ GRAPE_GUARDED_BY(mutex_);
+    std::vector<uint32_t> missed_ GRAPE_GUARDED_BY(mutex_);  // hashes of recent misses
     uint64_t blobs_ GRAPE_GUARDED_BY(mutex_) = 0;
     uint64_t hits_ GRAPE_GUARDED_BY(mutex_) = 0, misses_ GRAPE_GUARDED_BY(mutex_) = 0;
 };

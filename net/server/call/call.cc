@@ -1,11 +1,10 @@
 #include "net/server/call/call.h"
 
-#include <malloc.h>
-
 #include <algorithm>
 #include <exception>
 #include <utility>
 
+#include "core/base/system/machine.h"
 #include "core/embed/documents.h"
 #include "core/rest/errors.h"
 #include "net/server/http/decompress.h"
@@ -271,7 +270,7 @@ bool Call::has_room_for(size_t response_bytes) {
 
 void Call::finish(int status, http::Response response) {
     memory_.release();
-    if (is_large_) ::malloc_trim(0);
+    if (is_large_) base::system::release_free_memory();
     record(status);
     response.headers.emplace_back("x-request-id", request_id_);
     // The value may be the client's own, of any size, and unsent headers count against no budget.

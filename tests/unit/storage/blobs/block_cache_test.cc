@@ -59,8 +59,37 @@ TEST_F(CachedBlocks, stay_during_scans_and_leave_with_their_blob) {
     EXPECT_EQ(read_pages(*blob, 1, kPages), kPages);  // and the last table pages
     EXPECT_EQ(read_pages(*blob, 1, kPages), kPages - 1);
     EXPECT_EQ(read_pages(*blob, 0, 1), 0u);
+    blob->announce(kBlobPageBytes, 100);
+    for (const uint64_t reads : {1u, 0u}) EXPECT_EQ(read_pages(*blob, 1, 2), reads);
     blob.reset();
     EXPECT_EQ(store->cache_counts().bytes, 0u);
+}
+
+TEST(BlockCache, finds_exactly_the_blocks_that_it_counts) {
+    BlockCache cache(40'000);
+    std::mt19937 random(1);
+    const auto key_of = [](uint64_t number) {
+        return BlockCache::Key{1 + number % 3, number, number % 2};
+    };
+    const BlockCache::Key hot = key_of(1001);
+    const auto offer = [&](const BlockCache::Key& key) {
+        for (int i = 0; i < 2; ++i) cache.offer(key, BlockCache::Block(new uint8_t[1]()), 176);
+    };
+    offer(hot);
+    for (int round = 0; round < 3000; ++round) {
+        offer(key_of(random() % 400));
+        if (round % 100 == 0) cache.resize(30'000 + random() % 60'000);
+        if (round % 70 == 0) cache.remove_blob(1);
+        if (round % 100 == 0) offer(hot);
+        ASSERT_NE(cache.find(hot), nullptr);
+        uint64_t blocks = 1;
+        for (uint64_t number = 0; number < 400; ++number) {
+            const bool has = cache.announce(key_of(number));
+            ASSERT_FALSE(has && round % 70 == 0 && key_of(number).blob == 1);
+            blocks += has ? 1 : 0;
+        }
+        ASSERT_EQ(cache.counts().bytes, 400 * blocks);
+    }
 }
 
 TEST_F(CachedBlocks, do_not_hide_damage) {
