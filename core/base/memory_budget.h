@@ -13,6 +13,16 @@
 
 namespace grape::base {
 
+// Is told how the reservations of budgets change, on any thread.
+class BudgetObserver {
+  public:
+    virtual void on_taken(uint64_t bytes) noexcept = 0;
+    virtual void on_given_back(uint64_t bytes) noexcept = 0;
+
+  protected:
+    ~BudgetObserver() = default;
+};
+
 class MemoryBudget {
   public:
     static constexpr uint64_t kUnlimited = UINT64_MAX;
@@ -21,8 +31,9 @@ class MemoryBudget {
     MemoryBudget(const MemoryBudget&) = delete;
     MemoryBudget& operator=(const MemoryBudget&) = delete;
 
-    // Must be called before the first reservation.
+    // These must be called before the first reservation. `observer` must outlive the last one.
     void set_bytes_max(uint64_t bytes_max) { bytes_max_ = bytes_max; }
+    void set_observer(BudgetObserver* observer) { observer_ = observer; }
     bool limited() const { return bytes_max_ != kUnlimited; }
     uint64_t bytes_max() const { return bytes_max_; }
     uint64_t used() const { return used_.load(std::memory_order_relaxed); }
@@ -33,13 +44,18 @@ class MemoryBudget {
         do {
             if (bytes > bytes_max_ - std::min(used, bytes_max_)) return false;
         } while (!used_.compare_exchange_weak(used, used + bytes, std::memory_order_relaxed));
+        if (observer_ != nullptr) observer_->on_taken(bytes);
         return true;
     }
-    void give_back(uint64_t bytes) noexcept { used_.fetch_sub(bytes, std::memory_order_relaxed); }
+    void give_back(uint64_t bytes) noexcept {
+        used_.fetch_sub(bytes, std::memory_order_relaxed);
+        if (observer_ != nullptr) observer_->on_given_back(bytes);
+    }
 
   private:
     uint64_t bytes_max_;
     std::atomic<uint64_t> used_{0};
+    BudgetObserver* observer_ = nullptr;
 };
 
 class MemoryHold {

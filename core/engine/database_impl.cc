@@ -132,6 +132,7 @@ Status DatabaseImpl::open_stores() {
                      storage::directory::bind_folder(services_.directory / "files"));
         services_.blobs = storage::blobs::make_disk_blob_store(
             files, store.database_id, store.keys, static_cast<size_t>(services_.sizes.cache_bytes));
+        if (services_.memory_is_limited()) services_.lend_to_cache();
         services_.log =
             storage::vlog::make_vector_log(files, store.database_id, services_.sizes.log_file_bytes,
                                            next_file, nullptr, store.keys);
@@ -209,6 +210,7 @@ void DatabaseImpl::note_graphs(uint32_t collection, const snapshot::ShardState& 
     const std::shared_ptr<const snapshot::Snapshot> snapshot = services_.snapshots.current();
     const snapshot::CollectionState* found = snapshot->state().collections.find(collection);
     if (found != nullptr) graphs_->note(*found->collection, shard);
+    graphs_->wake();
 }
 
 // The deletion must be durable first. After a failure, garbage collection tries again.

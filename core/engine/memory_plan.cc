@@ -24,7 +24,8 @@ void at_most(Size& size, uint64_t bytes) {
 // - 1 for pinned files and the codes of unindexed vectors
 // - 1 for cached results of payload indexes, and for blocks of cold files
 //
-// The blocks also get what LevelDB leaves of its parts.
+// The blocks also get what LevelDB leaves of its parts, and borrow what requests, builds and pinned
+// files leave of theirs.
 base::Result<MemoryPlan> MemoryPlan::make(uint64_t memory_bytes_max, snapshot::Sizes& sizes,
                                           storage::stores::StoreOptions& store) {
     MemoryPlan plan;
@@ -57,7 +58,9 @@ base::Result<MemoryPlan> MemoryPlan::make(uint64_t memory_bytes_max, snapshot::S
     const uint64_t store_bytes = 4 * uint64_t{store.write_buffer_bytes} + store.block_cache_bytes;
     sizes.cache_bytes =
         part - plan.field_answers_bytes + (3 * part - std::min(3 * part, store_bytes));
+    sizes.lent_bytes_max = plan.requests_bytes_max + plan.builds_bytes_max + plan.pinned_bytes_max;
     at_most(sizes.cache_bytes, std::min<uint64_t>(usable_bytes / 4, SIZE_MAX / 8));
+    at_most(sizes.lent_bytes_max, std::min<uint64_t>(usable_bytes / 2, SIZE_MAX / 8));
     return plan;
 }
 

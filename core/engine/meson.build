@@ -35,7 +35,7 @@ engine_lib = static_library('grape_engine', 'backup/backup.cc', 'backup/shard_co
   'read/reply_size.cc', 'read/plain_search.cc', 'snapshot/staged_fields.cc',
   'maintenance/background_space.cc', 'maintenance/store_compaction.cc', 'maintenance/unused_indexes.cc',
   'maintenance/graph_draft.cc', 'maintenance/index_file.cc', 'maintenance/tenant_build.cc',
-  'recovery/index_loader.cc', 'snapshot/tenant_state.cc',
+  'recovery/index_loader.cc', 'snapshot/cache_loan.cc', 'snapshot/tenant_state.cc',
   'run_erase.cc', 'run_upgrade.cc', 'upgrade/convert.cc', 'upgrade/old_database.cc', 'upgrade/old_vectors.cc',
   cpp_args: '-DGRAPE_VERSION="@0@"'.format(meson.project_version()),
   include_directories: root_inc,

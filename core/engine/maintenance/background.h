@@ -65,7 +65,7 @@ class Background final : public commit::CommitObserver {
     base::Status cover_fields(const std::string& collection);
     // Flushes the collection, however small it is.
     base::Status flush_collection(uint32_t collection);
-    // While this is locked, no vector or graph file is added or replaced.
+    // While this is locked, no unit of work runs.
     base::Mutex& work_mutex() GRAPE_RETURN_CAPABILITY(work_mutex_) { return work_mutex_; }
     // Sets a function that the background thread calls before each unit, without holding
     // `work_mutex_`. It returns false if it had nothing to do. Must be called before start().

@@ -5,6 +5,7 @@
 
 #include "core/engine/commit/segment_records.h"
 #include "core/engine/maintenance/field_compaction.h"
+#include "core/engine/maintenance/index_marks.h"
 #include "core/index/unindexed/unindexed_search.h"
 
 namespace grape::engine::maintenance {
@@ -62,7 +63,7 @@ class Registration {
 
   private:
     const std::vector<VectorOutput>& outputs() const { return files_.outputs(); }
-    void make_codes() const;
+    Status prepare_segments();
     Status apply(commit::StagedCommit& staged);
     Status remove_pending();
     void swap_segments(snapshot::ShardState& state);
@@ -77,38 +78,61 @@ class Registration {
     const SealedShard& sealed_;
     CompactionFiles& files_;
     FieldCompaction& fields_;
+    std::vector<index::SegmentView> added_;  // by vector
     std::vector<uint64_t> old_files_;
     bool handed_over_ = false, is_outdated_ = false;
 };
 
-// Quantises the unindexed vectors of the new file now, so that the first search does not pay for
-// it. The graphs cannot change meanwhile, because graph builds need the work lock to replace them.
-void Registration::make_codes() const {
+// Returns the segment of the new file, with the marks that its vectors have in `now`.
+index::SegmentView marked_segment(const VectorOutput& output, const snapshot::VectorSegments& now) {
+    index::SegmentView out{output.file, output.file->count(), {}};
+    const uint64_t writer = base::next_writer();
+    for (const auto& [id, moved] : output.moved) {
+        const index::SegmentView* const old = now.find(id);
+        GRAPE_DCHECK(old != nullptr);
+        for (uint32_t position = 0; old != nullptr && position < moved.size(); ++position) {
+            if (moved[position] == VectorOutput::kNotCopied) continue;
+            if (old->indexed.test(position)) out.indexed.set(moved[position], writer);
+            if (old->partitioned.test(position)) out.partitioned.set(moved[position], writer);
+        }
+    }
+    return out;
+}
+
+// Also quantises the unindexed vectors, so that the first search does not pay for it.
+Status Registration::prepare_segments() {
+    added_.resize(outputs().size());
     for (uint32_t vector = 0; vector < outputs().size(); ++vector) {
-        const VectorOutput& output = outputs()[vector];
-        const snapshot::VectorSegments& segments = sealed_.state->vectors[vector];
-        if (output.file == nullptr || segments.codes == nullptr || !*segments.is_searched) continue;
-        index::SegmentView segment{output.file, output.file->count(), {}};
-        segment.indexed = output.indexed;
-        segment.partitioned = output.partitioned;
-        const Status made = segments.codes->encode(std::span(&segment, 1));
+        if (outputs()[vector].file == nullptr) continue;
+        const snapshot::Collection& collection = *sealed_.collection;
+        GRAPE_ASSIGN(const CurrentVector now, CurrentVector::find(services_, collection.number(),
+                                                                  collection.vector(vector).id));
+        if (now.shard == nullptr) continue;  // apply() will discard the files
+        const snapshot::VectorSegments& segments = now.segments();
+        added_[vector] = marked_segment(outputs()[vector], segments);
+        if (segments.codes == nullptr || !*segments.is_searched) continue;
+        const Status made = segments.codes->encode(std::span(&added_[vector], 1));
         // Not an error: searches use the full vectors instead, and a damaged graph must not prevent
         // a flush.
         if (!made.ok()) {
             base::log(services_.logger, base::LogLevel::warning,
-                      base::cat("collection '", sealed_.collection->name(),
+                      base::cat("collection '", collection.name(),
                                 "': cannot quantise new vectors; searches use the full vectors: ",
                                 made.to_string()));
         }
     }
+    return {};
 }
 
 Status Registration::run() {
-    make_codes();
     commit::Change change;
     change.is_commit = false;
     change.apply = [&](commit::StagedCommit& staged) { return apply(staged); };
-    GRAPE_TRY(commit_queue_.run(change));
+    {
+        const base::MutexLock lock(services_.register_mutex);
+        GRAPE_TRY(prepare_segments());
+        GRAPE_TRY(commit_queue_.run(change));
+    }
     if (!handed_over_) return {};
     // The removal of the old records is durable, so the old files can be deleted.
     for (const uint64_t file : old_files_) services_.files->delete_when_unused(file);
@@ -160,12 +184,12 @@ void Registration::swap_segments(snapshot::ShardState& state) {
             }
             return gone;
         });
-        if (output.file != nullptr) {
-            segments.add_file({output.file, output.file->count(), {}});
-            index::SegmentView* added = segments.find(output.segment_id);
-            if (segments.graph) added->indexed = output.indexed;
-            if (segments.partitions) added->partitioned = output.partitioned;
-        }
+        if (output.file == nullptr) continue;
+        // A commit may have dropped an index meanwhile.
+        index::SegmentView added = added_[vector];
+        if (!segments.graph) added.indexed = {};
+        if (!segments.partitions) added.partitioned = {};
+        segments.add_file(std::move(added));
     }
 }
 

@@ -6,7 +6,8 @@
 //    section per named vector, and its rows with the new locations.
 // 3. Register, in the commit queue, as one batch: add the new records and remove the old ones. Rows
 //    that changed since the seal keep their new values, and the copies of their old vectors are
-//    marked as deleted. If a vector was created or deleted since the seal, start again.
+//    marked as deleted. If a vector was created or deleted since the seal, start again. Indexes can
+//    be replaced until this step, so it also copies their marks.
 // 4. Delete the keys in `pending` that the new file replaces.
 //
 // Invariant: every compaction includes all in-memory segments, so that row files never refer to one

@@ -84,8 +84,6 @@ Status CompactionFiles::gather_segment(VectorOutput& output, const index::Segmen
     for (uint32_t position = 0; position < segment.length; ++position) {
         if (segment.deleted.test(position)) continue;
         moved[position] = static_cast<uint32_t>(output.entries.size());
-        if (segment.indexed.test(position)) output.indexed.set(moved[position], writer_);
-        if (segment.partitioned.test(position)) output.partitioned.set(moved[position], writer_);
         output.entries.push_back(entries[position]);
     }
     return {};

@@ -39,7 +39,6 @@ struct VectorOutput {
     std::vector<const index::SegmentView*> inputs;
     std::map<uint32_t, std::vector<uint32_t>> moved;  // segment -> old position -> new position
     std::vector<index::VectorEntry> entries, tombstones;
-    base::ChunkedBitset indexed, partitioned;  // which entries are in the graph and the partitions
     uint32_t segment_id = 0;
     index::SectionLocation location;
     std::shared_ptr<index::VectorFile> file;  // null if there was nothing to write
@@ -89,7 +88,6 @@ class CompactionFiles {
     const snapshot::Collection& collection_;
     const snapshot::ShardState& before_;
     const uint64_t version_;
-    const uint64_t writer_ = base::next_writer();
     std::vector<VectorOutput> outputs_;
     std::vector<std::unordered_map<uint32_t, uint64_t>> tombstone_versions_;  // tombstones by row
     storage::BlobIdentity vectors_blob_, rows_blob_;

@@ -24,10 +24,9 @@ namespace {
 class GraphBuild {
   public:
     GraphBuild(snapshot::Services& services, commit::CommitQueue& commit_queue,
-               base::Mutex& work_mutex, const GraphPlan& plan, const std::function<bool()>& stop)
+               const GraphPlan& plan, const std::function<bool()>& stop)
         : services_(services),
           commit_queue_(commit_queue),
-          work_mutex_(work_mutex),
           plan_(plan),
           must_end_(stop),
           stop_([this] { return serve_searches(must_end_) || gives_way(); }),
@@ -60,7 +59,6 @@ class GraphBuild {
 
     snapshot::Services& services_;
     commit::CommitQueue& commit_queue_;
-    base::Mutex& work_mutex_;
     const GraphPlan& plan_;
     const std::function<bool()>& must_end_;
     const std::function<bool()> stop_;  // also true if the build gives way
@@ -234,7 +232,7 @@ bool GraphBuild::serve_searches(const std::function<bool()>& stop) {
             return {};
         }
         partitioned_ = now.shard->checkpoint;
-        return build_partitions(services_, commit_queue_, work_mutex_, plan_, false, stop, nullptr);
+        return build_partitions(services_, commit_queue_, plan_, false, stop, nullptr);
     });
     may_partition_ = built.ok();
     if (!built.ok() && built.code() != base::Code::cancelled) {
@@ -297,7 +295,7 @@ void GraphBuild::save_draft() {
         GRAPE_ASSIGN(storage::BlobWriter* const out, file_.create());
         GRAPE_TRY(builder_->write_draft(*out));
         GRAPE_TRY(file_.finish());
-        return file_.enter_draft(0);
+        return file_.enter_draft();
     });
     if (saved.ok()) return;
     base::log_failure(services_.logger, base::LogLevel::warning, saved,
@@ -353,13 +351,13 @@ Status GraphBuild::write() {
     Status measured = index::recall::measure_recall(*segment, vectors_->distinct(), sample_,
                                                     collection_->recall(), stop_);
     if (measured.code() == base::Code::cancelled && linked_ > services_.sizes.draft_nodes_min / 8) {
-        GRAPE_TRY(file_.enter_draft(0));
+        GRAPE_TRY(file_.enter_draft());
     }
     return measured;
 }
 
 Status GraphBuild::enter() {
-    const base::MutexLock work(work_mutex_);
+    const base::MutexLock lock(services_.register_mutex);
     GRAPE_ASSIGN(const CurrentVector now, current());
     if (now.shard == nullptr) return {};
     snapshot::GraphState graph = snapshot::GraphState::of(segment_);
@@ -374,7 +372,9 @@ Status GraphBuild::enter() {
                            uint64_t writer) -> Status {
         GRAPE_TRY(marks.apply(newest, id, writer));
         if (newest.partitions && newest.partitioned() == 0) newest.delete_partitions();
-        newest.draft.reset();
+        if (newest.draft != nullptr && kind_of_draft(*newest.draft) != DraftKind::tenants) {
+            newest.draft.reset();
+        }
         return {};
     };
     GRAPE_TRY(file_.enter(place).status());
@@ -385,9 +385,8 @@ Status GraphBuild::enter() {
 }  // namespace
 
 Status build_graph(snapshot::Services& services, commit::CommitQueue& commit_queue,
-                   base::Mutex& work_mutex, const GraphPlan& plan,
-                   const std::function<bool()>& stop, GraphCounts& counts) {
-    GraphBuild build(services, commit_queue, work_mutex, plan, stop);
+                   const GraphPlan& plan, const std::function<bool()>& stop, GraphCounts& counts) {
+    GraphBuild build(services, commit_queue, plan, stop);
     bool started = false;
     const auto run = [&](bool anew) -> Result<bool> {
         GRAPE_ASSIGN(const bool any, build.prepare(anew));

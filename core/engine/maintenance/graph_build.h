@@ -41,8 +41,7 @@ struct GraphPlan {
 // `stop` is called often. If it returns true, the build ends with Code::cancelled and leaves
 // at most a draft. It is not an error if the collection or the vector was deleted meanwhile.
 base::Status build_graph(snapshot::Services& services, commit::CommitQueue& commit_queue,
-                         base::Mutex& work_mutex, const GraphPlan& plan,
-                         const std::function<bool()>& stop, GraphCounts& counts)
-    GRAPE_EXCLUDES(work_mutex);
+                         const GraphPlan& plan, const std::function<bool()>& stop,
+                         GraphCounts& counts);
 
 }  // namespace grape::engine::maintenance

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "core/engine/maintenance/graph_draft.h"
 #include "core/engine/maintenance/graph_vectors.h"
 #include "core/index/partition/partition_builder.h"
 
@@ -216,10 +217,11 @@ bool are_tenants_obsolete(const snapshot::Sizes& sizes, const snapshot::Collecti
 bool is_draft_obsolete(const snapshot::Sizes& sizes, const snapshot::Collection& collection,
                        const snapshot::ShardState& shard, uint32_t vector) {
     const snapshot::VectorSegments& segments = shard.vectors[vector];
-    return segments.draft != nullptr &&
-           !(snapshot::PartitionState::owns(*segments.draft)
-                 ? is_graph_replaced(sizes, collection, segments, vector)
-                 : is_graph_due(sizes, collection, shard, vector, 0));
+    if (segments.draft == nullptr) return false;
+    const DraftKind kind = kind_of_draft(*segments.draft);
+    return !(kind == DraftKind::tenants ? are_tenants_due(sizes, collection, shard, vector, 0)
+             : kind == DraftKind::graph ? is_graph_due(sizes, collection, shard, vector, 0)
+                                        : is_graph_replaced(sizes, collection, segments, vector));
 }
 
 bool has_obsolete_index(const snapshot::Sizes& sizes, const snapshot::Collection& collection,

@@ -9,9 +9,9 @@ using base::Result;
 
 // A draft is read once, so it is never pinned.
 Result<std::shared_ptr<storage::Blob>> open_draft(snapshot::Services& services,
-                                                  const CurrentVector& vector, bool of_partitions) {
+                                                  const CurrentVector& vector, DraftKind kind) {
     const std::shared_ptr<const storage::SegmentRecord>& draft = vector.segments().draft;
-    if (draft == nullptr || snapshot::PartitionState::owns(*draft) != of_partitions) {
+    if (draft == nullptr || kind_of_draft(*draft) != kind) {
         return base::Status::make_corrupt("there is no draft");
     }
     const bool is_cold =
@@ -21,6 +21,11 @@ Result<std::shared_ptr<storage::Blob>> open_draft(snapshot::Services& services,
 }
 
 }  // namespace
+
+DraftKind kind_of_draft(const storage::SegmentRecord& draft) {
+    if (draft.count != 0) return DraftKind::tenants;
+    return draft.checkpoint != 0 ? DraftKind::partitions : DraftKind::graph;
+}
 
 // Closing waits for the last draft, so that one must be worth its size, and not huge.
 bool is_draft_due(const snapshot::Sizes& sizes, uint64_t saved, uint64_t linked, bool ends) {
@@ -32,7 +37,8 @@ bool is_draft_due(const snapshot::Sizes& sizes, uint64_t saved, uint64_t linked,
 Result<std::optional<snapshot::GraphState>> open_graph_draft(snapshot::Services& services,
                                                              const CurrentVector& vector) {
     const auto open = [&]() -> Result<std::optional<snapshot::GraphState>> {
-        GRAPE_ASSIGN(std::shared_ptr<storage::Blob> blob, open_draft(services, vector, false));
+        GRAPE_ASSIGN(std::shared_ptr<storage::Blob> blob,
+                     open_draft(services, vector, DraftKind::graph));
         const index::SectionLocation whole{0, blob->content_bytes()};
         GRAPE_ASSIGN(std::shared_ptr<index::graph::GraphSegment> segment,
                      index::graph::GraphSegment::open(
@@ -50,12 +56,29 @@ Result<std::optional<snapshot::GraphState>> open_graph_draft(snapshot::Services&
 
 std::shared_ptr<const index::partition::PartitionIndex> open_partition_draft(
     snapshot::Services& services, const CurrentVector& vector) {
-    const Result<std::shared_ptr<storage::Blob>> blob = open_draft(services, vector, true);
+    const Result<std::shared_ptr<storage::Blob>> blob =
+        open_draft(services, vector, DraftKind::partitions);
     if (!blob.ok()) return nullptr;
     const auto index =
         index::partition::PartitionIndex::open(*blob, vector.collection->vector(vector.number).id,
                                                vector.collection->flat_shape(vector.number));
     return index.ok() && (*index)->verify_file().ok() ? *index : nullptr;
+}
+
+std::optional<snapshot::TenantState> open_tenant_draft(snapshot::Services& services,
+                                                       const CurrentVector& vector) {
+    const auto open = [&]() -> Result<snapshot::TenantState> {
+        GRAPE_ASSIGN(std::shared_ptr<storage::Blob> blob,
+                     open_draft(services, vector, DraftKind::tenants));
+        GRAPE_ASSIGN(auto index, index::tenant::TenantIndex::open(
+                                     std::move(blob), vector.collection->vector(vector.number).id,
+                                     vector.collection->flat_shape(vector.number)));
+        GRAPE_TRY(index->set_curves(vector.segments().draft->recall));
+        GRAPE_TRY(index->verify());
+        return snapshot::TenantState::of(std::move(index), vector.segments().all);
+    };
+    Result<snapshot::TenantState> opened = open();
+    return opened.ok() ? std::optional(*std::move(opened)) : std::nullopt;
 }
 
 }  // namespace grape::engine::maintenance

@@ -7,14 +7,19 @@
 
 namespace grape::engine::maintenance {
 
-// Whether a build writes a draft now. It has linked `linked` nodes, of which the last draft or
-// graph has `saved`. `ends`: the build has to stop. The drafts of a build from scratch are together
-// at most three times as large as one of the whole graph.
+enum class DraftKind : uint8_t { graph, partitions, tenants };
+DraftKind kind_of_draft(const storage::SegmentRecord& draft);
+
+// Whether a build of a graph writes a draft now. It has linked `linked` nodes, of which the last
+// draft or graph has `saved`. `ends`: the build has to stop. The drafts of a build from scratch are
+// together at most three times as large as one of the whole graph.
 bool is_draft_due(const snapshot::Sizes& sizes, uint64_t saved, uint64_t linked, bool ends);
 
 // Return nothing if the vector has no draft of this kind, or if it is damaged.
 base::Result<std::optional<snapshot::GraphState>> open_graph_draft(snapshot::Services& services,
                                                                    const CurrentVector& vector);
+std::optional<snapshot::TenantState> open_tenant_draft(snapshot::Services& services,
+                                                       const CurrentVector& vector);
 std::shared_ptr<const index::partition::PartitionIndex> open_partition_draft(
     snapshot::Services& services, const CurrentVector& vector);
 

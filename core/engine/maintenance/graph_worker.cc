@@ -74,6 +74,12 @@ void GraphWorker::note(const snapshot::Collection& collection, const snapshot::S
     }
 }
 
+void GraphWorker::wake() {
+    const base::MutexLock lock(mutex_);
+    woken_ = true;
+    wake_.notify_all();
+}
+
 void GraphWorker::schedule(uint32_t collection) {
     const base::MutexLock lock(mutex_);
     if (!enabled_) return;
@@ -120,9 +126,10 @@ std::optional<GraphWorker::Task> GraphWorker::next_task(uint32_t last) {
         if (paused_ || optimizing_ != 0 || next == waiting_.end()) {
             if (paused_ || waiting_.empty()) {
                 wake_.wait(mutex_);
-            } else {
+            } else if (!woken_) {
                 wake_.wait_for(mutex_, kRoundTime);
             }
+            woken_ = false;
             last = 0;
             continue;
         }
@@ -220,8 +227,7 @@ Status GraphWorker::update_tenants(const GraphPlan& plan, uint64_t percent,
                   (field != nullptr && (field->covered_after != 0 || field->is_damaged()));
     }
     if (flushes) GRAPE_TRY(background_.flush_collection(plan.collection));
-    return build_tenants(services_, commit_queue_, background_.work_mutex(), plan, percent == 0,
-                         stop, counts_);
+    return build_tenants(services_, commit_queue_, plan, percent == 0, stop, counts_);
 }
 
 // The vectors may have outgrown graphs during the flush.
@@ -235,7 +241,7 @@ Status GraphWorker::update_graph(const GraphPlan& plan, uint64_t percent,
             return {};
         }
     }
-    return build_graph(services_, commit_queue_, background_.work_mutex(), plan, stop, counts_);
+    return build_graph(services_, commit_queue_, plan, stop, counts_);
 }
 
 // If a graph is due, its build makes the partitions that searches need.
@@ -256,8 +262,7 @@ Status GraphWorker::update_partitions(const GraphPlan& plan, uint64_t percent, b
                   has_only_partitions(sizes, *now.collection, now.segments(), now.number);
     }
     if (flushes) GRAPE_TRY(background_.flush_collection(plan.collection));
-    return build_partitions(services_, commit_queue_, background_.work_mutex(), plan, percent == 0,
-                            stop, &counts_);
+    return build_partitions(services_, commit_queue_, plan, percent == 0, stop, &counts_);
 }
 
 Status GraphWorker::optimize(std::optional<uint32_t> only, const std::function<bool()>& stop) {

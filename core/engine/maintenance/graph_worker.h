@@ -28,6 +28,8 @@ class GraphWorker final : public commit::CommitObserver {
     // Called when a shard was loaded or changed.
     void note(const snapshot::Collection& collection, const snapshot::ShardState& shard)
         GRAPE_EXCLUDES(mutex_);
+    // Ends the pause between two checks, because a flush may have made an index due.
+    void wake() GRAPE_EXCLUDES(mutex_);
     // Schedules a check of the collection, whose settings have changed or whose graph is damaged.
     void schedule(uint32_t collection) GRAPE_EXCLUDES(mutex_);
     void on_published(const commit::StagedCommit& staged) noexcept override GRAPE_EXCLUDES(mutex_);
@@ -84,6 +86,7 @@ class GraphWorker final : public commit::CommitObserver {
     bool threaded_ GRAPE_GUARDED_BY(mutex_) = false;
     bool stopping_ GRAPE_GUARDED_BY(mutex_) = false;
     bool paused_ GRAPE_GUARDED_BY(mutex_) = false;
+    bool woken_ GRAPE_GUARDED_BY(mutex_) = false;
     bool running_ GRAPE_GUARDED_BY(mutex_) = false;  // the thread has a task
 };
 

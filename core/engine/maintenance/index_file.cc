@@ -71,13 +71,13 @@ Result<bool> IndexFile::enter(const Place& place) {
 }
 
 // The record has no length, so that earlier versions do not take it for a graph.
-Status IndexFile::enter_draft(uint64_t checkpoint) {
+Status IndexFile::enter_draft(storage::SegmentRecord record) {
+    GRAPE_DCHECK(record.length == 0);
+    record.blob = identity_;
+    record.role = storage::IndexRole::draft;
     const auto place = [&](snapshot::VectorSegments& now, uint32_t id, uint64_t) {
-        now.draft = std::make_shared<storage::SegmentRecord>(
-            storage::SegmentRecord{.blob = identity_,
-                                   .segment_id = id,
-                                   .checkpoint = checkpoint,
-                                   .role = storage::IndexRole::draft});
+        record.segment_id = id;
+        now.draft = std::make_shared<storage::SegmentRecord>(record);
         return Status();
     };
     return enter(place).status();

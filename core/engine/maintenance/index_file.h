@@ -29,8 +29,8 @@ class IndexFile {
     // Runs `place` in the commit queue, writes the new record, and removes those that the vector no
     // longer uses. Returns false if the vector was deleted meanwhile.
     base::Result<bool> enter(const Place& place);
-    // The same for a draft. `checkpoint` is 0 for that of a graph.
-    base::Status enter_draft(uint64_t checkpoint);
+    // The same for a draft. It takes the checkpoint, the count and the recall from `record`.
+    base::Status enter_draft(storage::SegmentRecord record = {});
 
   private:
     void discard();

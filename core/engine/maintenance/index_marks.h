@@ -1,6 +1,6 @@
 // IndexMarks: which vectors a new graph or new partitions have. Reading all entries takes long, so
 // the marks are made from a snapshot while commits continue, and then moved to the newest state in
-// the commit queue. Background::work_mutex() must be locked from the first step to the last, so
+// the commit queue. Services::register_mutex must be locked from the first step to the last, so
 // that no file is added or removed.
 //
 // Not thread-safe: belongs to one build.

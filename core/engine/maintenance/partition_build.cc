@@ -28,10 +28,9 @@ bool keeps_curve(const PartitionIndex& old, const PartitionIndex& now) {
 class PartitionBuild {
   public:
     PartitionBuild(snapshot::Services& services, commit::CommitQueue& commit_queue,
-                   base::Mutex& work_mutex, const GraphPlan& plan, CurrentVector vector)
+                   const GraphPlan& plan, CurrentVector vector)
         : services_(services),
           file_(services, commit_queue, plan),
-          work_mutex_(work_mutex),
           plan_(plan),
           vector_(std::move(vector)),
           ends_graph_(is_graph_replaced(services.sizes, *vector_.collection, vector_.segments(),
@@ -45,7 +44,6 @@ class PartitionBuild {
 
     snapshot::Services& services_;
     IndexFile file_;
-    base::Mutex& work_mutex_;
     const GraphPlan& plan_;
     const CurrentVector vector_;
     const bool ends_graph_;
@@ -76,7 +74,7 @@ Status PartitionBuild::run(index::partition::PartitionOptions options, bool may_
         if (builder.is_done() || is_better) {
             GRAPE_TRY(enter(builder));
         } else if (ends_graph_) {
-            GRAPE_TRY(file_.enter_draft(index_->facts().versions.last));
+            GRAPE_TRY(file_.enter_draft({.blob = {}, .checkpoint = index_->facts().versions.last}));
         }
     } while (!builder.is_done());
     return {};
@@ -105,7 +103,7 @@ Status PartitionBuild::enter(PartitionBuilder& builder) {
                      builder.measure(*index_, vector_.places()));
         index_->set_curve(curve);
     }
-    const base::MutexLock work(work_mutex_);
+    const base::MutexLock lock(services_.register_mutex);
     GRAPE_ASSIGN(const CurrentVector now,
                  CurrentVector::find(services_, plan_.collection, plan_.vector_id));
     if (now.shard == nullptr) return Status::make_cancelled("partitions: the vector was deleted");
@@ -143,8 +141,8 @@ Result<index::partition::PartitionOptions> partition_options(const snapshot::Ser
 }
 
 Status build_partitions(snapshot::Services& services, commit::CommitQueue& commit_queue,
-                        base::Mutex& work_mutex, const GraphPlan& plan, bool erases,
-                        const std::function<bool()>& stop, GraphCounts* counts) {
+                        const GraphPlan& plan, bool erases, const std::function<bool()>& stop,
+                        GraphCounts* counts) {
     base::MemoryHold memory(services.build_memory);
     GRAPE_ASSIGN(index::partition::PartitionOptions options,
                  partition_options(services, plan, stop, memory));
@@ -162,7 +160,7 @@ Status build_partitions(snapshot::Services& services, commit::CommitQueue& commi
                      CurrentVector::find(services, plan.collection, plan.vector_id));
         if (vector.shard == nullptr) return {};
         options.rows_high = vector.shard->rows.high();
-        built = PartitionBuild(services, commit_queue, work_mutex, plan, std::move(vector))
+        built = PartitionBuild(services, commit_queue, plan, std::move(vector))
                     .run(options, attempt == 0);
         if (built.code() != base::Code::corrupt) break;
     }

@@ -12,9 +12,8 @@ namespace grape::engine::maintenance {
 
 // Like build_graph(). `erases`: deleted vectors must leave no trace. `counts` may be null.
 base::Status build_partitions(snapshot::Services& services, commit::CommitQueue& commit_queue,
-                              base::Mutex& work_mutex, const GraphPlan& plan, bool erases,
-                              const std::function<bool()>& stop, GraphCounts* counts)
-    GRAPE_EXCLUDES(work_mutex);
+                              const GraphPlan& plan, bool erases, const std::function<bool()>& stop,
+                              GraphCounts* counts);
 
 // The options of a build, except `rows_high` and `progress`. `memory` reserves its memory.
 base::Result<index::partition::PartitionOptions> partition_options(

@@ -1,5 +1,6 @@
 #include "core/engine/maintenance/tenant_build.h"
 
+#include "core/engine/maintenance/graph_draft.h"
 #include "core/engine/maintenance/index_file.h"
 #include "core/engine/maintenance/index_marks.h"
 #include "core/engine/maintenance/partition_build.h"
@@ -16,21 +17,37 @@ using index::field::RowBitset;
 using index::tenant::TenantIndex;
 
 // Each extension gives a tenant another slot, so there are only a few before the next new index.
-const snapshot::TenantState* extensible_tenants(const CurrentVector& vector, uint32_t field) {
+std::optional<snapshot::TenantState> extensible_tenants(const CurrentVector& vector,
+                                                        uint32_t field) {
     const std::optional<snapshot::TenantState>& old = vector.segments().tenants;
     const bool extends =
         old && !needs_regrouping(*old, field) &&
         vector.segments().current() * 2 <= uint64_t{old->index->facts().grouped} * 3 &&
         old->index->slots().size() < index::tenant::kNoSlot / 4;
-    return extends ? &*old : nullptr;
+    return extends ? old : std::nullopt;
 }
 
-// The rows whose vectors have versions in the range.
-Result<RowBitset> rows_in(const CurrentVector& vector, index::partition::VersionRange range) {
+// With `anew`, nothing must have changed since it was written.
+std::optional<snapshot::TenantState> usable_draft(snapshot::Services& services,
+                                                  const CurrentVector& vector, uint32_t field,
+                                                  bool anew) {
+    std::optional<snapshot::TenantState> draft = open_tenant_draft(services, vector);
+    if (!draft || needs_regrouping(*draft, field)) return std::nullopt;
+    const bool is_current = draft->index->facts().version == vector.shard->checkpoint &&
+                            draft->covered() == draft->index->entries();
+    return is_current || !anew ? draft : std::nullopt;
+}
+
+// The rows whose vectors have at most this version, and no entry in `old`.
+Result<RowBitset> missing_rows(const CurrentVector& vector, uint64_t version,
+                               const std::optional<snapshot::TenantState>& old) {
     RowBitset rows(vector.shard->rows.high());
     for (const index::SegmentView& segment : vector.segments().all) {
         GRAPE_TRY(index::for_each_current(segment, [&](uint32_t, const index::VectorEntry& entry) {
-            if (range.has(entry.version)) rows.set(entry.row);
+            const bool has_entry = old &&
+                                   old->index->slot_of(entry.row) != index::tenant::kNoSlot &&
+                                   !old->outdated.test(entry.row);
+            if (entry.version <= version && !has_entry) rows.set(entry.row);
             return Status();
         }));
     }
@@ -39,7 +56,8 @@ Result<RowBitset> rows_in(const CurrentVector& vector, index::partition::Version
 
 // The rows of each tenant, one tenant after the other.
 struct GroupedRows {
-    std::vector<uint32_t> rows, ends;
+    std::vector<uint32_t> rows;
+    std::vector<uint32_t> bounds{0};  // between tenants, and at both ends; at least two
 };
 
 // A row belongs to the smallest of its values. Those without one come last.
@@ -55,18 +73,43 @@ Result<GroupedRows> group_rows(const snapshot::ShardSnapshot& shard, const paylo
             if (left.test(row)) out.rows.push_back(row);
             left.clear(row);
         }
-        if (out.rows.size() != before) out.ends.push_back(static_cast<uint32_t>(out.rows.size()));
+        if (out.rows.size() != before) out.bounds.push_back(static_cast<uint32_t>(out.rows.size()));
         return true;
     };
     if (const query::FieldIndex* const field = shard.field(path)) {
         GRAPE_TRY(query::visit_values({shard, path, *field}, false, std::nullopt, add));
     }
     left.for_each([&out](uint32_t row) { out.rows.push_back(row); });
-    out.ends.push_back(static_cast<uint32_t>(out.rows.size()));
+    if (out.bounds.size() == 1 || out.bounds.back() != out.rows.size()) {
+        out.bounds.push_back(static_cast<uint32_t>(out.rows.size()));
+    }
     return out;
 }
 
-// Returns null if there is nothing to write.
+// Writes the slots of `old` and of the tenants whose rows lie between `bounds`.
+Result<std::shared_ptr<TenantIndex>> write_index(const CurrentVector& vector, IndexFile& file,
+                                                 const std::optional<snapshot::TenantState>& old,
+                                                 std::span<const uint32_t> rows,
+                                                 std::span<const uint32_t> bounds,
+                                                 const index::tenant::TenantFacts& facts,
+                                                 const index::tenant::TenantOptions& options,
+                                                 storage::Placement placement) {
+    const index::FlatShape shape = vector.collection->flat_shape(vector.number);
+    GRAPE_ASSIGN(storage::BlobWriter* const out, file.create());
+    index::tenant::TenantBuilder builder(*out, shape, vector.places(), options);
+    if (old) GRAPE_TRY(builder.keep(*old->index, old->outdated));
+    for (size_t i = 1; i < bounds.size(); ++i) {
+        GRAPE_TRY(builder.add(rows.subspan(bounds[i - 1], bounds[i] - bounds[i - 1])));
+    }
+    GRAPE_TRY(builder.finish(facts));
+    GRAPE_TRY(file.finish());
+    GRAPE_ASSIGN(std::shared_ptr<storage::Blob> blob, file.open(placement));
+    GRAPE_ASSIGN(auto index, TenantIndex::open(std::move(blob), options.build.vector_id, shape));
+    GRAPE_TRY(builder.measure(*index));
+    return index;
+}
+
+// Returns null if there is nothing to write. A large build from scratch writes up to seven drafts.
 Result<std::shared_ptr<TenantIndex>> write_tenants(snapshot::Services& services,
                                                    const GraphPlan& plan, bool anew,
                                                    IndexFile& file,
@@ -78,14 +121,19 @@ Result<std::shared_ptr<TenantIndex>> write_tenants(snapshot::Services& services,
                  CurrentVector::find(services, plan.collection, plan.vector_id));
     const auto* const field = vector.shard != nullptr ? vector.collection->tenant_field() : nullptr;
     if (field == nullptr) return std::shared_ptr<TenantIndex>();
-    const snapshot::TenantState* const old =
-        anew ? nullptr : extensible_tenants(vector, field->number);
+    std::optional<snapshot::TenantState> old =
+        anew ? std::nullopt : extensible_tenants(vector, field->number);
+    const bool extends = old.has_value();
+    if (!extends) old = usable_draft(services, vector, field->number, anew);
     // Later versions could be lost in a crash, and then be used again.
     const uint64_t version = vector.shard->checkpoint;
-    GRAPE_ASSIGN(RowBitset rows,
-                 rows_in(vector, {old != nullptr ? old->index->facts().version : 0, version}));
+    GRAPE_ASSIGN(RowBitset rows, missing_rows(vector, version, old));
     const uint32_t count = rows.count();
-    if (count == 0) return std::shared_ptr<TenantIndex>();
+    if (count == 0 && (extends || !old)) return std::shared_ptr<TenantIndex>();
+    // Outdated entries of a draft are not counted, so that `optimize` removes them.
+    const uint32_t all = count + (old ? old->covered() : 0);
+    const index::tenant::TenantFacts facts{field->number, version,
+                                           extends ? old->index->facts().grouped : all};
     counts.building = count;
     options.build.rows_high = rows.size();
     options.slot_rows_min = index::tenant::slot_rows_for(vector.segments().current());
@@ -93,22 +141,24 @@ Result<std::shared_ptr<TenantIndex>> write_tenants(snapshot::Services& services,
                  group_rows({services, *vector.collection, *vector.shard}, field->path,
                             std::move(rows), options.build.stop));
     pinned.reset();
-    const index::FlatShape shape = vector.collection->flat_shape(vector.number);
-    GRAPE_ASSIGN(storage::BlobWriter* const out, file.create());
-    index::tenant::TenantBuilder builder(*out, shape, vector.places(), std::move(options));
-    if (old != nullptr) GRAPE_TRY(builder.keep(*old->index, old->outdated));
-    for (uint32_t first = 0; const uint32_t end : grouped.ends) {
-        GRAPE_TRY(builder.add(std::span(grouped.rows).subspan(first, end - first)));
-        first = end;
+    const uint64_t slice =
+        extends ? count : std::max<uint64_t>(4 * services.sizes.draft_nodes_min, all / 8 + 1);
+    for (auto first = grouped.bounds.begin();;) {
+        const auto last = std::lower_bound(first + 1, grouped.bounds.end() - 1, *first + slice);
+        options.build.progress = [&counts, before = *first](uint64_t done, uint64_t) {
+            counts.building_linked = before + done;
+        };
+        const bool is_draft = last + 1 != grouped.bounds.end();
+        const storage::Placement placement =
+            is_draft ? storage::Placement::cold
+                     : vector.collection->vector(vector.number).placement;
+        GRAPE_ASSIGN(auto index, write_index(vector, file, old, grouped.rows, {first, last + 1},
+                                             facts, options, placement));
+        if (!is_draft) return index;
+        old = {std::move(index)};
+        GRAPE_TRY(file.enter_draft(old->record()));
+        first = last;
     }
-    GRAPE_TRY(builder.finish(
-        {field->number, version, old != nullptr ? old->index->facts().grouped : count}));
-    GRAPE_TRY(file.finish());
-    GRAPE_ASSIGN(std::shared_ptr<storage::Blob> blob,
-                 file.open(vector.collection->vector(vector.number).placement));
-    GRAPE_ASSIGN(auto index, TenantIndex::open(std::move(blob), plan.vector_id, shape));
-    GRAPE_TRY(builder.measure(*index));
-    return index;
 }
 
 // The outdated rows are found in a snapshot while commits continue, as in index_marks.h.
@@ -122,6 +172,8 @@ Status enter_tenants(snapshot::Services& services, const GraphPlan& plan, IndexF
     const auto place = [&](snapshot::VectorSegments& now, uint32_t id, uint64_t writer) -> Status {
         now.tenants = tenants;
         now.tenants->id = id;
+        if (now.draft != nullptr && kind_of_draft(*now.draft) == DraftKind::tenants)
+            now.draft.reset();
         for (const index::SegmentView& segment : now.all) {
             const index::SegmentView* const same = seen.segments().find(segment.data->id());
             if (same == nullptr || same->deleted.count() == segment.deleted.count()) continue;
@@ -138,12 +190,11 @@ Status enter_tenants(snapshot::Services& services, const GraphPlan& plan, IndexF
 }  // namespace
 
 Status build_tenants(snapshot::Services& services, commit::CommitQueue& commit_queue,
-                     base::Mutex& work_mutex, const GraphPlan& plan, bool anew,
-                     const std::function<bool()>& stop, GraphCounts& counts) {
+                     const GraphPlan& plan, bool anew, const std::function<bool()>& stop,
+                     GraphCounts& counts) {
     base::MemoryHold memory(services.build_memory);
     GRAPE_ASSIGN(index::partition::PartitionOptions build,
                  partition_options(services, plan, stop, memory));
-    build.progress = [&counts](uint64_t done, uint64_t) { counts.building_linked = done; };
     const index::tenant::TenantOptions options{
         std::move(build), 0, static_cast<uint32_t>(services.sizes.partition_vectors_min)};
     IndexFile file(services, commit_queue, plan);
@@ -154,7 +205,7 @@ Status build_tenants(snapshot::Services& services, commit::CommitQueue& commit_q
     }
     counts.building = counts.building_linked = 0;
     if (!index.ok() || *index == nullptr) return index.status();
-    const base::MutexLock work(work_mutex);
+    const base::MutexLock lock(services.register_mutex);
     GRAPE_TRY(enter_tenants(services, plan, file, *std::move(index)));
     services.snapshots.reclaim();
     return {};

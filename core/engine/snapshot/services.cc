@@ -5,6 +5,13 @@
 
 namespace grape::engine::snapshot {
 
+void Services::lend_to_cache() {
+    cache_loan.start(blobs, sizes.cache_bytes, sizes.lent_bytes_max);
+    for (base::MemoryBudget* const budget : {&request_memory, &build_memory, &pinned_memory}) {
+        budget->set_observer(&cache_loan);
+    }
+}
+
 base::Result<uint64_t> Services::next_file_number() {
     const uint64_t number = last_file_number.fetch_add(1) + 1;
     storage::WriteBatch batch;

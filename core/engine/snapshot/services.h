@@ -13,6 +13,7 @@
 #include "core/base/memory_budget.h"
 #include "core/base/mutex.h"
 #include "core/base/path.h"
+#include "core/engine/snapshot/cache_loan.h"
 #include "core/engine/snapshot/file_table.h"
 #include "core/engine/snapshot/sizes.h"
 #include "core/engine/snapshot/snapshot.h"
@@ -26,6 +27,7 @@ namespace grape::engine::snapshot {
 
 struct Services {
     Sizes sizes;
+    CacheLoan cache_loan;
     // Shares of `memory_bytes_max` (memory_plan.h): for decoded requests and replies; for graph
     // builds; for pinned files and quantised copies of unindexed vectors.
     mutable base::MemoryBudget request_memory, build_memory, pinned_memory;
@@ -41,6 +43,8 @@ struct Services {
     std::unique_ptr<FileTable> files;
     std::shared_ptr<PinTable> pins = std::make_shared<PinTable>();
     SnapshotSlots snapshots;
+    // While this is locked, no vector file or index of vectors is added or replaced.
+    base::Mutex register_mutex;
     // Called on any thread after a shard was loaded or flushed. Set before the first request.
     std::function<void(uint32_t collection, const ShardState& shard)> on_load;
     // Called on any thread that finds a graph of the collection damaged. Set like `on_load`.
@@ -57,6 +61,8 @@ struct Services {
 
     bool is_read_only() const { return directory.is_read_only(); }
     bool memory_is_limited() const { return request_memory.limited(); }
+    // Call it once `blobs` is set, and before the first reservation.
+    void lend_to_cache();
     // Estimates the size of the payloads of a collection in the store.
     base::Result<uint64_t> payload_bytes(const Collection& collection) const {
         return store->estimate_bytes(

@@ -34,6 +34,7 @@ struct Sizes {
     uint64_t graph_bytes_max = UINT64_MAX, graph_build_bytes_max = UINT64_MAX;
     uint64_t partition_build_bytes_max = 1u << 30;
     uint64_t cache_bytes = 32u << 20;  // for blocks of files with the placement `cold`
+    uint64_t lent_bytes_max = 0;       // that cache also gets this much, less all reservations
     uint64_t vector_files_max = 96;    // of one named vector; with more, some are joined
     uint64_t transaction_bytes_max = base::limits::transaction_bytes_max;
     uint64_t transactions_max = base::limits::transactions_max;

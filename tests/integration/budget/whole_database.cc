@@ -43,6 +43,8 @@ class Session {
     std::string search_some(uint64_t points);
     // Waits until all vectors are indexed. Returns false after two minutes.
     bool wait_for_graph();
+    // Reads single vectors twice, until the cache has borrowed from other parts of the budget.
+    std::string fill_cache();
     std::string refuse(const std::string& json);
     std::string call(const std::string& json, std::string* reply = nullptr,
                      grape_status* status = nullptr);
@@ -132,6 +134,20 @@ bool Session::wait_for_graph() {
     return false;
 }
 
+std::string Session::fill_cache() {
+    std::string reply, failed = call(R"({"optimize": {}})");
+    for (uint64_t i = 0; failed.empty() && i < shape_.points / 2; ++i) {
+        failed = call(
+            base::cat(R"({"get_points": {"collection_name": "c", "with_vector": true, "ids": [)",
+                      i / 2 * 4, "]}}"));
+    }
+    if (failed.empty()) failed = call(R"({"database_info": {}})", &reply);
+    if (!failed.empty()) return failed;
+    constexpr std::string_view kKey = R"("cache":{"bytes":)";
+    const uint64_t bytes = std::stoull(reply.substr(reply.find(kKey) + kKey.size()));
+    return bytes > kBudgetBytes / 3 ? "" : base::cat("the cache has only ", bytes, " bytes");
+}
+
 std::string Session::refuse(const std::string& json) {
     grape_status status = GRAPE_OK;
     const std::string message = call(json, nullptr, &status);
@@ -159,6 +175,9 @@ int stays_within(const Shape& shape, const std::string& placement) {
     // With cold placement, a graph that does not fit into memory is not built.
     if (failed.empty() && !cold && !session.wait_for_graph()) failed = "no graph";
     if (failed.empty()) failed = session.search_some(shape.points);
+    if (failed.empty() && cold) failed = session.fill_cache();
+    if (failed.empty() && cold) failed = session.import(shape.points, shape.points / 2);
+    if (failed.empty() && cold) failed = session.call(R"({"optimize": {}})");
     const uint64_t gained = memory.stop();
     std::printf("%s: imported in %.1f s, %.1f MiB above the empty database\n", placement.c_str(),
                 took.count(), static_cast<double>(gained) / (1 << 20));

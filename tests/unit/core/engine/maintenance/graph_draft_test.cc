@@ -4,6 +4,8 @@
 #include <gtest/gtest.h>
 
 #include "core/engine/maintenance/graph_worker.h"
+#include "core/engine/maintenance/tenant_build.h"
+#include "core/engine/write/write_fields.h"
 #include "tests/unit/core/engine/maintenance/graphs_fixture.h"
 #include "tests/unit/core/engine/services_fixture.h"
 
@@ -119,6 +121,56 @@ TEST(Drafts, partitions_continue_whether_or_not_they_replace_a_graph) {
         EXPECT_EQ(parts.files, has_graph ? 4 : 3);
         EXPECT_FALSE(parts.segments().partitions->index->facts().has_traces);
         parts.expect_only(false);
+    }
+}
+
+TEST(Drafts, a_tenant_index_continues_unless_optimize_must_erase_points) {
+    // Between a deletion and `optimize`, the background may write no file, a draft, or the index.
+    for (const int later_files : {-1, 0, 1, 100}) {
+        const bool deletes = later_files >= 0;
+        snapshot::Sizes sizes = sizes_for_drafts(250);  // a file for each 1,000 points
+        sizes.partition_vectors_min = 900;
+        DraftedShard parts(sizes);
+        for (uint64_t first = 0; first < 6000; first += 500) {
+            ASSERT_TRUE(parts
+                            .run(pairs("points", first, 500,
+                                       *payload::encode_payload_text(
+                                           base::cat(R"({"t": ")", first, "\"}"), "")))
+                            .ok());
+        }
+        ASSERT_TRUE(parts.optimize());
+        const auto create = request::decode::decode_request_json(
+            R"({"create_field_index": {"collection_name": "points", "field_name": "t",
+                "field_schema": {"type": "keyword", "is_tenant": true}}})",
+            {});
+        commit::Change change;
+        std::vector<uint64_t> replaced;
+        change.apply = [&](commit::StagedCommit& staged) {
+            return write::apply_create_field(
+                staged, std::get<request::CreateFieldIndex>(create->body), &replaced);
+        };
+        ASSERT_TRUE(parts.commit_queue->run(change).ok());
+        parts.allow_files(4);
+        EXPECT_FALSE(parts.optimize());
+        EXPECT_FALSE(parts.segments().tenants);
+        parts.reopen();
+        if (deletes) {
+            ASSERT_TRUE(parts.run(deletion("points", 0, 1)).ok() && parts.flush().ok());
+            parts.allow_files(later_files);
+            const GraphPlan plan{1, 0, [] { return false; }};
+            GraphCounts unused;
+            const Status built = build_tenants(parts.services(), *parts.commit_queue, plan, false,
+                                               plan.is_awaited, unused);
+            EXPECT_EQ(built.ok(), later_files == 100);
+        }
+        parts.allow_files(100);
+        ASSERT_TRUE(parts.optimize());
+        EXPECT_EQ(parts.files, deletes ? 7 : 2);  // the deletion also replaces the graph
+        const snapshot::VectorSegments segments = parts.segments();
+        EXPECT_EQ(segments.draft, nullptr);
+        EXPECT_EQ(segments.tenants->covered(), segments.current());
+        EXPECT_EQ(segments.tenants->index->entries(), segments.current());
+        EXPECT_TRUE(segments.tenants->index->verify().ok());
     }
 }
 

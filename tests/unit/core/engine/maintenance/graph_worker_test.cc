@@ -3,6 +3,7 @@
 
 #include <gtest/gtest.h>
 
+#include "core/engine/maintenance/partition_build.h"
 #include "tests/support/wait_until.h"
 #include "tests/unit/core/engine/maintenance/graphs_fixture.h"
 #include "tests/unit/core/engine/services_fixture.h"
@@ -35,6 +36,50 @@ TEST(GraphWorker, tries_again_a_minute_after_a_failure) {
     worker.stop();
 }
 
+// Loading computes all marks from the versions of the vectors.
+TEST(GraphWorker, an_index_that_is_registered_during_a_compaction_keeps_its_vectors) {
+    EngineParts parts(sizes_for_graphs());
+    std::mt19937 random(1);
+    uint64_t points = 0;
+    const auto write = [&] {
+        EXPECT_TRUE(parts.run(pairs("points", std::exchange(points, points + 300), 300)).ok());
+        EXPECT_TRUE(parts.run(pairs("points", random() % points, 9)).ok());
+        EXPECT_TRUE(parts.run(deletion("points", random() % points, 9)).ok());
+    };
+    const auto counts = [&] {
+        const snapshot::VectorSegments segments = parts.shard()->vectors[0];
+        return std::tuple(segments.unindexed(), segments.partitioned(),
+                          segments.graph->deleted.count());
+    };
+    for (int round = 0; round < 6; ++round) {
+        write();
+        ASSERT_TRUE(parts.flush().ok());
+        write();
+        std::vector<uint32_t> files;
+        for (const index::SegmentView& segment : parts.shard()->vectors[0].all) {
+            if (segment.data->in_file()) files.push_back(segment.data->id());
+        }
+        parts.blobs->before_create = [&](storage::BlobKind kind) {
+            if (kind != storage::BlobKind::rows) return Status();
+            const GraphPlan plan{1, 0, [] { return false; }};
+            GraphCounts unused;
+            write();
+            Status built = round % 3 == 0 ? build_graph(parts.services(), *parts.commit_queue, plan,
+                                                        plan.is_awaited, unused)
+                                          : build_partitions(parts.services(), *parts.commit_queue,
+                                                             plan, false, plan.is_awaited, nullptr);
+            write();
+            return built;
+        };
+        ASSERT_TRUE(parts.flush(files).ok());
+        parts.blobs->before_create = nullptr;
+        const auto before = counts();
+        EXPECT_EQ(std::get<1>(before) == 0, round % 3 == 0);
+        parts.reopen();
+        EXPECT_EQ(before, counts()) << round;
+    }
+}
+
 TEST(GraphWorker, an_awaited_build_gives_way_only_if_it_lacks_vectors) {
     for (const bool lacks : {false, true}) {
         EngineParts parts(sizes_for_graphs());
@@ -50,7 +95,7 @@ TEST(GraphWorker, an_awaited_build_gives_way_only_if_it_lacks_vectors) {
         };
         GraphCounts counts;
         const Status built =
-            build_graph(parts.services(), *parts.commit_queue, background.work_mutex(),
+            build_graph(parts.services(), *parts.commit_queue,
                         {number, 0, [] { return true; }, [] { return true; }}, stop, counts);
         EXPECT_EQ(built.code(), lacks ? base::Code::cancelled : base::Code::ok);
         EXPECT_EQ(counts.vectors_linked, lacks ? 0u : 1000u);
