@@ -3,8 +3,8 @@
 
 Each engine imports the points and builds its index. A new process then searches with default settings and with
 rising efforts: with the files in the system's cache (`cached`), and after evicting them before each search
-(`evicted`). `cached` repeats the queries, so an engine's own cache helps. For `evicted`, the engine is opened
-again and gets the first queries once. The recall is that of all queries. Times are medians of the wall-clock time.
+(`evicted`). Before each measurement, the engine is opened again and answers 400 other queries, so its own cache is
+warm, but has not seen the measured ones. The recall is that of all queries. Times are medians of the wall-clock time.
 
 Engines are configured for the given memory, but nothing enforces it. Peaks are above the level of the process
 before it opened the database. Resident memory includes the pages of mapped files, and anonymous memory does not.
@@ -33,7 +33,7 @@ from mixtures import Mixtures, Vectors, recall
 
 PEERS = ("faiss", "lancedb", "zvec", "qdrant-edge")
 RECALL = 0.95
-RECALL_MAX = 0.985  # ends the sweep
+RECALL_MIN = 0.9  # lower efforts are not timed
 EVICTED_QUERIES = 30
 STATES = ("cached", "evicted")
 READS = ("syscr", "rchar", "read_bytes")
@@ -88,18 +88,20 @@ def search(setup: Setup, folder: Path) -> Row:
     row = report(setup, "open evicted", {"ms": milliseconds})
     searches: list[Row] = []
     for effort in ({}, *engine.efforts()):
-        found = [engine.search(query, effort, None) for query in data.queries]  # also fills the cache
-        searches.append({"effort": effort, "recall": recall(found, truth),
-                         "cached": timed(engine, data.queries, effort, None)})
-        report(setup, "search", searches[-1])
-        if effort and searches[-1]["recall"] >= RECALL_MAX:
+        # Also fills the system's cache.
+        point: Row = {"effort": effort, "recall": recall([engine.search(q, effort, None) for q in data.queries], truth)}
+        if effort and point["recall"] < RECALL_MIN:
+            continue
+        for state, count, evicted in (("cached", len(data.queries), None), ("evicted", EVICTED_QUERIES, setup.folder)):
+            engine.close()
+            engine = kind(setup, False)
+            for query in data.other_queries:
+                engine.search(query, effort, None)
+            point[state] = timed(engine, data.queries[:count], effort, evicted)
+        searches.append(point)
+        report(setup, "search", point)
+        if effort and point["recall"] >= RECALL:
             break
-    for point in searches:
-        engine.close()
-        engine = kind(setup, False)
-        engine.search(data.queries[-1], point["effort"], None)  # engines may load their index at the first search
-        point["evicted"] = timed(engine, data.queries[:EVICTED_QUERIES], point["effort"], setup.folder)
-        report(setup, "search", {key: point[key] for key in ("effort", "recall", "evicted")})
     engine.close()
     row |= report(setup, "ms at recall", {state: time_at_recall(searches, state) for state in STATES})
     return {**row, "searches": searches, "level": level}

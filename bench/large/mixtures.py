@@ -22,6 +22,7 @@ K = 10
 DIM = 384
 VECTOR_BYTES = 4 * DIM
 QUERIES = 200
+OTHER_QUERIES = 400
 BATCH = 10_000
 ROWS_PER_SEED = 1000
 POOL = 4000  # embeddings among which the similar ones are chosen
@@ -64,7 +65,9 @@ class Mixtures:
         self.cache = folder / CACHE
         self.base: Vectors
         self.queries: Vectors
-        self.base, self.queries, _ = sets.load(folder, "gloss", None, QUERIES)
+        self.other_queries: Vectors
+        self.base, queries, _ = sets.load(folder, "gloss", None, QUERIES + OTHER_QUERIES)
+        self.queries, self.other_queries = queries[:QUERIES], queries[QUERIES:]
         self.similar = self.cached("similar", self.find_similar)
 
     def cached(self, name: str, make: Callable[[], Integers]) -> Integers:
