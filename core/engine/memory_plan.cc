@@ -25,7 +25,7 @@ void at_most(Size& size, uint64_t bytes) {
 // - 1 for cached results of payload indexes, and for blocks of cold files
 //
 // The blocks also get what LevelDB leaves of its parts, and borrow what requests, builds and pinned
-// files leave of theirs.
+// files leave of theirs. One part of that is held back for what no part counts.
 base::Result<MemoryPlan> MemoryPlan::make(uint64_t memory_bytes_max, snapshot::Sizes& sizes,
                                           storage::stores::StoreOptions& store) {
     MemoryPlan plan;
@@ -58,7 +58,8 @@ base::Result<MemoryPlan> MemoryPlan::make(uint64_t memory_bytes_max, snapshot::S
     const uint64_t store_bytes = 4 * uint64_t{store.write_buffer_bytes} + store.block_cache_bytes;
     sizes.cache_bytes =
         part - plan.field_answers_bytes + (3 * part - std::min(3 * part, store_bytes));
-    sizes.lent_bytes_max = plan.requests_bytes_max + plan.builds_bytes_max + plan.pinned_bytes_max;
+    sizes.lent_bytes_max =
+        plan.requests_bytes_max + plan.builds_bytes_max + plan.pinned_bytes_max - part;
     at_most(sizes.cache_bytes, std::min<uint64_t>(usable_bytes / 4, SIZE_MAX / 8));
     at_most(sizes.lent_bytes_max, std::min<uint64_t>(usable_bytes / 2, SIZE_MAX / 8));
     return plan;

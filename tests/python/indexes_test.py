@@ -30,12 +30,12 @@ def test_partitions_on_disk_are_cached_and_survive_a_backup():
                 points = db.collection("c")
                 assert points.info()["config"]["vector_index"] == "partitions"
                 assert points.info()["grape"]["graphs"][""]["layout"] == "partitions"
-                assert same_share(points.search_many(queries), points.search_many(queries, exact=True)) >= 0.95
-                misses = []
+                misses = [db.info()["cache"]["misses"]]
                 for _ in range(4):
                     points.search(queries[0] + 1)
                     misses.append(db.info()["cache"]["misses"])
-                assert misses[0] < misses[1] and misses[3] - misses[2] < (misses[1] - misses[0]) / 4
+                assert misses[4] - misses[3] < (misses[1] - misses[0]) / 4
+                assert same_share(points.search_many(queries), points.search_many(queries, exact=True)) >= 0.95
                 assert 0 < db.info()["cache"]["hit_rate"] < 1
 
 

@@ -14,11 +14,13 @@ void CacheLoan::start(std::weak_ptr<storage::BlobStore> blobs, uint64_t own_byte
 }
 
 void CacheLoan::on_taken(uint64_t bytes) noexcept {
-    if ((used_bytes_ += bytes) > withheld_bytes_) resize();
+    used_bytes_ += bytes;
+    if (used_bytes_ > withheld_bytes_) resize();
 }
 
 void CacheLoan::on_given_back(uint64_t bytes) noexcept {
-    if ((used_bytes_ -= bytes) + 2 * spare_bytes_ < withheld_bytes_) resize();
+    used_bytes_ -= bytes;
+    if (used_bytes_ + 2 * spare_bytes_ < withheld_bytes_) resize();
 }
 
 // Meanwhile nothing counts as withheld, so that each new reservation waits for the result.
