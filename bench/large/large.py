@@ -88,20 +88,19 @@ def search(setup: Setup, folder: Path) -> Row:
     row = report(setup, "open evicted", {"ms": milliseconds})
     searches: list[Row] = []
     for effort in ({}, *engine.efforts()):
-        # Also fills the system's cache.
-        point: Row = {"effort": effort, "recall": recall([engine.search(q, effort, None) for q in data.queries], truth)}
-        if effort and point["recall"] < RECALL_MIN:
-            continue
-        for state, count, evicted in (("cached", len(data.queries), None), ("evicted", EVICTED_QUERIES, setup.folder)):
+        found = recall([engine.search(query, effort, None) for query in data.queries], truth)  # fills the cache
+        if not effort or found >= RECALL_MIN:
+            searches.append({"effort": effort, "recall": found})
+        if effort and found >= RECALL:
+            break
+    for state, count, evicted in (("cached", len(data.queries), None), ("evicted", EVICTED_QUERIES, setup.folder)):
+        for point in searches:
             engine.close()
             engine = kind(setup, False)
             for query in data.other_queries:
-                engine.search(query, effort, None)
-            point[state] = timed(engine, data.queries[:count], effort, evicted)
-        searches.append(point)
-        report(setup, "search", point)
-        if effort and point["recall"] >= RECALL:
-            break
+                engine.search(query, point["effort"], None)
+            point[state] = timed(engine, data.queries[:count], point["effort"], evicted)
+            report(setup, "search", {key: point[key] for key in ("effort", "recall", state)})
     engine.close()
     row |= report(setup, "ms at recall", {state: time_at_recall(searches, state) for state in STATES})
     return {**row, "searches": searches, "level": level}
