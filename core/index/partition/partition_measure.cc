@@ -60,10 +60,8 @@ class Probe {
             Needs& needs = all[static_cast<size_t>(kind_)];
             needs.reaches.push_back(
                 static_cast<float>(std::clamp(walk_.reach_of(own, bound), 0.0, 1e30)));
-            const auto rank = static_cast<float>(
-                std::ranges::count_if(centres, [own](const auto& each) { return each <= own; }));
-            // They are harder than real queries by about the margin that searches add.
-            needs.ranks.push_back(kind_ == QueryKind::foreign ? rank * 2 / 3 : rank);
+            needs.ranks.push_back(static_cast<float>(
+                std::ranges::count_if(centres, [own](const auto& each) { return each <= own; })));
         }
         return {};
     }

@@ -194,8 +194,7 @@ TEST(Partitions, reach_their_recall_if_all_vectors_have_near_copies_and_queries_
     vectors.queries.resize(500, std::vector<float>(48));
     World world(changed(std::move(vectors), copy));
     world.build();
-    // Each query finds all of its results or none, so a sample of 64 says less than usual.
-    EXPECT_GE(world.recall(), 0.94);
+    EXPECT_GE(world.recall(), 0.96);
 }
 
 TEST(Partitions, find_results_beyond_filtered_and_deleted_vectors) {
