@@ -54,7 +54,7 @@ GraphCosts costs_of(const index::graph::GraphSegment& graph) {
     const bool in_memory = graph.memory() != nullptr;
     const double per_code = !graph.regions().empty() ? 3 : graph.sketches() != nullptr ? 1.5 : 1;
     if (!graph.uses_neighbour_codes()) return {14, in_memory ? 4 * per_code : 1.0};
-    return {2, in_memory ? 12 * per_code : 1.0};
+    return {1.4, in_memory ? 12 * per_code : 1.0};
 }
 
 // With the dot product, the longest vector determines the step of all codes. If it is far longer

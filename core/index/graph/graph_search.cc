@@ -70,7 +70,6 @@ class Selection {
     Selection(const GraphSegment& segment, const GraphQuery& query)
         : segment_(segment), query_(query) {}
 
-    bool operator()(uint32_t node) { return first_of(node) != kNoNode; }
     // Returns the node if it may be a result, or else the first such copy of it, or kNoNode.
     uint32_t first_of(uint32_t node) {
         if (has(node)) return node;
@@ -94,6 +93,17 @@ class Selection {
     const GraphSegment& segment_;
     const GraphQuery& query_;
     Status status_;
+};
+
+// A Selection for a search, which may say early that it will ask about a node.
+struct MayAnswer {
+    const GraphSegment& segment;
+    Selection& selection;
+
+    bool operator()(uint32_t node) const {
+        return segment.has_copies() ? selection.first_of(node) != kNoNode : selection.has(node);
+    }
+    void prepare(uint32_t node) const { segment.prefetch_row(node); }
 };
 
 // With query.rows, no node is expanded.
@@ -135,7 +145,7 @@ Status search_nodes(const GraphSegment& segment, const GraphQuery& query, const 
         });
     } else {
         Selection selection(segment, query);
-        done = find([&](uint32_t node) { return selection(node); });
+        done = find(MayAnswer{segment, selection});
         GRAPE_TRY(selection.status());
     }
     if (!done) return nodes.status().ok() ? segment.bad_link() : nodes.status();

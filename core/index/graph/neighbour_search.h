@@ -115,8 +115,10 @@ class NeighbourSearch {
 
     uint32_t choose() {
         while (scratch_.frontier.nearest() < limits_.distance()) {
+            const bool leads_on = scratch_.frontier.nearest() < limits_.passing_distance();
             const uint32_t node = scratch_.frontier.pop();
-            if (!scratch_.visited.visit(node)) continue;
+            if (!scratch_.visited.visit(node) || (!leads_on && !may_answer_(node))) continue;
+            if constexpr (requires { may_answer_.prepare(node); }) may_answer_.prepare(node);
             return node;
         }
         return kNoNode;

@@ -55,6 +55,9 @@ void SearchLimits::add_result(uint32_t distance, uint32_t node) {
         const double share =
             static_cast<double>(accepted_) / static_cast<double>(accepted_ + excluded_);
         ef = static_cast<size_t>(ef_under_filter(ef, rule_.rank, share));
+        const auto passed = static_cast<size_t>(passing_rank(rule_.ef, rule_.rank, share));
+        if (passed < ef && pool_.answers() >= passed)
+            passing_distance_ = pool_.distance_at(passed - 1);
     }
     if (pool_.answers() >= std::min(ef, rule_.rank))
         distance_ = std::min(limit_for(ef), pool_.bound());

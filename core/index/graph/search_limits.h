@@ -27,6 +27,12 @@ inline uint64_t ef_under_filter(uint64_t ef, uint64_t results, double share) {
     return std::min(ef, std::max(fewer, 2 * results + 4));
 }
 
+// Beyond this candidate, such a search expands only the nodes that pass the filter. The links of
+// the many nearer nodes lead to nearly all of them.
+inline uint64_t passing_rank(uint64_t ef, uint64_t results, double share) {
+    return std::max(static_cast<uint64_t>(4 * static_cast<double>(ef) * share), results * 8 / 5);
+}
+
 // Applies a StoppingRule to the pool of one search.
 class SearchLimits {
   public:
@@ -34,6 +40,8 @@ class SearchLimits {
 
     // Nodes at this distance or further away are ignored.
     uint32_t distance() const { return distance_; }
+    // From this distance on, nodes are ignored unless they may be results.
+    uint32_t passing_distance() const { return passing_distance_; }
     size_t frontier_max() const { return frontier_min_ + frontier_more_; }
     // Whether the search must make sure that the frontier has dropped no link that it needs.
     bool needs_all_links() const;
@@ -59,7 +67,7 @@ class SearchLimits {
     const StoppingRule rule_;
     const size_t code_bytes_;
     CandidatePool& pool_;
-    uint32_t distance_ = UINT32_MAX;
+    uint32_t distance_ = UINT32_MAX, passing_distance_ = UINT32_MAX;
     // The limits that follow from the distance of the last result and from `ef`.
     struct {
         uint32_t last = 0;

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <functional>
+#include <memory>
 #include <utility>
 
 #include "core/base/check.h"
@@ -47,23 +48,27 @@ void Regions::improve(size_t code_bytes, std::span<const uint8_t* const> sample,
 Regions::Order Regions::order(const uint8_t* query_code, std::span<const uint32_t> rows) const {
     constexpr size_t kAhead = 32;
     Order out;
-    std::vector<uint8_t> regions(rows.size());
+    rows = {rows.begin(), std::ranges::lower_bound(rows, of_rows_.size())};
+    const auto regions = std::make_unique_for_overwrite<uint8_t[]>(rows.size());
+    const uint8_t* const of_rows = of_rows_.data();
+    std::array<uint32_t, 256> counts{};
     for (size_t i = 0; i < rows.size(); ++i) {
-        if (i + kAhead < rows.size() && rows[i + kAhead] < of_rows_.size()) {
-            __builtin_prefetch(&of_rows_[rows[i + kAhead]]);
-        }
-        regions[i] = of_row(rows[i]);
+        __builtin_prefetch(of_rows + rows[std::min(i + kAhead, rows.size() - 1)]);
+        const uint8_t region = of_rows[rows[i]];
+        regions[i] = region;
+        ++counts[region];
     }
-    for (const uint8_t region : regions) ++out.ends[region];
     const auto all = distances(query_code);
     std::array<uint64_t, count_max> sorted;
     for (uint32_t i = 0; i < count_max; ++i) sorted[i] = uint64_t{all[i]} << 8 | i;
     std::ranges::sort(sorted);
     uint32_t size = 0;
-    for (const uint64_t each : sorted) size += std::exchange(out.ends[each & 0xFF], size);
-    out.ends[none] = size;
+    for (const uint64_t each : sorted) size += std::exchange(counts[each & 0xFF], size);
+    counts[none] = size;
     out.rows.resize(rows.size());
-    for (size_t i = 0; i < rows.size(); ++i) out.rows[out.ends[regions[i]]++] = rows[i];
+    uint32_t* const ordered = out.rows.data();
+    for (size_t i = 0; i < rows.size(); ++i) ordered[counts[regions[i]]++] = rows[i];
+    out.ends = counts;
     out.rows.resize(size);
     return out;
 }

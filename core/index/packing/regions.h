@@ -33,7 +33,7 @@ class Regions {
         std::vector<uint32_t> rows;
         std::array<uint32_t, 256> ends{};  // of each region in `rows`
     };
-    // Sorts rows by the distance of their regions, and leaves out those without one.
+    // Sorts ascending rows by the distance of their regions, and leaves out those without one.
     Order order(const uint8_t* query_code, std::span<const uint32_t> rows) const;
 
   private:

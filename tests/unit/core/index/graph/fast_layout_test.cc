@@ -75,6 +75,30 @@ TEST(FastLayout, finds_results_behind_deleted_nodes) {
     EXPECT_GE(tester.recall(*segment, 500), 0.98);
 }
 
+TEST(FastLayout, skips_far_nodes_that_fail_a_selective_filter) {
+    struct OneIn25 final : RowTest {
+        bool may_match(uint32_t row) const override { return TestVectors::index(row) % 25 == 0; }
+        base::Result<bool> matches(uint32_t row) override { return may_match(row); }
+        uint64_t count_max() const override { return UINT64_MAX; }
+    } filter;
+    const TestVectors vectors = vectors_of_rank(graph_shape(48), 8000, 12);
+    GraphFiles files;
+    const auto segment = files.open(files.write(build_graph(vectors)), vectors.shape);
+    GraphTester tester(vectors);
+    const auto with_filter = [&](GraphQuery& query) {
+        query.test = &filter;
+        query.test_is_exact = true;
+    };
+    EXPECT_GE(tester.recall(*segment, 10, with_filter,
+                            [&](uint32_t row) { return filter.may_match(row); }),
+              0.98);
+    uint64_t visits = 0;
+    for (size_t query = 0; query < vectors.queries.size(); ++query)
+        visits += tester.search(*segment, query, 10, with_filter).reply.visits;
+    // 400 nodes are nearer than the 16th candidate, and 600 than the last one.
+    EXPECT_LE(visits / vectors.queries.size(), 560u);
+}
+
 TEST(FastLayout, leaves_tight_clusters_to_find_enough_results) {
     TestVectors vectors = vectors_of_rank(graph_shape(48), 2000, 48);
     auto* const values = reinterpret_cast<float*>(vectors.stored.data());
