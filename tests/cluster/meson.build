@@ -24,3 +24,11 @@ test('cluster_page', python, args: ['-B', files('page_test.py'), grape_server],
 test('conformance cluster', python,
   args: ['-B', files('../conformance/server_runner.py'), grape_server, 'cluster', conformance_cases],
   suite: ['server', 'slow'], timeout: 120)
+# Python cannot load a library that contains a sanitizer.
+if get_option('python')
+  log_bytes = executable('log_bytes', '../conformance/log_bytes.cc',
+    include_directories: root_inc, dependencies: host_dep, implicit_include_directories: false)
+  test('recorded', python,
+    args: ['-B', files('../conformance/recorded_test.py'), grape_lib, log_bytes, flatc.full_path()],
+    suite: 'integration', timeout: 60)
+endif
