@@ -1,6 +1,7 @@
 // Writes grape_error and implements the grape_status_*() functions.
 #include <algorithm>
 #include <cstddef>
+#include <cstring>
 
 #include "capi/deprecated/old_error.h"
 #include "capi/guard.h"
@@ -9,6 +10,18 @@ namespace grape::capi {
 namespace {
 
 static_assert(sizeof(grape_error) == 256);
+
+// The struct cannot grow, so the last two bytes of `message` hold the reason and the size of the
+// field. They follow the end of the text.
+constexpr size_t kReasonAt = sizeof(grape_error::message) - 2, kFieldAt = kReasonAt + 1;
+
+// Returns 0 for an error that the library has not written, or whose text was replaced by a long
+// one.
+uint8_t byte_at(const grape_error* error, size_t place) {
+    if (error == nullptr || error->status >= 0) return 0;
+    const bool has_room = std::memchr(error->message, 0, kReasonAt) != nullptr;
+    return has_room ? static_cast<uint8_t>(error->message[place]) : 0;
+}
 
 // Returns how many bytes of `text` to keep if it is longer than `room`. Cuts between words, or
 // between UTF-8 characters if the last word is very long.
@@ -23,15 +36,15 @@ size_t cut_length(std::string_view text, size_t room) {
 }  // namespace
 
 void write_error(grape_error* error, base::Code code, std::string_view message,
-                 base::Detail detail) noexcept {
+                 base::Cause cause) noexcept {
     if (error == nullptr) return;
     const bool is_old = deprecated::has_old_layout(error);
     error->status = static_cast<grape_status>(code);
     // grape.h defines the detail only for these two codes.
     const bool has_detail = code == base::Code::not_found || code == base::Code::exists;
-    error->detail = has_detail ? static_cast<int32_t>(detail) : GRAPE_DETAIL_NONE;
+    error->detail = has_detail ? static_cast<int32_t>(cause.detail) : GRAPE_DETAIL_NONE;
     constexpr std::string_view kMore = "...";
-    constexpr size_t kRoom = sizeof(error->message) - 1;
+    constexpr size_t kRoom = kReasonAt - 1;
     const bool fits = message.size() <= kRoom;
     const std::string_view kept =
         fits ? message : message.substr(0, cut_length(message, kRoom - kMore.size()));
@@ -39,6 +52,9 @@ void write_error(grape_error* error, base::Code code, std::string_view message,
     char* end = std::replace_copy(kept.begin(), kept.end(), error->message, '\0', '?');
     if (!fits) end = std::copy(kMore.begin(), kMore.end(), end);
     *end = '\0';
+    error->message[kReasonAt] = static_cast<char>(cause.reason);
+    error->message[kFieldAt] =
+        static_cast<char>(cause.field_bytes < kept.size() ? cause.field_bytes : 0);
     if (is_old) deprecated::to_old_layout(*error);
 }
 
@@ -55,6 +71,22 @@ const char* grape_status_name(grape_status status) noexcept {
 
 const char* grape_status_text(grape_status status) noexcept {
     return code_text(status).data();
+}
+
+const char* grape_error_reason(const grape_error* error) noexcept {
+    const uint8_t reason = grape::capi::byte_at(error, grape::capi::kReasonAt);
+    return grape::base::reason_name(static_cast<grape::base::Reason>(reason)).data();
+}
+
+size_t grape_error_field(const grape_error* error, char* field, size_t size) noexcept {
+    const size_t bytes = grape::capi::byte_at(error, grape::capi::kFieldAt);
+    const bool is_valid =
+        bytes != 0 && bytes < std::strlen(error->message) && error->message[bytes] == ':';
+    char whole[sizeof(grape_error::message)];
+    const size_t length = is_valid ? grape::base::copy_field({error->message, bytes}, whole) : 0;
+    if (field != nullptr && size != 0)
+        *std::copy_n(whole, std::min(length, size - 1), field) = '\0';
+    return length;
 }
 
 int32_t grape_status_retryable(grape_status status) noexcept {

@@ -15,16 +15,16 @@
 
 namespace grape::capi {
 
-// Writes the status, the detail and the message, truncated to fit. Allocates nothing. `error` may
+// Writes the status, the cause and the message, truncated to fit. Allocates nothing. `error` may
 // be NULL.
 void write_error(grape_error* error, base::Code code, std::string_view message,
-                 base::Detail detail = base::Detail::none) noexcept;
+                 base::Cause cause = {}) noexcept;
 
 template <typename Body>
 grape_status guard(grape_error* error, Body&& body) noexcept {
     try {
         const base::Status status = std::forward<Body>(body)();
-        write_error(error, status.code(), status.message(), status.detail());
+        write_error(error, status.code(), status.message(), status.cause());
         return static_cast<grape_status>(status.code());
     } catch (const std::bad_alloc&) {
         write_error(error, base::Code::nomem, "out of memory");

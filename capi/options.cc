@@ -45,7 +45,7 @@ base::Result<std::string> read_key(const char* key) {
     if (key == nullptr) return std::string();
     if (*key == '\0') return Status::make_invalid("key: must not be empty");
     if (!std::string_view(key).starts_with(kFile)) return std::string(key);
-    GRAPE_TRY(check_path(key + kFile.size()).with_context("key"));
+    GRAPE_TRY(check_path(key + kFile.size()).within("key"));
     GRAPE_ASSIGN(const std::string path, absolute_path(key + kFile.size()));
     return base::cat(kFile, path);
 }

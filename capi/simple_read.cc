@@ -50,7 +50,7 @@ Result<request::FilterPtr> read_filter(const char* json) {
     GRAPE_TRY(request::check_count(text.size(), base::limits::json_request_bytes_max,
                                    "bytes of filter_json"));
     const Result<base::JsonValue> value = base::parse_json(text);
-    if (!value.ok()) return value.status().with_context(kField);
+    if (!value.ok()) return value.status().within(kField);
     const request::FieldPath root;
     const request::FieldPath at(root, kField);
     request::decode::Context context;
@@ -122,6 +122,7 @@ Status Get::run(shared::Runner& runner) {
                  capi::run<reply::PointsReply>(runner, std::move(request)));
     if (reply.points.empty()) {
         return Status::make_not_found("id: there is no point ", id)
+            .because(base::Reason::no_point, id)
             .with_detail(base::Detail::point);
     }
     std::string json;

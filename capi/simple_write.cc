@@ -54,6 +54,7 @@ Status DeleteCollection::run(shared::Runner& runner) const {
     const auto* write = std::get_if<reply::WriteReply>(&reply.body);
     if (write != nullptr && !write->existed) {
         return Status::make_not_found("name: there is no collection '", name, "'")
+            .because(base::Reason::no_collection, name)
             .with_detail(base::Detail::collection);
     }
     return {};

@@ -65,6 +65,8 @@ struct Error {
     grape_status status = GRAPE_OK;
     std::string message;
     std::int32_t detail = GRAPE_DETAIL_NONE;  // what does not exist or exists already
+    std::string reason = {};                  // see grape_error_reason()
+    std::string field = {};                   // see grape_error_field()
 
     const char* name() const { return grape_status_name(status); }
     bool retryable() const { return grape_status_retryable(status) != 0; }
@@ -696,11 +698,17 @@ class Database {
     static constexpr std::size_t kLimitMax = 1000000;
     using Log = std::function<void(std::int32_t, const char*)>;
 
+    static Error error_of(const grape_error& raw) {
+        char field[sizeof(raw.message)];
+        grape_error_field(&raw, field, sizeof(field));
+        return Error{raw.status, raw.message, raw.detail, grape_error_reason(&raw), field};
+    }
+
     // The grape_error of one call.
     class Failure {
       public:
         grape_error* out() { return &raw_; }
-        Error error() const { return Error{raw_.status, raw_.message, raw_.detail}; }
+        Error error() const { return error_of(raw_); }
         Status status(grape_status status) const {
             if (status < 0) return error();
             return Done{};
@@ -797,7 +805,7 @@ class Database {
     static void complete(void* ctx, grape_status status, grape_buffer* reply,
                          const grape_error* error) noexcept {
         const auto& done = *static_cast<Completion*>(ctx);
-        if (status < 0) return done(Error{status, error->message, error->detail});
+        if (status < 0) return done(error_of(*error));
         Buffer buffer;
         std::swap(*buffer.out(), *reply);
         done(std::move(buffer));

@@ -1,4 +1,5 @@
 #include "capi/shared/connection.h"
+#include <bit>
 
 namespace grape::capi::shared {
 namespace {
@@ -105,15 +106,16 @@ Status Connection::receive_result(Operation& operation, const MessageHeader& hea
     GRAPE_TRY(body.receive(socket_, waiting));
     Reader reader = body.reader();
     Code code = Code::ok;
-    base::Detail detail = base::Detail::none;
+    uint32_t cause = 0;
     std::string_view message;
     reader.number(code);
-    reader.number(detail);
+    reader.number(cause);
     reader.string(message);
     if (code == Code::ok) operation.read_results(reader);
     if (!reader.done()) return Status::make_internal("reply: damaged");
     Status status;
-    if (code != Code::ok) status = Status(code, std::string(message)).with_detail(detail);
+    if (code != Code::ok)
+        status = Status(code, std::string(message)).with_cause(std::bit_cast<base::Cause>(cause));
     state_ = State::idle;  // last, because memory may run out before
     return status;
 }

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <array>
+#include <bit>
 #include <chrono>
 #include <exception>
 #include <new>
@@ -48,7 +49,7 @@ Status send_out_of_memory(const Socket& socket, bool has_written) {
         MessageHeader header;
         Code code;
         uint32_t unused;
-        uint64_t detail, message_bytes;
+        uint64_t cause, message_bytes;
     } message = {{24, kResult, 0}, code, 0, 0, 0};
     static_assert(sizeof(message) == sizeof(MessageHeader) + 24);
     return socket.send(&message, sizeof(message), give_up);
@@ -60,7 +61,7 @@ Status send_result(const Socket& socket, const Status& status, bool has_written,
     try {
         message.emplace();
         message->number(status.code());
-        message->number(status.detail());
+        message->number(std::bit_cast<uint32_t>(status.cause()));
         message->string(status.message());
         if (status.ok()) operation->write_results(*message);
     } catch (const std::bad_alloc&) {

@@ -126,16 +126,19 @@ Status read_json(std::string_view text, rapidjson::MemoryStream& stream, Handler
     const rapidjson::ParseResult parsed = reader.template Parse<kFlags>(stream, handler);
     if (handler.too_deep()) {
         return Status::make_limit("JSON: byte ", parsed.Offset(), ": nested too deeply (maximum ",
-                                  limits::json_depth_max, " levels)");
+                                  limits::json_depth_max, " levels)")
+            .because(base::Reason::invalid_json);
     }
     if (parsed.IsError()) {
         const auto code = handler.too_big() ? rapidjson::kParseErrorNumberTooBig : parsed.Code();
-        return Status::make_invalid("JSON: byte ", parsed.Offset(), ": ", describe(code));
+        return Status::make_invalid("JSON: byte ", parsed.Offset(), ": ", describe(code))
+            .because(base::Reason::invalid_json);
     }
     // RapidJSON's stream returns NUL at its end, so the reader also stops at a NUL in the text.
     if (stream.Tell() != text.size()) {
         return Status::make_invalid("JSON: byte ", stream.Tell(),
-                                    ": unexpected text after the value");
+                                    ": unexpected text after the value")
+            .because(base::Reason::invalid_json);
     }
     return Status();
 }

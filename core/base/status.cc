@@ -1,5 +1,6 @@
 #include "core/base/status.h"
 
+#include <algorithm>
 #include <new>
 
 namespace grape::base {
@@ -64,19 +65,122 @@ std::string_view code_name(int32_t code) {
     return "unknown status";
 }
 
+std::string_view reason_name(Reason reason) {
+    constexpr std::string_view kNames[] = {"",
+                                           "invalid_json",
+                                           "required",
+                                           "unknown_member",
+                                           "wrong_type",
+                                           "too_small",
+                                           "too_large",
+                                           "no_collection",
+                                           "no_point",
+                                           "no_vector",
+                                           "wrong_dimension",
+                                           "empty_vector",
+                                           "uneven_vectors",
+                                           "uneven_sparse",
+                                           "duplicate_index",
+                                           "duplicate_vector",
+                                           "query_required",
+                                           "examples_required",
+                                           "check_required",
+                                           "invalid_ring",
+                                           "invalid_slice",
+                                           "invalid_expression",
+                                           "filter_without_value",
+                                           "filter_matches_all",
+                                           "rate_limit",
+                                           "strict_limit",
+                                           "strict_quota",
+                                           "strict_index",
+                                           "strict_graph",
+                                           "strict_exact",
+                                           "strict_tenant",
+                                           "key_required",
+                                           "not_writable"};
+    static_assert(std::size(kNames) == static_cast<size_t>(kLastReason) + 1);
+    return kNames[reason <= kLastReason ? static_cast<size_t>(reason) : 0];
+}
+
+size_t copy_field(std::string_view place, char* out) {
+    size_t size = 0;
+    for (size_t at = 0; at < place.size(); ++at) {
+        const bool joins = place.substr(at).starts_with(": ");
+        out[size++] = joins ? '.' : place[at];
+        at += joins ? 1 : 0;
+    }
+    return size;
+}
+
+void Sentence::add(const char* fixed) {
+    const size_t end = std::string_view(fixed).find_first_of(": ");
+    const size_t before = text.size();
+    text += fixed;
+    if (field_bytes != text.npos || end == text.npos) return;
+    const bool is_field = fixed[end] == ':' && text[0] >= 'a' && text[0] <= 'z' &&
+                          text[text.find_first_of(" .[:")] != ' ';
+    field_bytes = is_field ? before + end : 0;
+}
+
+void Sentence::add(const Sentence& first) {
+    if (text.empty()) field_bytes = first.field_bytes;
+    text += first.text;
+}
+
+struct Status::Texts {
+    std::string message;
+    std::vector<std::string> arguments;
+};
+
 Status::Status(Code code, std::string message) noexcept : code_(code) {
     if (message.empty()) return;
     try {
-        message_ = std::make_shared<const std::string>(std::move(message));
+        texts_ = std::make_shared<const Texts>(Texts{std::move(message), {}});
     } catch (const std::bad_alloc&) {
-        static const std::string short_enough = "out of memory";  // to need no allocation
-        message_ = {std::shared_ptr<void>(), &short_enough};
+        static const Texts short_enough{"out of memory", {}};  // to need no allocation
+        texts_ = {std::shared_ptr<void>(), &short_enough};
+    }
+}
+
+// Other codes are not about a part of the request.
+Status::Status(Code code, Sentence sentence) noexcept : Status(code, std::move(sentence.text)) {
+    constexpr Code kWithField[] = {Code::invalid, Code::not_found, Code::exists, Code::unsupported,
+                                   Code::limit,   Code::conflict,  Code::busy,   Code::key};
+    if (sentence.field_bytes < std::min<size_t>(message().size(), UINT16_MAX) &&
+        std::ranges::count(kWithField, code) != 0) {
+        cause_.field_bytes = static_cast<uint16_t>(sentence.field_bytes);
     }
 }
 
 const std::string& Status::message() const {
     static const std::string none;
-    return message_ == nullptr ? none : *message_;
+    return texts_ == nullptr ? none : texts_->message;
+}
+
+const std::vector<std::string>& Status::arguments() const {
+    static const std::vector<std::string> none;
+    return texts_ == nullptr ? none : texts_->arguments;
+}
+
+std::string Status::field() const {
+    std::string out = message().substr(0, cause_.field_bytes);
+    out.resize(copy_field(out, out.data()));
+    return out;
+}
+
+// The message of an error about a database begins with its path.
+Status Status::with_detail(Detail detail) && {
+    cause_.detail = detail;
+    if (detail == Detail::database) cause_.field_bytes = 0;
+    return std::move(*this);
+}
+
+Status Status::with_cause(Cause cause, std::vector<std::string> arguments) && {
+    cause_ = cause;
+    if (!arguments.empty())
+        texts_ = std::make_shared<const Texts>(Texts{message(), std::move(arguments)});
+    return std::move(*this);
 }
 
 std::string Status::to_string() const {
@@ -86,7 +190,15 @@ std::string Status::to_string() const {
 
 Status Status::with_context(std::string_view context) const {
     if (ok()) return *this;
-    return Status(code_, cat(context, ": ", message())).with_detail(detail_);
+    return Status(code_, cat(context, ": ", message()))
+        .with_cause({cause_.detail, cause_.reason}, arguments());
+}
+
+Status Status::within(std::string_view field) const {
+    Status out = with_context(field);
+    const size_t bytes = field.size() + (cause_.field_bytes == 0 ? 0 : cause_.field_bytes + 2);
+    if (!ok() && bytes < UINT16_MAX) out.cause_.field_bytes = static_cast<uint16_t>(bytes);
+    return out;
 }
 
 }  // namespace grape::base

@@ -176,9 +176,9 @@ base::Result<std::string> encode_payload_text(std::string_view json, std::string
     const base::Status read = base::read_json(json, stream, encoder);
     if (encoder.gave_up()) {
         const base::Result<base::JsonValue> tree = base::parse_json(json);
-        return tree.ok() ? encode_payload(*tree, field) : tree.status().with_context(field);
+        return tree.ok() ? encode_payload(*tree, field) : tree.status().within(field);
     }
-    if (!read.ok()) return read.with_context(field);
+    if (!read.ok()) return read.within(field);
     const PayloadView value(encoder.value());
     if (value.kind() == base::JsonKind::object) return std::string(value.encoded());
     return base::Status::make_invalid(field, ": expected an object, got ",

@@ -7,7 +7,7 @@
 #include <string>
 #include <string_view>
 
-#include "core/base/cat.h"
+#include "core/base/status.h"
 
 namespace grape::request {
 
@@ -23,9 +23,14 @@ class FieldPath {
     std::string text() const;  // "points[17].id"; "" for the request itself
     // Returns a message that starts with the path: "points[17].id: is required".
     template <typename... Parts>
-    std::string say(const Parts&... parts) const {
-        const std::string at = text();
-        return base::cat(at, at.empty() ? "" : ": ", parts...);
+    base::Sentence say(const Parts&... parts) const {
+        base::Sentence out{text()};
+        if (!out.text.empty()) {
+            out.field_bytes = out.text.size();
+            out.text += ": ";
+        }
+        (out.add(parts), ...);
+        return out;
     }
 
   private:

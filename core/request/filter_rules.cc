@@ -65,7 +65,8 @@ Status check_radius(double radius_m, std::string_view field) {
 
 Status check_ring(std::span<const index::field::GeoPoint> ring, std::string_view field) {
     if (ring.size() < 4) {
-        return Status::make_invalid(field, ": a ring has at least 4 points, got ", ring.size());
+        return Status::make_invalid(field, ": a ring has at least 4 points, got ", ring.size())
+            .because(base::Reason::invalid_ring);
     }
     for (size_t i = 0; i < ring.size(); ++i) {
         const std::string here = base::cat(field, ".points[", i, "]");
@@ -75,13 +76,15 @@ Status check_ring(std::span<const index::field::GeoPoint> ring, std::string_view
     const bool closed = ring.front().lon == ring.back().lon && ring.front().lat == ring.back().lat;
     if (closed) return {};
     return Status::make_invalid(field,
-                                ": a ring must be closed: the last point must equal the first");
+                                ": a ring must be closed: the last point must equal the first")
+        .because(base::Reason::invalid_ring);
 }
 
 Status check_slice(const query::Slice& slice, std::string_view field) {
     if (slice.total == 0) return Status::make_invalid(field, ".total: must be at least 1");
     if (slice.index < slice.total) return {};
-    return Status::make_invalid(field, ".index: must be less than total, which is ", slice.total);
+    return Status::make_invalid(field, ".index: must be less than total, which is ", slice.total)
+        .because(base::Reason::invalid_slice);
 }
 
 Result<int64_t> parse_moment(std::string_view text, std::string_view field) {
@@ -109,7 +112,8 @@ Result<query::Condition> join_checks(FieldChecks checks, std::string_view field)
         return Status::make_invalid(field,
                                     ": a condition on a field needs match, range, "
                                     "geo_bounding_box, geo_radius, geo_polygon, values_count, "
-                                    "is_empty or is_null");
+                                    "is_empty or is_null")
+            .because(base::Reason::check_required);
     }
     if (checks.others.size() == 1) return std::move(checks.others.front());
     auto any = std::make_shared<query::Filter>();

@@ -63,7 +63,8 @@ Status check_members(const JsonValue& object, const FieldPath& at, Names allowed
             return unsupported(FieldPath(at, name));
         }
         return Status::make_invalid(
-            at.say("unknown member ", quoted(name), "; allowed: ", list_of(allowed)));
+                   at.say("unknown member ", quoted(name), "; allowed: ", list_of(allowed)))
+            .because(base::Reason::unknown_member);
     }
     return {};
 }
@@ -76,12 +77,15 @@ const JsonValue* find_member(const JsonValue& object, std::string_view name) {
 Result<const JsonValue*> require_member(const JsonValue& object, std::string_view name,
                                         const FieldPath& at) {
     const JsonValue* found = find_member(object, name);
-    if (found == nullptr) return Status::make_invalid(FieldPath(at, name).say("is required"));
+    if (found == nullptr)
+        return Status::make_invalid(FieldPath(at, name).say("is required"))
+            .because(base::Reason::required);
     return found;
 }
 
 Status wrong_kind(const JsonValue& value, std::string_view wanted, const FieldPath& at) {
-    return Status::make_invalid(at.say("expected ", wanted, ", got ", describe(value)));
+    return Status::make_invalid(at.say("expected ", wanted, ", got ", describe(value)))
+        .because(base::Reason::wrong_type);
 }
 
 Status expect_kind(const JsonValue& value, JsonKind kind, const FieldPath& at) {

@@ -55,7 +55,8 @@ Status finish(CollectionConfig& config, const FieldPath& at) {
     std::sort(names.begin(), names.end());
     const auto twice = std::adjacent_find(names.begin(), names.end());
     if (twice == names.end()) return {};
-    return Status::make_invalid("vectors: '", *twice, "' appears twice");
+    return Status::make_invalid("vectors: '", *twice, "' appears twice")
+        .because(base::Reason::duplicate_vector, *twice);
 }
 
 Status finish(PointSelection& selection, const FieldPath& at) {

@@ -117,11 +117,14 @@ Status check_vector_name(std::string_view name, std::string_view field) {
 
 Status check_count(uint64_t count, uint64_t limit, std::string_view field) {
     if (count <= limit) return {};
-    return Status::make_limit(field, ": ", count, " is over the limit of ", limit);
+    return Status::make_limit(field, ": ", count, " is over the limit of ", limit)
+        .because(base::Reason::too_large, count, limit);
 }
 
 Status check_dim(uint64_t dim, std::string_view field) {
-    if (dim == 0) return Status::make_invalid(field, ": must be at least 1");
+    if (dim == 0)
+        return Status::make_invalid(field, ": must be at least 1")
+            .because(base::Reason::empty_vector);
     return check_count(dim, limits::dim_max, field);
 }
 
@@ -136,7 +139,8 @@ Status finish_sparse(SparseData& vector, const FieldPath& at) {
     const size_t count = vector.indices.size();
     if (vector.values.size() != count) {
         return Status::make_invalid(
-            at.say(count, " indices, but ", vector.values.size(), " values"));
+                   at.say(count, " indices, but ", vector.values.size(), " values"))
+            .because(base::Reason::uneven_sparse);
     }
     if (!std::is_sorted(vector.indices.begin(), vector.indices.end())) {
         std::vector<std::pair<uint32_t, float>> pairs(count);
@@ -150,15 +154,21 @@ Status finish_sparse(SparseData& vector, const FieldPath& at) {
     }
     const auto twice = std::adjacent_find(vector.indices.begin(), vector.indices.end());
     if (twice == vector.indices.end()) return {};
-    return Status::make_invalid(FieldPath(at, "indices").say(*twice, " appears twice"));
+    return Status::make_invalid(FieldPath(at, "indices").say(*twice, " appears twice"))
+        .because(base::Reason::duplicate_index);
 }
 
 Status check_range(uint64_t value, uint64_t min, uint64_t max, const FieldPath& at) {
     if (value > max) return check_count(value, max, at);
     if (value >= min) return {};
+    if (max == UINT64_MAX) {
+        return Status::make_invalid(
+                   at.say("expected an integer of at least ", min, ", got ", value))
+            .because(base::Reason::too_small, value, min);
+    }
     return Status::make_invalid(
-        max == UINT64_MAX ? at.say("expected an integer of at least ", min, ", got ", value)
-                          : at.say("expected an integer from ", min, " to ", max, ", got ", value));
+               at.say("expected an integer from ", min, " to ", max, ", got ", value))
+        .because(base::Reason::too_small, value, min, max);
 }
 
 Status check_write_options(const WriteOptions& options) {

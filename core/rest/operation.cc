@@ -13,7 +13,6 @@
 #include "core/rest/parameters.h"
 #include "core/rest/qdrant_rules.h"
 #include "core/rest/qdrant_settings.h"
-#include "core/rest/wording.h"
 
 namespace grape::rest {
 
@@ -78,10 +77,9 @@ HttpReply explain(const Status& status, const Match& match, const Execute& execu
         !match.parts.empty() && match.parts.front().first == "collection_name";
     if (!has_collection) return operation_error(status);
     const std::string& name = match.parts.front().second;
-    if (const std::string_view missing = missing_collection(status);
-        !missing.empty() && missing != name) {
-        return error_reply(404, base::cat("Not found: Collection ", missing, " not found"));
-    }
+    const std::vector<std::string>& missing = status.arguments();
+    if (status.reason() == base::Reason::no_collection && !missing.empty() && missing[0] != name)
+        return error_reply(404, base::cat("Not found: Collection ", missing[0], " not found"));
     if (status.code() == Code::exists && match.route->operation == "create_collection") {
         if (!is_alias(name, execute)) {
             return operation_error(Status::make_exists("Collection `", name, "` already exists!"));

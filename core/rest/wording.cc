@@ -1,195 +1,198 @@
 #include "core/rest/wording.h"
 
-#include <algorithm>
 #include <charconv>
-#include <vector>
 
 namespace grape::rest {
 
-using base::Code;
+using base::cat;
+using base::Reason;
+using base::Status;
 
 namespace {
 
-// In `pattern`, * stands for any text and # for digits. In `text`, $1 is what the first of them
-// matched, and $0 is the whole message.
-struct Translation {
-    Code code;
-    std::string_view pattern;
-    int status;
-    std::string_view text;
+using Found = std::optional<Wording>;
+
+// The parts of an error. Arguments that it does not have are empty.
+struct Facts {
+    const Status& status;
+    std::string field = status.field();
+
+    std::string_view operator[](size_t index) const {
+        return index < status.arguments().size() ? std::string_view(status.arguments()[index]) : "";
+    }
 };
 
-constexpr std::string_view kNoCollection = "*there is no collection '*'";
-
-// The first match counts. tests/unit/core/rest/wording_test.cc has a request for each row, so it
-// fails if a message of Grape changes.
-constexpr Translation kTranslations[] = {
-    {Code::not_found, kNoCollection, 404, "Not found: Collection `$2` doesn't exist!"},
-    {Code::not_found, "*: there is no point *", 404, "Not found: No point with id $2 found"},
-    {Code::invalid, "*' has no vector named '*'; available: *", 400,
-     "Wrong input: Not existing vector name error: $2"},
-    {Code::invalid, "*' has # dimensions, got #", 400,
-     "Wrong input: Vector dimension error: expected dim: $2, got $3"},
-    {Code::invalid, "*query: is required with prefetch", 400,
-     "Bad request: A query is needed to merge the prefetches. Can't have prefetches without "
-     "defining a query."},
-
-    // Values outside of their range
-    {Code::invalid, "limit: expected an integer of at least 1, got 0", 422,
-     "internal.limit: value 0 invalid, must be 1 or larger"},
-    {Code::invalid, "*: expected an integer from # to #, got #", 422,
-     "$1: value $4 invalid, must be from $2 to $3"},
-    {Code::invalid, "*: expected an integer of at least #, got #", 422,
-     "$1: value $3 invalid, must be $2 or larger"},
-    {Code::limit, "*.size: # is over the limit of #", 422,
-     "$1.size: value $2 invalid, must be from 1 to $3"},
-    {Code::invalid, "*slice.index: must be less than *", 422, "$0"},
-    {Code::invalid, "*: a ring *", 422, "$0"},
-    {Code::invalid, "*: positive or negative examples are required", 422, "$0"},
-    {Code::invalid, "*: a condition on a field needs *", 422,
-     "$1: At least one field condition must be specified"},
-    {Code::invalid, "vectors: '*' appears twice", 422,
-     "Dense and sparse vector names must be unique - duplicate found with '$1'"},
-
-    // Vectors of points. Qdrant writes a question mark for the name of a vector.
-    {Code::invalid, "points[#].vector*]: must be at least 1", 422,
-     "points[$1].vector.?.data: all vectors must be non-empty"},
-    {Code::invalid, "points[#].vector*: has 0 dimensions, but *", 422,
-     "points[$1].vector.?.data: all vectors must be non-empty"},
-    {Code::invalid, "points[#].vector*: has # dimensions, but *", 422,
-     "points[$1].vector.?.data: all vectors must have the same dimension, found vector with "
-     "dimension $3"},
-    {Code::invalid, "points[#].vector*: must be at least 1", 422,
-     "points[$1].vector: dense vector must not be empty"},
-    {Code::invalid, "points[#].vector*: # indices, but # values", 422,
-     "points[$1].vector.?.values: Validation error: must be the same length as indices [{}]"},
-    {Code::invalid, "points[#].vector*.indices: # appears twice", 422,
-     "points[$1].vector.?.indices: Validation error: must be unique [{}]"},
-    {Code::invalid, "*: # indices, but # values", 422, "$0"},
-
-    // Strict mode
-    {Code::busy,
-     "read_rate_limit: the request needs # tokens, but strict mode has # left; try again in # s",
-     429,
-     "Rate limiting exceeded: Read rate limit exceeded: Operation requires $1 tokens but only $2.0 "
-     "were available. Retry after $3s"},
-    {Code::busy,
-     "write_rate_limit: the request needs # tokens, but strict mode has # left; try again in # s",
-     429,
-     "Rate limiting exceeded: Write rate limit exceeded: Operation requires $1 tokens but only "
-     "$2.0 were available. Retry after $3s"},
-    {Code::limit, "read_rate_limit: *", 429,
-     "Rate limiting exceeded: Read rate limit exceeded, request larger than rate limiter capacity, "
-     "please try to split your request"},
-    {Code::limit, "write_rate_limit: *", 429,
-     "Rate limiting exceeded: Write rate limit exceeded, request larger than rate limiter "
-     "capacity, please try to split your request"},
-    {Code::limit, "conditions of the filter: # is too large for strict mode (maximum #)", 400,
-     "Bad request: Filter condition limit reached ($1 > $2)"},
-    {Code::limit, "values of a condition: # is too large for strict mode (maximum #)", 400,
-     "Bad request: Condition size limit reached ($1 > $2)"},
-    {Code::limit, "indices of '*': # is too large for strict mode (maximum #)", 400,
-     "Bad request: Sparse vector '$1' has a limit of $3 indices, but $2 were provided!"},
-    {Code::limit, "vectors of '*': # is too large for strict mode (maximum #)", 400,
-     "Bad request: Multivector '$1' has a limit of $3 vectors, but $2 were provided!"},
-    {Code::limit, "points of an *: # is too large for strict mode (maximum #)", 400,
-     "Bad request: Limit exceeded $2 > $3 for \"$1 limit\""},
-    {Code::limit, "*: * is too large for strict mode (maximum *)", 400,
-     "Bad request: Limit exceeded $2 > $3 for \"$1\""},
-    {Code::limit, "max_points_count: *(maximum #)", 400,
-     "Bad request: Max points count limit of $2 reached!"},
-    {Code::limit, "max_collection_*_size_bytes: *(maximum #)", 400,
-     "Bad request: Max $1 storage size limit of $3 bytes reached!"},
-    {Code::limit, "max_payload_index_count: *(maximum #)", 400,
-     "Bad request: Collection already has the maximum number of payload indices ($2). Help: Please "
-     "delete an existing index before creating a new one."},
-    {Code::limit,
-     "group_by: strict mode requires a payload index of '*' that supports this; its geo index does "
-     "not",
-     400,
-     "Bad request: Index of type \"Geo\" found for \"$1\". Help: Create an index supporting "
-     "`match` for this key."},
-    {Code::limit, "group_by: strict mode requires a payload index of '*'*", 400,
-     "Bad request: Index required but not found for \"$1\". Help: Create an index supporting "
-     "`match` for this key."},
-    {Code::limit, "formula: strict mode requires a payload index of '*'*", 400,
-     "Bad request: Index required but not found for \"$1\"$2. Help: Create an index for this key "
-     "or use a different formula expression."},
-    {Code::limit, "*: strict mode requires a payload index of '*'*", 400,
-     "Bad request: Index required but not found for \"$2\"$3. Help: Create an index for this key "
-     "or use a different filter."},
-    {Code::limit, "using: vector '*' has hnsw_config.m 0, so strict mode *", 400,
-     "Bad request: Request is forbidden on '$1' because global vector indexing is disabled "
-     "(hnsw_config.m = 0). Help: Use tenant-specific filter, enable global vector indexing or "
-     "enable strict mode `search_allow_exact` option"},
-    {Code::limit, "params.exact: not allowed in strict mode", 400,
-     "Bad request: Exact search disabled!"},
-};
-
-using Captures = std::vector<std::string_view>;
-
-// Messages contain names from requests. Their length is limited, so that the time to match them is.
-constexpr size_t kMessageBytesMax = 2048;
-
-bool match_text(std::string_view pattern, std::string_view text, Captures& captures) {
-    const size_t literal = std::min(pattern.find_first_of("*#"), pattern.size());
-    if (!text.starts_with(pattern.substr(0, literal))) return false;
-    text.remove_prefix(literal);
-    if (literal == pattern.size()) return text.empty();
-    const bool is_number = pattern[literal] == '#';
-    pattern.remove_prefix(literal + 1);
-    const size_t digits = std::min(text.find_first_not_of("0123456789"), text.size());
-    if (is_number && digits == 0) return false;
-    for (size_t size = is_number ? digits : 0; size <= (is_number ? digits : text.size()); ++size) {
-        captures.push_back(text.substr(0, size));
-        if (match_text(pattern, text.substr(size), captures)) return true;
-        captures.pop_back();
-    }
-    return false;
+Wording out_of_range(const auto&... parts) {
+    return {422, validation_text(cat(parts...))};
 }
 
-// Returns the message and what the wildcards matched, or an empty list.
-Captures match_message(std::string_view pattern, std::string_view message) {
-    Captures captures = {message};
-    if (message.size() > kMessageBytesMax || !match_text(pattern, message, captures)) return {};
-    return captures;
+Wording bad_request(const auto&... parts) {
+    return {400, cat("Bad request: ", parts...)};
 }
 
-std::string fill_in(std::string_view text, const Captures& captures) {
-    std::string out;
-    for (size_t i = 0; i < text.size(); ++i) {
-        out +=
-            text[i] == '$' ? captures.at(static_cast<size_t>(text[++i] - '0')) : text.substr(i, 1);
+Wording word_too_small(const Facts& facts) {
+    if (!facts[2].empty()) {
+        return out_of_range(facts.field, ": value ", facts[0], " invalid, must be from ", facts[1],
+                            " to ", facts[2]);
     }
+    return out_of_range(facts.field == "limit" ? "internal." : "", facts.field, ": value ",
+                        facts[0], " invalid, must be ", facts[1], " or larger");
+}
+
+// Only the vectors in `points` have special texts. Qdrant writes a question mark for their names.
+Found word_vector(const Facts& facts) {
+    constexpr std::string_view kVector = "].vector";
+    const Reason reason = facts.status.reason();
+    const size_t end = facts.field.find(']');
+    if (!facts.field.starts_with("points[") || facts.field.find(kVector) != end) {
+        return reason == Reason::uneven_sparse ? Found(out_of_range(facts.status.message()))
+                                               : Found();
+    }
+    const std::string vector = facts.field.substr(0, end + kVector.size());
+    if (reason == Reason::uneven_sparse) {
+        return out_of_range(vector,
+                            ".?.values: Validation error: must be the same length as indices [{}]");
+    }
+    if (reason == Reason::duplicate_index)
+        return out_of_range(vector, ".?.indices: Validation error: must be unique [{}]");
+    if (reason == Reason::uneven_vectors && facts[0] != "0") {
+        return out_of_range(
+            vector,
+            ".?.data: all vectors must have the same dimension, found vector with dimension ",
+            facts[0]);
+    }
+    return out_of_range(vector, facts.field.ends_with(']')
+                                    ? ".?.data: all vectors must be non-empty"
+                                    : ": dense vector must not be empty");
+}
+
+Wording word_rate_limit(const Facts& facts) {
+    const std::string head =
+        cat("Rate limiting exceeded: ", facts.field.ends_with("read_rate_limit") ? "Read" : "Write",
+            " rate limit exceeded");
+    if (facts[2].empty()) {
+        return {
+            429,
+            cat(head,
+                ", request larger than rate limiter capacity, please try to split your request")};
+    }
+    Wording out{429, cat(head, ": Operation requires ", facts[0], " tokens but only ", facts[1],
+                         ".0 were available. Retry after ", facts[2], "s")};
+    std::from_chars(facts[2].data(), facts[2].data() + facts[2].size(), out.retry_after_s);
     return out;
+}
+
+Wording word_strict_limit(const Facts& facts) {
+    const std::string_view setting = facts[0], subject = facts[1], value = facts[2], max = facts[3];
+    if (setting == "filter_max_conditions")
+        return bad_request("Filter condition limit reached (", value, " > ", max, ")");
+    if (setting == "condition_max_size")
+        return bad_request("Condition size limit reached (", value, " > ", max, ")");
+    if (const bool is_sparse = setting == "max_length"; is_sparse || setting == "max_vectors") {
+        return bad_request(is_sparse ? "Sparse vector '" : "Multivector '", subject,
+                           "' has a limit of ", max, is_sparse ? " indices" : " vectors", ", but ",
+                           value, " were provided!");
+    }
+    return bad_request("Limit exceeded ", value, " > ", max, " for \"", subject,
+                       setting == "upsert_max_batchsize" ? " limit\"" : "\"");
+}
+
+Wording word_strict_quota(const Facts& facts) {
+    if (facts.field.ends_with("max_points_count"))
+        return bad_request("Max points count limit of ", facts[0], " reached!");
+    if (facts.field.ends_with("max_payload_index_count")) {
+        return bad_request("Collection already has the maximum number of payload indices (",
+                           facts[0],
+                           "). Help: Please delete an existing index before creating a new one.");
+    }
+    const bool is_vector = facts.field.ends_with("max_collection_vector_size_bytes");
+    return bad_request("Max ", is_vector ? "vector" : "payload", " storage size limit of ",
+                       facts[0], " bytes reached!");
+}
+
+Wording word_strict_index(const Facts& facts) {
+    const std::string missing = cat("Index required but not found for \"", facts[0], '"');
+    if (facts.field == "group_by") {
+        return bad_request(
+            facts[1] == "geo" ? cat("Index of type \"Geo\" found for \"", facts[0], '"') : missing,
+            ". Help: Create an index supporting `match` for this key.");
+    }
+    return bad_request(
+        missing,
+        facts[1].empty() ? "" : cat(" that supports this; its ", facts[1], " index does not"),
+        ". Help: Create an index for this key or use a different ",
+        facts.field == "formula" ? "formula expression." : "filter.");
+}
+
+Found word_strict(const Facts& facts) {
+    switch (facts.status.reason()) {
+        case Reason::rate_limit:
+            return word_rate_limit(facts);
+        case Reason::strict_limit:
+            return word_strict_limit(facts);
+        case Reason::strict_quota:
+            return word_strict_quota(facts);
+        case Reason::strict_index:
+            return word_strict_index(facts);
+        case Reason::strict_graph:
+            return bad_request("Request is forbidden on '", facts[0],
+                               "' because global vector indexing is disabled (hnsw_config.m = 0). "
+                               "Help: Use tenant-specific filter, enable global vector indexing or "
+                               "enable strict mode `search_allow_exact` option");
+        case Reason::strict_exact:
+            return bad_request("Exact search disabled!");
+        default:
+            return std::nullopt;
+    }
 }
 
 }  // namespace
 
 std::string validation_text(std::string_view text) {
-    return base::cat("Validation error in JSON body: [", text, "]");
+    return cat("Validation error in JSON body: [", text, "]");
 }
 
-std::optional<Wording> find_wording(const base::Status& status) {
-    for (const Translation& row : kTranslations) {
-        if (row.code != status.code()) continue;
-        const Captures captures = match_message(row.pattern, status.message());
-        if (captures.empty()) continue;
-        Wording out{row.status, fill_in(row.text, captures)};
-        if (row.status == 422) out.text = validation_text(out.text);
-        if (row.code == Code::busy) {
-            std::from_chars(captures.back().data(), captures.back().data() + captures.back().size(),
-                            out.retry_after_s);
-        }
-        return out;
+std::optional<Wording> find_wording(const Status& status) {
+    const Facts facts{status};
+    switch (status.reason()) {
+        case Reason::no_collection:
+            return Wording{404, cat("Not found: Collection `", facts[0], "` doesn't exist!")};
+        case Reason::no_point:
+            return Wording{404, cat("Not found: No point with id ", facts[0], " found")};
+        case Reason::no_vector:
+            return Wording{400, cat("Wrong input: Not existing vector name error: ", facts[0])};
+        case Reason::wrong_dimension:
+            if (facts[0].empty()) return std::nullopt;
+            return Wording{400, cat("Wrong input: Vector dimension error: expected dim: ", facts[0],
+                                    ", got ", facts[1])};
+        case Reason::query_required:
+            return bad_request(
+                "A query is needed to merge the prefetches. Can't have prefetches without defining "
+                "a query.");
+        case Reason::too_small:
+            return word_too_small(facts);
+        case Reason::too_large:
+            if (!facts.field.ends_with(".size")) return std::nullopt;
+            return out_of_range(facts.field, ": value ", facts[0], " invalid, must be from 1 to ",
+                                facts[1]);
+        case Reason::invalid_slice:
+        case Reason::invalid_ring:
+        case Reason::examples_required:
+            return out_of_range(status.message());
+        case Reason::check_required:
+            return out_of_range(facts.field, ": At least one field condition must be specified");
+        case Reason::duplicate_vector:
+            return out_of_range(
+                "Dense and sparse vector names must be unique - duplicate found with '", facts[0],
+                "'");
+        case Reason::empty_vector:
+        case Reason::uneven_vectors:
+        case Reason::uneven_sparse:
+        case Reason::duplicate_index:
+            return word_vector(facts);
+        default:
+            return word_strict(facts);
     }
-    return std::nullopt;
-}
-
-std::string_view missing_collection(const base::Status& status) {
-    if (status.code() != Code::not_found) return {};
-    const Captures captures = match_message(kNoCollection, status.message());
-    return captures.empty() ? std::string_view() : captures.back();
 }
 
 }  // namespace grape::rest

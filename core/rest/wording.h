@@ -18,8 +18,6 @@ struct Wording {
 };
 
 std::optional<Wording> find_wording(const base::Status& status);
-// Returns the name of the collection that the error says does not exist, or "".
-std::string_view missing_collection(const base::Status& status);
 // Returns the text of an error with status 422.
 std::string validation_text(std::string_view text);
 

@@ -76,6 +76,7 @@ base::Result<std::string> Catalogue::resolve(const std::string& name) const {
     if (collections.contains(name)) return name;
     if (const auto alias = aliases.find(name); alias != aliases.end()) return alias->second;
     return base::Status::make_not_found("collection_name: there is no collection '", name, "'")
+        .because(base::Reason::no_collection, name)
         .with_detail(base::Detail::collection);
 }
 

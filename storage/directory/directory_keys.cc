@@ -14,7 +14,8 @@ Result<std::shared_ptr<Keyring>> read_keys(const base::Path& directory, const Id
                                            std::string_view user_key) {
     if (identity.is_encrypted) {
         if (!user_key.empty()) return Keyring::open(directory, user_key);
-        return Status::make_key("key: required, because ", directory, " is encrypted");
+        return Status::make_key("key: required, because ", directory, " is encrypted")
+            .because(base::Reason::key_required);
     }
     if (user_key.empty()) return std::shared_ptr<Keyring>();
     return Status::make_key("key: ", directory,

@@ -104,7 +104,8 @@ Result<base::File> open_lock_file(const base::Path& directory) {
         return ::faccessat(path.descriptor(), path.relative(), mode, AT_EACCESS) == 0;
     };
     if (file.ok() || allows(W_OK) || !allows(R_OK)) return file;
-    return Status::make_io(file.status().message(), "; the database can be opened read-only");
+    return Status::make_io(file.status().message(), "; the database can be opened read-only")
+        .because(base::Reason::not_writable);
 }
 
 }  // namespace

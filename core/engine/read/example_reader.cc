@@ -77,6 +77,7 @@ Result<ExampleReader::Plain> ExampleReader::read_point(const payload::PointId& i
     GRAPE_ASSIGN(const std::optional<uint32_t> row, source.shard().find_row(id));
     if (!row) {
         return Status::make_not_found(at.say("there is no point ", id.to_string()))
+            .because(base::Reason::no_point, id.to_string())
             .with_detail(base::Detail::point);
     }
     const index::VectorShape& shape = other_field_.shape;

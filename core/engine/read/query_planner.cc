@@ -232,7 +232,8 @@ Status QueryPlanner::plan_order(const Request& request, const FieldPath& at, que
                         request.limit, query_at,       stage};
     if (std::holds_alternative<std::monostate>(request.query)) {
         if (request.prefetch.empty()) return {};
-        return Status::make_invalid(query_at.say("is required with prefetch"));
+        return Status::make_invalid(query_at.say("is required with prefetch"))
+            .because(base::Reason::query_required);
     }
     if (const auto* order = std::get_if<request::OrderBy>(&request.query)) {
         return plan_field(search, *order);

@@ -242,7 +242,7 @@ Result<reply::QueryBatchReply> query_batch(const snapshot::Services& services, c
     SearchBatch batch(services, view, requests);
     Result<reply::QueryBatchReply> out = batch.run();
     if (out.ok() || !batch.failed()) return out;
-    return out.status().with_context(base::cat("searches[", *batch.failed(), "]"));
+    return out.status().within(base::cat("searches[", *batch.failed(), "]"));
 }
 
 }  // namespace grape::engine::read

@@ -226,9 +226,10 @@ base::Result<uint32_t> Collection::require_vector(std::string_view name,
     for (const storage::VectorRecord& vector : record_.vectors) {
         known += base::cat(known.empty() ? "" : ", ", "'", vector.name, "'");
     }
-    return base::Status::make_invalid(
-        field, ": collection '", record_.name, "' has no vector named '", name,
-        "'; available: ", known.empty() ? std::string("none") : known);
+    return base::Status::make_invalid(field, ": collection '", record_.name,
+                                      "' has no vector named '", name,
+                                      "'; available: ", known.empty() ? std::string("none") : known)
+        .because(base::Reason::no_vector, name);
 }
 
 storage::Placement Collection::side_placement() const {

@@ -100,6 +100,7 @@ base::Result<const CollectionState*> DatabaseState::find(std::string_view name) 
     const CollectionState* found = entry == nullptr ? nullptr : collections.find(entry->collection);
     if (found == nullptr) {
         return base::Status::make_not_found("collection_name: there is no collection '", name, "'")
+            .because(base::Reason::no_collection, name)
             .with_detail(base::Detail::collection);
     }
     return found;

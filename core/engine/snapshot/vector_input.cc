@@ -62,7 +62,8 @@ Status check_vector(const Collection& collection, uint32_t number, std::span<con
     const storage::VectorRecord& record = collection.vector(number);
     if (values.size() != record.size) {
         return Status::make_invalid(path, ": ", describe(collection, record), " has ", record.size,
-                                    " dimensions, got ", values.size());
+                                    " dimensions, got ", values.size())
+            .because(base::Reason::wrong_dimension, record.size, values.size());
     }
     size_t position = 0;
     switch (vector::check(values, record.datatype, record.distance, &position)) {

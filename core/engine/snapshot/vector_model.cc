@@ -14,7 +14,8 @@ Status check_model(const Collection& collection, uint32_t number, const std::str
 
 Status name_model(Status error, const std::string* model) {
     if (model == nullptr) return error;
-    return Status(error.code(), base::cat(error.message(), " (from model '", *model, "')"));
+    return Status(error.code(), base::cat(error.message(), " (from model '", *model, "')"))
+        .with_cause(error.cause());
 }
 
 }  // namespace grape::engine::snapshot

@@ -100,11 +100,13 @@ struct Supports {
 
 Status missing_index(std::string_view purpose, const std::string& key, const FieldSchema* found) {
     if (found == nullptr) {
-        return Status::make_limit(purpose, ": strict mode requires a payload index of '", key, "'");
+        return Status::make_limit(purpose, ": strict mode requires a payload index of '", key, "'")
+            .because(base::Reason::strict_index, key);
     }
     return Status::make_limit(purpose, ": strict mode requires a payload index of '", key,
                               "' that supports this; its ", request::field_kind_name(found->kind),
-                              " index does not");
+                              " index does not")
+        .because(base::Reason::strict_index, key, request::field_kind_name(found->kind));
 }
 
 Status require_for_filter(const snapshot::Collection& collection, const query::Filter& filter,

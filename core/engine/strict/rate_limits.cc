@@ -13,7 +13,8 @@ Status RateLimits::take(const Demand& demand, uint64_t now_us) {
     if (demand.tokens > demand.tokens_per_minute) {
         return Status::make_limit(setting, ": the request needs ", demand.tokens,
                                   " tokens, but strict mode allows ", demand.tokens_per_minute,
-                                  " per minute");
+                                  " per minute")
+            .because(base::Reason::rate_limit, demand.tokens);
     }
     const auto wanted = static_cast<double>(demand.tokens);
     const auto capacity = static_cast<double>(demand.tokens_per_minute);
@@ -42,7 +43,9 @@ Status RateLimits::take(const Demand& demand, uint64_t now_us) {
     const double wait_s = std::ceil((wanted - bucket.tokens) / capacity * 60);
     return Status::make_busy(setting, ": the request needs ", demand.tokens,
                              " tokens, but strict mode has ", static_cast<uint64_t>(bucket.tokens),
-                             " left; try again in ", static_cast<uint64_t>(wait_s), " s");
+                             " left; try again in ", static_cast<uint64_t>(wait_s), " s")
+        .because(base::Reason::rate_limit, demand.tokens, static_cast<uint64_t>(bucket.tokens),
+                 static_cast<uint64_t>(wait_s));
 }
 
 }  // namespace grape::engine::strict

@@ -17,17 +17,22 @@ namespace {
 
 constexpr uint64_t kFilterWriteTokens = 5;  // as in Qdrant
 
+// `name` is for the message. `subject` is what `setting` limits: a member, an operation or a
+// vector.
 template <typename Number>
-Status check_max(std::string_view name, Number value, Number max) {
+Status check_max(std::string_view setting, std::string_view name, Number value, Number max,
+                 std::optional<std::string_view> subject = {}) {
     if (value <= max) return {};
     return Status::make_limit(name, ": ", value, " is too large for strict mode (maximum ", max,
-                              ")");
+                              ")")
+        .because(base::Reason::strict_limit, setting, subject.value_or(name), value, max);
 }
 
 Status check_quota(std::string_view setting, uint64_t used, uint64_t max) {
     if (used < max) return {};
     return Status::make_limit(
-        setting, ": the collection has reached its limit in strict mode (maximum ", max, ")");
+               setting, ": the collection has reached its limit in strict mode (maximum ", max, ")")
+        .because(base::Reason::strict_quota, max);
 }
 
 // If the collection has fields with `is_tenant`, `must` has to select values of one of them.
@@ -46,8 +51,9 @@ Status require_tenant(const snapshot::Collection& collection, const query::Filte
     }
     if (tenant == nullptr) return {};
     return Status::make_limit(
-        "filter.must: strict mode requires a match of a tenant field such as '", *tenant,
-        "' (require_tenant_filter)");
+               "filter.must: strict mode requires a match of a tenant field such as '", *tenant,
+               "' (require_tenant_filter)")
+        .because(base::Reason::strict_tenant);
 }
 
 // Checks the parts of one request that concern one collection, and counts their tokens.
@@ -61,7 +67,7 @@ class CollectionCheck {
 
     Status check(const request::GetPoints& r) {
         read_tokens_ += r.ids.size();
-        return check_max<uint64_t>("limit", r.ids.size(), mode_.max_query_limit);
+        return check_max<uint64_t>("max_query_limit", "limit", r.ids.size(), mode_.max_query_limit);
     }
     Status check(const request::ScrollPoints& r) { return check_read(r.filter, r.limit); }
     Status check(const request::CountPoints& r) { return check_read(r.filter, 0); }
@@ -74,13 +80,14 @@ class CollectionCheck {
         return check_read(r.filter, r.sample * r.limit);
     }
     Status check(const request::QueryPoints& r) {
-        GRAPE_TRY(check_max("search batch size", ++searches_,
+        GRAPE_TRY(check_max("search_max_batchsize", "search batch size", ++searches_,
                             std::max<uint64_t>(mode_.search_max_batchsize, 1)));
         return check_search(r, false);
     }
     Status check(const request::ExplainQuery& r) { return check_search(r, false); }
     Status check(const request::QueryGroups& r) {
-        GRAPE_TRY(check_max("limit", r.search.limit * r.group_size, mode_.max_query_limit));
+        GRAPE_TRY(check_max("max_query_limit", "limit", r.search.limit * r.group_size,
+                            mode_.max_query_limit));
         GRAPE_TRY(check_key(r.group_by, "group_by"));
         return check_search(r.search, false);
     }
@@ -88,11 +95,11 @@ class CollectionCheck {
     Status check(const request::UpsertPoints& r) {
         GRAPE_TRY(check_quotas({.points = true, .vectors = true, .payloads = true}));
         added_points_ += r.points.size();
-        return check_points("points of an upsert", r.points, r.update_filter);
+        return check_points("upsert", r.points, r.update_filter);
     }
     Status check(const request::UpdateVectors& r) {
         GRAPE_TRY(check_quotas({.vectors = true}));
-        return check_points("points of an update", r.points, r.update_filter);
+        return check_points("update", r.points, r.update_filter);
     }
     // The other writes of points.
     template <typename Write>
@@ -136,7 +143,7 @@ class CollectionCheck {
     Status check_search(const Search& search, bool has_tenant);
     Status check_params(const request::SearchParams& params) const;
     Status check_graph(const std::string& vector, bool has_tenant) const;
-    Status check_points(std::string_view size_name, const std::vector<request::PointInput>& points,
+    Status check_points(std::string_view operation, const std::vector<request::PointInput>& points,
                         const request::FilterPtr& filter);
     Status check_quotas(Growing growing);
 
@@ -155,14 +162,16 @@ Status CollectionCheck::check_filter(const request::FilterPtr& filter,
                                      bool allows_unindexed) const {
     if (filter == nullptr) return {};
     const FilterSize size = size_of(*filter);
-    GRAPE_TRY(check_max("conditions of the filter", size.conditions, mode_.filter_max_conditions));
-    GRAPE_TRY(check_max("values of a condition", size.values_max, mode_.condition_max_size));
+    GRAPE_TRY(check_max("filter_max_conditions", "conditions of the filter", size.conditions,
+                        mode_.filter_max_conditions));
+    GRAPE_TRY(check_max("condition_max_size", "values of a condition", size.values_max,
+                        mode_.condition_max_size));
     return allows_unindexed ? Status() : require_indexes(collection_, *filter);
 }
 
 Status CollectionCheck::check_read(const request::FilterPtr& filter, uint64_t limit) {
     read_tokens_ += 1 + (filter == nullptr ? 0 : size_of(*filter).conditions);
-    GRAPE_TRY(check_max("limit", limit, mode_.max_query_limit));
+    GRAPE_TRY(check_max("max_query_limit", "limit", limit, mode_.max_query_limit));
     return check_filter(filter, mode_.unindexed_filtering_retrieve);
 }
 
@@ -190,14 +199,16 @@ Status CollectionCheck::check_search(const Search& search, bool has_tenant) {
 
 Status CollectionCheck::check_params(const request::SearchParams& params) const {
     if (params.exact && !mode_.search_allow_exact) {
-        return Status::make_limit("params.exact: not allowed in strict mode");
+        return Status::make_limit("params.exact: not allowed in strict mode")
+            .because(base::Reason::strict_exact);
     }
-    GRAPE_TRY(check_max<uint64_t>("hnsw_ef", params.hnsw_ef.value_or(0), mode_.search_max_hnsw_ef));
+    GRAPE_TRY(check_max<uint64_t>("search_max_hnsw_ef", "hnsw_ef", params.hnsw_ef.value_or(0),
+                                  mode_.search_max_hnsw_ef));
     if (params.quantization && params.quantization->oversampling) {
         // The request has a float, which can be greater than the same number as a double.
         const double max = std::clamp(mode_.search_max_oversampling, 0.0, 1e30);
-        GRAPE_TRY(
-            check_max("oversampling", *params.quantization->oversampling, static_cast<float>(max)));
+        GRAPE_TRY(check_max("search_max_oversampling", "oversampling",
+                            *params.quantization->oversampling, static_cast<float>(max)));
     }
     return check_filter(params.idf, mode_.unindexed_filtering_retrieve);
 }
@@ -210,7 +221,8 @@ Status CollectionCheck::check_graph(const std::string& vector, bool has_tenant) 
     if (scope == Scope::all_points || (scope == Scope::tenants && has_tenant)) return {};
     return Status::make_limit("using: vector '", vector,
                               "' has hnsw_config.m 0, so strict mode requires ",
-                              "payload_m and a filter on a field with is_tenant");
+                              "payload_m and a filter on a field with is_tenant")
+        .because(base::Reason::strict_graph, vector);
 }
 
 Status check_vector_size(const request::NamedVector& vector, const StrictMode& mode) {
@@ -223,16 +235,18 @@ Status check_vector_size(const request::NamedVector& vector, const StrictMode& m
                           : dense != nullptr ? dense->vectors
                                              : 0;
     return check_max(
+        sparse != nullptr ? "max_length" : "max_vectors",
         base::cat(sparse != nullptr ? "indices" : "vectors", " of '", vector.name, "'"), size,
-        limit->second);
+        limit->second, vector.name);
 }
 
-Status CollectionCheck::check_points(std::string_view size_name,
+Status CollectionCheck::check_points(std::string_view operation,
                                      const std::vector<request::PointInput>& points,
                                      const request::FilterPtr& filter) {
     write_tokens_ +=
         std::max<uint64_t>(points.size(), 1) + (filter == nullptr ? 0 : kFilterWriteTokens);
-    GRAPE_TRY(check_max<uint64_t>(size_name, points.size(), mode_.upsert_max_batchsize));
+    GRAPE_TRY(check_max<uint64_t>("upsert_max_batchsize", base::cat("points of an ", operation),
+                                  points.size(), mode_.upsert_max_batchsize, operation));
     for (const request::PointInput& point : points) {
         added_payload_bytes_ += point.payload.size();
         for (const request::NamedVector& each : point.vectors) {
@@ -278,7 +292,7 @@ Status CollectionCheck::check(const request::CreateFieldIndex& r) {
 }
 
 Status CollectionCheck::finish(uint64_t timeout_s, RateLimits& rates) const {
-    GRAPE_TRY(check_max("timeout", timeout_s, mode_.max_timeout));
+    GRAPE_TRY(check_max("max_timeout", "timeout", timeout_s, mode_.max_timeout));
     if (adds_data_) GRAPE_TRY(check_machine_usage(services_, mode_));
     const bool is_write = write_tokens_ != 0;
     const uint64_t rate = is_write ? mode_.write_rate_limit : mode_.read_rate_limit;

@@ -14,7 +14,7 @@ Status keep_models(commit::StagedShard& shard, const std::vector<request::PointI
             if (model == nullptr) continue;
             const uint32_t number = *shard.collection->find_vector(each.name);
             const Status same = snapshot::check_model(*shard.collection, number, model);
-            if (!same.ok()) return same.with_context(base::cat(path, "points[", i, "].vector"));
+            if (!same.ok()) return same.within(base::cat(path, "points[", i, "].vector"));
             if (!shard.collection->vector(number).model.empty()) continue;
             storage::CollectionRecord record = shard.collection->record();
             record.vectors[number].model = *model;

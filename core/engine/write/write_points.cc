@@ -168,6 +168,7 @@ Status PointWriter::update_vectors(const request::UpdateVectors& operation) {
         if (!row) {
             return Status::make_not_found(point_path(path_, i), ".id: there is no point ",
                                           point.id.to_string())
+                .because(base::Reason::no_point, point.id.to_string())
                 .with_detail(base::Detail::point);
         }
         GRAPE_TRY(check_version(shard_, row, point.id, point.if_version, point_path(path_, i)));
@@ -204,6 +205,7 @@ Result<std::vector<uint32_t>> PointWriter::rows_of(const request::PointSelection
         } else if (must_exist) {
             return Status::make_not_found(path, ": there is no point ",
                                           selection.ids[i].to_string())
+                .because(base::Reason::no_point, selection.ids[i].to_string())
                 .with_detail(base::Detail::point);
         }
     }

@@ -58,13 +58,15 @@ payload::UuidBytes uuid_bytes(const fb::Uuid& uuid) {
 }
 
 Result<PointId> read_id(const fb::PointId* id, const FieldPath& at, Context& context) {
-    if (id == nullptr) return Status::make_invalid(at.say("is required"));
+    if (id == nullptr)
+        return Status::make_invalid(at.say("is required")).because(base::Reason::required);
     switch (id->kind()) {
         case fb::IdKind::NUMBER:
             return PointId::number(id->number());
         case fb::IdKind::UUID:
             if (id->uuid() != nullptr) return PointId::uuid(uuid_bytes(*id->uuid()));
-            return Status::make_invalid(FieldPath(at, "uuid").say("is required"));
+            return Status::make_invalid(FieldPath(at, "uuid").say("is required"))
+                .because(base::Reason::required);
         case fb::IdKind::TEXT: {
             const std::string_view text = FlatField::text_of(id->text());
             GRAPE_TRY(take_text(context, text, at));
@@ -133,7 +135,7 @@ Result<base::JsonValue> read_tree(const FlatField& value, const Place& place) {
     GRAPE_TRY(check_count(value.text().size(), limits::json_request_bytes_max, place.at));
     GRAPE_TRY(take_text(place.context, value.text(), place.at));
     auto tree = base::parse_json(value.text());
-    return tree.ok() ? std::move(tree) : tree.status().with_context(place.at.text());
+    return tree.ok() ? std::move(tree) : tree.status().within(place.at.text());
 }
 
 Status check_aligned(const flatbuffers::Vector<uint64_t>& list, const FieldPath& at) {

@@ -52,7 +52,8 @@ Status read_vector(const fb::DenseVector* in, const Place& place, VectorData& ou
 }
 
 Status read_vector(const fb::SparseVector* in, const Place& place, SparseData& out) {
-    if (in == nullptr) return Status::make_invalid(place.at.say("is required"));
+    if (in == nullptr)
+        return Status::make_invalid(place.at.say("is required")).because(base::Reason::required);
     if (in->indices() != nullptr) {
         GRAPE_TRY(check_count(in->indices()->size(), limits::sparse_elements_max,
                               FieldPath(place.at, "indices")));
@@ -73,9 +74,12 @@ Status read_vector(const fb::SparseVector* in, const Place& place, SparseData& o
 }
 
 Status read_vector(const fb::Document* in, const Place& place, Document& out) {
-    if (in == nullptr) return Status::make_invalid(place.at.say("is required"));
+    if (in == nullptr)
+        return Status::make_invalid(place.at.say("is required")).because(base::Reason::required);
     const std::string_view model = FlatField::text_of(in->model());
-    if (model.empty()) return Status::make_invalid(FieldPath(place.at, "model").say("is required"));
+    if (model.empty())
+        return Status::make_invalid(FieldPath(place.at, "model").say("is required"))
+            .because(base::Reason::required);
     const std::string_view text = FlatField::text_of(in->text());
     GRAPE_TRY(take_text(place.context, text, place.at));
     GRAPE_TRY(take_text(place.context, model, place.at));
@@ -87,7 +91,7 @@ Status read_vector(const fb::Document* in, const Place& place, Document& out) {
     const FieldPath here(place.at, "options");
     GRAPE_TRY(take_text(place.context, options, here));
     auto tree = base::parse_json(options);
-    if (!tree.ok()) return tree.status().with_context(here.text());
+    if (!tree.ok()) return tree.status().within(here.text());
     out.options = std::move(tree).value();
     return out.options.is(base::JsonKind::object) ? Status()
                                                   : Status::make_invalid(here.say("not an object"));

@@ -70,8 +70,9 @@ Status unknown_member(std::string_view name, const FieldPath& at, const MessageT
     });
     for (const std::string_view each : words_of(type.ignored)) add(each);
     return Status::make_invalid(
-        at.say("unknown member ", quoted(name),
-               known.empty() ? "; no members are allowed" : "; allowed: ", known));
+               at.say("unknown member ", quoted(name),
+                      known.empty() ? "; no members are allowed" : "; allowed: ", known))
+        .because(base::Reason::unknown_member);
 }
 
 Status check_members(const JsonValue& object, const FieldPath& at, const MessageType& type,
@@ -122,7 +123,7 @@ Status read_field(const JsonValue& object, const FieldPath& at, const Field& fie
     const FieldPath here(at, name);
     if (value != nullptr) return field.from_json(*value, {here, context, field.rules}, message);
     if (inherit_collection(field, context, message) || !field.rules.mandatory) return {};
-    return Status::make_invalid(here.say("is required"));
+    return Status::make_invalid(here.say("is required")).because(base::Reason::required);
 }
 
 Status read_fields(const JsonValue& object, const FieldPath& at, const MessageType& type,
@@ -172,7 +173,8 @@ Status read_alternative(const JsonValue& value, const Place& place,
                             each.emplace(variant));
     }
     return Status::make_invalid(
-        place.at.say("unknown member ", quoted(name), "; allowed: ", names_of(alternatives)));
+               place.at.say("unknown member ", quoted(name), "; allowed: ", names_of(alternatives)))
+        .because(base::Reason::unknown_member);
 }
 
 Status for_each_item(const JsonValue& array, const Place& place, const ReadItem& read) {

@@ -84,7 +84,8 @@ Status read_kind(const Json& value, const Place& place, Recommend& out) {
     }
     if (!out.positive.empty()) return {};
     if (out.negative.empty()) {
-        return Status::make_invalid(place.at.say("positive or negative examples are required"));
+        return Status::make_invalid(place.at.say("positive or negative examples are required"))
+            .because(base::Reason::examples_required);
     }
     if (out.strategy != Recommend::Strategy::average_vector) return {};
     return Status::make_invalid(FieldPath(place.at, "positive")

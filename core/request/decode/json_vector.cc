@@ -78,7 +78,8 @@ Result<VectorData> read_multi(const Json& value, const FieldPath& at) {
         GRAPE_TRY(expect_kind(items[i], JsonKind::array, here));
         if (items[i].items().size() != dim) {
             return Status::make_invalid(here.say("has ", items[i].items().size(),
-                                                 " dimensions, but the first vector has ", dim));
+                                                 " dimensions, but the first vector has ", dim))
+                .because(base::Reason::uneven_vectors, items[i].items().size());
         }
         GRAPE_TRY(append_numbers(items[i], here, values));
     }

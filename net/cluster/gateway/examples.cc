@@ -31,6 +31,7 @@ Status replace_ids(const Sharded& source, const std::string& vector, bool is_own
         const std::string id = get.ids[i].to_string();
         if (i == found.points.size() || found.points[i].id != get.ids[i])
             return Status::make_not_found("query: there is no point ", id)
+                .because(base::Reason::no_point, id)
                 .with_detail(Detail::point);
         std::optional<std::vector<reply::ReplyVector>>& vectors = found.points[i].vectors;
         if (!vectors || vectors->empty()) {

@@ -57,7 +57,7 @@ Body query_batch(const Context& context, request::QueryBatch batch) {
         const request::QueryPoints& each = batch.searches[index];
         const bool is_checked = shards.ok() && each.collection == batch.collection;
         Result<reply::QueryReply> reply = query_points(context, each, is_checked);
-        if (!reply.ok()) return reply.status().with_context(base::cat("searches[", index, "]"));
+        if (!reply.ok()) return reply.status().within(base::cat("searches[", index, "]"));
         uint64_t bytes = 0;
         for (const reply::ScoredPoint& hit : reply->points) bytes += ReplySize::bytes_of(hit.point);
         GRAPE_TRY(sum.add(bytes));

@@ -104,10 +104,9 @@ class Import {
             session_.request(request, batch.blobs);
         } catch (const support::Failure& failure) {
             const size_t body_offset = request.size() - batch.body.size() - 2;
-            throw support::Failure(
-                failure.code(),
-                transfer::placed_message(source_, batch, body_offset, failure.message()),
-                failure.status());
+            throw support::Failure(failure.code(),
+                                   transfer::placed_message(source_, batch, body_offset, failure),
+                                   failure.status());
         }
         points_ += batch.count;
         ++requests_;

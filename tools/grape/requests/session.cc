@@ -33,7 +33,7 @@ Database open(const syntax::Arguments& arguments, Access access) {
     if (error.status == GRAPE_E_NOT_FOUND && access == Access::write) {
         error.message += "; `grape create` and `grape import --create` create a database";
     }
-    if (access == Access::read && error.message.ends_with("can be opened read-only")) {
+    if (access == Access::read && error.reason == "not_writable") {
         error.message += " with --read-only";
     }
     throw failure_of(error);
@@ -42,10 +42,9 @@ Database open(const syntax::Arguments& arguments, Access access) {
 }  // namespace
 
 support::Failure failure_of(const Error& error) {
-    const bool lacks_key =
-        error.status == GRAPE_E_KEY && error.message.starts_with("key: required");
-    return support::Failure(support::exit_of(error.status),
-                            error.message + (lacks_key ? "; set GRAPE_KEY" : ""), error.status);
+    const char* const advice = error.reason == "key_required" ? "; set GRAPE_KEY" : "";
+    return support::Failure(support::exit_of(error.status), error.message + advice, error.status)
+        .with_cause(error.reason, error.field);
 }
 
 // An empty variable is probably a mistake, and must not create a database without encryption.
@@ -88,9 +87,8 @@ void Session::run(std::string_view json, const std::function<void()>& meanwhile)
 }
 
 support::Failure Session::request_failure(const Error& error, const std::string& collection) {
-    constexpr std::string_view kMember = "collection_name: ";
-    if (collection.empty() || !error.message.starts_with(kMember)) return failure_of(error);
-    std::string message = error.message.substr(kMember.size());
+    if (collection.empty() || error.field != "collection_name") return failure_of(error);
+    std::string message = error.message.substr(error.field.size() + 2);
     if (error.status == GRAPE_E_NOT_FOUND) {
         message += support::did_you_mean(collection, collection_names());
     } else {

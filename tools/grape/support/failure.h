@@ -50,6 +50,14 @@ class Failure : public std::exception {
     grape_status status() const { return status_; }  // GRAPE_OK: not from the library
     const std::string& message() const { return message_; }
     const char* what() const noexcept override { return message_.c_str(); }
+    // The reason and the field of an error of the library; empty for other errors.
+    const std::string& reason() const { return reason_; }
+    const std::string& field() const { return field_; }
+    Failure with_cause(std::string reason, std::string field) && {
+        reason_ = std::move(reason);
+        field_ = std::move(field);
+        return std::move(*this);
+    }
 
     // Number of points imported before the error, if the command was an import.
     const std::optional<uint64_t>& points() const { return points_; }
@@ -61,7 +69,7 @@ class Failure : public std::exception {
   private:
     Exit code_;
     grape_status status_;
-    std::string message_;
+    std::string message_, reason_, field_;
     std::optional<uint64_t> points_;
 };
 

@@ -59,11 +59,11 @@ input::CsvOptions csv_options(const syntax::Arguments& arguments) {
 }
 
 std::string placed_message(const PointSource& source, const PointBatch& batch, size_t body_offset,
-                           const std::string& message) {
-    if (message.starts_with("JSON: byte ")) {
+                           const support::Failure& failure) {
+    const std::string& message = failure.message();
+    if (failure.reason() == "invalid_json" && failure.field().empty())
         return placed_byte(source, batch, body_offset, message);
-    }
-    const size_t open = message.find('[');
+    const size_t open = failure.field().find('[');
     if (open == std::string::npos) return message;
     const std::string_view field = std::string_view(message).substr(0, open);
     if (field != "points" && field != "batch.ids" && field != "batch.payloads") return message;

@@ -13,6 +13,7 @@
 #include "tools/grape/input/object_reader.h"
 #include "tools/grape/input/vector_file.h"
 #include "tools/grape/requests/vector_params.h"
+#include "tools/grape/support/failure.h"
 #include "tools/grape/syntax/arguments.h"
 
 namespace grape::cli::transfer {
@@ -75,7 +76,7 @@ std::unique_ptr<PointSource> make_line_source(std::unique_ptr<input::ObjectReade
 // Adds the position in the file to an error message of the library about `batch`. `body_offset` is
 // the offset of the batch's body in the request, for messages that contain a byte offset.
 std::string placed_message(const PointSource& source, const PointBatch& batch, size_t body_offset,
-                           const std::string& message);
+                           const support::Failure& failure);
 
 // A batch ends when its text exceeds this size, far below the limit for a request (256 MiB).
 inline constexpr size_t kBatchBytesMax = 32u << 20;
