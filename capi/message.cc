@@ -10,7 +10,6 @@
 #include "core/base/limits.h"
 #include "core/reply/reply_flat.h"
 #include "core/reply/reply_json.h"
-#include "core/request/decode/message_fields.h"
 #include "core/request/decode/request_json.h"
 #include "core/request/validate.h"
 
@@ -87,7 +86,7 @@ Status decode(const Message& message, MessageLife life, Decoded& out) {
 }
 
 bool writes(const request::Request& request) {
-    return request::decode::alternatives_of<request::RequestBody>()[request.body.index()].writes;
+    return has_write_options(request::kind_of(request.body));
 }
 
 Status encode_or_say_done(const reply::Reply& reply, uint32_t encoding, grape_buffer* out) {

@@ -104,7 +104,8 @@ type CreateCollection struct {
 	Metadata any
 	// The sparse vectors that each point can have.
 	SparseVectors map[string]SparseVectorParams
-	// Stored and returned for programs that expect it; only strict mode uses it.
+	// Stored and returned for programs that expect it; only m and payload_m have an effect, in
+	// strict mode and for multi-vectors.
 	HnswConfig any
 	// Only indexing_threshold has an effect: a graph is built when the vectors reach this size in
 	// KiB (at least 64 vectors) or number 10,000. With 0, only optimize builds graphs.
@@ -719,7 +720,7 @@ type QueryPoints struct {
 	Query Query
 	// Name of the vectors to search, or the payload field to rank. Default: the unnamed vector.
 	Using string
-	// Maximum number of points. Default: 10.
+	// Maximum number of points, or of groups. Default: 10.
 	Limit int
 	// Number of points to skip.
 	Offset int
@@ -951,7 +952,7 @@ type QueryGroups struct {
 	Query Query
 	// Name of the vectors to search, or the payload field to rank. Default: the unnamed vector.
 	Using string
-	// Maximum number of points. Default: 10.
+	// Maximum number of points, or of groups. Default: 10.
 	Limit int
 	// Number of points to skip.
 	Offset int

@@ -136,7 +136,9 @@ Result<JsonParts> split_json(std::string_view text);
 // U+FFFD.
 class JsonWriter {
   public:
-    explicit JsonWriter(std::string& out) : out_(out) {}
+    explicit JsonWriter(std::string& out) : out_(&out) {}
+    // Builds the tree that parse_json() would make of the text. Keys must be distinct.
+    explicit JsonWriter(JsonValue& out) : open_{&out} {}
     JsonWriter& begin_object();
     JsonWriter& end_object();
     JsonWriter& begin_array();
@@ -150,13 +152,18 @@ class JsonWriter {
     JsonWriter& value(float value);  // in the shortest form for a float
     JsonWriter& value(std::string_view value);
     JsonWriter& value(const char* value) { return this->value(std::string_view(value)); }
-    // Appends `json`, which must be valid JSON.
+    // Appends `json`, which must be valid JSON. Not for trees.
     JsonWriter& raw(std::string_view json);
     JsonWriter& value(const JsonValue& tree);
 
   private:
     void separate();
-    std::string& out_;
+    JsonWriter& open(char bracket);
+    JsonWriter& close(char bracket);
+    JsonWriter& add(JsonValue value);
+
+    std::string* out_ = nullptr;    // null for a tree
+    std::vector<JsonValue*> open_;  // the root of a tree, then its open arrays and objects
     bool needs_comma_ = false;
 };
 

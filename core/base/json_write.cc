@@ -57,70 +57,98 @@ void append_string(std::string& out, std::string_view text) {
     out.push_back('"');
 }
 
+std::string sound_copy(std::string_view text) {
+    if (is_utf8(text)) return std::string(text);
+    std::string out;
+    for (const char c : text)
+        static_cast<unsigned char>(c) < 0x80 ? out += c : out += "\xEF\xBF\xBD";
+    return out;
+}
+
 }  // namespace
 
 void JsonWriter::separate() {
-    if (needs_comma_) out_.push_back(',');
+    if (needs_comma_) out_->push_back(',');
     needs_comma_ = true;
+}
+
+JsonWriter& JsonWriter::add(JsonValue value) {
+    JsonValue& parent = *open_.back();
+    JsonValue& place = open_.size() == 1            ? parent
+                       : parent.is(JsonKind::array) ? parent.items().emplace_back()
+                                                    : parent.members().back().second;
+    place = std::move(value);
+    if (place.is(JsonKind::array) || place.is(JsonKind::object)) open_.push_back(&place);
+    return *this;
+}
+
+JsonWriter& JsonWriter::open(char bracket) {
+    if (out_ == nullptr)
+        return add(bracket == '[' ? JsonValue::make_array() : JsonValue::make_object());
+    separate();
+    out_->push_back(bracket);
+    needs_comma_ = false;
+    return *this;
+}
+
+JsonWriter& JsonWriter::close(char bracket) {
+    out_ == nullptr ? open_.pop_back() : out_->push_back(bracket);
+    needs_comma_ = true;
+    return *this;
 }
 
 JsonWriter& JsonWriter::begin_object() {
-    separate();
-    out_.push_back('{');
-    needs_comma_ = false;
-    return *this;
+    return open('{');
 }
 
 JsonWriter& JsonWriter::end_object() {
-    out_.push_back('}');
-    needs_comma_ = true;
-    return *this;
+    return close('}');
 }
 
 JsonWriter& JsonWriter::begin_array() {
-    separate();
-    out_.push_back('[');
-    needs_comma_ = false;
-    return *this;
+    return open('[');
 }
 
 JsonWriter& JsonWriter::end_array() {
-    out_.push_back(']');
-    needs_comma_ = true;
-    return *this;
+    return close(']');
 }
 
 JsonWriter& JsonWriter::key(std::string_view name) {
+    if (out_ == nullptr) {
+        open_.back()->members().emplace_back(name, JsonValue());
+        return *this;
+    }
     separate();
-    append_string(out_, name);
-    out_.push_back(':');
+    append_string(*out_, name);
+    out_->push_back(':');
     needs_comma_ = false;
     return *this;
 }
 
 JsonWriter& JsonWriter::null() {
-    return raw("null");
+    return out_ == nullptr ? add({}) : raw("null");
 }
 
 JsonWriter& JsonWriter::value(bool value) {
-    return raw(value ? "true" : "false");
+    return out_ == nullptr ? add(JsonValue::of(value)) : raw(value ? "true" : "false");
 }
 
 JsonWriter& JsonWriter::value(int64_t value) {
     std::array<char, kNumberBytesMax> buffer;
-    return raw(print(buffer, value));
+    return out_ == nullptr ? add(JsonValue::of_integer(value)) : raw(print(buffer, value));
 }
 
 JsonWriter& JsonWriter::value(uint64_t value) {
     std::array<char, kNumberBytesMax> buffer;
-    return raw(print(buffer, value));
+    return out_ == nullptr ? add(JsonValue::of_unsigned(value)) : raw(print(buffer, value));
 }
 
 JsonWriter& JsonWriter::value(double value) {
     if (!std::isfinite(value)) return null();
+    if (out_ == nullptr) return add(JsonValue::of_real(value));
     std::array<char, kNumberBytesMax> buffer;
     separate();
-    append_number(out_, print(buffer, value));
+    append_number(*out_, print(buffer, value));
     return *this;
 }
 
@@ -134,20 +162,23 @@ JsonWriter& JsonWriter::value(float value) {
     double read = 0;
     std::from_chars(digits.data(), digits.data() + digits.size(), read);
     if (static_cast<float>(read) != value) return this->value(static_cast<double>(value));
+    if (out_ == nullptr) return add(JsonValue::of_real(read));
     separate();
-    append_number(out_, digits);
+    append_number(*out_, digits);
     return *this;
 }
 
 JsonWriter& JsonWriter::value(std::string_view value) {
+    if (out_ == nullptr) return add(JsonValue::of_string(sound_copy(value)));
     separate();
-    append_string(out_, value);
+    append_string(*out_, value);
     return *this;
 }
 
 JsonWriter& JsonWriter::raw(std::string_view json) {
+    GRAPE_DCHECK(out_ != nullptr);
     separate();
-    out_.append(json);
+    out_->append(json);
     return *this;
 }
 

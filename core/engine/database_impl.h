@@ -28,11 +28,7 @@ namespace salvage {
 class Salvage;
 }
 
-// Whether the request begins, uses or ends a transaction.
-bool is_transaction_request(const request::Request& request);
 CallKind call_kind(const request::Request& request);
-// Whether the request begins or ends a transaction, or sets a savepoint.
-bool controls_transaction(const request::RequestBody& body);
 // The point write in a request that consists of exactly one; none for other requests, such as
 // batches.
 std::optional<write::OperationRef> single_operation(const request::RequestBody& body);
@@ -86,9 +82,8 @@ class DatabaseImpl {
     base::Result<reply::ReplyBody> dispatch(const request::Request& request, index::StopToken stop);
     base::Result<reply::ReplyBody> read(const snapshot::Snapshot& snapshot,
                                         const request::RequestBody& body, index::StopToken stop);
-    base::Result<reply::ReplyBody> try_read(const snapshot::Snapshot& snapshot,
-                                            const request::RequestBody& body,
-                                            index::StopToken stop);
+    base::Result<reply::ReplyBody> read_current(const request::RequestBody& body,
+                                                index::StopToken stop);
     base::Result<reply::ReplyBody> transact(const request::Request& request, index::StopToken stop);
     base::Result<reply::ReplyBody> read_in(transaction::Transaction& transaction,
                                            const request::RequestBody& body, index::StopToken stop);
@@ -116,7 +111,11 @@ class DatabaseImpl {
                     const reply::ReplyBody& reply);
     base::Status cover_index(const std::string& collection);
     base::Status delete_expired(const request::DeletePoints& points, const std::string& ttl_field);
-    base::Result<reply::ReplyBody> maintain(const request::RequestBody& body);
+    base::Status maintain(request::PauseBackground);
+    base::Status maintain(request::ResumeBackground);
+    base::Status maintain(request::Flush);
+    base::Status maintain(const request::Optimize& request) { return optimize(request.collection); }
+    base::Status maintain(request::EraseDeleted) { return erase_deleted(); }
     // `points`: the memory for changed points; absent for catalogue changes.
     base::Result<reply::WriteReply> commit(commit::Change& change,
                                            const request::WriteOptions& options,

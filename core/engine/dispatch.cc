@@ -21,11 +21,16 @@ using base::Status;
 
 namespace {
 
+using request::Kind;
+
 template <typename T>
 Result<reply::ReplyBody> wrap(Result<T> result) {
     if (!result.ok()) return result.status();
     return reply::ReplyBody(std::move(result).value());
 }
+
+template <typename Body, typename... Types>
+constexpr bool kIsOneOf = (std::is_same_v<Body, Types> || ...);
 
 // Visits the filter of a request, and those of its prefetches.
 template <typename Read, typename Visit>
@@ -36,30 +41,59 @@ void visit_filters(const Read& request, const Visit& visit) {
     }
 }
 
-bool is_catalogue(const request::RequestBody& body) {
-    return std::holds_alternative<request::CreateCollection>(body) ||
-           std::holds_alternative<request::UpdateCollection>(body) ||
-           std::holds_alternative<request::DeleteCollection>(body) ||
-           std::holds_alternative<request::UpdateAliases>(body);
-}
+// Runs the reads: one function for each.
+struct Reader {
+    const snapshot::Services& services;
+    const snapshot::Snapshot& snapshot;
+    const read::ReadView view;
+    maintenance::Background& background;
+    const maintenance::GraphCounts& graphs;
+    const maintenance::GarbageCollector& garbage_collector;
+    const commit::CommitQueue& commit_queue;
 
-bool is_field_index(const request::RequestBody& body) {
-    return std::holds_alternative<request::CreateFieldIndex>(body) ||
-           std::holds_alternative<request::DeleteFieldIndex>(body);
-}
+    auto run(const request::GetPoints& r) const { return read::get_points(services, view, r); }
+    auto run(const request::ScrollPoints& r) const {
+        return r.order_by ? read::scroll_in_order(services, view, r)
+                          : read::scroll_points(services, view, r);
+    }
+    auto run(const request::CountPoints& r) const { return read::count_points(services, view, r); }
+    auto run(const request::ExplainQuery& r) const {
+        return read::explain_query(services, view, r);
+    }
+    auto run(const request::FacetPoints& r) const { return read::facet_points(services, view, r); }
+    auto run(const request::QueryPoints& r) const { return read::query_points(services, view, r); }
+    auto run(const request::QueryBatch& r) const {
+        return read::query_batch(services, view, r.searches);
+    }
+    auto run(const request::QueryGroups& r) const { return read::query_groups(services, view, r); }
+    auto run(const request::SearchMatrix& r) const {
+        return read::search_matrix(services, view, r);
+    }
+    auto run(const request::GetChanges& r) const { return read::get_changes(services, view, r); }
+    auto run(const request::GetCollection& r) const {
+        return collection_info(services, snapshot, r);
+    }
+    auto run(const request::GetCollections&) const { return collection_names(snapshot); }
+    auto run(const request::CollectionExists& r) const {
+        return reply::ExistsReply{snapshot.find(r.collection).ok()};
+    }
+    auto run(const request::GetAliases& r) const { return aliases(snapshot, r); }
+    auto run(const request::DatabaseInfo&) const {
+        return database_info(services, snapshot, background, graphs, garbage_collector,
+                             commit_queue.health());
+    }
+    auto run(const request::VerifyDatabase&) const {
+        Result<reply::VerifyReply> found = verify::verify(services, snapshot, view.stop);
+        if (found.ok() && !found->problems.empty()) background.note_all();
+        return found;
+    }
 
-bool is_vector_name(const request::RequestBody& body) {
-    return std::holds_alternative<request::CreateVectorName>(body) ||
-           std::holds_alternative<request::DeleteVectorName>(body);
-}
-
-bool is_maintenance(const request::RequestBody& body) {
-    return std::holds_alternative<request::Flush>(body) ||
-           std::holds_alternative<request::Optimize>(body) ||
-           std::holds_alternative<request::EraseDeleted>(body) ||
-           std::holds_alternative<request::PauseBackground>(body) ||
-           std::holds_alternative<request::ResumeBackground>(body);
-}
+    template <typename Body>
+    Result<reply::ReplyBody> operator()(const Body& body) const {
+        if constexpr (is_read(request::kKindOf<Body>)) return wrap<reply::ReplyTo<Body>>(run(body));
+        return Status::make_internal("request: is not a read");
+    }
+};
 
 }  // namespace
 
@@ -88,24 +122,14 @@ std::vector<write::OperationRef> point_operations(const request::RequestBody& bo
 }
 
 bool is_read(const request::Request& request) {
-    const request::RequestBody& body = request.body;
-    const bool writes = std::holds_alternative<request::BatchUpdate>(body) ||
-                        single_operation(body).has_value() || is_catalogue(body) ||
-                        is_field_index(body) || is_vector_name(body);
-    return !writes && !is_maintenance(body) && !controls_transaction(body);
+    return is_read(request::kind_of(request.body));
 }
 
 CallKind call_kind(const request::Request& request) {
-    const request::RequestBody& body = request.body;
-    if (is_maintenance(body) || std::holds_alternative<request::VerifyDatabase>(body)) {
-        return CallKind::maintenance;
-    }
-    const bool is_search = std::holds_alternative<request::QueryPoints>(body) ||
-                           std::holds_alternative<request::QueryBatch>(body) ||
-                           std::holds_alternative<request::QueryGroups>(body) ||
-                           std::holds_alternative<request::SearchMatrix>(body);
-    if (is_search) return CallKind::search;
-    return is_read(request) ? CallKind::read : CallKind::write;
+    const Kind kind = request::kind_of(request.body);
+    if (kind == Kind::maintenance || kind == Kind::check) return CallKind::maintenance;
+    if (kind == Kind::search) return CallKind::search;
+    return kind == Kind::read ? CallKind::read : CallKind::write;
 }
 
 // A write that is repeated with its idempotency key succeeds again, even if it has used up a quota.
@@ -115,20 +139,45 @@ Result<reply::ReplyBody> DatabaseImpl::run_if_allowed(const request::Request& re
     return allowed.ok() ? dispatch(request, stop) : wrap(repeat_or_refuse(allowed, request.write));
 }
 
+// An operation of the schema that has no function here does not compile.
 Result<reply::ReplyBody> DatabaseImpl::dispatch(const request::Request& request,
                                                 index::StopToken stop) {
-    if (is_transaction_request(request)) return transact(request, stop);
-    const bool is_batch = std::holds_alternative<request::BatchUpdate>(request.body);
-    if (is_batch || single_operation(request.body)) {
-        return write_points(point_operations(request.body), is_batch, request.write);
-    }
-    if (is_catalogue(request.body)) return write_catalogue(request.body, request.write);
-    if (is_field_index(request.body)) return write_field_index(request.body, request.write);
-    if (is_vector_name(request.body)) return write_vector_name(request.body, request.write);
-    if (is_maintenance(request.body)) return maintain(request.body);
+    if (request.transaction != 0) return transact(request, stop);
+    const auto run = [&]<typename Body>(const Body& body) -> Result<reply::ReplyBody> {
+        constexpr Kind kKind = request::kKindOf<Body>;
+        constexpr bool kIsBatch = std::is_same_v<Body, request::BatchUpdate>;
+        if constexpr (is_read(kKind)) {
+            return read_current(request.body, stop);
+        } else if constexpr (kKind == Kind::points) {
+            static_assert(kIsBatch || std::is_constructible_v<write::OperationRef, const Body*>);
+            return write_points(point_operations(request.body), kIsBatch, request.write);
+        } else if constexpr (kKind == Kind::maintenance) {
+            GRAPE_TRY(maintain(body));
+            return reply::ReplyBody(reply::WriteReply{
+                .commit = services_.snapshots.current()->commit(), .boolean_result = true});
+        } else if constexpr (kIsOneOf<Body, request::CreateFieldIndex, request::DeleteFieldIndex>) {
+            return write_field_index(request.body, request.write);
+        } else if constexpr (kIsOneOf<Body, request::CreateVectorName, request::DeleteVectorName>) {
+            return write_vector_name(request.body, request.write);
+        } else if constexpr (kKind == Kind::settings) {
+            static_assert(kIsOneOf<Body, request::CreateCollection, request::UpdateCollection,
+                                   request::DeleteCollection, request::UpdateAliases>);
+            return write_catalogue(request.body, request.write);
+        } else {
+            static_assert(kIsOneOf<Body, request::BeginTransaction, request::CommitTransaction,
+                                   request::RollbackTransaction, request::SetSavepoint,
+                                   request::RollbackToSavepoint>);
+            return transact(request, stop);
+        }
+    };
+    return std::visit(run, request.body);
+}
+
+Result<reply::ReplyBody> DatabaseImpl::read_current(const request::RequestBody& body,
+                                                    index::StopToken stop) {
     const std::shared_ptr<const snapshot::Snapshot> snapshot = services_.snapshots.current();
-    Result<reply::ReplyBody> reply = read(*snapshot, request.body, stop);
-    if (automatic_fields_ != nullptr && reply.ok()) note_reads(*snapshot, request.body, *reply);
+    Result<reply::ReplyBody> reply = read(*snapshot, body, stop);
+    if (automatic_fields_ != nullptr && reply.ok()) note_reads(*snapshot, body, *reply);
     return reply;
 }
 
@@ -138,69 +187,17 @@ Result<reply::ReplyBody> DatabaseImpl::read(const snapshot::Snapshot& snapshot,
                                             const request::RequestBody& body,
                                             index::StopToken stop) {
     constexpr int kAttemptsMax = 16;
+    const Reader reader{services_,     snapshot,          read::ReadView(snapshot, stop),
+                        *background_,  graphs_->counts(), *garbage_collector_,
+                        *commit_queue_};
     std::string damage;
     for (int attempt = 1;; ++attempt) {
-        Result<reply::ReplyBody> reply = try_read(snapshot, body, stop);
+        Result<reply::ReplyBody> reply = std::visit(reader, body);
         if (reply.ok() || reply.status().code() != base::Code::corrupt) return reply;
         if (reply.status().message() == damage || attempt == kAttemptsMax) return reply;
         damage = reply.status().message();
         background_->note_all();  // rebuilds damaged payload indexes
     }
-}
-
-Result<reply::ReplyBody> DatabaseImpl::try_read(const snapshot::Snapshot& snapshot,
-                                                const request::RequestBody& body,
-                                                index::StopToken stop) {
-    const read::ReadView view(snapshot, stop);
-    if (const auto* r = std::get_if<request::GetPoints>(&body)) {
-        return wrap(read::get_points(services_, view, *r));
-    }
-    if (const auto* r = std::get_if<request::ScrollPoints>(&body)) {
-        return wrap(r->order_by ? read::scroll_in_order(services_, view, *r)
-                                : read::scroll_points(services_, view, *r));
-    }
-    if (const auto* r = std::get_if<request::CountPoints>(&body)) {
-        return wrap(read::count_points(services_, view, *r));
-    }
-    if (const auto* r = std::get_if<request::ExplainQuery>(&body)) {
-        return wrap(read::explain_query(services_, view, *r));
-    }
-    if (const auto* r = std::get_if<request::FacetPoints>(&body)) {
-        return wrap(read::facet_points(services_, view, *r));
-    }
-    if (const auto* r = std::get_if<request::QueryPoints>(&body)) {
-        return wrap(read::query_points(services_, view, *r));
-    }
-    if (const auto* r = std::get_if<request::QueryBatch>(&body)) {
-        return wrap(read::query_batch(services_, view, r->searches));
-    }
-    if (const auto* r = std::get_if<request::QueryGroups>(&body)) {
-        return wrap(read::query_groups(services_, view, *r));
-    }
-    if (const auto* r = std::get_if<request::SearchMatrix>(&body)) {
-        return wrap(read::search_matrix(services_, view, *r));
-    }
-    if (const auto* r = std::get_if<request::GetChanges>(&body)) {
-        return wrap(read::get_changes(services_, view, *r));
-    }
-    if (const auto* r = std::get_if<request::GetCollection>(&body))
-        return wrap(collection_info(services_, snapshot, *r));
-    if (std::holds_alternative<request::GetCollections>(body))
-        return reply::ReplyBody(collection_names(snapshot));
-    if (const auto* r = std::get_if<request::CollectionExists>(&body)) {
-        return reply::ReplyBody(reply::ExistsReply{snapshot.find(r->collection).ok()});
-    }
-    if (const auto* r = std::get_if<request::GetAliases>(&body)) return wrap(aliases(snapshot, *r));
-    if (std::holds_alternative<request::DatabaseInfo>(body)) {
-        return reply::ReplyBody(database_info(services_, snapshot, *background_, graphs_->counts(),
-                                              *garbage_collector_, commit_queue_->health()));
-    }
-    if (std::holds_alternative<request::VerifyDatabase>(body)) {
-        GRAPE_ASSIGN(reply::VerifyReply found, verify::verify(services_, snapshot, stop));
-        if (!found.problems.empty()) background_->note_all();
-        return reply::ReplyBody(std::move(found));
-    }
-    return Status::make_unsupported("request: this type is not supported by this version");
 }
 
 // Tells AutomaticFields how many payloads the filters of a request had to read.
@@ -216,14 +213,16 @@ void DatabaseImpl::note_reads(const snapshot::Snapshot& snapshot, const request:
         const auto& results = std::get<reply::QueryBatchReply>(reply).results;
         for (size_t i = 0; i < results.size(); ++i) note(r->searches[i], results[i]);
     }
-    if (const auto* r = std::get_if<request::ScrollPoints>(&body))
-        note(*r, std::get<reply::ScrollReply>(reply));
-    if (const auto* r = std::get_if<request::CountPoints>(&body))
-        note(*r, std::get<reply::CountReply>(reply));
-    if (const auto* r = std::get_if<request::FacetPoints>(&body))
-        note(*r, std::get<reply::FacetReply>(reply));
-    if (const auto* r = std::get_if<request::QueryPoints>(&body))
-        note(*r, std::get<reply::QueryReply>(reply));
+    std::visit(
+        [&]<typename Body>(const Body& each) {
+            if constexpr (requires(reply::ReplyTo<Body> got) {
+                              each.filter;
+                              got.payload_reads;
+                          }) {
+                note(each, std::get<reply::ReplyTo<Body>>(reply));
+            }
+        },
+        body);
     if (const auto* r = std::get_if<request::QueryGroups>(&body)) {
         const auto& got = std::get<reply::GroupsReply>(reply);
         note(r->search, got);

@@ -93,28 +93,23 @@ Status DatabaseImpl::optimize(const std::string& collection) {
     return {};
 }
 
-Result<reply::ReplyBody> DatabaseImpl::maintain(const request::RequestBody& body) {
-    if (std::holds_alternative<request::PauseBackground>(body)) {
-        background_->pause();
-        graphs_->pause();
-    }
-    if (std::holds_alternative<request::ResumeBackground>(body)) {
-        background_->resume();
-        graphs_->resume();
-    }
-    if (std::holds_alternative<request::Flush>(body) && !services_.is_read_only()) {
-        GRAPE_TRY(load({}));
-        GRAPE_TRY(drain(false));
-        GRAPE_TRY(services_.store->sync());
-    }
-    if (const auto* request = std::get_if<request::Optimize>(&body)) {
-        GRAPE_TRY(optimize(request->collection));
-    }
-    if (std::holds_alternative<request::EraseDeleted>(body)) GRAPE_TRY(erase_deleted());
-    reply::WriteReply reply;
-    reply.commit = services_.snapshots.current()->commit();
-    reply.boolean_result = true;
-    return reply::ReplyBody(reply);
+Status DatabaseImpl::maintain(request::PauseBackground) {
+    background_->pause();
+    graphs_->pause();
+    return {};
+}
+
+Status DatabaseImpl::maintain(request::ResumeBackground) {
+    background_->resume();
+    graphs_->resume();
+    return {};
+}
+
+Status DatabaseImpl::maintain(request::Flush) {
+    if (services_.is_read_only()) return {};
+    GRAPE_TRY(load({}));
+    GRAPE_TRY(drain(false));
+    return services_.store->sync();
 }
 
 }  // namespace grape::engine

@@ -12,35 +12,7 @@ reply::TransactionReply reply_of(const transaction::Transaction& transaction) {
     return {transaction.id(), transaction.snapshot().commit(), transaction.operations()};
 }
 
-// The point writes of a request; empty for other requests.
-std::vector<write::OperationRef> operations_of(const request::RequestBody& body) {
-    std::vector<write::OperationRef> out;
-    if (const auto* batch = std::get_if<request::BatchUpdate>(&body)) {
-        for (const request::PointOperation& each : batch->operations)
-            out.push_back(write::operation_ref(each));
-    } else if (const auto operation = single_operation(body)) {
-        out.push_back(*operation);
-    }
-    return out;
-}
-
-bool is_write_of_points(const request::RequestBody& body) {
-    return std::holds_alternative<request::BatchUpdate>(body) || single_operation(body).has_value();
-}
-
 }  // namespace
-
-bool controls_transaction(const request::RequestBody& body) {
-    return std::holds_alternative<request::BeginTransaction>(body) ||
-           std::holds_alternative<request::CommitTransaction>(body) ||
-           std::holds_alternative<request::RollbackTransaction>(body) ||
-           std::holds_alternative<request::SetSavepoint>(body) ||
-           std::holds_alternative<request::RollbackToSavepoint>(body);
-}
-
-bool is_transaction_request(const request::Request& request) {
-    return request.transaction != 0 || controls_transaction(request.body);
-}
 
 Result<reply::ReplyBody> DatabaseImpl::transact(const request::Request& request,
                                                 index::StopToken stop) {
@@ -66,10 +38,10 @@ Result<reply::ReplyBody> DatabaseImpl::transact(const request::Request& request,
         GRAPE_TRY(transaction->roll_back_to(r->name));
         return reply::ReplyBody(reply_of(*transaction));
     }
-    if (is_write_of_points(request.body)) {
+    if (request::kind_of(request.body) == request::Kind::points) {
         if (services_.is_read_only()) return commit_queue_->health();
         const bool batch = std::holds_alternative<request::BatchUpdate>(request.body);
-        GRAPE_TRY(transaction->write(operations_of(request.body), batch));
+        GRAPE_TRY(transaction->write(point_operations(request.body), batch));
         reply::WriteReply reply;
         reply.pending = true;
         return reply::ReplyBody(reply);

@@ -1,14 +1,15 @@
-#include "core/reply/flat_points.h"
-
+// Writes the points of a reply as FlatBuffers, in columns.
 #include <algorithm>
 #include <bit>
 #include <cstring>
 #include <map>
+#include <span>
 #include <string>
 #include <string_view>
 #include <vector>
 
 #include "core/base/check.h"
+#include "core/reply/flat_parts.h"
 
 namespace grape::reply {
 namespace {
@@ -31,6 +32,20 @@ uint64_t big_endian(const uint8_t* bytes) {
     uint64_t value = 0;
     for (size_t i = 0; i < 8; i++) value = value << 8 | bytes[i];
     return value;
+}
+
+Offset<fb::PointId> encode_id(Builder& builder, const payload::PointId& id) {
+    if (id.kind() == IdKind::number) {
+        return fb::CreatePointId(builder, fb::IdKind::NUMBER, id.as_number());
+    }
+    if (id.kind() == IdKind::uuid) {
+        const payload::UuidBytes bytes = id.as_uuid();
+        const fb::Uuid uuid(big_endian(bytes.data()), big_endian(bytes.data() + 8));
+        return fb::CreatePointId(builder, fb::IdKind::UUID, 0, &uuid);
+    }
+    const std::string_view text = id.as_string();
+    const auto string = builder.CreateString(text.data(), text.size());
+    return fb::CreatePointId(builder, fb::IdKind::TEXT, 0, nullptr, string);
 }
 
 // The vectors of one name, and the indexes of their points.
@@ -215,43 +230,58 @@ Result<ReplyColumns> encode_columns(Builder& builder, size_t bytes_max,
     return columns;
 }
 
-}  // namespace
-
-Offset<fb::PointId> encode_id(Builder& builder, const payload::PointId& id) {
-    if (id.kind() == IdKind::number) {
-        return fb::CreatePointId(builder, fb::IdKind::NUMBER, id.as_number());
+template <typename Item>
+Offset<fb::Points> encode_points(std::span<const Item> items, FlatWriter& out) {
+    Builder& builder = out.builder;
+    const Result<ReplyColumns> columns = encode_columns(builder, out.bytes_max, items);
+    if (!columns.ok()) {
+        out.status = columns.status();
+        return {};
     }
-    if (id.kind() == IdKind::uuid) {
-        const payload::UuidBytes bytes = id.as_uuid();
-        const fb::Uuid uuid(big_endian(bytes.data()), big_endian(bytes.data() + 8));
-        return fb::CreatePointId(builder, fb::IdKind::UUID, 0, &uuid);
-    }
-    const std::string_view text = id.as_string();
-    const auto string = builder.CreateString(text.data(), text.size());
-    return fb::CreatePointId(builder, fb::IdKind::TEXT, 0, nullptr, string);
+    Offset<flatbuffers::Vector<float>> scores;
+    if constexpr (std::is_same_v<Item, ScoredPoint>)
+        scores = number_column(builder, items, [](const ScoredPoint& hit) { return hit.score; });
+    return fb::CreatePoints(builder, items.size(), columns->numbers, columns->ids,
+                            columns->versions, scores, columns->payloads, columns->vectors,
+                            columns->order_integers, columns->order_reals, columns->order_values);
 }
+
+}  // namespace
 
 Status check_size(const Builder& builder, size_t bytes_max, size_t more_bytes) {
     if (builder.GetSize() + more_bytes <= bytes_max) return {};
     return Status::make_limit("reply: larger than ", bytes_max, " bytes; request fewer points");
 }
 
-Result<Offset<fb::Points>> encode_points(Builder& builder, size_t bytes_max,
-                                         std::span<const ReplyPoint> points) {
-    GRAPE_ASSIGN(const ReplyColumns columns, encode_columns(builder, bytes_max, points));
-    return fb::CreatePoints(builder, points.size(), columns.numbers, columns.ids, columns.versions,
-                            0, columns.payloads, columns.vectors, columns.order_integers,
-                            columns.order_reals, columns.order_values);
+Offset<fb::PointId> to_flat(const payload::PointId& id, FlatWriter& out) {
+    return encode_id(out.builder, id);
 }
 
-Result<Offset<fb::Points>> encode_hits(Builder& builder, size_t bytes_max,
-                                       std::span<const ScoredPoint> hits) {
-    GRAPE_ASSIGN(const ReplyColumns columns, encode_columns(builder, bytes_max, hits));
-    const auto column =
-        number_column(builder, hits, [](const ScoredPoint& hit) { return hit.score; });
-    return fb::CreatePoints(builder, hits.size(), columns.numbers, columns.ids, columns.versions,
-                            column, columns.payloads, columns.vectors, columns.order_integers,
-                            columns.order_reals, columns.order_values);
+Offset<fb::Scalar> to_flat(const query::MatchScalar& value, FlatWriter& out) {
+    Builder& builder = out.builder;
+    if (const auto* text = std::get_if<std::string>(&value)) {
+        const auto string = builder.CreateString(*text);
+        return fb::CreateScalar(builder, fb::ScalarKind::TEXT, string);
+    }
+    if (const auto* number = std::get_if<int64_t>(&value)) {
+        return fb::CreateScalar(builder, fb::ScalarKind::INTEGER, 0, *number);
+    }
+    if (const auto* large = std::get_if<uint64_t>(&value)) {
+        return fb::CreateScalar(builder, fb::ScalarKind::UNSIGNED, 0, 0, false, *large);
+    }
+    return fb::CreateScalar(builder, fb::ScalarKind::BOOLEAN, 0, 0, std::get<bool>(value));
+}
+
+Offset<fb::Points> to_flat(const ReplyPoint& point, FlatWriter& out) {
+    return encode_points(std::span<const ReplyPoint>(&point, 1), out);
+}
+
+Offset<fb::Points> to_flat(const std::vector<ReplyPoint>& points, FlatWriter& out) {
+    return encode_points(std::span(points), out);
+}
+
+Offset<fb::Points> to_flat(const std::vector<ScoredPoint>& hits, FlatWriter& out) {
+    return encode_points(std::span(hits), out);
 }
 
 }  // namespace grape::reply

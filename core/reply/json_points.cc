@@ -1,4 +1,4 @@
-// Writes points, search results and facets as JSON.
+// Writes points, ids and values of payloads as JSON.
 #include <span>
 
 #include "core/reply/json_parts.h"
@@ -54,19 +54,9 @@ void write_vectors(const std::vector<ReplyVector>& vectors, JsonWriter& out) {
     out.end_object();
 }
 
-}  // namespace
-
-void write_id(const payload::PointId& id, JsonWriter& out) {
-    if (id.kind() == payload::IdKind::number) {
-        out.value(id.as_number());
-    } else {
-        out.value(std::string_view(id.to_string()));
-    }
-}
-
 void write_point(const ReplyPoint& point, const float* score, JsonWriter& out) {
     out.begin_object().key("id");
-    write_id(point.id, out);
+    write_json(point.id, out);
     if (point.version != 0 || score != nullptr) out.key("version").value(point.version);
     if (score != nullptr) out.key("score").value(*score);
     if (point.payload) {
@@ -87,76 +77,26 @@ void write_point(const ReplyPoint& point, const float* score, JsonWriter& out) {
     out.end_object();
 }
 
-void write_points(const std::vector<ReplyPoint>& points, JsonWriter& out) {
-    out.begin_array();
-    for (const ReplyPoint& point : points) write_point(point, nullptr, out);
-    out.end_array();
-}
-
-namespace {
-
-void write_scalar(const query::MatchScalar& value, JsonWriter& out) {
-    if (const auto* text = std::get_if<std::string>(&value)) {
-        out.value(std::string_view(*text));
-    } else if (const auto* number = std::get_if<int64_t>(&value)) {
-        out.value(*number);
-    } else if (const auto* large = std::get_if<uint64_t>(&value)) {
-        out.value(*large);
-    } else {
-        out.value(std::get<bool>(value));
-    }
-}
-
-void write_hits(const std::vector<ScoredPoint>& points, JsonWriter& out) {
-    out.begin_array();
-    for (const ScoredPoint& scored : points) write_point(scored.point, &scored.score, out);
-    out.end_array();
-}
-
 }  // namespace
 
-void write_facet(const FacetReply& reply, JsonWriter& out) {
-    out.begin_object().key("hits").begin_array();
-    for (const FacetHit& hit : reply.hits) {
-        out.begin_object().key("value");
-        write_scalar(hit.value, out);
-        out.key("count").value(hit.count).end_object();
+void write_json(const payload::PointId& id, JsonWriter& out) {
+    if (id.kind() == payload::IdKind::number) {
+        out.value(id.as_number());
+    } else {
+        out.value(std::string_view(id.to_string()));
     }
-    out.end_array().end_object();
 }
 
-void write_query(const QueryReply& reply, JsonWriter& out) {
-    out.begin_object().key("points");
-    write_hits(reply.points, out);
-    out.end_object();
+void write_json(const query::MatchScalar& value, JsonWriter& out) {
+    std::visit([&out](const auto& each) { write_json(each, out); }, value);
 }
 
-void write_groups(const GroupsReply& reply, JsonWriter& out) {
-    out.begin_object().key("groups").begin_array();
-    for (const GroupsReply::Group& group : reply.groups) {
-        out.begin_object().key("id");
-        write_scalar(group.value, out);
-        out.key("hits");
-        write_hits(group.points, out);
-        if (group.lookup) {
-            out.key("lookup");
-            write_point(*group.lookup, nullptr, out);
-        }
-        out.end_object();
-    }
-    out.end_array().end_object();
+void write_json(const ReplyPoint& point, JsonWriter& out) {
+    write_point(point, nullptr, out);
 }
 
-void write_matrix(const MatrixReply& reply, JsonWriter& out) {
-    out.begin_object().key("pairs").begin_array();
-    for (const MatrixReply::Pair& pair : reply.pairs) {
-        out.begin_object().key("a");
-        write_id(pair.a, out);
-        out.key("b");
-        write_id(pair.b, out);
-        out.key("score").value(pair.score).end_object();
-    }
-    out.end_array().end_object();
+void write_json(const ScoredPoint& hit, JsonWriter& out) {
+    write_point(hit.point, &hit.score, out);
 }
 
 }  // namespace grape::reply

@@ -9,5 +9,8 @@
 namespace grape::reply {
 
 std::string encode_reply_json(const Reply& reply);
+// Its parts: the value of `result`, and all that follows it.
+void write_result(const ReplyBody& body, base::JsonWriter& out);
+void end_reply(const Reply& reply, base::JsonWriter& out);
 
 }  // namespace grape::reply

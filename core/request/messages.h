@@ -49,7 +49,8 @@ struct CollectionConfig {
     base::JsonValue metadata = base::JsonValue::make_object();
     // the sparse vectors that each point can have
     std::vector<SparseVectorParams> sparse_vectors;
-    // stored and returned for programs that expect it; only strict mode uses it
+    // stored and returned for programs that expect it; only `m` and `payload_m` have an effect, in
+    // strict mode and for multi-vectors
     std::optional<base::JsonValue> hnsw_config = std::nullopt;
     // only `indexing_threshold` has an effect: a graph is built when the vectors reach this size in
     // KiB (at least 64 vectors) or number 10,000. With 0, only `optimize` builds graphs
@@ -374,7 +375,7 @@ struct QueryPoints {
     Query query;
     // name of the vectors to search, or the payload field to rank; missing: the unnamed vector
     std::string using_vector;
-    // maximum number of points
+    // maximum number of points, or of groups
     uint64_t limit = 10;
     // number of points to skip
     uint64_t offset = 0;

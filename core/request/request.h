@@ -8,8 +8,24 @@
 #include <string>
 
 #include "core/request/messages.h"
+#include "core/request/operations.h"
 
 namespace grape::request {
+
+// The position of a type of request in RequestBody.
+template <typename Body, size_t kFrom = 0>
+constexpr size_t index_of() {
+    if constexpr (std::is_same_v<Body, std::variant_alternative_t<kFrom, RequestBody>>) {
+        return kFrom;
+    } else {
+        return index_of<Body, kFrom + 1>();
+    }
+}
+template <typename Body>
+inline constexpr Kind kKindOf = kOperations[index_of<Body>()].kind;
+inline Kind kind_of(const RequestBody& body) {
+    return kOperations[body.index()].kind;
+}
 
 struct WriteOptions {
     std::optional<Durability> durability;  // else that of the database

@@ -184,17 +184,16 @@ Status check_write_options(const WriteOptions& options) {
 
 Status check_transaction(const Request& request, bool given) {
     const RequestBody& body = request.body;
-    const bool is_commit = std::holds_alternative<CommitTransaction>(body);
-    const bool is_inside = is_commit || std::holds_alternative<RollbackTransaction>(body) ||
-                           std::holds_alternative<SetSavepoint>(body) ||
-                           std::holds_alternative<RollbackToSavepoint>(body);
+    const bool is_commit = kind_of(body) == Kind::commit;
+    const bool begins = std::holds_alternative<BeginTransaction>(body);
+    const bool is_inside = is_commit || (kind_of(body) == Kind::transaction && !begins);
     if (!given) {
         return is_inside ? Status::make_invalid("transaction: is required") : Status();
     }
     if (request.transaction == 0) {
         return Status::make_invalid("transaction: must be an id returned by begin_transaction");
     }
-    if (std::holds_alternative<BeginTransaction>(body)) {
+    if (begins) {
         return Status::make_invalid("transaction: not allowed for begin_transaction");
     }
     if (!is_commit && request.write.durability) {

@@ -2,7 +2,6 @@
 
 #include <utility>
 
-#include "core/reply/json_parts.h"
 #include "core/request/field_schema.h"
 #include "core/rest/qdrant_settings.h"
 
@@ -118,10 +117,9 @@ JsonValue warnings_of(const request::CollectionConfig& config) {
 }  // namespace
 
 JsonValue collection_result(const reply::CollectionInfo& info) {
-    std::string text;
-    base::JsonWriter writer(text);
-    reply::write_collection_info(info, writer);
-    JsonValue out = tree_of(text);
+    JsonValue out;
+    base::JsonWriter writer(out);
+    write_json(info, writer);
     if (JsonValue* config = out.find("config")) convert_config(info.config, *config);
     if (JsonValue* fields = out.find("payload_schema")) {
         for (const reply::CollectionInfo::FieldInfo& each : info.fields)

@@ -4,7 +4,7 @@
 #pragma once
 
 #include "core/base/json.h"
-#include "core/reply/info.h"
+#include "core/reply/reply.h"
 
 namespace grape::rest {
 

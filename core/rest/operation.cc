@@ -5,10 +5,8 @@
 #include <utility>
 
 #include "core/base/utf8.h"
-#include "core/reply/reply_json.h"
 #include "core/request/decode/request_json.h"
 #include "core/rest/byte_vectors.h"
-#include "core/rest/collection_form.h"
 #include "core/rest/errors.h"
 #include "core/rest/parameters.h"
 #include "core/rest/qdrant_rules.h"
@@ -109,11 +107,18 @@ void remove_versions(reply::ReplyBody& body) {
 }  // namespace
 
 std::string Answer::json() const {
-    if (form == ResultForm::collection) {
-        return success_body(collection_result(std::get<reply::CollectionInfo>(reply.body)),
-                            reply.time_s);
-    }
-    return change_result(reply::encode_reply_json(reply), form, operations);
+    std::string text;
+    text.reserve(1024);
+    base::JsonWriter out(text);
+    write_reply(reply, form, operations, out);
+    return text;
+}
+
+JsonValue Answer::tree() const {
+    JsonValue root;
+    base::JsonWriter out(root);
+    write_reply(reply, form, operations, out);
+    return root;
 }
 
 Outcome run_route(const Match& match, JsonValue body, const Execute& execute) {

@@ -16,8 +16,9 @@ struct Answer {
     ResultForm form = ResultForm::unchanged;
     size_t operations = 0;  // of a batch of writes
 
-    // Returns the body of the route's response.
+    // These return the body of the route's response.
     std::string json() const;
+    base::JsonValue tree() const;
 };
 
 // An HttpReply is an error, or comes from a route about the server itself.

@@ -1,11 +1,11 @@
-// Converts replies of Grape to those of Qdrant's routes, which differ in the form of `result`.
+// Writes replies as Qdrant's routes do, which differ from Grape in the form of `result`.
 // Thread-safe: pure functions.
 #pragma once
 
 #include <cstddef>
 #include <cstdint>
-#include <string>
-#include <string_view>
+
+#include "core/reply/reply.h"
 
 namespace grape::rest {
 
@@ -21,7 +21,8 @@ enum class ResultForm : uint8_t {
     shards,      // where the points of a collection are: all in one local shard
 };
 
-// `reply` is a JSON reply of a request. `operations` is the number of operations in a batch.
-std::string change_result(std::string reply, ResultForm form, size_t operations);
+// Writes the whole body of a response. `operations` is the number of operations in a batch.
+void write_reply(const reply::Reply& reply, ResultForm form, size_t operations,
+                 base::JsonWriter& out);
 
 }  // namespace grape::rest

@@ -1,11 +1,12 @@
 #include "core/rest/routes.h"
 
 #include <algorithm>
+#include <array>
 
 #include "core/base/split.h"
 #include "core/request/decode/field_rules.h"
 #include "core/rest/errors.h"
-#include "core/rest/qdrant_settings.h"
+#include "core/rest/operation_routes.h"
 #include "core/rest/service.h"
 #include "core/rest/telemetry.h"
 #include "core/rest/url.h"
@@ -15,115 +16,101 @@ namespace grape::rest {
 namespace {
 
 using Form = ResultForm;
+using Needs = request::Permission;
 
 constexpr Route service_route(std::string_view method, std::string_view pattern,
-                              std::string_view name, Service service) {
-    return {.method = method, .pattern = pattern, .operation = name, .service = service};
+                              std::string_view name, Needs permission, Service service,
+                              std::string_view grpc = {}) {
+    return {method, pattern, name, permission, grpc, nullptr, Form::unchanged, service};
 }
 
-constexpr Route kRoutes[] = {
-    // The server itself
-    service_route("GET", "/", "root", root),
-    service_route("GET", "/healthz", "healthz", healthz),
-    service_route("GET", "/livez", "livez", healthz),
-    service_route("GET", "/readyz", "readyz", readyz),
-    service_route("GET", "/health", "health", no_health),
-    service_route("GET", "/telemetry", "telemetry", telemetry),
-    service_route("GET", "/metrics", "metrics", metrics),
-    service_route("GET", "/cluster", "cluster_status", cluster_status),
-    service_route("DELETE", "/cluster/peer/{peer_id}", "remove_peer", no_cluster),
+// Does not compile if there is no such operation.
+consteval Route other_route(std::string_view method, std::string_view pattern,
+                            std::string_view name, std::string_view grpc,
+                            base::Status (*convert)(Call&), Form form = Form::unchanged) {
+    const auto* found = std::ranges::find(request::kOperations, name, &request::Operation::name);
+    return {method, pattern, name, found->permission, grpc, convert, form};
+}
+
+constexpr Route kMoreRoutes[] = {
+    // The server itself, and streams
+    service_route("GET", "/", "root", Needs::anyone, root, "Qdrant/HealthCheck"),
+    service_route("GET", "/healthz", "healthz", Needs::anyone, healthz),
+    service_route("GET", "/livez", "livez", Needs::anyone, healthz),
+    service_route("GET", "/readyz", "readyz", Needs::anyone, readyz),
+    service_route("GET", "/health", "health", Needs::read_all, no_health),
+    service_route("GET", "/telemetry", "telemetry", Needs::read_all, telemetry),
+    service_route("GET", "/metrics", "metrics", Needs::read_all, metrics),
+    service_route("GET", "/cluster", "cluster_status", Needs::read_all, cluster_status),
+    service_route("DELETE", "/cluster/peer/{peer_id}", "remove_peer", Needs::manage, no_cluster),
     service_route("POST", "/collections/{collection_name}/cluster", "update_collection_cluster",
-                  no_cluster),
-    service_route("GET", "/issues", "get_issues", get_issues),
-    service_route("DELETE", "/issues", "clear_issues", clear_issues),
-    {"POST", "/erase_deleted", "erase_deleted"},
+                  Needs::manage, no_cluster),
+    service_route("GET", "/issues", "get_issues", Needs::read_all, get_issues),
+    service_route("DELETE", "/issues", "clear_issues", Needs::manage, clear_issues),
+    service_route("GET", "/collections/{collection_name}/optimizations", "get_optimizations",
+                  Needs::read, optimizations),
+    service_route("PUT", "/collections/{collection_name}/points/stream", "stream_points",
+                  Needs::write_points, no_streams),
+    service_route("GET", "/collections/{collection_name}/changes/stream", "stream_changes",
+                  Needs::read, no_streams),
 
     // Snapshots are files of a server, so grape-server answers these routes itself.
-    service_route("GET", "/snapshots", "list_full_snapshots", no_snapshots),
-    service_route("POST", "/snapshots", "create_full_snapshot", no_snapshots),
-    service_route("GET", "/snapshots/{snapshot_name}", "get_full_snapshot", no_snapshots),
-    service_route("DELETE", "/snapshots/{snapshot_name}", "delete_full_snapshot", no_snapshots),
-    service_route("GET", "/collections/{collection_name}/snapshots", "list_snapshots",
+    service_route("GET", "/snapshots", "list_full_snapshots", Needs::read_all, no_snapshots,
+                  "Snapshots/ListFull"),
+    service_route("POST", "/snapshots", "create_full_snapshot", Needs::manage, no_snapshots,
+                  "Snapshots/CreateFull"),
+    service_route("GET", "/snapshots/{snapshot_name}", "get_full_snapshot", Needs::read_all,
                   no_snapshots),
+    service_route("DELETE", "/snapshots/{snapshot_name}", "delete_full_snapshot", Needs::manage,
+                  no_snapshots, "Snapshots/DeleteFull"),
+    service_route("GET", "/collections/{collection_name}/snapshots", "list_snapshots", Needs::read,
+                  no_snapshots, "Snapshots/List"),
     service_route("POST", "/collections/{collection_name}/snapshots", "create_snapshot",
-                  no_snapshots),
+                  Needs::write, no_snapshots, "Snapshots/Create"),
     service_route("GET", "/collections/{collection_name}/snapshots/{snapshot_name}", "get_snapshot",
-                  no_snapshots),
+                  Needs::read, no_snapshots),
     service_route("DELETE", "/collections/{collection_name}/snapshots/{snapshot_name}",
-                  "delete_snapshot", no_snapshots),
+                  "delete_snapshot", Needs::write, no_snapshots, "Snapshots/Delete"),
     service_route("PUT", "/collections/{collection_name}/snapshots/recover",
-                  "recover_from_snapshot", no_snapshots),
+                  "recover_from_snapshot", Needs::manage, no_snapshots),
     service_route("POST", "/collections/{collection_name}/snapshots/upload",
-                  "recover_from_uploaded_snapshot", no_snapshots),
+                  "recover_from_uploaded_snapshot", Needs::manage, no_snapshots),
 
-    // Collections, aliases and payload indexes
-    {"GET", "/collections", "get_collections"},
-    {"GET", "/collections/{collection_name}", "get_collection", nullptr, Form::collection},
-    {"PUT", "/collections/{collection_name}", "create_collection", convert_new_collection},
-    {"PATCH", "/collections/{collection_name}", "update_collection", convert_collection_update},
-    {"DELETE", "/collections/{collection_name}", "delete_collection"},
-    {"GET", "/collections/{collection_name}/cluster", "get_collection", nullptr, Form::shards},
-    {"GET", "/collections/{collection_name}/shards", "get_collection", nullptr, Form::shard_keys},
-    {"GET", "/collections/{collection_name}/exists", "collection_exists"},
-    service_route("GET", "/collections/{collection_name}/optimizations", "get_optimizations",
-                  optimizations),
-    {"PUT", "/collections/{collection_name}/vectors/{vector_name}", "create_vector_name",
-     convert_new_vector},
-    {"DELETE", "/collections/{collection_name}/vectors/{vector_name}", "delete_vector_name"},
-    {"POST", "/collections/aliases", "update_aliases"},
-    {"GET", "/collections/{collection_name}/aliases", "get_collection_aliases"},
-    {"GET", "/aliases", "get_collections_aliases"},
-    {"PUT", "/collections/{collection_name}/index", "create_field_index", convert_new_index},
-    {"DELETE", "/collections/{collection_name}/index/{field_name}", "delete_field_index"},
-
-    // Points
-    {"GET", "/collections/{collection_name}/points/{id}", "get_points", convert_point_id,
-     Form::first},
-    {"POST", "/collections/{collection_name}/points", "get_points"},
-    {"PUT", "/collections/{collection_name}/points", "upsert_points"},
-    service_route("PUT", "/collections/{collection_name}/points/stream", "stream_points",
-                  no_streams),
-    {"POST", "/collections/{collection_name}/points/delete", "delete_points"},
-    {"PUT", "/collections/{collection_name}/points/vectors", "update_vectors",
-     convert_vector_update},
-    {"POST", "/collections/{collection_name}/points/vectors/delete", "delete_vectors",
-     convert_vector_deletion},
-    {"POST", "/collections/{collection_name}/points/payload", "set_payload"},
-    {"PUT", "/collections/{collection_name}/points/payload", "overwrite_payload",
-     convert_overwrite},
-    {"POST", "/collections/{collection_name}/points/payload/delete", "delete_payload"},
-    {"POST", "/collections/{collection_name}/points/payload/clear", "clear_payload"},
-    {"POST", "/collections/{collection_name}/points/batch", "batch_update", convert_batch,
-     Form::repeated},
-    {"POST", "/collections/{collection_name}/points/scroll", "scroll_points"},
-    {"POST", "/collections/{collection_name}/points/count", "count_points"},
-    {"POST", "/collections/{collection_name}/facet", "facet"},
-    {"POST", "/collections/{collection_name}/changes", "get_changes"},
-    service_route("GET", "/collections/{collection_name}/changes/stream", "stream_changes",
-                  no_streams),
-    {"POST", "/collections/{collection_name}/points/query", "query_points"},
-    {"POST", "/collections/{collection_name}/points/query/batch", "query_batch_points"},
-    {"POST", "/collections/{collection_name}/points/query/groups", "query_points_groups"},
-    {"POST", "/collections/{collection_name}/points/search/matrix/pairs", "search_matrix_pairs"},
-    {"POST", "/collections/{collection_name}/points/search/matrix/offsets", "search_matrix_pairs",
-     nullptr, Form::offsets},
-    {"POST", "/collections/{collection_name}/points/search", "query_points", convert_search,
-     Form::points},
-    {"POST", "/collections/{collection_name}/points/search/batch", "query_batch_points",
-     convert_searches, Form::points_of_each},
-    {"POST", "/collections/{collection_name}/points/recommend", "query_points",
-     convert_recommendation, Form::points},
-    {"POST", "/collections/{collection_name}/points/recommend/batch", "query_batch_points",
-     convert_recommendations, Form::points_of_each},
-    {"POST", "/collections/{collection_name}/points/discover", "query_points", convert_discovery,
-     Form::points},
-    {"POST", "/collections/{collection_name}/points/discover/batch", "query_batch_points",
-     convert_discoveries, Form::points_of_each},
-    {"POST", "/collections/{collection_name}/points/search/groups", "query_points_groups",
-     convert_search},
-    {"POST", "/collections/{collection_name}/points/recommend/groups", "query_points_groups",
-     convert_recommendation},
+    // Other forms of operations, most of them from older versions of Qdrant
+    other_route("GET", "/collections/{collection_name}/cluster", "get_collection",
+                "Collections/CollectionClusterInfo", nullptr, Form::shards),
+    other_route("GET", "/collections/{collection_name}/shards", "get_collection",
+                "Collections/ListShardKeys", nullptr, Form::shard_keys),
+    {"GET", "/aliases", "get_collections_aliases", Needs::any_key, "Collections/ListAliases"},
+    other_route("GET", "/collections/{collection_name}/points/{id}", "get_points", "",
+                convert_point_id, Form::first),
+    other_route("POST", "/collections/{collection_name}/points/search/matrix/offsets",
+                "search_matrix_pairs", "Points/SearchMatrixOffsets", nullptr, Form::offsets),
+    other_route("POST", "/collections/{collection_name}/points/search", "query_points",
+                "Points/Search", convert_search, Form::points),
+    other_route("POST", "/collections/{collection_name}/points/search/batch", "query_batch_points",
+                "Points/SearchBatch", convert_searches, Form::points_of_each),
+    other_route("POST", "/collections/{collection_name}/points/recommend", "query_points",
+                "Points/Recommend", convert_recommendation, Form::points),
+    other_route("POST", "/collections/{collection_name}/points/recommend/batch",
+                "query_batch_points", "Points/RecommendBatch", convert_recommendations,
+                Form::points_of_each),
+    other_route("POST", "/collections/{collection_name}/points/discover", "query_points",
+                "Points/Discover", convert_discovery, Form::points),
+    other_route("POST", "/collections/{collection_name}/points/discover/batch",
+                "query_batch_points", "Points/DiscoverBatch", convert_discoveries,
+                Form::points_of_each),
+    other_route("POST", "/collections/{collection_name}/points/search/groups",
+                "query_points_groups", "Points/SearchGroups", convert_search),
+    other_route("POST", "/collections/{collection_name}/points/recommend/groups",
+                "query_points_groups", "Points/RecommendGroups", convert_recommendation),
 };
+
+constexpr auto kRoutes = [] {
+    std::array<Route, std::size(kOperationRoutes) + std::size(kMoreRoutes)> all{};
+    std::ranges::copy(kMoreRoutes, std::ranges::copy(kOperationRoutes, all.begin()).out);
+    return all;
+}();
 
 // Routes of features that Grape does not have.
 struct MissingRoute {
@@ -169,6 +156,11 @@ std::optional<Named> match_pattern(std::string_view pattern, const PathParts& pa
     return named;
 }
 
+// A quick test before match_pattern().
+bool may_end_with(std::string_view pattern, const PathParts& path) {
+    return path.empty() || pattern.back() == '}' || pattern.ends_with(path.back());
+}
+
 }  // namespace
 
 std::string_view Match::part(std::string_view name) const {
@@ -178,10 +170,14 @@ std::string_view Match::part(std::string_view name) const {
     return {};
 }
 
+std::span<const Route> all_routes() {
+    return kRoutes;
+}
+
 std::optional<Match> find_route(std::string_view method, std::string_view path) {
     const PathParts parts = split_path(path);
     for (const Route& route : kRoutes) {
-        if (route.method != method) continue;
+        if (route.method != method || !may_end_with(route.pattern, parts)) continue;
         if (std::optional<Named> named = match_pattern(route.pattern, parts)) {
             return Match{&route, std::move(*named)};
         }

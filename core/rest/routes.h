@@ -1,8 +1,10 @@
-// The table of routes: which request of Grape answers each route of Qdrant.
+// The table of routes: which request of Grape answers each route of Qdrant. The main route of an
+// operation is in schema/request.fbs; routes.cc adds the others.
 // Thread-safe: pure functions on constant data.
 #pragma once
 
 #include <optional>
+#include <span>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -24,6 +26,8 @@ struct Route {
     std::string_view pattern;
     // Its name in docs/requests.md. With `service`, the name of the route in Qdrant's API.
     std::string_view operation;
+    request::Permission permission;
+    std::string_view grpc = {};  // the method that this route also answers, such as "Points/Query"
     // Changes the body of this route to the body of the operation. Null: they are the same.
     base::Status (*convert)(Call& call) = nullptr;
     ResultForm result = ResultForm::unchanged;
@@ -38,6 +42,7 @@ struct Match {
     // Returns the part of the path in the place of {name}, or "".
     std::string_view part(std::string_view name) const;
 };
+std::span<const Route> all_routes();
 // Returns nothing if Grape has no such route.
 std::optional<Match> find_route(std::string_view method, std::string_view path);
 // Returns the error for a route that Grape lacks: 501 if Qdrant has it, otherwise 404.

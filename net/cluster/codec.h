@@ -36,8 +36,11 @@ class Writer {
         } else if constexpr (std::is_scalar_v<T>) {
             base::append_varint(bytes, static_cast<uint64_t>(value));
         } else {
-            put(boost::pfr::tuple_size_v<T>);
-            boost::pfr::for_each_field(value, [this](const auto& each) { this->put(each); });
+            const size_t count = count_of(value);
+            put(count);
+            boost::pfr::for_each_field(value, [&](const auto& each, size_t number) {
+                if (number < count) this->put(each);
+            });
         }
     }
     void put(std::string_view text) {
@@ -73,6 +76,22 @@ class Writer {
         std::visit([&](const auto& each) { put_all(value.index(), each); }, value);
     }
     void put_all(const auto&... values) { (put(values), ...); }
+
+  private:
+    // Late members count only up to the last one that is set, so that older nodes can read the
+    // rest.
+    template <typename T>
+    static size_t count_of(const T& value) {
+        size_t count = boost::pfr::tuple_size_v<T>;
+        if constexpr (requires { T::first_late; }) {
+            count = T::first_late;
+            boost::pfr::for_each_field(value, [&count](const auto& each, size_t number) {
+                if constexpr (requires { each.has_value(); })
+                    count = std::max(count, each.has_value() ? number + 1 : 0);
+            });
+        }
+        return count;
+    }
 };
 
 class Reader {

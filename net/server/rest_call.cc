@@ -76,7 +76,7 @@ class RestCall final : public call::Call {
             if (file) return finish(200, *std::move(file));
         }
         const access::Permission* permission =
-            match_ ? access::find_permission(match_->route->operation) : nullptr;
+            match_ ? &access::permission_of(match_->route->permission) : nullptr;
         if (permission != nullptr && permission->scope == access::Permission::Scope::anyone) {
             return send(match_->route->service(*match_, nullptr));
         }

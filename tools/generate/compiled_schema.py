@@ -76,6 +76,8 @@ class Field:
         self.base = kind.number(0, "b")
         self.index = kind.number(2, "i", -1)  # of the table, union or enum
         self.default = table.number(4, "q")
+        self.element = kind.number(1, "b")  # the base type of the items of a list
+        self.is_deprecated = bool(table.number(6, "B"))
         self.is_nullable = bool(table.number(11, "B"))
         self.attributes = attributes(table, 9)
         self.comment = comment(table.texts(10))

@@ -1,11 +1,11 @@
 #!/usr/bin/env python3
-"""Generates the C++ structs of all requests and their field tables from schema/request.fbs.
+"""Generates the C++ code of all operations, requests and replies from schema/request.fbs and reply.fbs.
 
 usage: messages.py [--check] FLATC
 
-It writes core/request/messages.h, core/request/decode/message_fields.h with its sources, and the
-tables of members in docs/requests.md. With --check it changes nothing, and fails if one of them is
-not up to date.
+It writes core/request/messages.h, core/request/decode/message_fields.h with its sources, the files of
+operations.py and replies.py, and the tables of members in docs/requests.md. With --check it changes nothing,
+and fails if one of them is not up to date.
 schema/common.fbs explains the attributes that it uses.
 """
 
@@ -17,6 +17,8 @@ import sys
 import tempfile
 
 import compiled_schema as schema_file
+import operations
+import replies
 import request_tables
 from compiled_schema import LIST, SCALARS, STRING, TABLE, UNION, Schema
 
@@ -126,6 +128,8 @@ def members(message):
 def struct(schema, message):
     lines = [f"// {message.comment}"] if message.comment else []
     lines.append(f"struct {message.name} {{")
+    if late := [number for number, field in enumerate(members(message)) if "late" in field.attributes]:
+        lines.append(f"    static constexpr size_t first_late = {late[0]};")
     for field in members(message):
         kind = plain_type(schema, field)
         kind = f"std::optional<{kind}>" if is_optional(field) else kind
@@ -228,8 +232,6 @@ def alternative(schema, union, kind):
     extra = ""
     if "alias" in message.attributes:
         extra += f', .alias = "{message.attributes["alias"]}"'
-    if "writes" in message.attributes:
-        extra += ", .writes = true"
     return (f'        {{.name = "{name}", .type = type_of<{kind}>, '
             f".emplace = emplace<{union}, {kind}>{extra}}},")
 
@@ -327,11 +329,11 @@ def sources(schema, types):
             for ending in sorted(set(SECTIONS.values()))}
 
 
-def compiled(flatc):
+def compiled(flatc, name="request"):
     with tempfile.TemporaryDirectory() as folder:
         subprocess.run([flatc, "-b", "--schema", "--bfbs-comments", "-I", "schema", "-o", folder,
-                        "schema/request.fbs"], check=True, cwd=ROOT)
-        with open(os.path.join(folder, "request.bfbs"), "rb") as file:
+                        f"schema/{name}.fbs"], check=True, cwd=ROOT)
+        with open(os.path.join(folder, f"{name}.bfbs"), "rb") as file:
             return Schema(file.read())
 
 
@@ -360,6 +362,9 @@ def main():
     schema = compiled(sys.argv[-1])
     types = Types(schema)
     code = {HEADER: header(types), f"{FIELDS}.h": fields_header(types), **sources(schema, types)}
+    requests = {operation_name(schema.by_name[kind]): schema.by_name[kind] for kind in types.unions["RequestBody"]}
+    code |= operations.files(requests)
+    code |= replies.files(compiled(sys.argv[-1], "reply"), read("schema/reply.fbs"), list(requests.values()))
     texts = {path: formatted(text) for path, text in code.items()}
     texts[PAGE] = page(schema, types)
     stale = [path for path, text in texts.items() if read(path) != text]

@@ -83,7 +83,7 @@ def read(flatc):
         is_request = message.name in requests
         out.append(Struct(message.name, message.comment, members,
                           messages.operation_name(message) if is_request else "",
-                          "writes" in message.attributes))
+                          message.attributes.get("kind") in ("points", "settings", "commit")))
     return out
 
 

@@ -38,7 +38,10 @@ export interface CollectionConfig {
   metadata?: Record<string, unknown>;
   /** The sparse vectors that each point can have. Default: none. */
   sparse_vectors?: SparseVectorParams | { [name: string]: SparseVectorParams };
-  /** Stored and returned for programs that expect it; only strict mode uses it. Default: none. */
+  /**
+   * Stored and returned for programs that expect it; only `m` and `payload_m` have an effect, in
+   * strict mode and for multi-vectors. Default: none.
+   */
   hnsw_config?: Record<string, unknown>;
   /**
    * Only `indexing_threshold` has an effect: a graph is built when the vectors reach this size in KiB
@@ -74,7 +77,10 @@ export interface CreateCollection {
   metadata?: Record<string, unknown>;
   /** The sparse vectors that each point can have. Default: none. */
   sparse_vectors?: SparseVectorParams | { [name: string]: SparseVectorParams };
-  /** Stored and returned for programs that expect it; only strict mode uses it. Default: none. */
+  /**
+   * Stored and returned for programs that expect it; only `m` and `payload_m` have an effect, in
+   * strict mode and for multi-vectors. Default: none.
+   */
   hnsw_config?: Record<string, unknown>;
   /**
    * Only `indexing_threshold` has an effect: a graph is built when the vectors reach this size in KiB
@@ -434,7 +440,7 @@ export interface QueryPoints {
   query?: Query;
   /** Name of the vectors to search, or the payload field to rank. Default: the unnamed vector. */
   using?: string;
-  /** Maximum number of points. Default: `10`. */
+  /** Maximum number of points, or of groups. Default: `10`. */
   limit?: number;
   /** Number of points to skip. Default: `0`. */
   offset?: number;
@@ -560,7 +566,7 @@ export interface QueryGroups {
   query?: Query;
   /** Name of the vectors to search, or the payload field to rank. Default: the unnamed vector. */
   using?: string;
-  /** Maximum number of points. Default: `10`. */
+  /** Maximum number of points, or of groups. Default: `10`. */
   limit?: number;
   /** Number of points to skip. Default: `0`. */
   offset?: number;

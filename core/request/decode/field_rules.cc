@@ -2,6 +2,7 @@
 
 #include "core/base/limits.h"
 #include "core/base/split.h"
+#include "core/request/decode/message_fields.h"
 
 namespace grape::request::decode {
 
@@ -71,10 +72,11 @@ Status take_prefetch(const Place& place) {
 }
 
 Status check_writes(const Alternative& operation, const WriteOptions& options) {
+    const Kind kind = kOperations[&operation - alternatives_of<RequestBody>().data()].kind;
     const std::string_view option = options.durability                ? "durability"
                                     : options.idempotency_key.empty() ? ""
                                                                       : "idempotency_key";
-    if (operation.writes || option.empty()) return {};
+    if (has_write_options(kind) || option.empty()) return {};
     return Status::make_invalid(option, ": ", operation.name, " is not a write");
 }
 

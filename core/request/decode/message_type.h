@@ -80,7 +80,6 @@ struct Alternative {
     const MessageType& (*type)() = nullptr;
     void* (*emplace)(void* variant) = nullptr;  // makes the variant hold this kind
     std::string_view alias = {};
-    bool writes = false;  // a request that can have write options
 };
 
 }  // namespace grape::request::decode

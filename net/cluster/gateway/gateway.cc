@@ -140,8 +140,11 @@ struct Dispatch {
         if constexpr (requires { run(context, request); }) {
             return run(context, request);
         } else if constexpr (requires { request.collection.size(); }) {
-            return engine::is_read(context.request) ? read_collection(context, request)
-                                                    : write(context, request);
+            if constexpr (is_read(request::kKindOf<Other>)) {
+                return read_collection(context, request);
+            } else {
+                return write(context, request);
+            }
         } else {
             return Status::make_unsupported("request: not supported in a cluster");
         }

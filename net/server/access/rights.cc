@@ -11,80 +11,6 @@ namespace {
 
 using Scope = Permission::Scope;
 
-constexpr Permission kAnyone = {Scope::anyone};
-constexpr Permission kAnyKey = {Scope::any_key};
-constexpr Permission kRead = {Scope::collection, Level::read};
-constexpr Permission kWritePoints = {Scope::collection, Level::write_points};
-constexpr Permission kWrite = {Scope::collection, Level::write};
-constexpr Permission kReadAll = {Scope::everywhere, Level::read};
-constexpr Permission kManage = {Scope::everywhere, Level::manage};
-
-constexpr std::pair<std::string_view, Permission> kPermissions[] = {
-    {"query_points", kRead},
-    {"query_batch_points", kRead},
-    {"query_points_groups", kRead},
-    {"search_matrix_pairs", kRead},
-    {"get_points", kRead},
-    {"scroll_points", kRead},
-    {"count_points", kRead},
-    {"facet", kRead},
-    {"get_changes", kRead},
-    {"stream_changes", kRead},
-    {"get_collection", kRead},
-    {"collection_exists", kRead},
-    {"get_collection_aliases", kRead},
-    {"get_optimizations", kRead},
-    {"list_snapshots", kRead},
-    {"get_snapshot", kRead},
-
-    {"upsert_points", kWritePoints},
-    {"stream_points", kWritePoints},
-    {"delete_points", kWritePoints},
-    {"update_vectors", kWritePoints},
-    {"delete_vectors", kWritePoints},
-    {"set_payload", kWritePoints},
-    {"overwrite_payload", kWritePoints},
-    {"delete_payload", kWritePoints},
-    {"clear_payload", kWritePoints},
-    {"batch_update", kWritePoints},
-
-    {"create_field_index", kWrite},
-    {"delete_field_index", kWrite},
-    {"create_vector_name", kWrite},
-    {"delete_vector_name", kWrite},
-    {"create_snapshot", kWrite},
-    {"delete_snapshot", kWrite},
-
-    {"telemetry", kReadAll},
-    {"metrics", kReadAll},
-    {"health", kReadAll},
-    {"cluster_status", kReadAll},
-    {"get_issues", kReadAll},
-    {"list_full_snapshots", kReadAll},
-    {"get_full_snapshot", kReadAll},
-
-    {"create_collection", kManage},
-    {"update_collection", kManage},
-    {"delete_collection", kManage},
-    {"update_aliases", kManage},
-    {"clear_issues", kManage},
-    {"erase_deleted", kManage},
-    {"update_collection_cluster", kManage},
-    {"remove_peer", kManage},
-    {"recover_from_snapshot", kManage},
-    {"recover_from_uploaded_snapshot", kManage},
-    {"create_full_snapshot", kManage},
-    {"delete_full_snapshot", kManage},
-
-    {"get_collections", kAnyKey},
-    {"get_collections_aliases", kAnyKey},
-
-    {"root", kAnyone},
-    {"healthz", kAnyone},
-    {"livez", kAnyone},
-    {"readyz", kAnyone},
-};
-
 Status check_collection(const Rights& rights, std::string_view collection, Level level) {
     if (rights.on(collection) >= level) return {};
     return Status::make_readonly(level == Level::read ? "Access" : "Write access",
@@ -112,11 +38,16 @@ Level Rights::on(std::string_view collection) const {
     return found == collections.end() ? everywhere : found->second;
 }
 
-const Permission* find_permission(std::string_view operation) {
-    for (const auto& [name, permission] : kPermissions) {
-        if (name == operation) return &permission;
-    }
-    return nullptr;
+const Permission& permission_of(request::Permission needed) {
+    static constexpr Permission kPermissions[] = {{Scope::anyone},
+                                                  {Scope::any_key},
+                                                  {Scope::collection, Level::read},
+                                                  {Scope::collection, Level::write_points},
+                                                  {Scope::collection, Level::write},
+                                                  {Scope::everywhere, Level::read},
+                                                  {Scope::everywhere, Level::manage}};
+    static_assert(std::size(kPermissions) == static_cast<size_t>(request::Permission::manage) + 1);
+    return kPermissions[static_cast<size_t>(needed)];
 }
 
 Status check_route(const Rights& rights, const Permission& permission,

@@ -39,8 +39,7 @@ struct Permission {
     Level level = Level::none;
 };
 
-// Returns the permission for rest::Route::operation, or null. The server has no other routes.
-const Permission* find_permission(std::string_view operation);
+const Permission& permission_of(request::Permission needed);
 base::Status check_route(const Rights& rights, const Permission& permission,
                          std::string_view collection);
 // Checks that there is any collection for which check_route() succeeds.

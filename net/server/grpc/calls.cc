@@ -110,7 +110,7 @@ class RouteCall : public GrpcCall {
               std::shared_ptr<http::Exchange> exchange, const Method& method, std::string_view path)
         : GrpcCall(services, head, std::move(exchange), path),
           method_(method),
-          permission_(*access::find_permission(method.match.route->operation)),
+          permission_(access::permission_of(method.match.route->permission)),
           encoding_(head.header("grpc-encoding")) {
         deadline_us_ = deadline_of(head.header("grpc-timeout"));
     }
@@ -172,7 +172,8 @@ class RouteCall : public GrpcCall {
         if (other != nullptr && other->status != 200) return fail(std::move(*other));
         WireWriter out;
         if (answer == nullptr || !write_points_reply(answer->reply, out)) {
-            const Result<JsonValue> body = base::parse_json(answer ? answer->json() : other->body);
+            const Result<JsonValue> body =
+                answer != nullptr ? answer->tree() : base::parse_json(other->body);
             if (!body.ok()) return fail(rest::error_reply(500, body.status().message()));
             write_response(*method_.response, *body, out);
         }
@@ -279,7 +280,7 @@ class ChangesCall final : public GrpcCall {
         return out.take_frame();
     }
 
-    const access::Permission& permission_ = *access::find_permission("stream_changes");
+    const access::Permission& permission_ = access::permission_of(request::Permission::read);
     const std::string encoding_;
 };
 
@@ -349,7 +350,7 @@ bool is_grpc(const http::Head& head) {
 void start_call(call::Services& services, const http::Head& head,
                 const std::shared_ptr<http::Exchange>& exchange) {
     const Method* method = find_method(head.path);
-    if (method != nullptr && access::find_permission(method->match.route->operation) != nullptr) {
+    if (method != nullptr) {
         return std::make_shared<RouteCall>(services, head, exchange, *method, method->path)
             ->start(head);
     }

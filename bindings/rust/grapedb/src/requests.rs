@@ -274,7 +274,8 @@ impl<T> Call<'_, CreateCollection, T> {
         self
     }
 
-    /// Stored and returned for programs that expect it; only strict mode uses it.
+    /// Stored and returned for programs that expect it; only `m` and `payload_m` have an effect, in
+    /// strict mode and for multi-vectors.
     pub fn hnsw_config(mut self, value: impl Into<Json>) -> Self {
         self.request.hnsw_config = Some(value.into());
         self
@@ -1280,7 +1281,7 @@ impl<'a, T> Call<'_, QueryPoints<'a>, T> {
         self
     }
 
-    /// Maximum number of points. Default: `10`.
+    /// Maximum number of points, or of groups. Default: `10`.
     pub fn limit(mut self, value: u64) -> Self {
         self.request.limit = Some(value);
         self
@@ -1342,7 +1343,7 @@ impl<'a, T> Call<'_, SearchMany<'a>, T> {
         self
     }
 
-    /// Maximum number of points. Default: `10`.
+    /// Maximum number of points, or of groups. Default: `10`.
     pub fn limit(mut self, value: u64) -> Self {
         self.request.search.limit = Some(value);
         self
@@ -1759,7 +1760,7 @@ impl<'a, T> Call<'_, QueryGroups<'a>, T> {
         self
     }
 
-    /// Maximum number of points. Default: `10`.
+    /// Maximum number of points, or of groups. Default: `10`.
     pub fn limit(mut self, value: u64) -> Self {
         self.request.limit = Some(value);
         self

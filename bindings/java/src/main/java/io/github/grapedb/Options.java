@@ -122,15 +122,15 @@ public final class Options {
             return this;
         }
 
-        /** Stored and returned for programs that expect it; only strict mode uses it. Default:
-         *  none. */
+        /** Stored and returned for programs that expect it; only {@code m} and {@code payload_m}
+         *  have an effect, in strict mode and for multi-vectors. Default: none. */
         public CreateCollection hnswConfig(Map<String, ?> value) {
             set("hnsw_config", value);
             return this;
         }
 
-        /** Stored and returned for programs that expect it; only strict mode uses it. Default:
-         *  none. */
+        /** Stored and returned for programs that expect it; only {@code m} and {@code payload_m}
+         *  have an effect, in strict mode and for multi-vectors. Default: none. */
         public CreateCollection hnswConfig(String json) {
             set("hnsw_config", Json.parse(json));
             return this;
@@ -1369,7 +1369,7 @@ public final class Options {
             return this;
         }
 
-        /** Maximum number of points. Default: {@code 10}. */
+        /** Maximum number of points, or of groups. Default: {@code 10}. */
         public QueryPoints limit(long value) {
             set("limit", value);
             return this;
@@ -1860,7 +1860,7 @@ public final class Options {
             return this;
         }
 
-        /** Maximum number of points. Default: {@code 10}. */
+        /** Maximum number of points, or of groups. Default: {@code 10}. */
         public QueryGroups limit(long value) {
             set("limit", value);
             return this;

@@ -1,0 +1,46 @@
+// The parts of replies that are written by hand. The generated structs in replies.h consist of
+// them. Not thread-safe: plain values.
+#pragma once
+
+#include <cstdint>
+#include <memory>
+#include <optional>
+#include <string>
+#include <utility>
+#include <variant>
+#include <vector>
+
+#include "core/base/memory_budget.h"
+#include "core/payload/payload.h"
+#include "core/payload/point_id.h"
+#include "core/request/request.h"
+
+namespace grape::reply {
+
+struct ReplyVector {
+    std::string name;
+    vector::Datatype datatype = vector::Datatype::f32;
+    std::vector<float> values;  // of a multi-vector: of all its vectors, one after the other
+    vector::VectorKind kind = vector::VectorKind::dense;
+    uint32_t dim = 0;                    // multi-vectors only: the size of each vector
+    std::vector<uint32_t> indices = {};  // sparse vectors only: the index of each value
+};
+struct ReplyPoint {
+    payload::PointId id;
+    uint64_t version = 0;                // 0: not written to JSON, except for a point with a score
+    std::optional<std::string> payload;  // in binary form (core/payload/payload.h)
+    std::optional<std::vector<ReplyVector>> vectors;
+    // Only for scrolls with `order_by`: the value of the field.
+    std::optional<request::OrderValue> order_value = std::nullopt;
+};
+struct ScoredPoint {
+    ReplyPoint point;
+    float score = 0;
+};
+
+// Memory reserved for the points of a reply, until the reply is destroyed. May be null.
+using ReplyMemory = std::shared_ptr<base::MemoryHold>;
+
+using Alias = std::pair<std::string, std::string>;  // the alias, and its collection
+
+}  // namespace grape::reply
