@@ -6,6 +6,7 @@
 #include "capi/guard.h"
 #include "capi/simple.h"
 #include "core/base/limits.h"
+#include "core/request/decode/json_filter.h"
 #include "core/request/decode/text_values.h"
 #include "core/request/validate.h"
 
@@ -49,7 +50,7 @@ Result<request::FilterPtr> read_filter(const char* json) {
     const std::string_view text(json);
     GRAPE_TRY(request::check_count(text.size(), base::limits::json_request_bytes_max,
                                    "bytes of filter_json"));
-    const Result<base::JsonValue> value = base::parse_json(text);
+    const Result<base::JsonValue> value = request::decode::parse_filter(text);
     if (!value.ok()) return value.status().within(kField);
     const request::FieldPath root;
     const request::FieldPath at(root, kField);

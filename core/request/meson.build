@@ -8,11 +8,11 @@ request_lib = static_library('grape_request',
   'decode/json_vector.cc', 'decode/message_fields.cc', 'decode/message_fields_collections.cc',
   'decode/message_fields_database.cc', 'decode/message_fields_points.cc',
   'decode/message_fields_queries.cc', 'decode/point_columns.cc', 'decode/request_flat.cc',
-  'decode/request_json.cc', 'decode/text_values.cc',
+  'decode/request_json.cc', 'decode/text_values.cc', 'filter_guard.cc',
   include_directories: root_inc,
-  dependencies: [base_dep, payload_dep, vector_dep, index_text_dep, index_field_dep, schema_dep],
+  dependencies: [base_dep, payload_dep, vector_dep, index_text_dep, index_field_dep, schema_dep, where_dep],
   implicit_include_directories: false,
   gnu_symbol_visibility: 'hidden', pic: true,
 )
 request_dep = declare_dependency(link_with: request_lib, include_directories: root_inc,
-  dependencies: [base_dep, payload_dep, vector_dep, index_text_dep, index_field_dep, schema_dep])
+  dependencies: [base_dep, payload_dep, vector_dep, index_text_dep, index_field_dep, schema_dep, where_dep])

@@ -1,7 +1,7 @@
 # The command line tool. It links libgrape.so like any other program.
 subdir('inspect')
 
-grape_program_deps = [inspect_dep, dependency('CLI11'), dependency('zlib'), utf8proc_dep]
+grape_program_deps = [inspect_dep, where_dep, dependency('CLI11'), dependency('zlib'), utf8proc_dep]
 grape_program = executable('grape',
   'command_table.cc', 'help_commands.cc', 'main.cc', 'point_commands.cc', 'deprecated_commands.cc',
   'commands/points_output.cc', 'commands/run_backup.cc', 'commands/run_change.cc', 'commands/run_change_key.cc',
@@ -22,7 +22,6 @@ grape_program = executable('grape',
   'syntax/arguments.cc', 'syntax/command.cc',
   'transfer/column_source.cc', 'transfer/export_file.cc', 'transfer/export_header.cc',
   'transfer/import_ids.cc', 'transfer/line_source.cc', 'transfer/point_source.cc',
-  'where/expression.cc', 'where/scanner.cc',
   include_directories: root_inc,
   dependencies: [grape_dep, grape_program_deps],
   implicit_include_directories: false,

@@ -5,6 +5,7 @@
 
 #include "core/request/decode/field_rules.h"
 #include "core/request/decode/flat_vector.h"
+#include "core/request/decode/json_filter.h"
 #include "core/request/decode/json_values.h"
 #include "core/request/decode/message_fields.h"
 #include "core/request/decode/point_columns.h"
@@ -131,10 +132,10 @@ Status take_text(Context& context, std::string_view text, const FieldPath& at) {
     return take_bytes(context, text.size(), at);
 }
 
-Result<base::JsonValue> read_tree(const FlatField& value, const Place& place) {
+Result<base::JsonValue> read_tree(const FlatField& value, const Place& place, bool is_filter) {
     GRAPE_TRY(check_count(value.text().size(), limits::json_request_bytes_max, place.at));
     GRAPE_TRY(take_text(place.context, value.text(), place.at));
-    auto tree = base::parse_json(value.text());
+    auto tree = is_filter ? parse_filter(value.text()) : base::parse_json(value.text());
     return tree.ok() ? std::move(tree) : tree.status().within(place.at.text());
 }
 

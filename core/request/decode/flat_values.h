@@ -47,7 +47,8 @@ base::Status take_text(Context& context, std::string_view text, const FieldPath&
 // The verifier of FlatBuffers does not check this.
 base::Status check_aligned(const flatbuffers::Vector<uint64_t>& list, const FieldPath& at);
 // Parses a text that must be JSON.
-base::Result<base::JsonValue> read_tree(const FlatField& value, const Place& place);
+base::Result<base::JsonValue> read_tree(const FlatField& value, const Place& place,
+                                        bool is_filter = false);
 
 template <typename Value, typename Tag>
 requires std::is_base_of_v<as::TextTag, Tag> base::Status read(const FlatField& value,
@@ -60,7 +61,8 @@ template <typename Value, typename Tag>
 requires std::is_base_of_v<as::TreeTag, Tag> base::Status read(const FlatField& value,
                                                                const Place& place, Value& out,
                                                                Tag tag) {
-    GRAPE_ASSIGN(const base::JsonValue tree, read_tree(value, place));
+    GRAPE_ASSIGN(const base::JsonValue tree,
+                 read_tree(value, place, std::is_same_v<Value, FilterPtr>));
     return from_tree(tree, place, out, tag);
 }
 

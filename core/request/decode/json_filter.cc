@@ -8,6 +8,7 @@
 #include "core/request/decode/json_checks.h"
 #include "core/request/decode/json_values.h"
 #include "core/request/validate.h"
+#include "core/where/expression.h"
 
 namespace grape::request::decode {
 
@@ -30,6 +31,12 @@ class FilterReader {
     FilterReader(Context& context, FilterBudget& budget) : context_(context), budget_(budget) {}
 
     Result<FilterPtr> filter(const JsonValue& value, const FieldPath& at) {
+        if (value.is(JsonKind::string)) {
+            const Result<where::Filter> translated = where::translate(value.as_string());
+            if (!translated.ok()) return translated.status().within(at.text());
+            GRAPE_ASSIGN(const JsonValue tree, base::parse_json(translated->json));
+            return filter(tree, at);
+        }
         GRAPE_TRY(check_depth(budget_, at.text()));
         GRAPE_TRY(check_members(value, at, {"must", "should", "must_not", "min_should"}));
         ++budget_.depth;
@@ -93,7 +100,7 @@ class FilterReader {
     }
 
     Result<Condition> condition(const JsonValue& value, const FieldPath& at) {
-        GRAPE_TRY(check_members(value, at, kConditionMembers));
+        if (!value.is(JsonKind::string)) GRAPE_TRY(check_members(value, at, kConditionMembers));
         if (value.find("key") != nullptr) return read_field_condition(value, at, budget_);
         struct Kind {
             std::string_view name;
@@ -180,6 +187,13 @@ Result<FilterPtr> read_filter(const JsonValue& value, const FieldPath& at, Conte
     FilterBudget budget;
     budget.is_for_qdrant = context.ignores_unknown;
     return FilterReader(context, budget).filter(value, at);
+}
+
+Result<JsonValue> parse_filter(std::string_view text) {
+    Result<JsonValue> value = base::parse_json(text);
+    const size_t first = text.find_first_not_of(" \t\r\n");
+    if (value.ok() || first == text.npos || text[first] == '{') return value;
+    return JsonValue::of_string(std::string(text));
 }
 
 bool is_condition(const JsonValue& value) {

@@ -16,5 +16,8 @@ base::Result<FilterPtr> read_filter(const base::JsonValue& value, const FieldPat
 bool is_condition(const base::JsonValue& value);
 base::Result<FilterPtr> read_condition(const base::JsonValue& value, const FieldPath& at,
                                        Context& context, FilterBudget& budget);
+// Parses a filter that is passed as a string of its own. Unless that is JSON or begins like an
+// object, it is the text form.
+base::Result<base::JsonValue> parse_filter(std::string_view text);
 
 }  // namespace grape::request::decode

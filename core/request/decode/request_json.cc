@@ -74,22 +74,24 @@ struct Envelope {
     const JsonValue* body = nullptr;
     WriteOptions write;
     std::optional<uint64_t> transaction;
+    bool guards_filters = false;
 };
 
 // Reads an option of the request, such as `durability`. Returns false if the member is not an
 // option.
 Result<bool> read_option(const std::string& name, const JsonValue& value, Envelope& out) {
     const bool is_write = name == "durability" || name == "idempotency_key";
-    if (!is_write && name != "transaction") return false;
+    if (!is_write && name != "transaction" && name != "guard_filters") return false;
     if (value.is(JsonKind::null)) return true;
-    if (!is_write) {
-        const FieldPath root;
-        const FieldPath at(root, "transaction");
+    const FieldPath root, at(root, name);
+    if (name == "transaction") {
         GRAPE_ASSIGN(out.transaction, read_integer(value, at));
-        return true;
+    } else if (!is_write) {
+        GRAPE_ASSIGN(out.guards_filters, read_bool(value, at));
+    } else {
+        GRAPE_TRY(name == "durability" ? read_durability(value, out.write)
+                                       : read_idempotency_key(value, out.write));
     }
-    GRAPE_TRY(name == "durability" ? read_durability(value, out.write)
-                                   : read_idempotency_key(value, out.write));
     return true;
 }
 
@@ -172,8 +174,10 @@ Result<Request> decode_request(const JsonValue& root, std::span<const RequestBlo
     Request request;
     request.write = std::move(envelope.write);
     request.transaction = envelope.transaction.value_or(0);
-    Context context{
-        .blobs = checked, .ignores_unknown = unknown == UnknownMembers::ignored, .memory = memory};
+    Context context{.blobs = checked,
+                    .ignores_unknown = unknown == UnknownMembers::ignored,
+                    .guards_filters = envelope.guards_filters,
+                    .memory = memory};
     GRAPE_TRY(read_message(*envelope.body, FieldPath(), envelope.operation->type(), context,
                            envelope.operation->emplace(&request.body)));
     GRAPE_TRY(read_layout(*envelope.body, request.body));

@@ -3,6 +3,7 @@
 #include "core/base/utf8.h"
 #include "core/request/decode/json_filter.h"
 #include "core/request/field_schema.h"
+#include "core/request/filter_guard.h"
 #include "core/request/json_object.h"
 #include "core/request/quantization.h"
 #include "core/request/validate.h"
@@ -83,12 +84,13 @@ Status from_text(std::string_view text, const FieldPath& at, std::string& out, a
 }
 
 Status from_tree(const JsonValue& value, const Place& place, FilterPtr& out, as::SelectionFilter) {
+    if (place.context.guards_filters) GRAPE_TRY(guard_filter(value, place.at));
     GRAPE_ASSIGN(out, read_filter(value, place.at, place.context));
     return {};
 }
 
 Status from_tree(const JsonValue& value, const Place& place, FilterPtr& out, as::Filter) {
-    GRAPE_TRY(from_tree(value, place, out, as::SelectionFilter{}));
+    GRAPE_ASSIGN(out, read_filter(value, place.at, place.context));
     if (out->empty()) out = nullptr;
     return {};
 }

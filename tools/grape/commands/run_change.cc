@@ -33,10 +33,16 @@ support::Exit change_points(const syntax::Arguments& arguments, const char* oper
     const std::string chosen = requests::chosen_points(arguments);
     Session session(arguments, requests::Access::write);
     requests::refuse_misspelt_fields(arguments, session);
-    const uint64_t points = session
-                                .request(request_text(operation, arguments.text("COLLECTION"),
-                                                      support::cat(chosen, members)))["points"]
-                                .number();
+    std::string request =
+        request_text(operation, arguments.text("COLLECTION"), support::cat(chosen, members));
+    request.insert(1, "\"guard_filters\":true,");
+    uint64_t points = 0;
+    try {
+        points = session.request(request)["points"].number();
+    } catch (const support::Failure& failure) {
+        if (failure.reason() != "filter_matches_all") throw;
+        throw arguments.wrong("--filter: matches all points; use --all if you mean that");
+    }
     if (points == 0) requests::hint_at_fields(arguments, session, out);
     session.close();
     out.line(out.json() ? support::cat("{\"", done, "\":", std::to_string(points), "}")

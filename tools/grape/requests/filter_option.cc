@@ -2,19 +2,25 @@
 
 #include <algorithm>
 
+#include "core/where/expression.h"
 #include "tools/grape/input/standard_input.h"
 #include "tools/grape/requests/payload_fields.h"
 #include "tools/grape/support/failure.h"
 #include "tools/grape/support/json.h"
 #include "tools/grape/support/similar.h"
 #include "tools/grape/support/text.h"
-#include "tools/grape/where/expression.h"
 
 namespace grape::cli::requests {
 namespace {
 
+where::Filter where_of(const syntax::Arguments& arguments) {
+    base::Result<where::Filter> filter = where::translate(arguments.text("where"));
+    if (filter.ok()) return std::move(filter).value();
+    throw support::Failure(support::Exit::invalid, "--where: " + filter.status().message());
+}
+
 std::string filter_text(const syntax::Arguments& arguments) {
-    if (arguments.has("where")) return where::translate(arguments.text("where")).json;
+    if (arguments.has("where")) return where_of(arguments).json;
     std::string text = arguments.text("filter");
     if (text == "-") text = input::read_standard_input();
     const base::Result<base::JsonParts> read = base::split_json(text);
@@ -29,18 +35,6 @@ std::string filter_text(const syntax::Arguments& arguments) {
                                "--filter: expected a JSON object, for example {\"must\": ...}");
     }
     return text;
-}
-
-// Returns whether a filter contains a condition. Without one, as in {} and {"must": [{}]}, it
-// matches all points.
-bool has_condition(const support::Json& filter) {
-    for (const auto& [name, clause] : filter.members()) {
-        if (name != "must" && name != "should" && name != "must_not") return true;
-        std::vector<support::Json> parts = clause.elements();
-        if (clause.is(base::JsonKind::object)) parts.push_back(clause);
-        if (std::any_of(parts.begin(), parts.end(), has_condition)) return true;
-    }
-    return false;
 }
 
 }  // namespace
@@ -61,10 +55,10 @@ std::string chosen_points(const syntax::Arguments& arguments) {
     }
     if (!ids.empty()) return support::cat("\"points\":", id_list(ids));
     if (!filtered) return "\"filter\":{}";
+    // The guard of the library allows {}, but here that takes --all.
     const std::string member = filter_member(arguments).substr(1);
-    const std::string text = support::cat("{", member, "}");
-    const base::Result<base::JsonParts> read = base::split_json(text);
-    if (read.ok() && !has_condition(support::Json(read->value)["filter"])) {
+    const base::Result<base::JsonValue> read = base::parse_json(support::cat("{", member, "}"));
+    if (read.ok() && read->find("filter")->members().empty()) {
         throw arguments.wrong("--filter: matches all points; use --all if you mean that");
     }
     return member;
@@ -72,7 +66,7 @@ std::string chosen_points(const syntax::Arguments& arguments) {
 
 void refuse_misspelt_fields(const syntax::Arguments& arguments, Session& session) {
     if (!arguments.has("where")) return;
-    const where::Filter filter = where::translate(arguments.text("where"));
+    const where::Filter filter = where_of(arguments);
     const std::string collection = arguments.text("COLLECTION");
     std::vector<std::string> known = field_names(collection, session);
     // set-payload may select the points that do not have its new field yet.
@@ -97,7 +91,7 @@ void refuse_misspelt_fields(const syntax::Arguments& arguments, Session& session
 void hint_at_fields(const syntax::Arguments& arguments, Session& session,
                     const support::Output& out) {
     std::vector<std::string> fields;
-    if (arguments.has("where")) fields = where::translate(arguments.text("where")).fields;
+    if (arguments.has("where")) fields = where_of(arguments).fields;
     if (arguments.has("FIELD")) fields.push_back(arguments.text("FIELD"));
     if (fields.empty() || out.json()) return;
     const std::vector<std::string> known = field_names(arguments.text("COLLECTION"), session);

@@ -13,8 +13,7 @@ namespace grape::cli::requests {
 // without one of the options.
 std::string filter_member(const syntax::Arguments& arguments);
 // Reads the points that a write changes: the arguments ID, a filter, or --all. Exactly one of them
-// is required, and a filter that matches all points requires --all. Returns the member `points` or
-// `filter` of the request.
+// is required. Returns the member `points` or `filter` of the request.
 std::string chosen_points(const syntax::Arguments& arguments);
 
 // Throws a Failure if --where matches points although it seems to have a typo, as in "knid !=

@@ -6,10 +6,9 @@
 #include <string>
 #include <string_view>
 
-#include "tools/grape/support/failure.h"
-#include "tools/grape/support/json.h"
+#include "core/base/json.h"
 
-namespace grape::cli::where {
+namespace grape::where {
 
 class Scanner {
   public:
@@ -28,10 +27,10 @@ class Scanner {
     base::JsonValue text();
     base::JsonValue number_or_date();
 
-    // Returns an error at the current position: "character 7: WHAT".
-    support::Failure wrong(const std::string& what);
-    // Returns the error "character 7: expected WHAT, got '...'".
-    support::Failure expected(const std::string& what);
+    // These record an error, and skip the rest of the text. Only the first error counts.
+    void wrong(const std::string& what);     // "character 7: WHAT"
+    void expected(const std::string& what);  // "character 7: expected WHAT, got '...'"
+    const base::Status& status() const { return status_; }
 
   private:
     void skip_blanks();
@@ -39,11 +38,12 @@ class Scanner {
     std::string_view word();
     base::JsonValue quoted();
     void take_step();
-    support::Failure error_at(size_t at, const std::string& what) const;
+    void error_at(size_t at, const std::string& what);
 
     std::string_view text_;
+    base::Status status_;
     size_t at_ = 0;
     size_t bare_end_ = std::string_view::npos;  // end of the last value without quotes
 };
 
-}  // namespace grape::cli::where
+}  // namespace grape::where

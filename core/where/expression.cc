@@ -4,18 +4,18 @@
 //   all       = one { "and" one }
 //   one       = "not" one | "(" any ")" | condition
 //   condition = FIELD ( comparison | "is" [ "not" ] ( "null" | "empty" ) )
-#include "tools/grape/where/expression.h"
+#include "core/where/expression.h"
 
 #include <algorithm>
 #include <utility>
 
-#include "tools/grape/support/text.h"
-#include "tools/grape/where/scanner.h"
+#include "core/base/utf8.h"
+#include "core/where/scanner.h"
 
-namespace grape::cli::where {
+namespace grape::where {
 namespace {
 
-using support::cat;
+using base::cat;
 
 // Each level adds at most two levels to the filter, which may have 32.
 constexpr int kDepthMax = 14;
@@ -47,10 +47,11 @@ class Parser {
   public:
     explicit Parser(std::string_view text) : in_(text) {}
 
-    Filter parse() {
+    base::Result<Filter> parse() {
         Filter filter;
         const std::string condition = any();
-        if (!in_.at_end()) throw in_.expected("'and', 'or' or the end");
+        if (!in_.at_end()) in_.expected("'and', 'or' or the end");
+        GRAPE_TRY(in_.status());
         // A single condition is not a filter yet.
         const bool single = condition.starts_with("{\"key\":");
         filter.json = single ? clause("must", {condition}) : condition;
@@ -73,14 +74,14 @@ class Parser {
 
     std::string one() {
         if (++depth_ > kDepthMax) {
-            throw in_.wrong(cat("more than ", std::to_string(kDepthMax), " nested parentheses"));
+            in_.wrong(cat("more than ", kDepthMax, " nested parentheses"));
         }
         std::string result;
         if (in_.take_word("not")) {
             result = clause("must_not", {one()});
         } else if (in_.take_symbol("(")) {
             result = any();
-            if (!in_.take_symbol(")")) throw in_.expected("'and', 'or' or ')'");
+            if (!in_.take_symbol(")")) in_.expected("'and', 'or' or ')'");
         } else {
             result = condition();
         }
@@ -90,7 +91,7 @@ class Parser {
 
     std::string condition() {
         fields_.push_back(in_.field());
-        key_ = cat("{\"key\":", support::quote(fields_.back()), ",");
+        key_ = cat("{\"key\":", json(base::JsonValue::of_string(fields_.back())), ",");
         if (in_.take_word("is")) return state();
         const bool negated = in_.take_word("not");
         const std::string positive = comparison(negated);
@@ -102,7 +103,8 @@ class Parser {
         const char* wanted = in_.take_word("not") ? "false" : "true";
         if (in_.take_word("null")) return cat(key_, "\"is_null\":", wanted, "}");
         if (in_.take_word("empty")) return cat(key_, "\"is_empty\":", wanted, "}");
-        throw in_.expected("'null' or 'empty'");
+        in_.expected("'null' or 'empty'");
+        return {};
     }
 
     // After `not` only operators that are words are allowed.
@@ -110,10 +112,10 @@ class Parser {
         if (in_.take_word("in")) return equals_any(list());
         if (in_.take_word("contains")) return match("text", in_.text());
         if (in_.take_word("starts")) {
-            if (!in_.take_word("with")) throw in_.expected("'with'");
+            if (!in_.take_word("with")) in_.expected("'with'");
             return match("prefix", in_.text());
         }
-        if (negated) throw in_.expected("'in', 'contains' or 'starts with'");
+        if (negated) in_.expected("'in', 'contains' or 'starts with'");
         if (in_.take_symbol("==") || in_.take_symbol("=")) return equals_any({in_.value()});
         if (in_.take_symbol("!=") || in_.take_symbol("<>")) {
             return clause("must_not", {equals_any({in_.value()})});
@@ -124,15 +126,16 @@ class Parser {
             if (in_.take_symbol(symbol))
                 return cat(key_, "\"range\":{\"", name, "\":", bound(), "}}");
         }
-        throw in_.expected(
+        in_.expected(
             "an operator: =, !=, <, <=, >, >=, in, contains, starts with, is null, is empty");
+        return {};
     }
 
     std::vector<base::JsonValue> list() {
-        if (!in_.take_symbol("(")) throw in_.expected("'('");
+        if (!in_.take_symbol("(")) in_.expected("'('");
         std::vector<base::JsonValue> values = {in_.value()};
         while (in_.take_symbol(",")) values.push_back(in_.value());
-        if (!in_.take_symbol(")")) throw in_.expected("',' or ')'");
+        if (!in_.take_symbol(")")) in_.expected("',' or ')'");
         return values;
     }
 
@@ -175,8 +178,12 @@ class Parser {
 
 }  // namespace
 
-Filter translate(std::string_view expression) {
+base::Result<Filter> translate(std::string_view expression) {
+    constexpr size_t kBytesMax = 1u << 20;  // the JSON can be ten times as large
+    if (expression.size() > kBytesMax)
+        return base::Status::make_limit("is too long (maximum ", kBytesMax, " bytes)");
+    if (!base::is_utf8(expression)) return base::Status::make_invalid("is not valid UTF-8");
     return Parser(expression).parse();
 }
 
-}  // namespace grape::cli::where
+}  // namespace grape::where

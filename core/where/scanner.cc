@@ -1,15 +1,14 @@
-#include "tools/grape/where/scanner.h"
+#include "core/where/scanner.h"
 
 #include <algorithm>
 #include <cmath>
 
 #include "core/base/datetime.h"
-#include "tools/grape/support/text.h"
 
-namespace grape::cli::where {
+namespace grape::where {
 namespace {
 
-using support::cat;
+using base::cat;
 
 constexpr std::string_view kBlanks = " \t\r\n";
 
@@ -23,9 +22,15 @@ bool is_key(char c) {
            c == '-' || static_cast<unsigned char>(c) >= 0x80;
 }
 
+std::string lowered(std::string_view text) {
+    std::string out(text);
+    for (char& c : out) c = c >= 'A' && c <= 'Z' ? static_cast<char>(c - 'A' + 'a') : c;
+    return out;
+}
+
 bool is_reserved(std::string_view word) {
     constexpr std::string_view kWords[] = {"and", "or", "not", "in", "is", "null", "empty"};
-    const std::string lower = support::lowered(word);
+    const std::string lower = lowered(word);
     return std::find(std::begin(kWords), std::end(kWords), lower) != std::end(kWords);
 }
 
@@ -51,7 +56,7 @@ std::string_view Scanner::word() {
 
 bool Scanner::take_word(std::string_view wanted) {
     const std::string_view next = word();
-    if (support::lowered(next) != wanted) return false;
+    if (lowered(next) != wanted) return false;
     at_ += next.size();
     return true;
 }
@@ -66,7 +71,7 @@ bool Scanner::take_symbol(std::string_view symbol) {
 std::string Scanner::field() {
     const std::string_view first = word();
     if (is_reserved(first)) {
-        throw expected("the name of a payload field (in double quotes if it is a reserved word)");
+        expected("the name of a payload field (in double quotes if it is a reserved word)");
     }
     const size_t begin = at_;
     do {
@@ -80,17 +85,17 @@ void Scanner::take_step() {
     const size_t begin = at_;
     if (at_ < text_.size() && text_[at_] == '"') {
         const size_t end = text_.find('"', at_ + 1);
-        if (end == std::string_view::npos) throw wrong("the closing \" is missing");
+        if (end == std::string_view::npos) return wrong("the closing \" is missing");
         at_ = end + 1;
     } else {
         while (at_ < text_.size() && is_key(text_[at_])) ++at_;
     }
-    if (at_ == begin) throw expected("the name of a payload field");
+    if (at_ == begin) return expected("the name of a payload field");
     while (at_ < text_.size() && text_[at_] == '[') {
         size_t end = at_ + 1;
         while (end < text_.size() && is_digit(text_[end])) ++end;
         if (end == text_.size() || text_[end] != ']')
-            throw wrong("expected [] or an index, such as [3]");
+            return wrong("expected [] or an index, such as [3]");
         at_ = end + 1;
     }
 }
@@ -103,7 +108,8 @@ base::JsonValue Scanner::quoted() {
     while (true) {
         const size_t end = text_.find(quote, at_);
         if (end == std::string_view::npos) {
-            throw error_at(begin, cat("the closing ", std::string(1, quote), " is missing"));
+            error_at(begin, cat("the closing ", std::string(1, quote), " is missing"));
+            break;
         }
         value += text_.substr(at_, end - at_);
         at_ = end + 1;
@@ -118,17 +124,18 @@ base::JsonValue Scanner::value() {
     skip_blanks();
     if (at_ < text_.size() && (text_[at_] == '\'' || text_[at_] == '"')) return quoted();
     const std::string_view next = word();
-    if (support::lowered(next) == "null")
-        throw wrong("null has no value; use `is null` or `is empty`");
-    if (next.empty() || is_reserved(next)) throw expected("a value");
-    const std::string lower = support::lowered(next);
+    if (lowered(next) == "null") wrong("null has no value; use `is null` or `is empty`");
+    if (next.empty() || is_reserved(next)) expected("a value");
+    if (!status_.ok()) return {};
+    const std::string lower = lowered(next);
     base::JsonValue read;
     if (lower == "true" || lower == "false") {
         read = base::JsonValue::of(lower == "true");
     } else if (is_digit(next[0]) || next[0] == '-' || next[0] == '+' || next[0] == '.') {
         const base::Result<base::JsonValue> number = base::parse_json(next);
         if (!number.ok() || !number->is_number()) {
-            throw wrong(cat("'", next, "' is not a number; write text in quotes"));
+            wrong(cat("'", next, "' is not a number; write text in quotes"));
+            return {};
         }
         read = number.value();
     } else {
@@ -143,8 +150,7 @@ base::JsonValue Scanner::text() {
     skip_blanks();
     const size_t begin = at_;
     base::JsonValue read = value();
-    if (!read.is(base::JsonKind::string))
-        throw error_at(begin, "expected text; write it in quotes");
+    if (!read.is(base::JsonKind::string)) error_at(begin, "expected text; write it in quotes");
     return read;
 }
 
@@ -153,29 +159,32 @@ base::JsonValue Scanner::number_or_date() {
     const size_t begin = at_;
     base::JsonValue read = value();
     if (read.is_number() || base::parse_datetime_us(read.as_string())) return read;
-    throw error_at(begin, "expected a number, or a date such as '2024-02-29'");
+    error_at(begin, "expected a number, or a date such as '2024-02-29'");
+    return {};
 }
 
-support::Failure Scanner::error_at(size_t at, const std::string& what) const {
+void Scanner::error_at(size_t at, const std::string& what) {
+    at_ = text_.size();
+    if (!status_.ok()) return;
     // Count characters, not bytes.
     const auto before =
         std::count_if(text_.begin(), text_.begin() + static_cast<std::ptrdiff_t>(at),
                       [](char c) { return (static_cast<unsigned char>(c) & 0xC0u) != 0x80u; });
-    return support::Failure(support::Exit::invalid,
-                            cat("--where: character ", std::to_string(before + 1), ": ", what));
+    status_ = base::Status::make_invalid("character ", before + 1, ": ", what)
+                  .because(base::Reason::invalid_expression);
 }
 
-support::Failure Scanner::wrong(const std::string& what) {
+void Scanner::wrong(const std::string& what) {
     skip_blanks();
-    return error_at(at_, what);
+    error_at(at_, what);
 }
 
-support::Failure Scanner::expected(const std::string& what) {
+void Scanner::expected(const std::string& what) {
     const std::string_view next = word();
     const std::string_view shown = next.empty() ? text_.substr(at_, 1) : next;
     const bool after_bare = text_.find_first_not_of(kBlanks, bare_end_) == at_;
-    return wrong(cat("expected ", what, ", got ", shown.empty() ? "the end" : cat("'", shown, "'"),
-                     after_bare ? "; write text with spaces or symbols in quotes" : ""));
+    wrong(cat("expected ", what, ", got ", shown.empty() ? "the end" : cat("'", shown, "'"),
+              after_bare ? "; write text with spaces or symbols in quotes" : ""));
 }
 
-}  // namespace grape::cli::where
+}  // namespace grape::where
