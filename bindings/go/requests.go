@@ -125,6 +125,8 @@ type CreateCollection struct {
 	Recall float64
 	// The index of dense vectors. Default: "automatic", a graph if it fits into memory.
 	VectorIndex VectorIndex
+	// Memory for the results of recent searches, which are reused until a point changes.
+	ResultCacheBytes *uint64
 	// Succeed if the collection exists with the same vectors.
 	IfNotExists bool
 	WriteOptions
@@ -145,6 +147,7 @@ func (r CreateCollection) encode(m *message) {
 	m.integer("change_feed_commits", r.ChangeFeedCommits)
 	m.number("recall", r.Recall)
 	m.text("vector_index", string(r.VectorIndex))
+	m.optionalInteger("result_cache_bytes", r.ResultCacheBytes)
 	m.flag("if_not_exists", r.IfNotExists)
 	m.close()
 }
@@ -207,6 +210,8 @@ type UpdateCollection struct {
 	Recall *float64
 	// Another VectorIndex. Default: unchanged.
 	VectorIndex VectorIndex
+	// Another ResultCacheBytes; 0: no cache. Default: unchanged.
+	ResultCacheBytes *uint64
 	WriteOptions
 }
 
@@ -224,6 +229,7 @@ func (r UpdateCollection) encode(m *message) {
 	m.optionalInteger("change_feed_commits", r.ChangeFeedCommits)
 	m.optionalNumber("recall", r.Recall)
 	m.text("vector_index", string(r.VectorIndex))
+	m.optionalInteger("result_cache_bytes", r.ResultCacheBytes)
 	m.close()
 }
 

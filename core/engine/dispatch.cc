@@ -4,6 +4,7 @@
 
 #include "core/engine/database_impl.h"
 #include "core/engine/info.h"
+#include "core/engine/read/cached_search.h"
 #include "core/engine/read/explain_query.h"
 #include "core/engine/read/query_groups.h"
 #include "core/engine/read/read_changes.h"
@@ -71,7 +72,14 @@ struct Reader {
     }
     auto run(const request::GetChanges& r) const { return read::get_changes(services, view, r); }
     auto run(const request::GetCollection& r) const {
-        return collection_info(services, snapshot, r);
+        Result<reply::CollectionInfo> info = collection_info(services, snapshot, r);
+        if (info.ok() && background.is_failing()) info->background_error = background.last_error();
+        if (info.ok() &&
+            graphs.collection == (*snapshot.find(r.collection))->collection->number()) {
+            info->building = graphs.building;
+            info->built = std::min<uint64_t>(graphs.building_linked, info->building);
+        }
+        return info;
     }
     auto run(const request::GetCollections&) const { return collection_names(snapshot); }
     auto run(const request::CollectionExists& r) const {
@@ -176,7 +184,12 @@ Result<reply::ReplyBody> DatabaseImpl::dispatch(const request::Request& request,
 Result<reply::ReplyBody> DatabaseImpl::read_current(const request::RequestBody& body,
                                                     index::StopToken stop) {
     const std::shared_ptr<const snapshot::Snapshot> snapshot = services_.snapshots.current();
+    read::CachedSearches cached(*snapshot, body);
+    const uint64_t bytes_max =
+        std::min(services_.sizes.reply_bytes_max, services_.request_bytes_max);
+    if (std::optional<reply::ReplyBody> found = cached.find(bytes_max)) return *std::move(found);
     Result<reply::ReplyBody> reply = read(*snapshot, body, stop);
+    if (reply.ok()) cached.insert(*reply);
     if (automatic_fields_ != nullptr && reply.ok()) note_reads(*snapshot, body, *reply);
     return reply;
 }

@@ -82,6 +82,8 @@ Result<reply::CollectionInfo> collection_info(const snapshot::Services& services
     GRAPE_ASSIGN(const snapshot::CollectionState* found, snapshot.find(request.collection));
     reply::CollectionInfo out;
     out.config = found->collection->config();
+    if (const snapshot::ResultCache* cache = found->collection->result_cache())
+        out.result_cache = cache->info();
     const Result<std::shared_ptr<const snapshot::ShardState>> shard = found->shard->get();
     if (!shard.ok()) {
         if (shard.status().code() != base::Code::corrupt) return shard.status();

@@ -37,6 +37,7 @@ engine_lib = static_library('grape_engine', 'backup/backup.cc', 'backup/shard_co
   'maintenance/graph_draft.cc', 'maintenance/index_file.cc', 'maintenance/tenant_build.cc',
   'recovery/index_loader.cc', 'snapshot/cache_loan.cc', 'snapshot/tenant_state.cc',
   'run_erase.cc', 'run_upgrade.cc', 'upgrade/convert.cc', 'upgrade/old_database.cc', 'upgrade/old_vectors.cc',
+  'read/cached_search.cc', 'snapshot/result_cache.cc',
   cpp_args: '-DGRAPE_VERSION="@0@"'.format(meson.project_version()),
   include_directories: root_inc,
   dependencies: [base_dep, payload_dep, vector_dep, index_dep, graph_dep, partition_dep, tenant_dep, unindexed_dep, recall_dep, sparse_dep, query_dep, formula_dep, request_dep, reply_dep, storage_dep],

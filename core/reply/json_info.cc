@@ -93,6 +93,8 @@ void write_json(const request::CollectionConfig& config, JsonWriter& out) {
     if (config.change_feed_commits != 0)
         out.key("change_feed_commits").value(uint64_t{config.change_feed_commits});
     if (config.recall) out.key("recall").value(*config.recall);
+    if (config.result_cache_bytes)
+        write_json(*config.result_cache_bytes, out.key("result_cache_bytes"));
     if (config.vector_index) {
         out.key("vector_index")
             .value(request::kVectorIndexNames[static_cast<size_t>(*config.vector_index)]);
@@ -121,8 +123,10 @@ void write_json(const Alias& alias, JsonWriter& out) {
     out.key("collection_name").value(alias.second).end_object();
 }
 
-void write_optimizer_status(const CollectionInfo&, JsonWriter& out) {
-    out.value("ok");
+void write_optimizer_status(const CollectionInfo& info, JsonWriter& out) {
+    info.background_error.empty()
+        ? out.value("ok")
+        : out.begin_object().key("error").value(info.background_error).end_object();
 }
 
 void write_history_hash(const CollectionInfo& info, JsonWriter& out) {
@@ -130,10 +134,12 @@ void write_history_hash(const CollectionInfo& info, JsonWriter& out) {
 }
 
 void write_hit_rate(const DatabaseInfoReply& info, JsonWriter& out) {
-    if (const uint64_t lookups = info.cache_hits + info.cache_misses; lookups != 0) {
-        out.key("hit_rate")
-            .value(static_cast<float>(info.cache_hits) / static_cast<float>(lookups));
-    }
+    write_hit_rate(ResultCacheInfo{0, info.cache_hits, info.cache_misses}, out);
+}
+
+void write_hit_rate(const ResultCacheInfo& cache, JsonWriter& out) {
+    if (const uint64_t lookups = cache.hits + cache.misses; lookups != 0)
+        out.key("hit_rate").value(static_cast<float>(cache.hits) / static_cast<float>(lookups));
 }
 
 void write_reads_payloads(const ExplainReply& plan, JsonWriter& out) {

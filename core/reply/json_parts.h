@@ -51,5 +51,6 @@ void write_reads_payloads(const ExplainReply& plan, base::JsonWriter& out);
 void write_optimizer_status(const CollectionInfo& info, base::JsonWriter& out);
 void write_history_hash(const CollectionInfo& info, base::JsonWriter& out);
 void write_hit_rate(const DatabaseInfoReply& info, base::JsonWriter& out);
+void write_hit_rate(const ResultCacheInfo& cache, base::JsonWriter& out);
 
 }  // namespace grape::reply

@@ -100,6 +100,13 @@ struct ExplainReply {
     std::optional<float> recall = {};
 };
 
+// The counts start at 0 when the database is opened, or the settings of the collection change.
+struct ResultCacheInfo {
+    uint64_t bytes = {};
+    uint64_t hits = {};
+    uint64_t misses = {};
+};
+
 struct CollectionInfo {
     struct VectorCounts {
         std::string name = {};
@@ -157,6 +164,13 @@ struct CollectionInfo {
     std::vector<GraphInfo> graphs = {};
     // sorted by path
     std::vector<FieldInfo> fields = {};
+    // missing if the collection has no such cache
+    std::optional<ResultCacheInfo> result_cache = {};
+    // why background work fails; empty if it does not
+    std::string background_error = {};
+    // vectors that the running build of an index adds, and how many of them it has added
+    uint64_t building = {};
+    uint64_t built = {};
 };
 
 struct CollectionNames {
@@ -313,6 +327,7 @@ void write_json(const ExplainReply& in, base::JsonWriter& out);
 void write_json(const CollectionInfo::VectorCounts& in, base::JsonWriter& out);
 void write_json(const CollectionInfo::GraphInfo& in, base::JsonWriter& out);
 void write_json(const CollectionInfo::FieldInfo& in, base::JsonWriter& out);
+void write_json(const ResultCacheInfo& in, base::JsonWriter& out);
 void write_json(const CollectionInfo& in, base::JsonWriter& out);
 void write_json(const CollectionNames& in, base::JsonWriter& out);
 void write_json(const ExistsReply& in, base::JsonWriter& out);

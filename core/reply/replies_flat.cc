@@ -82,11 +82,20 @@ Offset<fb::GraphInfo> to_flat(const CollectionInfo::GraphInfo& in, FlatWriter& o
     return table.Finish();
 }
 
+Offset<fb::ResultCacheInfo> to_flat(const ResultCacheInfo& in, FlatWriter& out) {
+    fb::ResultCacheInfoBuilder table(out.builder);
+    table.add_bytes(in.bytes);
+    table.add_hits(in.hits);
+    table.add_misses(in.misses);
+    return table.Finish();
+}
+
 Offset<fb::CollectionInfo> to_flat(const CollectionInfo& in, FlatWriter& out) {
     const auto status = to_flat(in.status, out);
     const auto config = to_flat(in.config, out);
     const auto graphs = to_flat(in.graphs, out);
     const auto fields = to_flat(in.fields, out);
+    const auto result_cache = to_flat(in.result_cache, out);
     fb::CollectionInfoBuilder table(out.builder);
     table.add_status(status);
     table.add_points_count(in.points_count);
@@ -101,6 +110,7 @@ Offset<fb::CollectionInfo> to_flat(const CollectionInfo& in, FlatWriter& out) {
     table.add_config(config);
     table.add_graphs(graphs);
     table.add_fields(fields);
+    table.add_result_cache(result_cache);
     return table.Finish();
 }
 

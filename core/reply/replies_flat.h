@@ -16,6 +16,7 @@ Offset<fb::FacetReply> to_flat(const FacetReply& in, FlatWriter& out);
 Offset<fb::ExplainReply> to_flat(const ExplainReply& in, FlatWriter& out);
 Offset<fb::GraphInfo> to_flat(const CollectionInfo::GraphInfo& in, FlatWriter& out);
 Offset<fb::FieldInfo> to_flat(const CollectionInfo::FieldInfo& in, FlatWriter& out);
+Offset<fb::ResultCacheInfo> to_flat(const ResultCacheInfo& in, FlatWriter& out);
 Offset<fb::CollectionInfo> to_flat(const CollectionInfo& in, FlatWriter& out);
 Offset<fb::CollectionNames> to_flat(const CollectionNames& in, FlatWriter& out);
 Offset<fb::ExistsReply> to_flat(const ExistsReply& in, FlatWriter& out);

@@ -101,6 +101,15 @@ void write_json(const CollectionInfo::GraphInfo& in, JsonWriter& out) {
     out.end_object();
 }
 
+void write_json(const ResultCacheInfo& in, JsonWriter& out) {
+    out.begin_object();
+    write_json(in.bytes, out.key("bytes"));
+    write_json(in.hits, out.key("hits"));
+    write_json(in.misses, out.key("misses"));
+    write_hit_rate(in, out);
+    out.end_object();
+}
+
 void write_json(const CollectionInfo& in, JsonWriter& out) {
     out.begin_object();
     write_json(in.status, out.key("status"));
@@ -122,6 +131,7 @@ void write_json(const CollectionInfo& in, JsonWriter& out) {
     write_json(in.version, out.key("last_commit"));
     write_by_key(
         in.graphs, [](const auto& each) { return each.vector; }, out.key("graphs"));
+    if (is_set(in.result_cache)) write_json(in.result_cache, out.key("result_cache"));
     out.end_object();
     out.end_object();
 }

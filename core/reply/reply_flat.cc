@@ -73,7 +73,9 @@ Offset<fb::CollectionConfig> to_flat(const request::CollectionConfig& config, Fl
         quantization, ttl_field, strict_mode, 0, config.change_feed_commits,
         config.recall ? flatbuffers::Optional<float>(*config.recall) : flatbuffers::nullopt,
         static_cast<fb::VectorIndex>(
-            config.vector_index ? 1 + static_cast<int>(*config.vector_index) : 0));
+            config.vector_index ? 1 + static_cast<int>(*config.vector_index) : 0),
+        config.result_cache_bytes ? flatbuffers::Optional<uint32_t>(*config.result_cache_bytes)
+                                  : flatbuffers::nullopt);
 }
 
 Offset<fb::AliasEntry> to_flat(const Alias& alias, FlatWriter& out) {

@@ -43,6 +43,7 @@ struct SparseVectorParams {
 };
 
 struct CollectionConfig {
+    static constexpr size_t first_late = 13;
     // the vectors that each point can have
     std::vector<VectorParams> vectors;
     // any data about the collection; missing: empty
@@ -72,6 +73,9 @@ struct CollectionConfig {
     std::optional<float> recall = std::nullopt;
     // the index of dense vectors; missing: `"automatic"`, a graph if it fits into memory
     std::optional<VectorIndex> vector_index = std::nullopt;
+    // memory for the results of recent searches, which are reused until a point changes; missing:
+    // none
+    std::optional<uint32_t> result_cache_bytes = std::nullopt;
 };
 
 // Creates a collection.
@@ -105,6 +109,7 @@ struct SparseVectorDiff {
 
 // Changes the settings of a collection.
 struct UpdateCollection {
+    static constexpr size_t first_late = 13;
     std::string collection;
     // new settings of vectors; missing: unchanged
     std::vector<VectorDiff> vectors;
@@ -130,6 +135,8 @@ struct UpdateCollection {
     std::optional<float> recall = std::nullopt;
     // another `vector_index`; missing: unchanged
     std::optional<VectorIndex> vector_index = std::nullopt;
+    // another `result_cache_bytes`; 0: no cache; missing: unchanged
+    std::optional<uint32_t> result_cache_bytes = std::nullopt;
 };
 
 // Deletes a collection with all its points.

@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "core/base/utf8.h"
+#include "core/rest/errors.h"
 #include "core/rest/service.h"
 #include "core/rest/telemetry.h"
 
@@ -52,6 +53,13 @@ constexpr Metric<CollectionFacts> kCollectionMetrics[] = {
     {"grape_collection_file_bytes", "size of the files", &CollectionFacts::file_bytes},
 };
 
+using CacheFacts = reply::ResultCacheInfo;
+constexpr Metric<CacheFacts> kResultCacheMetrics[] = {
+    {"grape_result_cache_bytes", "size of the cached results", &CacheFacts::bytes},
+    {"grape_result_cache_hits_total", "searches found in the cache", &CacheFacts::hits},
+    {"grape_result_cache_misses_total", "searches not found in the cache", &CacheFacts::misses},
+};
+
 }  // namespace
 
 std::string metric_head(std::string_view name, std::string_view type, std::string_view help) {
@@ -67,15 +75,23 @@ std::string metric_label(std::string_view name, std::string_view value) {
     return out + '"';
 }
 
-std::string database_metrics(const reply::DatabaseInfoReply& database, const Execute& execute) {
-    std::string out =
-        base::cat(metric_head("app_info", "gauge", "information about qdrant server"),
-                  "app_info{name=\"qdrant\",", metric_label("version", kApiVersion), "} 1\n",
-                  metric_head("grape_info", "gauge", "the version of Grape"), "grape_info{",
-                  metric_label("version", database.version), "} 1\n",
-                  metric_head("grape_writable", "gauge", "0 if a failure has stopped all writes"),
-                  "grape_writable ", database.health == "ok" ? 1 : 0, '\n');
+HttpReply database_metrics(const Execute& execute, bool is_node) {
+    const base::Result<reply::Reply> facts = execute({request::DatabaseInfo{}, {}});
+    if (!facts.ok()) return operation_error(facts.status());
+    const auto& database = std::get<DatabaseFacts>(facts->body);
+    std::string out = base::cat(metric_head("app_info", "gauge", "information about qdrant server"),
+                                "app_info{name=\"qdrant\",", metric_label("version", kApiVersion),
+                                "} 1\n", metric_head("grape_info", "gauge", "the version of Grape"),
+                                "grape_info{", metric_label("version", database.version), "} 1\n");
+    if (!is_node) {
+        out += base::cat(
+            metric_head("grape_writable", "gauge", "0 if a failure has stopped all writes"),
+            "grape_writable ", database.health == "ok" ? 1 : 0, '\n');
+    }
     for (const auto& metric : kDatabaseMetrics) {
+        if (is_node && metric.value != &DatabaseFacts::collections &&
+            metric.value != &DatabaseFacts::points)
+            continue;
         out += base::cat(metric.head(), metric.name, ' ', database.*metric.value, '\n');
     }
     const auto collections = describe_collections(execute);
@@ -84,6 +100,14 @@ std::string database_metrics(const reply::DatabaseInfoReply& database, const Exe
         for (const auto& [name, info] : collections) {
             out += base::cat(metric.name, '{', metric_label("id", name), "} ", info.*metric.value,
                              '\n');
+        }
+    }
+    for (const auto& metric : kResultCacheMetrics) {
+        out += metric.head();
+        for (const auto& [name, info] : collections) {
+            if (!info.result_cache) continue;
+            out += base::cat(metric.name, '{', metric_label("id", name), "} ",
+                             (*info.result_cache).*metric.value, '\n');
         }
     }
     out += metric_head("grape_graph_recall", "gauge", "measured recall of default searches");
@@ -98,7 +122,7 @@ std::string database_metrics(const reply::DatabaseInfoReply& database, const Exe
             out += '\n';
         }
     }
-    return out;
+    return {200, std::move(out)};
 }
 
 }  // namespace grape::rest

@@ -12,7 +12,8 @@ namespace grape::rest {
 std::string metric_head(std::string_view name, std::string_view type, std::string_view help);
 // Returns name="value", with the value escaped.
 std::string metric_label(std::string_view name, std::string_view value);
-// Returns the metrics of a database and its collections.
-std::string database_metrics(const reply::DatabaseInfoReply& database, const Execute& execute);
+// Returns the metrics of a database and its collections. A node of a cluster has a database for
+// each replica, so it leaves out those of a single one.
+HttpReply database_metrics(const Execute& execute, bool is_node);
 
 }  // namespace grape::rest

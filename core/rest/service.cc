@@ -11,7 +11,6 @@
 namespace grape::rest {
 
 using base::JsonWriter;
-using base::Result;
 
 HttpReply root(const Match&, const Execute&) {
     HttpReply reply;
@@ -34,9 +33,7 @@ HttpReply readyz(const Match&, const Execute&) {
 }
 
 HttpReply metrics(const Match&, const Execute& execute) {
-    const Result<reply::Reply> info = execute({request::DatabaseInfo{}, {}});
-    if (!info.ok()) return operation_error(info.status());
-    return {200, database_metrics(std::get<reply::DatabaseInfoReply>(info->body), execute)};
+    return database_metrics(execute, false);
 }
 
 HttpReply cluster_status(const Match&, const Execute&) {

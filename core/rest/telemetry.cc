@@ -28,7 +28,7 @@ JsonValue text_json(std::string text) {
     return JsonValue::of_string(std::move(text));
 }
 
-// Returns a UUID that is the same in every report about a collection.
+// Clients require a UUID for each segment. This one is the same in every report about a collection.
 JsonValue segment_id(const std::string& collection) {
     uint64_t bits = base::checksum(base::as_bytes(collection));
     std::string id = "00000000-0000-8000-8000-";
@@ -36,63 +36,21 @@ JsonValue segment_id(const std::string& collection) {
     return text_json(id);
 }
 
-// `result` is collection_result(info).
-JsonValue segment_telemetry(const std::string& name, const CollectionInfo& info,
-                            const JsonValue& result) {
-    JsonValue vectors = JsonValue::make_object();
-    for (const CollectionInfo::VectorCounts& each : info.vector_counts) {
-        set_member(vectors, each.name,
-                   object_of({{"num_vectors", number_json(each.all)},
-                              {"num_indexed_vectors", number_json(each.indexed)},
-                              {"num_deleted_vectors", number_json(0)}}));
-    }
-    const JsonValue about =
-        object_of({{"uuid", segment_id(name)},
-                   {"segment_type", text_json(info.graphs.empty() ? "plain" : "indexed")},
-                   {"num_vectors", number_json(info.vectors)},
-                   {"num_points", number_json(info.points_count)},
-                   {"num_indexed_vectors", number_json(info.indexed_vectors)},
-                   {"num_deleted_vectors", number_json(0)},
-                   {"vectors_size_bytes", number_json(info.vector_bytes)},
-                   {"payloads_size_bytes", number_json(info.payload_bytes)},
-                   {"ram_usage_bytes", number_json(info.heap_bytes)},
-                   {"disk_usage_bytes", number_json(info.file_bytes + info.payload_bytes)},
-                   {"is_appendable", JsonValue::of(true)},
-                   {"index_schema", *result.find("payload_schema")},
-                   {"vector_data", vectors}});
-    return object_of({{"info", about},
-                      {"config", tree_of(R"({"payload_storage_type":{"type":"mmap"}})")},
-                      {"vector_index_searches", array_of({})},
-                      {"payload_field_indices", array_of({})}});
-}
-
-JsonValue shard_telemetry(const std::string& name, const CollectionInfo& info,
-                          const JsonValue& result, uint64_t level) {
+JsonValue shard_telemetry(const CollectionInfo& info) {
     JsonValue counts = JsonValue::make_object();
     for (const CollectionInfo::VectorCounts& each : info.vector_counts)
         set_member(counts, each.name, number_json(each.all));
-    JsonValue local = object_of(
-        {{"variant_name", text_json("local")},
-         {"status", text_json(info.status)},
-         {"total_optimized_points", number_json(info.indexed_vectors)},
-         {"vectors_size_bytes", number_json(info.vector_bytes)},
-         {"payloads_size_bytes", number_json(info.payload_bytes)},
-         {"num_points", number_json(info.points_count)},
-         {"num_vectors", number_json(info.vectors)},
-         {"num_vectors_by_name", counts},
-         {"optimizations", tree_of(R"({"status":"ok","optimizations":{"count":0}})")},
-         {"async_scorer", JsonValue::of(false)},
-         {"update_queue",
-          object_of({{"length", number_json(0)}, {"op_num", number_json(info.version)}})}});
-    if (level >= 4) {
-        set_member(local, "segments", array_of({segment_telemetry(name, info, result)}));
-        set_member(local, "indexed_only_excluded_vectors",
-                   object_of({}));  // Grape searches all vectors
-    }
-    JsonValue shard = tree_of(R"({"id":0,"key":null,"remote":[],"replicate_states":{"0":"Active"},)"
-                              R"("partial_snapshot":{"ongoing_create_snapshot_requests":0,)"
-                              R"("is_recovering":false,"recovery_timestamp":0}})");
-    set_member(shard, "local", std::move(local));
+    JsonValue shard =
+        tree_of(R"({"id":0,"key":null,"remote":[],"replicate_states":{"0":"Active"}})");
+    set_member(shard, "local",
+               object_of({{"variant_name", text_json("local")},
+                          {"status", text_json(info.status)},
+                          {"total_optimized_points", number_json(info.indexed_vectors)},
+                          {"vectors_size_bytes", number_json(info.vector_bytes)},
+                          {"payloads_size_bytes", number_json(info.payload_bytes)},
+                          {"num_points", number_json(info.points_count)},
+                          {"num_vectors", number_json(info.vectors)},
+                          {"num_vectors_by_name", counts}}));
     return shard;
 }
 
@@ -102,14 +60,12 @@ JsonValue collection_telemetry(const std::string& name, const CollectionInfo& in
     JsonValue config = take(result, "config");
     if (level == 1) {
         return object_of({{"vectors", number_json(info.vectors)},
-                          {"optimizers_status", text_json("ok")},
+                          {"optimizers_status", take(result, "optimizer_status")},
                           {"params", take(config, "params")}});
     }
-    // Collections are loaded at their first use, not when the database is opened.
-    JsonValue out =
-        object_of({{"id", text_json(name)}, {"init_time_ms", number_json(0)}, {"config", config}});
+    JsonValue out = object_of({{"id", text_json(name)}, {"config", config}});
     if (level == 2) return out;
-    set_member(out, "shards", array_of({shard_telemetry(name, info, result, level)}));
+    set_member(out, "shards", array_of({shard_telemetry(info)}));
     set_member(out, "transfers", array_of({}));
     set_member(out, "resharding", array_of({}));
     return out;
@@ -145,7 +101,6 @@ Result<JsonValue> database_telemetry(uint64_t level, const Execute& execute) {
         for (const auto& [name, info] : describe_collections(execute))
             all.items().push_back(collection_telemetry(name, info, level));
         set_member(collections, "collections", std::move(all));
-        set_member(collections, "snapshots", array_of({}));
     }
     return object_of({{"id", text_json("grape")},
                       {"collections", collections},
@@ -158,7 +113,7 @@ HttpReply telemetry(const Match& match, const Execute& execute) {
                        : operation_error(result.status());
 }
 
-// A graph counts as queued until it is finished. Finished work is not recorded.
+// Finished work is not recorded, so `completed` is left out.
 HttpReply optimizations(const Match& match, const Execute& execute) {
     const std::string name(match.part("collection_name"));
     const base::Status named = request::check_collection_name(name, "collection_name");
@@ -166,7 +121,7 @@ HttpReply optimizations(const Match& match, const Execute& execute) {
     const Result<reply::Reply> reply = execute({request::GetCollection{name}, {}});
     if (!reply.ok()) return operation_error(reply.status());
     const CollectionInfo& info = std::get<CollectionInfo>(reply->body);
-    const bool is_due = info.status == "yellow";
+    const bool is_running = info.building != 0, is_due = info.status == "yellow" && !is_running;
     const JsonValue none = array_of({});
     const JsonValue segments = array_of({object_of(
         {{"uuid", segment_id(name)}, {"points_count", number_json(info.points_count)}})});
@@ -174,16 +129,24 @@ HttpReply optimizations(const Match& match, const Execute& execute) {
         object_of({{"queued_optimizations", number_json(is_due ? 1 : 0)},
                    {"queued_segments", number_json(is_due ? 1 : 0)},
                    {"queued_points", number_json(is_due ? info.points_count : 0)},
-                   {"idle_segments", number_json(is_due ? 0 : 1)}});
+                   {"idle_segments", number_json(is_due || is_running ? 0 : 1)}});
     const JsonValue lists =
         object_of({{"queued", is_due ? array_of({object_of({{"optimizer", text_json("indexing")},
                                                             {"segments", segments}})})
                                      : none},
-                   {"completed", none},
-                   {"idle_segments", is_due ? none : segments}});
+                   {"idle_segments", is_due || is_running ? none : segments}});
+    const JsonValue progress = object_of({{"name", text_json("indexing")},
+                                          {"done", number_json(info.built)},
+                                          {"total", number_json(info.building)}});
+    const JsonValue running = object_of({{"uuid", segment_id(name)},
+                                         {"optimizer", text_json("indexing")},
+                                         {"status", text_json("optimizing")},
+                                         {"segments", segments},
+                                         {"progress", progress}});
     std::string wanted = parameter(match.query, "with");
     std::ranges::replace(wanted, ',', ' ');
-    JsonValue result = object_of({{"summary", summary}, {"running", none}});
+    JsonValue result =
+        object_of({{"summary", summary}, {"running", is_running ? array_of({running}) : none}});
     for (const auto& [list, items] : lists.members()) {
         if (request::decode::has_word(wanted, list)) set_member(result, list, items);
     }

@@ -1,5 +1,6 @@
 // Answers the routes that describe shards and segments of Qdrant: /telemetry and
 // /collections/{name}/optimizations. A collection appears as one shard with one segment.
+// Members that Grape does not measure are left out.
 // Thread-safe: no shared state.
 #pragma once
 

@@ -65,6 +65,10 @@ export interface CollectionConfig {
   recall?: number;
   /** The index of dense vectors. Default: `"automatic"`, a graph if it fits into memory. */
   vector_index?: 'automatic' | 'graph' | 'partitions';
+  /**
+   * Memory for the results of recent searches, which are reused until a point changes. Default: none.
+   */
+  result_cache_bytes?: number;
 }
 
 /** Creates a collection. */
@@ -104,6 +108,10 @@ export interface CreateCollection {
   recall?: number;
   /** The index of dense vectors. Default: `"automatic"`, a graph if it fits into memory. */
   vector_index?: 'automatic' | 'graph' | 'partitions';
+  /**
+   * Memory for the results of recent searches, which are reused until a point changes. Default: none.
+   */
+  result_cache_bytes?: number;
   /** Succeed if the collection exists with the same vectors. Default: `false`. */
   if_not_exists?: boolean;
 }
@@ -148,6 +156,8 @@ export interface UpdateCollection {
   recall?: number;
   /** Another `vector_index`. Default: unchanged. */
   vector_index?: 'automatic' | 'graph' | 'partitions';
+  /** Another `result_cache_bytes`; 0: no cache. Default: unchanged. */
+  result_cache_bytes?: number;
 }
 
 /** Deletes a collection with all its points. */

@@ -26,6 +26,7 @@ struct GraphCounts {
     // Progress of the running build: the number of new vectors, and how many of them are in the
     // graph.
     std::atomic<uint64_t> building{0}, building_linked{0};
+    std::atomic<uint32_t> collection{0};  // of that build
 };
 
 struct GraphPlan {

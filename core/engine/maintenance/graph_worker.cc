@@ -168,6 +168,7 @@ Status GraphWorker::update(GraphPlan plan, uint64_t percent, const std::function
     const uint32_t collection = plan.collection;
     const base::MutexLock build(build_mutex_);
     std::vector<uint32_t> due, all;
+    counts_.collection = collection;
     bool in_files = false, cleans = percent == 0;
     {
         const std::shared_ptr<const snapshot::Snapshot> snapshot = services_.snapshots.current();

@@ -59,6 +59,9 @@ void decode_settings(const std::string& stored, request::CollectionConfig& confi
     if (const base::JsonValue* recall = settings.find("recall"); recall && recall->is_number()) {
         config.recall = static_cast<float>(std::clamp(recall->as_real(), 0.0, 1.0));
     }
+    if (const base::JsonValue* bytes = settings.find("result_cache_bytes")) {
+        config.result_cache_bytes = static_cast<uint32_t>(bytes->as_unsigned());
+    }
     const base::JsonValue* const index = settings.find("vector_index");
     for (size_t i = 0; i < std::size(request::kVectorIndexNames); ++i) {
         if (index != nullptr && index->is(base::JsonKind::string) &&
@@ -115,6 +118,8 @@ std::string encode_settings(const request::CollectionConfig& config) {
             request::kVectorIndexNames[static_cast<size_t>(*config.vector_index)]);
         out.members().emplace_back("vector_index", base::JsonValue::of_string(name));
     }
+    if (const uint32_t bytes = config.result_cache_bytes.value_or(0); bytes != 0)
+        out.members().emplace_back("result_cache_bytes", base::JsonValue::of_unsigned(bytes));
     for (const request::VectorParams& each : config.vectors) {
         if (each.in_object) out.members().emplace_back(kInObject, base::JsonValue::of(true));
     }
@@ -151,6 +156,8 @@ base::Status Collection::read_settings() {
     }
     recall_ = given.recall.value_or(0);
     vector_index_ = given.vector_index.value_or(request::VectorIndex::automatic);
+    if (given.result_cache_bytes)
+        result_cache_ = std::make_unique<ResultCache>(*given.result_cache_bytes);
     if (given.optimizers_config) {
         indexing_threshold_kib_ = number_in(&*given.optimizers_config, "indexing_threshold");
     }

@@ -1,6 +1,6 @@
 // Collection: the schema of one collection: its named vectors, payload indexes and metadata.
 // A changed setting creates a new Collection.
-// Immutable.
+// Immutable, except for its result cache.
 #pragma once
 
 #include <memory>
@@ -8,6 +8,7 @@
 #include <string_view>
 #include <vector>
 
+#include "core/engine/snapshot/result_cache.h"
 #include "core/index/flat_search.h"
 #include "core/index/graph/graph_code.h"
 #include "core/index/vector_file.h"
@@ -71,6 +72,7 @@ class Collection {
     bool has_zero_with_cosine(uint32_t number, base::Bytes stored) const;
     // Returns null unless strict mode is enabled.
     const request::StrictMode* strict_mode() const { return strict_mode_.get(); }
+    ResultCache* result_cache() const { return result_cache_.get(); }  // may be null
     request::CollectionConfig config() const;
     // Ordered by field number.
     const std::vector<Field>& fields() const { return fields_; }
@@ -100,6 +102,7 @@ class Collection {
     request::VectorIndex vector_index_ = request::VectorIndex::automatic;
     std::optional<uint64_t> indexing_threshold_kib_;
     std::unique_ptr<const request::StrictMode> strict_mode_;
+    std::unique_ptr<ResultCache> result_cache_;
 };
 
 }  // namespace grape::engine::snapshot

@@ -88,7 +88,8 @@ Status check_settings(const std::string& stored) {
 
 // Version 0.3 would report these members of strict mode as damage.
 Status allow_new_settings(commit::StagedCommit& staged, const request::CollectionConfig& config) {
-    if (config.recall || config.vector_index > request::VectorIndex::automatic)
+    if (config.recall || config.vector_index > request::VectorIndex::automatic ||
+        config.result_cache_bytes > 0U)
         return staged.services().require_version_0_4();
     if (!config.strict_mode_config) return {};
     for (const auto* name :
@@ -266,6 +267,7 @@ Status apply_update(commit::StagedCommit& staged, const request::UpdateCollectio
     merge_setting(config.qdrant_settings, request.qdrant_settings);
     if (request.recall) config.recall = *request.recall == 0 ? std::nullopt : request.recall;
     if (request.vector_index) config.vector_index = request.vector_index;
+    if (request.result_cache_bytes) config.result_cache_bytes = request.result_cache_bytes;
     if (const auto& given = request.quantization_config) {
         config.quantization_config.reset();
         if (!given->is(base::JsonKind::null)) config.quantization_config = *given;

@@ -42,6 +42,7 @@ constexpr Field kCollectionConfig[] = {
     field<&CollectionConfig::change_feed_commits>("change_feed_commits", 10),
     field<&CollectionConfig::recall>("recall", 11),
     field<&CollectionConfig::vector_index>("vector_index", 12),
+    field<&CollectionConfig::result_cache_bytes>("result_cache_bytes", 13),
 };
 constexpr Field kCreateCollection[] = {
     field<&CreateCollection::collection, as::CollectionName>("collection_name", 0,
@@ -77,6 +78,7 @@ constexpr Field kUpdateCollection[] = {
     field<&UpdateCollection::change_feed_commits>("change_feed_commits", 10),
     field<&UpdateCollection::recall>("recall", 11),
     field<&UpdateCollection::vector_index>("vector_index", 12),
+    field<&UpdateCollection::result_cache_bytes>("result_cache_bytes", 13),
 };
 constexpr Field kDeleteCollection[] = {
     field<&DeleteCollection::collection, as::CollectionName>("collection_name", 0,

@@ -44,11 +44,17 @@ Status check_factor(const std::optional<JsonValue>& settings, size_t replicas) {
 
 void add_counts(reply::CollectionInfo& sum, const reply::CollectionInfo& part) {
     using Info = reply::CollectionInfo;
-    for (const auto count :
-         {&Info::points_count, &Info::segments_count, &Info::unflushed_vectors, &Info::vectors,
-          &Info::indexed_vectors, &Info::file_bytes, &Info::heap_bytes, &Info::vector_bytes,
-          &Info::payload_bytes, &Info::version, &Info::history_hash}) {
+    for (const auto count : {&Info::points_count, &Info::segments_count, &Info::unflushed_vectors,
+                             &Info::vectors, &Info::indexed_vectors, &Info::file_bytes,
+                             &Info::heap_bytes, &Info::vector_bytes, &Info::payload_bytes,
+                             &Info::version, &Info::history_hash, &Info::building, &Info::built}) {
         sum.*count += part.*count;
+    }
+    if (sum.background_error.empty()) sum.background_error = part.background_error;
+    if (sum.result_cache && part.result_cache) {
+        sum.result_cache->bytes += part.result_cache->bytes;
+        sum.result_cache->hits += part.result_cache->hits;
+        sum.result_cache->misses += part.result_cache->misses;
     }
     if (sum.status != "red" && part.status != "green") sum.status = part.status;
     // Describe the shard that needs a scan, or else the one with the lowest recall.

@@ -1,8 +1,10 @@
 #include "net/server/call/own_routes.h"
 
+#include <algorithm>
 #include <utility>
 
 #include "core/rest/errors.h"
+#include "core/rest/metrics.h"
 #include "core/rest/parameters.h"
 #include "core/rest/service.h"
 #include "core/rest/telemetry.h"
@@ -20,11 +22,10 @@ constexpr std::string_view kNoFeatures =
     R"({"debug":false,"service_debug_feature":false,"recovery_mode":false,"gpu":false,)"
     R"("rocksdb":false,"staging":false})";
 constexpr std::string_view kNoQuota = R"({"config":{"enabled":false},"exceeded":{}})";
-constexpr std::string_view kNoHardware = R"({"collection_data":{}})";
 
 rest::HttpReply server_metrics(const Services& services, const rest::Match& match,
                                const rest::Execute& execute) {
-    rest::HttpReply reply = rest::metrics(match, execute);
+    rest::HttpReply reply = rest::database_metrics(execute, services.cluster != nullptr);
     if (reply.status != 200) return reply;
     reply.body +=
         services.statistics.metrics(rest::parameter(match.query, "per_collection") == "true");
@@ -35,7 +36,10 @@ rest::HttpReply server_metrics(const Services& services, const rest::Match& matc
 
 rest::HttpReply server_telemetry(const Services& services, const rest::Match& match,
                                  const rest::Execute& execute) {
-    const uint64_t level = rest::details_level(match);
+    // Higher levels describe a collection as one local shard. /collections/{name}/cluster has the
+    // real ones.
+    const bool is_node = services.cluster != nullptr;
+    const uint64_t level = std::min(rest::details_level(match), is_node ? 2 : UINT64_MAX);
     base::Result<JsonValue> result = rest::database_telemetry(level, execute);
     if (!result.ok()) return rest::operation_error(result.status());
     JsonValue app = rest::object_of(
@@ -45,13 +49,12 @@ rest::HttpReply server_telemetry(const Services& services, const rest::Match& ma
     if (level != 0) {
         const JsonValue threads = JsonValue::of_unsigned(services.workers.reads_max());
         set_member(app, "features", rest::tree_of(kNoFeatures));
-        set_member(*result, "memory", report::memory_telemetry());
-        set_member(*result, "hardware", rest::tree_of(kNoHardware));
         set_member(*result, "search_pool",
                    rest::object_of({{"mode", JsonValue::of_string("high_cpu")},
                                     {"high_cpu_threads", threads},
                                     {"high_io_threads", threads}}));
     }
+    set_member(*result->find("cluster"), "enabled", JsonValue::of(is_node));
     set_member(*result, "app", std::move(app));
     set_member(*result, "requests", services.statistics.telemetry());
     set_member(*result, "quota", rest::tree_of(kNoQuota));

@@ -1,6 +1,5 @@
 #include "net/server/report/statistics.h"
 
-#include <malloc.h>
 #include <sys/resource.h>
 #include <unistd.h>
 
@@ -123,19 +122,6 @@ JsonValue Statistics::telemetry() const {
             {"total_duration_micros", JsonValue::of_unsigned(row.total_us)},
             {"last_responded", JsonValue::of_string(time_text(row.last_wall_ms))}};
     }
-    return out;
-}
-
-// Qdrant reports the counters of jemalloc. These are the nearest ones of glibc, which does not
-// count its own metadata.
-JsonValue memory_telemetry() {
-    const struct mallinfo2 heap = ::mallinfo2();
-    JsonValue out = JsonValue::make_object();
-    out.members() = {{"active_bytes", JsonValue::of_unsigned(heap.arena + heap.hblkhd)},
-                     {"allocated_bytes", JsonValue::of_unsigned(heap.uordblks + heap.hblkhd)},
-                     {"metadata_bytes", JsonValue::of_unsigned(0)},
-                     {"resident_bytes", JsonValue::of_unsigned(resident_bytes())},
-                     {"retained_bytes", JsonValue::of_unsigned(heap.fordblks)}};
     return out;
 }
 

@@ -60,7 +60,5 @@ class Statistics {
 
 // Returns the text for Prometheus about memory, processor time and connections of this process.
 std::string process_metrics(uint64_t connections);
-// Returns the member `memory` of Qdrant's telemetry.
-base::JsonValue memory_telemetry();
 
 }  // namespace grape::net::server::report

@@ -234,6 +234,7 @@ pub struct CreateCollection {
     pub(crate) change_feed_commits: Option<u64>,
     pub(crate) recall: Option<f64>,
     pub(crate) vector_index: Option<VectorIndex>,
+    pub(crate) result_cache_bytes: Option<u64>,
     pub(crate) if_not_exists: Option<bool>,
 }
 
@@ -251,6 +252,7 @@ impl Members for CreateCollection {
         out.member("change_feed_commits", &self.change_feed_commits);
         out.member("recall", &self.recall);
         out.member("vector_index", &self.vector_index);
+        out.member("result_cache_bytes", &self.result_cache_bytes);
         out.member("if_not_exists", &self.if_not_exists);
     }
 }
@@ -328,6 +330,12 @@ impl<T> Call<'_, CreateCollection, T> {
     /// The index of dense vectors. Default: `"automatic"`, a graph if it fits into memory.
     pub fn vector_index(mut self, value: VectorIndex) -> Self {
         self.request.vector_index = Some(value);
+        self
+    }
+
+    /// Memory for the results of recent searches, which are reused until a point changes.
+    pub fn result_cache_bytes(mut self, value: u64) -> Self {
+        self.request.result_cache_bytes = Some(value);
         self
     }
 
@@ -410,6 +418,7 @@ pub struct UpdateCollection {
     pub(crate) change_feed_commits: Option<u64>,
     pub(crate) recall: Option<f64>,
     pub(crate) vector_index: Option<VectorIndex>,
+    pub(crate) result_cache_bytes: Option<u64>,
 }
 
 impl Members for UpdateCollection {
@@ -425,6 +434,7 @@ impl Members for UpdateCollection {
         out.member("change_feed_commits", &self.change_feed_commits);
         out.member("recall", &self.recall);
         out.member("vector_index", &self.vector_index);
+        out.member("result_cache_bytes", &self.result_cache_bytes);
     }
 }
 
@@ -492,6 +502,12 @@ impl<T> Call<'_, UpdateCollection, T> {
     /// Another `vector_index`. Default: unchanged.
     pub fn vector_index(mut self, value: VectorIndex) -> Self {
         self.request.vector_index = Some(value);
+        self
+    }
+
+    /// Another `result_cache_bytes`; 0: no cache. Default: unchanged.
+    pub fn result_cache_bytes(mut self, value: u64) -> Self {
+        self.request.result_cache_bytes = Some(value);
         self
     }
 }

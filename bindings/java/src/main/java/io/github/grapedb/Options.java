@@ -211,6 +211,13 @@ public final class Options {
             return this;
         }
 
+        /** Memory for the results of recent searches, which are reused until a point changes.
+         *  Default: none. */
+        public CreateCollection resultCacheBytes(long value) {
+            set("result_cache_bytes", value);
+            return this;
+        }
+
         /** Succeed if the collection exists with the same vectors. Default: {@code false}. */
         public CreateCollection ifNotExists(boolean value) {
             set("if_not_exists", value);
@@ -383,6 +390,12 @@ public final class Options {
         /** Another {@code vector_index}. Default: unchanged. */
         public UpdateCollection vectorIndex(VectorIndex value) {
             set("vector_index", value);
+            return this;
+        }
+
+        /** Another {@code result_cache_bytes}; 0: no cache. Default: unchanged. */
+        public UpdateCollection resultCacheBytes(long value) {
+            set("result_cache_bytes", value);
             return this;
         }
 
