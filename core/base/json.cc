@@ -25,13 +25,14 @@ const T& empty_of() {
 
 static_assert(sizeof(JsonValue) == 16);
 
-JsonValue::JsonValue(const JsonValue& other) : slot_(other.slot_) {
+JsonValue::JsonValue(const JsonValue& other) : is_packed_(other.is_packed_), slot_(other.slot_) {
     switch (other.kind_) {
         case JsonKind::string:
             slot_.text = new std::string(*other.slot_.text);
             break;
         case JsonKind::array:
-            slot_.items = new std::vector<JsonValue>(*other.slot_.items);
+            if (is_packed_) slot_.floats = new Floats(*other.slot_.floats);
+            if (!is_packed_) slot_.items = new std::vector<JsonValue>(*other.slot_.items);
             break;
         case JsonKind::object:
             slot_.members = new std::vector<Member>(*other.slot_.members);
@@ -44,7 +45,7 @@ JsonValue::JsonValue(const JsonValue& other) : slot_(other.slot_) {
 
 void JsonValue::release() {
     if (kind_ == JsonKind::string) delete slot_.text;
-    if (kind_ == JsonKind::array) delete slot_.items;
+    if (kind_ == JsonKind::array) is_packed_ ? delete slot_.floats : delete slot_.items;
     if (kind_ == JsonKind::object) delete slot_.members;
     kind_ = JsonKind::null;
 }
@@ -90,6 +91,14 @@ JsonValue JsonValue::make_array() {
     return out;
 }
 
+JsonValue JsonValue::of_floats(std::vector<float> numbers) {
+    JsonValue out;
+    out.slot_.floats = new Floats(std::make_shared<const std::vector<float>>(std::move(numbers)));
+    out.kind_ = JsonKind::array;
+    out.is_packed_ = true;
+    return out;
+}
+
 JsonValue JsonValue::make_object() {
     JsonValue out;
     out.slot_.members = new std::vector<Member>();
@@ -102,7 +111,8 @@ const std::string& JsonValue::as_string() const {
 }
 
 const std::vector<JsonValue>& JsonValue::items() const {
-    return kind_ == JsonKind::array ? *slot_.items : empty_of<std::vector<JsonValue>>();
+    return kind_ == JsonKind::array && !is_packed_ ? *slot_.items
+                                                   : empty_of<std::vector<JsonValue>>();
 }
 
 const std::vector<JsonValue::Member>& JsonValue::members() const {
@@ -111,6 +121,11 @@ const std::vector<JsonValue::Member>& JsonValue::members() const {
 
 std::vector<JsonValue>& JsonValue::items() {
     if (GRAPE_NEVER(kind_ != JsonKind::array)) *this = make_array();
+    if (is_packed_) {
+        JsonValue plain = make_array();
+        for (const float number : **slot_.floats) plain.slot_.items->push_back(of_real(number));
+        *this = std::move(plain);
+    }
     return *slot_.items;
 }
 

@@ -10,6 +10,7 @@
 #pragma once
 
 #include <cstdint>
+#include <memory>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -36,14 +37,18 @@ std::string_view name_of(JsonKind kind);
 class JsonValue {
   public:
     using Member = std::pair<std::string, JsonValue>;
+    using Floats = std::shared_ptr<const std::vector<float>>;
 
     JsonValue() = default;
     JsonValue(const JsonValue& other);
-    JsonValue(JsonValue&& other) noexcept : kind_(other.kind_), slot_(other.slot_) {
+    JsonValue(JsonValue&& other) noexcept
+        : kind_(other.kind_), is_packed_(other.is_packed_), slot_(other.slot_) {
         other.kind_ = JsonKind::null;
+        other.is_packed_ = false;
     }
     JsonValue& operator=(JsonValue other) noexcept {
         std::swap(kind_, other.kind_);
+        std::swap(is_packed_, other.is_packed_);
         std::swap(slot_, other.slot_);
         return *this;
     }
@@ -59,6 +64,10 @@ class JsonValue {
     static JsonValue of_string(std::string value);
     static JsonValue make_array();
     static JsonValue make_object();
+    // A packed array, which keeps its numbers as floats. Use it only where the reader expects a
+    // vector: until the array is changed, floats() has the numbers, and items() is empty.
+    static JsonValue of_floats(std::vector<float> numbers);
+    const Floats* floats() const { return is_packed_ ? slot_.floats : nullptr; }
 
     JsonKind kind() const { return kind_; }
     bool is(JsonKind kind) const { return kind_ == kind; }
@@ -96,11 +105,13 @@ class JsonValue {
         std::string* text;
         std::vector<JsonValue>* items;
         std::vector<Member>* members;
+        Floats* floats;
     };
 
     void release();
 
     JsonKind kind_ = JsonKind::null;
+    bool is_packed_ = false;
     Slot slot_{0};
 };
 

@@ -26,6 +26,11 @@ base::Result<reply::Reply> Database::execute(const request::Request& request,
     return impl_->execute(request, cancelled);
 }
 
+base::Result<reply::Reply> Database::try_short_read(const request::Request& request,
+                                                    uint64_t budget_us) {
+    return impl_->execute(request, nullptr, budget_us);
+}
+
 void Database::stop_reads() {
     impl_->stop_reads();
 }

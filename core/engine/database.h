@@ -75,6 +75,10 @@ class Database {
     // ignore it.
     base::Result<reply::Reply> execute(const request::Request& request,
                                        const std::atomic<bool>* cancelled = nullptr);
+    // For a thread that must not wait. Runs a simple read for about `budget_us`. Returns
+    // Code::cancelled, without any effect, if that is not enough or the request may wait for a
+    // disk.
+    base::Result<reply::Reply> try_short_read(const request::Request& request, uint64_t budget_us);
     // Ends all running reads, and later ones, with Code::closed. The only call that can follow is
     // close().
     void stop_reads();

@@ -163,6 +163,26 @@ std::string_view collection_of(const request::RequestBody& body) {
         body);
 }
 
+// Strict mode would count a repeated request twice.
+bool may_be_short(const snapshot::Snapshot& snapshot, const request::Request& request) {
+    const request::RequestBody& body = request.body;
+    const auto* search = std::get_if<request::QueryPoints>(&body);
+    const bool is_simple =
+        (search != nullptr && search->prefetch.empty() && !search->lookup_from) ||
+        std::holds_alternative<request::GetPoints>(body) ||
+        std::holds_alternative<request::ScrollPoints>(body) ||
+        std::holds_alternative<request::CountPoints>(body);
+    if (!is_simple || request.transaction != 0) return false;
+    const auto found = snapshot.find(collection_of(body));
+    if (!found.ok() || (*found)->shard->loaded() == nullptr) return false;
+    const auto is_cold = [](const storage::VectorRecord& each) {
+        return each.placement == storage::Placement::cold;
+    };
+    const snapshot::Collection& collection = *(*found)->collection;
+    return collection.strict_mode() == nullptr &&
+           std::ranges::none_of(collection.record().vectors, is_cold);
+}
+
 }  // namespace
 
 Status DatabaseImpl::start() {
@@ -235,14 +255,16 @@ Status DatabaseImpl::check_opener() const {
 }
 
 Result<reply::Reply> DatabaseImpl::execute(const request::Request& request,
-                                           const std::atomic<bool>* cancelled) {
+                                           const std::atomic<bool>* cancelled, uint64_t budget_us) {
     GRAPE_TRY(check_opener());
     const RunningCalls::Call call(calls_, call_kind(request), collection_of(request.body));
     GRAPE_TRY(call.status());
+    if (budget_us != 0 && !may_be_short(*services_.snapshots.current(), request))
+        return Status::make_cancelled();
     transactions_->expire(call.begin_us());
     const uint64_t timeout_s =
         request.server_timeout_s != 0 ? request.server_timeout_s : request.timeout_s;
-    index::StopSource stop({&stops_reads_, cancelled, timeout_s}, *services_.clock);
+    index::StopSource stop({&stops_reads_, cancelled, timeout_s, budget_us}, *services_.clock);
     Result<reply::ReplyBody> body = run_if_allowed(request, index::StopToken(stop));
     if (!body.ok()) {
         if (body.status().code() == base::Code::corrupt) calls_.note_damage(body.status());

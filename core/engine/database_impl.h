@@ -48,7 +48,8 @@ class DatabaseImpl {
     ~DatabaseImpl();
 
     base::Result<reply::Reply> execute(const request::Request& request,
-                                       const std::atomic<bool>* cancelled = nullptr);
+                                       const std::atomic<bool>* cancelled = nullptr,
+                                       uint64_t budget_us = 0);
     void stop_reads() { stops_reads_ = true; }
     base::Status wait_for_requests(uint64_t timeout_ms);
     base::Result<Health> health();

@@ -7,9 +7,11 @@ using base::Status;
 StopSource::StopSource(const Reasons& reasons, const base::Clock& clock)
     : reasons_(reasons), clock_(clock) {
     constexpr uint64_t kSecond = 1'000'000;
-    if (reasons.timeout_s == 0) return;
+    if (reasons.timeout_s == 0 && reasons.budget_us == 0) return;
     const uint64_t now_us = clock.monotonic_us();
-    if (reasons.timeout_s < (kNever - now_us) / kSecond) {
+    if (reasons.budget_us != 0) {
+        deadline_us_ = now_us + reasons.budget_us;
+    } else if (reasons.timeout_s < (kNever - now_us) / kSecond) {
         deadline_us_ = now_us + reasons.timeout_s * kSecond;
     }
 }

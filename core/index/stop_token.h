@@ -22,6 +22,7 @@ class StopSource {
         const std::atomic<bool>* closing = nullptr;    // null: never
         const std::atomic<bool>* cancelled = nullptr;  // null: never
         uint64_t timeout_s = 0;                        // 0: no timeout
+        uint64_t budget_us = 0;  // if not 0, it is used instead of `timeout_s`
     };
     // The flags and the clock must outlive this object.
     StopSource(const Reasons& reasons, const base::Clock& clock);

@@ -3,12 +3,13 @@
 #include <algorithm>
 
 namespace grape::request {
-namespace {
 
 struct AnyMember {
     template <typename T>
     operator T() const;  // NOLINT(google-explicit-constructor): only counts members
 };
+
+namespace {
 
 template <typename Struct, typename... Members>
 constexpr size_t count_members() {

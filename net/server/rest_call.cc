@@ -107,19 +107,23 @@ class RestCall final : public call::Call {
 
     bool is_point_stream() const { return match_->route->operation == "stream_points"; }
 
+    bool is_plain() const override {
+        return match_->route->service == nullptr && encoding_.empty();
+    }
+
     void run() override {
         if (last_event_id_) return send_events();
         if (is_point_stream()) return upsert_lines();
         if (is_download()) return download();
         if (is_upload()) return upload();
-        const std::optional<std::string> body = decompress(encoding_, exchange_->take_body());
+        const std::optional<std::string> body = decompress(encoding_, take_body());
         if (!body) return;
         if (!reserve_for(*body)) return;
         if (call::changes_snapshots(*match_)) return change_snapshots(*body);
         std::optional<rest::HttpReply> reply =
             call::run_own_route(services_, *match_, *body, executor());
         if (!reply) reply = rest::respond(*match_, *body, executor());
-        if (has_room_for(reply->body.size())) send(*std::move(reply));
+        if (!is_deferred() && has_room_for(reply->body.size())) send(*std::move(reply));
     }
 
     // Reserves the memory for parsing a text. Calls fail() if there is not enough.

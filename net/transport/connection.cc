@@ -19,6 +19,8 @@ constexpr uint64_t kLingerMs = 500;
 // After this many writes in a row, other connections get their turn.
 constexpr int kWritesPerTurn = 4;
 
+thread_local const Connection* acting = nullptr;  // on its loop
+
 }  // namespace
 
 Connection::Connection(const Limits& limits, std::span<char> buffer, std::function<void()> closed)
@@ -47,7 +49,11 @@ void Connection::start(const MakeProtocol& make_protocol, std::function<void()> 
     int size = sizeof(address);
     uv_tcp_getpeername(&socket_, reinterpret_cast<sockaddr*>(&address), &size);
     try {
-        protocol_ = make_protocol({address_text(address), std::move(wake)});
+        // The output of an action is sent anyway, so that needs no system call.
+        auto wake_if_idle = [this, wake = std::move(wake)] {
+            if (acting != this) wake();
+        };
+        protocol_ = make_protocol({address_text(address), std::move(wake_if_idle)});
     } catch (const std::bad_alloc&) {
         return close();
     }
@@ -59,10 +65,13 @@ template <typename Action>
 void Connection::with_protocol(Action action) {
     if (protocol_ == nullptr) return;
     try {
+        acting = this;
         action();
+        acting = nullptr;
         send_output();
         if (protocol_ != nullptr) apply_state();
     } catch (const std::bad_alloc&) {
+        acting = nullptr;
         close();
     }
 }

@@ -7,7 +7,7 @@ uint64_t cached_bytes(const reply::QueryReply& result) {
     constexpr uint64_t kEntryBytes = 256, kPartBytes = 32;  // with the allocator's overhead
     uint64_t bytes = kEntryBytes + result.points.size() * sizeof(reply::ScoredPoint);
     for (const reply::ScoredPoint& hit : result.points) {
-        if (hit.point.id.kind() == payload::IdKind::text)
+        if (hit.point.id.kind() == payload::IdKind::string)
             bytes += kPartBytes + hit.point.id.as_string().size();
         if (hit.point.payload) bytes += kPartBytes + hit.point.payload->size();
         if (!hit.point.vectors) continue;

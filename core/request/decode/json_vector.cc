@@ -49,6 +49,8 @@ Result<VectorData> read_rows(const Json& value, const FieldPath& at, const Conte
 }
 
 Status append_numbers(const Json& array, const FieldPath& at, std::vector<float>& out) {
+    if (const Json::Floats* packed = array.floats())
+        out.insert(out.end(), (*packed)->begin(), (*packed)->end());
     const std::vector<Json>& items = array.items();
     for (size_t i = 0; i < items.size(); ++i) {
         if (!items[i].is_number()) return wrong_kind(items[i], "a number", FieldPath(at, i));
@@ -57,9 +59,13 @@ Status append_numbers(const Json& array, const FieldPath& at, std::vector<float>
     return {};
 }
 
-VectorData owned_vector(std::vector<float> values, size_t dim, size_t vectors) {
+size_t length_of(const Json& array) {
+    return array.floats() != nullptr ? (*array.floats())->size() : array.items().size();
+}
+
+VectorData owned_vector(Json::Floats values, size_t dim, size_t vectors) {
     VectorData out;
-    out.owned = std::make_shared<const std::vector<float>>(std::move(values));
+    out.owned = std::move(values);
     out.data = out.owned->data();
     out.dim = static_cast<uint32_t>(dim);
     out.vectors = static_cast<uint32_t>(vectors);
@@ -68,7 +74,7 @@ VectorData owned_vector(std::vector<float> values, size_t dim, size_t vectors) {
 
 Result<VectorData> read_multi(const Json& value, const FieldPath& at) {
     const std::vector<Json>& items = value.items();
-    const size_t dim = items[0].items().size();
+    const size_t dim = length_of(items[0]);
     GRAPE_TRY(check_dim(dim, FieldPath(at, 0).text()));
     GRAPE_TRY(check_multi(items.size(), dim, at));
     std::vector<float> values;
@@ -76,24 +82,28 @@ Result<VectorData> read_multi(const Json& value, const FieldPath& at) {
     for (size_t i = 0; i < items.size(); ++i) {
         const FieldPath here(at, i);
         GRAPE_TRY(expect_kind(items[i], JsonKind::array, here));
-        if (items[i].items().size() != dim) {
-            return Status::make_invalid(here.say("has ", items[i].items().size(),
+        if (length_of(items[i]) != dim) {
+            return Status::make_invalid(here.say("has ", length_of(items[i]),
                                                  " dimensions, but the first vector has ", dim))
-                .because(base::Reason::uneven_vectors, items[i].items().size());
+                .because(base::Reason::uneven_vectors, length_of(items[i]));
         }
         GRAPE_TRY(append_numbers(items[i], here, values));
     }
-    return owned_vector(std::move(values), dim, items.size());
+    return owned_vector(std::make_shared<const std::vector<float>>(std::move(values)), dim,
+                        items.size());
 }
 
 Result<VectorData> read_array(const Json& value, const FieldPath& at) {
     const std::vector<Json>& items = value.items();
     if (!items.empty() && items[0].is(JsonKind::array)) return read_multi(value, at);
-    GRAPE_TRY(check_dim(items.size(), at.text()));
+    const size_t dim = length_of(value);
+    // Only an error needs the path, which takes longer to make than the check.
+    if (!check_dim(dim, "").ok()) return check_dim(dim, at.text());
+    if (value.floats() != nullptr) return owned_vector(*value.floats(), dim, 0);
     std::vector<float> values;
     values.reserve(items.size());
     GRAPE_TRY(append_numbers(value, at, values));
-    return owned_vector(std::move(values), items.size(), 0);
+    return owned_vector(std::make_shared<const std::vector<float>>(std::move(values)), dim, 0);
 }
 
 Result<SparseData> read_sparse(const Json& value, const FieldPath& at) {

@@ -130,6 +130,7 @@ void Call::run_after_body(const access::Permission& permission) {
     exchange_->collect_body(services_.settings.request_bytes_max(),
                             [self = shared_from_this()](const Status& status) {
                                 if (!status.ok()) return self->fail(self->body_error(status));
+                                if (self->try_on_loop()) return;
                                 self->submit(self->may_write()         ? Workers::Kind::write
                                              : self->services_.cluster ? Workers::Kind::cluster_read
                                                                        : Workers::Kind::read);
@@ -184,6 +185,23 @@ void Call::submit(Workers::Kind kind) {
     if (!submitted.ok()) {
         fail(rest::operation_error(Status::make_busy("too many requests are waiting; try again")));
     }
+}
+
+bool Call::try_on_loop() {
+    if (may_write() || services_.cluster != nullptr || rights_.condition || !is_plain())
+        return false;
+    read_kind_ = ShortReads::kind_of(endpoint_.path, collection_);
+    if (!services_.short_reads.is_likely(*read_kind_)) return false;
+    body_copy_ = exchange_->copy_body(ShortReads::body_bytes_max);
+    if (!body_copy_) return false;
+    place_ = Place::loop;
+    work();
+    return std::exchange(place_, Place::worker) == Place::loop;
+}
+
+std::string Call::take_body() {
+    return place_ == Place::loop ? *std::exchange(body_copy_, std::nullopt)
+                                 : exchange_->take_body();
 }
 
 void Call::work() {
@@ -258,7 +276,14 @@ Result<reply::Reply> Call::execute(request::Request&& request) {
 
 Result<reply::Reply> Call::execute_as_is(const request::Request& request, ClusterHeaders& headers) {
     if (services_.cluster != nullptr) return services_.cluster->execute(request, headers);
-    return services_.database->execute(request, &exchange_->cancelled());
+    if (place_ == Place::worker)
+        return services_.database->execute(request, &exchange_->cancelled());
+    Result<reply::Reply> reply = services_.database->try_short_read(request, ShortReads::budget_us);
+    if (reply.status().code() == Code::cancelled) {
+        place_ = Place::deferred;
+        services_.short_reads.note(*read_kind_, UINT64_MAX);
+    }
+    return reply;
 }
 
 // The response to a write is always sent, because the write has been committed.
@@ -283,7 +308,10 @@ void Call::finish(int status, http::Response response) {
 void Call::record(int status) {
     if (std::exchange(is_recorded_, true)) return;
     stream_slot_.release();  // before the response ends, so that the client can start the next one
-    const uint64_t duration_us = base::Clock::system().monotonic_us() - started_us_;
+    const uint64_t now_us = base::Clock::system().monotonic_us(),
+                   duration_us = now_us - started_us_;
+    // work() begins by checking the access.
+    if (read_kind_) services_.short_reads.note(*read_kind_, now_us - access_checked_us_);
     services_.statistics.add(endpoint_, status, duration_us, collection_);
     const double duration_s = static_cast<double>(duration_us) / 1e6;
     const bool has_failed = error_status_ == 500 || error_status_ == 507;

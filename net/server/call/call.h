@@ -1,5 +1,6 @@
 // Call: one request from its head to its response, in the steps that REST and gRPC have in common:
-// authentication, permissions, execution on a worker, and the record in logs and statistics.
+// authentication, permissions, execution on a worker or the loop, and the record in logs and
+// statistics.
 //
 // Invariants: a body is neither stored nor parsed before the client is authenticated. The key is
 // checked again before run(), because the client can delay its body for any time. Every call is
@@ -31,8 +32,14 @@ class Call : public std::enable_shared_from_this<Call> {
 
     // Sends an error, given as that of REST, and calls finish().
     virtual void fail(rest::HttpReply error) = 0;
-    // Does the work and responds. Runs on a worker.
+    // Does the work and responds. Runs on a worker, or first on the loop if is_plain().
     virtual void run() = 0;
+    // Whether run() waits for nothing but executor(), gets the body from take_body(), and does not
+    // respond if is_deferred().
+    virtual bool is_plain() const { return false; }
+    std::string take_body();
+    // The read was too long for the loop. A worker will call run() again.
+    bool is_deferred() const { return place_ == Place::deferred; }
 
     // These two call fail() and return false if the client may not go on.
     bool authenticate(const http::Head& head);
@@ -85,6 +92,8 @@ class Call : public std::enable_shared_from_this<Call> {
     static base::Status take_slot(base::MemoryBudget& slots, std::string_view what,
                                   base::MemoryHold& slot);
     bool may_write() const { return permission_.level > access::Level::read; }
+    // Returns false if a worker must run the call.
+    bool try_on_loop();
     void work();
     // Checks that the key or token still has `rights_`, and that its condition holds. May block.
     base::Status check_access();
@@ -107,6 +116,9 @@ class Call : public std::enable_shared_from_this<Call> {
     access::Permission permission_ = {access::Permission::Scope::everywhere, access::Level::manage};
     std::string collection_;
     base::MemoryHold memory_;
+    enum class Place : uint8_t { worker, loop, deferred } place_ = Place::worker;
+    std::optional<size_t> read_kind_;       // for ShortReads
+    std::optional<std::string> body_copy_;  // only on the loop
     bool is_large_ = false;
     bool needs_key_ = false, is_recorded_ = false;
 };

@@ -11,6 +11,7 @@
 #include "net/server/call/cluster.h"
 #include "net/server/call/feeds.h"
 #include "net/server/call/shares.h"
+#include "net/server/call/short_reads.h"
 #include "net/server/call/workers.h"
 #include "net/server/dashboard/files.h"
 #include "net/server/http/exchange.h"
@@ -43,6 +44,7 @@ struct Services {
     transport::Limits limits;
     http::Site site;
     std::atomic<uint64_t> calls = 0;  // numbers the request ids
+    ShortReads short_reads;
     Feeds feeds;
     Workers workers{static_cast<uint32_t>(settings.workers_max)};
 };

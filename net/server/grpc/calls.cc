@@ -123,8 +123,13 @@ class RouteCall : public GrpcCall {
     }
 
   protected:
+    bool is_plain() const override {
+        return method_.match.route->service == nullptr &&
+               (encoding_.empty() || encoding_ == "identity");
+    }
+
     void run() override {
-        std::string bytes = exchange_->take_body();
+        std::string bytes = take_body();
         std::string_view rest = bytes;
         const std::optional<Frame> frame = take_frame(rest);
         std::optional<JsonValue> body = frame && rest.empty()
@@ -132,8 +137,8 @@ class RouteCall : public GrpcCall {
                                             : refuse("expected exactly one complete message");
         std::string().swap(bytes);
         if (!body) return;
-        if (std::optional<rest::Outcome> outcome = run_body(*std::move(body)))
-            respond(*std::move(outcome));
+        std::optional<rest::Outcome> outcome = run_body(*std::move(body));
+        if (outcome && !is_deferred()) respond(*std::move(outcome));
     }
 
     // These two return nothing if they have called fail().
@@ -153,7 +158,7 @@ class RouteCall : public GrpcCall {
             if (!bytes) return std::nullopt;
             frame.message = *bytes;
         }
-        // A float grows from 4 to 16 bytes in the tree, and is then copied to the request.
+        // Vectors keep their size, but other values grow in the tree.
         if (!reserve(6 * frame.message.size())) return std::nullopt;
         Result<JsonValue> body =
             to_json(*method_.request, frame.message, services_.settings.tree_bytes_max());

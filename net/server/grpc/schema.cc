@@ -64,6 +64,9 @@ class Schema {
         FieldForm form;
         form.field = field;
         form.name = json_name(field->containing_type()->full_name(), field->name());
+        form.is_vector =
+            field->is_repeated() && field->type() == protobuf::FieldDescriptor::TYPE_FLOAT &&
+            (field->name() == "data" || field->name() == "vector" || field->name() == "values");
         if (field->message_type() != nullptr) form.message = add(field->message_type());
         const protobuf::EnumDescriptor* values = field->enum_type();
         for (int i = 0; values != nullptr && i < values->value_count(); ++i) {

@@ -23,6 +23,7 @@ struct FieldForm {
     const MessageForm* message = nullptr;  // the type of the field, if that is a message
     std::string_view name;                 // in JSON, or one of the special names in rules.h
     std::map<int, std::string> words;      // of an enum; "" if the value means "not set"
+    bool is_vector = false;                // its floats need not become values of the tree
 };
 
 struct MessageForm {

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <bit>
+#include <cfloat>
 #include <cmath>
 #include <optional>
 #include <utility>
@@ -128,6 +129,10 @@ class MessageReader {
                       Slots& slots) {
         const FieldForm& form = parent.fields[static_cast<size_t>(field.index())];
         std::optional<JsonValue>& slot = slots[static_cast<size_t>(field.index())];
+        if (form.is_vector && !slot && wire.type == WireType::bytes && !wire.bytes.empty()) {
+            GRAPE_ASSIGN(slot, read_floats(wire.bytes));
+            return {};
+        }
         if (field.is_repeated()) {
             if (!slot) slot = JsonValue::make_array();
             return read_items(form, wire, slot->items());
@@ -140,6 +145,17 @@ class MessageReader {
         }
         GRAPE_ASSIGN(slot, read_value(form, wire));
         return {};
+    }
+
+    Result<JsonValue> read_floats(std::string_view bytes) {
+        static_assert(std::endian::native == std::endian::little);
+        if (bytes.size() % sizeof(float) != 0) return damaged();
+        GRAPE_TRY(spend(kContainerBytes + bytes.size()));
+        std::vector<float> numbers(bytes.size() / sizeof(float));
+        bytes.copy(reinterpret_cast<char*>(numbers.data()), bytes.size());
+        const auto is_wrong = [](float each) { return !(std::fabs(each) <= FLT_MAX); };
+        if (std::ranges::count_if(numbers, is_wrong) != 0) return finite_number(NAN);
+        return JsonValue::of_floats(std::move(numbers));
     }
 
     Status read_items(const FieldForm& form, const WireField& wire, std::vector<JsonValue>& out) {

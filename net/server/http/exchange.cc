@@ -63,6 +63,11 @@ std::string Exchange::take_body() {
     return std::exchange(input_, {});
 }
 
+std::optional<std::string> Exchange::copy_body(size_t bytes_max) const {
+    const MutexLock lock(mutex_);
+    return input_.size() <= bytes_max ? std::optional(input_) : std::nullopt;
+}
+
 bool Exchange::wait_for_input(uint64_t timeout_us) {
     const MutexLock lock(mutex_);
     if (!is_readable()) changed_.wait_for(mutex_, std::chrono::microseconds(timeout_us));

@@ -51,6 +51,9 @@ class Exchange {
     // For the handler, on any thread. Never call those that wait on a loop: wait_for_input(),
     // read() and write().
     std::string take_body();
+    // Returns a copy of the collected body and keeps it, or nothing if it is larger than
+    // `bytes_max`.
+    std::optional<std::string> copy_body(size_t bytes_max) const;
     // Waits for at most `timeout_us`. Returns true if read() will not block.
     bool wait_for_input(uint64_t timeout_us);
     // Returns the next part of the body, "" at its end, or nothing if the client has left.
