@@ -74,9 +74,12 @@ grape_status copy_vectors(JNIEnv* env, jobjectArray rows, size_t count, grape_ve
 
 jthrowable make_error(JNIEnv* env, const grape_error& error) {
     const jbyteArray message = make_bytes(env, error.message);
+    const jbyteArray reason = make_bytes(env, grape_error_reason(&error));
+    char name[sizeof error.message];
+    const jbyteArray field = make_bytes(env, {name, grape_error_field(&error, name, sizeof name)});
     return static_cast<jthrowable>(checked(
         env, env->CallStaticObjectMethod(names.native, names.error, static_cast<jint>(error.status),
-                                         static_cast<jint>(error.detail), message)));
+                                         static_cast<jint>(error.detail), message, reason, field)));
 }
 
 jobject make_reply(JNIEnv* env, bool has_points, const grape_buffer& reply) {

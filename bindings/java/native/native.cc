@@ -85,7 +85,7 @@ void find_names(JNIEnv* env) {
     const auto method = [&](const char* name, const char* type) {
         return checked(env, env->GetStaticMethodID(names.native, name, type));
     };
-    names.error = method("error", "(II[B)Lio/github/grapedb/GrapeException;");
+    names.error = method("error", "(II[B[B[B)Lio/github/grapedb/GrapeException;");
     names.log = method("log", "(I[B)V");
     names.complete = method("complete", "(Lio/github/grapedb/Submitted;Ljava/lang/Object;)V");
     names.embed = method("embed", "(Lio/github/grapedb/Embedder;[[BZ)Ljava/lang/Object;");

@@ -96,7 +96,7 @@ public final class AsyncCollection {
         return session.readAsync(here(new Options.GetPoints().ids(List.of(id)), options), reply -> {
             List<Point> found = Replies.points(reply);
             if (found.isEmpty()) {
-                throw new GrapeException(-2, 4, "point " + id + " does not exist", null);
+                throw new GrapeException(-2, 4, "point " + id + " does not exist", "no_point", "id", null);
             }
             return found.get(0);
         });

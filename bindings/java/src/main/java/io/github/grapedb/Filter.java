@@ -16,7 +16,7 @@ import java.util.Set;
  *
  *  <p>Filters are immutable. */
 public final class Filter {
-    static final Set<String> CLAUSES = Set.of("must", "should", "must_not", "min_should");
+    private static final Set<String> CLAUSES = Set.of("must", "should", "must_not", "min_should");
 
     private final Map<String, ?> json;
 
@@ -33,6 +33,11 @@ public final class Filter {
     /** Any filter in its JSON form, which docs/filters.md describes. An empty map matches all points. */
     public static Filter of(Map<String, ?> json) {
         return new Filter(json);
+    }
+
+    /** A filter in its text form, which docs/filters.md describes: {@code "year >= 1990 and kind = noun"}. */
+    public static Filter where(String text) {
+        return of(Map.of("must", List.of(text)));
     }
 
     /** Matches points that match both filters. */

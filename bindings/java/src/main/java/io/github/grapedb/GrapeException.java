@@ -57,16 +57,20 @@ public final class GrapeException extends RuntimeException {
 
     private final Status status;
     private final String what;
+    private final String reason;
+    private final String field;
 
-    GrapeException(int status, int detail, String message, Throwable cause) {
+    GrapeException(int status, int detail, String message, String reason, String field, Throwable cause) {
         super(message, cause);
         boolean isKnown = status < 0 && -status <= Status.values().length;
         this.status = isKnown ? Status.values()[-status - 1] : Status.INTERNAL;
         this.what = detail > 0 && detail < DETAILS.length ? DETAILS[detail] : null;
+        this.reason = reason.isEmpty() ? null : reason;
+        this.field = field.isEmpty() ? null : field;
     }
 
     static GrapeException invalid(String message) {
-        return new GrapeException(-1, 0, message, null);
+        return new GrapeException(-1, 0, message, "", "", null);
     }
 
     /** Returns the kind of the failure. */
@@ -79,5 +83,16 @@ public final class GrapeException extends RuntimeException {
      *  {@code "request"}; or null. */
     public String what() {
         return what;
+    }
+
+    /** Returns why the call failed, such as {@code "wrong_dimension"}, or null. Unlike messages, these names
+     *  never change; docs/requests.md lists them. */
+    public String reason() {
+        return reason;
+    }
+
+    /** Returns the member of the request that is wrong, such as {@code "points[3].id"}, or null. */
+    public String field() {
+        return field;
     }
 }

@@ -18,20 +18,13 @@ final class Json {
         return new JsonReader(text).read();
     }
 
-    /** Returns a value as the library receives it, with the types of {@link #parse}. */
-    static Object plain(Object value) {
-        Json json = new Json();
-        json.write(value);
-        return parse(json.out.toString());
-    }
-
     /** Writes a request: the operation with its members, and its options next to it. */
     Json request(Message message, long transaction) {
         if (message.operation == null) { // the members are the whole request
             write(message.members);
             return this;
         }
-        out.append("{\"").append(message.operation).append("\":");
+        out.append("{\"guard_filters\":true,\"").append(message.operation).append("\":");
         write(message.members);
         if (transaction != 0) {
             out.append(",\"transaction\":").append(transaction);

@@ -116,10 +116,10 @@ final class Native {
 
     // --- called by native code ---
 
-    private static GrapeException error(int status, int detail, byte[] message) {
+    private static GrapeException error(int status, int detail, byte[] message, byte[] reason, byte[] field) {
         Throwable cause = THROWN.get();
         THROWN.remove();
-        return new GrapeException(status, detail, text(message), cause);
+        return new GrapeException(status, detail, text(message), text(reason), text(field), cause);
     }
 
     private static void log(int level, byte[] message) {

@@ -644,7 +644,7 @@ public final class Options {
 
         /** All points that match. */
         public DeletePoints filter(Filter filter) {
-            set("filter", SelectionFilter.checked(filter));
+            set("filter", filter);
             return this;
         }
 
@@ -739,7 +739,7 @@ public final class Options {
 
         /** All points that match. */
         public DeleteVectors filter(Filter filter) {
-            set("filter", SelectionFilter.checked(filter));
+            set("filter", filter);
             return this;
         }
 
@@ -795,7 +795,7 @@ public final class Options {
 
         /** All points that match. */
         public SetPayload filter(Filter filter) {
-            set("filter", SelectionFilter.checked(filter));
+            set("filter", filter);
             return this;
         }
 
@@ -863,7 +863,7 @@ public final class Options {
 
         /** All points that match. */
         public OverwritePayload filter(Filter filter) {
-            set("filter", SelectionFilter.checked(filter));
+            set("filter", filter);
             return this;
         }
 
@@ -925,7 +925,7 @@ public final class Options {
 
         /** All points that match. */
         public DeletePayload filter(Filter filter) {
-            set("filter", SelectionFilter.checked(filter));
+            set("filter", filter);
             return this;
         }
 
@@ -981,7 +981,7 @@ public final class Options {
 
         /** All points that match. */
         public ClearPayload filter(Filter filter) {
-            set("filter", SelectionFilter.checked(filter));
+            set("filter", filter);
             return this;
         }
 

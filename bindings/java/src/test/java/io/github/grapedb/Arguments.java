@@ -77,7 +77,8 @@ final class Arguments {
             case "Object" -> value;
             case "long[]" -> ids(value) instanceof long[] ids ? ids : null;
             case "float[]" -> floats(value);
-            case "Filter" -> value instanceof Map<?, ?> ? Filters.make(Replies.map(value)) : null;
+            case "Filter" -> value instanceof Map<?, ?> ? Filters.make(Replies.map(value))
+                    : value instanceof String text ? Calls.call(Filter.class, "where", text) : null;
             case "Vector" -> vector(value);
             case "Query" -> floats(value) == null ? query(value) : null;
             case "Batch" -> batch(Replies.map(value));

@@ -39,6 +39,7 @@ final class Conformance {
             "Database.health", "is not a request; DatabaseTest calls it",
             "Database.registerEmbedder", "takes a function; DatabaseTest calls it",
             "Database.rest", "answers HTTP requests; DatabaseTest calls it",
+            "Filter.where", "is only for cases with a filter as text; DatabaseTest calls it",
             "Embedder", "is implemented by programs; DatabaseTest does",
             "Progress", "is implemented by programs",
             "OpenOptions", "DatabaseTest calls the others",
@@ -162,7 +163,9 @@ final class Conformance {
         } catch (GrapeException thrown) {
             boolean isExpected = error != null && error.get("status").equals("GRAPE_E_" + thrown.status())
                     && thrown.getMessage().contains((String) error.getOrDefault("message", ""))
-                    && (error.get("what") == null || error.get("what").equals(thrown.what()));
+                    && (error.get("what") == null || error.get("what").equals(thrown.what()))
+                    && (error.get("reason") == null || error.get("reason").equals(thrown.reason()))
+                    && (error.get("field") == null || error.get("field").equals(thrown.field()));
             return isExpected ? null : thrown.status() + " " + thrown.what() + ": " + thrown.getMessage();
         } catch (Calls.Impossible thrown) {
             if (error != null) {

@@ -87,6 +87,68 @@ class DatabaseTest {
         }
     }
 
+    private static Collection years(Database db) {
+        Collection years = db.createCollection("years", 2, o -> o.resultCacheBytes(1 << 20));
+        years.upsert(new long[] {1, 2, 3}, new float[][] {{1, 0}, {1, 1}, {0, 1}},
+                List.of(Map.of("year", 1989), Map.of("year", 1990), Map.of("year", 1991)));
+        return years;
+    }
+
+    private static void assertCause(String reason, String field, Executable call) {
+        GrapeException error = assertThrows(GrapeException.class, call);
+        assertEquals(Arrays.asList(reason, field), Arrays.asList(error.reason(), error.field()));
+    }
+
+    @Test
+    void errorsHaveAReasonAndAField() {
+        Database db = Database.inMemory();
+        Collection years = years(db);
+        assertCause("wrong_dimension", "query", () -> years.search(new float[] {1}, 1));
+        assertCause("no_point", "id", () -> years.get(9));
+        var future = db.async().collection("years").search(new float[] {1}, 1);
+        assertCause("wrong_dimension", "query", () -> {
+            throw future.handle((hits, error) -> error).join();
+        });
+        db.close();
+        assertCause(null, null, years::count);
+    }
+
+    @Test
+    void onlyTypedMethodsGuardFilters() {
+        try (Database db = Database.inMemory()) {
+            Collection years = years(db);
+            Map<String, ?> all = Map.of("must", List.of());
+            assertCause("filter_matches_all", "filter", () -> years.delete(o -> o.filter(Filter.of(all))));
+            assertCause("filter_matches_all", "operations[0].delete.filter", () -> db.batchUpdate(
+                    o -> o.collectionName("years").operations(PointOperation.delete(d -> d.filter(Filter.of(all))))));
+            db.request(Map.of("delete_points", Map.of("collection_name", "years", "filter", all)));
+            assertEquals(0, years.count());
+        }
+    }
+
+    @Test
+    void filtersCanBeTexts() {
+        try (Database db = Database.inMemory()) {
+            Collection years = years(db);
+            Filter recent = Filter.where("year >= 1990");
+            assertEquals(2, years.count(o -> o.filter(recent)));
+            assertEquals(2, years.count(o -> o.filter(recent.not().or(Filter.where("year = 1991")))));
+            assertFails(Status.INVALID, () -> years.delete(o -> o.filter(Filter.where(""))));
+            assertEquals(1, years.delete(o -> o.filter(recent.and(Filter.field("year").lt(1991)))).points());
+        }
+    }
+
+    @Test
+    void theResultCacheCanBeSetAndRemoved() {
+        try (Database db = Database.inMemory()) {
+            Collection years = years(db);
+            IntStream.range(0, 3).forEach(i -> years.search(new float[] {1, 0}, 1));
+            assertEquals(2L, Replies.map(Replies.map(years.info().get("grape")).get("result_cache")).get("hits"));
+            years.update(o -> o.resultCacheBytes(0));
+            assertFalse(Replies.map(years.info().get("grape")).containsKey("result_cache"));
+        }
+    }
+
     @Test
     void closeWorksAfterItWasRefused() {
         Database db = Database.inMemory();

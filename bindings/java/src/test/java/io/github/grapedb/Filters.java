@@ -21,7 +21,8 @@ final class Filters {
             boolean isCounted = clause.equals("min_should");
             Object list = isCounted ? Replies.map(value).get("conditions") : value;
             List<Filter> conditions = (list instanceof List<?> items ? items : List.of(list)).stream()
-                    .map(each -> condition(Replies.map(each))).toList();
+                    .map(each -> each instanceof String text ? Filter.where(text) : condition(Replies.map(each)))
+                    .toList();
             if (isCounted) {
                 int count = ((Long) Replies.map(value).get("min_count")).intValue();
                 parts.add((Filter) call(Filter.class, "minShould", count, conditions.toArray(new Filter[0])));
