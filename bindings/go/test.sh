@@ -21,6 +21,7 @@ declare -A uncalled=(
     [Format]="hides a key; key_test.go tests it"
     [MarshalText]="hides a key; key_test.go tests it"
     [Dim]="describes vectors; README.md shows it"
+    [Where]="is another form of filters; filters_test.go tests it"
     [Decode]="needs no database; README.md shows it"
     [Error]="describes an error; database_test.go tests it"
     [Retryable]="describes a status; database_test.go tests it"
@@ -51,6 +52,7 @@ all_called() {
 }
 
 check formatting
+check python3 "$root/tools/generate/reply_readers.py" --check
 check go vet ./...
 check without_skips '--- SKIP' go test -v -race .
 go build -o "$work/memory" ./internal/memory
