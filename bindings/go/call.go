@@ -89,6 +89,7 @@ func (s scope) write(m *message, request Operation) {
 	}
 	if writer, ok := request.(writer); ok {
 		m.isWrite = true
+		m.flag("guard_filters", true)
 		options := writer.writeOptions()
 		if options.Durability.level != 0 {
 			member(m, "durability", options.Durability)

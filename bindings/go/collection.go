@@ -93,7 +93,8 @@ func (c *Collection) Get(ctx context.Context, id PointID) (Point, error) {
 		return Point{}, err
 	}
 	if len(found) == 0 {
-		return Point{}, &Error{Status: ErrNotFound, Message: fmt.Sprintf("point %v does not exist", id), What: "point"}
+		return Point{}, &Error{Status: ErrNotFound, Message: fmt.Sprintf("point %v does not exist", id), What: "point",
+			Reason: "no_point"}
 	}
 	return found[0], nil
 }

@@ -123,3 +123,26 @@ func BenchmarkSearch(b *testing.B) {
 		})
 	}
 }
+
+func TestResultCache(t *testing.T) {
+	bytes := uint64(1 << 20)
+	collection := must[*grape.Collection](t)(open(t).CreateCollection(ctx, "words",
+		grape.CreateCollection{Vectors: grape.Dim(2), ResultCacheBytes: &bytes}))
+	must[grape.Written](t)(collection.Upsert(ctx, grape.UpsertPoints{
+		Points: []grape.PointInput{{ID: grape.ID(1), Vector: grape.Vector{1, 0}}}}))
+	for _, want := range []int{2, 0} {
+		for range 3 {
+			must[[]grape.Point](t)(collection.Search(ctx, grape.QueryPoints{Query: grape.Vector{1, 0}}))
+		}
+		var info struct {
+			Grape struct {
+				Cache struct{ Hits int } `json:"result_cache"`
+			}
+		}
+		check(t, must[grape.JSON](t)(collection.Info(ctx)).Decode(&info))
+		if info.Grape.Cache.Hits != want {
+			t.Errorf("got %d hits instead of %d", info.Grape.Cache.Hits, want)
+		}
+		check(t, collection.Update(ctx, grape.UpdateCollection{ResultCacheBytes: new(uint64)}))
+	}
+}

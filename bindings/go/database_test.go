@@ -62,6 +62,21 @@ func TestErrors(t *testing.T) {
 	}
 }
 
+func TestReasonsAndFields(t *testing.T) {
+	db := open(t)
+	collection := words(t, db, 1)
+	cancellable, cancel := context.WithCancel(ctx)
+	defer cancel()
+	for _, each := range []context.Context{ctx, cancellable} {
+		_, err := collection.Search(each, grape.QueryPoints{Query: grape.Vector{1, 2, 3}})
+		checkReason(t, err, "wrong_dimension", "query")
+	}
+	_, err := collection.Get(ctx, grape.ID(7))
+	checkReason(t, err, "no_point", "")
+	check(t, db.Close())
+	checkReason(t, db.Flush(ctx), "", "")
+}
+
 func TestZeroBytes(t *testing.T) {
 	db, path := open(t), filepath.Join(t.TempDir(), "a\x00b")
 	_, err := grape.Open(path)

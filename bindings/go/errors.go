@@ -75,6 +75,11 @@ type Error struct {
 	// What does not exist, or exists already: "database", "collection", "vector", "point",
 	// "transaction", "savepoint", "request", or "" if this is not known.
 	What string
+	// Why the call failed, such as "wrong_dimension", or "" if Status says all that is known. Unlike
+	// messages, these names never change. docs/requests.md lists them.
+	Reason string
+	// The member of the request that is wrong, in its JSON form, such as "points[3].id", or "".
+	Field string
 
 	cause error // of the context
 }
@@ -96,7 +101,13 @@ func newError(status C.grape_status, failure *C.grape_error) error {
 	if status == C.GRAPE_OK {
 		return nil
 	}
-	err := &Error{Status: Status(status), Message: C.GoString(&failure.message[0])}
+	var field [len(failure.message)]C.char
+	C.grape_error_field(failure, &field[0], C.size_t(len(field)))
+	err := &Error{Status: Status(status), Message: C.GoString(&failure.message[0]),
+		Reason: C.GoString(C.grape_error_reason(failure)), Field: C.GoString(&field[0])}
+	if err.Reason == "filter_matches_all" {
+		err.Message = err.Field + ": matches all points; use Filter{} if that is intended"
+	}
 	if detail := int(failure.detail); detail > 0 && detail < len(details) {
 		err.What = details[detail]
 	}

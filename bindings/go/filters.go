@@ -3,7 +3,6 @@ package grape
 import (
 	"encoding/json"
 	"errors"
-	"fmt"
 	"reflect"
 	"slices"
 )
@@ -96,6 +95,10 @@ func conditions(filters []Filter) []Filter {
 }
 
 // --- conditions on points ---
+
+// Where matches points for which an expression is true, such as "year >= 1990 and kind = noun".
+// docs/filters.md describes the language. For values from users, use [Field], which needs no quoting.
+func Where(expression string) Filter { return Filter{"must": []string{expression}} }
 
 // HasID matches points with these ids.
 func HasID(ids ...PointID) Filter { return Filter{"has_id": append([]PointID{}, ids...)} }
@@ -242,82 +245,8 @@ func (m *message) filter(name string, filter Filter) {
 	}
 }
 
-// selection writes and checks the filter that selects the points of a write; see docs/languages.md.
-func (m *message) selection(name string, filter Filter) {
-	if filter == nil {
-		return
-	}
-	m.key(name)
-	start := len(m.json)
-	m.any(filter.whole())
-	var plain any // Unlike the filter, it contains only maps, slices and simple values.
-	if err := json.Unmarshal(m.json[start:], &plain); err != nil {
-		m.fail("%s: %v", name, err)
-	}
-	if where, found := missingValue(name, plain); found {
-		m.fail("%s%s: has no value that restricts the points", name, where)
-	} else if len(filter) > 0 && matches(plain, false) {
-		m.fail("%s: matches all points; use Filter{} if that is intended", name)
-	}
-}
-
-// missingValue returns the path of an empty list of alternatives, a range without bounds, an object
-// whose members are all null, or a nested filter that is always true.
-func missingValue(name string, part any) (where string, found bool) {
-	switch part := part.(type) {
-	case []any:
-		found = len(part) == 0 && (name == "should" || name == "conditions")
-		for i, each := range part {
-			if where, found := missingValue("", each); found {
-				return fmt.Sprintf("[%d]%s", i, where), true
-			}
-		}
-	case map[string]any:
-		found = len(part) > 0 || name == "range" || name == "values_count"
-		for member, value := range part {
-			if where, found := missingValue(member, value); found {
-				return "." + member + where, true
-			}
-			found = found && value == nil
-		}
-		if inner, _ := part["filter"].(map[string]any); name == "nested" && len(inner) > 0 {
-			found = matches(inner, false)
-		}
-	}
-	return "", found
-}
-
-// matches evaluates a filter as if each condition had the result `assumed`, and the opposite in
-// must_not. If a filter is true even when `assumed` is false, it matches all points.
-func matches(part any, assumed bool) bool {
-	filter, ok := part.(map[string]any)
-	if !ok || !Filter(filter).hasOnlyClauses() {
-		return assumed
-	}
-	minShould, _ := filter["min_should"].(map[string]any)
-	minCount, _ := minShould["min_count"].(float64)
-	return countMatches(filter["must"], assumed) == len(listed(filter["must"])) &&
-		countMatches(filter["must_not"], !assumed) == 0 &&
-		(filter["should"] == nil || countMatches(filter["should"], assumed) > 0) &&
-		(minShould == nil || countMatches(minShould["conditions"], assumed) >= max(int(minCount), 1))
-}
-
-func countMatches(clause any, assumed bool) (count int) {
-	for _, each := range listed(clause) {
-		if matches(each, assumed) {
-			count++
-		}
-	}
-	return count
-}
-
-// listed returns the conditions of a clause, which is null, a list or a single condition.
-func listed(clause any) []any {
-	if list, ok := clause.([]any); ok || clause == nil {
-		return list
-	}
-	return []any{clause}
-}
+// selection writes the filter that selects the points of a write. The library guards it.
+func (m *message) selection(name string, filter Filter) { m.filter(name, filter) }
 
 // corpus writes the points that count for the frequency of an index of sparse vectors.
 func (m *message) corpus(name string, filter Filter) {

@@ -103,3 +103,39 @@ func TestCombinedFiltersInWrites(t *testing.T) {
 		{Filter: n.ValuesCount(grape.Range{}), Error: "has no value"},
 	})
 }
+
+func TestFiltersAsText(t *testing.T) {
+	recent, first := grape.Where("n >= 1 and not kind = noun"), grape.HasID(grape.ID(1))
+	checkWrites(t, []writeCase{
+		{Filter: recent, Points: 2},
+		{Filter: grape.And(recent, first), Points: 1},
+		{Filter: grape.Or(grape.Where("n > 1"), first), Points: 1},
+		{Filter: grape.Not(recent), Points: 0},
+		{Filter: grape.Field("n").Nested(recent), Points: 0},
+		{Filter: grape.Or(recent, nil), Error: "has no value"},
+	})
+	collection := words(t, open(t), 1)
+	for _, text := range []string{"", "n >="} {
+		_, err := collection.Delete(ctx, grape.DeletePoints{Filter: grape.Where(text)})
+		checkReason(t, err, "invalid_expression", "filter.must[0]")
+	}
+}
+
+func TestOnlyTypedWritesAreGuarded(t *testing.T) {
+	db := open(t)
+	collection := words(t, db, 2)
+	all := grape.DeletePoints{CollectionName: "words", Filter: grape.And()}
+	_, err := db.BatchUpdate(ctx, grape.BatchUpdate{Operations: []grape.Operation{all}})
+	checkInvalid(t, err, "operations[0].delete.filter: matches all points; use Filter{} if")
+	err = db.Transaction(ctx, func(tx *grape.Transaction) error {
+		_, err := tx.Collection("words").Delete(ctx, all)
+		return err
+	})
+	checkReason(t, err, "filter_matches_all", "filter")
+	_, err = collection.Delete(ctx, grape.DeletePoints{})
+	checkInvalid(t, err, "filter")
+	must[grape.JSON](t)(db.Request(ctx, grape.JSON(`{"delete_points":{"collection_name":"words","filter":{"must":[]}}}`)))
+	if count := must[uint64](t)(collection.Count(ctx, nil)); count != 0 {
+		t.Errorf("got %d points", count)
+	}
+}

@@ -7,7 +7,7 @@
  *    3  Threads and fork     what may be called from where
  *    4  Versions             grape_version, grape_abi_version, grape_build_info
  *    5  Status codes         grape_status_name, grape_status_text, grape_status_retryable
- *    6  Errors and buffers   grape_error, grape_buffer, grape_buffer_release
+ *    6  Errors and buffers   grape_error_reason, grape_error_field, grape_buffer_release
  *    7  Databases            grape_open, grape_close, grape_flush
  *    8  Simple calls         collections, points and searches with plain C arrays
  *    9  Requests             grape_request: everything else, as JSON or FlatBuffers
@@ -232,6 +232,16 @@ typedef struct grape_error {
             0            \
         }                \
     }
+
+/** Returns why the call failed, such as "wrong_dimension", or "" if the status says all that is
+ *  known. Unlike messages, these names never change. docs/requests.md lists them. */
+GRAPE_API const char* grape_error_reason(const grape_error* error) GRAPE_NOEXCEPT;
+
+/** Copies the name of the argument or member that is wrong, such as "points[3].id", or "" if there
+ *  is none. Like snprintf(), writes at most `size` bytes and returns the whole length, which is
+ *  less than the size of `message`. Both functions also work on a copy of the whole struct. */
+GRAPE_API size_t grape_error_field(const grape_error* error, char* field,
+                                   size_t size) GRAPE_NOEXCEPT;
 
 /** Bytes that belong to the caller, such as a reply. `data` is aligned to 8 bytes and is
  *  followed by a zero byte that `size` does not count, so JSON can be used as a C string. The

@@ -37,6 +37,14 @@ func checkInvalid(t testing.TB, err error, text string) {
 	}
 }
 
+func checkReason(t testing.TB, err error, reason, field string) {
+	t.Helper()
+	var failure *grape.Error
+	if !errors.As(err, &failure) || failure.Reason != reason || failure.Field != field {
+		t.Errorf("got %#v instead of %q at %q", err, reason, field)
+	}
+}
+
 func open(t testing.TB, options ...grape.Options) *grape.Database {
 	t.Helper()
 	db := must[*grape.Database](t)(grape.Open(":memory:", options...))

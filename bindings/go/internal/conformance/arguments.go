@@ -50,7 +50,7 @@ var makers map[reflect.Type]func(any) any
 
 func init() {
 	makers = map[reflect.Type]func(any) any{
-		reflect.TypeFor[grape.Filter]():       func(v any) any { return makeFilter(v.(object)) },
+		reflect.TypeFor[grape.Filter]():       func(v any) any { return makeFilter(v) },
 		reflect.TypeFor[grape.Query]():        func(v any) any { return makeQuery(v) },
 		reflect.TypeFor[grape.PointVectors](): func(v any) any { return makeVectors(v) },
 		reflect.TypeFor[grape.VectorColumn](): func(v any) any { return makeColumn(v) },

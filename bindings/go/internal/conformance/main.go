@@ -83,7 +83,8 @@ func describe(err error, want object) string {
 	message, _ := want["message"].(string)
 	status := "GRAPE_E_" + statuses[-failure.Status]
 	if want != nil && want["status"] == status && strings.Contains(failure.Message, message) &&
-		(want["what"] == nil || want["what"] == failure.What) {
+		(want["what"] == nil || want["what"] == failure.What) &&
+		(want["reason"] == nil || want["reason"] == failure.Reason) {
 		return ""
 	}
 	return fmt.Sprintf("%s %s: %s", status, failure.What, failure.Message)

@@ -99,15 +99,23 @@ func conditions(value any) []grape.Filter {
 	}
 	filters := make([]grape.Filter, len(items))
 	for i, item := range items {
-		filters[i] = makeCondition(item.(object))
+		if condition, ok := item.(object); ok {
+			filters[i] = makeCondition(condition)
+		} else {
+			filters[i] = makeFilter(item)
+		}
 	}
 	return filters
 }
 
 // makeFilter builds a filter with the functions of the package.
-func makeFilter(value object) grape.Filter {
+func makeFilter(filter any) grape.Filter {
+	if text, ok := filter.(string); ok {
+		return grape.Where(text)
+	}
+	value := filter.(object)
 	if corpus, ok := value["corpus"]; ok {
-		return makeFilter(corpus.(object))
+		return makeFilter(corpus)
 	}
 	parts := []grape.Filter{}
 	for clause, each := range value {
@@ -142,7 +150,7 @@ func makeCondition(condition object) grape.Filter {
 	for name, value := range condition {
 		switch name {
 		case "nested":
-			return key(value).Nested(makeFilter(value.(object)["filter"].(object)))
+			return key(value).Nested(makeFilter(value.(object)["filter"]))
 		case "has_id":
 			return grape.HasID(convert(value, reflect.TypeFor[[]grape.PointID]()).Interface().([]grape.PointID)...)
 		case "has_vector":

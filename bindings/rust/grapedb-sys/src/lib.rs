@@ -203,6 +203,8 @@ unsafe extern "C" {
     pub fn grape_status_name(status: grape_status) -> *const c_char;
     pub fn grape_status_text(status: grape_status) -> *const c_char;
     pub fn grape_status_retryable(status: grape_status) -> i32;
+    pub fn grape_error_reason(error: *const grape_error) -> *const c_char;
+    pub fn grape_error_field(error: *const grape_error, field: *mut c_char, size: usize) -> usize;
     pub fn grape_buffer_release(buffer: *mut grape_buffer);
 
     pub fn grape_open_options_init(options: *mut grape_open_options, struct_size: u32);

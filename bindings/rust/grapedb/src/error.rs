@@ -111,11 +111,13 @@ pub struct Error {
     kind: ErrorKind,
     subject: Option<Subject>,
     message: String,
+    reason: &'static str,
+    field: String,
 }
 
 impl Error {
     pub(crate) fn new(kind: ErrorKind, message: impl Into<String>) -> Self {
-        Self { kind, subject: None, message: message.into() }
+        Self { kind, subject: None, message: message.into(), reason: "", field: String::new() }
     }
 
     /// Returns the error that the library described, or Ok.
@@ -134,14 +136,26 @@ impl Error {
             _ => None,
         };
         let kind = KINDS.into_iter().find(|kind| *kind as i32 == error.status);
-        // SAFETY: the library ends the message with a zero byte.
-        let text = unsafe { CStr::from_ptr(error.message.as_ptr()) }.to_string_lossy();
-        // Members of requests that methods do not have. The message contains the name of a collection.
-        let hidden = ["batch.", "order_by.", "collection_name: "];
-        let message = hidden[..if subject == Some(Subject::Collection) { 3 } else { 2 }]
-            .iter()
-            .fold(&*text, |text, name| text.strip_prefix(name).unwrap_or(text));
-        Err(Self { kind: kind.unwrap_or(ErrorKind::Internal), subject, message: message.into() })
+        let mut field = NO_ERROR.message;
+        // SAFETY: the library ends all three texts with a zero byte, and reasons are constants.
+        let (reason, [mut field, mut message]) = unsafe {
+            sys::grape_error_field(error, field.as_mut_ptr(), field.len());
+            let text = |text: &[c_char]| CStr::from_ptr(text.as_ptr()).to_string_lossy().into();
+            let texts: [String; 2] = [text(&field), text(&error.message)];
+            (CStr::from_ptr(sys::grape_error_reason(error)).to_str().unwrap_or_default(), texts)
+        };
+        // Members of requests that methods do not have.
+        if let Some((outer @ ("batch" | "order_by"), inner)) = field.split_once('.') {
+            message = message.strip_prefix(&field[..=outer.len()]).unwrap_or(&message).into();
+            field = inner.into();
+        }
+        if subject == Some(Subject::Collection) && field == "collection_name" {
+            message = message[field.len() + 1..].trim_start().into(); // It contains the name.
+        } else if reason == "filter_matches_all" {
+            let all = "Filter::json(json!({}))";
+            message = format!("{field}: matches all points; use {all} if that is intended");
+        }
+        Err(Self { kind: kind.unwrap_or(ErrorKind::Internal), subject, message, reason, field })
     }
 
     /// What kind of error it is.
@@ -152,6 +166,17 @@ impl Error {
     /// What does not exist, or exists already. None if this is not known.
     pub fn subject(&self) -> Option<Subject> {
         self.subject
+    }
+
+    /// Why the call failed, such as "wrong_dimension". None if the kind says all that is known.
+    /// Unlike messages, these names never change. docs/requests.md lists them.
+    pub fn reason(&self) -> Option<&str> {
+        Some(self.reason).filter(|name| !name.is_empty())
+    }
+
+    /// The argument or member that the library has refused, such as `payloads[3]`.
+    pub fn field(&self) -> Option<&str> {
+        Some(&*self.field).filter(|name| !name.is_empty())
     }
 
     /// Whether repeating the same call later may succeed. After [`ErrorKind::Conflict`] and

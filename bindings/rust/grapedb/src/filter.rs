@@ -1,5 +1,6 @@
 //! Filters select points by their payload, id or vectors.
 
+use std::collections::BTreeMap;
 use std::ops::{BitAnd, BitOr, Bound, Not, RangeBounds};
 
 use serde_json::{Map, Value, json};
@@ -40,6 +41,13 @@ impl Filter {
     /// matches all points.
     pub fn json(filter: impl Into<Value>) -> Self {
         Self(filter.into())
+    }
+
+    /// Matches points for which an expression is true, such as `year >= 1990 and kind = noun`.
+    /// docs/filters.md describes the language. For values from users, use [`Field`], which needs no
+    /// quoting.
+    pub fn expression(text: impl Into<String>) -> Self {
+        Self(text.into().into())
     }
 
     /// Matches points for which at least `min_count` of the filters are true.
@@ -124,7 +132,7 @@ impl Encode for Filter {
         if has_clauses(&self.0) {
             out.value(&self.0);
         } else {
-            out.object(|out| out.member("must", &Condition(&self.0)));
+            out.value(&BTreeMap::from([("must", [&self.0])]));
         }
     }
 }
@@ -141,71 +149,8 @@ pub(crate) struct SelectionFilter(pub(crate) Filter);
 
 impl Encode for SelectionFilter {
     fn encode(&self, out: &mut Message) {
-        let filter = &self.0.0;
-        if let Some(name) = missing_value("the filter", filter) {
-            out.fail(format!("filter: {name} has no value that restricts the points"));
-        } else if *filter != json!({}) && matches(filter, false) {
-            out.fail(
-                "filter: matches all points; use Filter::json(json!({})) if that is intended"
-                    .into(),
-            );
-        }
+        out.guards_filters = true;
         self.0.encode(out);
-    }
-}
-
-/// Returns the name of an empty list of alternatives, a range without bounds, an object whose
-/// members are all null, or a nested filter that is always true.
-fn missing_value<'a>(name: &'a str, part: &'a Value) -> Option<&'a str> {
-    match part {
-        Value::Array(items) if items.is_empty() => {
-            matches!(name, "should" | "conditions").then_some(name)
-        }
-        Value::Array(items) => items.iter().find_map(|item| missing_value(name, item)),
-        Value::Object(members) => {
-            let needs_value = !members.is_empty() || matches!(name, "range" | "values_count");
-            if needs_value && name == "filter" && matches(part, false) {
-                return Some("nested.filter");
-            }
-            if needs_value && members.values().all(Value::is_null) {
-                return Some(name);
-            }
-            members.iter().find_map(|(name, value)| missing_value(name, value))
-        }
-        _ => None,
-    }
-}
-
-/// Evaluates a filter as if each condition had the result `assumed`, and the opposite in `must_not`.
-/// If a filter is true even when `assumed` is false, it matches all points.
-fn matches(part: &Value, assumed: bool) -> bool {
-    if !has_clauses(part) {
-        return assumed;
-    }
-    let count =
-        |clause, result| conditions(clause).iter().filter(|each| matches(each, result)).count();
-    let some = &part["min_should"];
-    let min_count = some["min_count"].as_u64().unwrap_or(1);
-    count(&part["must"], assumed) == conditions(&part["must"]).len()
-        && count(&part["must_not"], !assumed) == 0
-        && (part["should"].is_null() || count(&part["should"], assumed) > 0)
-        && (some.is_null() || count(&some["conditions"], assumed) as u64 >= min_count)
-}
-
-fn conditions(clause: &Value) -> &[Value] {
-    match clause {
-        Value::Null => &[],
-        Value::Array(list) => list,
-        single => std::slice::from_ref(single),
-    }
-}
-
-/// A single condition as a list.
-struct Condition<'a>(&'a Value);
-
-impl Encode for Condition<'_> {
-    fn encode(&self, out: &mut Message) {
-        out.list([self.0], |value, out| out.value(value));
     }
 }
 

@@ -413,3 +413,79 @@ fn filters_in_writes() -> grapedb::Result<()> {
     }
     Ok(())
 }
+
+#[test]
+fn filters_can_be_texts() -> grapedb::Result<()> {
+    let db = Database::open_in_memory()?;
+    let words = words(&db);
+    words.set_payload(1, json!({"year": 1980, "parts": [{"n": 1}]})).run()?;
+    words.set_payload(2, json!({"year": 2000, "kind": "noun"})).run()?;
+    let recent = || Filter::expression("year >= 1990 and kind = noun");
+    for (filter, ids) in [
+        (recent(), vec![2]),
+        (!recent(), vec![1]),
+        (recent() | Filter::has_id([1]), vec![1, 2]),
+        (recent() & Filter::has_id([1]), vec![]),
+        (Field::new("parts").nested(Filter::expression("n = 1")), vec![1]),
+    ] {
+        let page = words.scroll().filter(filter).run()?;
+        assert_eq!(page.points.into_iter().map(|point| point.id).collect::<Vec<_>>(), ids);
+    }
+    for text in ["", "year >="] {
+        let error = words.delete(Filter::expression(text)).run().unwrap_err();
+        assert_eq!(error.reason(), Some("invalid_expression"), "{error}");
+    }
+    assert_eq!(words.delete(recent()).run()?.points, Some(1));
+    Ok(())
+}
+
+#[test]
+fn errors_have_a_reason_and_a_field() {
+    let db = Database::open_in_memory().unwrap();
+    let words = words(&db);
+    let check = |error: Error, reason, field, start: &str| {
+        assert_eq!((error.reason(), error.field()), (reason, field), "{error}");
+        assert!(error.to_string().starts_with(start), "{error}");
+    };
+    let error = block_on(words.search(vec![1.0, 0.0]).limit(0)).unwrap_err();
+    check(error, Some("too_small"), Some("limit"), "limit: ");
+    let error = words.upsert(3, [[1.0, 0.0]]).payloads([7]).run().unwrap_err();
+    assert_eq!(error.field(), Some("payloads[0]"));
+    assert!(error.to_string().starts_with("payloads[0]: "), "{error}");
+    let error = db.collection("other").count().run().unwrap_err();
+    check(error, Some("no_collection"), Some("collection_name"), "there is no collection");
+    check(db.rest("GET", "/\0", "", b"").unwrap_err(), None, None, "");
+}
+
+#[test]
+fn batches_and_transactions_guard_filters_but_raw_requests_do_not() -> grapedb::Result<()> {
+    let db = Database::open_in_memory()?;
+    let words = words(&db);
+    let all = || Filter::json(json!({"must": []}));
+    let error = db.batch_update([words.delete(all()).into()]).run().unwrap_err();
+    assert_eq!(
+        error.to_string(),
+        "operations[0].delete.filter: matches all points; use Filter::json(json!({})) if that is intended"
+    );
+    let error = db.transaction().run()?.collection("words").delete(all()).run().unwrap_err();
+    assert_eq!(error.reason(), Some("filter_matches_all"));
+    assert_eq!(words.count().run()?, 2);
+    let delete = json!({"collection_name": "words", "filter": {"must": []}});
+    db.request(json!({ "delete_points": delete })).run()?;
+    assert_eq!(words.count().run()?, 0);
+    Ok(())
+}
+
+#[test]
+fn the_result_cache_can_be_turned_on_and_off() -> grapedb::Result<()> {
+    let db = Database::open_in_memory()?;
+    let words = db.create_collection("words").vectors(2).result_cache_bytes(1 << 20).run()?;
+    words.upsert(1, [[1.0, 0.0]]).run()?;
+    for _ in 0..3 {
+        words.search([1.0, 0.0]).run()?;
+    }
+    assert_eq!(words.info().run()?["grape"]["result_cache"]["hits"], 2);
+    words.update().result_cache_bytes(0).run()?;
+    assert_eq!(words.info().run()?["grape"].get("result_cache"), None);
+    Ok(())
+}

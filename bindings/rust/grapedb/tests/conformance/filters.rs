@@ -16,6 +16,9 @@ fn list(value: &Value) -> Vec<&Value> {
 
 /// Returns a filter that combines all clauses with `&`.
 pub fn filter(json: &Value) -> Converted<Filter> {
+    if let Some(text) = json.as_str() {
+        return Ok(call!(Filter::expression(text)));
+    }
     let mut parts = Vec::new();
     for (clause, value) in json.as_object().into_iter().flatten() {
         let conditions = if clause == "min_should" { &value["conditions"] } else { value };
@@ -34,7 +37,7 @@ pub fn filter(json: &Value) -> Converted<Filter> {
 }
 
 fn condition(json: &Value) -> Converted<Filter> {
-    let members = json.as_object().expect("a condition is an object");
+    let Some(members) = json.as_object() else { return filter(json) };
     let field = |json: &Value| text(&json["key"]).map(|key| call!(Field::new(key)));
     let names: Vec<_> = members.keys().map(String::as_str).collect();
     Ok(match names[..] {

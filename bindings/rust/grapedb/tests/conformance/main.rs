@@ -43,6 +43,7 @@ fn error_json(error: &grapedb::Error) -> Value {
     json!({
         "status": format!("GRAPE_E_{}", STATUSES[-(error.kind() as i32) as usize]),
         "message": error.to_string(),
+        "reason": error.reason(),
         "what": error.subject().map(|subject| format!("{subject:?}").to_lowercase()),
     })
 }
@@ -74,7 +75,8 @@ fn run_step(
             let message = wanted["message"].as_str().unwrap_or_default();
             let is_right = wanted["status"] == got["status"]
                 && error.to_string().contains(message)
-                && (wanted["what"].is_null() || wanted["what"] == got["what"]);
+                && (wanted["what"].is_null() || wanted["what"] == got["what"])
+                && (wanted["reason"].is_null() || wanted["reason"] == got["reason"]);
             if is_right { Ok(()) } else { Err(got.to_string()) }
         }
         Ok(result) => {
