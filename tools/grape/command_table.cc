@@ -40,7 +40,7 @@ const Command kCreate = {
                 {.name = "memory",
                  .help =
                      "where vectors are kept: cached (in mapped files, the default), pinned (in "
-                     "memory), cold (on disk, read at each access)",
+                     "memory), cold (on disk, with a cache)",
                  .value = Value::choice,
                  .shown = "PLACE",
                  .choices = {"cached", "pinned", "cold"}},
@@ -306,7 +306,7 @@ const Command kBackup = {
 
 const Command kHealth = {
     .name = "health",
-    .summary = "check the store, background work, memory and the disk",
+    .summary = "check the store, background work, memory, disk and searches",
     .text = {"Asks the process that shares the database, if there is one. It reads no data; for "
              "that, see `grape verify`. The exit code is 8 if a check is critical."},
     .arguments = {kDatabase},

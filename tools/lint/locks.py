@@ -26,8 +26,8 @@ def check(tree):
             having.add(path)
             if path not in listed:
                 line = line_of(tree.code(path), match.end())
-                yield Problem(path, line, f"{PAGE} does not list this lock; add a row that says what "
-                                          "it protects and which locks are taken while it is held")
+                yield Problem(path, line, f"{PAGE} does not list this lock; add a row that says "
+                                          "which locks are taken while it is held")
     for path, line in listed.items():
         if path not in having:
             yield Problem(PAGE, line, f"{path} has no lock; remove the row")
