@@ -8,7 +8,7 @@ cd "$(dirname "${BASH_SOURCE[0]}")"
 root=../..
 
 mkdir -p build dist
-for name in common reply; do
+for name in common reply request; do
     if [ ! build/${name}_generated.h -nt $root/schema/$name.fbs ]; then
         flatc --cpp --scoped-enums --require-explicit-ids -I $root/schema -o build $root/schema/$name.fbs
     fi

@@ -219,7 +219,7 @@ export class Calls {
   get_changes(options, name) { return this.#on(name).changes(options); }
 
   async query_points({ query, ...options }, name) {
-    return pointsResult(await this.#on(name).search(query, options));
+    return pointsResult(await this.#on(name)[this.#usesRows ? 'searchSync' : 'search'](query, options));
   }
 
   /** The searches of a method have the same options. */

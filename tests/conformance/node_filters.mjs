@@ -7,6 +7,7 @@ const MATCHES = { value: 'eq', any: 'isIn', except: 'notIn', text_any: 'textAny'
 /** Returns a function that converts a filter, or returns {} if there are no conditions. */
 export function filterMaker({ field, Filter }) {
   function makeFilter(json) {
+    if (typeof json === 'string') return Filter.where(json);
     const parts = [];
     for (const [clause, value] of Object.entries(json)) {
       const conditions = [clause === 'min_should' ? value.conditions : value].flat();
@@ -24,6 +25,7 @@ export function filterMaker({ field, Filter }) {
   }
 
   function makeCondition(condition) {
+    if (typeof condition === 'string') return Filter.where(condition);
     const { key, ...checks } = condition;
     if (condition.must_not?.match?.value !== undefined && Object.keys(condition).length === 1) {
       return field(condition.must_not.key).ne(condition.must_not.match.value);

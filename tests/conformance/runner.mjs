@@ -2,8 +2,8 @@
 //
 // usage: node runner.mjs PACKAGE CASES.json...    PACKAGE is the folder bindings/node, after build.sh
 //
-// Each case runs twice: upserts contain columns, and then lists of points. node_calls.mjs maps calls to
-// methods.
+// Each case runs twice: upserts contain columns, and then lists of points, while searches are synchronous.
+// node_calls.mjs maps calls to methods.
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { tmpdir } from 'node:os';
@@ -18,10 +18,12 @@ const { parse, stringify } = load(resolve(folder, 'dist/json.js'));
 
 // Public functions that no case calls.
 const UNCALLED = {
+  'Collection.searchArrays': 'returns no points; bindings/node/test compares it with searchMany()',
   'Database.health': 'is not a request; bindings/node/test tests it',
   'Database.registerEmbedder': 'takes a function; bindings/node/test tests it',
   'Database.rest': 'is part of qdrantUrl()',
   'Database.transaction': 'takes a function; bindings/node/test tests it',
+  'Filter.where': 'is only for cases with a filter as text; bindings/node/test tests it',
   'qdrantUrl': 'is for the package @qdrant/js-client-rest; bindings/node/test tests it',
 };
 const TOLERANCE = 1e-5;
@@ -86,7 +88,7 @@ class Case {
       while (step.until_error) await this.calls.run(actual);
     } catch (error) {
       const isRight = wanted && error.code === wanted.status && error.message.includes(wanted.message ?? '')
-        && (wanted.what === undefined || wanted.what === error.what);
+        && ['what', 'reason', 'field'].every((name) => wanted[name] === undefined || wanted[name] === error[name]);
       return isRight ? undefined : `${error.code} ${error.what}: ${error.stack}`;
     }
     const isRight = !wanted && (!('result' in step) || this.#matches(actual.result, result));

@@ -1,7 +1,5 @@
 #include "arguments.h"
 
-#include <cstring>
-
 namespace grape::node {
 
 Arguments::Arguments(napi_env env, napi_callback_info info) : env_(env) {
@@ -40,6 +38,12 @@ double Arguments::number(size_t i) {
     return number;
 }
 
+std::optional<double> Arguments::optional_number(size_t i) {
+    double number = 0;
+    if (napi_get_value_double(env_, values_[i], &number) != napi_ok) return std::nullopt;
+    return number;
+}
+
 grape_db* Arguments::db(size_t i) {
     void* db = nullptr;
     check(napi_get_value_external(env_, values_[i], &db));
@@ -64,13 +68,19 @@ napi_value make_text(napi_env env, const char* data, size_t size) {
     return value;
 }
 
+napi_value make_array(napi_env env, std::initializer_list<napi_value> items) {
+    napi_value array = nullptr;
+    napi_create_array_with_length(env, items.size(), &array);
+    for (uint32_t i = 0; i < items.size(); i++) napi_set_element(env, array, i, items.begin()[i]);
+    return array;
+}
+
 napi_value make_failure(napi_env env, const grape_error& error) {
-    napi_value failure = nullptr;
-    napi_create_array_with_length(env, 3, &failure);
-    napi_set_element(env, failure, 0, make_number(env, error.status));
-    napi_set_element(env, failure, 1, make_number(env, error.detail));
-    napi_set_element(env, failure, 2, make_text(env, error.message, std::strlen(error.message)));
-    return failure;
+    char field[sizeof error.message];
+    grape_error_field(&error, field, sizeof field);
+    const auto text = [env](const char* each) { return make_text(env, each, NAPI_AUTO_LENGTH); };
+    return make_array(env, {make_number(env, error.status), make_number(env, error.detail),
+                            text(error.message), text(grape_error_reason(&error)), text(field)});
 }
 
 }  // namespace grape::node

@@ -208,12 +208,9 @@ napi_value rest(napi_env env, napi_callback_info info) {
             grape_buffer_release(&reply);
         },
         [=](napi_env own_env) {
-            napi_value result = nullptr;
-            napi_create_array_with_length(own_env, 2, &result);
-            napi_set_element(own_env, result, 0, make_number(own_env, response->status));
-            napi_set_element(own_env, result, 1,
-                             make_text(own_env, response->body.data(), response->body.size()));
-            return result;
+            return make_array(own_env,
+                              {make_number(own_env, response->status),
+                               make_text(own_env, response->body.data(), response->body.size())});
         });
 }
 

@@ -4,6 +4,7 @@
 #include <cstdio>
 #include <memory>
 #include <string>
+#include <thread>
 #include <vector>
 
 #include "arguments.h"
@@ -15,6 +16,7 @@ namespace {
 struct Embedder {
     MainThread* main;
     double connection;
+    std::thread::id thread = std::this_thread::get_id();  // that of JavaScript
 };
 
 // Texts that JavaScript turns into vectors.
@@ -59,10 +61,14 @@ grape_status give_vectors(napi_env env, napi_value answer, size_t count, grape_v
     return GRAPE_OK;
 }
 
-// Called by the library on one of its threads.
+// Called by the library on the thread that runs the request.
 grape_status embed(void* ctx, const grape_texts* texts, grape_vectors* vectors,
                    grape_error* error) {
     const auto* const embedder = static_cast<Embedder*>(ctx);
+    if (std::this_thread::get_id() == embedder->thread) {  // It would wait for itself.
+        std::snprintf(error->message, sizeof error->message, "searchSync() cannot call embedders");
+        return GRAPE_E_UNSUPPORTED;
+    }
     auto question = std::make_unique<Embedding>();
     question->connection = embedder->connection;
     question->model = texts->model;

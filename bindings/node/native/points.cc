@@ -4,6 +4,7 @@
 #include <cinttypes>
 #include <cmath>
 #include <cstdio>
+#include <span>
 #include <string_view>
 #include <system_error>
 
@@ -19,6 +20,7 @@ class Writer {
 
     void groups(const fb::GroupsReply& reply);
     void lists(const fb::Reply& reply);
+    void hit_texts(std::span<const fb::Points* const> lists, bool has_ids, bool has_payloads);
 
     PointsText result;
 
@@ -26,6 +28,8 @@ class Writer {
     void raw(std::string_view text) { result.json += text; }
     void text(std::string_view text);
     void id(const fb::PointId& id);
+    void id(const fb::Points& points, flatbuffers::uoffset_t i);
+    void payload(const fb::Points& points, flatbuffers::uoffset_t i);
     void value(const fb::Scalar& value);
     void list(const fb::Points& points);
     void point(const fb::Points& points, flatbuffers::uoffset_t i);
@@ -81,6 +85,15 @@ void Writer::id(const fb::PointId& id) {
     raw(uuid);
 }
 
+void Writer::id(const fb::Points& points, flatbuffers::uoffset_t i) {
+    if (points.numbers() != nullptr) return number(points.numbers()->Get(i));
+    id(*points.ids()->Get(i));
+}
+
+void Writer::payload(const fb::Points& points, flatbuffers::uoffset_t i) {
+    raw(points.payloads() == nullptr ? "{}" : points.payloads()->Get(i)->string_view());
+}
+
 // The values of groups and orders are strings and numbers.
 void Writer::value(const fb::Scalar& value) {
     if (value.kind() == fb::ScalarKind::TEXT) return text(value.text()->string_view());
@@ -91,11 +104,7 @@ void Writer::value(const fb::Scalar& value) {
 
 void Writer::point(const fb::Points& points, flatbuffers::uoffset_t i) {
     raw("{\"id\":");
-    if (points.numbers() != nullptr) {
-        number(points.numbers()->Get(i));
-    } else {
-        id(*points.ids()->Get(i));
-    }
+    id(points, i);
     if (points.scores() != nullptr) {
         raw(",\"score\":");
         number(points.scores()->Get(i));
@@ -111,7 +120,7 @@ void Writer::point(const fb::Points& points, flatbuffers::uoffset_t i) {
         number(points.order_reals()->Get(i));
     }
     raw(",\"payload\":");
-    raw(points.payloads() == nullptr ? "{}" : points.payloads()->Get(i)->string_view());
+    payload(points, i);
     raw(",\"version\":");
     number(points.versions() == nullptr ? 0 : points.versions()->Get(i));
     raw("}");
@@ -189,7 +198,63 @@ void Writer::lists(const fb::Reply& reply) {
     raw("}");
 }
 
+void Writer::hit_texts(std::span<const fb::Points* const> lists, bool has_ids, bool has_payloads) {
+    const auto column = [&](std::string_view name, const auto& write) {
+        raw(result.json.empty() ? "{" : ",");
+        raw(name);
+        for (const fb::Points* points : lists) {
+            for (uint32_t i = 0; i < points->count(); i++) {
+                write(*points, i);
+                raw(",");
+            }
+        }
+        result.json.back() = ']';
+    };
+    if (has_ids) column("\"ids\":[", [this](auto& points, uint32_t i) { id(points, i); });
+    if (has_payloads)
+        column("\"payloads\":[", [this](auto& points, uint32_t i) { payload(points, i); });
+    if (has_ids || has_payloads) raw("}");
+}
+
+// Returns the number with the shortest digits of the float, as in JSON: 0.1, not 0.10000000149.
+double widen(float value) {
+    char digits[32];
+    double wide = value;
+    std::from_chars(digits, std::to_chars(digits, digits + sizeof digits, value).ptr, wide);
+    return wide;
+}
+
 }  // namespace
+
+std::string read_hits(const grape_buffer& buffer, std::vector<double>& table) {
+    const fb::Reply& reply = *fb::GetReply(buffer.data);
+    std::vector<const fb::Points*> lists;
+    if (const auto* one = reply.body_as_QueryReply()) {
+        lists.push_back(one->points());
+    } else {
+        for (const auto* each : *reply.body_as_QueryBatchReply()->results())
+            lists.push_back(each->points());
+    }
+    size_t count = 0, at = lists.size() + 2;
+    table = {static_cast<double>(lists.size()), 0};
+    for (const fb::Points* points : lists)
+        table.push_back(static_cast<double>(count += points->count()));
+    table.resize(at + 3 * count);
+    bool has_ids = false, has_payloads = false;
+    for (const fb::Points* points : lists) {
+        for (uint32_t i = 0; i < points->count(); i++, at++) {
+            const uint64_t id = points->numbers() ? points->numbers()->Get(i) : UINT64_MAX;
+            has_ids |= id >> 53 != 0;
+            has_payloads |= points->payloads() != nullptr;
+            table[at] = static_cast<double>(id);
+            table[at + count] = widen(points->scores()->Get(i));
+            table[at + 2 * count] = static_cast<double>(points->versions()->Get(i));
+        }
+    }
+    Writer writer(buffer.data);
+    writer.hit_texts(lists, has_ids, has_payloads);
+    return std::move(writer.result.json);
+}
 
 PointsText read_points(const grape_buffer& buffer) {
     const fb::Reply& reply = *fb::GetReply(buffer.data);

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <string>
+#include <vector>
 
 #include "grape/grape.h"
 
@@ -14,5 +15,8 @@ struct PointsText {
 };
 
 PointsText read_points(const grape_buffer& reply);
+
+// Converts the reply to searches without vectors. Returns the JSON for what is not in `table`.
+std::string read_hits(const grape_buffer& reply, std::vector<double>& table);
 
 }  // namespace grape::node

@@ -1,5 +1,6 @@
 #include "requests.h"
 
+#include <cstring>
 #include <memory>
 #include <string>
 #include <utility>
@@ -8,9 +9,21 @@
 #include "arguments.h"
 #include "main_thread.h"
 #include "points.h"
+#include "search.h"
 
 namespace grape::node {
 namespace {
+
+// The forms of replies, as in native.ts.
+enum class Form { JSON, POINTS, HITS };
+
+napi_value copy_to_array_buffer(napi_env env, const void* data, size_t size) {
+    napi_value result = nullptr;
+    void* copy = nullptr;
+    if (napi_create_arraybuffer(env, size, &copy, &result) == napi_ok)
+        std::memcpy(copy, data, size);
+    return result;
+}
 
 // Returns the reply as an ArrayBuffer that releases it.
 napi_value make_array_buffer(napi_env env, grape_buffer reply) {
@@ -26,18 +39,15 @@ napi_value make_array_buffer(napi_env env, grape_buffer reply) {
         env, const_cast<char*>(reply.data), reply.size, release, owner, &result);
     if (status == napi_ok) return result;
     // Electron does not allow buffers with memory of other owners.
-    void* copy = nullptr;
-    if (napi_create_arraybuffer(env, reply.size, &copy, &result) == napi_ok) {
-        std::copy_n(reply.data, reply.size, static_cast<char*>(copy));
-    }
+    result = copy_to_array_buffer(env, reply.data, reply.size);
     release(env, nullptr, owner);
     return result;
 }
 
-// A submitted request, and then its result.
+// A request, and then its result.
 class Request : public Task {
   public:
-    Request(double job, uint32_t encoding) : job_(job), encoding_(encoding) {}
+    Request(MainThread& main, double job, Form form) : main_(main), job_(job), form_(form) {}
     ~Request() override { grape_buffer_release(&reply_); }
 
     // Called by the library on one of its threads.
@@ -45,18 +55,36 @@ class Request : public Task {
         std::unique_ptr<Request> self(static_cast<Request*>(ctx));
         self->error_ = *error;
         self->reply_ = std::exchange(*reply, grape_buffer{});
-        MainThread& main = *self->main;
+        MainThread& main = self->main_;
         main.post(std::move(self));
     }
 
     void run(napi_env env) override {
-        main->end_request(env);
-        napi_value arguments[] = {make_number(env, job_), make_undefined(env), make_undefined(env),
-                                  make_undefined(env)};
+        main_.end_request(env);
+        report(env);
+    }
+
+    // Runs the request on this thread.
+    void execute(napi_env env, grape_db* db, uint32_t encoding, const std::string& message,
+                 const std::vector<grape_blob>& blobs) {
+        (void)!grape_request(db, encoding, message.data(), message.size(), blobs.data(),
+                             blobs.size(), &reply_, &error_);
+        report(env);
+    }
+
+  private:
+    void report(napi_env env) {
+        const napi_value none = make_undefined(env);
+        napi_value arguments[] = {make_number(env, job_), none, none, none};
         if (error_.status < 0) {
             arguments[1] = make_failure(env, error_);
-        } else if (encoding_ == GRAPE_JSON) {
+        } else if (form_ == Form::JSON) {
             arguments[2] = make_text(env, reply_.data, reply_.size);
+        } else if (form_ == Form::HITS) {
+            std::vector<double> table;
+            const std::string json = read_hits(reply_, table);
+            arguments[2] = make_text(env, json.data(), json.size());
+            arguments[3] = copy_to_array_buffer(env, table.data(), table.size() * sizeof(double));
         } else {
             const PointsText points = read_points(reply_);
             arguments[2] = make_text(env, points.json.data(), points.json.size());
@@ -64,14 +92,12 @@ class Request : public Task {
                 arguments[3] = make_array_buffer(env, std::exchange(reply_, grape_buffer{}));
             }
         }
-        main->call(env, Event::DONE, std::size(arguments), arguments);
+        main_.call(env, Event::DONE, std::size(arguments), arguments);
     }
 
-    MainThread* main = nullptr;
-
-  private:
+    MainThread& main_;
     const double job_;
-    const uint32_t encoding_;
+    const Form form_;
     grape_error error_ = GRAPE_ERROR_INIT;
     grape_buffer reply_ = GRAPE_BUFFER_INIT;
 };
@@ -117,15 +143,23 @@ std::vector<grape_blob> read_blobs(napi_env env, napi_value arrays, napi_value d
 napi_value submit(napi_env env, napi_callback_info info) {
     Arguments arguments(env, info);
     grape_db* const db = arguments.db(0);
-    const uint32_t encoding = arguments.u32(1);
-    const std::string message = arguments.text(2);
-    const double job = arguments.number(5);
-    if (!arguments.is_valid()) return nullptr;
+    const double job = arguments.number(1);
+    const auto form = static_cast<Form>(arguments.u32(2));
     const std::vector<grape_blob> blobs = read_blobs(env, arguments[3], arguments[4]);
+    const bool is_plain = arguments.optional_number(5).has_value();
+    const std::string message =
+        is_plain ? encode_search(arguments, 5, blobs.at(0).rows) : arguments.text(5);
+    if (!arguments.is_valid()) return nullptr;
+    const uint32_t encoding = is_plain             ? GRAPE_FLATBUFFERS
+                              : form == Form::JSON ? GRAPE_JSON
+                                                   : GRAPE_MIXED;
 
     MainThread& main = MainThread::of(env);
-    auto request = std::make_unique<Request>(job, encoding);
-    request->main = &main;
+    if (job == 0) {
+        Request(main, job, form).execute(env, db, encoding, message, blobs);
+        return nullptr;
+    }
+    auto request = std::make_unique<Request>(main, job, form);
     uint64_t ticket = 0;
     grape_error error;
     const grape_status status =

@@ -1,4 +1,4 @@
-// Requests that run on threads of the library.
+// Requests, which run on threads of the library or on that of JavaScript.
 #pragma once
 
 #include <node_api.h>

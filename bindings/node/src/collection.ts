@@ -1,15 +1,19 @@
 /** Collections: the methods that read and write points. */
 import { checked } from './arguments.js';
+import { parsePoints } from './connection.js';
 import type { Connection } from './connection.js';
 import { GrapeError } from './errors.js';
-import { checkConditions } from './json.js';
+import { checkConditions, stringify } from './json.js';
+import { Form } from './native.js';
+import type { PlainSearch, Reply } from './native.js';
 import type * as requests from './requests.js';
 import { readGroups, readPoints, readWritten } from './results.js';
-import type { Changes, FacetValue, Group, Hit, OrderedPoint, Pair, Point, Written } from './results.js';
+import type { Changes, FacetValue, Group, Hit, HitArrays, OrderedPoint, Pair, Point, Written } from './results.js';
+import { plainSearch, readArrays, readHits } from './searches.js';
 import type {
   CallOptions, Columns, FieldSchema, FilterLike, Payload, PointId, PointIds, Query, WriteOptions,
 } from './values.js';
-import { Blobs, columnsJson, idJson, idsJson, pointVectorsJson, queryJson, searchJson } from './vectors.js';
+import { Blobs, columnsJson, denseRows, idJson, idsJson, pointVectorsJson, queryJson, searchJson } from './vectors.js';
 
 /** The points that a method changes: an id, several ids, or all points that match a filter. */
 export type Selection = PointId | PointIds | FilterLike;
@@ -82,8 +86,29 @@ export class Collection<P extends object = Payload> {
     return this.#connection.send(this.#message(operation, body), body.signal, blobs);
   }
 
-  #read(operation: string, body: CallOptions, blobs?: Blobs) {
-    return this.#connection.read(this.#message(operation, body), body.signal, blobs);
+  async #read(operation: string, body: CallOptions, blobs?: Blobs) {
+    const message = stringify(this.#message(operation, body));
+    return parsePoints(await this.#connection.submit(Form.POINTS, [message], body.signal, blobs));
+  }
+
+  /** Starts searches for dense vectors. Returns undefined for others, and for errors, which JSON describes better. */
+  #plain<T>(queries: readonly unknown[], isBatch: boolean, options: CallOptions,
+            run: (form: Form, message: PlainSearch, signal: AbortSignal | undefined, blobs: Blobs) => T
+  ): T | undefined {
+    try {
+      const blobs = denseRows(queries);
+      const message = blobs && plainSearch(isBatch, this.name, this.#transaction, options);
+      return message && run.call(this.#connection, Form.HITS, message, options.signal, blobs!);
+    } catch {
+      return undefined;
+    }
+  }
+
+  #batchJson(form: Form, queries: readonly Query[], options: CallOptions): Promise<Reply> {
+    const blobs = new Blobs();
+    const { signal, ...common } = searchJson(options, blobs) as CallOptions;
+    const body: object = { searches: queries.map((query) => ({ ...common, query: queryJson(query, blobs) })) };
+    return this.#connection.submit(form, [stringify(this.#message('query_batch_points', body))], signal, blobs);
   }
 
   // --- writing points ---
@@ -167,7 +192,7 @@ export class Collection<P extends object = Payload> {
   async get(id: PointId, options: ReadOptions<requests.GetPoints, 'ids'> = {}): Promise<Point<P>> {
     const [point] = await this.getMany([id], options);
     if (point !== undefined) return point;
-    throw new GrapeError('GRAPE_E_NOT_FOUND', `point ${String(id)} does not exist`, 'point');
+    throw new GrapeError('GRAPE_E_NOT_FOUND', `point ${String(id)} does not exist`, 'point', 'no_point', 'id');
   }
 
   /** Returns points in the order of `ids`. Ids that do not exist are left out. */
@@ -252,20 +277,44 @@ export class Collection<P extends object = Payload> {
    */
   async search(query: Query | undefined, options: ReadOptions<requests.QueryPoints, 'query'> = {}
   ): Promise<Hit<P>[]> {
+    const all = { with_payload: true, ...checked(options) };
+    const plain = this.#plain([query], false, all, this.#connection.submit);
+    if (plain !== undefined) return readHits<P>(await plain)[0]!;
     const blobs = new Blobs();
-    const body = searchJson({ with_payload: true, ...checked(options), query }, blobs);
-    const reply = await this.#read('query_points', body, blobs);
+    const reply = await this.#read('query_points', searchJson({ ...all, query }, blobs), blobs);
+    return readPoints<Hit<any>>(reply, reply.lists[0]!);
+  }
+
+  /**
+   * Like `search()`, but blocks the event loop. This saves two switches between threads, which take longer than
+   * a search in a small collection. It cannot call the functions of `registerEmbedder()`.
+   */
+  searchSync(query: Query | undefined, options: ReadOptions<requests.QueryPoints, 'query'> = {}): Hit<P>[] {
+    const all = { with_payload: true, ...checked(options) };
+    const plain = this.#plain([query], false, all, this.#connection.execute);
+    if (plain !== undefined) return readHits<P>(plain)[0]!;
+    const blobs = new Blobs();
+    const message = stringify(this.#message('query_points', searchJson({ ...all, query }, blobs)));
+    const reply = parsePoints(this.#connection.execute(Form.POINTS, [message], all.signal, blobs));
     return readPoints<Hit<any>>(reply, reply.lists[0]!);
   }
 
   /** Runs a search for each query. The options are the same for all of them. */
   async searchMany(queries: readonly Query[],
                    options: ReadOptions<requests.QueryPoints, 'query'> = {}): Promise<Hit<P>[][]> {
-    const blobs = new Blobs();
-    const { signal, ...common } = searchJson({ with_payload: true, ...checked(options) }, blobs) as CallOptions;
-    const searches = queries.map((query) => ({ ...common, query: queryJson(query, blobs) }));
-    const reply = await this.#read('query_batch_points', { signal, searches } as CallOptions, blobs);
+    const all = { with_payload: true, ...checked(options) };
+    const plain = this.#plain(queries, true, all, this.#connection.submit);
+    if (plain !== undefined) return readHits<P>(await plain);
+    const reply = parsePoints(await this.#batchJson(Form.POINTS, queries, all));
     return reply.lists.map((list) => readPoints<Hit<any>>(reply, list));
+  }
+
+  /** Like `searchMany()`, but returns only ids and scores, in typed arrays instead of an object for each hit. */
+  async searchArrays(queries: readonly Query[],
+                     options: ReadOptions<requests.QueryPoints, 'query' | 'with_payload' | 'with_vector'> = {}
+  ): Promise<HitArrays> {
+    const plain = this.#plain(queries, true, { ...checked(options) }, this.#connection.submit);
+    return readArrays(await (plain ?? this.#batchJson(Form.HITS, queries, options)));
   }
 
   /**

@@ -1,13 +1,10 @@
-/** Sends requests to an open database. Each call returns a promise. */
+/** Sends requests to an open database. */
 import { fromFailure, GrapeError } from './errors.js';
 import { parse, stringify } from './json.js';
-import { native } from './native.js';
-import type { BlobArray, Failure, Handle, VectorColumn } from './native.js';
+import { Form, native } from './native.js';
+import type { BlobArray, Failure, Handle, PlainSearch, Reply, VectorColumn } from './native.js';
 import type { WriteOptions } from './values.js';
 import { Blobs } from './vectors.js';
-
-const JSON_REPLY = 1;
-const POINTS_REPLY = 3;
 
 /** A list of points, with the places of their vectors in `buffer`. */
 export interface PointList {
@@ -21,6 +18,10 @@ export interface PointsReply {
   next?: number | bigint | string;
   groups: { value: string | number; hits: PointList; lookup?: PointList }[];
   buffer?: ArrayBuffer;
+}
+
+export function parsePoints([text, buffer]: Reply): PointsReply {
+  return Object.assign(parse(text) as PointsReply, { buffer });
 }
 
 /** A call that has not ended. It keeps its objects from being garbage-collected. */
@@ -43,8 +44,11 @@ export type Embed = (texts: string[], isQuery: boolean, options: object) => Prom
 const jobs = new Map<number, Job>();
 let lastJob = 0;
 const connections = new Map<number, WeakRef<Connection>>();
+/** How the call on this thread, job 0, has ended. */
+let outcome: Reply | GrapeError | undefined;
 
 function done(number: number, failure: Failure | undefined, result: unknown, buffer?: ArrayBuffer) {
+  if (number === 0) outcome = failure === undefined ? [result as string, buffer] : fromFailure(failure);
   const job = jobs.get(number);
   jobs.delete(number);
   if (failure === undefined) job?.resolve(result, buffer);
@@ -159,17 +163,8 @@ export class Connection {
 
   /** Sends a request and returns the `result` of the reply. */
   async send<T>(message: object, signal?: AbortSignal, blobs?: Blobs): Promise<T> {
-    return this.#submit(JSON_REPLY, message, signal, blobs, (text) =>
-      (parse(text) as { result: T }).result);
-  }
-
-  /** Sends a request whose reply contains points. */
-  async read(message: object, signal?: AbortSignal, blobs?: Blobs): Promise<PointsReply> {
-    return this.#submit(POINTS_REPLY, message, signal, blobs, (text, buffer) => {
-      const reply = parse(text) as PointsReply;
-      if (buffer !== undefined) reply.buffer = buffer;
-      return reply;
-    });
+    const [text] = await this.submit(Form.JSON, [stringify(message)], signal, blobs);
+    return (parse(text) as { result: T }).result;
   }
 
   /** Sends an operation that writes. Write options stand next to it in the message. */
@@ -177,40 +172,35 @@ export class Connection {
            blobs?: Blobs): Promise<T> {
     const { durability, idempotency_key, signal, ...members } = options;
     return this.send({ [operation]: { ...members, ...body }, transaction, durability,
-                       idempotency_key }, signal, blobs);
+                       idempotency_key, guard_filters: true }, signal, blobs);
   }
 
-  #submit<T>(encoding: number, message: object, signal: AbortSignal | undefined,
-             blobs: Blobs | undefined, convert: (text: string, buffer?: ArrayBuffer) => T
-  ): Promise<T> {
-    return new Promise((resolve, reject) => {
-      signal?.throwIfAborted();
-      const text = stringify(message);
-      const arrays = blobs?.arrays() ?? [];
-      const number = ++lastJob;
-      const ticket = native.submit(this.#open, encoding, text, arrays, blobs?.dims ?? [], number);
-      if (typeof ticket !== 'number') throw fromFailure(ticket);
-      const abort = () => native.cancel(this.#handle, ticket);
-      signal?.addEventListener('abort', abort);
-      jobs.set(number, {
-        connection: this,
-        arrays,
-        resolve: (reply, buffer) => {
-          signal?.removeEventListener('abort', abort);
-          try {
-            resolve(convert(reply as string, buffer));
-          } catch (error) {
-            reject(error);
-          }
-        },
-        reject: (error) => {
-          signal?.removeEventListener('abort', abort);
-          const wasAborted = signal?.aborted === true && error instanceof GrapeError
-            && error.code === 'GRAPE_E_CANCELLED';
-          reject(wasAborted ? signal.reason : error);
-        },
-      });
-    });
+  /** Runs a request on this thread. */
+  execute(form: Form, message: [json: string] | PlainSearch, signal: AbortSignal | undefined, blobs: Blobs): Reply {
+    signal?.throwIfAborted();
+    native.submit(this.#open, 0, form, blobs.arrays(), blobs.dims, ...message);
+    const reply = outcome!;
+    outcome = undefined;
+    if (reply instanceof GrapeError) throw reply;
+    return reply;
+  }
+
+  /** Starts a request on another thread. Throws at once if the library cannot decode it. */
+  submit(form: Form, message: [json: string] | PlainSearch, signal?: AbortSignal, blobs?: Blobs): Promise<Reply> {
+    signal?.throwIfAborted();
+    const arrays = blobs?.arrays() ?? [];
+    const number = ++lastJob;
+    const ticket = native.submit(this.#open, number, form, arrays, blobs?.dims ?? [], ...message);
+    if (typeof ticket !== 'number') throw fromFailure(ticket);
+    const reply = new Promise<Reply>((resolve, reject) => jobs.set(number, {
+      connection: this, arrays, resolve: (text, buffer) => resolve([text as string, buffer]), reject,
+    }));
+    if (signal == null) return reply;
+    const abort = () => native.cancel(this.#handle, ticket);
+    signal.addEventListener('abort', abort);
+    return reply.catch((error: GrapeError) => {
+      throw signal.aborted && error.code === 'GRAPE_E_CANCELLED' ? signal.reason : error;
+    }).finally(() => signal.removeEventListener('abort', abort));
   }
 
   backup(path: string, collection?: string, key?: string, report?: Job['progress']): Promise<void> {

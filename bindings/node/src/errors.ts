@@ -25,6 +25,10 @@ export class GrapeError extends Error {
     message: string,
     /** What does not exist, or exists already. */
     readonly what?: (typeof DETAILS)[number],
+    /** Why the call failed, such as `'wrong_dimension'`. docs/requests.md lists these names, which never change. */
+    readonly reason?: string,
+    /** The member of the request that is wrong, such as `'points[3].id'`. */
+    readonly field?: string,
   ) {
     super(message);
   }
@@ -39,8 +43,8 @@ export class GrapeError extends Error {
 }
 
 /** Returns the error for a failed call of the addon. */
-export function fromFailure([status, detail, message]: Failure): GrapeError {
+export function fromFailure([status, detail, message, reason, field]: Failure): GrapeError {
   const code = CODES[-status] ?? 'GRAPE_E_INTERNAL';
   return new GrapeError(code, code === 'GRAPE_E_CLOSED' ? 'the database is closed' : message,
-                        DETAILS[detail]);
+                        DETAILS[detail], reason || undefined, field || undefined);
 }

@@ -1,15 +1,16 @@
 /** Filters select points by their payload, id or vectors. */
-import type { PointId } from './values.js';
+import type { FilterLike, PointId } from './values.js';
 
 /** A condition in its JSON form, as described in docs/filters.md: `{ key: 'kind', match: { value: 'noun' } }`. */
 export type ConditionJson = { readonly [name: string]: unknown };
-type Conditions = Filter | ConditionJson | readonly (Filter | ConditionJson)[];
+type Condition = Filter | ConditionJson | string;
+type Conditions = Condition | readonly Condition[];
 /** A filter in its JSON form: `{ must: [{ key: 'kind', match: { value: 'noun' } }] }`. */
 export interface FilterJson {
   must?: Conditions;
   should?: Conditions;
   must_not?: Conditions;
-  min_should?: { conditions: readonly (Filter | ConditionJson)[]; min_count: number };
+  min_should?: { conditions: readonly Condition[]; min_count: number };
 }
 
 /** A value with an order. Dates can also be strings, such as `'2024-02-29'`. */
@@ -20,7 +21,7 @@ export interface GeoPoint { lon: number; lat: number }
 
 const CLAUSES = new Set(['must', 'should', 'must_not', 'min_should']);
 
-export function isFilterJson(json: object): json is FilterJson {
+function isFilterJson(json: object): json is FilterJson {
   return Object.keys(json).every((name) => CLAUSES.has(name));
 }
 
@@ -45,12 +46,12 @@ export class Filter {
   }
 
   /** Matches points that match this filter and all others. */
-  and(...others: readonly (Filter | FilterJson)[]): Filter {
+  and(...others: readonly FilterLike[]): Filter {
     return new Filter({ must: [this.#json, ...others] });
   }
 
   /** Matches points that match this filter or one of the others. */
-  or(...others: readonly (Filter | FilterJson)[]): Filter {
+  or(...others: readonly FilterLike[]): Filter {
     return new Filter({ should: [this.#json, ...others] });
   }
 
@@ -60,10 +61,15 @@ export class Filter {
   }
 
   /** Matches points for which at least `minCount` of the conditions are true. */
-  static minShould(conditions: readonly (Filter | ConditionJson)[], minCount: number): Filter {
+  static minShould(conditions: readonly Condition[], minCount: number): Filter {
     // An empty clause would match all points.
     if (conditions.length === 0 && minCount > 0) return new Filter({}).not();
     return new Filter({ min_should: { conditions, min_count: minCount } });
+  }
+
+  /** A filter in its text form, as described in docs/filters.md: `'year >= 1990 and kind = noun'`. */
+  static where(text: string): Filter {
+    return new Filter({ must: [text] });
   }
 
   /** Matches points with these ids. */
@@ -213,7 +219,7 @@ export class Field {
    *
    *     field('parts').nested(field('name').eq('wheel').and(field('count').gt(2)))
    */
-  nested(filter: Filter | FilterJson): Filter {
+  nested(filter: FilterLike): Filter {
     return new Filter({ nested: { key: this.path, filter } });
   }
 

@@ -5,7 +5,6 @@
 import { randomUUID } from 'node:crypto';
 
 import { GrapeError } from './errors.js';
-import { isFilterJson } from './filters.js';
 
 /** Marks integers that are passed through JSON as strings. */
 const MARK = `bigint ${randomUUID()} `;
@@ -27,7 +26,8 @@ export function parse(text: string): unknown {
 const DEPTH_MAX = 500;
 
 function refuse(name: string, what: unknown): never {
-  throw new GrapeError('GRAPE_E_INVALID', `${name}: ${String(what)} cannot be converted to JSON`);
+  throw new GrapeError('GRAPE_E_INVALID', `${name}: ${String(what)} cannot be converted to JSON`,
+                       undefined, 'wrong_type', name);
 }
 
 /** Refuses values that JSON.stringify() would replace by null or {}. `name` is their member. */
@@ -55,54 +55,24 @@ function isPlain(value: object): boolean {
 }
 
 /**
- * A replacer for JSON.stringify() that refuses parts of a filter such as `{ should: [] }`,
- * `{ lt: undefined }`, or an instance of a class that has only private fields.
+ * Refuses objects in the filter of a write that JSON would turn into `{}`, which matches all points:
+ * `{ id: undefined }`, or an instance of a class that has only private fields. The library checks the rest.
  */
-function refuseMissingValues(member: string, part: unknown): unknown {
-  if (typeof part !== 'object' || part === null) return null;
-  const [name] = Object.keys(part);
-  if (name === undefined && !Array.isArray(part) && !isPlain(part)) {
-    refuse('filter', part.constructor?.name);
-  }
-  const neverEmpty = Array.isArray(part) ? ['should', 'conditions'] : ['range', 'values_count'];
-  const needsValue = name !== undefined || neverEmpty.includes(member);
-  // Only `nested` has a member `filter`. Its conditions may still be instances of Filter.
-  const isAlwaysTrue = member === 'filter' && matches(JSON.parse(stringify(part)), false);
-  if (!needsValue || (!isAlwaysTrue && Object.values(part).some((each) => each != null))) return part;
-  const where = isAlwaysTrue ? 'nested.filter' : name ?? member;
-  throw new GrapeError('GRAPE_E_INVALID', `filter: ${where} has no value that restricts the points`);
-}
-
-/**
- * Evaluates a filter as if each condition had the result `assumed`, and the opposite in `must_not`. If a
- * filter is true even when `assumed` is false, it matches all points.
- */
-function matches(part: unknown, assumed: boolean): boolean {
-  if (typeof part !== 'object' || part === null || !isFilterJson(part)) return assumed;
-  const count = (clause: unknown, result: boolean) =>
-    conditions(clause).filter((each) => matches(each, result)).length;
-  return count(part.must, assumed) === conditions(part.must).length
-    && count(part.must_not, !assumed) === 0
-    && (part.should == null || count(part.should, assumed) > 0)
-    && (part.min_should == null || count(part.min_should.conditions, assumed) >= part.min_should.min_count);
-}
-
-function conditions(clause: unknown): unknown[] {
-  return [clause ?? []].flat();
-}
-
-/** Checks the filter that selects the points of a write; see docs/languages.md. */
 export function checkConditions(filter: unknown): void {
-  if (filter == null) return;
-  JSON.stringify(filter, refuseMissingValues);
-  const plain = JSON.parse(stringify({ filter })).filter;
-  if (matches(plain, false) && Object.keys(plain).length > 0) {
-    throw new GrapeError('GRAPE_E_INVALID', 'filter: matches all points; use {} if that is intended');
-  }
+  JSON.stringify(filter, (_, part: unknown) => {
+    if (typeof part !== 'object' || part === null) return null;
+    if (Array.isArray(part)) return part;
+    const [name] = Object.keys(part);
+    if (name === undefined && !isPlain(part)) refuse('filter', part.constructor?.name);
+    const isDropped = (each: unknown) => ['undefined', 'function', 'symbol'].includes(typeof each);
+    if (name === undefined || !Object.values(part).every(isDropped)) return part;
+    throw new GrapeError('GRAPE_E_INVALID', `filter: ${name} has no value that restricts the points`,
+                         undefined, 'filter_without_value', 'filter');
+  });
 }
 
-export function stringify(value: unknown): string {
-  check(value, 'request', 0);
+export function stringify(value: unknown, name = 'request'): string {
+  check(value, name, 0);
   try {
     return JSON.stringify(value);
   } catch (error) {

@@ -3,8 +3,23 @@
 /** An open database. */
 export interface Handle { readonly kind: unique symbol }
 
-/** A failed call: status, detail and message, as in grape.h. */
-export type Failure = [status: number, detail: number, message: string];
+/** A failed call, as in grape.h. */
+export type Failure = [status: number, detail: number, message: string, reason: string, field: string];
+
+/**
+ * The form of a reply. With `HITS`, the buffer has doubles: the number of searches, the offsets of their hits
+ * and the end, then all ids, all scores and all versions. The text is empty, or JSON with `payloads`, and with
+ * `ids` if doubles cannot hold them.
+ */
+export enum Form { JSON, POINTS, HITS }
+export type Reply = [text: string, buffer?: ArrayBuffer];
+
+/** Searches for the rows of the first array. Booleans are 0 or 1, and `filter` is JSON or empty. */
+export type PlainSearch = [
+  isBatch: number, collection: string, transaction: number | undefined, using: string, filter: string,
+  limit: number, offset: number, threshold: number | undefined, payload: number, exact: number,
+  ef: number | undefined, recall: number | undefined,
+];
 
 /** A Uint16Array contains the bits of 16-bit floats. */
 export type BlobArray = Float32Array | Uint16Array | Uint8Array | BigUint64Array;
@@ -32,9 +47,12 @@ export interface Native {
   open(job: number, path: string, flags: number, durability: number, groupDelayMs: number,
        threadsMax: number, waitingMax: number, memoryBytesMax: number, key: string | undefined): void;
   close(job: number, db: Handle): void;
-  /** Returns a ticket for cancel(), or a failure. The arrays must stay unchanged until then. */
-  submit(db: Handle, encoding: number, message: string, arrays: readonly BlobArray[],
-         dims: readonly number[], job: number): number | Failure;
+  /**
+   * Returns a ticket for cancel(), or a failure. The arrays must stay unchanged until the job ends. Job 0 runs
+   * on this thread: it calls `done` and returns nothing.
+   */
+  submit(db: Handle, job: number, form: Form, arrays: readonly BlobArray[], dims: readonly number[],
+         ...message: [json: string] | PlainSearch): number | Failure;
   cancel(db: Handle, ticket: number): void;
   backup(job: number, db: Handle, path: string, collection: string | undefined,
          key: string | undefined): void;

@@ -25,6 +25,14 @@ export interface Hit<P = Payload> extends Point<P> {
   score: number;
 }
 
+/** The hits of several searches in columns. Those of search i are from `offsets[i]` to before `offsets[i + 1]`. */
+export interface HitArrays {
+  /** An array if one of the ids is a string or a `bigint`. */
+  ids: Float64Array | PointId[];
+  scores: Float64Array;
+  offsets: Float64Array;
+}
+
 /** A point from `Collection.scrollBy()`. */
 export interface OrderedPoint<P = Payload> extends Point<P> {
   /** The value of the field; a `bigint` at run time beyond 2^53. Dates are microseconds since 1970. */

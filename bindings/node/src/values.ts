@@ -51,8 +51,8 @@ export interface Columns {
  * `{ recommend: { positive: [1, 2] } }`.
  */
 export type Query = PointId | Vector | { [kind: string]: unknown };
-/** What methods accept as a filter. */
-export type FilterLike = Filter | FilterJson;
+/** What methods accept as a filter. Where a string is an id, as in `delete()`, use `Filter.where()`. */
+export type FilterLike = Filter | FilterJson | string;
 /** Parts of a payload to return: all, none, the given paths, or all except some. */
 export type PayloadSelection =
   boolean | readonly string[] | { include: readonly string[] } | { exclude: readonly string[] };

@@ -64,7 +64,7 @@ function isNumbers(value: unknown): value is Numbers {
   return true;
 }
 
-function isPlainObject(value: unknown): value is Record<string, unknown> {
+export function isPlainObject(value: unknown): value is Record<string, unknown> {
   if (typeof value !== 'object' || value === null) return false;
   const prototype: unknown = Object.getPrototypeOf(value);
   return prototype === Object.prototype || prototype === null;
@@ -94,6 +94,15 @@ function nestedJson(value: unknown, blobs: Blobs): unknown {
   if (ArrayBuffer.isView(value)) return Array.from(value as unknown as ArrayLike<unknown>);
   if (Array.isArray(value)) return value.map((each) => nestedJson(each, blobs));
   return isPlainObject(value) ? mapValues(value, (each) => nestedJson(each, blobs)) : value;
+}
+
+/** Returns the queries as the rows of one array, if they are dense vectors of the same length. */
+export function denseRows(queries: readonly unknown[]): Blobs | undefined {
+  const dim = isNumbers(queries[0]) ? queries[0].length : 0;
+  if (dim === 0 || !queries.every((each) => isNumbers(each) && each.length === dim)) return undefined;
+  const blobs = new Blobs();
+  blobs.addRows(queries as Numbers[], dim);
+  return blobs;
 }
 
 /** Returns the JSON form of a query. */
