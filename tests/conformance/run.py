@@ -19,6 +19,8 @@ UNCALLED = {
     "grape_status_name": "is called by cases.c to compare errors",
     "grape_status_text": "returns a constant",
     "grape_status_retryable": "returns a constant",
+    "grape_error_reason": "describes an error; tests/capi/details.c tests it",
+    "grape_error_field": "describes an error; tests/capi/details.c tests it",
     "grape_rest": "has requests of its own, which tests/capi/rest.c tests",
     "grape_register_embedder": "takes a function; tests/capi/embed.c tests it",
     "grape_vectors_allocate": "is for embedders",

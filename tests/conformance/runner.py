@@ -41,6 +41,8 @@ STATUSES = ("OK INVALID NOT_FOUND EXISTS UNSUPPORTED LIMIT CONFLICT IO CORRUPT N
 # Public functions that no case calls.
 UNCALLED = {
     "AsyncDatabase.health": "is not a request; tests/python/database_test.py tests it",
+    "AsyncCollection.search_arrays": "is search_many() in another form; tests/python/calls_test.py tests it",
+    "Collection.search_arrays": "is search_many() in another form; tests/python/calls_test.py tests it",
     "AsyncDatabase.register_embedder": "is the same as Database.register_embedder()",
     "Database.health": "is not a request; tests/python/database_test.py tests it",
     "Database.register_embedder": "takes a function; tests/python/embedders_test.py tests it",

@@ -37,7 +37,8 @@ from .errors import (BusyError as BusyError, CancelledError as CancelledError,
 from .filters import Field, Filter, FilterLike as FilterLike, GeoPoint as GeoPoint
 from .qdrant import async_qdrant_client, qdrant_client
 from .results import (Changes as Changes, Commit as Commit, FacetValue as FacetValue, Group as Group, Hit,
-                      OrderedPoint, Pair as Pair, Point, Points as Points, Written as Written)
+                      HitArrays as HitArrays, OrderedPoint, Pair as Pair, Point, Points as Points,
+                      Written as Written)
 
 open = Database
 open_async = AsyncDatabase

@@ -9,13 +9,13 @@ import json
 import logging
 import os
 import weakref
-from collections.abc import Callable, Mapping
+from collections.abc import Callable, Mapping, Sequence
 from typing import Any, ParamSpec, TypeVar
 
 from . import _native
 from ._requests import encode
 from ._types import Durability
-from .errors import Error, InvalidError
+from .errors import Error, InvalidError, LimitError
 
 P = ParamSpec("P")
 R = TypeVar("R")
@@ -105,6 +105,14 @@ class Connection(_Connection):
         """Returns a reply that contains points."""
         return self.native.request(_native.MIXED, *encode(message))
 
+    def try_search(self, message: bytes | None, blobs: Sequence[Any]) -> _native.Buffer | None:
+        """Sends the result of `encode_search()`. Returns None if there is none or if it is refused: as
+        JSON, the request gets an error with the names that callers know."""
+        try:
+            return None if message is None else self.native.request(_native.FLATBUFFERS, message, blobs)
+        except (InvalidError, LimitError):
+            return None
+
     def call(self, function: Callable[P, R], *args: P.args, **kwargs: P.kwargs) -> R:
         return function(*args, **kwargs)
 
@@ -113,15 +121,21 @@ class AsyncConnection(_Connection):
     """Sends requests that run on threads of the library."""
 
     async def send(self, message: Mapping[str, Any]) -> Any:
-        return json.loads(bytes(await self._submit(_native.JSON, message)))["result"]
+        return json.loads(bytes(await self._submit(_native.JSON, *encode(message))))["result"]
 
     async def read(self, message: Mapping[str, Any]) -> _native.Buffer:
-        return await self._submit(_native.MIXED, message)
+        return await self._submit(_native.MIXED, *encode(message))
+
+    async def try_search(self, message: bytes | None, blobs: Sequence[Any]) -> _native.Buffer | None:
+        try:
+            return None if message is None else await self._submit(_native.FLATBUFFERS, message, blobs)
+        except (InvalidError, LimitError):
+            return None
 
     async def call(self, function: Callable[P, R], *args: P.args, **kwargs: P.kwargs) -> R:
         return await asyncio.to_thread(function, *args, **kwargs)
 
-    async def _submit(self, encoding: int, message: Mapping[str, Any]) -> _native.Buffer:
+    async def _submit(self, encoding: int, message: bytes, blobs: Sequence[Any]) -> _native.Buffer:
         loop = asyncio.get_running_loop()
         future: asyncio.Future[_native.Buffer] = loop.create_future()
 
@@ -137,7 +151,7 @@ class AsyncConnection(_Connection):
             with contextlib.suppress(RuntimeError):  # The event loop was closed.
                 loop.call_soon_threadsafe(finish, reply, error)
 
-        ticket = self.native.submit(encoding, *encode(message), done)
+        ticket = self.native.submit(encoding, message, blobs, done)
         try:
             return await future
         except asyncio.CancelledError:

@@ -6,9 +6,12 @@ from typing import Any, TypeAlias
 import numpy as np
 import numpy.typing as npt
 
+from .results import Points
+
 VERSION: str
 JSON: int
 MIXED: int
+FLATBUFFERS: int
 DURABILITY_FULL: int
 DURABILITY_GROUP: int
 DURABILITY_NONE: int
@@ -24,10 +27,8 @@ OPEN_READ_ONLY: int
 # floats, and the offset of the first one in the reply. Only for multi-vectors and sparse vectors: how many
 # vectors or values each point has. Only for sparse vectors: the offset of the first index.
 VectorColumn: TypeAlias = tuple[str, list[int] | None, int, int, int, list[int] | None, int | None]
-# ids, versions, payloads as a JSON array, vectors, scores, order values. Lists that the reply does not
-# contain are empty, and so is the text.
-Columns: TypeAlias = tuple[list[int | str], list[int], str, list[VectorColumn], list[float],
-                           list[int | float]]
+# Points, hits or ordered points, and the vectors that they still lack.
+Columns: TypeAlias = tuple[Points[Any], list[VectorColumn]]
 # value, points, and the point of the other collection
 GroupColumns: TypeAlias = tuple[str | int, Columns, Columns | None]
 
@@ -57,3 +58,13 @@ def read_points(reply: Buffer, /) -> tuple[list[Columns], int | str | None]:
 
 def read_groups(reply: Buffer, /) -> list[GroupColumns]:
     """Returns the groups in a reply."""
+
+def read_arrays(reply: Buffer, /) -> tuple[bytes, bytes, list[int | str], bytes]:
+    """Returns for a batch of searches: the number of hits of each (uint64); the ids of all hits, as uint64
+    if they are numbers and otherwise as the list; and their scores (float32)."""
+
+def encode_search(query: Any, collection: str, transaction: int | None, limit: int, filter: str | None,
+                  payload: object, vectors: object, using: str, offset: int, score_threshold: float | None,
+                  exact: bool, ef: int | None, recall: float | None, /) -> bytes | None:
+    """Returns a request as FlatBuffers, or None if an argument does not have the plainest type. `query` is
+    a list or an array of floats, or the number of rows in blob 0, for a batch."""

@@ -5,24 +5,24 @@ from __future__ import annotations
 import itertools
 import json
 from collections.abc import Iterable, Iterator, Sequence
-from typing import TYPE_CHECKING, Any, TypeVar
+from typing import TYPE_CHECKING, Any
 
 import numpy as np
 
-from ._native import Buffer
-from .results import Changes, Commit, Group, Hit, OrderedPoint, Point, Points, Written
+from ._native import Buffer, read_arrays
+from .results import Changes, Commit, Group, Hit, HitArrays, OrderedPoint, Point, Points, Written
 
 if TYPE_CHECKING:
     from ._native import Columns, GroupColumns, VectorColumn
 
-P = TypeVar("P", bound=Point)
+#: What the extension module takes from here.
+__all__ = ["Hit", "OrderedPoint", "Point", "Points", "decode_json"]
+decode_json = json.JSONDecoder().raw_decode
 
 
-def points(reply: Buffer, columns: Columns, kind: type[P]) -> Points[P]:
+def points(reply: Buffer, columns: Columns) -> Points[Any]:
     """Returns a list of points. Their vectors are views of the reply."""
-    ids, versions, payloads, vectors = columns[:4]
-    texts: list[dict[str, Any]] = json.loads(payloads) if payloads else [{} for _ in ids]
-    found = Points(map(kind, ids, versions, texts, [{} for _ in ids]))
+    found, vectors = columns
     for column in vectors:
         name, owners = column[:2]
         for point, vector in zip(found if owners is None else map(found.__getitem__, owners),
@@ -48,22 +48,23 @@ def _split(items: Any, counts: Sequence[int]) -> Iterator[Any]:
     return (items[end - count:end] for count, end in zip(counts, itertools.accumulate(counts)))
 
 
-def hits(reply: Buffer, columns: Columns) -> Points[Hit]:
-    found = points(reply, columns, Hit)
-    for hit, score in zip(found, columns[4]):
-        hit.score = score
-    return found
-
-
-def ordered(reply: Buffer, columns: Columns) -> Points[OrderedPoint]:
-    found = points(reply, columns, OrderedPoint)
-    for point, value in zip(found, columns[5]):
-        point.order_value = value
-    return found
+def arrays(replies: list[Buffer]) -> HitArrays:
+    """Returns the results of one or several batches of searches."""
+    parts = [read_arrays(reply) for reply in replies]
+    counts = np.frombuffer(b"".join(part[0] for part in parts), np.uint64).astype(np.intp)
+    is_hit = np.arange(counts.max(initial=0)) < counts[:, np.newaxis]
+    columns = [np.array(others, object) if others else np.frombuffer(numbers, np.uint64)
+               for _, numbers, others, _ in parts]
+    found = np.concatenate(columns)
+    ids = np.full(is_hit.shape, None if found.dtype == object else 2**64 - 1, found.dtype)
+    scores = np.full(is_hit.shape, np.nan, np.float32)
+    ids[is_hit] = found
+    scores[is_hit] = np.frombuffer(b"".join(part[3] for part in parts), np.float32)
+    return HitArrays(ids, scores, counts)
 
 
 def groups(reply: Buffer, found: list[GroupColumns]) -> list[Group]:
-    return [Group(value, hits(reply, columns), None if lookup is None else points(reply, lookup, Point)[0])
+    return [Group(value, points(reply, columns), None if lookup is None else points(reply, lookup)[0])
             for value, columns, lookup in found]
 
 

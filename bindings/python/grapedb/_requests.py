@@ -133,64 +133,10 @@ def is_id(value: object) -> bool:
     return isinstance(value, (int, str, uuid.UUID, np.integer))
 
 
-def _refuse_missing_values(part: object, where: str) -> None:
-    """Refuses parts of a filter such as `{"should": []}`, `{"must": None}` or `range(lt=None)`."""
-    if isinstance(part, dict):
-        needs_value = bool(part) or where.endswith((".range", ".values_count"))
-        is_missing = needs_value and (all(each is None for each in part.values())
-                                      or (where.endswith(".nested.filter") and _matches(part, False)))
-    else:
-        is_missing = part == [] and where.endswith((".should", ".conditions"))
-    if is_missing:
-        raise InvalidError(f"{where}: has no value that restricts the points")
-    for name, each in _parts(part):
-        if isinstance(each, (dict, list)):
-            _refuse_missing_values(each, where + name)
-
-
-def _matches(part: object, assumed: bool) -> bool:
-    """Evaluates a filter as if each condition had the result `assumed`, and the opposite in `must_not`.
-    If a filter is true even for `assumed=False`, it matches all points."""
-    if not isinstance(part, dict) or not part.keys() <= {"must", "should", "must_not", "min_should"}:
-        return assumed
-
-    def results(clause: object, result: bool = assumed) -> list[bool]:
-        conditions = clause if isinstance(clause, list) else [clause]
-        return [_matches(each, result) for each in conditions if each is not None]
-
-    some = part["min_should"] if isinstance(part.get("min_should"), dict) else {}
-    min_count = some["min_count"] if isinstance(some.get("min_count"), int) else 1
-    return (all(results(part.get("must")))
-            and not any(results(part.get("must_not"), not assumed))
-            and (part.get("should") is None or any(results(part["should"])))
-            and (not some or sum(results(some.get("conditions"))) >= min_count))
-
-
-def _check_filter(given: object, where: str) -> None:
-    """Checks the filter that selects the points of a write."""
-    text, _ = encode({"write": {where: given}})  # Errors of encode() start with `where`.
-    plain = json.loads(text)["write"][where]
-    _refuse_missing_values(plain, where)
-    if plain and _matches(plain, False):
-        raise InvalidError(f"{where}: matches all points; use {{}} if that is intended")
-
-
-def operations(given: Iterable[Mapping[str, Any]]) -> list[Any]:
-    """Returns the operations of a batch, after checking their filters."""
-    found = as_list(given, "operations")
-    for index, operation in _parts(found):
-        for name, body in _parts(operation):
-            if isinstance(body, Mapping):
-                _check_filter(body.get("filter"), f"operations{index}{name}.filter")
-    return found
-
-
 def selection(points: PointId | PointIds | FilterLike) -> dict[str, Any]:
     """Returns the members that select the points of an operation."""
     if isinstance(points, (Filter, Field, Mapping)):
-        found = filter_json(points)
-        _check_filter(found, "filter")
-        return {"filter": found}
+        return {"filter": filter_json(points)}
     return {"points": [points] if is_id(points) else ids(cast(PointIds, points), "points")}
 
 

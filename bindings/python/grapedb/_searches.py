@@ -48,6 +48,11 @@ def queries_json(values: Vectors | Sequence[Query]) -> list[Any]:
     return requests.items(cast(Vectors, values), "queries")
 
 
+def filter_text(value: FilterLike) -> str:
+    """Returns a filter as JSON."""
+    return requests.encode({"search": {"filter": filter_json(value)}})[0][len('{"search":{"filter":'):-2].decode()
+
+
 def _prefetch_json(value: Prefetch) -> list[Any]:
     found = []
     for each in [value] if isinstance(value, Mapping) else as_list(value, "prefetch"):

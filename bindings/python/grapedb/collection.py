@@ -5,19 +5,21 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from typing import Any, Literal
 
+import numpy as np
+
 from . import _replies as replies
 from . import _requests as requests
 from . import _searches as searches
 from ._arguments import as_list
 from ._connection import Connection
-from ._native import Buffer, read_groups, read_points
+from ._native import Buffer, encode_search, read_groups, read_points
 from ._types import (Durability, FieldType, PayloadSelection, PointId, PointIds, Prefetch, Query,
                      VectorParams, Vectors, VectorSelection)
 from .errors import Error, NotFoundError
 from .filters import FilterLike, Ordered, filter_json
-from .results import Changes, FacetValue, Group, Hit, OrderedPoint, Pair, Point, Points, Written
+from .results import Changes, FacetValue, Group, Hit, HitArrays, OrderedPoint, Pair, Point, Points, Written
 
-#: How many points `Collection.scroll()` reads at once.
+#: How many points `Collection.scroll()` reads at once, and how many searches `search_arrays()` sends.
 PAGE = 1000
 
 
@@ -52,8 +54,8 @@ class Collection:
     def _send(self, operation: str, body: Mapping[str, Any], durability: Durability | None = None,
               idempotency_key: str | None = None) -> Any:
         return self._connection.send({operation: {"collection_name": self.name, **body},
-                                      "transaction": self._transaction, "durability": durability,
-                                      "idempotency_key": idempotency_key})
+                                      "transaction": self._transaction, "guard_filters": True,
+                                      "durability": durability, "idempotency_key": idempotency_key})
 
     def _read(self, operation: str, body: Mapping[str, Any]) -> Buffer:
         return self._connection.read({operation: {"collection_name": self.name, **body},
@@ -169,7 +171,7 @@ class Collection:
         found = self.get_many([id], payload=payload, vectors=vectors)
         if not found:
             error = NotFoundError(f"point {id!r} does not exist")
-            error.what = "point"
+            error.what, error.reason, error.field = "point", "no_point", "id"
             raise error
         return found[0]
 
@@ -184,7 +186,7 @@ class Collection:
                 vectors are normalised when they are stored.
         """
         reply = self._read("get_points", {"ids": requests.ids(ids), **searches.parts(payload, vectors)})
-        return replies.points(reply, read_points(reply)[0][0], Point)
+        return replies.points(reply, read_points(reply)[0][0])
 
     def scroll(self, filter: FilterLike | None = None, *, limit: int | None = None,
                start: PointId | None = None, payload: PayloadSelection = True,
@@ -206,7 +208,7 @@ class Collection:
             size = PAGE if limit is None else min(limit, PAGE)
             reply = self._read("scroll_points", {**body, "limit": size, "offset": start})
             columns, start = read_points(reply)
-            for point in replies.points(reply, columns[0], Point):
+            for point in replies.points(reply, columns[0]):
                 yield point
             if start is None:
                 return
@@ -227,7 +229,7 @@ class Collection:
         reply = self._read("scroll_points", {"order_by": order, "limit": limit,
                                              "filter": filter_json(filter),
                                              **searches.parts(payload, vectors)})
-        return replies.ordered(reply, read_points(reply)[0][0])
+        return replies.points(reply, read_points(reply)[0][0])
 
     def count(self, filter: FilterLike | None = None) -> int:
         """Counts the points that match the filter, or all points.
@@ -310,6 +312,13 @@ class Collection:
             lookup_from: Where the points are whose ids are in `query`, if not in this collection:
                 `{"collection": name, "vector": name}`.
         """
+        if type(query) in (np.ndarray, list) and text is None and prefetch is None and lookup_from is None:
+            reply = self._connection.try_search(encode_search(
+                query, self.name, self._transaction, limit,
+                None if filter is None else searches.filter_text(filter), payload, vectors, using, offset,
+                score_threshold, exact, ef, recall), ())
+            if reply is not None:
+                return replies.points(reply, read_points(reply)[0][0])
         body = searches.search_body(
             query, text, prefetch, limit=limit, offset=offset, filter=filter, using=using,
             lookup_from=lookup_from, score_threshold=score_threshold, exact=exact, ef=ef, recall=recall)
@@ -318,7 +327,7 @@ class Collection:
         except Error as error:
             searches.add_hint(error, body["query"])
             raise
-        return replies.hits(reply, read_points(reply)[0][0])
+        return replies.points(reply, read_points(reply)[0][0])
 
     def search_many(self, queries: Vectors | Sequence[Query], limit: int = 10, *,
                     filter: FilterLike | None = None, payload: PayloadSelection = True,
@@ -327,12 +336,42 @@ class Collection:
                     recall: float | None = None) -> list[Points[Hit]]:
         """Runs a search for each vector, each id, or each other query in `queries`. The options have the
         same meaning as in `search()`."""
+        reply = self._search_batch(queries, limit, filter, payload, vectors, using, offset, score_threshold,
+                                   exact, ef, recall)
+        return [replies.points(reply, columns) for columns in read_points(reply)[0]]
+
+    def search_arrays(self, queries: Vectors, limit: int = 10, *, filter: FilterLike | None = None,
+                      using: str = "", offset: int = 0, score_threshold: float | None = None,
+                      exact: bool = False, ef: int | None = None, recall: float | None = None) -> HitArrays:
+        """Runs a search for each row of `queries`, and returns ids and scores as NumPy arrays, which is
+        faster than `search_many()`. The options have the same meaning as in `search()`.
+
+        >>> words.search_arrays([[1, 0], [0, 1]], limit=1).ids.tolist()
+        [[1], [2]]
+        """
+        rows = requests.matrix(queries, "queries")
+        found = []
+        for first in range(0, max(len(rows), 1), PAGE):
+            found.append(self._search_batch(rows[first:first + PAGE], limit, filter, False, False, using,
+                                            offset, score_threshold, exact, ef, recall))
+        return replies.arrays(found)
+
+    def _search_batch(self, queries: Vectors | Sequence[Query], limit: int, filter: FilterLike | None,
+                      payload: PayloadSelection, vectors: VectorSelection, using: str, offset: int,
+                      score_threshold: float | None, exact: bool, ef: int | None, recall: float | None
+                      ) -> Buffer:
+        if type(queries) is np.ndarray and queries.ndim == 2 and queries.size != 0:
+            reply = self._connection.try_search(encode_search(
+                len(queries), self.name, self._transaction, limit,
+                None if filter is None else searches.filter_text(filter), payload, vectors, using, offset,
+                score_threshold, exact, ef, recall), [requests.matrix(queries, "queries")])
+            if reply is not None:
+                return reply
         body = searches.search_body(
             None, None, None, limit=limit, offset=offset, filter=filter, using=using, lookup_from=None,
             score_threshold=score_threshold, exact=exact, ef=ef, recall=recall) | searches.parts(payload, vectors)
-        reply = self._read("query_batch_points", {
+        return self._read("query_batch_points", {
             "searches": [{**body, "query": query} for query in searches.queries_json(queries)]})
-        return [replies.hits(reply, columns) for columns in read_points(reply)[0]]
 
     def search_groups(self, query: Query | None, by: str, limit: int = 10, *, size: int = 3,
                       lookup: str | Mapping[str, Any] | None = None,
@@ -404,6 +443,7 @@ class Collection:
                quantization_config: Mapping[str, Any] | Literal["Disabled"] | None = None,
                change_feed_commits: int | None = None, recall: float | None = None,
                vector_index: Literal["automatic", "graph", "partitions"] | None = None,
+               result_cache_bytes: int | None = None,
                durability: Durability | None = None, idempotency_key: str | None = None) -> None:
         """Changes settings of the collection.
 
@@ -416,12 +456,13 @@ class Collection:
             change_feed_commits: How many of the latest commits `changes()` can return. 0 deletes the feed.
             recall: See `Database.create_collection()`. 0 restores the default.
             vector_index: See `Database.create_collection()`.
+            result_cache_bytes: See `Database.create_collection()`. 0 removes the cache.
         """
         self._send("update_collection", {"vectors": vectors, "metadata": metadata,
                                          "ttl_field": ttl_field,
                                          "quantization_config": quantization_config,
                                          "change_feed_commits": change_feed_commits, "recall": recall,
-                                         "vector_index": vector_index},
+                                         "vector_index": vector_index, "result_cache_bytes": result_cache_bytes},
                    durability, idempotency_key)
 
     def create_vector(self, name: str, params: VectorParams, *, durability: Durability | None = None,

@@ -83,7 +83,7 @@ class Database:
 
     def _send(self, operation: str, body: Mapping[str, Any] = {},
               durability: Durability | None = None, idempotency_key: str | None = None) -> Any:
-        return self._connection.send({operation: body, "durability": durability,
+        return self._connection.send({operation: body, "guard_filters": True, "durability": durability,
                                       "idempotency_key": idempotency_key})
 
     # --- collections ---
@@ -94,7 +94,7 @@ class Database:
                           quantization_config: Mapping[str, Any] | None = None,
                           change_feed_commits: int | None = None, recall: float | None = None,
                           vector_index: Literal["automatic", "graph", "partitions"] | None = None,
-                          if_not_exists: bool = False,
+                          result_cache_bytes: int | None = None, if_not_exists: bool = False,
                           durability: Durability | None = None, idempotency_key: str | None = None
                           ) -> Collection:
         """Creates a collection for vectors with `dim` dimensions.
@@ -118,6 +118,8 @@ class Database:
             recall: The share of the nearest points that searches should find. The default is about 0.99.
             vector_index: By default, dense vectors get a graph if it fits into memory, and otherwise
                 partitions, which are slower but far smaller and quicker to build.
+            result_cache_bytes: Keeps the results of recent searches in this much memory, until the
+                collection changes.
             if_not_exists: If a collection with this name and the same vectors exists, return it
                 instead of raising ExistsError.
         """
@@ -134,7 +136,8 @@ class Database:
                                          "ttl_field": ttl_field,
                                          "quantization_config": quantization_config,
                                          "change_feed_commits": change_feed_commits, "recall": recall,
-                                         "vector_index": vector_index, "if_not_exists": if_not_exists},
+                                         "vector_index": vector_index,
+                                         "result_cache_bytes": result_cache_bytes, "if_not_exists": if_not_exists},
                    durability, idempotency_key)
         return self.collection(name)
 
@@ -246,7 +249,7 @@ class Database:
         ...                  {"delete": {"points": [1]}}], collection="words").points
         2
         """
-        body = {"operations": requests.operations(operations), "collection_name": collection}
+        body = {"operations": as_list(operations, "operations"), "collection_name": collection}
         return replies.written(self._send("batch_update", body, durability, idempotency_key))
 
     def request(self, request: Mapping[str, Any]) -> Any:
@@ -265,7 +268,7 @@ class Database:
         return info
 
     def health(self) -> dict[str, Any]:
-        """Checks the store, background work, memory and the disk. It reads no data, so it can be
+        """Checks the store, background work, memory, disk and searches. It reads no data, so it can be
         called often.
 
         >>> db.health()["level"]

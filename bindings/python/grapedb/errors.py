@@ -26,6 +26,11 @@ class Error(Exception):
     #: What does not exist, or exists already: "database", "collection", "vector", "point",
     #: "transaction", "savepoint", "request", or None if this is not known.
     what: str | None = None
+    #: Why the call failed, such as "wrong_dimension", or None. Unlike messages, these names never change;
+    #: docs/requests.md lists them.
+    reason: str | None = None
+    #: The argument or member that is wrong, such as "payloads[3].year", or None.
+    field: str | None = None
 
 
 class InvalidError(Error, ValueError):
@@ -157,15 +162,20 @@ _CLASSES = {each.status: each for each in Error.__subclasses__()}
 _DETAILS = (None, "database", "collection", "vector", "point", "transaction", "savepoint", "request")
 
 
-def from_status(status: int, detail: int, message: str) -> Error:
+def from_status(status: int, detail: int, message: str, reason: str = "", field: bytes = b"") -> Error:
     """Returns the exception for a failed call of the C library, which calls this function."""
     kind = _CLASSES.get(status, Error)
     what = _DETAILS[detail] if 0 <= detail < len(_DETAILS) else None
+    name = field.decode(errors="replace")
     # Members of requests that methods do not have.
-    message = message.removeprefix("batch.").removeprefix("order_by.")
-    if what == "collection":
-        message = message.removeprefix("collection_name: ")  # The message contains the name.
+    first, _, rest = name.partition(".")
+    if rest and first in ("batch", "order_by"):
+        name, message = rest, message.removeprefix(first + ".")
+    if what == "collection" and name == "collection_name":
+        message = message.removeprefix(name + ": ")  # The message contains the name.
     error = kind("the database is closed" if kind is ClosedError else message)
+    error.reason = reason or None
+    error.field = name or None
     error.status = status
     error.what = what
     return error

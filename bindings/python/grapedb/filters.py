@@ -12,8 +12,9 @@ Filter({'should': [{'must': [{'key': 'kind', 'match': {'value': 'noun'}}, {'must
 Each comparison needs parentheses, because `&` and `|` bind more tightly than `==` and `>=`:
 `(Field("a") == 1) & (Field("b") > 2)`.
 
-Methods that take a filter also accept a dictionary, in the JSON form that docs/filters.md
-describes: `{"must": [{"key": "kind", "match": {"value": "noun"}}]}`.
+Methods that take a filter also accept the two forms that docs/filters.md describes: a dictionary, such as
+`{"must": [{"key": "kind", "match": {"value": "noun"}}]}`, and a text, such as `"kind = noun"`. Where a
+string is an id, as in `delete()`, write `Filter("kind = noun")`.
 """
 
 from __future__ import annotations
@@ -33,7 +34,7 @@ Scalar: TypeAlias = str | int | bool | float
 #: A value with an order. Dates can also be strings, such as "2024-02-29".
 Ordered: TypeAlias = int | float | str | datetime.date
 #: What methods accept as a filter.
-FilterLike: TypeAlias = "Filter | Mapping[str, Any]"
+FilterLike: TypeAlias = "Filter | Mapping[str, Any] | str"
 
 _CLAUSES = frozenset(("must", "should", "must_not", "min_should"))
 
@@ -53,15 +54,15 @@ class Filter:
     >>> opposite = ~(Field("year") > 1990)
 
     The parentheses are necessary. Filters are immutable. The argument is the condition in its JSON
-    form, as a dictionary.
+    form, as a dictionary, or as a text.
     """
 
     __slots__ = ("_json",)
 
-    def __init__(self, json: Mapping[str, Any]) -> None:
-        if not isinstance(json, Mapping):
+    def __init__(self, json: Mapping[str, Any] | str) -> None:
+        if not isinstance(json, (Mapping, str)):
             raise _not_a_filter(json)
-        self._json = dict(json)
+        self._json: dict[str, Any] = {"must": [json]} if isinstance(json, str) else dict(json)
 
     def to_dict(self) -> dict[str, Any]:
         """Returns the filter in its JSON form.
@@ -264,10 +265,10 @@ class Field:
         return Filter({"key": self.path, kind: value})
 
 
-def filter_json(value: FilterLike | None) -> dict[str, Any] | None:
+def filter_json(value: FilterLike | None) -> dict[str, Any] | str | None:
     """Returns the JSON form of the filter that a method was called with."""
-    if value is None:
-        return None
+    if value is None or isinstance(value, str):
+        return value
     if isinstance(value, Filter):
         return value.to_dict()
     if not isinstance(value, Mapping) or value and value.keys().isdisjoint(_CLAUSES):

@@ -116,6 +116,17 @@ def _row(tag: str, cells: list[Any]) -> str:
     return f"<tr>{inner}</tr>"
 
 
+class HitArrays(NamedTuple):
+    """The results of several searches: a row for each search, and as many columns as the longest has hits."""
+
+    #: Of the type uint64; shorter rows end with 2**64 - 1. If an id is a string: objects, and None.
+    ids: npt.NDArray[Any]
+    #: Shorter rows end with NaN.
+    scores: npt.NDArray[np.float32]
+    #: The number of hits in each row.
+    counts: npt.NDArray[np.intp]
+
+
 class Written(NamedTuple):
     """What a write has done."""
 

@@ -4,6 +4,7 @@
 #include "bindings/python/native/buffer.h"
 #include "bindings/python/native/database.h"
 #include "bindings/python/native/points.h"
+#include "bindings/python/native/search.h"
 
 namespace grape::python {
 namespace {
@@ -27,6 +28,7 @@ struct Constant {
 constexpr Constant kConstants[] = {
     {"JSON", GRAPE_JSON},
     {"MIXED", GRAPE_MIXED},
+    {"FLATBUFFERS", GRAPE_FLATBUFFERS},
     {"DURABILITY_FULL", GRAPE_DURABILITY_FULL},
     {"DURABILITY_GROUP", GRAPE_DURABILITY_GROUP},
     {"DURABILITY_NONE", GRAPE_DURABILITY_NONE},
@@ -42,6 +44,9 @@ constexpr Constant kConstants[] = {
 PyMethodDef functions[] = {
     {"read_points", read_reply<read_points>, METH_O, nullptr},
     {"read_groups", read_reply<read_groups>, METH_O, nullptr},
+    {"read_arrays", read_reply<read_arrays>, METH_O, nullptr},
+    {"encode_search", reinterpret_cast<PyCFunction>(reinterpret_cast<void (*)()>(encode_search)),
+     METH_FASTCALL, nullptr},
     {nullptr, nullptr, 0, nullptr},
 };
 PyModuleDef definition = {PyModuleDef_HEAD_INIT,

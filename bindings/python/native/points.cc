@@ -1,5 +1,6 @@
 #include "bindings/python/native/points.h"
 
+#include <algorithm>
 #include <cinttypes>
 #include <cstdio>
 #include <string>
@@ -15,20 +16,53 @@ Ref make_list(size_t count, const Make& make) {
     Ref list(PyList_New(static_cast<Py_ssize_t>(count)));
     if (!list) return {};
     for (size_t i = 0; i < count; i++) {
-        Ref item = make(i);
+        Ref item = make(static_cast<flatbuffers::uoffset_t>(i));
         if (!item) return {};
         PyList_SetItem(list.get(), static_cast<Py_ssize_t>(i), item.release());
     }
     return list;
 }
 
+// Objects of the package, which live as long as the interpreter.
+struct Package {
+    PyObject *point, *hit, *ordered_point, *points, *decode_json;
+    PyObject *id, *version, *payload, *vectors, *score, *order_value;  // descriptors of slots
+    descrsetfunc set_slot;
+};
+
+// Returns null if an exception was raised.
+const Package* find_package() {
+    static Package package;
+    if (package.set_slot != nullptr) return &package;
+    const auto get = [](PyObject* owner, const char* name) {
+        return PyErr_Occurred() != nullptr ? nullptr : PyObject_GetAttrString(owner, name);
+    };
+    const Ref module(PyImport_ImportModule("grapedb._replies"));
+    PyObject *const hit = get(module.get(), "Hit"), *const ordered =
+                                                        get(module.get(), "OrderedPoint");
+    const Package found = {
+        get(module.get(), "Point"),
+        hit,
+        ordered,
+        get(module.get(), "Points"),
+        get(module.get(), "decode_json"),
+        get(hit, "id"),
+        get(hit, "version"),
+        get(hit, "payload"),
+        get(hit, "vectors"),
+        get(hit, "score"),
+        get(ordered, "order_value"),
+        reinterpret_cast<descrsetfunc>(PyType_GetSlot(&PyMemberDescr_Type, Py_tp_descr_set))};
+    if (PyErr_Occurred() != nullptr) return nullptr;
+    package = found;
+    return &package;
+}
+
 // Returns the elements of a FlatBuffers vector, or an empty list if it is missing.
 template <typename Vector, typename Make>
 Ref convert(const Vector* values, const Make& make) {
     if (values == nullptr) return Ref(PyList_New(0));
-    return make_list(values->size(), [&](size_t i) {
-        return Ref(make(values->Get(static_cast<flatbuffers::uoffset_t>(i))));
-    });
+    return make_list(values->size(), [&](auto i) { return Ref(make(values->Get(i))); });
 }
 
 Ref make_text(const flatbuffers::String& text) {
@@ -46,24 +80,25 @@ Ref make_id(const fb::PointId& id) {
     return Ref(PyUnicode_FromString(text));
 }
 
-Ref make_ids(const fb::Points& points) {
-    if (points.numbers() != nullptr) return convert(points.numbers(), PyLong_FromUnsignedLongLong);
-    return convert(points.ids(), [](const fb::PointId* id) { return make_id(*id).release(); });
+Ref make_id(const fb::Points& points, uint32_t i) {
+    if (points.numbers() == nullptr) return make_id(*points.ids()->Get(i));
+    return Ref(PyLong_FromUnsignedLongLong(points.numbers()->Get(i)));
 }
 
-// Returns the payloads as one JSON array, because json.loads() is faster for one text than for
-// many.
-Ref make_payloads(const fb::Points& points) {
+// Returns a list of the payloads, or None if all are empty. Decodes them as one JSON array, which
+// is faster than many texts.
+Ref make_payloads(const fb::Points& points, const Package& package) {
+    const auto* const payloads = points.payloads();
+    const auto is_empty = [](const flatbuffers::String* each) { return each->size() == 2; };
+    if (payloads == nullptr || std::all_of(payloads->begin(), payloads->end(), is_empty))
+        return Ref::borrow(Py_None);
     std::string json;
-    if (points.payloads() != nullptr) {
-        json = "[";
-        for (const flatbuffers::String* payload : *points.payloads()) {
-            if (json.size() > 1) json += ',';
-            json.append(payload->c_str(), payload->size());
-        }
-        json += ']';
-    }
-    return Ref(PyUnicode_FromStringAndSize(json.data(), static_cast<Py_ssize_t>(json.size())));
+    for (const flatbuffers::String* payload : *payloads)
+        json.append(json.empty() ? "[" : ",").append(payload->c_str(), payload->size());
+    json += ']';
+    const Ref pair(PyObject_CallFunction(package.decode_json, "s#", json.data(),
+                                         static_cast<Py_ssize_t>(json.size())));
+    return Ref(pair ? PySequence_GetItem(pair.get(), 0) : nullptr);
 }
 
 // Returns None if the reply does not contain the vector.
@@ -100,34 +135,48 @@ Ref make_value(const fb::Scalar& value) {
     return Ref(PyLong_FromUnsignedLongLong(value.unsigned_integer()));
 }
 
-Ref make_order_values(const fb::Points& points) {
-    if (points.order_values() != nullptr) {
-        return convert(points.order_values(),
-                       [](const fb::Scalar* value) { return make_value(*value).release(); });
-    }
-    if (points.order_integers() != nullptr) {
-        return convert(points.order_integers(), PyLong_FromLongLong);
-    }
-    return convert(points.order_reals(), PyFloat_FromDouble);
+Ref make_order_value(const fb::Points& points, uint32_t i) {
+    if (points.order_values() != nullptr) return make_value(*points.order_values()->Get(i));
+    if (points.order_integers() != nullptr)
+        return Ref(PyLong_FromLongLong(points.order_integers()->Get(i)));
+    return Ref(PyFloat_FromDouble(points.order_reals()->Get(i)));
+}
+
+// Fills the slots of a dataclass directly: its __init__() would take five times as long.
+Ref make_point(const fb::Points& points, uint32_t i, PyObject* payloads, const Package& package) {
+    const bool is_hit = points.scores() != nullptr;
+    const bool is_ordered = points.order_integers() != nullptr || points.order_reals() != nullptr;
+    PyObject* const type = is_hit       ? package.hit
+                           : is_ordered ? package.ordered_point
+                                        : package.point;
+    Ref point(PyType_GenericAlloc(reinterpret_cast<PyTypeObject*>(type), 0));
+    const auto set = [&](PyObject* slot, const Ref& value) {
+        return value && package.set_slot(slot, point.get(), value.get()) == 0;
+    };
+    const bool is_filled =
+        point && set(package.id, make_id(points, i)) &&
+        set(package.version, Ref(PyLong_FromUnsignedLongLong(points.versions()->Get(i)))) &&
+        set(package.payload,
+            payloads == Py_None ? Ref(PyDict_New()) : Ref::borrow(PyList_GetItem(payloads, i))) &&
+        set(package.vectors, Ref(PyDict_New())) &&
+        (!is_hit || set(package.score, Ref(PyFloat_FromDouble(points.scores()->Get(i))))) &&
+        (!is_ordered || is_hit || set(package.order_value, make_order_value(points, i)));
+    return is_filled ? std::move(point) : Ref();
 }
 
 Ref make_columns(const fb::Points& points, const char* reply) {
-    const auto make_vectors = [&](const fb::ReplyVectorColumn* column) {
-        return make_vector_column(*column, reply).release();
-    };
-    Ref parts[] = {make_ids(points),
-                   convert(points.versions(), PyLong_FromUnsignedLongLong),
-                   make_payloads(points),
-                   convert(points.vectors(), make_vectors),
-                   convert(points.scores(), PyFloat_FromDouble),
-                   make_order_values(points)};
-    Ref columns(PyTuple_New(std::size(parts)));
-    if (!columns) return {};
-    for (size_t i = 0; i < std::size(parts); i++) {
-        if (!parts[i]) return {};
-        PyTuple_SetItem(columns.get(), static_cast<Py_ssize_t>(i), parts[i].release());
+    const Package* const package = find_package();
+    const Ref payloads = package == nullptr ? Ref() : make_payloads(points, *package);
+    const Ref list(payloads ? PyObject_CallNoArgs(package->points) : nullptr);
+    if (!list) return {};
+    for (uint32_t i = 0; i < points.count(); i++) {
+        const Ref point = make_point(points, i, payloads.get(), *package);
+        if (!point || PyList_Append(list.get(), point.get()) != 0) return {};
     }
-    return columns;
+    const Ref vectors = convert(points.vectors(), [&](const fb::ReplyVectorColumn* column) {
+        return make_vector_column(*column, reply).release();
+    });
+    return Ref(vectors ? PyTuple_Pack(2, list.get(), vectors.get()) : nullptr);
 }
 
 // Returns a list with the columns of `points`.
@@ -186,7 +235,37 @@ Ref read_points(const grape_buffer& buffer) {
         next = make_id(*scroll->next_page_offset());
         if (!next) return {};
     }
-    return Ref(Py_BuildValue("NN", lists.release(), next.release()));
+    return Ref(PyTuple_Pack(2, lists.get(), next.get()));
+}
+
+Ref read_arrays(const grape_buffer& buffer) {
+    const auto* const batch = fb::GetReply(buffer.data)->body_as_QueryBatchReply();
+    if (batch == nullptr) return Ref(PyErr_Format(PyExc_TypeError, "the reply is no batch"));
+    const auto& results = *batch->results();
+    const bool has_numbers = std::all_of(results.begin(), results.end(), [](const auto* each) {
+        return each->points()->count() == 0 || each->points()->numbers() != nullptr;
+    });
+    std::string counts, numbers, scores;
+    const auto append = [](std::string& to, auto value) {
+        to.append(reinterpret_cast<const char*>(&value), sizeof(value));
+    };
+    const Ref others(PyList_New(0));
+    if (!others) return {};
+    for (const fb::QueryReply* result : results) {
+        const fb::Points& points = *result->points();
+        append(counts, points.count());
+        for (uint32_t i = 0; i < points.count(); i++) {
+            append(scores, points.scores()->Get(i));
+            if (has_numbers) {
+                append(numbers, points.numbers()->Get(i));
+            } else if (const Ref id = make_id(points, i);
+                       !id || PyList_Append(others.get(), id.get()) != 0) {
+                return {};
+            }
+        }
+    }
+    return Ref(Py_BuildValue("y#y#Oy#", counts.data(), std::ssize(counts), numbers.data(),
+                             std::ssize(numbers), others.get(), scores.data(), std::ssize(scores)));
 }
 
 }  // namespace grape::python

@@ -82,8 +82,10 @@ inline Ref make_exception(const grape_error& error) {
     Ref text(PyUnicode_DecodeUTF8(error.message, static_cast<Py_ssize_t>(strlen(error.message)),
                                   "replace"));
     if (!text) return {};
-    return Ref(PyObject_CallMethod(errors.get(), "from_status", "iiO", error.status, error.detail,
-                                   text.get()));
+    char field[sizeof(error.message)];
+    grape_error_field(&error, field, sizeof(field));
+    return Ref(PyObject_CallMethod(errors.get(), "from_status", "iiOsy", error.status, error.detail,
+                                   text.get(), grape_error_reason(&error), field));
 }
 
 // Raises the exception for a failed call. Returns nullptr.

@@ -1,0 +1,168 @@
+#include "bindings/python/native/search.h"
+
+#include <new>
+#include <optional>
+#include <string_view>
+#include <vector>
+
+#include "schema/request_generated.h"
+
+namespace grape::python {
+namespace {
+
+// Each of these returns false if the value is not of the plain type.
+bool read(PyObject* value, bool& out) {
+    out = value == Py_True;
+    return out || value == Py_False;
+}
+
+bool read(PyObject* value, uint64_t& out) {
+    if (!PyLong_CheckExact(value)) return false;
+    out = PyLong_AsUnsignedLongLong(value);
+    return PyErr_Occurred() == nullptr;
+}
+
+bool read(PyObject* value, float& out) {
+    if (!PyFloat_CheckExact(value) && !PyLong_CheckExact(value)) return false;
+    out = static_cast<float>(PyFloat_AsDouble(value));
+    return PyErr_Occurred() == nullptr;
+}
+
+bool read(PyObject* value, std::string_view& out) {
+    Py_ssize_t size = 0;
+    const char* const text =
+        PyUnicode_CheckExact(value) ? PyUnicode_AsUTF8AndSize(value, &size) : nullptr;
+    if (text != nullptr) out = {text, static_cast<size_t>(size)};
+    return text != nullptr;
+}
+
+template <typename Value>
+bool read(PyObject* value, std::optional<Value>& out) {
+    return value == Py_None || read(value, out.emplace());
+}
+
+// In the order of the arguments after the query.
+struct Options {
+    std::string_view collection, vector_name;
+    std::optional<uint64_t> transaction, ef;
+    std::optional<std::string_view> filter;
+    std::optional<float> score_threshold, recall;
+    uint64_t limit = 0, offset = 0;
+    bool payload = false, vectors = false, exact = false;
+
+    bool take(PyObject* const* next) {
+        const auto all = [&next](auto&... each) { return (read(*next++, each) && ...); };
+        // FlatBuffers do not tell 0 from a missing limit.
+        return all(collection, transaction, limit, filter, payload, vectors, vector_name, offset,
+                   score_threshold, exact, ef, recall) &&
+               limit != 0 && ef.value_or(0) <= UINT32_MAX;
+    }
+};
+constexpr Py_ssize_t kArguments = 13;
+
+// Appends the numbers of a list, or of an array of float32 or float64.
+bool read_vector(PyObject* query, std::vector<float>& out) {
+    if (PyList_CheckExact(query)) {
+        for (Py_ssize_t i = 0; i < PyList_Size(query); i++) {
+            if (!read(PyList_GetItem(query, i), out.emplace_back())) return false;
+        }
+        return !out.empty();
+    }
+    Py_buffer view;
+    if (PyObject_GetBuffer(query, &view, PyBUF_ND | PyBUF_FORMAT) != 0) return false;
+    const std::string_view format = view.ndim == 1 ? view.format : "";  // "=f" if not aligned
+    const auto copy = [&](const auto* first) { out.assign(first, first + view.shape[0]); };
+    if (format == "f") copy(static_cast<const float*>(view.buf));
+    if (format == "d") copy(static_cast<const double*>(view.buf));
+    PyBuffer_Release(&view);
+    return !out.empty();
+}
+
+using Builder = flatbuffers::FlatBufferBuilder;
+
+// The parts that all searches of a batch share.
+class SearchWriter {
+  public:
+    SearchWriter(Builder& builder, const Options& options) : builder_(builder), options_(options) {
+        collection_ = builder.CreateString(options.collection);
+        if (!options.vector_name.empty()) vector_name_ = builder.CreateString(options.vector_name);
+        if (options.filter) filter_ = builder.CreateString(*options.filter);
+        if (options.payload || options.vectors)
+            all_ = fb::CreateSelector(builder, fb::SelectorKind::ALL);
+        if (!options.exact && !options.ef && !options.recall) return;
+        fb::SearchParamsBuilder params(builder);
+        params.add_exact(options.exact);
+        if (options.ef) params.add_hnsw_ef(static_cast<uint32_t>(*options.ef));
+        if (options.recall) params.add_recall(*options.recall);
+        params_ = params.Finish();
+    }
+
+    flatbuffers::Offset<fb::QueryPoints> add(flatbuffers::Offset<fb::DenseVector> query) {
+        fb::QueryPointsBuilder search(builder_);
+        search.add_collection(collection_);
+        search.add_query_type(fb::Query::DenseVector);
+        search.add_query(query.Union());
+        search.add_using_vector(vector_name_);
+        search.add_limit(options_.limit);
+        search.add_offset(options_.offset);
+        if (options_.score_threshold) search.add_score_threshold(*options_.score_threshold);
+        search.add_params(params_);
+        search.add_filter(filter_);
+        if (options_.payload) search.add_with_payload(all_);
+        if (options_.vectors) search.add_with_vectors(all_);
+        return search.Finish();
+    }
+
+  private:
+    Builder& builder_;
+    const Options& options_;
+    flatbuffers::Offset<flatbuffers::String> collection_, vector_name_, filter_;
+    flatbuffers::Offset<fb::Selector> all_;
+    flatbuffers::Offset<fb::SearchParams> params_;
+};
+
+PyObject* encode(PyObject* const* arguments) {
+    Options options;
+    std::vector<float> vector;
+    uint64_t rows = 0;
+    const bool is_batch = PyLong_CheckExact(arguments[0]);
+    if (!options.take(arguments + 1) ||
+        !(is_batch ? read(arguments[0], rows) : read_vector(arguments[0], vector))) {
+        PyErr_Clear();
+        Py_RETURN_NONE;
+    }
+    const size_t bytes = vector.size() * sizeof(float);
+    Builder builder(bytes + 512);
+    SearchWriter writer(builder, options);
+    flatbuffers::Offset<void> body;
+    if (is_batch) {
+        const auto add = [&](size_t row) {
+            return writer.add(fb::CreateDenseVector(builder, fb::CreateBlobRow(builder, 0, row)));
+        };
+        const auto searches = builder.CreateVector<flatbuffers::Offset<fb::QueryPoints>>(rows, add);
+        body = fb::CreateQueryBatch(builder, 0, searches).Union();
+    } else {
+        const auto data =
+            builder.CreateVector(reinterpret_cast<const uint8_t*>(vector.data()), bytes);
+        body = writer.add(fb::CreateDenseVector(builder, 0, data)).Union();
+    }
+    const auto type = is_batch ? fb::RequestBody::QueryBatch : fb::RequestBody::QueryPoints;
+    fb::FinishRequestBuffer(builder,
+                            fb::CreateRequest(builder, type, body, 0, options.transaction));
+    return PyBytes_FromStringAndSize(reinterpret_cast<const char*>(builder.GetBufferPointer()),
+                                     builder.GetSize());
+}
+
+}  // namespace
+
+PyObject* encode_search(PyObject*, PyObject* const* arguments, Py_ssize_t count) {
+    if (count != kArguments)
+        return PyErr_Format(PyExc_TypeError, "expected %zd arguments", kArguments);
+    try {
+        return encode(arguments);
+    } catch (const std::bad_alloc&) {
+        return PyErr_NoMemory();
+    }
+}
+
+}  // namespace grape::python

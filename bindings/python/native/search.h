@@ -1,0 +1,11 @@
+// Writes searches for dense vectors as FlatBuffers, which is several times as fast as JSON.
+#pragma once
+
+#include "bindings/python/native/python.h"
+
+namespace grape::python {
+
+// _native.pyi describes the arguments and the result.
+PyObject* encode_search(PyObject* module, PyObject* const* arguments, Py_ssize_t count);
+
+}  // namespace grape::python
