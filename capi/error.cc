@@ -12,7 +12,7 @@ namespace {
 static_assert(sizeof(grape_error) == 256);
 
 // The struct cannot grow, so the last two bytes of `message` hold the reason and the size of the
-// field. They follow the end of the text.
+// field, if the error has one of them. They follow the end of the text.
 constexpr size_t kReasonAt = sizeof(grape_error::message) - 2, kFieldAt = kReasonAt + 1;
 
 // Returns 0 for an error that the library has not written, or whose text was replaced by a long
@@ -44,17 +44,18 @@ void write_error(grape_error* error, base::Code code, std::string_view message,
     const bool has_detail = code == base::Code::not_found || code == base::Code::exists;
     error->detail = has_detail ? static_cast<int32_t>(cause.detail) : GRAPE_DETAIL_NONE;
     constexpr std::string_view kMore = "...";
-    constexpr size_t kRoom = kReasonAt - 1;
-    const bool fits = message.size() <= kRoom;
-    const std::string_view kept =
-        fits ? message : message.substr(0, cut_length(message, kRoom - kMore.size()));
-    // A message may quote a name that contains a zero byte, which would end the C string early.
-    char* end = std::replace_copy(kept.begin(), kept.end(), error->message, '\0', '?');
-    if (!fits) end = std::copy(kMore.begin(), kMore.end(), end);
-    *end = '\0';
+    const bool has_cause = cause.reason != base::Reason::none || cause.field_bytes != 0;
+    const size_t room = (has_cause ? kReasonAt : sizeof(error->message)) - 1;
+    const std::string_view kept = message.size() <= room
+                                      ? message
+                                      : message.substr(0, cut_length(message, room - kMore.size()));
     error->message[kReasonAt] = static_cast<char>(cause.reason);
     error->message[kFieldAt] =
         static_cast<char>(cause.field_bytes < kept.size() ? cause.field_bytes : 0);
+    // A message may quote a name that contains a zero byte, which would end the C string early.
+    char* end = std::replace_copy(kept.begin(), kept.end(), error->message, '\0', '?');
+    if (kept.size() < message.size()) end = std::copy(kMore.begin(), kMore.end(), end);
+    *end = '\0';
     if (is_old) deprecated::to_old_layout(*error);
 }
 

@@ -123,7 +123,8 @@ std::string encode_payload_value(const base::JsonValue& value) {
 
 base::Result<std::string> encode_payload(const base::JsonValue& object, std::string_view field) {
     if (!object.is(base::JsonKind::object)) {
-        return base::Status::make_invalid(field, ": expected an object, got ", object.kind_name());
+        return base::Status::make_invalid(field, ": expected an object, got ", object.kind_name())
+            .because(base::Reason::wrong_type);
     }
     if (object.depth() > base::limits::payload_depth_max) {
         return base::Status::make_limit(field, ": nested ", object.depth(),

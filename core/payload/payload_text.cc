@@ -182,7 +182,8 @@ base::Result<std::string> encode_payload_text(std::string_view json, std::string
     const PayloadView value(encoder.value());
     if (value.kind() == base::JsonKind::object) return std::string(value.encoded());
     return base::Status::make_invalid(field, ": expected an object, got ",
-                                      base::name_of(value.kind()));
+                                      base::name_of(value.kind()))
+        .because(base::Reason::wrong_type);
 }
 
 }  // namespace grape::payload

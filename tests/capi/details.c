@@ -174,6 +174,36 @@ static void if_not_exists_accepts_only_the_same_vector(void) {
     CHECK_STATUS(GRAPE_OK, grape_close(db, &error));
 }
 
+static void errors_have_a_reason_and_a_field(void) {
+    static const char kGuarded[] =
+        "{\"guard_filters\": true, \"delete_points\": {\"collection_name\": \"words\", "
+        "\"filter\": {\"must\": [{\"key\": \"n\", \"range\": {}}]}}}";
+    grape_error error = GRAPE_ERROR_INIT, copy;
+    char field[sizeof(error.message)], name[256];
+    uint64_t count = 0;
+    CHECK(*grape_error_reason(&error) == 0 && *grape_error_reason(NULL) == 0);
+    CHECK(grape_error_field(NULL, field, sizeof(field)) == 0 && *field == 0);
+    open_with_points();
+    CHECK_STATUS(GRAPE_E_INVALID, ask(db, kGuarded, NULL, &error));
+    copy = error;
+    CHECK(strcmp(grape_error_reason(&copy), "filter_without_value") == 0);
+    CHECK(grape_error_field(&copy, field, sizeof(field)) == 20);
+    CHECK(strcmp(field, "filter.must[0].range") == 0);
+    CHECK(grape_error_field(&copy, field, 4) == 20 && strcmp(field, "fil") == 0);
+    CHECK(grape_error_field(&copy, NULL, 0) == 20);
+    CHECK_STATUS(GRAPE_E_INVALID, grape_count(db, "words", "n =", &count, &error));
+    CHECK(strcmp(grape_error_reason(&error), "invalid_expression") == 0);
+    CHECK_STATUS(GRAPE_OK, grape_count(db, "words", "n is empty", &count, &error));
+    CHECK(count == 1);
+    memset(name, 'x', sizeof(name) - 1); /* The message is cut. */
+    name[sizeof(name) - 1] = 0;
+    CHECK_STATUS(GRAPE_E_NOT_FOUND, grape_count(db, name, NULL, &count, &error));
+    CHECK(strcmp(grape_error_reason(&error), "no_collection") == 0);
+    CHECK_STATUS(GRAPE_OK, grape_close(db, &error));
+    CHECK_STATUS(GRAPE_E_CLOSED, grape_count(db, "words", NULL, &count, &error));
+    CHECK(*grape_error_reason(&error) == 0);
+}
+
 int main(void) {
     run_case("requests_say_what_does_not_exist_or_exists",
              requests_say_what_does_not_exist_or_exists);
@@ -182,5 +212,6 @@ int main(void) {
     run_case("if_not_exists_accepts_only_the_same_vector",
              if_not_exists_accepts_only_the_same_vector);
     run_case("if_not_exists_compares_named_vectors", if_not_exists_compares_named_vectors);
+    run_case("errors_have_a_reason_and_a_field", errors_have_a_reason_and_a_field);
     return finish_cases();
 }

@@ -167,7 +167,28 @@ def strict_mode_and_telemetry(folder):
         assert cluster[3].send("PUT", "/collections/c/points", {"points": points}).status == 400
         assert cluster[3].send("POST", "/collections/c/points/query", {"limit": 3}).status == 400
         assert cluster[1].count() == 3
-        assert cluster[1].send("GET", "/telemetry?details_level=3").result
+        telemetry = cluster[1].send("GET", "/telemetry?details_level=3").result
+        assert telemetry["cluster"]["enabled"] and "shards" not in telemetry["collections"]["collections"][0]
+        metrics = cluster[1].send("GET", "/metrics").body
+        assert b"grape_writable" not in metrics and b"grape_commits_total" not in metrics
+
+
+def errors_and_cached_results_pass_between_nodes(folder):
+    with Cluster(folder) as cluster:
+        cluster.create(shard_number=3, replication_factor=1)
+        points = [{"id": each, "vector": [each, 1]} for each in range(30)]
+        assert cluster[1].send("PUT", "/collections/c/points", {"points": points}).result
+        assert cluster[2].send("PATCH", "/collections/c", {"result_cache_bytes": 100_000}).result
+
+        def search(node, query):
+            return cluster[node].send("POST", "/collections/c/points/query", {"query": query, "limit": 1})
+
+        for node in (1, 2, 3):  # Qdrant's words need the reason and its arguments.
+            assert b"Vector dimension error: expected dim: 2, got 1" in search(node, [1]).body
+            assert search(node, [1, 0]).result["points"][0]["id"] == 29
+        assert cluster[3].metric("grape_result_cache_hits_total") == 6
+        assert cluster[1].send("POST", "/collections/c/points/delete", {"points": [29]}).result
+        assert search(2, [1, 0]).result["points"][0]["id"] == 28
 
 
 def strict_mode_applies_to_the_request_and_not_to_its_parts(folder):

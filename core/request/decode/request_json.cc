@@ -99,7 +99,8 @@ Result<bool> read_option(const std::string& name, const JsonValue& value, Envelo
 Result<Envelope> read_envelope(const JsonValue& root) {
     if (!root.is(JsonKind::object)) {
         return Status::make_invalid("request: expected an object with an operation, got ",
-                                    root.kind_name());
+                                    root.kind_name())
+            .because(base::Reason::wrong_type);
     }
     Envelope out;
     for (const auto& [name, value] : root.members()) {

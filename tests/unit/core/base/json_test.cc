@@ -321,6 +321,11 @@ TEST(Json, survives_damaged_text) {
             std::string out;
             JsonWriter(out).value(*value);
             EXPECT_EQ(rewrite(out), out) << damaged;
+            JsonValue tree;
+            JsonWriter(tree).value(*value);
+            std::string again;
+            JsonWriter(again).value(tree);
+            EXPECT_EQ(again, out) << damaged;
         }
     }
 }
