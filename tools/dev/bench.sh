@@ -110,14 +110,17 @@ bench_calls() {
 
 # `./dev bench server [--server PROGRAM]`. Without PROGRAM, builds the server and the library.
 bench_server() {
-    need_packages nghttp2-client
+    need_packages nghttp2-client wrk
+    if [ ! -d "$BUILD/nginx" ]; then  # Installing the package would start a server on port 80.
+        (cd "$BUILD" && apt-get download -qq nginx && dpkg -x nginx_*.deb nginx && rm nginx_*.deb)
+    fi
     need_python tests/differential/requirements.txt
     if [[ " $*" != *" --server"[\ =]* ]]; then
         configure_server
         build server
         set -- --server "$BUILD/server/net/server/grape-server" --library "$BUILD/server/capi/libgrape.so" "$@"
     fi
-    "$BUILD/python/bin/python" -B bench/server.py "$@"
+    "$BUILD/python/bin/python" -B bench/server.py --nginx "$BUILD/nginx/usr/sbin/nginx" "$@"
 }
 
 build_package() {
