@@ -22,7 +22,7 @@ if [ "$out/libgrapejni.so" -nt "$newest" ]; then exit 0; fi
 
 generated=$(mktemp -d)
 trap 'rm -rf "$generated"' EXIT
-flatc --cpp --scoped-enums -o "$generated/schema" schema/common.fbs schema/reply.fbs
+flatc --cpp --scoped-enums -o "$generated/schema" schema/common.fbs schema/reply.fbs schema/request.fbs
 g++ -std=c++20 -O2 -Wall -Wextra -Werror -fPIC -fvisibility=hidden -shared \
     -I. -Icapi/include -isystem "$generated" -isystem "$java_home/include" \
     -isystem "$java_home/include/linux" bindings/java/native/*.cc "$out/libgrape.so.0" \

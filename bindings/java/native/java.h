@@ -5,6 +5,7 @@
 #include <jni.h>
 
 #include <new>
+#include <string>
 #include <string_view>
 
 namespace grape::java {
@@ -71,6 +72,38 @@ inline jbyteArray make_bytes(JNIEnv* env, std::string_view text) {
     return make_array(env, &JNIEnv::NewByteArray, &JNIEnv::SetByteArrayRegion, text.data(),
                       text.size());
 }
+
+inline grape_db* as_db(jlong handle) {
+    return reinterpret_cast<grape_db*>(handle);  // NOLINT(performance-no-int-to-ptr)
+}
+
+inline std::string as_string(JNIEnv* env, jbyteArray text) {
+    const jsize size = env->GetArrayLength(text);
+    std::string out(static_cast<size_t>(size), '\0');
+    env->GetByteArrayRegion(text, 0, size, reinterpret_cast<jbyte*>(out.data()));
+    return out;
+}
+
+// Runs the body of a native method. Exceptions of C++ become exceptions of Java.
+template <typename Body>
+auto run(JNIEnv* env, const Body& body) -> decltype(body()) {
+    try {
+        return body();
+    } catch (const JavaException&) {
+        return decltype(body())();
+    } catch (const std::bad_alloc&) {
+        env->ThrowNew(env->FindClass("java/lang/OutOfMemoryError"), "native memory of Grape");
+        return decltype(body())();
+    }
+}
+
+// Releases a reply when its function returns.
+struct Reply : grape_buffer {
+    Reply() : grape_buffer(GRAPE_BUFFER_INIT) {}
+    ~Reply() { grape_buffer_release(this); }
+    Reply(const Reply&) = delete;
+    Reply& operator=(const Reply&) = delete;
+};
 
 // Converts a reply with points to a list of Columns. In pages and groups, ids and values are
 // between them, as byte[]; Replies.java reads the lists.

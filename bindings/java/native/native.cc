@@ -12,17 +12,6 @@ Names names;
 
 namespace {
 
-grape_db* as_db(jlong handle) {
-    return reinterpret_cast<grape_db*>(handle);  // NOLINT(performance-no-int-to-ptr)
-}
-
-std::string as_string(JNIEnv* env, jbyteArray text) {
-    const jsize size = env->GetArrayLength(text);
-    std::string out(static_cast<size_t>(size), '\0');
-    env->GetByteArrayRegion(text, 0, size, reinterpret_cast<jbyte*>(out.data()));
-    return out;
-}
-
 // A text that may be null.
 class OptionalText {
   public:
@@ -34,19 +23,6 @@ class OptionalText {
   private:
     std::optional<std::string> text_;
 };
-
-// Runs the body of a native method. Exceptions of C++ become exceptions of Java.
-template <typename Body>
-auto run(JNIEnv* env, const Body& body) -> decltype(body()) {
-    try {
-        return body();
-    } catch (const JavaException&) {
-        return decltype(body())();
-    } catch (const std::bad_alloc&) {
-        env->ThrowNew(env->FindClass("java/lang/OutOfMemoryError"), "native memory of Grape");
-        return decltype(body())();
-    }
-}
 
 // Throws the exception for a failure.
 void check(JNIEnv* env, grape_status status, const grape_error& error) {
@@ -61,14 +37,6 @@ jobject keep(JNIEnv* env, jobject object) {
     if (kept == nullptr) throw std::bad_alloc();
     return kept;
 }
-
-// Releases a reply when its function returns.
-struct Reply : grape_buffer {
-    Reply() : grape_buffer(GRAPE_BUFFER_INIT) {}
-    ~Reply() { grape_buffer_release(this); }
-    Reply(const Reply&) = delete;
-    Reply& operator=(const Reply&) = delete;
-};
 
 // --- loading ---
 

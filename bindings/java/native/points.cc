@@ -39,7 +39,7 @@ jdoubleArray make_doubles(JNIEnv* env, const flatbuffers::Vector<double>* values
                       values->size());
 }
 
-// Strings one after another, with the position after each.
+// Strings one after another, with the position after each. Without strings, the arrays are null.
 struct Texts {
     std::string bytes;
     std::vector<jint> ends;
@@ -49,8 +49,11 @@ struct Texts {
         if (bytes.size() > INT32_MAX) throw std::bad_alloc();
         ends.push_back(static_cast<jint>(bytes.size()));
     }
-    jbyteArray make_text(JNIEnv* env) const { return make_bytes(env, bytes); }
+    jbyteArray make_text(JNIEnv* env) const {
+        return ends.empty() ? nullptr : make_bytes(env, bytes);
+    }
     jintArray make_ends(JNIEnv* env) const {
+        if (ends.empty()) return nullptr;
         return make_array(env, &JNIEnv::NewIntArray, &JNIEnv::SetIntArrayRegion, ends.data(),
                           ends.size());
     }
@@ -130,8 +133,10 @@ jobject make_columns(JNIEnv* env, const fb::Points* points) {
             return make_bytes(env, value_text(*exact->Get(i)));
         });
     const jobjectArray vectors =
-        make_objects(env, names.vector_column, columns == nullptr ? 0 : columns->size(),
-                     [&](auto i) { return make_vector_column(env, *columns->Get(i)); });
+        columns == nullptr ? nullptr
+                           : make_objects(env, names.vector_column, columns->size(), [&](auto i) {
+                                 return make_vector_column(env, *columns->Get(i));
+                             });
     return frame.keep(
         checked(env, env->NewObject(names.columns, names.make_columns, numbers, id_text, id_ends,
                                     versions, scores, payload_text, payload_ends, order_integers,

@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Map;
 
 /** The points of a reply, in columns: element i of each array belongs to point i. Native code creates
- *  them. Columns that were not requested are null, or have no elements.
+ *  them. Columns that were not requested are null.
  *
  *  @param numbers  the ids, if all of them are numbers
  *  @param ids      the ids otherwise: strings one after another, of which number i ends at idEnds[i]
@@ -25,11 +25,11 @@ record Columns(long[] numbers, byte[] ids, int[] idEnds, long[] versions, float[
     record VectorColumn(byte[] name, int dim, float[] data, int[] points, int[] counts, int[] indices) {}
 
     List<Point> points() {
-        int count = numbers != null ? numbers.length : idEnds.length;
-        List<Map<String, Object>> named = vectors(count);
+        int count = numbers != null ? numbers.length : idEnds != null ? idEnds.length : 0;
+        List<Map<String, Object>> named = vectors == null ? List.of() : vectors(count);
         List<Point> points = new ArrayList<>(count);
         for (int i = 0; i < count; i++) {
-            String payload = payloadEnds.length == 0 ? "{}" : text(payloads, payloadEnds, i);
+            String payload = payloadEnds == null ? "{}" : text(payloads, payloadEnds, i);
             points.add(new Point(id(i), versions == null ? 0 : versions[i], scores == null ? 0 : scores[i],
                     orderValue(i), payload, named.isEmpty() ? Map.of() : named.get(i)));
         }

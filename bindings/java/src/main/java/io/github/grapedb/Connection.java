@@ -35,8 +35,12 @@ final class Connection {
     }
 
     Object request(boolean hasPoints, Message message, long transaction) {
-        Json json = new Json().request(message, transaction);
         try {
+            Object hits = message instanceof Options.QueryPoints ? PlainSearch.run(db, message.members, transaction) : null;
+            if (hits != null) {
+                return hits;
+            }
+            Json json = new Json().request(message, transaction);
             return Native.request(db, hasPoints, json.bytes(), json.blobs().arrays(), json.blobs().shapes());
         } finally {
             Reference.reachabilityFence(this);

@@ -21,8 +21,7 @@ final class Json {
     /** Writes a request: the operation with its members, and its options next to it. */
     Json request(Message message, long transaction) {
         if (message.operation == null) { // the members are the whole request
-            write(message.members);
-            return this;
+            return write(message.members);
         }
         out.append("{\"guard_filters\":true,\"").append(message.operation).append("\":");
         write(message.members);
@@ -45,7 +44,7 @@ final class Json {
         return blobs;
     }
 
-    private void write(Object value) {
+    Json write(Object value) {
         if (++depth > JsonReader.DEPTH_MAX) {
             throw GrapeException.invalid("cannot be converted to JSON: too many nested values");
         }
@@ -73,6 +72,7 @@ final class Json {
             other(value);
         }
         depth--;
+        return this;
     }
 
     /** Writes values of payloads. */

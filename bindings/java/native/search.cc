@@ -1,0 +1,42 @@
+// Native.search(): a search for a dense vector, as FlatBuffers.
+#include "bindings/java/native/java.h"
+#include "schema/request_generated.h"
+
+namespace grape::java {
+
+// Returns null if the search fails.
+extern "C" JNIEXPORT jobject JNICALL Java_io_github_grapedb_Native_search(
+    JNIEnv* env, jclass, jlong db, jlong transaction, jbyteArray collection, jfloatArray vector,
+    jbyteArray vector_name, jbyteArray filter, jlong limit, jlong offset, jboolean has_payload) {
+    return run(env, [&]() -> jobject {
+        const jsize dim = env->GetArrayLength(vector);
+        if (dim > 65536) return nullptr;  // the limit of grape.h
+        flatbuffers::FlatBufferBuilder out(1024);
+        const auto text = [&](jbyteArray bytes) {
+            const std::string value = bytes == nullptr ? "" : as_string(env, bytes);
+            return value.empty() ? 0 : out.CreateString(value);
+        };
+        uint8_t* floats = nullptr;  // aligned, because they are the first in the buffer
+        const auto data =
+            out.CreateUninitializedVector(static_cast<size_t>(dim) * sizeof(jfloat), &floats);
+        env->GetFloatArrayRegion(vector, 0, dim, reinterpret_cast<jfloat*>(floats));
+        const auto query = fb::CreateDenseVector(out, 0, data);
+        const auto payload = has_payload ? fb::CreateSelector(out, fb::SelectorKind::ALL) : 0;
+        const auto body =
+            fb::CreateQueryPoints(out, text(collection), fb::Query::DenseVector, query.Union(),
+                                  text(vector_name), static_cast<uint64_t>(limit),
+                                  static_cast<uint64_t>(offset), {}, 0, text(filter), payload);
+        fb::RequestBuilder request(out);
+        request.add_body_type(fb::RequestBody::QueryPoints);
+        request.add_body(body.Union());
+        if (transaction != 0) request.add_transaction(static_cast<uint64_t>(transaction));
+        fb::FinishRequestBuffer(out, request.Finish());
+        Reply reply;
+        const grape_status status =
+            grape_request(as_db(db), GRAPE_FLATBUFFERS, out.GetBufferPointer(), out.GetSize(),
+                          nullptr, 0, &reply, nullptr);
+        return status == GRAPE_OK ? make_points(env, reply) : nullptr;
+    });
+}
+
+}  // namespace grape::java
