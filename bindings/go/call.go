@@ -110,12 +110,13 @@ func (db *Database) send(ctx context.Context, encoding C.uint32_t, write func(*m
 	}
 	m := messages.Get().(*message)
 	defer m.release()
+	m.encoding = encoding
 	write(m)
 	m.finish()
 	if m.err != nil {
 		return m.err
 	}
-	err := m.run(ctx, db, encoding)
+	err := m.run(ctx, db)
 	runtime.KeepAlive(db)
 	if err != nil {
 		return err
@@ -124,17 +125,17 @@ func (db *Database) send(ctx context.Context, encoding C.uint32_t, write func(*m
 }
 
 // run waits for the reply. Requests that can be cancelled run on a thread of the library.
-func (m *message) run(ctx context.Context, db *Database, encoding C.uint32_t) error {
+func (m *message) run(ctx context.Context, db *Database) error {
 	text, blobs := unsafe.Pointer(unsafe.SliceData(m.json)), unsafe.SliceData(m.blobs)
 	if ctx.Done() == nil {
-		status := C.grape_request(db.handle, encoding, text, C.size_t(len(m.json)), blobs,
+		status := C.grape_request(db.handle, m.encoding, text, C.size_t(len(m.json)), blobs,
 			C.size_t(len(m.blobs)), &m.reply, &m.failure)
 		return newError(status, &m.failure)
 	}
 	m.handle = cgo.NewHandle(m)
 	var ticket C.uint64_t
 	var refused C.grape_error // The request can complete, and set m.failure, before the call returns.
-	status := C.grape_go_submit(db.handle, encoding, text, C.size_t(len(m.json)), blobs,
+	status := C.grape_go_submit(db.handle, m.encoding, text, C.size_t(len(m.json)), blobs,
 		C.size_t(len(m.blobs)), C.uintptr_t(m.handle), &ticket, &refused)
 	if status != C.GRAPE_OK {
 		return newError(status, &refused)

@@ -206,8 +206,15 @@ func (c *Collection) Changes(ctx context.Context, request GetChanges) (Changes, 
 
 // Search finds the points whose vectors are nearest to the query, nearest first. Searches in
 // collections with more than 10,000 vectors are approximate, unless Params.Exact is set.
-func (c *Collection) Search(ctx context.Context, request QueryPoints) ([]Point, error) {
-	found, _, err := c.points(ctx, request)
+func (c *Collection) Search(ctx context.Context, request QueryPoints) (found []Point, err error) {
+	err = c.db.send(ctx, C.GRAPE_MIXED, func(m *message) {
+		if !c.writeSearch(m, request) {
+			c.write(m, request)
+		}
+	}, func(reply []byte) error {
+		found, _ = readPage(reply)
+		return nil
+	})
 	return found, err
 }
 

@@ -16,6 +16,8 @@ import (
 	"sync"
 	"unicode/utf8"
 	"unsafe"
+
+	flatbuffers "github.com/google/flatbuffers/go"
 )
 
 // An encoder writes its JSON form to a message.
@@ -36,7 +38,10 @@ const (
 
 // A message is a request with its blobs, and receives the reply of the library.
 type message struct {
-	json       []byte
+	json       []byte // or the bytes of builder
+	encoding   C.uint32_t
+	builder    flatbuffers.Builder
+	built      plainSearch // what builder contains; the next search often has the same options
 	blobs      []C.grape_blob
 	copies     []copies
 	pinner     runtime.Pinner // of the memory that blobs refer to

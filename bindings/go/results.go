@@ -131,6 +131,7 @@ func readPoints(columns *fb.Points) []Point {
 	points := make([]Point, columns.Count())
 	hasNumbers, hasPayloads := columns.NumbersLength() > 0, columns.PayloadsLength() > 0
 	hasScores := columns.ScoresLength() > 0
+	values, integers, reals := columns.OrderValuesLength(), columns.OrderIntegersLength(), columns.OrderRealsLength()
 	var id fb.PointId
 	for i := range points {
 		point := &points[i]
@@ -147,13 +148,13 @@ func readPoints(columns *fb.Points) []Point {
 		if hasScores {
 			point.Score = columns.Scores(i)
 		}
-		if i < columns.OrderValuesLength() {
+		if i < values {
 			var value fb.Scalar
 			columns.OrderValues(&value, i)
 			point.OrderValue = readScalar(&value)
-		} else if i < columns.OrderIntegersLength() {
+		} else if i < integers {
 			point.OrderValue = columns.OrderIntegers(i)
-		} else if i < columns.OrderRealsLength() {
+		} else if i < reals {
 			point.OrderValue = columns.OrderReals(i)
 		}
 	}

@@ -52,7 +52,7 @@ all_called() {
 }
 
 check formatting
-check python3 "$root/tools/generate/reply_readers.py" --check
+check python3 "$root/tools/generate/flat_tables.py" --check
 check go vet ./...
 check without_skips '--- SKIP' go test -v -race .
 go build -o "$work/memory" ./internal/memory

@@ -37,7 +37,7 @@ END
 }
 
 check cargo fmt --check
-check python3 "$root/tools/generate/reply_readers.py" --check
+check python3 "$root/tools/generate/flat_tables.py" --check
 check cargo clippy --all-targets --quiet -- -D warnings
 check cargo doc --no-deps --quiet
 check readme

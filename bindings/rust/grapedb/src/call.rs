@@ -18,6 +18,7 @@ use crate::options::Durability;
 use crate::query::{OneQuery, Queries};
 use crate::reply::grape::fb;
 use crate::requests::QueryPoints;
+use crate::search;
 use crate::transaction::Transaction;
 
 /// A request that has not been sent yet. Methods set its options. Then [`run`](Self::run) sends it
@@ -54,6 +55,8 @@ pub struct Call<'c, R, T> {
 pub(crate) enum Read<'c, T> {
     Json(fn(Collection<'c>, Value) -> T),
     Points(fn(fb::Reply<'_>) -> T),
+    /// Like `Points`. The request must be a `QueryPoints`.
+    Search(fn(fb::Reply<'_>) -> T),
 }
 
 impl<T> Clone for Read<'_, T> {
@@ -68,13 +71,13 @@ impl<'c, T> Read<'c, T> {
     fn encoding(self) -> u32 {
         match self {
             Self::Json(_) => sys::GRAPE_JSON,
-            Self::Points(_) => sys::GRAPE_MIXED,
+            Self::Points(_) | Self::Search(_) => sys::GRAPE_MIXED,
         }
     }
 
     fn reply(self, on: &Collection<'c>, reply: &Buffer) -> Result<T> {
         match self {
-            Self::Points(read) => {
+            Self::Points(read) | Self::Search(read) => {
                 // SAFETY: the library has made the reply, and does not read it again.
                 Ok(read(unsafe { flatbuffers::root_unchecked::<fb::Reply>(reply) }))
             }
@@ -124,7 +127,7 @@ impl<'c, R: Members, T> Call<'c, R, T> {
         unsafe {
             sys::grape_request(
                 self.on.db.raw(),
-                self.read.encoding(),
+                message.encoding,
                 message.text.as_ptr().cast(),
                 message.text.len(),
                 message.blobs.as_ptr(),
@@ -139,7 +142,15 @@ impl<'c, R: Members, T> Call<'c, R, T> {
     }
 
     fn message(&self) -> Result<Message> {
-        let mut out = Message { text: Vec::with_capacity(512), ..Message::default() };
+        if let Read::Search(_) = self.read {
+            // SAFETY: only calls whose request has this type are read as a search.
+            let search = unsafe { &*(&raw const self.request).cast::<QueryPoints<'_>>() };
+            if let Some(message) = search::message(search, &self.on) {
+                return Ok(message);
+            }
+        }
+        let encoding = self.read.encoding();
+        let mut out = Message { encoding, text: Vec::with_capacity(512), ..Message::default() };
         match self.request.whole() {
             Some(json) => json.encode(&mut out),
             None => out.object(|out| {
@@ -273,7 +284,7 @@ impl<'c, R: Members + Send + 'static, T> IntoFuture for Call<'c, R, T> {
         unsafe {
             sys::grape_submit(
                 self.on.db.raw(),
-                self.read.encoding(),
+                message.encoding,
                 message.text.as_ptr().cast(),
                 message.text.len(),
                 message.blobs.as_ptr(),

@@ -254,7 +254,8 @@ impl<'c> Collection<'c> {
     /// Searches in collections with more than 10,000 vectors are approximate, unless `params` has
     /// `exact`. docs/search.md explains all kinds of searches.
     pub fn search<'a>(&self, query: impl Into<Query<'a>>) -> Call<'c, QueryPoints<'a>, Vec<Hit>> {
-        self.read("query_points", search_request(Some(query.into())), results::search)
+        let request = search_request(Some(query.into()));
+        Call::new(self.clone(), "query_points", request, Read::Search(results::search))
     }
 
     /// Runs a search for each query: vectors, ids, or other queries. The options are those of

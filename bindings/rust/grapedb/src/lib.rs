@@ -47,6 +47,7 @@ mod reply;
 #[rustfmt::skip]
 mod requests;
 mod results;
+mod search;
 mod transaction;
 mod vectors;
 

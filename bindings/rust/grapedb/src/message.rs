@@ -12,6 +12,7 @@ const BLOBS_MAX: usize = 1024;
 /// encoded, which must outlive the message.
 #[derive(Default)]
 pub struct Message {
+    pub(crate) encoding: u32,
     pub(crate) text: Vec<u8>,
     pub(crate) blobs: Vec<sys::grape_blob>,
     pub(crate) error: Option<Error>,

@@ -167,10 +167,10 @@ impl Members for IdfCorpus {
 /// Parts of a payload, or vectors, to return: all (`true`), none (`false`), or a list of paths or
 /// names.
 #[derive(Clone, Debug)]
-pub struct Parts(Choice);
+pub struct Parts(pub(crate) Choice);
 
 #[derive(Clone, Debug)]
-enum Choice {
+pub(crate) enum Choice {
     All(bool),
     Only(Strings),
     Except(Strings),

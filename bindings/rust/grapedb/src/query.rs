@@ -17,10 +17,10 @@ use crate::vectors::{Row, Vector, Vectors};
 /// let words = Query::text("red chair");
 /// ```
 #[derive(Clone, Debug)]
-pub struct Query<'a>(Part<'a>);
+pub struct Query<'a>(pub(crate) Part<'a>);
 
 #[derive(Clone, Debug)]
-enum Part<'a> {
+pub(crate) enum Part<'a> {
     Id(PointId),
     Vector(Vector<'a>),
     Json(Json),

@@ -489,3 +489,26 @@ fn the_result_cache_can_be_turned_on_and_off() -> grapedb::Result<()> {
     assert_eq!(words.info().run()?["grape"].get("result_cache"), None);
     Ok(())
 }
+
+/// Plain searches are sent as FlatBuffers, and those with `offset` as JSON.
+#[test]
+fn plain_searches_are_like_others() {
+    let db = Database::open_in_memory().unwrap();
+    let words = words(&db);
+    let transaction = db.transaction().run().unwrap();
+    words.set_payload(1, json!({"n": 1})).run().unwrap();
+    let long = "a".repeat(300);
+    let others = ["other", "", "a\0", &long].map(|name| db.collection(name));
+    for on in [words, transaction.collection("words")].iter().chain(&others) {
+        let near = || on.search(vec![1.0, 0.0]);
+        let vectors = [vec![0.0, 1.0], vec![], vec![1.0], vec![f32::NAN, 0.0], vec![0.0; 1 << 17]];
+        let searches = (vectors.map(|vector| on.search(vector)).into_iter())
+            .chain([0, 1, u64::MAX].map(|limit| near().limit(limit)))
+            .chain(["", "other", &long].map(|name| near().using(name)))
+            .chain([near().with_payload(false)]);
+        for search in searches {
+            let got = format!("{:?}", search.run());
+            assert_eq!(got, format!("{:?}", block_on(search.offset(0))));
+        }
+    }
+}
