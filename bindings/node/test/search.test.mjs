@@ -45,7 +45,8 @@ test('the short path finds the same as JSON', async (context) => {
     for (let round = 0; round < 100; round++) {
       const options = {
         limit: pick(undefined, 1, 7, 100), offset: pick(undefined, 0, 3), using: pick(undefined, '', 'other'),
-        score_threshold: pick(undefined, undefined, 0, 0.6), ...pick({}, { with_payload: pick(true, false, undefined) }),
+        score_threshold: pick(undefined, undefined, 0, 0.6),
+        ...pick({}, { with_payload: pick(true, false, undefined) }),
         filter: pick(undefined, null, 'n < 20', field('n').gte(9), Filter.hasId([])),
         params: pick(undefined, { exact: true }, { hnsw_ef: 50 }, { recall: 0.9 }),
       };

@@ -36,7 +36,8 @@ final class Connection {
 
     Object request(boolean hasPoints, Message message, long transaction) {
         try {
-            Object hits = message instanceof Options.QueryPoints ? PlainSearch.run(db, message.members, transaction) : null;
+            Object hits = message instanceof Options.QueryPoints
+                    ? PlainSearch.run(db, message.members, transaction) : null;
             if (hits != null) {
                 return hits;
             }
