@@ -47,3 +47,4 @@ row Go ./in-go
 row Java java -cp "$root/bindings/java/target/classes" Search.java
 row Python python/bin/python search.py
 row Node.js node search.mjs
+row "Node.js, searchSync()" node search.mjs sync

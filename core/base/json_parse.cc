@@ -1,4 +1,5 @@
 // The strict JSON parser: builds JsonValue trees from the events of RapidJSON's reader.
+#include <iterator>
 #include <unordered_map>
 
 #include "core/base/json.h"
@@ -34,12 +35,30 @@ void put_member(Members& out, std::unordered_map<std::string, size_t>& places, s
     out.emplace_back(std::move(key), std::move(value));
 }
 
+bool is_digit(const char* at, const char* end) {
+    return at < end && *at >= '0' && *at <= '9';
+}
+
+// Reads a number of the form -12.5, with any exponent. Returns its end, or null for all other
+// texts, of which std::from_chars accepts more than JSON.
+const char* read_plain_real(const char* begin, const char* end, double& value) {
+    const char* const first = begin + (begin < end && *begin == '-' ? 1 : 0);
+    const char* point = first;
+    while (is_digit(point, end)) ++point;
+    const bool is_plain = point != first && (point == first + 1 || *first != '0') &&
+                          is_digit(point + 1, end) && *point == '.';
+    if (!is_plain) return nullptr;
+    const auto [last, error] = std::from_chars(begin, end, value);
+    // RapidJSON refuses 0.0e999.
+    return error == std::errc() && (value != 0 || last == point + 2) ? last : nullptr;
+}
+
 // Handles RapidJSON's events. The keys and values of open containers are kept on two stacks. A
 // container is built when it closes, because only then its size is known. Returning false stops the
 // parser.
 class Builder : public JsonHandler {
   public:
-    using JsonHandler::JsonHandler;
+    explicit Builder(rapidjson::MemoryStream& stream) : JsonHandler(stream), next_(stream.src_) {}
 
     bool Null() { return add(JsonValue()); }
     bool Bool(bool value) { return add(JsonValue::of(value)); }
@@ -61,7 +80,12 @@ class Builder : public JsonHandler {
         return true;
     }
     bool StartObject() { return enter(); }
-    bool StartArray() { return enter(); }
+    bool StartArray() {
+        if (!enter()) return false;
+        array_starts_.push_back(values_.size());
+        read_reals();
+        return true;
+    }
     bool EndObject(rapidjson::SizeType count) {
         JsonValue object = JsonValue::make_object();
         Members& members = object.members();
@@ -76,18 +100,39 @@ class Builder : public JsonHandler {
         keys_.resize(first_key);
         return close(first_value, std::move(object));
     }
-    bool EndArray(rapidjson::SizeType count) {
+    bool EndArray(rapidjson::SizeType) {
         JsonValue array = JsonValue::make_array();
-        std::vector<JsonValue>& items = array.items();
-        const size_t first = values_.size() - count;
-        items.reserve(count);
-        for (size_t i = first; i < values_.size(); ++i) items.push_back(std::move(values_[i]));
+        const size_t first = array_starts_.back();
+        array_starts_.pop_back();
+        array.items().assign(
+            std::make_move_iterator(values_.begin() + static_cast<ptrdiff_t>(first)),
+            std::make_move_iterator(values_.end()));
         return close(first, std::move(array));
     }
 
     JsonValue take() { return std::move(values_.front()); }
 
   private:
+    // Vectors are most of a large request, and RapidJSON would read their numbers twice. This reads
+    // the reals at the start of an array. The reader then skips one byte, which it takes for '['.
+    void read_reals() {
+        const char* const end = stream_.end_;
+        const auto skip_spaces = [end](const char* at) {
+            while (at < end && (*at == ' ' || *at == '\n')) ++at;
+            return at;
+        };
+        double value = 0;
+        for (const char* at = skip_spaces(next_ + 1);;) {
+            const char* const last = read_plain_real(at, end, value);
+            const char* const mark = last == nullptr ? end : skip_spaces(last);
+            if (mark == end || (*mark != ']' && *mark != ',')) return;
+            at = skip_spaces(mark + 1);
+            if (*mark == ',' && !is_digit(at, end) && (at == end || *at != '-')) return;
+            add(JsonValue::of_real(value));
+            next_ = *mark == ',' ? mark : mark - 1;
+            if (*mark == ']') return;
+        }
+    }
     bool add(JsonValue&& value) {
         values_.push_back(std::move(value));
         return true;
@@ -100,6 +145,8 @@ class Builder : public JsonHandler {
 
     std::vector<JsonValue> values_;
     std::vector<std::string> keys_;
+    std::vector<size_t> array_starts_;  // in values_
+    const char*& next_;                 // the position of the stream
 };
 
 }  // namespace

@@ -1,3 +1,4 @@
+#include <algorithm>
 #include <array>
 #include <charconv>
 #include <cmath>
@@ -13,7 +14,7 @@ constexpr size_t kNumberBytesMax = 32;
 // Appends `digits`, and ".0" if they look like an integer, so that they are parsed as a real.
 void append_number(std::string& out, std::string_view digits) {
     out.append(digits);
-    if (digits.find_first_of(".e") == std::string_view::npos) out.append(".0");
+    if (std::ranges::none_of(digits, [](char c) { return c == '.' || c == 'e'; })) out.append(".0");
 }
 
 template <typename Number>
@@ -118,9 +119,18 @@ JsonWriter& JsonWriter::key(std::string_view name) {
         open_.back()->members().emplace_back(name, JsonValue());
         return *this;
     }
-    separate();
-    append_string(*out_, name);
-    out_->push_back(':');
+    constexpr size_t kShortBytes = 32;
+    const auto is_plain = [](char c) { return static_cast<signed char>(c) > '"' && c != '\\'; };
+    if (name.size() <= kShortBytes && std::ranges::all_of(name, is_plain)) {
+        char text[kShortBytes + 4] = {',', '"'};  // Nearly all keys take one append.
+        char* const end = std::copy_n("\":", 2, std::ranges::copy(name, text + 2).out);
+        const char* const begin = needs_comma_ ? text : text + 1;
+        out_->append(begin, static_cast<size_t>(end - begin));
+    } else {
+        separate();
+        append_string(*out_, name);
+        out_->push_back(':');
+    }
     needs_comma_ = false;
     return *this;
 }
@@ -158,9 +168,11 @@ JsonWriter& JsonWriter::value(float value) {
     const std::string_view digits = print(buffer, value);
     // JSON parsers, including Grape's, parse a double and then round it to a float. For about one
     // in several hundred million floats, the shortest digits then yield a neighbouring float. Write
-    // such a number with the digits of a double instead.
-    double read = 0;
-    std::from_chars(digits.data(), digits.data() + digits.size(), read);
+    // such a number with the digits of a double instead. Trying all floats from 1/1024 to 1024,
+    // where most scores and elements of vectors are, shows that none of them needs this.
+    double read = value;
+    if (out_ == nullptr || std::abs(value) < 1.0F / 1024 || std::abs(value) >= 1024)
+        std::from_chars(digits.data(), digits.data() + digits.size(), read);
     if (static_cast<float>(read) != value) return this->value(static_cast<double>(value));
     if (out_ == nullptr) return add(JsonValue::of_real(read));
     separate();

@@ -18,6 +18,7 @@ std::string decode_query_text(std::string_view text) {
 }  // namespace
 
 std::string decode_percent(std::string_view text) {
+    if (text.find('%') == text.npos) return std::string(text);
     std::string out;
     for (size_t i = 0; i < text.size(); ++i) {
         const std::string_view digits = text.substr(i + 1, 2);
@@ -36,6 +37,7 @@ std::string decode_percent(std::string_view text) {
 
 std::vector<std::string> split_path(std::string_view path) {
     std::vector<std::string> parts;
+    parts.reserve(6);  // enough for all routes
     while (!path.empty()) {
         const std::string_view part = base::take_until('/', path);
         if (!part.empty()) parts.push_back(decode_percent(part));

@@ -24,17 +24,18 @@ constexpr size_t kStreamBatchBytes = 1u << 20;
 // the values of an array at its end, so the longest array counts twice.
 uint64_t tree_bytes(std::string_view json) {
     constexpr uint64_t kValueBytes = 16, kContainerBytes = 48, kQuoteBytes = 32;
+    constexpr size_t kBlockBytes = 128;  // for a loop without branches, which is vectorised
     uint64_t bytes = 0, values = 0, values_max = 0;
-    for (const char each : json) {
-        if (each == ',') {
-            bytes += kValueBytes;
-            values_max = std::max(values_max, ++values);
-        } else if (each == '[' || each == '{') {
-            bytes += kContainerBytes;
-            values = 0;
-        } else if (each == '"') {
-            bytes += kQuoteBytes;
+    for (size_t first = 0; first < json.size(); first += kBlockBytes) {
+        uint8_t commas = 0, containers = 0, quotes = 0;
+        for (const char each : json.substr(first, kBlockBytes)) {
+            commas += each == ',';
+            containers += (each | 0x20) == '{';  // or '['
+            quotes += each == '"';
         }
+        bytes += commas * kValueBytes + containers * kContainerBytes + quotes * kQuoteBytes;
+        values_max = std::max(values_max, values + commas);
+        values = containers == 0 ? values + commas : commas;
     }
     return bytes + kValueBytes * values_max;
 }

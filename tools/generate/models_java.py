@@ -32,7 +32,7 @@ FORMS = {
     "QuantizationDiff": [OBJECT, ("String value", "value")],
     "MaxSim": [OBJECT],
     "Filter": [("Filter filter", "filter")],
-    "SelectionFilter": [("Filter filter", "SelectionFilter.checked(filter)")],
+    "SelectionFilter": [("Filter filter", "filter")],
     "PointId": [("Object id", "Ids.one(id)")],
     "IdColumn": [("long... ids", "Ids.of(ids)"), ("List<?> ids", "Ids.of(ids)")],
     "NamedVector": [FLOATS, ("Vector vector", "vector"), ("Map<String, Vector> vectors", "vectors")],

@@ -7,7 +7,7 @@ import sys
 
 from tree import Problem
 
-GENERATORS = ("tools/generate/messages.py", "tools/generate/models.py")
+GENERATORS = ("tools/generate/messages.py", "tools/generate/models.py", "tools/generate/flat_tables.py")
 
 
 def check(tree):

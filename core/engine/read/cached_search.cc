@@ -35,9 +35,10 @@ std::optional<reply::ReplyBody> CachedSearches::find(uint64_t bytes_max) const {
     for (const Search& each : searches_) {
         const auto result = each.cache->find(each.version, each.key);
         if (result == nullptr) return std::nullopt;
-        for (const reply::ScoredPoint& hit : result->points) {
-            if (!size.add(ReplySize::bytes_of(hit.point)).ok()) return std::nullopt;
-        }
+        uint64_t bytes = 0;
+        for (const reply::ScoredPoint& hit : result->points)
+            bytes += ReplySize::bytes_of(hit.point);
+        if (!size.add(bytes).ok()) return std::nullopt;
         out.results.push_back(*result);
     }
     return is_batch_ ? reply::ReplyBody(std::move(out))

@@ -92,7 +92,12 @@ size_t WireWriter::begin_nested(int number) {
 }
 
 void WireWriter::end_nested(size_t start) {
-    out_.replace(start - 1, 1, varint_of(out_.size() - start));
+    const size_t size = out_.size() - start;
+    if (size < 0x80) {
+        out_[start - 1] = static_cast<char>(size);
+    } else {
+        out_.replace(start - 1, 1, varint_of(size));
+    }
 }
 
 std::string WireWriter::take_frame() {

@@ -112,8 +112,9 @@ class Http1 final : public transport::Protocol {
     }
 
     void write_head(const ResponseHead& head, std::string& out) {
-        out += base::cat("HTTP/1.1 ", head.status, " ", reason_of(head.status), "\r\n");
-        for (const auto& [name, value] : head.headers) out += base::cat(name, ": ", value, "\r\n");
+        out.append("HTTP/1.1 ").append(base::cat(head.status, " ", reason_of(head.status), "\r\n"));
+        for (const auto& [name, value] : head.headers)
+            out.append(name).append(": ").append(value).append("\r\n");
         if (is_last_) out += "connection: close\r\n";
         is_chunked_ = !head.body_bytes;
         out += is_chunked_ ? "transfer-encoding: chunked\r\n\r\n"

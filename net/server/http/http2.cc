@@ -44,10 +44,14 @@ std::string_view view_of(const uint8_t* data, size_t size) {
 // The result points into `headers`.
 std::vector<nghttp2_nv> pairs_of(Headers& headers) {
     std::vector<nghttp2_nv> pairs;
+    pairs.reserve(headers.size());
     for (auto& [name, value] : headers) {
+        // A value that never repeats would only push the others out of the table.
+        const uint8_t flags =
+            name == "x-request-id" ? NGHTTP2_NV_FLAG_NO_INDEX : NGHTTP2_NV_FLAG_NONE;
         pairs.push_back({reinterpret_cast<uint8_t*>(name.data()),
                          reinterpret_cast<uint8_t*>(value.data()), name.size(), value.size(),
-                         NGHTTP2_NV_FLAG_NONE});
+                         flags});
     }
     return pairs;
 }

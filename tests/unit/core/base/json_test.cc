@@ -330,5 +330,37 @@ TEST(Json, survives_damaged_text) {
     }
 }
 
+// The reals at the start of an array have a reader of their own, which `null` in front turns off.
+TEST(Json, arrays_of_reals_are_read_like_other_arrays) {
+    constexpr std::string_view kParts[] = {
+        "0.5",   "-1.25", "0.0", "-0.0",  "12.5e-3", "1.5E+2", "0.30000001192092896",
+        "7",     ",",     ",",   ",",     ",",       ", ",     " ",
+        "\n",    "\t",    "-",   ".",     "0",       "e",      "e999",
+        "e-999", "]",     "[",   "[0.5]", "\"a\"",   "inf",    "nan"};
+    std::mt19937 random(7);
+    int valid = 0;
+    for (int round = 0; round < 200'000; ++round) {
+        std::string rest;
+        for (size_t part = 0, parts = 1 + random() % 7; part < parts; ++part) {
+            const bool is_regular = random() % 4 != 0;
+            rest += kParts[!is_regular     ? random() % std::size(kParts)
+                           : part % 2 == 0 ? random() % 8
+                                           : 8];
+        }
+        if (round % 16 != 0) rest += ']';
+        const Result<JsonValue> slow = parse_json("[null," + rest),
+                                fast = parse_json("[     " + rest);
+        if (fast.ok() && fast->items().empty()) continue;
+        ASSERT_EQ(fast.ok(), slow.ok()) << rest;
+        if (fast.ok()) {
+            ASSERT_EQ(rewrite("[" + rest).substr(1), rewrite("[null," + rest).substr(6)) << rest;
+            ++valid;
+        } else if (rest.find_first_not_of(" \n\t") != rest.find(']')) {
+            ASSERT_EQ(fast.status().message(), slow.status().message()) << rest;
+        }
+    }
+    EXPECT_GT(valid, 20'000);
+}
+
 }  // namespace
 }  // namespace grape::base
