@@ -258,6 +258,7 @@ rest::Execute Call::executor() {
 Result<reply::Reply> Call::execute(request::Request&& request) {
     GRAPE_TRY(access::check_request(rights_, permission_, request.body));
     if (embed::Documents documents(request.body); !documents.empty()) {
+        if (place_ != Place::worker) return defer();  // a model has no deadline
         GRAPE_ASSIGN(const std::vector<embed::Vector> vectors, documents.embed(services_.models));
         GRAPE_TRY(documents.replace(vectors));
     }
@@ -279,11 +280,14 @@ Result<reply::Reply> Call::execute_as_is(const request::Request& request, Cluste
     if (place_ == Place::worker)
         return services_.database->execute(request, &exchange_->cancelled());
     Result<reply::Reply> reply = services_.database->try_short_read(request, ShortReads::budget_us);
-    if (reply.status().code() == Code::cancelled) {
-        place_ = Place::deferred;
-        services_.short_reads.note(*read_kind_, UINT64_MAX);
-    }
+    if (reply.status().code() == Code::cancelled) return defer();
     return reply;
+}
+
+Status Call::defer() {
+    place_ = Place::deferred;
+    services_.short_reads.note(*read_kind_, UINT64_MAX);
+    return Status::make_cancelled();
 }
 
 // The response to a write is always sent, because the write has been committed.

@@ -94,6 +94,7 @@ class Call : public std::enable_shared_from_this<Call> {
     bool may_write() const { return permission_.level > access::Level::read; }
     // Returns false if a worker must run the call.
     bool try_on_loop();
+    base::Status defer();  // leaves the read to a worker
     void work();
     // Checks that the key or token still has `rights_`, and that its condition holds. May block.
     base::Status check_access();
