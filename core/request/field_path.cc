@@ -13,4 +13,8 @@ std::string FieldPath::text() const {
     return out;
 }
 
+base::Status FieldPath::missing() const {
+    return base::Status::make_invalid(say("is required")).because(base::Reason::required);
+}
+
 }  // namespace grape::request

@@ -32,6 +32,8 @@ class FieldPath {
         (out.add(parts), ...);
         return out;
     }
+    // Returns the error "is required".
+    base::Status missing() const;
 
   private:
     const FieldPath* parent_ = nullptr;

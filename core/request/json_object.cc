@@ -77,9 +77,7 @@ const JsonValue* find_member(const JsonValue& object, std::string_view name) {
 Result<const JsonValue*> require_member(const JsonValue& object, std::string_view name,
                                         const FieldPath& at) {
     const JsonValue* found = find_member(object, name);
-    if (found == nullptr)
-        return Status::make_invalid(FieldPath(at, name).say("is required"))
-            .because(base::Reason::required);
+    if (found == nullptr) return FieldPath(at, name).missing();
     return found;
 }
 

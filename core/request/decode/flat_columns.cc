@@ -25,8 +25,7 @@ Status read_vectors(const fb::PointColumns& in, const Place& place,
         GRAPE_TRY(take_text(place.context, FlatField::text_of(column.name()), here));
         GRAPE_TRY(from_text(FlatField::text_of(column.name()), here, name, as::VectorName{}));
         if (!column.blob().has_value()) {
-            return Status::make_invalid(FieldPath(here, "blob").say("is required"))
-                .because(base::Reason::required);
+            return FieldPath(here, "blob").missing();
         }
         GRAPE_TRY(add_blob_column(*column.blob(), name, {here, place.context}, points));
     }
@@ -81,8 +80,7 @@ Status read(const FlatField& value, const Place& place, std::vector<PointInput>&
 Status read(const FlatField& value, const Place& place, std::vector<PointInput>& out, as::Columns) {
     const auto& in = *reinterpret_cast<const fb::PointColumns*>(value.table());
     const FieldPath ids_at(place.at, "ids");
-    if (in.ids() == nullptr)
-        return Status::make_invalid(ids_at.say("is required")).because(base::Reason::required);
+    if (in.ids() == nullptr) return ids_at.missing();
     std::vector<payload::PointId> ids;
     GRAPE_TRY(read(FlatField(*value.table(), 0), {ids_at, place.context}, ids));
     out = points_with_ids(std::move(ids));

@@ -29,7 +29,7 @@ Status read_field(const Table* table, const FieldPath& at, const Field& field, C
         return field.from_flat(FlatField(*table, field.id), {here, context, field.rules}, message);
     }
     if (inherit_collection(field, context, message) || !field.rules.mandatory) return {};
-    return Status::make_invalid(here.say("is required")).because(base::Reason::required);
+    return here.missing();
 }
 
 Status check_one_of_fields(const Table* table, const FieldPath& at, const MessageType& type) {
@@ -74,8 +74,7 @@ Status for_each_item(const FlatField& list, const Place& place, const ReadTable&
 }
 
 Status unknown_kind(uint64_t kind, const FieldPath& at) {
-    if (kind == 0)
-        return Status::make_invalid(at.say("is required")).because(base::Reason::required);
+    if (kind == 0) return at.missing();
     return Status::make_unsupported(at.say("kind ", kind, " is not known to this version"));
 }
 

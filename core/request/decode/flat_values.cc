@@ -59,15 +59,13 @@ payload::UuidBytes uuid_bytes(const fb::Uuid& uuid) {
 }
 
 Result<PointId> read_id(const fb::PointId* id, const FieldPath& at, Context& context) {
-    if (id == nullptr)
-        return Status::make_invalid(at.say("is required")).because(base::Reason::required);
+    if (id == nullptr) return at.missing();
     switch (id->kind()) {
         case fb::IdKind::NUMBER:
             return PointId::number(id->number());
         case fb::IdKind::UUID:
             if (id->uuid() != nullptr) return PointId::uuid(uuid_bytes(*id->uuid()));
-            return Status::make_invalid(FieldPath(at, "uuid").say("is required"))
-                .because(base::Reason::required);
+            return FieldPath(at, "uuid").missing();
         case fb::IdKind::TEXT: {
             const std::string_view text = FlatField::text_of(id->text());
             GRAPE_TRY(take_text(context, text, at));

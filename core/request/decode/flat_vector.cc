@@ -52,8 +52,7 @@ Status read_vector(const fb::DenseVector* in, const Place& place, VectorData& ou
 }
 
 Status read_vector(const fb::SparseVector* in, const Place& place, SparseData& out) {
-    if (in == nullptr)
-        return Status::make_invalid(place.at.say("is required")).because(base::Reason::required);
+    if (in == nullptr) return place.at.missing();
     if (in->indices() != nullptr) {
         GRAPE_TRY(check_count(in->indices()->size(), limits::sparse_elements_max,
                               FieldPath(place.at, "indices")));
@@ -74,12 +73,9 @@ Status read_vector(const fb::SparseVector* in, const Place& place, SparseData& o
 }
 
 Status read_vector(const fb::Document* in, const Place& place, Document& out) {
-    if (in == nullptr)
-        return Status::make_invalid(place.at.say("is required")).because(base::Reason::required);
+    if (in == nullptr) return place.at.missing();
     const std::string_view model = FlatField::text_of(in->model());
-    if (model.empty())
-        return Status::make_invalid(FieldPath(place.at, "model").say("is required"))
-            .because(base::Reason::required);
+    if (model.empty()) return FieldPath(place.at, "model").missing();
     const std::string_view text = FlatField::text_of(in->text());
     GRAPE_TRY(take_text(place.context, text, place.at));
     GRAPE_TRY(take_text(place.context, model, place.at));

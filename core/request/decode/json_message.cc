@@ -123,7 +123,7 @@ Status read_field(const JsonValue& object, const FieldPath& at, const Field& fie
     const FieldPath here(at, name);
     if (value != nullptr) return field.from_json(*value, {here, context, field.rules}, message);
     if (inherit_collection(field, context, message) || !field.rules.mandatory) return {};
-    return Status::make_invalid(here.say("is required")).because(base::Reason::required);
+    return here.missing();
 }
 
 Status read_fields(const JsonValue& object, const FieldPath& at, const MessageType& type,
