@@ -47,9 +47,7 @@ Result<Bm25Options> read_options(const JsonValue& options) {
     Bm25Options out;
     for (const auto& [name, member] :
          {std::pair{"k", &out.k}, std::pair{"b", &out.b}, std::pair{"avg_len", &out.avg_len}}) {
-        const JsonValue* value = request::find_member(options, name);
-        if (value == nullptr) continue;
-        GRAPE_ASSIGN(*member, request::read_number(*value, FieldPath(at, name)));
+        GRAPE_TRY(request::read_optional(options, name, at, *member, request::read_number));
     }
     if (const JsonValue* language = request::find_member(options, "language")) {
         GRAPE_ASSIGN(const std::string name,

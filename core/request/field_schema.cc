@@ -77,40 +77,24 @@ Status read_stopwords(const JsonValue& value, const FieldPath& at, TextOptions& 
         return {};
     }
     GRAPE_TRY(check_members(value, at, {"languages", "custom"}));
-    if (const JsonValue* languages = find_member(value, "languages")) {
-        GRAPE_ASSIGN(out.stopword_languages, read_strings(*languages, FieldPath(at, "languages")));
-    }
-    if (const JsonValue* custom = find_member(value, "custom")) {
-        GRAPE_ASSIGN(out.stopwords, read_strings(*custom, FieldPath(at, "custom")));
-    }
-    return {};
+    GRAPE_TRY(read_optional(value, "languages", at, out.stopword_languages, read_strings));
+    return read_optional(value, "custom", at, out.stopwords, read_strings);
 }
 
 // {"type": "snowball", "language": "english"} or {"type": "none"}
 Status read_stemmer(const JsonValue& value, const FieldPath& at, TextOptions& out) {
     GRAPE_TRY(check_members(value, at, {"type", "language"}));
-    GRAPE_ASSIGN(const JsonValue* type, require_member(value, "type", at));
-    GRAPE_ASSIGN(const size_t index, read_word(*type, FieldPath(at, "type"), {"snowball", "none"}));
+    GRAPE_ASSIGN(const size_t index,
+                 read_required(value, "type", at, read_word, Names{"snowball", "none"}));
     if (index == 1) return {};
-    GRAPE_ASSIGN(const JsonValue* language, require_member(value, "language", at));
-    GRAPE_ASSIGN(out.stemmer, read_string(*language, FieldPath(at, "language")));
+    GRAPE_ASSIGN(out.stemmer, read_required(value, "language", at, read_string));
     if (out.stemmer.empty()) return Status::make_invalid(at.say("language must not be empty"));
     return {};
 }
 
-Result<std::optional<uint32_t>> read_length(const JsonValue& value, std::string_view name,
-                                            const FieldPath& at) {
-    using Out = std::optional<uint32_t>;
-    const JsonValue* length = find_member(value, name);
-    if (length == nullptr) return Out();
-    GRAPE_ASSIGN(const uint64_t number, read_integer(*length, FieldPath(at, name), 0, UINT32_MAX));
-    return Out(static_cast<uint32_t>(number));
-}
-
-Result<bool> read_flag(const JsonValue& object, std::string_view name, const FieldPath& at,
-                       bool otherwise) {
-    const JsonValue* value = find_member(object, name);
-    return value == nullptr ? otherwise : read_bool(*value, FieldPath(at, name));
+Result<uint32_t> read_length(const JsonValue& value, const FieldPath& at) {
+    GRAPE_ASSIGN(const uint64_t number, read_integer(value, at, 0, UINT32_MAX));
+    return static_cast<uint32_t>(number);
 }
 
 Status read_text_options(const JsonValue& value, const FieldPath& at, TextOptions& out) {
@@ -120,11 +104,11 @@ Status read_text_options(const JsonValue& value, const FieldPath& at, TextOption
                                {"prefix", "whitespace", "word", "multilingual"}));
         out.tokenizer = static_cast<TextOptions::Kind>(index);
     }
-    GRAPE_ASSIGN(out.lowercase, read_flag(value, "lowercase", at, true));
-    GRAPE_ASSIGN(out.ascii_folding, read_flag(value, "ascii_folding", at, false));
-    GRAPE_ASSIGN(out.phrase_matching, read_flag(value, "phrase_matching", at, false));
-    GRAPE_ASSIGN(out.min_token_len, read_length(value, "min_token_len", at));
-    GRAPE_ASSIGN(out.max_token_len, read_length(value, "max_token_len", at));
+    GRAPE_TRY(read_optional(value, "lowercase", at, out.lowercase, read_bool));
+    GRAPE_TRY(read_optional(value, "ascii_folding", at, out.ascii_folding, read_bool));
+    GRAPE_TRY(read_optional(value, "phrase_matching", at, out.phrase_matching, read_bool));
+    GRAPE_TRY(read_optional(value, "min_token_len", at, out.min_token_len, read_length));
+    GRAPE_TRY(read_optional(value, "max_token_len", at, out.max_token_len, read_length));
     if (const JsonValue* stopwords = find_member(value, "stopwords")) {
         GRAPE_TRY(read_stopwords(*stopwords, FieldPath(at, "stopwords"), out));
     }
@@ -137,8 +121,7 @@ Status read_text_options(const JsonValue& value, const FieldPath& at, TextOption
 // {"type": "bm25"} means the same as true.
 Status check_scoring(const JsonValue& value, const FieldPath& at) {
     GRAPE_TRY(check_members(value, at, {"type"}));
-    GRAPE_ASSIGN(const JsonValue* type, require_member(value, "type", at));
-    return read_word(*type, FieldPath(at, "type"), {"bm25"}).status();
+    return read_required(value, "type", at, read_word, Names{"bm25"}).status();
 }
 
 Status check_schema_members(const JsonValue& value, FieldKind kind, const FieldPath& at) {
@@ -202,8 +185,7 @@ Result<FieldSchema> read_field_schema(const JsonValue& value, std::string_view f
         return out;
     }
     if (!value.is(JsonKind::object)) return wrong_kind(value, "a type or an object", at);
-    GRAPE_ASSIGN(const JsonValue* type, require_member(value, "type", at));
-    GRAPE_ASSIGN(out.kind, read_kind(*type, FieldPath(at, "type")));
+    GRAPE_ASSIGN(out.kind, read_required(value, "type", at, read_kind));
     GRAPE_TRY(check_schema_members(value, out.kind, at));
     for (const Flag& flag : kFlags) {
         const JsonValue* given = find_member(value, flag.name);

@@ -47,4 +47,23 @@ base::Result<std::string> read_string(const base::JsonValue& value, const FieldP
 // Returns the index of the value in `words`.
 base::Result<size_t> read_word(const base::JsonValue& value, const FieldPath& at, Names words);
 
+// Returns read(member, its path, arguments...), or an error if the member is missing.
+template <typename Read, typename... Arguments>
+auto read_required(const base::JsonValue& object, std::string_view name, const FieldPath& at,
+                   const Read& read, Arguments&&... arguments)
+    -> decltype(read(object, at, arguments...)) {
+    GRAPE_ASSIGN(const base::JsonValue* value, require_member(object, name, at));
+    return read(*value, FieldPath(at, name), arguments...);
+}
+// Sets `out` to the value of read(member, its path, arguments...), unless the member is missing.
+template <typename Out, typename Read, typename... Arguments>
+base::Status read_optional(const base::JsonValue& object, std::string_view name,
+                           const FieldPath& at, Out& out, const Read& read,
+                           Arguments&&... arguments) {
+    const base::JsonValue* value = find_member(object, name);
+    if (value == nullptr) return {};
+    GRAPE_ASSIGN(out, read(*value, FieldPath(at, name), arguments...));
+    return {};
+}
+
 }  // namespace grape::request

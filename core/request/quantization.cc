@@ -25,8 +25,7 @@ Status check_placement(const JsonValue& options, const FieldPath& at) {
 
 Result<Packing> read_scalar(const JsonValue& options, const FieldPath& at) {
     GRAPE_TRY(check_members(options, at, {"type", "quantile", "always_ram", "memory"}));
-    GRAPE_ASSIGN(const JsonValue* type, require_member(options, "type", at));
-    GRAPE_TRY(read_word(*type, FieldPath(at, "type"), {"int8"}).status());
+    GRAPE_TRY(read_required(options, "type", at, read_word, Names{"int8"}).status());
     if (const JsonValue* quantile = find_member(options, "quantile")) {
         const FieldPath here(at, "quantile");
         GRAPE_ASSIGN(const double share, read_number(*quantile, here));

@@ -104,9 +104,7 @@ Result<Bounds> read_bounds(const JsonValue& value, const FieldPath& at, Read&& r
     Bounds out;
     for (const auto& [name, bound] :
          {std::pair{"lt", &out.lt}, {"gt", &out.gt}, {"lte", &out.lte}, {"gte", &out.gte}}) {
-        const JsonValue* member = find_member(value, name);
-        if (member == nullptr) continue;
-        GRAPE_ASSIGN(*bound, read(*member, FieldPath(at, name)));
+        GRAPE_TRY(read_optional(value, name, at, *bound, read));
     }
     return out;
 }
@@ -153,26 +151,19 @@ Result<index::field::GeoPoint> read_coordinates(const JsonValue& value, const Fi
     return out;
 }
 
-Result<index::field::GeoPoint> read_point_member(const JsonValue& parent, std::string_view name,
-                                                 const FieldPath& at) {
-    GRAPE_ASSIGN(const JsonValue* value, require_member(parent, name, at));
-    return read_geo_point(*value, FieldPath(at, name));
-}
-
 Result<Check> read_box(const JsonValue& value, const FieldPath& at) {
     GRAPE_TRY(check_members(value, at, {"top_left", "bottom_right"}));
     index::field::GeoBox out;
-    GRAPE_ASSIGN(out.top_left, read_point_member(value, "top_left", at));
-    GRAPE_ASSIGN(out.bottom_right, read_point_member(value, "bottom_right", at));
+    GRAPE_ASSIGN(out.top_left, read_required(value, "top_left", at, read_geo_point));
+    GRAPE_ASSIGN(out.bottom_right, read_required(value, "bottom_right", at, read_geo_point));
     return Check(out);
 }
 
 Result<Check> read_radius(const JsonValue& value, const FieldPath& at) {
     GRAPE_TRY(check_members(value, at, {"center", "radius"}));
     index::field::GeoRadius out;
-    GRAPE_ASSIGN(out.center, read_point_member(value, "center", at));
-    GRAPE_ASSIGN(const JsonValue* radius, require_member(value, "radius", at));
-    GRAPE_ASSIGN(out.radius_m, read_number(*radius, FieldPath(at, "radius")));
+    GRAPE_ASSIGN(out.center, read_required(value, "center", at, read_geo_point));
+    GRAPE_ASSIGN(out.radius_m, read_required(value, "radius", at, read_number));
     GRAPE_TRY(check_radius(out.radius_m, at.text()));
     return Check(out);
 }
@@ -195,9 +186,8 @@ Result<std::vector<index::field::GeoPoint>> read_ring(const JsonValue& value, co
 
 Result<Check> read_polygon(const JsonValue& value, const FieldPath& at, FilterBudget& budget) {
     GRAPE_TRY(check_members(value, at, {"exterior", "interiors"}));
-    GRAPE_ASSIGN(const JsonValue* exterior, require_member(value, "exterior", at));
     index::field::GeoPolygon out;
-    GRAPE_ASSIGN(out.exterior, read_ring(*exterior, FieldPath(at, "exterior"), budget));
+    GRAPE_ASSIGN(out.exterior, read_required(value, "exterior", at, read_ring, budget));
     if (const JsonValue* interiors = find_member(value, "interiors")) {
         const FieldPath here(at, "interiors");
         GRAPE_TRY(expect_kind(*interiors, JsonKind::array, here));
@@ -211,30 +201,21 @@ Result<Check> read_polygon(const JsonValue& value, const FieldPath& at, FilterBu
 
 Status read_checks(const JsonValue& value, const FieldPath& at, FilterBudget& budget,
                    FieldChecks& out) {
-    const auto add = [&](std::string_view name, auto&& read) -> Status {
+    const auto add = [&](std::string_view name, auto&& read, auto&... arguments) -> Status {
         const JsonValue* body = find_member(value, name);
         if (body == nullptr) return {};
-        GRAPE_ASSIGN(Check check, read(*body, FieldPath(at, name)));
+        GRAPE_ASSIGN(Check check, read(*body, FieldPath(at, name), arguments...));
         out.others.emplace_back(FieldCondition{out.key, std::move(check)});
         return {};
     };
-    using Value = const JsonValue&;
-    using At = const FieldPath&;
-    GRAPE_TRY(add("match", [&](Value v, At here) { return read_match(v, here, budget); }));
-    GRAPE_TRY(add("range", [&](Value v, At here) { return read_range(v, here, budget); }));
+    GRAPE_TRY(add("match", read_match, budget));
+    GRAPE_TRY(add("range", read_range, budget));
     GRAPE_TRY(add("geo_bounding_box", read_box));
     GRAPE_TRY(add("geo_radius", read_radius));
-    GRAPE_TRY(add("geo_polygon", [&](Value v, At here) { return read_polygon(v, here, budget); }));
-    if (const JsonValue* count = find_member(value, "values_count")) {
-        GRAPE_ASSIGN(out.values_count, read_values_count(*count, FieldPath(at, "values_count")));
-    }
-    if (const JsonValue* empty = find_member(value, "is_empty")) {
-        GRAPE_ASSIGN(out.is_empty, read_bool(*empty, FieldPath(at, "is_empty")));
-    }
-    if (const JsonValue* null = find_member(value, "is_null")) {
-        GRAPE_ASSIGN(out.is_null, read_bool(*null, FieldPath(at, "is_null")));
-    }
-    return {};
+    GRAPE_TRY(add("geo_polygon", read_polygon, budget));
+    GRAPE_TRY(read_optional(value, "values_count", at, out.values_count, read_values_count));
+    GRAPE_TRY(read_optional(value, "is_empty", at, out.is_empty, read_bool));
+    return read_optional(value, "is_null", at, out.is_null, read_bool);
 }
 
 }  // namespace

@@ -273,11 +273,7 @@ class FormulaReader {
             GRAPE_ASSIGN(const JsonValue* operand, require_member(value, name, at));
             GRAPE_TRY(add(out, *operand, FieldPath(at, name)));
         }
-        if (const JsonValue* by_zero = find_member(value, "by_zero_default")) {
-            GRAPE_ASSIGN(out.by_zero_default,
-                         read_number(*by_zero, FieldPath(at, "by_zero_default")));
-        }
-        return {};
+        return read_optional(value, "by_zero_default", at, out.by_zero_default, read_number);
     }
 
     Status decay(Call& out, const JsonValue& value, const FieldPath& at) {

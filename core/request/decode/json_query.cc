@@ -65,12 +65,8 @@ Status read_mmr(const Json& value, const Place& place, Mmr& out) {
     double diversity = out.diversity;
     GRAPE_TRY(read_real_between(value, "diversity", 0, 1, place.at, diversity));
     out.diversity = static_cast<float>(diversity);
-    if (const Json* limit = find_member(value, "candidates_limit")) {
-        GRAPE_ASSIGN(out.candidates_limit,
-                     read_integer(*limit, FieldPath(place.at, "candidates_limit"), 1,
-                                  limits::mmr_candidates_max));
-    }
-    return {};
+    return read_optional(value, "candidates_limit", place.at, out.candidates_limit, read_integer,
+                         1U, limits::mmr_candidates_max);
 }
 
 Status read_kind(const Json& value, const Place& place, Recommend& out) {
@@ -129,8 +125,7 @@ Status read_strategy(const Json& value, const Place& place, RelevanceFeedback& o
     GRAPE_TRY(check_members(*naive, here, {"a", "b", "c"}));
     for (const auto& [name, number] :
          {std::pair{"a", &out.a}, std::pair{"b", &out.b}, std::pair{"c", &out.c}}) {
-        GRAPE_ASSIGN(const Json* member, require_member(*naive, name, here));
-        GRAPE_ASSIGN(*number, read_real(*member, FieldPath(here, name), place.context));
+        GRAPE_ASSIGN(*number, read_required(*naive, name, here, read_real, place.context));
     }
     return {};
 }
@@ -138,8 +133,7 @@ Status read_strategy(const Json& value, const Place& place, RelevanceFeedback& o
 Status read_feedback(const Json& value, const Place& place, RelevanceFeedback::Feedback& out) {
     GRAPE_TRY(check_members(value, place.at, {"example", "score"}));
     GRAPE_TRY(read_member_example(value, "example", place, out.example));
-    GRAPE_ASSIGN(const Json* score, require_member(value, "score", place.at));
-    GRAPE_ASSIGN(out.score, read_real(*score, FieldPath(place.at, "score"), place.context));
+    GRAPE_ASSIGN(out.score, read_required(value, "score", place.at, read_real, place.context));
     return {};
 }
 
@@ -190,8 +184,7 @@ Status read_kind(const Json& value, const Place& place, TextRanking& out) {
         return {};
     }
     GRAPE_TRY(check_members(value, place.at, {"query", "scoring"}));
-    GRAPE_ASSIGN(const Json* text, require_member(value, "query", place.at));
-    GRAPE_ASSIGN(out.text, read_string(*text, FieldPath(place.at, "query")));
+    GRAPE_ASSIGN(out.text, read_required(value, "query", place.at, read_string));
     const Json* scoring = find_member(value, "scoring");
     if (scoring == nullptr) return {};
     const FieldPath scoring_at(place.at, "scoring");

@@ -217,10 +217,7 @@ Status read(const Json& value, const Place& place, OrderBy& out) {
                      read_word(*direction, FieldPath(place.at, "direction"), {"asc", "desc"}));
         out.descending = index == 1;
     }
-    if (const Json* start = find_member(value, "start_from")) {
-        GRAPE_ASSIGN(out.start_from, read_start(*start, FieldPath(place.at, "start_from")));
-    }
-    return {};
+    return read_optional(value, "start_from", place.at, out.start_from, read_start);
 }
 
 Status read(const Json& value, const Place& place, WithPayload& out) {
@@ -278,9 +275,8 @@ Status read(const Json& value, const Place& place, std::vector<Prefetch>& out) {
 
 Status read(const Json& value, const Place& place, bool& out, as::MaxSim) {
     GRAPE_TRY(check_members(value, place.at, {"comparator"}));
-    GRAPE_ASSIGN(const Json* comparator, require_member(value, "comparator", place.at));
     out = true;
-    return read_word(*comparator, FieldPath(place.at, "comparator"), {"max_sim"}).status();
+    return read_required(value, "comparator", place.at, read_word, Names{"max_sim"}).status();
 }
 
 Status read(const Json& value, const Place& place, bool& out, as::Modifier) {

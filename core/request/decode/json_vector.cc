@@ -22,12 +22,8 @@ Result<BlobRows> read_blob(const Json& value, const FieldPath& at) {
     GRAPE_ASSIGN(const Json* blob, require_member(value, "blob", at));
     BlobRows out;
     GRAPE_ASSIGN(out.blob, read_integer(*blob, FieldPath(at, "blob")));
-    if (const Json* row = find_member(value, "row")) {
-        GRAPE_ASSIGN(out.row, read_integer(*row, FieldPath(at, "row")));
-    }
-    if (const Json* rows = find_member(value, "rows")) {
-        GRAPE_ASSIGN(out.rows, read_integer(*rows, FieldPath(at, "rows"), 1, UINT32_MAX));
-    }
+    GRAPE_TRY(read_optional(value, "row", at, out.row, read_integer, 0U, UINT64_MAX));
+    GRAPE_TRY(read_optional(value, "rows", at, out.rows, read_integer, 1U, UINT32_MAX));
     return out;
 }
 

@@ -52,10 +52,8 @@ Status read_durability(const JsonValue& value, WriteOptions& out) {
         return {};
     }
     GRAPE_TRY(check_members(value, at, {"group"}));
-    GRAPE_ASSIGN(const JsonValue* delay, require_member(value, "group", at));
-    const FieldPath group(at, "group");
     GRAPE_ASSIGN(const uint64_t delay_ms,
-                 read_integer(*delay, group, 0, limits::group_delay_ms_max));
+                 read_required(value, "group", at, read_integer, 0U, limits::group_delay_ms_max));
     out.durability = Durability::group;
     out.group_delay_ms = static_cast<uint32_t>(delay_ms);
     return {};
