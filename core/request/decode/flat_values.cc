@@ -33,20 +33,10 @@ const Table& table_of(const FlatField& value) {
 
 // Reads an enum whose values start at 1; 0 means that it is not set.
 template <typename Enum>
-Status read_enum(const FlatField& value, const Place& place, std::initializer_list<Enum> all,
-                 Enum& out) {
-    const auto number = value.number<uint8_t>();
-    if (number == 0 || number > all.size()) return unknown_kind(number, place.at);
+Status read_enum(uint8_t number, const FieldPath& at, std::initializer_list<Enum> all, Enum& out) {
+    if (number == 0 || number > all.size()) return unknown_kind(number, at);
     out = all.begin()[number - 1];
     return {};
-}
-
-template <typename Kind>
-Result<Kind> selector_kind(const fb::Selector& in, const Place& place,
-                           std::initializer_list<Kind> all) {
-    const auto kind = static_cast<size_t>(in.kind());
-    if (kind == 0 || kind > all.size()) return unknown_kind(kind, FieldPath(place.at, "kind"));
-    return all.begin()[kind - 1];
 }
 
 payload::UuidBytes uuid_bytes(const fb::Uuid& uuid) {
@@ -92,26 +82,18 @@ Status read_named(const fb::NamedVector& in, const Place& place, NamedVector& ou
     }
 }
 
-// Calls read(text, path of the element) for each text of a list.
-template <typename Read>
-Status for_each_text(const Texts& texts, const Place& place, uint64_t max, const Read& read) {
-    GRAPE_TRY(check_count(texts.size(), max, place.at));
-    for (uint32_t i = 0; i < texts.size(); i++) {
-        const FieldPath here(place.at, i);
-        const std::string_view text = FlatField::text_of(texts.Get(i)->text());
-        GRAPE_TRY(take_text(place.context, text, here));
-        GRAPE_TRY(read(text, here));
-    }
-    return {};
-}
-
 template <typename Value, typename Tag>
 Status read_texts(const Texts* texts, const Place& place, uint64_t max, std::vector<Value>& out,
                   Tag tag) {
     if (texts == nullptr) return {};
-    return for_each_text(*texts, place, max, [&](std::string_view text, const FieldPath& at) {
-        return from_text(text, at, out.emplace_back(), tag);
-    });
+    GRAPE_TRY(check_count(texts->size(), max, place.at));
+    for (uint32_t i = 0; i < texts->size(); i++) {
+        const FieldPath here(place.at, i);
+        const std::string_view text = FlatField::text_of(texts->Get(i)->text());
+        GRAPE_TRY(take_text(place.context, text, here));
+        GRAPE_TRY(from_text(text, here, out.emplace_back(), tag));
+    }
+    return {};
 }
 
 }  // namespace
@@ -164,18 +146,20 @@ Status read(const FlatField& value, const Place& place, float& out) {
 
 Status read(const FlatField& value, const Place& place, vector::Distance& out) {
     using vector::Distance;
-    return read_enum(value, place,
+    return read_enum(value.number<uint8_t>(), place.at,
                      {Distance::cosine, Distance::dot, Distance::euclid, Distance::manhattan}, out);
 }
 
 Status read(const FlatField& value, const Place& place, vector::Datatype& out) {
     using vector::Datatype;
-    return read_enum(value, place, {Datatype::f32, Datatype::f16, Datatype::u8}, out);
+    return read_enum(value.number<uint8_t>(), place.at,
+                     {Datatype::f32, Datatype::f16, Datatype::u8}, out);
 }
 
 Status read(const FlatField& value, const Place& place, storage::Placement& out) {
     using storage::Placement;
-    return read_enum(value, place, {Placement::cached, Placement::pinned, Placement::cold}, out);
+    return read_enum(value.number<uint8_t>(), place.at,
+                     {Placement::cached, Placement::pinned, Placement::cold}, out);
 }
 
 Status read(const FlatField& value, const Place& place, UpdateMode& out) {
@@ -189,7 +173,7 @@ Status read(const FlatField& value, const Place& place, UpdateMode& out) {
 
 Status read(const FlatField& value, const Place& place, VectorIndex& out) {
     using enum VectorIndex;
-    return read_enum(value, place, {automatic, graph, partitions}, out);
+    return read_enum(value.number<uint8_t>(), place.at, {automatic, graph, partitions}, out);
 }
 
 Status read(const FlatField& value, const Place& place, PointId& out) {
@@ -305,8 +289,8 @@ Status read(const FlatField& value, const Place& place, OrderBy& out) {
 Status read(const FlatField& value, const Place& place, WithPayload& out) {
     using Kind = WithPayload::Kind;
     const auto& in = table_of<fb::Selector>(value);
-    GRAPE_ASSIGN(out.kind,
-                 selector_kind(in, place, {Kind::none, Kind::all, Kind::include, Kind::exclude}));
+    GRAPE_TRY(read_enum(static_cast<uint8_t>(in.kind()), FieldPath(place.at, "kind"),
+                        {Kind::none, Kind::all, Kind::include, Kind::exclude}, out.kind));
     GRAPE_TRY(
         read_texts(in.names(), place, limits::operations_per_batch_max, out.paths, as::Path{}));
     // Including nothing selects nothing, and excluding nothing selects everything, as in JSON.
@@ -322,7 +306,8 @@ Status read(const FlatField& value, const Place& place, WithVectors& out) {
         return Status::make_unsupported(
             FieldPath(place.at, "kind").say("EXCLUDE is supported only for payloads"));
     }
-    GRAPE_ASSIGN(out.kind, selector_kind(in, place, {Kind::none, Kind::all, Kind::some}));
+    GRAPE_TRY(read_enum(static_cast<uint8_t>(in.kind()), FieldPath(place.at, "kind"),
+                        {Kind::none, Kind::all, Kind::some}, out.kind));
     GRAPE_TRY(read_texts(in.names(), place, limits::vectors_per_collection_max, out.names,
                          as::VectorName{}));
     if (out.names.empty() && out.kind == Kind::some) out.kind = Kind::none;
