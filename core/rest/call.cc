@@ -69,8 +69,9 @@ Status convert_old_discovery(JsonValue& search) {
     return {};
 }
 
-// Converts each element of `searches`. The decoder refuses anything else.
+// Converts the body, or in a batch each element of `searches`. The decoder refuses anything else.
 Status convert_each(Call& call, Status (*convert)(JsonValue& search)) {
+    if (call.operation != "query_batch_points") return convert(call.body);
     JsonValue* searches = find_value(call.body, "searches");
     if (searches == nullptr || !searches->is(JsonKind::array)) return {};
     for (JsonValue& search : searches->items()) {
@@ -137,26 +138,14 @@ Status convert_point_id(Call& call) {
 }
 
 Status convert_search(Call& call) {
-    return convert_old_search(call.body);
-}
-
-Status convert_searches(Call& call) {
     return convert_each(call, convert_old_search);
 }
 
 Status convert_recommendation(Call& call) {
-    return convert_old_recommendation(call.body);
-}
-
-Status convert_recommendations(Call& call) {
     return convert_each(call, convert_old_recommendation);
 }
 
 Status convert_discovery(Call& call) {
-    return convert_old_discovery(call.body);
-}
-
-Status convert_discoveries(Call& call) {
     return convert_each(call, convert_old_discovery);
 }
 

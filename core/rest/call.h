@@ -32,12 +32,9 @@ base::Status convert_new_index(Call& call);
 // Qdrant accepts `vectors` for `vector`.
 base::Status convert_vector_deletion(Call& call);
 // The others are for routes of older versions of Qdrant. These name a vector as {"vector":
-// {"name": "image", "vector": [0.1, 0.2]}} and accept `top` for `limit`.
+// {"name": "image", "vector": [0.1, 0.2]}} and accept `top` for `limit`. They also convert batches.
 base::Status convert_search(Call& call);
-base::Status convert_searches(Call& call);
 base::Status convert_recommendation(Call& call);
-base::Status convert_recommendations(Call& call);
 base::Status convert_discovery(Call& call);
-base::Status convert_discoveries(Call& call);
 
 }  // namespace grape::rest
