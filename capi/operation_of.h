@@ -3,9 +3,8 @@
 // open database. If another process has the database open, the arguments are sent there, the same
 // run() is called in that process, and the results are sent back.
 //
-// Such a struct has these members:
+// Such a struct is listed in AllCalls and has these members:
 //
-//   kNumber           names the type in messages between processes
 //   run(runner)       checks the arguments, runs the call and sets the results
 //   arguments(wire)   passes the arguments to a shared::Writer or from a shared::Reader
 //   results(wire)     the same for the results; missing if there are none
@@ -18,6 +17,7 @@
 // Not thread-safe: a struct belongs to one call.
 #pragma once
 
+#include <algorithm>
 #include <memory>
 #include <string>
 #include <utility>
@@ -28,20 +28,20 @@
 
 namespace grape::capi {
 
-enum class CallNumber : uint32_t {
-    create_collection = 1,
-    delete_collection,
-    upsert,
-    delete_points,
-    search,
-    get,
-    count,
-    flush,
-    request,
-    rest,
-    backup,
-    health,
+template <typename... Functions>
+struct CallList {
+    // The place in the list, from 1, names the type in messages between processes.
+    template <typename Function>
+    static constexpr uint32_t number_of() {
+        static_assert((std::is_same_v<Function, Functions> || ...));
+        constexpr bool is_it[] = {std::is_same_v<Function, Functions>...};
+        return static_cast<uint32_t>(std::ranges::find(is_it, true) - is_it) + 1;
+    }
 };
+using AllCalls =
+    CallList<struct CreateCollection, struct DeleteCollection, struct Upsert, struct DeletePoints,
+             struct Search, struct Get, struct Count, struct Flush, struct SendRequest,
+             struct CallRest, struct BackUp, struct CheckHealth>;
 
 inline void pass_buffer(shared::Writer& out, Buffer& buffer) {
     out.string(buffer.bytes());
@@ -60,7 +60,7 @@ class OperationOf final : public shared::Operation {
 
     Function call;
 
-    uint32_t number() const override { return static_cast<uint32_t>(Function::kNumber); }
+    uint32_t number() const override { return AllCalls::number_of<Function>(); }
     base::Status check() const override {
         if constexpr (requires { call.check(); }) return call.check();
         return {};
@@ -91,7 +91,7 @@ inline base::Status perform(const grape_db* db, shared::Operation& operation) {
     return call.session().run(operation);
 }
 
-// Creates the operation with this CallNumber, without arguments. Returns null if there is none.
+// Creates the operation with this number, without arguments. Returns null if there is none.
 std::unique_ptr<shared::Operation> make_operation(uint32_t number);
 
 }  // namespace grape::capi

@@ -11,7 +11,6 @@
 namespace grape::capi {
 
 struct SendRequest {
-    static constexpr CallNumber kNumber = CallNumber::request;
     Message message = {};
     bool with_reply = false;
     Buffer reply = {};
@@ -41,7 +40,6 @@ struct SendRequest {
 };
 
 struct CallRest {
-    static constexpr CallNumber kNumber = CallNumber::rest;
     const char* method = nullptr;
     const char* path = nullptr;
     const char* query = nullptr;
@@ -72,7 +70,6 @@ struct CallRest {
 };
 
 struct BackUp {
-    static constexpr CallNumber kNumber = CallNumber::backup;
     const char* path = nullptr;  // absolute: another process may have another working directory
     const char* collection = nullptr;
     const char* key = nullptr;
@@ -94,7 +91,6 @@ struct BackUp {
 };
 
 struct CheckHealth {
-    static constexpr CallNumber kNumber = CallNumber::health;
     int32_t level = 0;
     Buffer report = {};
 

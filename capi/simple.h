@@ -9,7 +9,6 @@
 namespace grape::capi {
 
 struct CreateCollection {
-    static constexpr CallNumber kNumber = CallNumber::create_collection;
     const char* name = nullptr;
     uint32_t dim = 0;
     int32_t distance = 0;
@@ -26,7 +25,6 @@ struct CreateCollection {
 };
 
 struct DeleteCollection {
-    static constexpr CallNumber kNumber = CallNumber::delete_collection;
     const char* name = nullptr;
 
     base::Status run(shared::Runner& runner) const;
@@ -35,7 +33,6 @@ struct DeleteCollection {
 };
 
 struct Upsert {
-    static constexpr CallNumber kNumber = CallNumber::upsert;
     const char* collection = nullptr;
     const uint64_t* ids = nullptr;
     const float* vectors = nullptr;
@@ -62,7 +59,6 @@ struct Upsert {
 };
 
 struct DeletePoints {
-    static constexpr CallNumber kNumber = CallNumber::delete_points;
     const char* collection = nullptr;
     const uint64_t* ids = nullptr;
     uint64_t count = 0;
@@ -78,7 +74,6 @@ struct DeletePoints {
 };
 
 struct Search {
-    static constexpr CallNumber kNumber = CallNumber::search;
     const char* collection = nullptr;
     const float* vector = nullptr;
     uint32_t dim = 0;
@@ -107,7 +102,6 @@ struct Search {
 };
 
 struct Get {
-    static constexpr CallNumber kNumber = CallNumber::get;
     const char* collection = nullptr;
     uint64_t id = 0;
     Buffer payload = {};
@@ -121,7 +115,6 @@ struct Get {
 };
 
 struct Count {
-    static constexpr CallNumber kNumber = CallNumber::count;
     const char* collection = nullptr;
     const char* filter = nullptr;
     uint64_t count = 0;
@@ -135,8 +128,6 @@ struct Count {
 };
 
 struct Flush {
-    static constexpr CallNumber kNumber = CallNumber::flush;
-
     base::Status run(shared::Runner& runner) const;
     void arguments(auto&) {}
 };
