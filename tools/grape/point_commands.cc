@@ -8,49 +8,24 @@ namespace {
 const Argument kIds = {.name = "ID",
                        .help = "a number, a UUID or any other text; '\"17\"' is the text 17",
                        .repeated = true};
-const Option kPayload = {
-    .name = "payload",
-    .help = "payload to show: all (the default), none, or paths separated by commas",
-    .value = Value::text,
-    .shown = "PATHS"};
+const Option kPayload = text_option(
+    "payload", "PATHS", "payload to show: all (the default), none, or paths separated by commas");
 const Option kWithVectors = {.name = "vectors", .help = "show the vectors too"};
 // What to search for.
-const Option kVector = {.name = "vector",
-                        .help = "a JSON array of numbers; - reads it from stdin",
-                        .value = Value::text,
-                        .shown = "JSON"};
-const Option kId = {.name = "id",
-                    .help = "search by the vector of this point",
-                    .value = Value::text,
-                    .shown = "ID"};
-const Option kFile = {.name = "file",
-                      .help = ".npy, .fvecs or .bvecs file with the query vector",
-                      .value = Value::file,
-                      .shown = "FILE"};
-const Option kRow = {.name = "row",
-                     .help = "row of the file, from 0 (the default)",
-                     .value = Value::number,
-                     .shown = "N"};
-const Option kText = {.name = "text",
-                      .help = "search for these words in a payload field",
-                      .value = Value::text,
-                      .shown = "WORDS"};
-const Option kField = {
-    .name = "field",
-    .help = "the payload field for --text; the default is the one that has a text index",
-    .value = Value::text,
-    .shown = "FIELD"};
-const Option kEmbedder = {
-    .name = "embedder",
-    .help = "also search by meaning, with the vector that this command computes for --text",
-    .value = Value::text,
-    .shown = "COMMAND"};
+const Option kVector =
+    text_option("vector", "JSON", "a JSON array of numbers; - reads it from stdin");
+const Option kId = text_option("id", "ID", "search by the vector of this point");
+const Option kFile = file_option("file", ".npy, .fvecs or .bvecs file with the query vector");
+const Option kRow = number_option("row", "row of the file, from 0 (the default)");
+const Option kText = text_option("text", "WORDS", "search for these words in a payload field");
+const Option kField = text_option(
+    "field", "FIELD", "the payload field for --text; the default is the one that has a text index");
+const Option kEmbedder =
+    text_option("embedder", "COMMAND",
+                "also search by meaning, with the vector that this command computes for --text");
 const Option kExact = {.name = "exact", .help = "compare all vectors instead of using the graph"};
-const Option kEf = {
-    .name = "ef",
-    .help = "size of the candidate list in a graph search; higher is slower, with better recall",
-    .value = Value::number,
-    .shown = "N"};
+const Option kEf = number_option(
+    "ef", "size of the candidate list in a graph search; higher is slower, with better recall");
 const Option kWantedRecall = {
     .name = "recall",
     .help = "the share of the nearest points to find, such as 0.9; lower is faster",
@@ -79,15 +54,8 @@ const Command kSearch = {
                 kId,
                 kFile,
                 kRow,
-                {.name = "limit",
-                 .help = "maximum number of results; the default is 10",
-                 .value = Value::number,
-                 .shown = "N",
-                 .letter = 'k'},
-                {.name = "offset",
-                 .help = "skip the first N results",
-                 .value = Value::number,
-                 .shown = "N"},
+                number_option("limit", "maximum number of results; the default is 10", 'k'),
+                number_option("offset", "skip the first N results"),
                 {.name = "threshold",
                  .help = "only results with a better score than this",
                  .value = Value::real,
@@ -131,12 +99,8 @@ const Command kScroll = {
          "Prints a table on a terminal, and otherwise JSON lines, one per point. With --vectors, "
          "`grape import` can read them. `grape export` writes a complete collection."},
     .arguments = {kDatabase, kCollection},
-    .options = {{.name = "limit",
-                 .help = "points per page; the default is 20",
-                 .value = Value::number,
-                 .shown = "N",
-                 .letter = 'k'},
-                {.name = "from", .help = "start at this id", .value = Value::text, .shown = "ID"},
+    .options = {number_option("limit", "points per page; the default is 20", 'k'),
+                text_option("from", "ID", "start at this id"),
                 {.name = "all", .help = "list all points"},
                 kWhere,
                 kFilter,
@@ -165,17 +129,9 @@ const Command kFacet = {
     .text =
         {"The most frequent values come first. Texts, integers and booleans are counted. An index "
          "of the field makes this faster; see `grape create-index`."},
-    .arguments = {kDatabase,
-                  kCollection,
-                  {.name = "FIELD", .help = "path of a payload field, for example a.b or a[].b"}},
-    .options = {{.name = "limit",
-                 .help = "maximum number of values; the default is 10",
-                 .value = Value::number,
-                 .shown = "N",
-                 .letter = 'k'},
-                kWhere,
-                kFilter,
-                kReadOnly},
+    .arguments = {kDatabase, kCollection, kFieldPath},
+    .options = {number_option("limit", "maximum number of values; the default is 10", 'k'), kWhere,
+                kFilter, kReadOnly},
     .examples = {{"", "grape facet my.grape words kind"}},
     .run = commands::run_facet};
 
@@ -189,24 +145,10 @@ const Command kExplain = {
          "of points that it chose from, the number that it found, and its time. The stages "
          "below a stage, which are indented, found its candidates."},
     .arguments = {kDatabase, kCollection},
-    .options = {kWhere,
-                kFilter,
-                kText,
-                kField,
-                kEmbedder,
-                kVector,
-                kId,
-                kFile,
-                kRow,
-                kUsing,
-                kExact,
-                kEf,
-                kWantedRecall,
-                {.name = "limit",
-                 .help = "maximum number of results of the search; the default is 10",
-                 .value = Value::number,
-                 .shown = "N",
-                 .letter = 'k'},
+    .options = {kWhere, kFilter, kText, kField, kEmbedder, kVector, kId, kFile, kRow, kUsing,
+                kExact, kEf, kWantedRecall,
+                number_option("limit", "maximum number of results of the search; the default is 10",
+                              'k'),
                 kReadOnly},
     .examples = {{"", "grape explain my.grape words --where \"height > 7\""},
                  {"a search", "grape explain my.grape words --text \"red wine\" --id 17"}},
@@ -219,25 +161,10 @@ const Command kRecall = {
              "Without --file, the queries are random stored vectors. These are easier than most "
              "real queries."},
     .arguments = {kDatabase, kCollection},
-    .options = {{.name = "file",
-                 .help = ".npy, .fvecs or .bvecs file with a query in each row",
-                 .value = Value::file,
-                 .shown = "FILE"},
-                {.name = "queries",
-                 .help = "maximum number of queries; the default is 200",
-                 .value = Value::number,
-                 .shown = "N"},
-                {.name = "limit",
-                 .help = "results of each search; the default is 10",
-                 .value = Value::number,
-                 .shown = "N",
-                 .letter = 'k'},
-                {.name = "svg",
-                 .help = "also draw a chart into this file",
-                 .value = Value::file,
-                 .shown = "FILE"},
-                kUsing,
-                kReadOnly},
+    .options = {file_option("file", ".npy, .fvecs or .bvecs file with a query in each row"),
+                number_option("queries", "maximum number of queries; the default is 200"),
+                number_option("limit", "results of each search; the default is 10", 'k'),
+                file_option("svg", "also draw a chart into this file"), kUsing, kReadOnly},
     .examples = {{"", "grape recall my.grape words"},
                  {"with real queries",
                   "grape recall my.grape words --file queries.npy --svg recall.svg"}},
