@@ -29,12 +29,6 @@ std::string words(const std::vector<const char*>& choices) {
     return text;
 }
 
-std::vector<Option> all_options(const Command& command) {
-    std::vector<Option> options = command.options;
-    options.insert(options.end(), syntax::common_options().begin(), syntax::common_options().end());
-    return options;
-}
-
 std::string command_names(std::span<const Command> commands) {
     std::string text;
     for (const Command& command : commands) {

@@ -72,17 +72,12 @@ std::string examples_text(std::span<const Example> examples) {
 }
 
 std::string options_text(const Command& command) {
+    const std::vector<Option> options = all_options(command);
     std::vector<std::string> lefts;
-    for (const Option& option : command.options) lefts.push_back(option_names(option));
-    for (const Option& option : syntax::common_options()) lefts.push_back(option_names(option));
+    for (const Option& option : options) lefts.push_back(option_names(option));
     const size_t column = column_for(lefts);
     std::string out = "\nOptions:\n";
-    for (const Option& option : command.options) {
-        out += entry(option_names(option), option.help, column);
-    }
-    for (const Option& option : syntax::common_options()) {
-        out += entry(option_names(option), option.help, column);
-    }
+    for (const Option& option : options) out += entry(option_names(option), option.help, column);
     return out;
 }
 

@@ -72,8 +72,7 @@ void Arguments::parse(std::vector<std::string> words) {
     app.set_help_flag();
     std::map<std::string, bool> flags;
     Values values;
-    for (const Option& option : command_.options) add_option(app, option, values, flags);
-    for (const Option& option : common_options()) add_option(app, option, values, flags);
+    for (const Option& option : all_options(command_)) add_option(app, option, values, flags);
     for (const Argument& argument : command_.arguments) {
         CLI::Option* added = app.add_option(argument.name, values[argument.name]);
         added->expected(argument.repeated ? -1 : 1)->allow_extra_args(argument.repeated);
@@ -112,8 +111,7 @@ support::Failure Arguments::unexpected(const std::vector<std::string>& words) co
     }
     const std::string typed = option->substr(0, option->find('='));
     std::vector<std::string> known;
-    for (const Option& each : command_.options) known.push_back(support::cat("--", each.name));
-    for (const Option& each : common_options()) known.push_back(support::cat("--", each.name));
+    for (const Option& each : all_options(command_)) known.push_back(support::cat("--", each.name));
     const std::string similar = typed.size() > 3 ? support::similar_word(typed, known) : "";
     if (similar.empty()) return wrong("unknown option " + typed);
     return support::Failure(support::Exit::usage, support::cat("unknown option ", typed,

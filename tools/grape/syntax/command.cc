@@ -11,4 +11,10 @@ std::span<const Option> common_options() {
     return kCommon;
 }
 
+std::vector<Option> all_options(const Command& command) {
+    std::vector<Option> options = command.options;
+    options.insert(options.end(), common_options().begin(), common_options().end());
+    return options;
+}
+
 }  // namespace grape::cli::syntax

@@ -57,5 +57,7 @@ struct Command {
 
 // Options of every command.
 std::span<const Option> common_options();
+// The options of a command, followed by the common ones.
+std::vector<Option> all_options(const Command& command);
 
 }  // namespace grape::cli::syntax
