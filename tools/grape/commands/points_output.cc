@@ -4,6 +4,7 @@
 #include <cstdio>
 #include <iterator>
 
+#include "tools/grape/requests/payload_fields.h"
 #include "tools/grape/support/text.h"
 
 namespace grape::cli::commands {
@@ -19,34 +20,14 @@ std::vector<std::string> wanted_paths(const syntax::Arguments& arguments) {
     const std::string text = arguments.text_or("payload", "all");
     if (text == "all" || text == "none") return {};
     // Paths may contain quoted names. A comma within quotes does not separate paths.
-    std::vector<std::string> paths = {""};
-    bool quoted = false;
-    for (const char c : text) {
-        if (c == '"') quoted = !quoted;
-        if (c == ',' && !quoted) {
-            paths.emplace_back();
-        } else {
-            paths.back().push_back(c);
-        }
-    }
-    return paths;
+    return support::split(text, ',', /*quotes=*/true);
 }
 
 // Returns the keys of a path such as a.b. A path with quotes or brackets can select several values,
 // so its column shows the whole field.
 std::vector<std::string> keys_of(const std::string& path) {
-    std::vector<std::string> keys = {""};
-    for (const char c : path) {
-        if (c == '[') break;
-        if (c == '.') {
-            keys.emplace_back();
-        } else {
-            keys.back().push_back(c);
-        }
-    }
-    if (path.find_first_of("[\"") != std::string::npos) keys.resize(1);
-    if (path.starts_with('"')) keys[0] = path.substr(1, path.find('"', 1) - 1);
-    return keys;
+    if (path.find_first_of("[\"") != std::string::npos) return {requests::first_key(path)};
+    return support::split(path, '.');
 }
 
 // Returns whether a payload field contains the id of the point, which is shown anyway. Such fields

@@ -1,5 +1,5 @@
 // The commands `grape create`, `grape create-vector` and `grape delete-vector`.
-#include <array>
+#include <algorithm>
 #include <charconv>
 
 #include "tools/grape/commands/run.h"
@@ -14,22 +14,7 @@ using requests::request_text;
 using requests::Session;
 
 bool is_one_of(const std::string& word, std::initializer_list<const char*> words) {
-    for (const char* known : words) {
-        if (word == known) return true;
-    }
-    return false;
-}
-
-std::vector<std::string> split(const std::string& text, char separator) {
-    std::vector<std::string> parts = {""};
-    for (const char c : text) {
-        if (c == separator) {
-            parts.emplace_back();
-        } else {
-            parts.back().push_back(c);
-        }
-    }
-    return parts;
+    return std::find(words.begin(), words.end(), word) != words.end();
 }
 
 // Parses the description of a vector, such as "image:512:dot:float16:cold". `argument` names it in
@@ -37,7 +22,7 @@ std::vector<std::string> split(const std::string& text, char separator) {
 requests::NamedVectors::value_type named_vector(const syntax::Arguments& arguments,
                                                 const std::string& argument,
                                                 const std::string& spec) {
-    const std::vector<std::string> parts = split(spec, ':');
+    const std::vector<std::string> parts = support::split(spec, ':');
     const std::string where = argument + " " + spec + ": ";
     if (parts.size() < 2) throw arguments.wrong(where + "expected NAME:DIM");
     requests::VectorParams vector;

@@ -39,11 +39,9 @@ std::string fitting_type(const std::string& collection, const std::string& field
                                    "for example source.title"));
     }
     if (types.size() > 1) {
-        std::string list;
-        for (const std::string& type : types) list += cat(list.empty() ? "" : ", ", type);
-        throw support::Failure(support::Exit::invalid,
-                               cat("--type: required, because '", field,
-                                   "' contains values of several types: ", list));
+        throw support::Failure(support::Exit::invalid, cat("--type: required, because '", field,
+                                                           "' contains values of several types: ",
+                                                           support::join(types, ", ")));
     }
     const bool dates = types.count("keyword") != 0 && has_only_dates(collection, field, session);
     return dates ? "datetime" : *types.begin();

@@ -23,12 +23,6 @@ std::string shell_quoted(std::string_view text, std::string_view quote_inside) {
     return out + "'";
 }
 
-std::string words(const std::vector<const char*>& choices) {
-    std::string text;
-    for (const char* choice : choices) text += support::cat(text.empty() ? "" : " ", choice);
-    return text;
-}
-
 std::string command_names(std::span<const Command> commands) {
     std::string text;
     for (const Command& command : commands) {
@@ -43,7 +37,8 @@ std::string command_names(std::span<const Command> commands) {
 std::string bash_value(const Option& option) {
     switch (option.value) {
         case Value::choice:
-            return "COMPREPLY=($(compgen -W '" + words(option.choices) + "' -- \"$word\"))";
+            return "COMPREPLY=($(compgen -W '" + support::join(option.choices, " ") +
+                   "' -- \"$word\"))";
         case Value::file:
             return "COMPREPLY=($(compgen -f -- \"$word\"))";
         case Value::directory:
@@ -110,7 +105,7 @@ std::string zsh_description(std::string_view text) {
 std::string zsh_action(Value value, const std::vector<const char*>& choices) {
     switch (value) {
         case Value::choice:
-            return support::cat("(", words(choices), ")");
+            return support::cat("(", support::join(choices, " "), ")");
         case Value::file:
             return "_files";
         case Value::directory:
@@ -171,7 +166,7 @@ std::string fish_option(const Command& command, const Option& option) {
     std::string out = "complete -c grape -n '__fish_seen_subcommand_from " +
                       std::string(command.name) + "' -l " + option.name;
     if (option.letter != '\0') out += " -s " + std::string(1, option.letter);
-    if (option.value == Value::choice) out += " -x -a '" + words(option.choices) + "'";
+    if (option.value == Value::choice) out += " -x -a '" + support::join(option.choices, " ") + "'";
     if (option.value == Value::file || option.value == Value::directory) out += " -r -F";
     const bool plain =
         option.value == Value::text || option.value == Value::number || option.value == Value::real;

@@ -9,16 +9,6 @@ using base::JsonKind;
 using support::cat;
 using support::Json;
 
-size_t number_of_keys(const std::string& path) {
-    size_t keys = 1;
-    bool quoted = false;
-    for (const char c : path) {
-        if (c == '"') quoted = !quoted;
-        if (c == '.' && !quoted) ++keys;
-    }
-    return keys;
-}
-
 const char* index_type(const Json& value) {
     if (value.is(JsonKind::boolean)) return "bool";
     if (value.is(JsonKind::string)) return "keyword";
@@ -65,9 +55,8 @@ std::set<std::string> index_types(const std::string& collection, const std::stri
                      cat("\"with_payload\":[", key, "],\"limit\":", kSampledPoints,
                          ",\"filter\":{\"must_not\":[{\"key\":", key, ",\"is_empty\":true}]}")));
     std::set<std::string> types;
-    for (const Json& point : page["points"].elements()) {
-        add_types(point["payload"], number_of_keys(path), types);
-    }
+    const size_t keys = support::split(path, '.', /*quotes=*/true).size();
+    for (const Json& point : page["points"].elements()) add_types(point["payload"], keys, types);
     if (types.count("float") != 0) types.erase("integer");
     return types;
 }

@@ -58,10 +58,9 @@ std::string field_to_rank(const syntax::Arguments& arguments, Session& session) 
     }
     if (field.empty() && fields.size() == 1) return fields[0];
     if (field.empty() && !fields.empty()) {
-        std::string list;
-        for (const std::string& each : fields) list += cat(list.empty() ? "" : ", ", each);
         throw Failure(Exit::invalid,
-                      cat("--field: required, because several fields have a text index: ", list));
+                      cat("--field: required, because several fields have a text index: ",
+                          support::join(fields, ", ")));
     }
     if (std::find(fields.begin(), fields.end(), field) != fields.end()) return field;
     throw Failure(Exit::invalid,

@@ -3,6 +3,7 @@
 
 #include <string>
 #include <string_view>
+#include <vector>
 
 namespace grape::cli::support {
 
@@ -13,6 +14,34 @@ std::string cat(const Parts&... parts) {
     std::string text;
     (text.append(std::string_view(parts)), ...);
     return text;
+}
+
+// Joins texts with a separator between them.
+template <typename Texts>
+std::string join(const Texts& texts, std::string_view separator) {
+    std::string out;
+    std::string_view before;
+    for (const auto& text : texts) {
+        out.append(before).append(text);
+        before = separator;
+    }
+    return out;
+}
+
+// Returns the parts between the separators, at least one. If `quotes` is set, a separator within
+// double quotes does not count.
+inline std::vector<std::string> split(std::string_view text, char separator, bool quotes = false) {
+    std::vector<std::string> parts = {""};
+    bool quoted = false;
+    for (const char c : text) {
+        if (quotes && c == '"') quoted = !quoted;
+        if (c == separator && !quoted) {
+            parts.emplace_back();
+        } else {
+            parts.back().push_back(c);
+        }
+    }
+    return parts;
 }
 
 // Converts ASCII letters to lower case.
