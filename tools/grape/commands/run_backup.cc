@@ -1,6 +1,5 @@
 // The command `grape backup`.
 #include <chrono>
-#include <cstdio>
 #include <optional>
 
 #include "tools/grape/commands/run.h"
@@ -33,15 +32,7 @@ support::Exit run_backup(const syntax::Arguments& arguments, support::Output& ou
     progress.reset();
     session.close();
     const std::chrono::duration<double> seconds = std::chrono::steady_clock::now() - began;
-    char text[120];
-    if (out.json()) {
-        std::snprintf(text, sizeof(text), "{\"points\":%llu,\"seconds\":%.3f}",
-                      static_cast<unsigned long long>(points), seconds.count());
-    } else {
-        std::snprintf(text, sizeof(text), "copied %s in %.2f s",
-                      support::points_text(points).c_str(), seconds.count());
-    }
-    out.line(text);
+    out.timed_points("copied", points, seconds.count());
     return support::Exit::ok;
 }
 

@@ -1,5 +1,4 @@
 // The command `grape explain`.
-#include <cstdio>
 
 #include "tools/grape/commands/run.h"
 #include "tools/grape/requests/filter_option.h"
@@ -26,10 +25,9 @@ std::string search_text(const std::string& strategy) {
 // Adds a line for the stage, and lines for the stages whose results are its input.
 void add_stage(const support::Json& stage, const std::string& indent,
                std::vector<std::vector<std::string>>& rows) {
-    char time[40];
-    std::snprintf(time, sizeof(time), "%.3f ms", stage["time"].real() * 1000);
     rows.push_back({indent + stage["method"].text(), support::grouped(stage["candidates"].number()),
-                    support::grouped(stage["found"].number()), time});
+                    support::grouped(stage["found"].number()),
+                    support::with_decimals(stage["time"].real() * 1000, 3) + " ms"});
     for (const support::Json& each : stage["inputs"].elements()) {
         add_stage(each, indent + "  ", rows);
     }

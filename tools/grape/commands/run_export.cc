@@ -1,6 +1,5 @@
 // The command `grape export`.
 #include <algorithm>
-#include <cstdio>
 #include <filesystem>
 
 #include "tools/grape/commands/run.h"
@@ -111,16 +110,7 @@ support::Exit run_export(const syntax::Arguments& arguments, support::Output& ou
     file.finish();
     const double seconds = progress.seconds();
     progress.clear();
-    if (path == "-") return support::Exit::ok;
-    char text[120];
-    if (out.json()) {
-        std::snprintf(text, sizeof(text), "{\"points\":%llu,\"seconds\":%.3f}",
-                      static_cast<unsigned long long>(points), seconds);
-    } else {
-        std::snprintf(text, sizeof(text), "exported %s in %.2f s",
-                      support::points_text(points).c_str(), seconds);
-    }
-    out.line(text);
+    if (path != "-") out.timed_points("exported", points, seconds);
     return support::Exit::ok;
 }
 

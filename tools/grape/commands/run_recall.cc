@@ -2,7 +2,6 @@
 #include <algorithm>
 #include <chrono>
 #include <cmath>
-#include <cstdio>
 #include <fstream>
 #include <optional>
 
@@ -15,12 +14,7 @@ namespace grape::cli::commands {
 namespace {
 
 using support::cat;
-
-std::string with_decimals(double value, int decimals) {
-    char text[40];
-    std::snprintf(text, sizeof(text), "%.*f", decimals, value);
-    return text;
-}
+using support::with_decimals;
 
 struct Measured {
     std::string setting;  // `default`, `exact`, or the `ef`

@@ -11,6 +11,7 @@
 #include "core/base/utf8.h"
 #include "tools/grape/support/failure.h"
 #include "tools/grape/support/terminal.h"
+#include "tools/grape/support/text.h"
 
 namespace grape::cli::support {
 namespace {
@@ -84,6 +85,12 @@ void Output::fitted_table(const Rows& rows) {
     for (const std::vector<std::string>& row : rows) line(aligned(row, widths));
 }
 
+void Output::timed_points(std::string_view done, unsigned long long points, double seconds) {
+    line(json_ ? cat("{\"points\":", std::to_string(points),
+                     ",\"seconds\":", with_decimals(seconds, 3), "}")
+               : cat(done, " ", points_text(points), " in ", with_decimals(seconds, 2), " s"));
+}
+
 void Output::write_out() {
     const size_t written = std::fwrite(waiting_.data(), 1, waiting_.size(), stdout);
     if (written != waiting_.size()) throw system_failure("cannot write to", "stdout", errno);
@@ -101,8 +108,12 @@ std::string bytes_text(unsigned long long bytes) {
     double size = static_cast<double>(bytes) / 1000;
     size_t unit = 0;
     for (; size >= 999.95 && unit + 1 < kUnits.size(); ++unit) size /= 1000;
-    char text[32];
-    std::snprintf(text, sizeof(text), "%.1f %s", size, kUnits[unit]);
+    return cat(with_decimals(size, 1), " ", kUnits[unit]);
+}
+
+std::string with_decimals(double value, int decimals) {
+    char text[40];
+    std::snprintf(text, sizeof(text), "%.*f", decimals, value);
     return text;
 }
 

@@ -33,6 +33,8 @@ class Output {
     void table(const std::vector<std::vector<std::string>>& rows);
     // Like table(), but shortens long cells so that the table fits the terminal.
     void fitted_table(const std::vector<std::vector<std::string>>& rows);
+    // Writes the result of a command that has copied points: "exported 2 points in 0.01 s".
+    void timed_points(std::string_view done, unsigned long long points, double seconds);
     // Flushes buffered text. Throws a Failure if stdout cannot be written.
     void finish();
 
@@ -46,6 +48,8 @@ class Output {
 
 // Returns "12.3 MB" or "17 bytes".
 std::string bytes_text(unsigned long long bytes);
+// Returns "0.50" for 0.5 and 2 decimals.
+std::string with_decimals(double value, int decimals);
 // Returns "1,234,567" for 1234567.
 std::string grouped(unsigned long long number);
 // Returns "1 point" or "2,000 points".
