@@ -10,7 +10,6 @@
 namespace grape::cli::commands {
 namespace {
 
-using requests::request_text;
 using requests::Session;
 
 bool is_one_of(const std::string& word, std::initializer_list<const char*> words) {
@@ -92,7 +91,7 @@ support::Exit run_create(const syntax::Arguments& arguments, support::Output& ou
         members += ",\"vector_index\":" + support::quote(index);
     }
     Session session(arguments, requests::Access::create);
-    session.request(request_text("create_collection", collection, members));
+    session.on_collection("create_collection", members);
     session.close();
     if (out.json()) {
         out.line("{\"created\":" + support::quote(collection) + "}");
@@ -105,9 +104,9 @@ support::Exit run_create(const syntax::Arguments& arguments, support::Output& ou
 support::Exit run_create_vector(const syntax::Arguments& arguments, support::Output& out) {
     const auto [name, params] = named_vector(arguments, "SPEC", arguments.text("SPEC"));
     Session session(arguments, requests::Access::write);
-    session.request(request_text(
-        "create_vector_name", arguments.text("COLLECTION"),
-        support::cat("\"vector_name\":", support::quote(name), ",\"dense\":", params.json())));
+    session.on_collection(
+        "create_vector_name",
+        support::cat("\"vector_name\":", support::quote(name), ",\"dense\":", params.json()));
     session.close();
     out.line(out.json() ? "{\"created_vector\":" + support::quote(name) + "}"
                         : "created vector '" + name + "'");
@@ -117,8 +116,7 @@ support::Exit run_create_vector(const syntax::Arguments& arguments, support::Out
 support::Exit run_delete_vector(const syntax::Arguments& arguments, support::Output& out) {
     const std::string name = arguments.text("NAME");
     Session session(arguments, requests::Access::write);
-    session.request(request_text("delete_vector_name", arguments.text("COLLECTION"),
-                                 "\"vector_name\":" + support::quote(name)));
+    session.on_collection("delete_vector_name", "\"vector_name\":" + support::quote(name));
     session.close();
     out.line(out.json() ? "{\"deleted_vector\":" + support::quote(name) + "}"
                         : "deleted vector '" + name + "'");

@@ -71,11 +71,10 @@ support::Exit run_explain(const syntax::Arguments& arguments, support::Output& o
     requests::SearchQuery query;
     if (requests::has_query(arguments)) query = requests::read_query(arguments);
     requests::Session session(arguments, requests::Access::read);
-    const support::Json plan =
-        session.request(requests::request_text("explain", arguments.text("COLLECTION"),
-                                               requests::query_members(arguments, query, session) +
-                                                   requests::filter_member(arguments)),
-                        query.blobs);
+    const support::Json plan = session.on_collection(
+        "explain",
+        requests::query_members(arguments, query, session) + requests::filter_member(arguments),
+        query.blobs);
     if (out.json()) {
         out.line(plan.raw());
     } else {

@@ -27,23 +27,21 @@ constexpr uint64_t kBatchDefault = 1000;
 constexpr uint64_t kBatchMax = 100000;
 
 // Creates the collection unless it exists, and its missing payload indexes.
-void create_missing(const std::string& collection, const transfer::NewCollection& wanted,
-                    Session& session) {
-    const bool exists =
-        session.request(request_text("collection_exists", collection))["exists"].boolean();
+void create_missing(const transfer::NewCollection& wanted, Session& session) {
+    const bool exists = session.on_collection("collection_exists")["exists"].boolean();
     // An existing collection must have the same vectors as an exported one.
     if (!exists || wanted.exported) {
-        session.request(request_text("create_collection", collection,
-                                     support::cat(wanted.members, ",\"if_not_exists\":true")));
+        session.on_collection("create_collection",
+                              support::cat(wanted.members, ",\"if_not_exists\":true"));
     }
     std::vector<std::string> known;
-    const support::Json info = session.request(request_text("get_collection", collection));
+    const support::Json info = session.on_collection("get_collection");
     for (const auto& [field, index] : info["payload_schema"].members()) known.push_back(field);
     for (const auto& [field, settings] : wanted.indexes) {
         if (std::find(known.begin(), known.end(), field) != known.end()) continue;
-        session.request(request_text("create_field_index", collection,
-                                     support::cat("\"field_name\":", support::quote(field),
-                                                  ",\"field_schema\":", settings)));
+        session.on_collection(
+            "create_field_index",
+            support::cat("\"field_name\":", support::quote(field), ",\"field_schema\":", settings));
     }
 }
 
@@ -165,11 +163,10 @@ support::Exit run_import(const syntax::Arguments& arguments, support::Output& ou
     const transfer::NewCollection wanted =
         create ? source->new_collection(arguments) : transfer::NewCollection();
     Session session(arguments, create ? requests::Access::create : requests::Access::write);
-    const std::string collection = arguments.text("COLLECTION");
     if (create) {
-        create_missing(collection, wanted, session);
+        create_missing(wanted, session);
     } else {
-        session.request(request_text("get_collection", collection));  // fails if it does not exist
+        session.on_collection("get_collection");  // fails if it does not exist
     }
     transfer::choose_ids(arguments, session, *source);
     const bool shown = !out.json() && !arguments.has("quiet");
@@ -179,7 +176,7 @@ support::Exit run_import(const syntax::Arguments& arguments, support::Output& ou
     report(import, out);
     out.finish();
     interrupts.reset();  // all points are imported: Ctrl-C may now end the program
-    if (!arguments.has("no-optimize")) optimize(session, collection, shown);
+    if (!arguments.has("no-optimize")) optimize(session, arguments.text("COLLECTION"), shown);
     session.close();
     return support::Exit::ok;
 }

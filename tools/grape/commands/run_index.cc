@@ -8,26 +8,24 @@
 namespace grape::cli::commands {
 namespace {
 
-using requests::request_text;
 using requests::Session;
 using support::cat;
 
-bool has_only_dates(const std::string& collection, const std::string& field, Session& session) {
+bool has_only_dates(const std::string& field, Session& session) {
     const std::string key = cat("{\"key\":", support::quote(field));
-    const support::Json others = session.request(
-        request_text("scroll_points", collection,
-                     cat("\"limit\":1,\"with_payload\":false,\"filter\":{\"must_not\":[", key,
-                         ",\"is_empty\":true},", key, ",\"range\":{\"gte\":\"0001-01-01\"}}]}")));
+    const support::Json others = session.on_collection(
+        "scroll_points",
+        cat("\"limit\":1,\"with_payload\":false,\"filter\":{\"must_not\":[", key,
+            ",\"is_empty\":true},", key, ",\"range\":{\"gte\":\"0001-01-01\"}}]}"));
     return others["points"].elements().empty();
 }
 
 // Returns the type of index that fits the values of a field.
-std::string fitting_type(const std::string& collection, const std::string& field,
-                         Session& session) {
-    const std::set<std::string> types = requests::index_types(collection, field, session);
+std::string fitting_type(const std::string& field, Session& session) {
+    const std::set<std::string> types = requests::index_types(field, session);
     if (types.empty()) {
-        const std::string similar = support::did_you_mean(
-            requests::first_key(field), requests::field_names(collection, session));
+        const std::string similar =
+            support::did_you_mean(requests::first_key(field), requests::field_names(session));
         throw support::Failure(
             support::Exit::not_found,
             cat("FIELD: no point has the field '", field, "'",
@@ -43,29 +41,27 @@ std::string fitting_type(const std::string& collection, const std::string& field
                                                            "' contains values of several types: ",
                                                            support::join(types, ", ")));
     }
-    const bool dates = types.count("keyword") != 0 && has_only_dates(collection, field, session);
+    const bool dates = types.count("keyword") != 0 && has_only_dates(field, session);
     return dates ? "datetime" : *types.begin();
 }
 
 }  // namespace
 
 support::Exit run_create_index(const syntax::Arguments& arguments, support::Output& out) {
-    const std::string collection = arguments.text("COLLECTION");
     const std::string field = arguments.text("FIELD");
     Session session(arguments, requests::Access::write);
-    const support::Json index =
-        session.request(request_text("get_collection", collection))["payload_schema"][field];
+    const support::Json index = session.on_collection("get_collection")["payload_schema"][field];
     const bool exists = index.is(base::JsonKind::object) && !index["automatic"].boolean();
     const std::string old_type = exists ? index["data_type"].text() : "";
     // Values do not show whether they are meant as text or as UUIDs, so such an index stays.
     std::string type =
         arguments.text_or("type", old_type == "text" || old_type == "uuid" ? old_type : "");
-    if (type.empty()) type = fitting_type(collection, field, session);
+    if (type.empty()) type = fitting_type(field, session);
     // An existing index of this type keeps its options.
     if (type != old_type) {
-        session.request(request_text("create_field_index", collection,
-                                     cat("\"field_name\":", support::quote(field),
-                                         ",\"field_schema\":", support::quote(type))));
+        session.on_collection("create_field_index",
+                              cat("\"field_name\":", support::quote(field),
+                                  ",\"field_schema\":", support::quote(type)));
         if (exists) out.hint(cat("replaced the index of type ", old_type));
     }
     session.close();
@@ -81,8 +77,7 @@ support::Exit run_create_index(const syntax::Arguments& arguments, support::Outp
 support::Exit run_delete_index(const syntax::Arguments& arguments, support::Output& out) {
     const std::string field = arguments.text("FIELD");
     Session session(arguments, requests::Access::write);
-    session.request(request_text("delete_field_index", arguments.text("COLLECTION"),
-                                 "\"field_name\":" + support::quote(field)));
+    session.on_collection("delete_field_index", "\"field_name\":" + support::quote(field));
     session.close();
     const std::string quoted = support::quote(field);
     out.line(out.json() ? "{\"deleted_index\":" + quoted + ",\"dropped\":" + quoted + "}"

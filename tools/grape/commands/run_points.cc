@@ -9,27 +9,24 @@
 namespace grape::cli::commands {
 namespace {
 
-using requests::request_text;
 using requests::Session;
 
 constexpr uint64_t kPageDefault = 20;
 constexpr uint64_t kPageOfAll = 1000;
 constexpr uint64_t kValuesDefault = 10;
 
-std::string scroll_request(const syntax::Arguments& arguments, uint64_t limit,
-                           const std::string& from, const std::string& filter) {
+support::Json scroll_page(const syntax::Arguments& arguments, Session& session, uint64_t limit,
+                          const std::string& from, const std::string& filter) {
     std::string members = "\"limit\":" + std::to_string(limit) + ",";
     if (!from.empty()) members += "\"offset\":" + from + ",";
-    return request_text("scroll_points", arguments.text("COLLECTION"),
-                        members + wanted_parts(arguments) + filter);
+    return session.on_collection("scroll_points", members + wanted_parts(arguments) + filter);
 }
 
 // Prints all pages, each before it requests the next one.
 void scroll_all(const syntax::Arguments& arguments, Session& session, std::string from,
                 const std::string& filter, support::Output& out) {
     while (true) {
-        const support::Json page =
-            session.request(scroll_request(arguments, kPageOfAll, from, filter));
+        const support::Json page = scroll_page(arguments, session, kPageOfAll, from, filter);
         const std::vector<support::Json> points = page["points"].elements();
         if (!points.empty()) print_points(arguments, points, out);
         const support::Json next = page["next_page_offset"];
@@ -41,9 +38,8 @@ void scroll_all(const syntax::Arguments& arguments, Session& session, std::strin
 // Explains why facet counts none of the values that the field has.
 void hint_at_uncounted(const syntax::Arguments& arguments, Session& session,
                        const support::Output& out) {
-    const std::string collection = arguments.text("COLLECTION");
     const std::string field = arguments.text("FIELD");
-    const std::set<std::string> types = requests::index_types(collection, field, session);
+    const std::set<std::string> types = requests::index_types(field, session);
     if (types.empty()) return;
     const bool numbers = types.count("float") == types.size();
     if (!numbers && types.count("geo") + types.count("object") != types.size()) return;
@@ -56,9 +52,8 @@ void hint_at_uncounted(const syntax::Arguments& arguments, Session& session,
 support::Exit run_get(const syntax::Arguments& arguments, support::Output& out) {
     const std::vector<std::string> typed = arguments.list("ID");
     Session session(arguments, requests::Access::read);
-    const support::Json result = session.request(
-        request_text("get_points", arguments.text("COLLECTION"),
-                     "\"ids\":" + requests::id_list(typed) + "," + wanted_parts(arguments)));
+    const support::Json result = session.on_collection(
+        "get_points", "\"ids\":" + requests::id_list(typed) + "," + wanted_parts(arguments));
     const std::vector<support::Json> points = result.elements();
     print_whole_points(points, out);
     // The reply omits points that do not exist. Compare numbers, not ids: a UUID may be spelled
@@ -76,8 +71,8 @@ support::Exit run_get(const syntax::Arguments& arguments, support::Output& out) 
 support::Exit run_count(const syntax::Arguments& arguments, support::Output& out) {
     const std::string filter = requests::filter_member(arguments);
     Session session(arguments, requests::Access::read);
-    const support::Json result = session.request(request_text(
-        "count_points", arguments.text("COLLECTION"), filter.empty() ? filter : filter.substr(1)));
+    const support::Json result =
+        session.on_collection("count_points", filter.empty() ? filter : filter.substr(1));
     const bool none = result["count"].number() == 0;
     out.line(out.json() ? result.raw() : result["count"].raw());
     if (none) requests::hint_at_fields(arguments, session, out);
@@ -96,7 +91,7 @@ support::Exit run_scroll(const syntax::Arguments& arguments, support::Output& ou
         return support::Exit::ok;
     }
     const uint64_t limit = arguments.number("limit").value_or(kPageDefault);
-    const support::Json page = session.request(scroll_request(arguments, limit, from, filter));
+    const support::Json page = scroll_page(arguments, session, limit, from, filter);
     const std::vector<support::Json> points = page["points"].elements();
     print_points(arguments, points, out);
     const support::Json next = page["next_page_offset"];
@@ -116,8 +111,7 @@ support::Exit run_facet(const syntax::Arguments& arguments, support::Output& out
                      ",\"limit\":", std::to_string(limit.value_or(kValuesDefault + 1)),
                      requests::filter_member(arguments));
     Session session(arguments, requests::Access::read);
-    const support::Json result =
-        session.request(request_text("facet", arguments.text("COLLECTION"), members));
+    const support::Json result = session.on_collection("facet", members);
     std::vector<support::Json> hits = result["hits"].elements();
     const bool more = !limit && hits.size() > kValuesDefault;
     if (more) hits.pop_back();

@@ -27,11 +27,9 @@ std::string options(const syntax::Arguments& arguments) {
 support::Exit run_search(const syntax::Arguments& arguments, support::Output& out) {
     const requests::SearchQuery query = requests::read_query(arguments);
     requests::Session session(arguments, requests::Access::read);
-    const support::Json result =
-        session.request(requests::request_text("query_points", arguments.text("COLLECTION"),
-                                               requests::query_members(arguments, query, session) +
-                                                   options(arguments)),
-                        query.blobs);
+    const support::Json result = session.on_collection(
+        "query_points", requests::query_members(arguments, query, session) + options(arguments),
+        query.blobs);
     const std::vector<support::Json> points = result["points"].elements();
     print_points(arguments, points, out);
     if (points.empty()) requests::hint_at_fields(arguments, session, out);

@@ -67,8 +67,7 @@ std::string chosen_points(const syntax::Arguments& arguments) {
 void refuse_misspelt_fields(const syntax::Arguments& arguments, Session& session) {
     if (!arguments.has("where")) return;
     const where::Filter filter = where_of(arguments);
-    const std::string collection = arguments.text("COLLECTION");
-    std::vector<std::string> known = field_names(collection, session);
+    std::vector<std::string> known = field_names(session);
     // set-payload may select the points that do not have its new field yet.
     const std::string payload = arguments.text("PAYLOAD");
     if (const base::Result<base::JsonParts> added = base::split_json(payload); added.ok()) {
@@ -78,10 +77,10 @@ void refuse_misspelt_fields(const syntax::Arguments& arguments, Session& session
         const std::string key = first_key(field);
         if (std::find(known.begin(), known.end(), key) != known.end()) continue;
         const std::string advice = support::did_you_mean(key, known);
-        if (advice.empty() || !index_types(collection, field, session).empty()) continue;
-        const std::string count =
-            request_text("count_points", collection, "\"filter\":" + filter.json);
-        if (session.request(count)["count"].number() == 0) return;
+        if (advice.empty() || !index_types(field, session).empty()) continue;
+        if (session.on_collection("count_points", "\"filter\":" + filter.json)["count"].number() ==
+            0)
+            return;
         throw support::Failure(support::Exit::invalid,
                                support::cat("--where: no point has a value for '", key, "'", advice,
                                             " To skip this check, use --filter"));
@@ -94,7 +93,7 @@ void hint_at_fields(const syntax::Arguments& arguments, Session& session,
     if (arguments.has("where")) fields = where_of(arguments).fields;
     if (arguments.has("FIELD")) fields.push_back(arguments.text("FIELD"));
     if (fields.empty() || out.json()) return;
-    const std::vector<std::string> known = field_names(arguments.text("COLLECTION"), session);
+    const std::vector<std::string> known = field_names(session);
     if (known.empty()) return;
     for (const std::string& field : fields) {
         const std::string key = first_key(field);

@@ -32,9 +32,9 @@ void add_types(const Json& value, size_t keys, std::set<std::string>& types) {
 
 }  // namespace
 
-std::vector<std::string> field_names(const std::string& collection, Session& session) {
-    const Json page = session.request(request_text(
-        "scroll_points", collection, cat("\"with_payload\":true,\"limit\":", kSampledPoints)));
+std::vector<std::string> field_names(Session& session) {
+    const Json page = session.on_collection(
+        "scroll_points", cat("\"with_payload\":true,\"limit\":", kSampledPoints));
     std::set<std::string> names;
     for (const Json& point : page["points"].elements()) {
         for (const auto& [name, value] : point["payload"].members()) names.insert(name);
@@ -47,13 +47,11 @@ std::string first_key(const std::string& path) {
     return path.substr(0, path.find_first_of(".["));
 }
 
-std::set<std::string> index_types(const std::string& collection, const std::string& path,
-                                  Session& session) {
+std::set<std::string> index_types(const std::string& path, Session& session) {
     const std::string key = support::quote(path);
-    const Json page = session.request(
-        request_text("scroll_points", collection,
-                     cat("\"with_payload\":[", key, "],\"limit\":", kSampledPoints,
-                         ",\"filter\":{\"must_not\":[{\"key\":", key, ",\"is_empty\":true}]}")));
+    const Json page = session.on_collection(
+        "scroll_points", cat("\"with_payload\":[", key, "],\"limit\":", kSampledPoints,
+                             ",\"filter\":{\"must_not\":[{\"key\":", key, ",\"is_empty\":true}]}"));
     std::set<std::string> types;
     const size_t keys = support::split(path, '.', /*quotes=*/true).size();
     for (const Json& point : page["points"].elements()) add_types(point["payload"], keys, types);

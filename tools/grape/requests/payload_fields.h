@@ -13,12 +13,11 @@ namespace grape::cli::requests {
 constexpr const char* kSampledPoints = "100";
 
 // Returns the names of the fields of the first points.
-std::vector<std::string> field_names(const std::string& collection, Session& session);
+std::vector<std::string> field_names(Session& session);
 // Returns the first key of a path such as a.b, a[] or "a b".c.
 std::string first_key(const std::string& path);
 // Reads the first points that have a value at `path`. Returns the types of index that fit these
 // values: bool, integer, float, keyword or geo; or "object" for objects, which have no index.
-std::set<std::string> index_types(const std::string& collection, const std::string& path,
-                                  Session& session);
+std::set<std::string> index_types(const std::string& path, Session& session);
 
 }  // namespace grape::cli::requests

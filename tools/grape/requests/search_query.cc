@@ -51,7 +51,7 @@ SearchQuery by_row(const syntax::Arguments& arguments) {
 // Returns the payload field to rank by words. It needs a text index.
 std::string field_to_rank(const syntax::Arguments& arguments, Session& session) {
     const std::string collection = arguments.text("COLLECTION"), field = arguments.text("field");
-    const support::Json info = session.request(request_text("get_collection", collection));
+    const support::Json info = session.on_collection("get_collection");
     std::vector<std::string> fields;
     for (const auto& [name, index] : info["payload_schema"].members()) {
         if (index["data_type"].text() == "text") fields.push_back(name);

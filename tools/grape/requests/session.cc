@@ -71,6 +71,11 @@ support::Json Session::request(std::string_view json, const std::vector<grape_bl
     return support::Json::result_of(reply_.view());
 }
 
+support::Json Session::on_collection(std::string_view operation, std::string_view members,
+                                     const std::vector<grape_blob>& blobs) {
+    return request(request_text(operation, collection_, members), blobs);
+}
+
 void Session::run(std::string_view json, const std::function<void()>& meanwhile) {
     using Outcome = std::optional<Error>;
     const auto promise = std::make_shared<std::promise<Outcome>>();

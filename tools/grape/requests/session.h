@@ -39,6 +39,9 @@ class Session {
 
     // Runs a request and returns the "result" of its reply, which is valid until the next request.
     support::Json request(std::string_view json, const std::vector<grape_blob>& blobs = {});
+    // Like request(), for an operation on the collection that the argument COLLECTION names.
+    support::Json on_collection(std::string_view operation, std::string_view members = {},
+                                const std::vector<grape_blob>& blobs = {});
     // Runs a long request on another thread, and calls `meanwhile` every 100 ms until it has
     // finished.
     void run(std::string_view json, const std::function<void()>& meanwhile);

@@ -6,24 +6,22 @@
 namespace grape::cli::transfer {
 namespace {
 
-using requests::request_text;
 using requests::Session;
 
 // Returns the first point whose id is at least `id`. Numbers come first, then UUIDs, then other
 // strings.
-std::optional<support::Json> point_from(Session& session, const std::string& collection,
-                                        uint64_t id) {
-    const support::Json page = session.request(request_text(
-        "scroll_points", collection,
-        support::cat("\"limit\":1,\"with_payload\":false,\"offset\":", std::to_string(id))));
+std::optional<support::Json> point_from(Session& session, uint64_t id) {
+    const support::Json page = session.on_collection(
+        "scroll_points",
+        support::cat("\"limit\":1,\"with_payload\":false,\"offset\":", std::to_string(id)));
     const std::vector<support::Json> points = page["points"].elements();
     return points.empty() ? std::nullopt : std::optional(points[0]);
 }
 
 // Returns the greatest numeric id, or nothing if there is none. Finds it with one request per bit.
-std::optional<uint64_t> greatest_number(Session& session, const std::string& collection) {
+std::optional<uint64_t> greatest_number(Session& session) {
     const auto has_number_from = [&](uint64_t id) {
-        const std::optional<support::Json> point = point_from(session, collection, id);
+        const std::optional<support::Json> point = point_from(session, id);
         return point && !(*point)["id"].is(base::JsonKind::string);
     };
     if (!has_number_from(0)) return std::nullopt;
@@ -36,7 +34,7 @@ std::optional<uint64_t> greatest_number(Session& session, const std::string& col
 
 support::Failure refusal(Session& session, const std::string& collection, uint64_t first,
                          uint64_t next) {
-    const support::Json counted = session.request(request_text("count_points", collection));
+    const support::Json counted = session.on_collection("count_points");
     std::string text =
         support::cat("collection '", collection, "' already has ",
                      support::points_text(counted["count"].number()),
@@ -56,8 +54,8 @@ void choose_ids(const syntax::Arguments& arguments, Session& session, PointSourc
     const std::string collection = arguments.text("COLLECTION");
     const uint64_t first = *source.next_id();
     const bool append = arguments.has("append");
-    if (!append && !point_from(session, collection, first)) return;
-    const std::optional<uint64_t> greatest = greatest_number(session, collection);
+    if (!append && !point_from(session, first)) return;
+    const std::optional<uint64_t> greatest = greatest_number(session);
     if (greatest && *greatest >= UINT64_MAX - source.total()) {
         throw support::Failure(support::Exit::invalid,
                                support::cat("no ids are left after the largest numeric id, ",
