@@ -1,10 +1,10 @@
 // The command `grape inspect`.
+#include <algorithm>
 #include <map>
 
 #include "tools/grape/commands/run.h"
 #include "tools/grape/inspect/inspect.h"
 #include "tools/grape/support/json.h"
-#include "tools/grape/support/text.h"
 
 namespace grape::cli::commands {
 namespace {
@@ -12,26 +12,23 @@ namespace {
 using inspect::DirectoryReport;
 using inspect::FileReport;
 
-std::string file_json(const FileReport& file) {
-    std::string json = "{\"path\":" + support::quote_any(file.path) +
-                       ",\"kind\":" + support::quote(file.kind) +
-                       ",\"size_bytes\":" + std::to_string(file.size_bytes);
+void write_file(const FileReport& file, base::JsonWriter& json) {
+    json.begin_object().key("path").value(file.path).key("kind").value(file.kind);
+    json.key("size_bytes").value(file.size_bytes);
     for (const inspect::Fact& fact : file.facts) {
-        json += support::cat(",", support::quote(fact.name), ":");
-        json += fact.is_number ? fact.value : support::quote_any(fact.value);
+        json.key(fact.name).raw(fact.is_number ? fact.value : support::quote_any(fact.value));
     }
-    if (!file.problem.empty())
-        json += support::cat(",\"problem\":", support::quote_any(file.problem));
-    return json + "}";
+    if (!file.problem.empty()) json.key("problem").value(file.problem);
+    json.end_object();
 }
 
 std::string report_json(const DirectoryReport& report, uint64_t size_bytes) {
-    std::string json = "{\"size_bytes\":" + std::to_string(size_bytes) + ",\"files\":[";
-    for (const FileReport& file : report.files) {
-        if (json.back() == '}') json += ",";
-        json += file_json(file);
-    }
-    return json + "]}";
+    std::string text;
+    base::JsonWriter json(text);
+    json.begin_object().key("size_bytes").value(size_bytes).key("files").begin_array();
+    for (const FileReport& file : report.files) write_file(file, json);
+    json.end_array().end_object();
+    return text;
 }
 
 std::string facts_text(const FileReport& file) {
@@ -39,9 +36,7 @@ std::string facts_text(const FileReport& file) {
     std::string text;
     for (const inspect::Fact& fact : file.facts) {
         std::string name = fact.name;
-        for (char& c : name) {
-            if (c == '_') c = ' ';
-        }
+        std::ranges::replace(name, '_', ' ');
         text += (text.empty() ? "" : ", ") + name + " " + fact.value;
     }
     return text;
