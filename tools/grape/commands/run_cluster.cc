@@ -1,5 +1,4 @@
 // The command `grape cluster status`.
-#include <cstdlib>
 
 #include "tools/grape/commands/run.h"
 #include "tools/grape/input/qdrant_server.h"
@@ -8,9 +7,7 @@
 namespace grape::cli::commands {
 
 support::Exit run_cluster(const syntax::Arguments& arguments, support::Output& out) {
-    const char* const key = std::getenv("QDRANT_API_KEY");
-    const std::string url = arguments.has("URL") ? arguments.text("URL") : "http://localhost:6333";
-    input::QdrantServer server(url, key != nullptr ? key : "");
+    input::QdrantServer server(arguments.text_or("URL", "http://localhost:6333"));
     const support::Json cluster = server.request("/cluster");
     if (out.json()) {
         out.line(cluster.raw());
@@ -33,7 +30,6 @@ support::Exit run_cluster(const syntax::Arguments& arguments, support::Output& o
                               "; without a leader: ", shards["without_leader"].text(),
                               "; with replicas that differ: ", shards["diverged"].text()));
     }
-    out.finish();
     return support::Exit::ok;
 }
 

@@ -1,7 +1,6 @@
 // The command `grape import --from-qdrant`. It reads pages of points from the server and passes
 // them unchanged to grape_rest(). The server's points must not change meanwhile.
 #include <algorithm>
-#include <cstdlib>
 
 #include "tools/grape/commands/optimize.h"
 #include "tools/grape/commands/run.h"
@@ -162,8 +161,7 @@ std::vector<std::string> wanted_collections(const syntax::Arguments& arguments,
 
 support::Exit run_import_qdrant(const syntax::Arguments& arguments, support::Output& out) {
     check_qdrant_arguments(arguments);
-    const char* const key = std::getenv("QDRANT_API_KEY");
-    input::QdrantServer server(arguments.text("from-qdrant"), key != nullptr ? key : "");
+    input::QdrantServer server(arguments.text("from-qdrant"));
     std::optional<support::Interrupts> interrupts(std::in_place);
     const std::vector<std::string> names = wanted_collections(arguments, server);
     const bool shown = !out.json() && !arguments.has("quiet");

@@ -3,6 +3,7 @@
 #include <unistd.h>
 
 #include <cctype>
+#include <cstdlib>
 #include <utility>
 
 #include "tools/grape/support/failure.h"
@@ -49,8 +50,8 @@ std::string collection_path(std::string_view name) {
     return path;
 }
 
-QdrantServer::QdrantServer(std::string url, std::string api_key)
-    : url_(std::move(url)), api_key_(std::move(api_key)) {
+QdrantServer::QdrantServer(std::string url) : url_(std::move(url)) {
+    if (const char* const key = std::getenv("QDRANT_API_KEY")) api_key_ = key;
     while (url_.ends_with('/')) url_.pop_back();
 }
 

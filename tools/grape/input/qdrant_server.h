@@ -14,8 +14,8 @@ std::string collection_path(std::string_view name);
 
 class QdrantServer {
   public:
-    // `api_key` may be empty.
-    QdrantServer(std::string url, std::string api_key);
+    // Takes the key, if there is one, from the variable QDRANT_API_KEY.
+    explicit QdrantServer(std::string url);
 
     // Sends a GET request, or a POST request if there is a body. Waits if the server limits the
     // rate of requests. Returns the `result`, which is valid until the next request.
@@ -26,7 +26,7 @@ class QdrantServer {
     std::string send(const std::string& path, const std::string& body);
 
     std::string url_;
-    const std::string api_key_;
+    std::string api_key_;
     std::string reply_;
 };
 
