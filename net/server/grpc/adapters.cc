@@ -44,8 +44,6 @@ base::Result<JsonValue> split_vectors(const std::vector<JsonValue>& numbers, uin
     return vectors;
 }
 
-}  // namespace
-
 Status timestamp_to_rest(JsonValue& value) {
     constexpr int64_t kYear1S = -62'135'596'800, kYear10000S = 253'402'300'800;
     const time_t seconds = take(value, "seconds").as_integer();
@@ -202,6 +200,38 @@ JsonValue facet_value_from_rest(const JsonValue& value) {
 
 JsonValue optimizer_status_from_rest(const JsonValue& value) {
     return value.is(JsonKind::object) ? value : object_with("ok", JsonValue::of(true));
+}
+
+constexpr std::pair<std::string_view, Adapters> kAdapters[] = {
+    {"google.protobuf.Timestamp", {timestamp_to_rest, timestamp_from_rest}},
+    {"Vector", {vector_to_rest}},
+    {"SearchPoints", {search_to_rest}},
+    {"SearchPointGroups", {search_to_rest}},
+    {"RecommendPoints", {recommendation_to_rest}},
+    {"RecommendPointGroups", {recommendation_to_rest}},
+    {"QueryBatchPoints", {searches_to_rest}},
+    {"SearchBatchPoints", {searches_to_rest}},
+    {"RecommendBatchPoints", {searches_to_rest}},
+    {"DiscoverBatchPoints", {searches_to_rest}},
+    {"VectorsConfigDiff", {vector_changes_to_rest}},
+    {"ShardKeySelector", {shard_keys_to_rest}},
+    {"Rrf", {rrf_to_rest}},
+    {"IdfParams", {idf_to_rest}},
+    {"TextQuery", {text_query_to_rest}},
+    {"CreateFieldIndexCollection", {index_request_to_rest}},
+    {"PayloadIndexParams", {index_params_to_rest, index_params_from_rest}},
+    {"KeywordPrefixParams", {prefix_to_rest}},
+    {"StemmingAlgorithm", {stemmer_to_rest, stemmer_from_rest}},
+    {"StopwordsSet", {nullptr, stopwords_from_rest}},
+    {"Disabled", {disabled_to_rest}},
+    {"FacetValue", {nullptr, facet_value_from_rest}},
+    {"OptimizerStatus", {nullptr, optimizer_status_from_rest}},
+};
+
+}  // namespace
+
+std::span<const std::pair<std::string_view, Adapters>> all_adapters() {
+    return kAdapters;
 }
 
 }  // namespace grape::net::server::grpc

@@ -1,31 +1,23 @@
-// The functions for the table of Adapters in rules.cc. Thread-safe: pure functions.
+// Converts the messages of gRPC whose JSON has another form in REST. Thread-safe: pure functions.
 #pragma once
+
+#include <span>
+#include <string_view>
+#include <utility>
 
 #include "core/base/json.h"
 
 namespace grape::net::server::grpc {
 
-base::Status timestamp_to_rest(base::JsonValue& value);
-base::Status vector_to_rest(base::JsonValue& value);
-base::Status search_to_rest(base::JsonValue& value);
-base::Status recommendation_to_rest(base::JsonValue& value);
-base::Status searches_to_rest(base::JsonValue& value);
-base::Status vector_changes_to_rest(base::JsonValue& value);
-base::Status shard_keys_to_rest(base::JsonValue& value);
-base::Status rrf_to_rest(base::JsonValue& value);
-base::Status idf_to_rest(base::JsonValue& value);
-base::Status text_query_to_rest(base::JsonValue& value);
-base::Status index_request_to_rest(base::JsonValue& value);
-base::Status index_params_to_rest(base::JsonValue& value);
-base::Status prefix_to_rest(base::JsonValue& value);
-base::Status stemmer_to_rest(base::JsonValue& value);
-base::Status disabled_to_rest(base::JsonValue& value);
+// For differences that names cannot express. Either may be null.
+struct Adapters {
+    // Changes the JSON that was read from a message to that of the REST API.
+    base::Status (*to_rest)(base::JsonValue& value) = nullptr;
+    // Returns the JSON from which a message can be written.
+    base::JsonValue (*from_rest)(const base::JsonValue& value) = nullptr;
+};
 
-base::JsonValue timestamp_from_rest(const base::JsonValue& value);
-base::JsonValue index_params_from_rest(const base::JsonValue& value);
-base::JsonValue stemmer_from_rest(const base::JsonValue& value);
-base::JsonValue stopwords_from_rest(const base::JsonValue& value);
-base::JsonValue facet_value_from_rest(const base::JsonValue& value);
-base::JsonValue optimizer_status_from_rest(const base::JsonValue& value);
+// By the name of the message, without "qdrant.".
+std::span<const std::pair<std::string_view, Adapters>> all_adapters();
 
 }  // namespace grape::net::server::grpc

@@ -1,9 +1,6 @@
 #include "net/server/grpc/rules.h"
 
 #include <algorithm>
-#include <utility>
-
-#include "net/server/grpc/adapters.h"
 
 namespace grape::net::server::grpc {
 
@@ -120,32 +117,6 @@ constexpr Renamed kRenamed[] = {
     {"", "shard_key_selector", "shard_key"},
 };
 
-constexpr std::pair<std::string_view, Adapters> kAdapters[] = {
-    {"google.protobuf.Timestamp", {timestamp_to_rest, timestamp_from_rest}},
-    {"Vector", {vector_to_rest}},
-    {"SearchPoints", {search_to_rest}},
-    {"SearchPointGroups", {search_to_rest}},
-    {"RecommendPoints", {recommendation_to_rest}},
-    {"RecommendPointGroups", {recommendation_to_rest}},
-    {"QueryBatchPoints", {searches_to_rest}},
-    {"SearchBatchPoints", {searches_to_rest}},
-    {"RecommendBatchPoints", {searches_to_rest}},
-    {"DiscoverBatchPoints", {searches_to_rest}},
-    {"VectorsConfigDiff", {vector_changes_to_rest}},
-    {"ShardKeySelector", {shard_keys_to_rest}},
-    {"Rrf", {rrf_to_rest}},
-    {"IdfParams", {idf_to_rest}},
-    {"TextQuery", {text_query_to_rest}},
-    {"CreateFieldIndexCollection", {index_request_to_rest}},
-    {"PayloadIndexParams", {index_params_to_rest, index_params_from_rest}},
-    {"KeywordPrefixParams", {prefix_to_rest}},
-    {"StemmingAlgorithm", {stemmer_to_rest, stemmer_from_rest}},
-    {"StopwordsSet", {nullptr, stopwords_from_rest}},
-    {"Disabled", {disabled_to_rest}},
-    {"FacetValue", {nullptr, facet_value_from_rest}},
-    {"OptimizerStatus", {nullptr, optimizer_status_from_rest}},
-};
-
 constexpr std::string_view kPackage = "qdrant.";
 
 std::string_view without_package(std::string_view message) {
@@ -166,7 +137,7 @@ std::string_view json_name(std::string_view message, std::string_view field) {
 }
 
 Adapters adapters_of(std::string_view message) {
-    for (const auto& [name, adapters] : kAdapters) {
+    for (const auto& [name, adapters] : all_adapters()) {
         if (name == without_package(message)) return adapters;
     }
     return {};
@@ -179,7 +150,7 @@ std::vector<std::string> names_in_rules() {
         if (rule.message.empty()) continue;
         names.push_back(base::cat(kPackage, rule.message, '.', rule.field));
     }
-    for (const auto& [name, adapters] : kAdapters) {
+    for (const auto& [name, adapters] : all_adapters()) {
         names.push_back(base::cat(name.starts_with("google.") ? "" : kPackage, name));
     }
     return names;

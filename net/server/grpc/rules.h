@@ -6,7 +6,7 @@
 #include <string_view>
 #include <vector>
 
-#include "core/base/json.h"
+#include "net/server/grpc/adapters.h"
 
 namespace grape::net::server::grpc {
 
@@ -14,14 +14,6 @@ namespace grape::net::server::grpc {
 inline constexpr std::string_view kWhole = ".";   // the value stands for its whole message
 inline constexpr std::string_view kMerged = "*";  // its members are those of the message
 inline constexpr std::string_view kDropped = "-";
-
-// For differences that names cannot express. Either may be null.
-struct Adapters {
-    // Changes the JSON that was read from a message to that of the REST API.
-    base::Status (*to_rest)(base::JsonValue& value) = nullptr;
-    // Returns the JSON from which a message can be written.
-    base::JsonValue (*from_rest)(const base::JsonValue& value) = nullptr;
-};
 
 // `message` is a full name, such as "qdrant.Filter". The result may point to `field`.
 std::string_view json_name(std::string_view message, std::string_view field);
