@@ -101,6 +101,17 @@ class GrpcCall : public call::Call {
             headers.emplace_back("retry-after", base::cat(error.retry_after_s));
         finish(status, {200, std::move(headers)});
     }
+
+    std::nullopt_t refuse(std::string_view reason) {
+        fail(rest::error_reply(400, base::cat("Validation error in body: ", reason)));
+        return std::nullopt;
+    }
+
+    // Returns nothing if it has called fail().
+    std::optional<Frame> only_frame(std::string_view body) {
+        const std::optional<Frame> frame = take_frame(body);
+        return frame && body.empty() ? frame : refuse("expected exactly one complete message");
+    }
 };
 
 // A method with one request and one response, which a route of the REST API answers.
@@ -130,11 +141,8 @@ class RouteCall : public GrpcCall {
 
     void run() override {
         std::string bytes = take_body();
-        std::string_view rest = bytes;
-        const std::optional<Frame> frame = take_frame(rest);
-        std::optional<JsonValue> body = frame && rest.empty()
-                                            ? read_body(*frame)
-                                            : refuse("expected exactly one complete message");
+        const std::optional<Frame> frame = only_frame(bytes);
+        std::optional<JsonValue> body = frame ? read_body(*frame) : std::nullopt;
         std::string().swap(bytes);
         if (!body) return;
         std::optional<rest::Outcome> outcome = run_body(*std::move(body));
@@ -164,11 +172,6 @@ class RouteCall : public GrpcCall {
             to_json(*method_.request, frame.message, services_.settings.tree_bytes_max());
         if (!body.ok()) return refuse(body.status().message());
         return std::move(body).value();
-    }
-
-    std::nullopt_t refuse(std::string_view reason) {
-        fail(rest::error_reply(400, base::cat("Validation error in body: ", reason)));
-        return std::nullopt;
     }
 
     void respond(rest::Outcome outcome) {
@@ -257,26 +260,21 @@ class ChangesCall final : public GrpcCall {
   private:
     void run() override {
         const std::string bytes = exchange_->take_body();
-        std::string_view rest = bytes;
-        const std::optional<Frame> frame = take_frame(rest);
-        if (!frame || !rest.empty()) return refuse("expected exactly one complete message");
+        const std::optional<Frame> frame = only_frame(bytes);
+        if (!frame) return;
         const std::optional<std::string> message =
             decompress(frame->is_compressed ? encoding_ : "", std::string(frame->message));
         if (!message) return;
         request::GetChanges request;
-        for (rest = *message; !rest.empty();) {
+        for (std::string_view rest = *message; !rest.empty();) {
             const std::optional<WireField> field = take_field(rest);
-            if (!field) return refuse("the message is damaged");
+            if (!field) return static_cast<void>(refuse("the message is damaged"));
             if (field->number == 1) request.collection = field->bytes;
             if (field->number == 2 && field->bits != 0) request.from_version = field->bits;
             if (field->number == 3 && !field->bytes.empty()) request.position = field->bytes;
         }
         if (!authorize(permission_, request.collection)) return;
         stream_changes(std::move(request), {kOk, response_headers(), encode, end_stream});
-    }
-
-    void refuse(std::string_view reason) {
-        fail(rest::error_reply(400, base::cat("Validation error in body: ", reason)));
     }
 
     static std::string encode(reply::Reply reply) {
