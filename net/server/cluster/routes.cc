@@ -4,6 +4,7 @@
 #include <charconv>
 
 #include "core/rest/errors.h"
+#include "core/rest/metrics.h"
 #include "net/server/report/log.h"
 
 namespace grape::net::server::cluster {
@@ -343,8 +344,7 @@ std::string cluster_metrics(const View& view) {
     };
     std::string out;
     for (const auto& [name, help, value] : gauges)
-        out += base::cat("# HELP ", name, ' ', help, "\n# TYPE ", name, " gauge\n", name, ' ',
-                         value, '\n');
+        out += base::cat(rest::metric_head(name, "gauge", help), name, ' ', value, '\n');
     return out;
 }
 
