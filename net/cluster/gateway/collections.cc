@@ -97,8 +97,8 @@ struct AliasChange {
 Body create_collection(const Context& context, const request::CreateCollection& request,
                        const Defaults& defaults) {
     // The shards cannot report an error of their first command.
-    GRAPE_ASSIGN(const Scratch scratch, Scratch::open());
-    GRAPE_TRY(scratch.run<reply::WriteReply>(request).status());
+    GRAPE_ASSIGN(const Scratch scratch, open_scratch());
+    GRAPE_TRY(host::run_internal(*scratch, request).status());
     const std::optional<JsonValue>& settings = request.config.qdrant_settings;
     AddCollection add = {request.collection, *host::encode_request({request, {}}),
                          setting(settings, "shard_number", defaults.shards),
@@ -197,8 +197,8 @@ Body run(const Context& context, const request::GetAliases& request) {
 
 // The counts are from the reports, so that monitoring works while shards are unavailable.
 Body run(const Context& context, const request::DatabaseInfo& request) {
-    GRAPE_ASSIGN(const Scratch scratch, Scratch::open());
-    GRAPE_ASSIGN(auto info, scratch.run<reply::DatabaseInfoReply>(request));
+    GRAPE_ASSIGN(const Scratch scratch, open_scratch());
+    GRAPE_ASSIGN(auto info, host::run_internal(*scratch, request));
     const std::shared_ptr<const View> view = context.host.view();
     info.collections = view->catalogue->collections.size();
     for (const auto& [group, shard] : view->catalogue->shards) {

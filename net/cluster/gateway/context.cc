@@ -32,12 +32,10 @@ Status Context::change_catalogue(const Command& command) const {
     return host.change_catalogue(command, timeout_ms(false)).status;
 }
 
-Result<Scratch> Scratch::open() {
+Result<Scratch> open_scratch() {
     engine::OpenOptions options;
     options.background = false;
-    Scratch out;
-    GRAPE_ASSIGN(out.database_, engine::Database::open(options));
-    return out;
+    return engine::Database::open(options);
 }
 
 Status cross_shard_error(std::string_view what) {

@@ -32,21 +32,8 @@ struct Context {
 };
 
 // A database in memory, for work that does not belong to one shard.
-class Scratch {
-  public:
-    static base::Result<Scratch> open();
-
-    template <typename Reply>
-    base::Result<Reply> run(request::RequestBody body) const {
-        GRAPE_ASSIGN(
-            reply::Reply reply,
-            database_->execute({.body = std::move(body), .write = {}, .is_internal = true}));
-        return std::get<Reply>(std::move(reply.body));
-    }
-
-  private:
-    std::unique_ptr<engine::Database> database_;
-};
+using Scratch = std::unique_ptr<engine::Database>;
+base::Result<Scratch> open_scratch();
 
 // Returns the error for what only works within one shard.
 base::Status cross_shard_error(std::string_view what);

@@ -58,10 +58,10 @@ class Temporary {
     std::unique_ptr<engine::Database> database;
 };
 
-template <typename Reply>
-Result<Reply> get_from(const Place& place, request::RequestBody body) {
+template <typename Read>
+Result<reply::ReplyTo<Read>> get_from(const Place& place, Read body) {
     GRAPE_ASSIGN(reply::Reply reply, place(std::move(body)));
-    return std::get<Reply>(std::move(reply.body));
+    return std::get<reply::ReplyTo<Read>>(std::move(reply.body));
 }
 
 Result<request::CreateCollection> creation_like(const reply::CollectionInfo& info,
@@ -105,7 +105,7 @@ Status create_indexes(const reply::CollectionInfo& info, const std::string& name
 
 // Copies one page, and advances `scroll`. Returns false after the last one.
 Result<bool> copy_page(const Place& source, request::ScrollPoints& scroll, const Place& target) {
-    GRAPE_ASSIGN(auto page, get_from<reply::ScrollReply>(source, scroll));
+    GRAPE_ASSIGN(auto page, get_from(source, scroll));
     request::UpsertPoints upsert;
     upsert.collection = scroll.collection;
     uint64_t bytes = 0;
@@ -153,12 +153,10 @@ Status copy_shards(host::Host& host, const std::string& name, const Collection& 
         GRAPE_TRY(host.copy_shard(group, shard.path));
         GRAPE_TRY(shard.open());
         if (group == collection.shards.front()) {
-            GRAPE_ASSIGN(auto info, get_from<reply::CollectionInfo>(shard.place(),
-                                                                    request::GetCollection{name}));
+            GRAPE_ASSIGN(auto info, get_from(shard.place(), request::GetCollection{name}));
             // Without this, a restore would use the defaults of the cluster.
             GRAPE_ASSIGN(const auto whole,
-                         get_from<reply::CollectionInfo>(place_of(host, {}, group),
-                                                         request::GetCollection{name}));
+                         get_from(place_of(host, {}, group), request::GetCollection{name}));
             info.config.qdrant_settings = whole.config.qdrant_settings;
             GRAPE_ASSIGN(const auto create, creation_like(info, name));
             GRAPE_TRY(target(create).status());
@@ -193,8 +191,7 @@ Status copy_out(host::Host& host, const std::optional<std::string>& collection,
 Status copy_in(host::Host& host, const Defaults& defaults, const std::string& collection,
                const UseDatabase& fill) {
     GRAPE_ASSIGN(const auto taken,
-                 get_from<reply::ExistsReply>(place_of(host, defaults),
-                                              request::CollectionExists{collection}));
+                 get_from(place_of(host, defaults), request::CollectionExists{collection}));
     if (taken.exists) {
         return Status::make_exists("collection_name: a restore cannot replace '", collection,
                                    "' in a cluster; delete it first, or use another name");
@@ -203,8 +200,7 @@ Status copy_in(host::Host& host, const Defaults& defaults, const std::string& co
     Temporary copy(host);
     GRAPE_TRY(copy.open());
     GRAPE_TRY(fill(*copy.database));
-    GRAPE_ASSIGN(const auto info,
-                 get_from<reply::CollectionInfo>(copy.place(), request::GetCollection{collection}));
+    GRAPE_ASSIGN(const auto info, get_from(copy.place(), request::GetCollection{collection}));
     GRAPE_ASSIGN(const auto create, creation_like(info, collection));
     GRAPE_ASSIGN(const Place cluster, create_in_cluster(host, defaults, create));
     Status copied = create_indexes(info, collection, cluster);

@@ -133,9 +133,9 @@ Result<Scratch> gather(const Sharded& shards, QueryPoints request) {
                                  {{request.using_vector, input}},
                                  std::string(payload::empty_payload())});
     }
-    GRAPE_ASSIGN(Scratch scratch, Scratch::open());
-    GRAPE_TRY(scratch.run<reply::WriteReply>(std::move(create)).status());
-    GRAPE_TRY(scratch.run<reply::WriteReply>(std::move(upsert)).status());
+    GRAPE_ASSIGN(Scratch scratch, open_scratch());
+    GRAPE_TRY(host::run_internal(*scratch, std::move(create)).status());
+    GRAPE_TRY(host::run_internal(*scratch, std::move(upsert)).status());
     return scratch;
 }
 
@@ -157,9 +157,9 @@ Result<Found> diversify(const Sharded& shards, const QueryPoints& request,
                          {},
                          {},
                          {}};
-    GRAPE_ASSIGN(auto chosen, scratch.run<reply::QueryReply>(std::move(among)));
+    GRAPE_ASSIGN(auto chosen, host::run_internal(*scratch, std::move(among)));
     GRAPE_ASSIGN(const auto info,
-                 scratch.run<reply::CollectionInfo>(request::GetCollection{shards.name()}));
+                 host::run_internal(*scratch, request::GetCollection{shards.name()}));
     const auto params =
         std::ranges::find(info.config.vectors, request.using_vector, &request::VectorParams::name);
     Found out = {std::move(chosen.points), params != info.config.vectors.end() &&
@@ -233,7 +233,7 @@ Result<reply::MatrixReply> search_matrix(const Sharded& shards, request::SearchM
                                                         {},
                                                         {},
                                                         {}}));
-    return scratch.run<reply::MatrixReply>(std::move(request));
+    return host::run_internal(*scratch, std::move(request));
 }
 
 Status fill_in(const Sharded& shards, const QueryPoints& request,

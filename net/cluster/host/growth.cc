@@ -5,6 +5,7 @@
 
 #include "core/base/limits.h"
 #include "core/engine/write/payload_copies.h"
+#include "net/cluster/host/shard_data.h"
 
 namespace grape::net::cluster::host {
 
@@ -45,15 +46,11 @@ void add_changes(const Operation& operation, std::vector<Change>& out) {
     }
 }
 
-Result<reply::Reply> read_shard(engine::Database& database, request::RequestBody body) {
-    return database.execute({.body = std::move(body), .write = {}, .is_internal = true});
-}
-
 Result<uint64_t> count_points(engine::Database& database, const Change& change,
                               const request::FilterPtr& filter) {
-    GRAPE_ASSIGN(const reply::Reply reply,
-                 read_shard(database, request::CountPoints{*change.collection, filter}));
-    return std::get<reply::CountReply>(reply.body).count;
+    GRAPE_ASSIGN(const auto found,
+                 run_internal(database, request::CountPoints{*change.collection, filter}));
+    return found.count;
 }
 
 // Reads the payloads of these points, until the sum exceeds `bytes_max`.
@@ -66,9 +63,8 @@ Result<uint64_t> sum_points(engine::Database& database, const Change& change,
     for (; !ids.empty() && bytes <= bytes_max; ids = ids.subspan(get.ids.size())) {
         const auto part = ids.first(std::min(kAtOnce, ids.size()));
         get.ids.assign(part.begin(), part.end());
-        GRAPE_ASSIGN(const reply::Reply reply, read_shard(database, get));
-        for (const reply::ReplyPoint& each : std::get<reply::PointsReply>(reply.body).points)
-            bytes += bytes_for(*each.payload);
+        GRAPE_ASSIGN(const auto found, run_internal(database, get));
+        for (const reply::ReplyPoint& each : found.points) bytes += bytes_for(*each.payload);
     }
     return bytes;
 }
@@ -90,8 +86,7 @@ Result<uint64_t> sum_selected(engine::Database& database, const Change& change, 
     scroll.filter = change.selection->filter;
     uint64_t bytes = 0;
     do {
-        GRAPE_ASSIGN(const reply::Reply reply, read_shard(database, scroll));
-        const auto& page = std::get<reply::ScrollReply>(reply.body);
+        GRAPE_ASSIGN(const auto page, run_internal(database, scroll));
         ids.clear();
         for (const reply::ReplyPoint& each : page.points) ids.push_back(each.id);
         GRAPE_ASSIGN(const uint64_t part, sum_of(ids, bytes_max - bytes));

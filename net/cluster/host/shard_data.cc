@@ -34,13 +34,6 @@ bool is_refusal(Code code) {
            code == Code::unsupported || code == Code::limit || code == Code::conflict;
 }
 
-template <typename Reply>
-Result<Reply> ask(engine::Database& database, request::RequestBody body) {
-    GRAPE_ASSIGN(reply::Reply reply,
-                 database.execute({.body = std::move(body), .write = {}, .is_internal = true}));
-    return std::get<Reply>(std::move(reply.body));
-}
-
 bool changes_settings(const request::RequestBody& body) {
     return std::holds_alternative<request::CreateCollection>(body) ||
            std::holds_alternative<request::UpdateCollection>(body) ||
@@ -100,11 +93,9 @@ Status ShardData::open() {
 Status ShardData::publish(std::shared_ptr<engine::Database> database) {
     auto next = std::make_shared<Open>();
     next->database = database;
-    GRAPE_ASSIGN(const auto list,
-                 ask<reply::CollectionNames>(*database, request::GetCollections{}));
+    GRAPE_ASSIGN(const auto list, run_internal(*database, request::GetCollections{}));
     for (const std::string& name : list.names) {
-        GRAPE_ASSIGN(const auto info,
-                     ask<reply::CollectionInfo>(*database, request::GetCollection{name}));
+        GRAPE_ASSIGN(const auto info, run_internal(*database, request::GetCollection{name}));
         next->collection = name;
         next->ttl_field = info.config.ttl_field;
         for (const request::VectorParams& each : info.config.vectors) {
@@ -179,7 +170,7 @@ Result<uint64_t> ShardData::check_copy(const base::Path& directory) {
     engine::OpenOptions options = replica_options(directory);
     options.create_if_missing = options.background = false;
     GRAPE_ASSIGN(const std::unique_ptr<engine::Database> copy, engine::Database::open(options));
-    GRAPE_ASSIGN(const auto found, ask<reply::VerifyReply>(*copy, request::VerifyDatabase{}));
+    GRAPE_ASSIGN(const auto found, run_internal(*copy, request::VerifyDatabase{}));
     if (!found.problems.empty()) return Status::make_corrupt(found.problems.front());
     GRAPE_ASSIGN(const uint64_t index, copy->last_commit());
     GRAPE_TRY(copy->close());
@@ -200,8 +191,7 @@ Status ShardData::replace(const base::Path& copy, const base::Path& trash) {
 std::optional<Measurement> ShardData::measure() {
     const std::shared_ptr<const Open> open = current();
     if (open == nullptr) return std::nullopt;
-    const auto info =
-        ask<reply::CollectionInfo>(*open->database, request::GetCollection{open->collection});
+    const auto info = run_internal(*open->database, request::GetCollection{open->collection});
     if (!info.ok()) return std::nullopt;
     return Measurement{applied_, info->history_hash, info->points_count,
                        info->vector_bytes + info->payload_bytes};
@@ -218,7 +208,7 @@ raft::Data ShardData::find_expired() {
     filter->must.emplace_back(query::FieldCondition{
         *key, query::DatetimeRange{std::nullopt, std::nullopt, now_us, std::nullopt}});
     const auto found =
-        ask<reply::CountReply>(*open->database, request::CountPoints{open->collection, filter});
+        run_internal(*open->database, request::CountPoints{open->collection, filter});
     if (!found.ok() || found->count == 0) return nullptr;
     return encode_request({request::DeletePoints{open->collection, {{}, filter}}, {}});
 }
@@ -258,8 +248,7 @@ Status ShardData::back_up(const base::Path& path) const {
     if (open == nullptr) return Status::make_closed("the replica has no data");
     // The payloads are written again; the other files are hard links. The check is repeated because
     // several copies may be made at the same time.
-    const auto info =
-        ask<reply::CollectionInfo>(*open->database, request::GetCollection{open->collection});
+    const auto info = run_internal(*open->database, request::GetCollection{open->collection});
     Status room = check_room(directory_, info.ok() ? info->payload_bytes : 0);
     const auto has_room = [&](uint64_t, uint64_t) {
         room = check_room(directory_, 0);
@@ -272,9 +261,9 @@ Status ShardData::back_up(const base::Path& path) const {
 Status ShardData::erase_deleted() const {
     const std::shared_ptr<const Open> open = current();
     is_erasing_ = true;
-    const Status erased =
-        open == nullptr ? Status::make_closed("")
-                        : ask<reply::WriteReply>(*open->database, request::EraseDeleted{}).status();
+    const Status erased = open == nullptr
+                              ? Status::make_closed("")
+                              : run_internal(*open->database, request::EraseDeleted{}).status();
     is_erasing_ = false;
     return erased.code() == Code::closed ? Status::make_busy("a replica is closed; try again")
                                          : erased;

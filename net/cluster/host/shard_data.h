@@ -16,6 +16,14 @@ namespace grape::net::cluster::host {
 // of the node needs that: the node stops if it cannot write its log.
 base::Status check_room(const base::Path& directory, uint64_t bytes);
 
+// Runs a request that is not that of a client, so strict mode does not limit it.
+template <typename Body>
+base::Result<reply::ReplyTo<Body>> run_internal(engine::Database& database, Body body) {
+    GRAPE_ASSIGN(reply::Reply reply,
+                 database.execute({.body = std::move(body), .write = {}, .is_internal = true}));
+    return std::get<reply::ReplyTo<Body>>(std::move(reply.body));
+}
+
 class ShardData {
   public:
     ShardData(base::Path directory, base::Logger logger)
