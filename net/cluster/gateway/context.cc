@@ -5,18 +5,9 @@ namespace grape::net::cluster::gateway {
 using base::Result;
 using base::Status;
 
-namespace {
-
-constexpr uint64_t kUnavailableMs = 15'000;
-
-}  // namespace
-
 Result<std::shared_ptr<const Catalogue>> Context::catalogue(bool is_current) const {
-    if (is_current && consistency.read != Level::eventual) {
-        const Call read = {0, kMetadataGroup,   Level::linearizable, nullptr, kUnavailableMs,
-                           0, host.view()->self};
-        GRAPE_TRY(host.run({read})[0].status);
-    }
+    if (is_current && consistency.read != Level::eventual)
+        return host.latest_catalogue(kUnavailableMs);
     return host.view()->catalogue;
 }
 

@@ -8,6 +8,9 @@
 
 namespace grape::net::cluster::gateway {
 
+// How long a request waits for a group, unless it has its own timeout.
+inline constexpr uint64_t kUnavailableMs = 15'000;
+
 // What a client has asked for (docs/cluster.md#consistency).
 struct Consistency {
     Level write = Level::quorum, read = Level::linearizable;

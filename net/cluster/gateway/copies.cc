@@ -71,18 +71,12 @@ Result<request::CreateCollection> creation_like(const reply::CollectionInfo& inf
     return create;
 }
 
-Result<std::shared_ptr<const Catalogue>> current_catalogue(host::Host& host) {
-    Consistency consistency;
-    const request::Request none;
-    return Context{host, consistency, none}.catalogue(true);
-}
-
 // Creates a collection in the cluster. The result reaches only that collection, also if a client
 // gives its name to another one.
 Result<Place> create_in_cluster(host::Host& host, const Defaults& defaults,
                                 const request::CreateCollection& create) {
     GRAPE_TRY(place_of(host, defaults)(create).status());
-    const auto catalogue = current_catalogue(host);
+    const auto catalogue = host.latest_catalogue(kUnavailableMs);
     if (!catalogue.ok())
         return catalogue.status().with_context(
             base::cat("'", create.collection, "' is incomplete; delete it"));
@@ -171,7 +165,7 @@ Status copy_shards(host::Host& host, const std::string& name, const Collection& 
 
 Status copy_out(host::Host& host, const std::optional<std::string>& collection,
                 const UseDatabase& use) {
-    GRAPE_ASSIGN(const auto catalogue, current_catalogue(host));
+    GRAPE_ASSIGN(const auto catalogue, host.latest_catalogue(kUnavailableMs));
     if (collection) GRAPE_TRY(catalogue->resolve(*collection).status());
     Temporary copy(host);
     GRAPE_TRY(copy.open());

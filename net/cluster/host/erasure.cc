@@ -108,14 +108,7 @@ Result<AskToErase> Host::catch_up_everywhere() {
 }
 
 Status Host::erase_deleted() {
-    const auto latest_catalogue = [this]() -> Result<std::shared_ptr<const Catalogue>> {
-        GRAPE_TRY(check_running());
-        const Call read = {0, kMetadataGroup, Level::linearizable, nullptr, kWaitMs,
-                           0, view()->self};
-        GRAPE_TRY(run({read})[0].status);
-        return view()->catalogue;
-    };
-    GRAPE_ASSIGN(const std::shared_ptr<const Catalogue> before, latest_catalogue());
+    GRAPE_ASSIGN(const std::shared_ptr<const Catalogue> before, latest_catalogue(kWaitMs));
     GRAPE_ASSIGN(const AskToErase wanted, catch_up_everywhere());
     std::map<NodeId, uint64_t> marks;
     for (const auto& [id, node] : before->nodes) {
@@ -125,7 +118,7 @@ Status Host::erase_deleted() {
         GRAPE_ASSIGN(const uint64_t mark, ask_node(network_, id, node, AskIfErased{}));
         if (mark != marks[id]) return moved_meanwhile();
     }
-    GRAPE_ASSIGN(const std::shared_ptr<const Catalogue> after, latest_catalogue());
+    GRAPE_ASSIGN(const std::shared_ptr<const Catalogue> after, latest_catalogue(kWaitMs));
     return has_new_replica(*before, *after) ? moved_meanwhile() : Status();
 }
 

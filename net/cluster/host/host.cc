@@ -253,6 +253,13 @@ Outcome Host::change_catalogue(const Command& command, uint64_t timeout_ms) {
     return outcome;
 }
 
+Result<std::shared_ptr<const Catalogue>> Host::latest_catalogue(uint64_t timeout_ms) {
+    const Call read = {0, kMetadataGroup, Level::linearizable, nullptr, timeout_ms,
+                       0, view()->self};
+    GRAPE_TRY(run({read})[0].status);
+    return view()->catalogue;
+}
+
 // Prefers this node. The read makes a replica wait until it has applied all acknowledged writes.
 Status Host::copy_shard(GroupId group, const base::Path& directory) {
     const std::shared_ptr<const View> current = view();

@@ -30,6 +30,8 @@ class Host {
     // Runs a command of the metadata group. The outcome has the status of the command. If it
     // succeeds, all nodes that can be reached have the new catalogue.
     Outcome change_catalogue(const Command& command, uint64_t timeout_ms);
+    // Waits until this node has all earlier changes of the catalogue.
+    base::Result<std::shared_ptr<const Catalogue>> latest_catalogue(uint64_t timeout_ms);
     // Returns null before the node is a member.
     std::shared_ptr<const View> view() const;
     // Fetches a copy of a shard, with all acknowledged writes, into a new directory.
