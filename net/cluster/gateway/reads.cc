@@ -43,10 +43,8 @@ Result<reply::PointsReply> read(const Sharded& shards, request::GetPoints reques
     return out;
 }
 
-Result<reply::ScrollReply> read(const Sharded& shards, request::ScrollPoints request) {
-    request.collection = shards.name();
+Result<reply::ScrollReply> read(const Sharded& shards, const request::ScrollPoints& request) {
     GRAPE_ASSIGN(Sharded::Replies replies, shards.read<reply::ScrollReply>(shards.to_all(request)));
-    if (replies.size() == 1) return std::move(body_of<reply::ScrollReply>(replies[0]));
     reply::ScrollReply out;
     const auto note_next = [&out](const payload::PointId& id) {
         if (!out.next_page_offset || id < *out.next_page_offset) out.next_page_offset = id;
@@ -66,8 +64,7 @@ Result<reply::ScrollReply> read(const Sharded& shards, request::ScrollPoints req
     return out;
 }
 
-Result<reply::CountReply> read(const Sharded& shards, request::CountPoints request) {
-    request.collection = shards.name();
+Result<reply::CountReply> read(const Sharded& shards, const request::CountPoints& request) {
     GRAPE_ASSIGN(Sharded::Replies replies, shards.read<reply::CountReply>(shards.to_all(request)));
     reply::CountReply out = body_of<reply::CountReply>(replies[0]);
     for (size_t i = 1; i < replies.size(); ++i)
@@ -77,11 +74,8 @@ Result<reply::CountReply> read(const Sharded& shards, request::CountPoints reque
 
 // A value that is frequent overall may be rare in one shard, so each sends all its values.
 Result<reply::FacetReply> read(const Sharded& shards, request::FacetPoints request) {
-    request.collection = shards.name();
-    const uint64_t limit = request.limit;
-    if (shards.count() > 1) request.limit = base::limits::result_count_max;
+    const uint64_t limit = std::exchange(request.limit, base::limits::result_count_max);
     GRAPE_ASSIGN(Sharded::Replies replies, shards.read<reply::FacetReply>(shards.to_all(request)));
-    if (replies.size() == 1) return std::move(body_of<reply::FacetReply>(replies[0]));
     query::ScalarCounts counts;
     for (host::ShardReply& each : replies) {
         for (const reply::FacetHit& hit : body_of<reply::FacetReply>(each).hits)

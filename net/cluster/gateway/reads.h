@@ -6,10 +6,11 @@
 
 namespace grape::net::cluster::gateway {
 
-// These replace the name of the collection in the request.
+// Replaces the name of the collection in the request.
 base::Result<reply::PointsReply> read(const Sharded& shards, request::GetPoints request);
-base::Result<reply::ScrollReply> read(const Sharded& shards, request::ScrollPoints request);
-base::Result<reply::CountReply> read(const Sharded& shards, request::CountPoints request);
+// These are for several shards. The request must use their name().
+base::Result<reply::ScrollReply> read(const Sharded& shards, const request::ScrollPoints& request);
+base::Result<reply::CountReply> read(const Sharded& shards, const request::CountPoints& request);
 base::Result<reply::FacetReply> read(const Sharded& shards, request::FacetPoints request);
 
 // Returns whether `a` comes first: by the values of `order` if it is not null, then by id.
