@@ -91,21 +91,15 @@ Result<reply::WriteReply> Sharded::write(const Parts& parts,
     // Otherwise, a wrong vector would fail in one shard only, or after the reply.
     if (parts.size() > 1 || collection().is_strict || level == Level::async)
         GRAPE_TRY(send({{parts.begin()->first, whole}}, Level::linearizable, true).status());
-    GRAPE_ASSIGN(Replies replies, send(parts, level));
-    std::optional<reply::WriteReply> sum;
-    for (host::ShardReply& each : replies) {
-        const auto* part = std::get_if<reply::WriteReply>(&*each.body);
-        if (part == nullptr)
-            return Status::make_internal("a shard has sent the wrong kind of reply");
-        if (!sum) {
-            sum = *part;
-            continue;
-        }
-        sum->version = std::max(sum->version, part->version);
-        if (sum->points) *sum->points += part->points.value_or(0);
+    GRAPE_ASSIGN(Replies replies, send_for<reply::WriteReply>(parts, level));
+    reply::WriteReply sum = body_of<reply::WriteReply>(replies[0]);
+    for (size_t i = 1; i < replies.size(); ++i) {
+        const reply::WriteReply& part = body_of<reply::WriteReply>(replies[i]);
+        sum.version = std::max(sum.version, part.version);
+        if (sum.points) *sum.points += part.points.value_or(0);
     }
-    sum->durability = request::Durability::full;  // in the log
-    return *sum;
+    sum.durability = request::Durability::full;  // in the log
+    return sum;
 }
 
 }  // namespace grape::net::cluster::gateway

@@ -28,12 +28,7 @@ class Sharded {
     // have a body of the type `Reply`.
     template <typename Reply>
     base::Result<Replies> read(const Parts& parts) const {
-        GRAPE_ASSIGN(Replies replies, send(parts, context_.consistency.read));
-        for (const host::ShardReply& each : replies) {
-            if (!std::holds_alternative<Reply>(*each.body))
-                return base::Status::make_internal("a shard has sent the wrong kind of reply");
-        }
-        return replies;
+        return send_for<Reply>(parts, context_.consistency.read);
     }
     // Applies strict mode to the read of a client, which must use name(). With several shards,
     // the parts have other limits and filters than the client has sent, so they are not checked.
@@ -49,6 +44,15 @@ class Sharded {
         : context_(context), catalogue_(std::move(catalogue)), name_(std::move(name)) {}
     bool checks_whole_reads() const { return collection().is_strict && count() > 1; }
     base::Result<Replies> send(const Parts& parts, Level level, bool is_check = false) const;
+    template <typename Reply>
+    base::Result<Replies> send_for(const Parts& parts, Level level) const {
+        GRAPE_ASSIGN(Replies replies, send(parts, level));
+        for (const host::ShardReply& each : replies) {
+            if (!std::holds_alternative<Reply>(*each.body))
+                return base::Status::make_internal("a shard has sent the wrong kind of reply");
+        }
+        return replies;
+    }
 
     const Context& context_;
     std::shared_ptr<const Catalogue> catalogue_;
