@@ -14,6 +14,11 @@ using base::Status;
 
 namespace {
 
+request::Example example_of(reply::ReplyVector vector) {
+    return std::visit([](auto input) { return request::Example(std::move(input)); },
+                      engine::read::input_of(std::move(vector)));
+}
+
 // `search` is a QueryPoints or a Prefetch. Its own prefetches are left as they are.
 Status replace_ids(const Sharded& source, const std::string& vector, bool is_own, auto& search) {
     std::vector<request::Example*> places;
@@ -66,11 +71,6 @@ Status resolve_examples(const Context& context, const Sharded& shards,
                         request::QueryPoints& search) {
     search.collection = shards.name();
     return resolve_search(context, shards, search);
-}
-
-request::Example example_of(reply::ReplyVector vector) {
-    return std::visit([](auto input) { return request::Example(std::move(input)); },
-                      engine::read::input_of(std::move(vector)));
 }
 
 request::FilterPtr both(const request::FilterPtr& first, const request::FilterPtr& second) {

@@ -10,7 +10,6 @@ namespace grape::net::cluster::gateway {
 base::Status resolve_examples(const Context& context, const Sharded& shards,
                               request::QueryPoints& search);
 
-request::Example example_of(reply::ReplyVector vector);
 // Either filter may be null.
 request::FilterPtr both(const request::FilterPtr& first, const request::FilterPtr& second);
 // Returns a filter for the points with these ids, or for all others.

@@ -4,6 +4,7 @@
 #include <random>
 
 #include "core/engine/read/pages.h"
+#include "core/engine/read/stored_vector.h"
 #include "core/query/fusion.h"
 #include "net/cluster/gateway/examples.h"
 #include "net/cluster/gateway/reads.h"
@@ -124,11 +125,8 @@ Result<Scratch> gather(const Sharded& shards, QueryPoints request) {
     request::UpsertPoints upsert = {shards.name(), {}};
     for (ScoredPoint& each : found.points) {
         if (!each.point.vectors || each.point.vectors->empty()) continue;
-        request::Example example = example_of(std::move(each.point.vectors->front()));
-        auto* dense = std::get_if<request::VectorData>(&example);
-        const request::VectorInput input = dense != nullptr
-                                               ? request::VectorInput(*dense)
-                                               : std::get<request::SparseData>(example);
+        const request::VectorInput input =
+            engine::read::input_of(std::move(each.point.vectors->front()));
         upsert.points.push_back({each.point.id,
                                  {{request.using_vector, input}},
                                  std::string(payload::empty_payload())});
