@@ -144,17 +144,12 @@ Result<Found> diversify(const Sharded& shards, const QueryPoints& request,
     candidates.limit = nearest.mmr->candidates_limit.value_or(request.limit);
     candidates.offset = 0;
     GRAPE_ASSIGN(const Scratch scratch, gather(shards, std::move(candidates)));
-    QueryPoints among = {request.collection,
-                         request.query,
-                         request.using_vector,
-                         request.limit,
-                         request.offset,
-                         {},
-                         {},
-                         nullptr,
-                         {},
-                         {},
-                         {}};
+    QueryPoints among;
+    among.collection = request.collection;
+    among.query = request.query;
+    among.using_vector = request.using_vector;
+    among.limit = request.limit;
+    among.offset = request.offset;
     GRAPE_ASSIGN(auto chosen, host::run_internal(*scratch, std::move(among)));
     GRAPE_ASSIGN(const auto info,
                  host::run_internal(*scratch, request::GetCollection{shards.name()}));
@@ -219,18 +214,13 @@ Result<reply::MatrixReply> search_matrix(const Sharded& shards, request::SearchM
     auto has_vector = std::make_shared<query::Filter>();
     has_vector->must.emplace_back(query::HasVector{request.using_vector});
     request.collection = shards.name();
-    const request::FilterPtr filter = both(std::exchange(request.filter, nullptr), has_vector);
-    GRAPE_ASSIGN(const Scratch scratch, gather(shards, {request.collection,
-                                                        request::RandomSample(),
-                                                        request.using_vector,
-                                                        request.sample,
-                                                        0,
-                                                        {},
-                                                        {},
-                                                        filter,
-                                                        {},
-                                                        {},
-                                                        {}}));
+    QueryPoints sample;
+    sample.collection = request.collection;
+    sample.query = request::RandomSample();
+    sample.using_vector = request.using_vector;
+    sample.limit = request.sample;
+    sample.filter = both(std::exchange(request.filter, nullptr), has_vector);
+    GRAPE_ASSIGN(const Scratch scratch, gather(shards, std::move(sample)));
     return host::run_internal(*scratch, std::move(request));
 }
 
