@@ -10,19 +10,20 @@ schema/common.fbs explains the attributes that it uses.
 """
 
 import collections
-import os
 import re
 import subprocess
 import sys
 import tempfile
+from pathlib import Path
 
 import compiled_schema as schema_file
 import operations
 import replies
 import request_tables
 from compiled_schema import LIST, SCALARS, STRING, TABLE, UNION, Schema
+from operations import NOTE
 
-ROOT = os.path.dirname(os.path.dirname(os.path.dirname(os.path.abspath(__file__))))
+ROOT = Path(__file__).resolve().parents[2]
 HEADER = "core/request/messages.h"
 FIELDS = "core/request/decode/message_fields"
 PAGE = "docs/requests.md"
@@ -242,9 +243,6 @@ def union_function(schema, name, kinds):
             f"    static constexpr Alternative list[] = {{\n{rows}\n    }};\n    return list;\n}}")
 
 
-NOTE = "// Generated from schema/request.fbs by tools/generate/messages.py. Do not edit.\n"
-
-
 def declarations(types):
     return "\n".join([f"template <>\nconst MessageType& type_of<{each.name}>();"
                       for each in types.messages] +
@@ -333,8 +331,7 @@ def compiled(flatc, name="request"):
     with tempfile.TemporaryDirectory() as folder:
         subprocess.run([flatc, "-b", "--schema", "--bfbs-comments", "-I", "schema", "-o", folder,
                         f"schema/{name}.fbs"], check=True, cwd=ROOT)
-        with open(os.path.join(folder, f"{name}.bfbs"), "rb") as file:
-            return Schema(file.read())
+        return Schema(Path(folder, f"{name}.bfbs").read_bytes())
 
 
 def formatted(text):
@@ -344,21 +341,19 @@ def formatted(text):
 
 def read(path):
     """Returns the text of a file, or "" if it has not been generated yet."""
-    full = os.path.join(ROOT, path)
-    if not os.path.exists(full):
-        return ""
-    with open(full, encoding="utf-8") as file:
-        return file.read()
+    return (ROOT / path).read_text(encoding="utf-8") if (ROOT / path).exists() else ""
 
 
-def page(schema, types):
-    messages = [schema.by_name[kind] for kind in types.unions["RequestBody"]]
-    operations = {operation_name(message): message for message in messages}
-    return request_tables.updated_page(read(PAGE), schema, operations, read("core/base/limits.h"))
+def update(texts, program):
+    """Writes the files that differ from their texts. With --check, fails if there are any."""
+    stale = [path for path, text in texts.items() if read(path) != text]
+    if stale and "--check" in sys.argv:
+        sys.exit(f"{', '.join(stale)}: not up to date; run tools/generate/{program} flatc")
+    for path in stale:
+        (ROOT / path).write_text(texts[path], encoding="utf-8")
 
 
 def main():
-    check = "--check" in sys.argv
     schema = compiled(sys.argv[-1])
     types = Types(schema)
     code = {HEADER: header(types), f"{FIELDS}.h": fields_header(types), **sources(schema, types)}
@@ -366,14 +361,8 @@ def main():
     code |= operations.files(requests)
     code |= replies.files(compiled(sys.argv[-1], "reply"), read("schema/reply.fbs"), list(requests.values()))
     texts = {path: formatted(text) for path, text in code.items()}
-    texts[PAGE] = page(schema, types)
-    stale = [path for path, text in texts.items() if read(path) != text]
-    if not check:
-        for path in stale:
-            with open(os.path.join(ROOT, path), "w", encoding="utf-8") as file:
-                file.write(texts[path])
-    if check and stale:
-        sys.exit(f"{', '.join(stale)}: not up to date; run tools/generate/messages.py flatc")
+    texts[PAGE] = request_tables.updated_page(read(PAGE), schema, requests, read("core/base/limits.h"))
+    update(texts, "messages.py")
 
 
 if __name__ == "__main__":

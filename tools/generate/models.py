@@ -9,12 +9,11 @@ form (docs/requests.md), with the structs that they contain. With --check, nothi
 program fails if a file is not up to date.
 """
 
-import glob
 import importlib
-import os
 import re
 import sys
 from dataclasses import dataclass, field
+from pathlib import Path
 
 import messages
 import request_tables
@@ -88,20 +87,14 @@ def read(flatc):
 
 
 def languages():
-    folder = os.path.dirname(os.path.abspath(__file__))
-    for path in sorted(glob.glob(os.path.join(folder, "models_*.py"))):
-        yield importlib.import_module(os.path.basename(path).removesuffix(".py"))
+    for path in sorted(Path(__file__).parent.glob("models_*.py")):
+        yield importlib.import_module(path.stem)
 
 
 def main():
     requests = read(sys.argv[-1])
     texts = {path: text for each in languages() for path, text in each.files(requests).items()}
-    stale = [path for path, text in texts.items() if messages.read(path) != text]
-    if "--check" in sys.argv:
-        sys.exit(f"{', '.join(stale)}: not up to date; run tools/generate/models.py flatc" if stale else 0)
-    for path in stale:
-        with open(os.path.join(messages.ROOT, path), "w", encoding="utf-8") as file:
-            file.write(texts[path])
+    messages.update(texts, "models.py")
 
 
 if __name__ == "__main__":
