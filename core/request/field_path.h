@@ -33,7 +33,7 @@ class FieldPath {
         return out;
     }
     // Returns the error "is required".
-    base::Status missing() const;
+    [[gnu::cold]] base::Status missing() const;
 
   private:
     const FieldPath* parent_ = nullptr;
