@@ -8,18 +8,6 @@ using base::JsonWriter;
 
 namespace {
 
-std::string_view placement_name(storage::Placement placement) {
-    switch (placement) {
-        case storage::Placement::cached:
-            return "cached";
-        case storage::Placement::pinned:
-            return "pinned";
-        case storage::Placement::cold:
-            return "cold";
-    }
-    return "";
-}
-
 // 16 hexadecimal digits: many JSON parsers cannot read numbers above 2^53 exactly.
 std::string hex(uint64_t number) {
     std::string out(16, '0');
@@ -32,7 +20,7 @@ void write_params(const request::VectorParams& params, JsonWriter& out) {
     out.key("size").value(uint64_t{params.size});
     out.key("distance").value(vector::distance_name(params.distance));
     out.key("datatype").value(vector::datatype_name(params.datatype));
-    out.key("memory").value(placement_name(params.memory));
+    out.key("memory").value(request::placement_name(params.memory));
     if (params.multi) {
         out.key("multivector_config")
             .begin_object()

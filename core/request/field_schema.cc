@@ -27,7 +27,8 @@ constexpr KindName kKinds[] = {{FieldKind::keyword, "keyword"},   {FieldKind::in
                                {FieldKind::datetime, "datetime"}, {FieldKind::uuid, "uuid"},
                                {FieldKind::geo, "geo"},           {FieldKind::text, "text"}};
 
-constexpr Placement kPlacements[] = {Placement::cached, Placement::pinned, Placement::cold};
+constexpr std::string_view kPlacements[] = {"cached", "pinned", "cold"};
+static_assert(static_cast<size_t>(Placement::cold) == 2);
 constexpr std::string_view kTokenizers[] = {"prefix", "whitespace", "word", "multilingual"};
 static_assert(static_cast<size_t>(TextOptions::Kind::multilingual) == 3);
 
@@ -176,6 +177,17 @@ std::string_view field_kind_name(FieldKind kind) {
     return "";
 }
 
+Result<Placement> read_placement(const JsonValue& value, const FieldPath& at) {
+    const auto& [cached, pinned, cold] = kPlacements;
+    GRAPE_ASSIGN(const size_t index, read_word(value, at, {cached, pinned, cold}));
+    return static_cast<Placement>(index);
+}
+
+std::string_view placement_name(Placement placement) {
+    const auto index = static_cast<size_t>(placement);
+    return index < std::size(kPlacements) ? kPlacements[index] : "";
+}
+
 Result<FieldSchema> read_field_schema(const JsonValue& value, std::string_view field) {
     const FieldPath root;
     const FieldPath at(root, field);
@@ -202,11 +214,7 @@ Result<FieldSchema> read_field_schema(const JsonValue& value, std::string_view f
         }
         GRAPE_ASSIGN(out.*flag.member, read_bool(*given, FieldPath(at, flag.name)));
     }
-    if (const JsonValue* memory = find_member(value, "memory")) {
-        GRAPE_ASSIGN(const size_t index,
-                     read_word(*memory, FieldPath(at, "memory"), {"cached", "pinned", "cold"}));
-        out.memory = kPlacements[index];
-    }
+    GRAPE_TRY(read_optional(value, "memory", at, out.memory, read_placement));
     if (out.kind == FieldKind::text) GRAPE_TRY(read_text_options(value, at, out.text));
     GRAPE_TRY(check_field_schema(out, field));
     return out;
@@ -222,11 +230,8 @@ JsonValue field_schema_json(const FieldSchema& schema) {
         const std::optional<bool>& given = schema.*flag.member;
         if (given) add(flag.name, JsonValue::of(*given));
     }
-    constexpr std::string_view names[] = {"cached", "pinned", "cold"};
-    for (size_t i = 0; schema.memory && i < std::size(kPlacements); ++i) {
-        if (kPlacements[i] == *schema.memory) {
-            add("memory", JsonValue::of_string(std::string(names[i])));
-        }
+    if (schema.memory) {
+        add("memory", JsonValue::of_string(std::string(placement_name(*schema.memory))));
     }
     if (schema.kind == FieldKind::text) add_text_json(schema.text, out);
     return out;

@@ -5,6 +5,7 @@
 
 #include "core/base/json.h"
 #include "core/base/result.h"
+#include "core/request/field_path.h"
 #include "core/request/request.h"
 
 namespace grape::request {
@@ -14,6 +15,9 @@ base::Result<FieldSchema> read_field_schema(const base::JsonValue& value, std::s
 // Returns an object with the options that were set. For text indexes, it includes the defaults.
 base::JsonValue field_schema_json(const FieldSchema& schema);
 std::string_view field_kind_name(index::field::FieldKind kind);
+// The setting `memory`, which vectors have, too.
+base::Result<storage::Placement> read_placement(const base::JsonValue& value, const FieldPath& at);
+std::string_view placement_name(storage::Placement placement);
 // Checks that the kind of index has all options that are set, and that the options of a text index
 // are valid.
 base::Status check_field_schema(const FieldSchema& schema, std::string_view field);

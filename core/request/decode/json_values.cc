@@ -8,6 +8,7 @@
 #include "core/request/decode/json_vector.h"
 #include "core/request/decode/message_fields.h"
 #include "core/request/decode/point_columns.h"
+#include "core/request/field_schema.h"
 #include "core/request/filter_rules.h"
 #include "core/request/validate.h"
 
@@ -124,9 +125,7 @@ Status read(const Json& value, const Place& place, Placement& out) {
         out = value.as_bool() ? Placement::cold : Placement::cached;
         return {};
     }
-    GRAPE_ASSIGN(const size_t index, read_word(value, place.at, {"cached", "pinned", "cold"}));
-    constexpr Placement all[] = {Placement::cached, Placement::pinned, Placement::cold};
-    out = all[index];
+    GRAPE_ASSIGN(out, read_placement(value, place.at));
     return {};
 }
 
