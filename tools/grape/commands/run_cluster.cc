@@ -1,5 +1,4 @@
 // The command `grape cluster status`.
-
 #include "tools/grape/commands/run.h"
 #include "tools/grape/input/qdrant_server.h"
 #include "tools/grape/support/text.h"

@@ -1,5 +1,4 @@
 // The command `grape explain`.
-
 #include "tools/grape/commands/run.h"
 #include "tools/grape/requests/filter_option.h"
 #include "tools/grape/requests/search_query.h"

@@ -78,9 +78,9 @@ void refuse_misspelt_fields(const syntax::Arguments& arguments, Session& session
         if (std::find(known.begin(), known.end(), key) != known.end()) continue;
         const std::string advice = support::did_you_mean(key, known);
         if (advice.empty() || !index_types(field, session).empty()) continue;
-        if (session.on_collection("count_points", "\"filter\":" + filter.json)["count"].number() ==
-            0)
-            return;
+        const support::Json counted =
+            session.on_collection("count_points", "\"filter\":" + filter.json);
+        if (counted["count"].number() == 0) return;
         throw support::Failure(support::Exit::invalid,
                                support::cat("--where: no point has a value for '", key, "'", advice,
                                             " To skip this check, use --filter"));
