@@ -35,11 +35,6 @@ std::optional<write::OperationRef> single_operation(const request::RequestBody& 
 // The point writes of a request, whether it is a batch or not.
 std::vector<write::OperationRef> point_operations(const request::RequestBody& body);
 
-// Memory that a commit needs, in bytes: `vectors` for its vectors, `all` for everything it writes.
-struct CommitBytes {
-    uint64_t vectors = 0, all = 0;
-};
-
 class DatabaseImpl {
   public:
     static base::Result<std::unique_ptr<DatabaseImpl>> open(const OpenOptions& options);
@@ -92,7 +87,7 @@ class DatabaseImpl {
     // The collections of the operations, and estimates of the bytes that they write.
     struct CheckedPoints {
         std::vector<std::shared_ptr<const snapshot::Collection>> collections;
-        uint64_t key_bytes = 0, payload_bytes = 0, vector_bytes = 0;
+        write::WrittenBytes bytes;
     };
     base::Result<CheckedPoints> check_points(const std::vector<write::OperationRef>& operations,
                                              bool batch) const;
@@ -120,7 +115,7 @@ class DatabaseImpl {
     // `points`: the memory for changed points; absent for catalogue changes.
     base::Result<reply::WriteReply> commit(commit::Change& change,
                                            const request::WriteOptions& options,
-                                           std::optional<CommitBytes> points = {});
+                                           std::optional<write::WrittenBytes> points = {});
     // For a write that cannot be applied. If an earlier write had the same idempotency key, returns
     // the reply to that write, otherwise `refused`.
     base::Result<reply::WriteReply> repeat_or_refuse(const base::Status& refused,

@@ -68,13 +68,14 @@ Status DatabaseImpl::check_memory(uint64_t bytes) const {
 
 Result<reply::WriteReply> DatabaseImpl::commit(commit::Change& change,
                                                const request::WriteOptions& options,
-                                               std::optional<CommitBytes> points) {
+                                               std::optional<write::WrittenBytes> points) {
     if (services_.is_read_only()) return commit_queue_->health();
     const request::Durability durability = options.durability.value_or(options_.durability);
     change.sync = durability == request::Durability::full;
     change.idempotency_key = options.idempotency_key;
-    const CommitBytes bytes = points.value_or(CommitBytes());
-    Status room = check_memory(bytes.all);
+    const write::WrittenBytes bytes = points.value_or(write::WrittenBytes());
+    if (points) change.alone = bytes.keys > 2 * services_.sizes.batch_bytes;
+    Status room = check_memory(bytes.vectors + bytes.keys + bytes.payloads);
     // Catalogue changes must not wait here: the background thread creates payload indexes itself,
     // and would wait for its own flush.
     if (room.ok() && points) room = background_->admit(bytes.vectors);
@@ -117,9 +118,7 @@ Result<DatabaseImpl::CheckedPoints> DatabaseImpl::check_points(
         GRAPE_TRY(write::check_operation(*collection->collection, operations[i],
                                          operation_path(batch, i)));
         out.collections.push_back(collection->collection);
-        out.key_bytes += write::estimate_key_bytes(operations[i]);
-        if (counts_all()) out.payload_bytes += write::payload_bytes(operations[i]);
-        out.vector_bytes += write::vector_bytes(*collection->collection, operations[i]);
+        out.bytes.add(*collection->collection, operations[i], counts_all());
     }
     return out;
 }
@@ -136,7 +135,6 @@ Result<reply::ReplyBody> DatabaseImpl::write_points(
     }
     commit::Change change;
     uint64_t points = 0;
-    change.alone = checked->key_bytes > 2 * services_.sizes.batch_bytes;
     change.apply = [&](commit::StagedCommit& staged) -> Status {
         for (size_t i = 0; i < operations.size(); ++i) {
             GRAPE_TRY(write::apply_operation(staged, operations[i], operation_path(batch, i),
@@ -145,11 +143,9 @@ Result<reply::ReplyBody> DatabaseImpl::write_points(
         points = staged.changed_points();
         return {};
     };
-    const uint64_t all_bytes = checked->vector_bytes + checked->key_bytes + checked->payload_bytes;
-    GRAPE_ASSIGN(reply::WriteReply reply,
-                 commit(change, options, CommitBytes{checked->vector_bytes, all_bytes}));
+    GRAPE_ASSIGN(reply::WriteReply reply, commit(change, options, checked->bytes));
     if (!reply.repeated) reply.points = points;
-    for (size_t i = 0; checked->vector_bytes != 0 && i < operations.size(); ++i) {
+    for (size_t i = 0; checked->bytes.vectors != 0 && i < operations.size(); ++i) {
         const auto& each = checked->collections[i];
         if (i == 0 || each != checked->collections[i - 1]) encode_written(services_, *each);
     }

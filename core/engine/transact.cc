@@ -86,17 +86,13 @@ Result<reply::ReplyBody> DatabaseImpl::commit_transaction(const request::Request
     transaction.finish_reading();
     const Result<uint64_t> checked = transaction.check();
     if (!checked.ok()) return refuse(checked.status());
-    const uint64_t keys = transaction.written_key_bytes();
-    const uint64_t vectors = transaction.written_vector_bytes();
-    const uint64_t payloads = counts_all() ? transaction.written_payload_bytes() : 0;
     commit::Change change;
-    change.alone = keys > 2 * services_.sizes.batch_bytes;
     change.apply = [&](commit::StagedCommit& staged) -> Status {
         GRAPE_TRY(transaction.check_rest(staged, *checked));
         return transaction.replay(staged);
     };
     GRAPE_ASSIGN(const reply::WriteReply reply,
-                 commit(change, request.write, CommitBytes{vectors, vectors + keys + payloads}));
+                 commit(change, request.write, transaction.written_bytes(counts_all())));
     return reply::ReplyBody(reply);
 }
 

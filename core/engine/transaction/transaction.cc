@@ -322,25 +322,10 @@ Status Transaction::replay(commit::StagedCommit& staged) const {
     return {};
 }
 
-uint64_t Transaction::written_vector_bytes() const {
-    uint64_t bytes = 0;
+write::WrittenBytes Transaction::written_bytes(bool counts_payloads) const {
+    write::WrittenBytes bytes;
     for (const Buffered& each : operations_) {
-        bytes += write::vector_bytes(*each.collection, write::operation_ref(each.operation));
-    }
-    return bytes;
-}
-
-uint64_t Transaction::written_payload_bytes() const {
-    uint64_t bytes = 0;
-    for (const Buffered& each : operations_)
-        bytes += write::payload_bytes(write::operation_ref(each.operation));
-    return bytes;
-}
-
-uint64_t Transaction::written_key_bytes() const {
-    uint64_t bytes = 0;
-    for (const Buffered& each : operations_) {
-        bytes += write::estimate_key_bytes(write::operation_ref(each.operation));
+        bytes.add(*each.collection, write::operation_ref(each.operation), counts_payloads);
     }
     return bytes;
 }

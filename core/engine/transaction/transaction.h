@@ -66,10 +66,7 @@ class Transaction {
     base::Result<uint64_t> check() const;
     base::Status check_rest(commit::StagedCommit& staged, uint64_t checked) const;
     base::Status replay(commit::StagedCommit& staged) const;
-    // Estimated size of the writes in bytes: vectors, and keys with their values.
-    uint64_t written_vector_bytes() const;
-    uint64_t written_key_bytes() const;
-    uint64_t written_payload_bytes() const;  // of operations that only change payloads
+    write::WrittenBytes written_bytes(bool counts_payloads) const;
     // Frees the private staged commit, which only reads and further writes need. Called before the
     // transaction is committed.
     void finish_reading();

@@ -381,43 +381,33 @@ Status check_points(const snapshot::Collection& collection,
     return {};
 }
 
-}  // namespace
-
-uint64_t estimate_key_bytes(const OperationRef& operation) {
-    constexpr uint64_t kPointBytes = 96;  // keys of id and point, and overhead
-    const std::vector<request::PointInput>* points = points_of(operation);
-    // The size of other writes depends on the stored payloads; StagedCommit limits them.
-    if (points == nullptr) return 0;
-    uint64_t bytes = points->size() * kPointBytes;
-    for (const request::PointInput& point : *points) bytes += point.payload.size();
-    return bytes;
-}
-
-uint64_t payload_bytes(const OperationRef& operation) {
-    const auto of = [](const base::JsonValue& payload, const request::PointSelection& selection) {
-        return payload::encode_payload_value(payload).size() *
-               std::max<uint64_t>(1, selection.ids.size());
-    };
-    if (const auto* set = std::get_if<const request::SetPayload*>(&operation)) {
-        return of((*set)->payload, (*set)->selection);
-    }
-    if (const auto* overwrite = std::get_if<const request::OverwritePayload*>(&operation)) {
-        return of((*overwrite)->payload, (*overwrite)->selection);
+template <typename Operation>
+uint64_t new_payload_bytes(const Operation& operation) {
+    if constexpr (requires { operation.payload; }) {
+        return payload::encode_payload_value(operation.payload).size() *
+               std::max<uint64_t>(1, operation.selection.ids.size());
     }
     return 0;
 }
 
-uint64_t vector_bytes(const snapshot::Collection& collection, const OperationRef& operation) {
-    uint64_t bytes = 0;
+}  // namespace
+
+void WrittenBytes::add(const snapshot::Collection& collection, const OperationRef& operation,
+                       bool counts_payloads) {
+    constexpr uint64_t kPointBytes = 96;  // keys of id and point, and overhead
+    if (counts_payloads)
+        payloads +=
+            std::visit([](const auto* each) { return new_payload_bytes(*each); }, operation);
     const std::vector<request::PointInput>* points = points_of(operation);
-    if (points == nullptr) return 0;
+    // The size of other writes depends on the stored payloads; StagedCommit limits them.
+    if (points == nullptr) return;
     for (const request::PointInput& point : *points) {
+        keys += kPointBytes + point.payload.size();
         for (const request::NamedVector& each : point.vectors) {
-            bytes +=
+            vectors +=
                 snapshot::stored_bytes(collection, *collection.find_vector(each.name), each.data);
         }
     }
-    return bytes;
 }
 
 Status check_operation(const snapshot::Collection& collection, const OperationRef& operation,

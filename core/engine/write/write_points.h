@@ -27,14 +27,20 @@ base::Status check_operation(const snapshot::Collection& collection, const Opera
 base::Status apply_operation(commit::StagedCommit& staged, const OperationRef& operation,
                              const std::string& path, const snapshot::Collection* checked);
 
-// Estimates how many bytes of keys and payloads an operation writes, to detect large commits.
-// Returns 0 for operations other than upserts and vector updates.
-uint64_t estimate_key_bytes(const OperationRef& operation);
-// Returns the size of the new payload multiplied by the number of selected ids, or by one for a
-// filter. This encodes the payload, so it is not cheap.
-uint64_t payload_bytes(const OperationRef& operation);
-// Returns how many bytes of vectors an operation stores.
-uint64_t vector_bytes(const snapshot::Collection& collection, const OperationRef& operation);
+// How many bytes operations write.
+struct WrittenBytes {
+    // An estimate for the keys and payloads of upserts and vector updates, to detect large commits.
+    uint64_t keys = 0;
+    // For operations that only change payloads: the size of the new payload multiplied by the
+    // number of selected ids, or by one for a filter.
+    uint64_t payloads = 0;
+    uint64_t vectors = 0;
+
+    // Counting `payloads` encodes the payload, so it is not cheap.
+    void add(const snapshot::Collection& collection, const OperationRef& operation,
+             bool counts_payloads);
+};
+
 // Returns the name of the operation's collection.
 const std::string& collection_of(const OperationRef& operation);
 
