@@ -83,7 +83,7 @@ class DatabaseImpl {
     base::Result<reply::ReplyBody> transact(const request::Request& request, index::StopToken stop);
     base::Result<reply::ReplyBody> read_in(transaction::Transaction& transaction,
                                            const request::RequestBody& body, index::StopToken stop);
-    base::Result<reply::ReplyBody> commit_transaction(const request::Request& request);
+    base::Result<reply::WriteReply> commit_transaction(const request::Request& request);
     // The collections of the operations, and estimates of the bytes that they write.
     struct CheckedPoints {
         std::vector<std::shared_ptr<const snapshot::Collection>> collections;
@@ -91,14 +91,14 @@ class DatabaseImpl {
     };
     base::Result<CheckedPoints> check_points(const std::vector<write::OperationRef>& operations,
                                              bool batch) const;
-    base::Result<reply::ReplyBody> write_points(const std::vector<write::OperationRef>& operations,
-                                                bool batch, const request::WriteOptions& options);
-    base::Result<reply::ReplyBody> write_catalogue(const request::RequestBody& body,
-                                                   const request::WriteOptions& options);
-    base::Result<reply::ReplyBody> write_field_index(const request::RequestBody& body,
-                                                     const request::WriteOptions& options);
-    base::Result<reply::ReplyBody> write_vector_name(const request::RequestBody& body,
-                                                     const request::WriteOptions& options);
+    base::Result<reply::WriteReply> write_points(const std::vector<write::OperationRef>& operations,
+                                                 bool batch, const request::WriteOptions& options);
+    base::Result<reply::WriteReply> write_catalogue(const request::RequestBody& body,
+                                                    const request::WriteOptions& options);
+    base::Result<reply::WriteReply> write_field_index(const request::RequestBody& body,
+                                                      const request::WriteOptions& options);
+    base::Result<reply::WriteReply> write_vector_name(const request::RequestBody& body,
+                                                      const request::WriteOptions& options);
     base::Result<reply::WriteReply> confirm_collection(const request::CreateCollection& wanted);
     base::Status load_shard(const std::string& collection) const;
     void note_changed_settings(const std::string& collection);

@@ -158,19 +158,19 @@ Result<reply::ReplyBody> DatabaseImpl::dispatch(const request::Request& request,
             return read_current(request.body, stop);
         } else if constexpr (kKind == Kind::points) {
             static_assert(kIsBatch || std::is_constructible_v<write::OperationRef, const Body*>);
-            return write_points(point_operations(request.body), kIsBatch, request.write);
+            return wrap(write_points(point_operations(request.body), kIsBatch, request.write));
         } else if constexpr (kKind == Kind::maintenance) {
             GRAPE_TRY(maintain(body));
             return reply::ReplyBody(reply::WriteReply{
                 .commit = services_.snapshots.current()->commit(), .boolean_result = true});
         } else if constexpr (kIsOneOf<Body, request::CreateFieldIndex, request::DeleteFieldIndex>) {
-            return write_field_index(request.body, request.write);
+            return wrap(write_field_index(request.body, request.write));
         } else if constexpr (kIsOneOf<Body, request::CreateVectorName, request::DeleteVectorName>) {
-            return write_vector_name(request.body, request.write);
+            return wrap(write_vector_name(request.body, request.write));
         } else if constexpr (kKind == Kind::settings) {
             static_assert(kIsOneOf<Body, request::CreateCollection, request::UpdateCollection,
                                    request::DeleteCollection, request::UpdateAliases>);
-            return write_catalogue(request.body, request.write);
+            return wrap(write_catalogue(request.body, request.write));
         } else {
             static_assert(kIsOneOf<Body, request::BeginTransaction, request::CommitTransaction,
                                    request::RollbackTransaction, request::SetSavepoint,

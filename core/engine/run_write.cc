@@ -123,16 +123,13 @@ Result<DatabaseImpl::CheckedPoints> DatabaseImpl::check_points(
     return out;
 }
 
-Result<reply::ReplyBody> DatabaseImpl::write_points(
+Result<reply::WriteReply> DatabaseImpl::write_points(
     const std::vector<write::OperationRef>& operations, bool batch,
     const request::WriteOptions& options) {
     // The snapshot is released before the commit: the commit may wait for garbage collection, which
     // cannot delete anything that a snapshot still uses.
     const Result<CheckedPoints> checked = check_points(operations, batch);
-    if (!checked.ok()) {
-        GRAPE_ASSIGN(const reply::WriteReply earlier, repeat_or_refuse(checked.status(), options));
-        return reply::ReplyBody(earlier);
-    }
+    if (!checked.ok()) return repeat_or_refuse(checked.status(), options);
     commit::Change change;
     uint64_t points = 0;
     change.apply = [&](commit::StagedCommit& staged) -> Status {
@@ -149,11 +146,11 @@ Result<reply::ReplyBody> DatabaseImpl::write_points(
         const auto& each = checked->collections[i];
         if (i == 0 || each != checked->collections[i - 1]) encode_written(services_, *each);
     }
-    return reply::ReplyBody(reply);
+    return reply;
 }
 
-Result<reply::ReplyBody> DatabaseImpl::write_catalogue(const request::RequestBody& body,
-                                                       const request::WriteOptions& options) {
+Result<reply::WriteReply> DatabaseImpl::write_catalogue(const request::RequestBody& body,
+                                                        const request::WriteOptions& options) {
     bool existed = true;
     std::vector<uint64_t> old_files;
     const auto* const updated = std::get_if<request::UpdateCollection>(&body);
@@ -187,7 +184,7 @@ Result<reply::ReplyBody> DatabaseImpl::write_catalogue(const request::RequestBod
     });
     reply.existed = existed;
     reply.boolean_result = true;
-    return reply::ReplyBody(reply);
+    return reply;
 }
 
 // Programs often begin with `if_not_exists`, which a read-only database can answer if the
@@ -211,8 +208,8 @@ void DatabaseImpl::note_changed_settings(const std::string& collection) {
     if (found.ok()) graphs_->schedule((*found)->collection->number());
 }
 
-Result<reply::ReplyBody> DatabaseImpl::write_field_index(const request::RequestBody& body,
-                                                         const request::WriteOptions& options) {
+Result<reply::WriteReply> DatabaseImpl::write_field_index(const request::RequestBody& body,
+                                                          const request::WriteOptions& options) {
     bool existed = true;
     std::vector<uint64_t> old_files;
     const auto* const created = std::get_if<request::CreateFieldIndex>(&body);
@@ -234,7 +231,7 @@ Result<reply::ReplyBody> DatabaseImpl::write_field_index(const request::RequestB
         finish_committed(services_.logger, [&] { return cover_index(created->collection); });
     }
     reply.existed = existed;
-    return reply::ReplyBody(reply);
+    return reply;
 }
 
 // Loads the shard of a collection before a commit needs it, because other writers wait during the
@@ -245,8 +242,8 @@ Status DatabaseImpl::load_shard(const std::string& collection) const {
     return found.ok() ? (*found)->shard->get().status() : Status();
 }
 
-Result<reply::ReplyBody> DatabaseImpl::write_vector_name(const request::RequestBody& body,
-                                                         const request::WriteOptions& options) {
+Result<reply::WriteReply> DatabaseImpl::write_vector_name(const request::RequestBody& body,
+                                                          const request::WriteOptions& options) {
     const auto* const created = std::get_if<request::CreateVectorName>(&body);
     GRAPE_TRY(load_shard(created != nullptr
                              ? created->collection
@@ -264,7 +261,7 @@ Result<reply::ReplyBody> DatabaseImpl::write_vector_name(const request::RequestB
         return Status();
     });
     reply.existed = deleted || created != nullptr;
-    return reply::ReplyBody(reply);
+    return reply;
 }
 
 // Adds the points that existed before a payload index was created. The commit queue indexes them if

@@ -21,7 +21,8 @@ Result<reply::ReplyBody> DatabaseImpl::transact(const request::Request& request,
         return reply::ReplyBody(reply_of(*begun));
     }
     if (std::holds_alternative<request::CommitTransaction>(request.body)) {
-        return commit_transaction(request);
+        GRAPE_ASSIGN(const reply::WriteReply committed, commit_transaction(request));
+        return reply::ReplyBody(committed);
     }
     if (std::holds_alternative<request::RollbackTransaction>(request.body)) {
         GRAPE_ASSIGN(const std::shared_ptr<transaction::Transaction> ended,
@@ -63,37 +64,31 @@ Result<reply::ReplyBody> DatabaseImpl::read_in(transaction::Transaction& transac
 
 // If the idempotency key was used before, returns the commit that used it, even if the transaction
 // no longer exists. So a client that lost the reply to a commit can learn its result.
-Result<reply::ReplyBody> DatabaseImpl::commit_transaction(const request::Request& request) {
-    const auto refuse = [&](const Status& refused) -> Result<reply::ReplyBody> {
-        GRAPE_ASSIGN(const reply::WriteReply earlier, repeat_or_refuse(refused, request.write));
-        return reply::ReplyBody(earlier);
-    };
+Result<reply::WriteReply> DatabaseImpl::commit_transaction(const request::Request& request) {
     const auto taken =
         transactions_->finish(request.transaction, "was already committed or rejected");
     if (taken.status().code() == base::Code::busy) return taken.status();
-    if (!taken.ok()) return refuse(taken.status());
+    if (!taken.ok()) return repeat_or_refuse(taken.status(), request.write);
     transaction::Transaction& transaction = **taken;
     if (transaction.operations() == 0) {
         // A transaction without writes cannot conflict, and needs no commit. The reply contains the
         // commit of its snapshot.
         const Status nothing = Status::make_not_found("the transaction has no writes");
-        const Result<reply::ReplyBody> earlier = refuse(nothing);
+        const Result<reply::WriteReply> earlier = repeat_or_refuse(nothing, request.write);
         if (earlier.status().code() != base::Code::not_found) return earlier;
         reply::WriteReply reply;
         reply.commit = transaction.snapshot().commit();
-        return reply::ReplyBody(reply);
+        return reply;
     }
     transaction.finish_reading();
     const Result<uint64_t> checked = transaction.check();
-    if (!checked.ok()) return refuse(checked.status());
+    if (!checked.ok()) return repeat_or_refuse(checked.status(), request.write);
     commit::Change change;
     change.apply = [&](commit::StagedCommit& staged) -> Status {
         GRAPE_TRY(transaction.check_rest(staged, *checked));
         return transaction.replay(staged);
     };
-    GRAPE_ASSIGN(const reply::WriteReply reply,
-                 commit(change, request.write, transaction.written_bytes(counts_all())));
-    return reply::ReplyBody(reply);
+    return commit(change, request.write, transaction.written_bytes(counts_all()));
 }
 
 }  // namespace grape::engine
