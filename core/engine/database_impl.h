@@ -29,9 +29,6 @@ class Salvage;
 }
 
 CallKind call_kind(const request::Request& request);
-// The point write in a request that consists of exactly one; none for other requests, such as
-// batches.
-std::optional<write::OperationRef> single_operation(const request::RequestBody& body);
 // The point writes of a request, whether it is a batch or not.
 std::vector<write::OperationRef> point_operations(const request::RequestBody& body);
 

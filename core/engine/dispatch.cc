@@ -105,27 +105,18 @@ struct Reader {
 
 }  // namespace
 
-std::optional<write::OperationRef> single_operation(const request::RequestBody& body) {
-    return std::visit(
-        [](const auto& each) -> std::optional<write::OperationRef> {
-            if constexpr (std::is_constructible_v<write::OperationRef, decltype(&each)>) {
-                return write::OperationRef(&each);
-            } else {
-                return std::nullopt;
-            }
-        },
-        body);
-}
-
 std::vector<write::OperationRef> point_operations(const request::RequestBody& body) {
     std::vector<write::OperationRef> operations;
-    if (const auto* batch = std::get_if<request::BatchUpdate>(&body)) {
-        for (const request::PointOperation& each : batch->operations) {
-            operations.push_back(write::operation_ref(each));
+    const auto add = [&operations]<typename Body>(const Body& one) {
+        if constexpr (std::is_same_v<Body, request::BatchUpdate>) {
+            for (const request::PointOperation& each : one.operations) {
+                operations.push_back(write::operation_ref(each));
+            }
+        } else if constexpr (request::kKindOf<Body> == Kind::points) {
+            operations.emplace_back(&one);
         }
-    } else if (const auto operation = single_operation(body)) {
-        operations.push_back(*operation);
-    }
+    };
+    std::visit(add, body);
     return operations;
 }
 
@@ -157,7 +148,6 @@ Result<reply::ReplyBody> DatabaseImpl::dispatch(const request::Request& request,
         if constexpr (is_read(kKind)) {
             return read_current(request.body, stop);
         } else if constexpr (kKind == Kind::points) {
-            static_assert(kIsBatch || std::is_constructible_v<write::OperationRef, const Body*>);
             return wrap(write_points(point_operations(request.body), kIsBatch, request.write));
         } else if constexpr (kKind == Kind::maintenance) {
             GRAPE_TRY(maintain(body));
