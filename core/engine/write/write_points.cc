@@ -68,16 +68,20 @@ class PointWriter {
     PointWriter(commit::StagedCommit& staged, commit::StagedShard& shard, const std::string& path)
         : staged_(staged), shard_(shard), path_(path) {}
 
-    Status upsert(const request::UpsertPoints& operation);
-    Status update_vectors(const request::UpdateVectors& operation);
-    Status delete_points(const request::DeletePoints& operation);
-    Status delete_vectors(const request::DeleteVectors& operation);
+    Status apply(const request::UpsertPoints& operation);
+    Status apply(const request::UpdateVectors& operation);
+    Status apply(const request::DeletePoints& operation);
+    Status apply(const request::DeleteVectors& operation);
+    Status apply(const request::SetPayload& o);
+    Status apply(const request::OverwritePayload& o);
+    Status apply(const request::DeletePayload& o);
+    Status apply(const request::ClearPayload& o);
+
+  private:
     Status change_payloads(const request::PointSelection& selection, const PayloadEdit& edit);
     // Stores the same payload for each selected point.
     Status replace_payloads(const request::PointSelection& selection, bool must_exist,
                             std::string_view payload);
-
-  private:
     Status check_rewrite(size_t payload_bytes);
     Status change_payload(uint32_t row, const PayloadEdit& edit);
     Status upsert_one(const request::UpsertPoints& operation, size_t index, bool is_skipped);
@@ -150,7 +154,7 @@ Result<std::vector<bool>> PointWriter::find_skipped(const std::vector<request::P
     return skipped;
 }
 
-Status PointWriter::upsert(const request::UpsertPoints& operation) {
+Status PointWriter::apply(const request::UpsertPoints& operation) {
     GRAPE_ASSIGN(const std::vector<bool> skipped,
                  find_skipped(operation.points, operation.update_filter));
     for (const size_t index : last_of_each_id(operation.points)) {
@@ -159,7 +163,7 @@ Status PointWriter::upsert(const request::UpsertPoints& operation) {
     return {};
 }
 
-Status PointWriter::update_vectors(const request::UpdateVectors& operation) {
+Status PointWriter::apply(const request::UpdateVectors& operation) {
     GRAPE_ASSIGN(const std::vector<bool> skipped,
                  find_skipped(operation.points, operation.update_filter));
     for (size_t i = 0; i < operation.points.size(); ++i) {
@@ -214,14 +218,14 @@ Result<std::vector<uint32_t>> PointWriter::rows_of(const request::PointSelection
     return rows;
 }
 
-Status PointWriter::delete_points(const request::DeletePoints& operation) {
+Status PointWriter::apply(const request::DeletePoints& operation) {
     GRAPE_ASSIGN(const std::vector<uint32_t> rows, rows_of(operation.selection, false));
     for (const uint32_t row : rows) staged_.remove(shard_, row);
     staged_.count_changed(rows.size());
     return {};
 }
 
-Status PointWriter::delete_vectors(const request::DeleteVectors& operation) {
+Status PointWriter::apply(const request::DeleteVectors& operation) {
     std::vector<uint32_t> numbers;
     for (size_t i = 0; i < operation.names.size(); ++i) {
         GRAPE_ASSIGN(const uint32_t number,
@@ -298,19 +302,7 @@ Status PointWriter::replace_payloads(const request::PointSelection& selection, b
     return {};
 }
 
-Status apply(PointWriter& writer, const request::UpsertPoints& o) {
-    return writer.upsert(o);
-}
-Status apply(PointWriter& writer, const request::DeletePoints& o) {
-    return writer.delete_points(o);
-}
-Status apply(PointWriter& writer, const request::UpdateVectors& o) {
-    return writer.update_vectors(o);
-}
-Status apply(PointWriter& writer, const request::DeleteVectors& o) {
-    return writer.delete_vectors(o);
-}
-Status apply(PointWriter& writer, const request::SetPayload& o) {
+Status PointWriter::apply(const request::SetPayload& o) {
     const payload::JsonPath path = o.key.value_or(payload::JsonPath());
     PayloadEdit edit{[&](payload::PayloadDraft& draft) { draft.set(path, o.payload); }};
     edit.copies = PayloadCopies::of(o);
@@ -319,20 +311,20 @@ Status apply(PointWriter& writer, const request::SetPayload& o) {
     } else {
         for (const auto& [key, value] : o.payload.members()) edit.keys.push_back(key);
     }
-    return writer.change_payloads(o.selection, edit);
+    return change_payloads(o.selection, edit);
 }
-Status apply(PointWriter& writer, const request::OverwritePayload& o) {
+Status PointWriter::apply(const request::OverwritePayload& o) {
     GRAPE_ASSIGN(const std::string payload, payload::encode_payload(o.payload, "payload"));
-    return writer.replace_payloads(o.selection, true, payload);
+    return replace_payloads(o.selection, true, payload);
 }
-Status apply(PointWriter& writer, const request::DeletePayload& o) {
+Status PointWriter::apply(const request::DeletePayload& o) {
     const payload::PathTree paths(o.keys);
     PayloadEdit edit{[&](payload::PayloadDraft& draft) { draft.remove(paths); }};
     for (const auto& [key, rest] : paths.keys) edit.keys.push_back(key);
-    return writer.change_payloads(o.selection, edit);
+    return change_payloads(o.selection, edit);
 }
-Status apply(PointWriter& writer, const request::ClearPayload& o) {
-    return writer.replace_payloads(o.selection, false, payload::empty_payload());
+Status PointWriter::apply(const request::ClearPayload& o) {
+    return replace_payloads(o.selection, false, payload::empty_payload());
 }
 
 const std::vector<request::PointInput>* points_of(const OperationRef& operation) {
@@ -427,7 +419,7 @@ Status apply_operation(commit::StagedCommit& staged, const OperationRef& operati
     const std::vector<request::PointInput>* points = points_of(operation);
     if (points != nullptr) GRAPE_TRY(keep_models(*shard, *points, path));
     PointWriter writer(staged, *shard, path);
-    return std::visit([&](const auto* each) { return apply(writer, *each); }, operation);
+    return std::visit([&](const auto* each) { return writer.apply(*each); }, operation);
 }
 
 }  // namespace grape::engine::write
