@@ -29,10 +29,6 @@ class Admitted {
     const uint64_t bytes_;
 };
 
-std::string operation_path(bool batch, size_t index) {
-    return batch ? base::cat("operations[", index, "].") : std::string();
-}
-
 // Runs work that follows a commit. The request has taken effect, so it must not fail any more.
 template <typename Work>
 void finish_committed(const base::Logger& logger, const Work& work) {
@@ -116,7 +112,7 @@ Result<DatabaseImpl::CheckedPoints> DatabaseImpl::check_points(
         // collections.
         GRAPE_TRY(collection->shard->get().status());
         GRAPE_TRY(write::check_operation(*collection->collection, operations[i],
-                                         operation_path(batch, i)));
+                                         write::operation_path(batch, i)));
         out.collections.push_back(collection->collection);
         out.bytes.add(*collection->collection, operations[i], counts_all());
     }
@@ -134,7 +130,7 @@ Result<reply::WriteReply> DatabaseImpl::write_points(
     uint64_t points = 0;
     change.apply = [&](commit::StagedCommit& staged) -> Status {
         for (size_t i = 0; i < operations.size(); ++i) {
-            GRAPE_TRY(write::apply_operation(staged, operations[i], operation_path(batch, i),
+            GRAPE_TRY(write::apply_operation(staged, operations[i], write::operation_path(batch, i),
                                              checked->collections[i].get()));
         }
         points = staged.changed_points();

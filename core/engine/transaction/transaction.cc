@@ -15,10 +15,6 @@ namespace limits = base::limits;
 
 namespace {
 
-std::string operation_path(bool batch, size_t index) {
-    return batch ? base::cat("operations[", index, "].") : std::string();
-}
-
 // Returns true if failed operations have certainly changed nothing, so that the earlier ones need
 // not be applied again. A missing point and a wrong version are found before that point is changed.
 bool is_intact_after(const Status& failure, const commit::StagedCommit& staged,
@@ -80,7 +76,8 @@ Status Transaction::apply(commit::StagedCommit& staged, const std::vector<Buffer
                           bool batch) {
     for (size_t i = 0; i < operations.size(); ++i) {
         GRAPE_TRY(write::apply_operation(staged, write::operation_ref(operations[i].operation),
-                                         operation_path(batch, i), operations[i].collection.get()));
+                                         write::operation_path(batch, i),
+                                         operations[i].collection.get()));
         const uint64_t bytes_max = 4 * services_.sizes.transaction_bytes_max;
         if (staged.private_bytes() > bytes_max) {
             return Status::make_limit("transaction: its writes need too much memory (maximum ",
@@ -112,7 +109,7 @@ Status Transaction::write(const std::vector<write::OperationRef>& operations, bo
     std::vector<Buffered> taken;
     uint64_t bytes = 0;
     for (size_t i = 0; i < operations.size(); ++i) {
-        GRAPE_ASSIGN(Buffered buffered, take(operations[i], operation_path(batch, i)));
+        GRAPE_ASSIGN(Buffered buffered, take(operations[i], write::operation_path(batch, i)));
         bytes += buffered.bytes;
         // Do this even if the operation fails below: the error tells the caller something about the
         // points, which therefore count as read.

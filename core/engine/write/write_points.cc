@@ -341,6 +341,10 @@ const std::string& collection_of(const OperationRef& operation) {
     return std::visit([](const auto* o) -> const std::string& { return o->collection; }, operation);
 }
 
+std::string operation_path(bool batch, size_t index) {
+    return batch ? base::cat("operations[", index, "].") : std::string();
+}
+
 OperationRef operation_ref(const request::PointOperation& operation) {
     return std::visit([](const auto& o) { return OperationRef(&o); }, operation);
 }

@@ -15,6 +15,8 @@ using OperationRef = std::variant<const request::UpsertPoints*, const request::D
                                   const request::SetPayload*, const request::OverwritePayload*,
                                   const request::DeletePayload*, const request::ClearPayload*>;
 OperationRef operation_ref(const request::PointOperation& operation);
+// Returns the `path` of an operation for the functions below.
+std::string operation_path(bool batch, size_t index);
 
 // Checks the names, dimensions and values of vectors, which needs no access to stored points. The
 // calling thread does this before it queues the change. `path` is the prefix for field names in
