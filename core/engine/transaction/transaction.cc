@@ -65,11 +65,18 @@ Result<Transaction::Buffered> Transaction::take(const write::OperationRef& opera
 }
 
 void Transaction::note_write(const Buffered& buffered) {
-    std::vector<payload::PointId> ids;
-    request::FilterPtr filter;
-    points_of_operation(buffered.operation, &ids, &filter);
-    for (const payload::PointId& id : ids) reads_.add_id(buffered.collection, id);
-    if (filter != nullptr) reads_.add_range(buffered.collection, {filter, {}, {}});
+    const auto note = [&](const auto& operation) {
+        if constexpr (requires { operation.selection; }) {
+            const request::PointSelection& selection = operation.selection;
+            for (const payload::PointId& id : selection.ids) reads_.add_id(buffered.collection, id);
+            if (selection.filter != nullptr)
+                reads_.add_range(buffered.collection, {selection.filter, {}, {}});
+        } else {
+            for (const request::PointInput& point : operation.points)
+                reads_.add_id(buffered.collection, point.id);
+        }
+    };
+    std::visit(note, buffered.operation);
 }
 
 Status Transaction::apply(commit::StagedCommit& staged, const std::vector<Buffered>& operations,

@@ -6,7 +6,6 @@
 namespace grape::engine::transaction {
 
 using base::Result;
-using payload::PointId;
 
 namespace {
 
@@ -17,20 +16,6 @@ std::vector<request::PointInput>* inputs_of(request::PointOperation& operation) 
     if (auto* update = std::get_if<request::UpdateVectors>(&operation)) return &update->points;
     return nullptr;
 }
-
-// Returns the selection of an operation, or null if it has none.
-struct SelectionOf {
-    template <typename Operation>
-    auto* operator()(Operation& operation) const {
-        if constexpr (requires { operation.selection; }) {
-            return &operation.selection;
-        } else {
-            return static_cast<
-                std::conditional_t<std::is_const_v<Operation>, const request::PointSelection*,
-                                   request::PointSelection*>>(nullptr);
-        }
-    }
-};
 
 uint64_t input_bytes(const std::vector<request::PointInput>& points) {
     uint64_t bytes = 0;
@@ -102,24 +87,15 @@ Result<uint64_t> buffered_bytes(const write::OperationRef& operation) {
     return std::visit(Bytes(), operation);
 }
 
-void points_of_operation(const request::PointOperation& operation, std::vector<PointId>* ids,
-                         request::FilterPtr* filter) {
-    if (const request::PointSelection* selection = std::visit(SelectionOf(), operation)) {
-        *ids = selection->ids;
-        *filter = selection->filter;
-        return;
-    }
-    const std::vector<request::PointInput>* points =
-        inputs_of(const_cast<request::PointOperation&>(operation));
-    for (const request::PointInput& point : *points) ids->push_back(point.id);
-}
-
 void drop_conditions(request::PointOperation& operation) {
-    if (request::PointSelection* selection = std::visit(SelectionOf(), operation)) {
-        selection->if_version.reset();
-        return;
-    }
-    for (request::PointInput& point : *inputs_of(operation)) point.if_version.reset();
+    const auto drop = [](auto& each) {
+        if constexpr (requires { each.selection; }) {
+            each.selection.if_version.reset();
+        } else {
+            for (request::PointInput& point : each.points) point.if_version.reset();
+        }
+    };
+    std::visit(drop, operation);
 }
 
 OpenPoints points_of_staged(commit::StagedCommit& staged) {

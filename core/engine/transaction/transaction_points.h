@@ -1,4 +1,4 @@
-// Functions that transactions need for point operations: copies, sizes and affected points; and
+// Functions that transactions need for point operations: copies, sizes and conditions; and
 // access to the points of a staged commit.
 //
 // Thread-safe: pure functions, except points_of_staged(), which is used in the commit queue.
@@ -14,9 +14,6 @@ namespace grape::engine::transaction {
 request::PointOperation own_operation(const write::OperationRef& operation);
 // Returns the estimated size in bytes of the copy that own_operation() would make.
 base::Result<uint64_t> buffered_bytes(const write::OperationRef& operation);
-// Returns the ids or the filter by which the operation selects its points.
-void points_of_operation(const request::PointOperation& operation,
-                         std::vector<payload::PointId>* ids, request::FilterPtr* filter);
 // Removes the `if_version` conditions.
 void drop_conditions(request::PointOperation& operation);
 
