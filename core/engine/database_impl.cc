@@ -325,10 +325,6 @@ base::MemoryHold DatabaseImpl::hold_memory() const {
     return base::MemoryHold(services_.request_memory, services_.request_bytes_max);
 }
 
-Status DatabaseImpl::drain(bool everything) {
-    return background_->drain(everything);
-}
-
 Status DatabaseImpl::wait_for_requests(uint64_t timeout_ms) {
     GRAPE_TRY(check_opener());
     enter(State::closing);
@@ -354,7 +350,7 @@ Status DatabaseImpl::close() {
         if (services_.is_read_only()) return {};
         GRAPE_TRY(commit_queue_->health());
         GRAPE_TRY(services_.store->sync());
-        GRAPE_TRY(drain(false));
+        GRAPE_TRY(background_->drain(false));
         GRAPE_TRY(services_.store->sync());
         return services_.store->settle();
     });

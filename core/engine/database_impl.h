@@ -126,7 +126,6 @@ class DatabaseImpl {
     base::Status erase_deleted();
     // Returns Code::busy if `are_gone` does not become true in time.
     base::Status wait_for_readers(const std::function<base::Result<bool>()>& are_gone);
-    base::Status drain(bool everything);
     base::Status fill_and_replace(DatabaseImpl& source, const RestoreOptions& options);
     base::Status copy_points(DatabaseImpl& source, const RestoreOptions& options);
     base::Status delete_staging();

@@ -108,7 +108,7 @@ Status DatabaseImpl::maintain(request::ResumeBackground) {
 Status DatabaseImpl::maintain(request::Flush) {
     if (services_.is_read_only()) return {};
     GRAPE_TRY(load({}));
-    GRAPE_TRY(drain(false));
+    GRAPE_TRY(background_->drain(false));
     return services_.store->sync();
 }
 
