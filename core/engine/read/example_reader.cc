@@ -177,16 +177,6 @@ Result<query::Example> ExampleReader::read(const request::Example& example, cons
     return is_stored ? encode_checked(std::move(plain), at) : encode(std::move(plain));
 }
 
-Result<std::vector<query::Example>> ExampleReader::read_all(
-    std::span<const request::Example> examples, const FieldPath& at) {
-    std::vector<query::Example> out;
-    for (size_t i = 0; i < examples.size(); ++i) {
-        GRAPE_ASSIGN(query::Example example, read(examples[i], FieldPath(at, i)));
-        out.push_back(std::move(example));
-    }
-    return out;
-}
-
 // With n negative examples: 2 * average(positive) - average(negative). For multi-vectors, the
 // result contains the vectors of all positive examples and the negated ones of the negative.
 Result<query::Example> ExampleReader::average(const request::Recommend& request,

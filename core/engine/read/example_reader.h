@@ -35,8 +35,6 @@ class ExampleReader {
     const query::VectorField& field() const { return field_; }
     base::Result<query::Example> read(const request::Example& example,
                                       const request::FieldPath& at);
-    base::Result<std::vector<query::Example>> read_all(std::span<const request::Example> examples,
-                                                       const request::FieldPath& at);
     // Returns the average of the positive examples, moved away from the average of the negative
     // ones.
     base::Result<query::Example> average(const request::Recommend& request,

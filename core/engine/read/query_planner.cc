@@ -35,6 +35,7 @@ query::ByDistance nearest(const Search& search, const ExampleReader& examples,
 struct VectorPlanner {
     const Search& search;
     ExampleReader& examples;
+    std::vector<query::Example> all = {};  // for rank()
 
     Status operator()(const request::Nearest& query) {
         GRAPE_ASSIGN(query::Example example, examples.read(query.example, search.at));
@@ -54,39 +55,32 @@ struct VectorPlanner {
             search.stage.order = nearest(search, examples, std::move(example));
             return {};
         }
-        GRAPE_ASSIGN(std::vector<query::Example> all,
-                     examples.read_all(query.positive, FieldPath(here, "positive")));
-        const size_t positive = all.size();
-        GRAPE_TRY(append(query.negative, FieldPath(here, "negative"), all));
+        GRAPE_TRY(append_list(query.positive, FieldPath(here, "positive")));
+        GRAPE_TRY(append_list(query.negative, FieldPath(here, "negative")));
+        const size_t positive = query.positive.size();
         const bool best = query.strategy == request::Recommend::Strategy::best_score;
-        return rank(std::move(all), best ? query::best_score(positive)
-                                         : query::sum_scores(positive, query.negative.size()));
+        return rank(best ? query::best_score(positive)
+                         : query::sum_scores(positive, query.negative.size()));
     }
     Status operator()(const request::Discover& query) {
         const FieldPath here(search.at, "discover");
-        std::vector<query::Example> all;
-        GRAPE_TRY(append(std::span(&query.target, 1), FieldPath(here, "target"), all));
-        GRAPE_TRY(append_pairs(query.context, FieldPath(here, "context"), all));
-        return rank(std::move(all), query::discover_score(query.context.size()));
+        GRAPE_TRY(append_list(std::span(&query.target, 1), FieldPath(here, "target")));
+        GRAPE_TRY(append_pairs(query.context, FieldPath(here, "context")));
+        return rank(query::discover_score(query.context.size()));
     }
     Status operator()(const request::ContextSearch& query) {
-        std::vector<query::Example> all;
-        GRAPE_TRY(append_pairs(query.context, FieldPath(search.at, "context"), all));
-        return rank(std::move(all), query::context_score());
+        GRAPE_TRY(append_pairs(query.context, FieldPath(search.at, "context")));
+        return rank(query::context_score());
     }
     Status operator()(const request::RelevanceFeedback& query) {
         const FieldPath here(search.at, "relevance_feedback"), list(here, "feedback");
-        std::vector<query::Example> all;
         std::vector<float> scores;
-        GRAPE_TRY(append(std::span(&query.target, 1), FieldPath(here, "target"), all));
+        GRAPE_TRY(append_list(std::span(&query.target, 1), FieldPath(here, "target")));
         for (const request::RelevanceFeedback::Feedback& each : query.feedback) {
-            GRAPE_ASSIGN(query::Example example,
-                         examples.read(each.example, FieldPath(list, scores.size())));
-            all.push_back(std::move(example));
+            GRAPE_TRY(append(each.example, FieldPath(list, scores.size())));
             scores.push_back(each.score);
         }
-        return rank(std::move(all),
-                    query::feedback_score(std::move(scores), query.a, query.b, query.c));
+        return rank(query::feedback_score(std::move(scores), query.a, query.b, query.c));
     }
     template <typename Other>
     Status operator()(const Other&) {
@@ -94,25 +88,24 @@ struct VectorPlanner {
     }
 
   private:
-    Status append(std::span<const request::Example> in, const FieldPath& at,
-                  std::vector<query::Example>& out) {
-        GRAPE_ASSIGN(std::vector<query::Example> read, examples.read_all(in, at));
-        std::move(read.begin(), read.end(), std::back_inserter(out));
+    Status append(const request::Example& example, const FieldPath& at) {
+        GRAPE_ASSIGN(query::Example read, examples.read(example, at));
+        all.push_back(std::move(read));
         return {};
     }
-    Status append_pairs(std::span<const request::ContextPair> pairs, const FieldPath& at,
-                        std::vector<query::Example>& out) {
+    Status append_list(std::span<const request::Example> list, const FieldPath& at) {
+        for (size_t i = 0; i < list.size(); ++i) GRAPE_TRY(append(list[i], FieldPath(at, i)));
+        return {};
+    }
+    Status append_pairs(std::span<const request::ContextPair> pairs, const FieldPath& at) {
         for (size_t i = 0; i < pairs.size(); ++i) {
             const FieldPath here(at, i);
-            for (const auto& [name, example] : {std::pair{"positive", &pairs[i].positive},
-                                                std::pair{"negative", &pairs[i].negative}}) {
-                GRAPE_ASSIGN(query::Example read, examples.read(*example, FieldPath(here, name)));
-                out.push_back(std::move(read));
-            }
+            GRAPE_TRY(append(pairs[i].positive, FieldPath(here, "positive")));
+            GRAPE_TRY(append(pairs[i].negative, FieldPath(here, "negative")));
         }
         return {};
     }
-    Status rank(std::vector<query::Example> all, query::ExampleScore score) {
+    Status rank(query::ExampleScore score) {
         search.stage.order = query::ByExamples{examples.field(), std::move(all), std::move(score),
                                                effort_of(search.params)};
         return {};
