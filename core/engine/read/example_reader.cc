@@ -5,6 +5,7 @@
 #include <map>
 
 #include "core/engine/read/idf_weights.h"
+#include "core/engine/read/stored_vector.h"
 #include "core/engine/snapshot/vector_input.h"
 #include "core/engine/snapshot/vector_model.h"
 #include "core/vector/convert.h"
@@ -91,17 +92,10 @@ Result<ExampleReader::Plain> ExampleReader::read_point(const payload::PointId& i
     if (other_ == nullptr) mentioned_.push_back(*row);
     const base::Bytes stored = block.at(block.first);
     GRAPE_TRY(take(stored.size() / vector::element_bytes(shape.datatype), at));
-    Plain out;
-    if (shape.kind != VectorKind::sparse) {
-        out.values.resize(stored.size() / vector::element_bytes(shape.datatype));
-        vector::decode(stored.data(), shape.datatype, out.values);
-        return out;
-    }
-    const auto view = vector::decode_sparse(stored);
-    if (!view) return Status::make_corrupt(at.say("the vector of the point is damaged"));
-    out.indices.assign(view->indices.begin(), view->indices.end());
-    out.values.assign(view->values.begin(), view->values.end());
-    return out;
+    std::optional<reply::ReplyVector> decoded =
+        decode_vector(source.collection().vector(other_field_.number), stored);
+    if (!decoded) return Status::make_corrupt(at.say("the vector of the point is damaged"));
+    return Plain{std::move(decoded->values), std::move(decoded->indices)};
 }
 
 Result<ExampleReader::Plain> ExampleReader::read_plain(const request::Example& example,
