@@ -9,27 +9,6 @@ using base::Status;
 
 namespace {
 
-class RowFacts final : public PointFacts {
-  public:
-    RowFacts(const ShardSource& rows, uint32_t row) : rows_(rows), row_(row), id_(rows.id(row)) {}
-
-    const payload::PointId& id() const override { return id_; }
-    bool has_vector(std::string_view name) const override { return rows_.has_vector(row_, name); }
-    Result<payload::PayloadView> payload() override {
-        GRAPE_ASSIGN(payload_, rows_.payload(row_));
-        was_read_ = true;
-        return payload::PayloadView(payload_);
-    }
-    bool was_read() const { return was_read_; }
-
-  private:
-    const ShardSource& rows_;
-    const uint32_t row_;
-    const payload::PointId id_;
-    std::string payload_;
-    bool was_read_ = false;
-};
-
 // Gives the list up if a pass over all rows is faster.
 void sort_few(RowSets& sets) {
     constexpr size_t kWordsPerSortedRow = 16;
@@ -66,7 +45,8 @@ Result<std::unique_ptr<RowFilter>> RowFilter::make(const Filter& filter, const S
 Result<bool> RowFilter::matches(uint32_t row) {
     if (sets_.surely().test(row)) return true;
     if (!sets_.possible.test(row)) return false;
-    RowFacts facts(rows_, row);
+    const payload::PointId id = rows_.id(row);
+    RowFacts facts(rows_, row, id);
     GRAPE_ASSIGN(const bool matches, check_->matches(facts));
     payload_reads_ += facts.was_read() ? 1 : 0;
     if (matches) {

@@ -14,6 +14,29 @@
 
 namespace grape::query {
 
+// Gives a filter access to one point and its payload. `id` must outlive it.
+class RowFacts final : public PointFacts {
+  public:
+    RowFacts(const ShardSource& rows, uint32_t row, const payload::PointId& id)
+        : rows_(rows), row_(row), id_(id) {}
+
+    const payload::PointId& id() const override { return id_; }
+    bool has_vector(std::string_view name) const override { return rows_.has_vector(row_, name); }
+    base::Result<payload::PayloadView> payload() override {
+        GRAPE_ASSIGN(payload_, rows_.payload(row_));
+        was_read_ = true;
+        return payload::PayloadView(payload_);
+    }
+    bool was_read() const { return was_read_; }
+
+  private:
+    const ShardSource& rows_;
+    const uint32_t row_;
+    const payload::PointId& id_;
+    std::string payload_;
+    bool was_read_ = false;
+};
+
 class RowFilter final : public index::RowTest {
   public:
     // `filter` and `rows` must outlive the result.

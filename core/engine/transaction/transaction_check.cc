@@ -2,6 +2,8 @@
 
 #include <unordered_map>
 
+#include "core/query/row_filter.h"
+
 namespace grape::engine::transaction {
 
 using base::Result;
@@ -9,26 +11,6 @@ using base::Status;
 using payload::PointId;
 
 namespace {
-
-// Gives a filter access to one point and its payload.
-class FactsOfRow final : public query::PointFacts {
-  public:
-    FactsOfRow(const query::ShardSource& rows, uint32_t row, const PointId& id)
-        : rows_(rows), row_(row), id_(id) {}
-
-    const PointId& id() const override { return id_; }
-    bool has_vector(std::string_view name) const override { return rows_.has_vector(row_, name); }
-    Result<payload::PayloadView> payload() override {
-        GRAPE_ASSIGN(payload_, rows_.payload(row_));
-        return payload::PayloadView(payload_);
-    }
-
-  private:
-    const query::ShardSource& rows_;
-    const uint32_t row_;
-    const PointId& id_;
-    std::string payload_;
-};
 
 // Tests whether a point matches the filter of a range, in the state of the collection given by
 // `rows`. Compiles each filter at its first use.
@@ -46,7 +28,7 @@ class Matcher {
                                                  return query::text_field(rows_, path);
                                              }));
         }
-        FactsOfRow facts(rows_, *row, id);
+        query::RowFacts facts(rows_, *row, id);
         return checks_[range]->matches(facts);
     }
 
