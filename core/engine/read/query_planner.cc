@@ -289,10 +289,10 @@ Result<query::Stage> QueryPlanner::plan_search(const Request& request, uint64_t 
     return stage;
 }
 
-Result<query::Stage> QueryPlanner::plan(const request::QueryPoints& request, const FieldPath& at) {
+Result<query::Stage> QueryPlanner::plan(const request::QueryPoints& request) {
     samples_ = 0;
     example_bytes_ = 0;
-    return plan_search(request, request.offset + request.limit, Outer(), at);
+    return plan_search(request, request.offset + request.limit, Outer(), {});
 }
 
 }  // namespace grape::engine::read

@@ -25,11 +25,9 @@ class QueryPlanner {
           reader_(reader),
           seed_(services.clock->monotonic_us()) {}
 
-    // Errors start with `at`, the place of the request in its batch. Planning a request again gives
-    // the same random samples, also with a higher limit. The filters of all requests must outlive
-    // this object.
-    base::Result<query::Stage> plan(const request::QueryPoints& request,
-                                    const request::FieldPath& at);
+    // Planning a request again gives the same random samples, also with a higher limit. The filters
+    // of all requests must outlive this object.
+    base::Result<query::Stage> plan(const request::QueryPoints& request);
     // Memory for the examples and filters of all stages so far.
     uint64_t prepared_bytes() const { return prepared_bytes_; }
     // Number of payloads that the filters read; nothing if there is no filter.

@@ -24,7 +24,7 @@ Result<std::vector<uint32_t>> sample_rows(const snapshot::Services& services, Qu
     sample.query = request::RandomSample{};
     sample.limit = request.sample;
     sample.filter = std::move(filter);
-    GRAPE_ASSIGN(const query::Stage stage, planner.plan(sample, {}));
+    GRAPE_ASSIGN(const query::Stage stage, planner.plan(sample));
     GRAPE_ASSIGN(const query::StageResult result,
                  query::run_stage(stage_source(services, reader.shard()), stage));
     std::vector<uint32_t> rows;

@@ -84,7 +84,7 @@ Status SearchBatch::start(const query::StageSource& source, std::vector<query::S
     const request::QueryPoints& request = requests_[searches_.size() - 1];
     Search& search = searches_.back();
     GRAPE_TRY(search.reader->check(request.with_vectors));
-    GRAPE_ASSIGN(query::Stage stage, search.planner->plan(request, {}));
+    GRAPE_ASSIGN(query::Stage stage, search.planner->plan(request));
     if (!needs_rounds(request) || make_exact_like_first_page(source, request.limit, stage)) {
         stages.push_back(std::move(stage));
         search.skipped = request.offset;
@@ -218,7 +218,7 @@ query::StageSource stage_source(const snapshot::Services& services,
 Result<Round> run_round(const query::StageSource& source, QueryPlanner& planner,
                         const request::QueryPoints& search, query::StageTrace* trace) {
     if (trace != nullptr) *trace = {};
-    GRAPE_ASSIGN(const query::Stage stage, planner.plan(search, {}));
+    GRAPE_ASSIGN(const query::Stage stage, planner.plan(search));
     GRAPE_ASSIGN(const query::StageResult result, query::run_stage(source, stage, trace));
     Round out{{}, result.ranking.lower_is_better};
     out.hits.reserve(result.ranking.hits.size());
