@@ -76,8 +76,8 @@ class Database {
     base::Result<reply::Reply> execute(const request::Request& request,
                                        const std::atomic<bool>* cancelled = nullptr);
     // For a thread that must not wait. Runs a simple read for about `budget_us`. Returns
-    // Code::cancelled, without any effect, if that is not enough or the request may wait for a
-    // disk.
+    // Code::cancelled, without any effect, if that is not enough or the collection has `cold`
+    // vectors. Payloads and mapped files may still be read from the disk.
     base::Result<reply::Reply> try_short_read(const request::Request& request, uint64_t budget_us);
     // Ends all running reads, and later ones, with Code::closed. The only call that can follow is
     // close().

@@ -78,8 +78,8 @@ class Writer {
     void put_all(const auto&... values) { (put(values), ...); }
 
   private:
-    // Late members count only up to the last one that is set, so that older nodes can read the
-    // rest.
+    // Late members count only up to the last one that is set, so that logs and catalogues
+    // without them keep their bytes.
     template <typename T>
     static size_t count_of(const T& value) {
         size_t count = boost::pfr::tuple_size_v<T>;

@@ -229,7 +229,8 @@ Status change_shard(Host& host, const std::string& name, std::string_view text_o
 
 Status drain(Host& host, std::string_view id) {
     NodeId node = 0;
-    if (std::from_chars(id.data(), id.data() + id.size(), node).ptr != id.data() + id.size())
+    const auto [end, error] = std::from_chars(id.data(), id.data() + id.size(), node);
+    if (error != std::errc() || end != id.data() + id.size())
         return Status::make_invalid("peer_id: must be a whole number");
     return host.change_catalogue(net::cluster::DrainNode{node}, kChangeTimeoutMs).status;
 }
