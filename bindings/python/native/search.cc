@@ -80,46 +80,10 @@ bool read_vector(PyObject* query, std::vector<float>& out) {
 
 using Builder = flatbuffers::FlatBufferBuilder;
 
-// The parts that all searches of a batch share.
-class SearchWriter {
-  public:
-    SearchWriter(Builder& builder, const Options& options) : builder_(builder), options_(options) {
-        collection_ = builder.CreateString(options.collection);
-        if (!options.vector_name.empty()) vector_name_ = builder.CreateString(options.vector_name);
-        if (options.filter) filter_ = builder.CreateString(*options.filter);
-        if (options.payload || options.vectors)
-            all_ = fb::CreateSelector(builder, fb::SelectorKind::ALL);
-        if (!options.exact && !options.ef && !options.recall) return;
-        fb::SearchParamsBuilder params(builder);
-        params.add_exact(options.exact);
-        if (options.ef) params.add_hnsw_ef(static_cast<uint32_t>(*options.ef));
-        if (options.recall) params.add_recall(*options.recall);
-        params_ = params.Finish();
-    }
-
-    flatbuffers::Offset<fb::QueryPoints> add(flatbuffers::Offset<fb::DenseVector> query) {
-        fb::QueryPointsBuilder search(builder_);
-        search.add_collection(collection_);
-        search.add_query_type(fb::Query::DenseVector);
-        search.add_query(query.Union());
-        search.add_using_vector(vector_name_);
-        search.add_limit(options_.limit);
-        search.add_offset(options_.offset);
-        if (options_.score_threshold) search.add_score_threshold(*options_.score_threshold);
-        search.add_params(params_);
-        search.add_filter(filter_);
-        if (options_.payload) search.add_with_payload(all_);
-        if (options_.vectors) search.add_with_vectors(all_);
-        return search.Finish();
-    }
-
-  private:
-    Builder& builder_;
-    const Options& options_;
-    flatbuffers::Offset<flatbuffers::String> collection_, vector_name_, filter_;
-    flatbuffers::Offset<fb::Selector> all_;
-    flatbuffers::Offset<fb::SearchParams> params_;
-};
+flatbuffers::Offset<fb::SearchParams> add_params(Builder& builder, const Options& options) {
+    if (!options.exact && !options.ef && !options.recall) return 0;
+    return fb::CreateSearchParams(builder, options.exact, options.ef, false, 0, 0, options.recall);
+}
 
 PyObject* encode(PyObject* const* arguments) {
     Options options;
@@ -133,18 +97,30 @@ PyObject* encode(PyObject* const* arguments) {
     }
     const size_t bytes = vector.size() * sizeof(float);
     Builder builder(bytes + 512);
-    SearchWriter writer(builder, options);
+    // All searches of a batch share these parts.
+    const auto collection = builder.CreateString(options.collection);
+    const auto name = options.vector_name.empty() ? 0 : builder.CreateString(options.vector_name);
+    const auto filter = options.filter ? builder.CreateString(*options.filter) : 0;
+    const auto all =
+        options.payload || options.vectors ? fb::CreateSelector(builder, fb::SelectorKind::ALL) : 0;
+    const auto params = add_params(builder, options);
+    const auto add_search = [&](flatbuffers::Offset<fb::DenseVector> query) {
+        return fb::CreateQueryPoints(builder, collection, fb::Query::DenseVector, query.Union(),
+                                     name, options.limit, options.offset, options.score_threshold,
+                                     params, filter, options.payload ? all : 0,
+                                     options.vectors ? all : 0);
+    };
     flatbuffers::Offset<void> body;
     if (is_batch) {
         const auto add = [&](size_t row) {
-            return writer.add(fb::CreateDenseVector(builder, fb::CreateBlobRow(builder, 0, row)));
+            return add_search(fb::CreateDenseVector(builder, fb::CreateBlobRow(builder, 0, row)));
         };
         const auto searches = builder.CreateVector<flatbuffers::Offset<fb::QueryPoints>>(rows, add);
         body = fb::CreateQueryBatch(builder, 0, searches).Union();
     } else {
         const auto data =
             builder.CreateVector(reinterpret_cast<const uint8_t*>(vector.data()), bytes);
-        body = writer.add(fb::CreateDenseVector(builder, 0, data)).Union();
+        body = add_search(fb::CreateDenseVector(builder, 0, data)).Union();
     }
     const auto type = is_batch ? fb::RequestBody::QueryBatch : fb::RequestBody::QueryPoints;
     fb::FinishRequestBuffer(builder,
