@@ -110,14 +110,11 @@ grape_status embed(void* ctx, const grape_texts* texts, grape_vectors* vectors,
     const bool has_caller = PyGILState_GetThisThreadState() != nullptr;
     const Callback callback;
     const auto run = [&]() -> grape_status {
-        const Ref list(PyList_New(static_cast<Py_ssize_t>(texts->count)));
-        for (size_t i = 0; list && i < texts->count; i++) {
+        const Ref list = make_list(texts->count, [&](size_t i) {
             const grape_text& text = texts->texts[i];
-            PyObject* const item =
-                PyUnicode_DecodeUTF8(text.data, static_cast<Py_ssize_t>(text.size), "strict");
-            if (item == nullptr) return GRAPE_E_IO;
-            PyList_SetItem(list.get(), static_cast<Py_ssize_t>(i), item);
-        }
+            return Ref(
+                PyUnicode_DecodeUTF8(text.data, static_cast<Py_ssize_t>(text.size), "strict"));
+        });
         if (!list) return GRAPE_E_IO;
         PyObject* const are_queries = texts->role == GRAPE_TEXT_QUERY ? Py_True : Py_False;
         const Ref array(PyObject_CallFunctionObjArgs(static_cast<PyObject*>(ctx), list.get(),

@@ -10,19 +10,6 @@
 namespace grape::python {
 namespace {
 
-// Returns a list with `make(i)` for each i below `count`.
-template <typename Make>
-Ref make_list(size_t count, const Make& make) {
-    Ref list(PyList_New(static_cast<Py_ssize_t>(count)));
-    if (!list) return {};
-    for (size_t i = 0; i < count; i++) {
-        Ref item = make(static_cast<flatbuffers::uoffset_t>(i));
-        if (!item) return {};
-        PyList_SetItem(list.get(), static_cast<Py_ssize_t>(i), item.release());
-    }
-    return list;
-}
-
 // Objects of the package, which live as long as the interpreter.
 struct Package {
     PyObject *point, *hit, *ordered_point, *points, *decode_json;
@@ -181,7 +168,7 @@ Ref make_columns(const fb::Points& points, const char* reply) {
 
 // Returns a list with the columns of `points`.
 Ref make_single(const fb::Points* points, const char* reply) {
-    return make_list(1, [&](size_t) { return make_columns(*points, reply); });
+    return make_list(1, [&](int) { return make_columns(*points, reply); });
 }
 
 Ref make_lists(const fb::Reply& reply, const char* data) {

@@ -35,6 +35,19 @@ class Ref {
     PyObject* object_ = nullptr;
 };
 
+// Returns a list with `make(i)` for each i below `count`.
+template <typename Count, typename Make>
+Ref make_list(Count count, const Make& make) {
+    Ref list(PyList_New(static_cast<Py_ssize_t>(count)));
+    if (!list) return {};
+    for (Count i = 0; i < count; i++) {
+        Ref item = make(i);
+        if (!item) return {};
+        PyList_SetItem(list.get(), static_cast<Py_ssize_t>(i), item.release());
+    }
+    return list;
+}
+
 // Runs `call`, which can wait for the GIL. At exit, Python before 3.14 ends daemon threads there
 // with pthread_exit(). Unwinding the library would abort the process, so the thread sleeps instead.
 template <typename Call>
