@@ -24,9 +24,12 @@ class OptionalText {
     std::optional<std::string> text_;
 };
 
-// Throws the exception for a failure.
-void check(JNIEnv* env, grape_status status, const grape_error& error) {
-    if (status >= 0) return;
+// Calls a function of grape.h, whose last parameter is the error. Throws the exception for a
+// failure.
+template <typename Function, typename... Arguments>
+void call(JNIEnv* env, Function function, Arguments... arguments) {
+    grape_error error;
+    if (function(arguments..., &error) >= 0) return;
     env->Throw(make_error(env, error));
     throw JavaException();
 }
@@ -111,17 +114,13 @@ JNIEXPORT jlong JNICALL Java_io_github_grapedb_Native_open(JNIEnv* env, jclass, 
         options.memory_bytes_max = static_cast<uint64_t>(memory_max);
         options.key = key_text.c_str();
         grape_db* db = nullptr;
-        grape_error error;
-        check(env, grape_open(as_string(env, path).c_str(), &options, &db, &error), error);
+        call(env, grape_open, as_string(env, path).c_str(), &options, &db);
         return reinterpret_cast<jlong>(db);
     });
 }
 
 JNIEXPORT void JNICALL Java_io_github_grapedb_Native_close(JNIEnv* env, jclass, jlong db) {
-    run(env, [&] {
-        grape_error error;
-        check(env, grape_close(as_db(db), &error), error);
-    });
+    run(env, [&] { call(env, grape_close, as_db(db)); });
 }
 
 JNIEXPORT jobject JNICALL Java_io_github_grapedb_Native_request(JNIEnv* env, jclass, jlong db,
@@ -133,11 +132,8 @@ JNIEXPORT jobject JNICALL Java_io_github_grapedb_Native_request(JNIEnv* env, jcl
         const std::string message = as_string(env, json);
         const Blobs blobs(env, arrays, shapes);
         Reply reply;
-        grape_error error;
-        check(env,
-              grape_request(as_db(db), has_points ? GRAPE_MIXED : GRAPE_JSON, message.data(),
-                            message.size(), blobs.data(), blobs.size(), &reply, &error),
-              error);
+        call(env, grape_request, as_db(db), has_points ? GRAPE_MIXED : GRAPE_JSON, message.data(),
+             message.size(), blobs.data(), blobs.size(), &reply);
         return make_reply(env, has_points, reply);
     });
 }
@@ -154,12 +150,8 @@ JNIEXPORT jlong JNICALL Java_io_github_grapedb_Native_submit(JNIEnv* env, jclass
         const grape_blob* const data = job->blobs.data();
         const size_t count = job->blobs.size();
         uint64_t ticket = 0;
-        grape_error error;
-        check(env,
-              grape_submit(as_db(db), has_points ? GRAPE_MIXED : GRAPE_JSON, message.data(),
-                           message.size(), data, count, complete, job.release(), free_job, &ticket,
-                           &error),
-              error);
+        call(env, grape_submit, as_db(db), has_points ? GRAPE_MIXED : GRAPE_JSON, message.data(),
+             message.size(), data, count, complete, job.release(), free_job, &ticket);
         return static_cast<jlong>(ticket);
     });
 }
@@ -179,16 +171,14 @@ JNIEXPORT void JNICALL Java_io_github_grapedb_Native_backup(JNIEnv* env, jclass,
         options.key = key_text.c_str();
         options.progress = report;
         options.progress_ctx = progress;
-        grape_error error;
-        check(env, grape_backup(as_db(db), as_string(env, path).c_str(), &options, &error), error);
+        call(env, grape_backup, as_db(db), as_string(env, path).c_str(), &options);
     });
 }
 
 JNIEXPORT jbyteArray JNICALL Java_io_github_grapedb_Native_health(JNIEnv* env, jclass, jlong db) {
     return run(env, [&] {
         Reply reply;
-        grape_error error;
-        check(env, grape_health(as_db(db), nullptr, &reply, &error), error);
+        call(env, grape_health, as_db(db), nullptr, &reply);
         return make_bytes(env, {reply.data, reply.size});
     });
 }
@@ -201,12 +191,9 @@ JNIEXPORT jbyteArray JNICALL Java_io_github_grapedb_Native_rest(JNIEnv* env, jcl
         const std::string content = as_string(env, body);
         int32_t status = 0;
         Reply reply;
-        grape_error error;
-        check(env,
-              grape_rest(as_db(db), as_string(env, method).c_str(), as_string(env, path).c_str(),
-                         as_string(env, query).c_str(), content.data(), content.size(), &status,
-                         &reply, &error),
-              error);
+        call(env, grape_rest, as_db(db), as_string(env, method).c_str(),
+             as_string(env, path).c_str(), as_string(env, query).c_str(), content.data(),
+             content.size(), &status, &reply);
         const jint value = status;
         env->SetIntArrayRegion(http_status, 0, 1, &value);
         return make_bytes(env, {reply.data, reply.size});
@@ -217,15 +204,13 @@ JNIEXPORT void JNICALL Java_io_github_grapedb_Native_registerEmbedder(JNIEnv* en
                                                                       jbyteArray model,
                                                                       jobject embedder) {
     run(env, [&] {
-        grape_error error;
         const std::string name = as_string(env, model);
-        const grape_status status =
-            embedder == nullptr
-                ? grape_register_embedder(as_db(db), name.c_str(), nullptr, nullptr, nullptr,
-                                          &error)
-                : grape_register_embedder(as_db(db), name.c_str(), embed, keep(env, embedder),
-                                          free_reference, &error);
-        check(env, status, error);
+        if (embedder == nullptr) {
+            call(env, grape_register_embedder, as_db(db), name.c_str(), nullptr, nullptr, nullptr);
+        } else {
+            call(env, grape_register_embedder, as_db(db), name.c_str(), embed, keep(env, embedder),
+                 free_reference);
+        }
     });
 }
 
