@@ -286,12 +286,17 @@ func list[T encoder](m *message, name string, values []T) {
 func named[T encoder](m *message, name string, values map[string]T) {
 	if values != nil {
 		m.key(name)
-		m.open()
-		for each, value := range values {
-			member(m, each, value)
-		}
-		m.close()
+		members(m, values)
 	}
+}
+
+// members writes a map as an object.
+func members[T encoder](m *message, values map[string]T) {
+	m.open()
+	for name, value := range values {
+		member(m, name, value)
+	}
+	m.close()
 }
 
 func (m *message) operations(name string, values []Operation) {

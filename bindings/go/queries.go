@@ -223,11 +223,8 @@ func (q Formula) encode(m *message) {
 func (Sample) encode(m *message) { m.any(JSON(`{"sample":"random"}`)) }
 
 func (q Words) encode(m *message) {
-	m.open()
-	m.key("text")
-	m.open()
-	m.text("query", q.Text)
-	m.value("scoring", q.Scoring)
-	m.close()
-	m.close()
+	m.object("text", func() {
+		m.text("query", q.Text)
+		m.value("scoring", q.Scoring)
+	})
 }

@@ -171,13 +171,7 @@ func (v MultiVector) encode(m *message) {
 	}
 }
 
-func (v NamedVectors) encode(m *message) {
-	m.open()
-	for name, vector := range v {
-		member(m, name, vector)
-	}
-	m.close()
-}
+func (v NamedVectors) encode(m *message) { members(m, v) }
 
 // --- columns ---
 
@@ -250,13 +244,7 @@ func (r Rows[T]) encode(m *message) {
 
 func (l VectorList) encode(m *message) { array(m, l, func(v PointVectors) { v.encode(m) }) }
 
-func (c NamedColumns) encode(m *message) {
-	m.open()
-	for name, column := range c {
-		member(m, name, column)
-	}
-	m.close()
-}
+func (c NamedColumns) encode(m *message) { members(m, c) }
 
 // --- parts of points ---
 
