@@ -163,6 +163,15 @@ func result[T any](ctx context.Context, s scope, request Operation) (T, error) {
 	return reply.Result, err
 }
 
+// converted sends a request whose result is returned as FlatBuffers.
+func converted[T any](ctx context.Context, s scope, request Operation, read func([]byte) T) (found T, err error) {
+	err = s.call(ctx, C.GRAPE_MIXED, request, func(reply []byte) error {
+		found = read(reply)
+		return nil
+	})
+	return found, err
+}
+
 // do sends a request whose result says nothing.
 func do(ctx context.Context, s scope, request Operation) error {
 	return s.call(ctx, C.GRAPE_JSON, request, func([]byte) error { return nil })

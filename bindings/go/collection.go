@@ -166,12 +166,8 @@ type FacetValue struct {
 }
 
 // Facet counts the points that have each value of a payload field. The most frequent values come first.
-func (c *Collection) Facet(ctx context.Context, request FacetPoints) (values []FacetValue, err error) {
-	err = c.call(ctx, C.GRAPE_MIXED, request, func(reply []byte) error {
-		values = readFacets(reply)
-		return nil
-	})
-	return values, err
+func (c *Collection) Facet(ctx context.Context, request FacetPoints) ([]FacetValue, error) {
+	return converted(ctx, c.scope, request, readFacets)
 }
 
 // Commit is a commit in the change feed of a collection.
@@ -219,12 +215,8 @@ func (c *Collection) Search(ctx context.Context, request QueryPoints) (found []P
 }
 
 // SearchMany runs several searches, and returns the results of each.
-func (c *Collection) SearchMany(ctx context.Context, request QueryBatch) (results [][]Point, err error) {
-	err = c.call(ctx, C.GRAPE_MIXED, request, func(reply []byte) error {
-		results = readResults(reply)
-		return nil
-	})
-	return results, err
+func (c *Collection) SearchMany(ctx context.Context, request QueryBatch) ([][]Point, error) {
+	return converted(ctx, c.scope, request, readResults)
 }
 
 // Group contains the best points with one value of a payload field.
@@ -237,12 +229,8 @@ type Group struct {
 
 // SearchGroups finds the nearest points and groups them by the values of a payload field, for example
 // the passages of a document. The group with the best point comes first.
-func (c *Collection) SearchGroups(ctx context.Context, request QueryGroups) (groups []Group, err error) {
-	err = c.call(ctx, C.GRAPE_MIXED, request, func(reply []byte) error {
-		groups = readGroups(reply)
-		return nil
-	})
-	return groups, err
+func (c *Collection) SearchGroups(ctx context.Context, request QueryGroups) ([]Group, error) {
+	return converted(ctx, c.scope, request, readGroups)
 }
 
 // Pair consists of two points, and the similarity of their vectors.

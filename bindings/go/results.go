@@ -35,17 +35,17 @@ func (p Point) Vector() Vector {
 
 // replyTable returns the body of a reply, which is a table of schema/reply.fbs. It copies the reply,
 // because payloads and vectors of the results refer to its memory.
-func replyTable(reply []byte) (body flatbuffers.Table) {
+func replyTable(reply []byte) ([]byte, flatbuffers.UOffsetT) {
+	var body flatbuffers.Table
 	fb.GetRootAsReply(bytes.Clone(reply), 0).Body(&body)
-	return body
+	return body.Bytes, body.Pos
 }
 
 // readPage returns points and the first id of the next page. PointsReply and QueryReply are read as a
 // ScrollReply without a next page.
 func readPage(reply []byte) ([]Point, *PointID) {
-	body := replyTable(reply)
 	var page fb.ScrollReply
-	page.Init(body.Bytes, body.Pos)
+	page.Init(replyTable(reply))
 	next := page.NextPageOffset(nil)
 	if next == nil {
 		return readPoints(page.Points(nil)), nil
@@ -55,9 +55,8 @@ func readPage(reply []byte) ([]Point, *PointID) {
 }
 
 func readResults(reply []byte) [][]Point {
-	body := replyTable(reply)
 	var batch fb.QueryBatchReply
-	batch.Init(body.Bytes, body.Pos)
+	batch.Init(replyTable(reply))
 	results := make([][]Point, batch.ResultsLength())
 	for i := range results {
 		var each fb.QueryReply
@@ -68,9 +67,8 @@ func readResults(reply []byte) [][]Point {
 }
 
 func readGroups(reply []byte) []Group {
-	body := replyTable(reply)
 	var all fb.GroupsReply
-	all.Init(body.Bytes, body.Pos)
+	all.Init(replyTable(reply))
 	groups := make([]Group, all.GroupsLength())
 	for i := range groups {
 		var each fb.Group
@@ -84,9 +82,8 @@ func readGroups(reply []byte) []Group {
 }
 
 func readFacets(reply []byte) []FacetValue {
-	body := replyTable(reply)
 	var all fb.FacetReply
-	all.Init(body.Bytes, body.Pos)
+	all.Init(replyTable(reply))
 	values := make([]FacetValue, all.HitsLength())
 	for i := range values {
 		var each fb.FacetHit
