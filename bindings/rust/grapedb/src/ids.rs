@@ -6,7 +6,7 @@ use std::fmt;
 use grapedb_sys as sys;
 
 use crate::filter::{Filter, SelectionFilter};
-use crate::message::{Encode, Message};
+use crate::message::{Encode, Message, from_variants};
 
 /// The id of a point: a number, a UUID in its usual form, or any other text of up to 255 bytes.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
@@ -17,22 +17,10 @@ pub enum PointId {
     Text(String),
 }
 
-impl From<u64> for PointId {
-    fn from(value: u64) -> Self {
-        Self::Number(value)
-    }
-}
-
-impl From<String> for PointId {
-    fn from(value: String) -> Self {
-        Self::Text(value)
-    }
-}
-
-impl From<&str> for PointId {
-    fn from(value: &str) -> Self {
-        Self::Text(value.into())
-    }
+from_variants! {
+    u64 => PointId::Number,
+    String => PointId::Text,
+    &str => PointId::Text,
 }
 
 impl PartialEq<u64> for PointId {

@@ -151,6 +151,18 @@ macro_rules! encode_with_serde {
 }
 encode_with_serde!(bool, u64, f32, f64, str, String);
 
+/// Implements `From` for types that become a variant of an enum.
+macro_rules! from_variants {
+    ($($type:ty => $enum:ident $(<$life:lifetime>)? :: $variant:ident,)*) => {
+        $(impl$(<$life>)? From<$type> for $enum$(<$life>)? {
+            fn from(value: $type) -> Self {
+                Self::$variant(value.into())
+            }
+        })*
+    };
+}
+pub(crate) use from_variants;
+
 /// JSON from any value that serde can convert: a `serde_json::Value`, a map or a struct.
 #[derive(Clone, Debug)]
 pub struct Json(Result<String, String>);

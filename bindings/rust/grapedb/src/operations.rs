@@ -4,7 +4,7 @@ use std::fmt;
 use std::sync::Arc;
 
 use crate::call::{Body, Call};
-use crate::message::{Json, Members, Message};
+use crate::message::{Json, Members, Message, from_variants};
 use crate::requests::*;
 
 /// A write for [`Database::batch_update`](crate::Database::batch_update), made from a call of a
@@ -69,22 +69,10 @@ impl Members for AliasOperation {
     }
 }
 
-impl From<CreateAlias> for AliasOperation {
-    fn from(action: CreateAlias) -> Self {
-        Self::Create(action)
-    }
-}
-
-impl From<RenameAlias> for AliasOperation {
-    fn from(action: RenameAlias) -> Self {
-        Self::Rename(action)
-    }
-}
-
-impl From<DeleteAlias> for AliasOperation {
-    fn from(action: DeleteAlias) -> Self {
-        Self::Delete(action)
-    }
+from_variants! {
+    CreateAlias => AliasOperation::Create,
+    RenameAlias => AliasOperation::Rename,
+    DeleteAlias => AliasOperation::Delete,
 }
 
 /// A whole request in its JSON form.

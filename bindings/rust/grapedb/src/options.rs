@@ -3,7 +3,7 @@
 use serde_json::{Value, json};
 
 use crate::filter::Filter;
-use crate::message::{Encode, Json, Members, Message, Strings};
+use crate::message::{Encode, Json, Members, Message, Strings, from_variants};
 use crate::requests::{Distance, SparseVectorParams, VectorParams, WithLookup};
 
 /// When a write is on disk. Commits are atomic in any case.
@@ -111,16 +111,9 @@ pub enum AnyVectorParams {
     Sparse(SparseVectorParams),
 }
 
-impl From<VectorParams> for AnyVectorParams {
-    fn from(params: VectorParams) -> Self {
-        Self::Dense(params)
-    }
-}
-
-impl From<SparseVectorParams> for AnyVectorParams {
-    fn from(params: SparseVectorParams) -> Self {
-        Self::Sparse(params)
-    }
+from_variants! {
+    VectorParams => AnyVectorParams::Dense,
+    SparseVectorParams => AnyVectorParams::Sparse,
 }
 
 /// Each point has a list of vectors, whose best scores are added.

@@ -5,7 +5,7 @@ use std::borrow::Cow;
 use grapedb_sys as sys;
 
 use crate::ids::Ids;
-use crate::message::{Encode, Json, Members, Message};
+use crate::message::{Encode, Json, Members, Message, from_variants};
 
 /// Vectors of the same length, one after another in one array. The array is not copied.
 #[derive(Clone, Debug, PartialEq)]
@@ -185,16 +185,14 @@ impl Encode for Vector<'_> {
     }
 }
 
-macro_rules! from_numbers {
-    ($($type:ty),*) => {
-        $(impl<'a> From<$type> for Vector<'a> {
-            fn from(numbers: $type) -> Self {
-                Self::Dense(numbers.into())
-            }
-        })*
-    };
+from_variants! {
+    &'a [f32] => Vector<'a>::Dense,
+    &'a Vec<f32> => Vector<'a>::Dense,
+    Vec<f32> => Vector<'a>::Dense,
+    Matrix<'a> => Vector<'a>::Multi,
+    SparseVector => Vector<'a>::Sparse,
+    Text => Vector<'a>::Text,
 }
-from_numbers!(&'a [f32], &'a Vec<f32>, Vec<f32>);
 
 impl<'a, const N: usize> From<&'a [f32; N]> for Vector<'a> {
     fn from(numbers: &'a [f32; N]) -> Self {
@@ -212,24 +210,6 @@ impl<const N: usize> From<[(u32, f32); N]> for Vector<'_> {
     fn from(values: [(u32, f32); N]) -> Self {
         let (indices, values) = values.into_iter().unzip();
         Self::Sparse(SparseVector { indices, values })
-    }
-}
-
-impl From<SparseVector> for Vector<'_> {
-    fn from(vector: SparseVector) -> Self {
-        Self::Sparse(vector)
-    }
-}
-
-impl From<Text> for Vector<'_> {
-    fn from(text: Text) -> Self {
-        Self::Text(text)
-    }
-}
-
-impl<'a> From<Matrix<'a>> for Vector<'a> {
-    fn from(matrix: Matrix<'a>) -> Self {
-        Self::Multi(matrix)
     }
 }
 
