@@ -39,7 +39,7 @@ impl<'c> Collection<'c> {
         &self.name
     }
 
-    fn send<R: Members, T>(
+    pub(crate) fn send<R: Members, T>(
         &self,
         operation: &'static str,
         request: R,

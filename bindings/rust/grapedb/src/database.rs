@@ -11,7 +11,7 @@ use serde_json::Value;
 
 use crate::backup::Backup;
 use crate::buffer::Buffer;
-use crate::call::{Call, Read};
+use crate::call::Call;
 use crate::collection::Collection;
 use crate::error::{Error, ErrorKind, NO_ERROR, Result};
 use crate::message::Json;
@@ -271,15 +271,6 @@ impl Database {
         self.0
     }
 
-    fn call<'c, R: crate::message::Members, T>(
-        &'c self,
-        operation: &'static str,
-        request: R,
-        read: fn(Collection<'c>, Value) -> T,
-    ) -> Call<'c, R, T> {
-        Call::new(self.collection(""), operation, request, Read::Json(read))
-    }
-
     // --- collections ---
 
     /// Creates a collection.
@@ -298,8 +289,7 @@ impl Database {
         &self,
         name: impl Into<String>,
     ) -> Call<'_, CreateCollection, Collection<'_>> {
-        let read = Read::Json(|on, _| on);
-        Call::new(self.collection(name), "create_collection", CreateCollection::default(), read)
+        self.collection(name).send("create_collection", CreateCollection::default(), |on, _| on)
     }
 
     /// Returns the collection with this name or alias. Does not check whether it exists: the first
@@ -310,7 +300,7 @@ impl Database {
 
     /// Returns the names of all collections.
     pub fn collections(&self) -> Call<'_, (), Vec<String>> {
-        self.call("get_collections", (), |_, result| {
+        self.collection("").send("get_collections", (), |_, result| {
             let names = result["collections"].as_array().into_iter().flatten();
             names.filter_map(|each| each["name"].as_str()).map(Into::into).collect()
         })
@@ -318,14 +308,13 @@ impl Database {
 
     /// Returns whether a collection or an alias has this name.
     pub fn collection_exists(&self, name: impl Into<String>) -> Call<'_, (), bool> {
-        let read = Read::Json(|_, result| result["exists"] == true);
-        Call::new(self.collection(name), "collection_exists", (), read)
+        self.collection(name).send("collection_exists", (), |_, result| result["exists"] == true)
     }
 
     /// Deletes a collection with its points and aliases. Returns false if it did not exist.
     pub fn delete_collection(&self, name: impl Into<String>) -> Call<'_, DeleteCollection, bool> {
-        let read = Read::Json(|_, result| result == true);
-        Call::new(self.collection(name), "delete_collection", DeleteCollection {}, read)
+        self.collection(name)
+            .send("delete_collection", DeleteCollection {}, |_, result| result == true)
     }
 
     // --- aliases ---
@@ -363,14 +352,14 @@ impl Database {
         &self,
         actions: impl Into<Vec<AliasOperation>>,
     ) -> Call<'_, UpdateAliases, ()> {
-        self.call("update_aliases", UpdateAliases::new(actions), |_, _| ())
+        self.collection("").send("update_aliases", UpdateAliases::new(actions), |_, _| ())
     }
 
     // --- several requests together ---
 
     /// Begins a transaction: several reads and writes that are committed together.
     pub fn transaction(&self) -> Call<'_, BeginTransaction, Transaction<'_>> {
-        self.call("begin_transaction", BeginTransaction::default(), |on, result| {
+        self.collection("").send("begin_transaction", BeginTransaction::default(), |on, result| {
             Transaction::new(on.db, result["transaction"].as_u64().unwrap_or_default())
         })
     }
@@ -393,7 +382,7 @@ impl Database {
         &self,
         operations: impl Into<Vec<Operation<'a>>>,
     ) -> Call<'_, BatchUpdate<'a>, Written> {
-        self.call("batch_update", BatchUpdate::new(operations), written)
+        self.collection("").send("batch_update", BatchUpdate::new(operations), written)
     }
 
     /// Runs any request in its JSON form, as described in docs/requests.md, and returns the `result`.
@@ -405,7 +394,7 @@ impl Database {
     /// # Ok(()) }
     /// ```
     pub fn request(&self, request: impl Into<Json>) -> Call<'_, RawRequest, Value> {
-        self.call("", RawRequest(request.into()), |_, result| result)
+        self.collection("").send("", RawRequest(request.into()), |_, result| result)
     }
 
     /// Answers a request of Qdrant's REST API, as described in docs/rest.md. Returns the status code
@@ -442,7 +431,7 @@ impl Database {
 
     /// Returns the version, the health and the counters of the database.
     pub fn info(&self) -> Call<'_, (), Value> {
-        self.call("database_info", (), |_, result| result)
+        self.collection("").send("database_info", (), |_, result| result)
     }
 
     /// Checks the store, background work, memory and the disk. `level` is the worst level of the
@@ -460,34 +449,34 @@ impl Database {
 
     /// Makes all commits durable, and moves vectors from memory to files.
     pub fn flush(&self) -> Call<'_, (), ()> {
-        self.call("flush", (), |_, _| ())
+        self.collection("").send("flush", (), |_, _| ())
     }
 
     /// Flushes, compacts files, and builds the graphs for approximate searches in all collections.
     /// Otherwise this happens in the background.
     pub fn optimize(&self) -> Call<'_, (), ()> {
-        self.call("optimize", (), |_, _| ())
+        self.collection("").send("optimize", (), |_, _| ())
     }
 
     /// Removes the payloads and vectors that were deleted or replaced so far from all files, or
     /// fails, for example while an older transaction is open.
     pub fn erase_deleted(&self) -> Call<'_, (), ()> {
-        self.call("erase_deleted", (), |_, _| ())
+        self.collection("").send("erase_deleted", (), |_, _| ())
     }
 
     /// Stops background work until [`resume_background`](Self::resume_background).
     pub fn pause_background(&self) -> Call<'_, (), ()> {
-        self.call("pause_background", (), |_, _| ())
+        self.collection("").send("pause_background", (), |_, _| ())
     }
 
     /// Resumes background work.
     pub fn resume_background(&self) -> Call<'_, (), ()> {
-        self.call("resume_background", (), |_, _| ())
+        self.collection("").send("resume_background", (), |_, _| ())
     }
 
     /// Checks all data for damage. The list `problems` is empty if the database is intact.
     pub fn verify(&self) -> Call<'_, (), Value> {
-        self.call("verify", (), |_, result| result)
+        self.collection("").send("verify", (), |_, result| result)
     }
 
     /// Copies the database to a new directory. Other threads can read and write meanwhile.

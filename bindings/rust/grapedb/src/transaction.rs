@@ -2,7 +2,7 @@
 
 use std::sync::atomic::{AtomicBool, Ordering::Relaxed};
 
-use crate::call::{Call, Read};
+use crate::call::Call;
 use crate::collection::Collection;
 use crate::database::Database;
 use crate::requests::{CommitTransaction, RollbackToSavepoint, SetSavepoint};
@@ -56,22 +56,22 @@ impl<'c> Transaction<'c> {
     /// Commits all writes. Returns the number of the commit. With an idempotency key, the call can run
     /// again after [`ErrorKind::UnknownOutcome`](crate::ErrorKind::UnknownOutcome).
     pub fn commit(self) -> Call<'c, CommitTransaction, u64> {
-        let read = Read::Json(|_, result| result["commit"].as_u64().unwrap_or_default());
-        let call = Call::new(self.on("".into()), "commit_transaction", CommitTransaction {}, read);
+        let call =
+            self.on("".into()).send("commit_transaction", CommitTransaction {}, |_, result| {
+                result["commit"].as_u64().unwrap_or_default()
+            });
         Call { ends: Some(self), ..call }
     }
 
     /// Discards all writes.
     pub fn rollback(self) -> Call<'c, (), ()> {
-        let read = Read::Json(|_, _| ());
-        let call = Call::new(self.on("".into()), "rollback_transaction", (), read);
+        let call = self.on("".into()).send("rollback_transaction", (), |_, _| ());
         Call { ends: Some(self), ..call }
     }
 
     /// Marks the current state, so that later writes can be discarded.
     pub fn set_savepoint(&self, name: impl Into<String>) -> Call<'_, SetSavepoint, ()> {
-        let request = SetSavepoint::new(name);
-        Call::new(self.on("".into()), "set_savepoint", request, Read::Json(|_, _| ()))
+        self.collection("").send("set_savepoint", SetSavepoint::new(name), |_, _| ())
     }
 
     /// Discards the writes since the latest savepoint with this name.
@@ -79,17 +79,15 @@ impl<'c> Transaction<'c> {
         &self,
         name: impl Into<String>,
     ) -> Call<'_, RollbackToSavepoint, ()> {
-        let request = RollbackToSavepoint::new(name);
-        Call::new(self.on("".into()), "rollback_to_savepoint", request, Read::Json(|_, _| ()))
+        self.collection("").send("rollback_to_savepoint", RollbackToSavepoint::new(name), |_, _| ())
     }
 }
 
 impl Drop for Transaction<'_> {
     fn drop(&mut self) {
         if !self.has_ended.load(Relaxed) {
-            let read = Read::Json(|_, _| ());
             // After a failed commit, it does not exist any more.
-            let _ = Call::new(self.on("".into()), "rollback_transaction", (), read).run();
+            let _ = self.on("".into()).send("rollback_transaction", (), |_, _| ()).run();
         }
     }
 }
