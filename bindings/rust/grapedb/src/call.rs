@@ -192,20 +192,17 @@ pub struct SearchMany<'a> {
     pub(crate) search: QueryPoints<'a>,
 }
 
-struct OneSearch<'a>(&'a SearchMany<'a>, usize);
-
-impl Members for OneSearch<'_> {
-    fn members(&self, out: &mut Message) {
-        self.0.search.members(out);
-        out.member("query", &OneQuery(&self.0.queries, self.1));
-    }
-}
-
 struct Searches<'a>(&'a SearchMany<'a>);
 
 impl Encode for Searches<'_> {
     fn encode(&self, out: &mut Message) {
-        out.list(0..self.0.queries.len(), |index, out| OneSearch(self.0, index).encode(out));
+        let SearchMany { queries, search } = self.0;
+        out.list(0..queries.len(), |index, out| {
+            out.object(|out| {
+                search.members(out);
+                out.member("query", &OneQuery(queries, index));
+            });
+        });
     }
 }
 

@@ -399,19 +399,15 @@ pub struct PointVectors<'a> {
     pub(crate) vectors: Vectors<'a>,
 }
 
-struct PointVector<'a>(&'a PointVectors<'a>, usize);
-
-impl Members for PointVector<'_> {
-    fn members(&self, out: &mut Message) {
-        out.member("id", &self.0.ids.one(self.1));
-        out.member("vector", &Row(&self.0.vectors, self.1));
-    }
-}
-
 impl Encode for PointVectors<'_> {
     fn encode(&self, out: &mut Message) {
         if self.vectors.has_len(self.ids.len(), out) {
-            out.list(0..self.ids.len(), |index, out| PointVector(self, index).encode(out));
+            out.list(0..self.ids.len(), |index, out| {
+                out.object(|out| {
+                    out.member("id", &self.ids.one(index));
+                    out.member("vector", &Row(&self.vectors, index));
+                });
+            });
         }
     }
 }
