@@ -29,9 +29,9 @@ uint64_t tree_bytes(std::string_view json) {
     for (size_t first = 0; first < json.size(); first += kBlockBytes) {
         uint8_t commas = 0, containers = 0, quotes = 0;
         for (const char each : json.substr(first, kBlockBytes)) {
-            commas += static_cast<uint8_t>(each == ',');
-            containers += static_cast<uint8_t>((each | 0x20) == '{');  // or '['
-            quotes += static_cast<uint8_t>(each == '"');
+            commas = static_cast<uint8_t>(commas + (each == ','));
+            containers = static_cast<uint8_t>(containers + ((each | 0x20) == '{'));  // or '['
+            quotes = static_cast<uint8_t>(quotes + (each == '"'));
         }
         bytes += commas * kValueBytes + containers * kContainerBytes + quotes * kQuoteBytes;
         values_max = std::max(values_max, values + commas);

@@ -117,7 +117,19 @@ def test_searches_without_json_fail_in_the_same_way():
                                (vector, {"score_threshold": float("nan")}), (vector, {"using": "\ud800"}),
                                (vector, {"filter": Field("n") > float("inf")}), (vector, {"exact": 1})]:
             wanted = fails(grapedb.Error, lambda: c.search(tuple(query), **options))  # noqa: B023
-            assert str(fails(type(wanted), lambda: c.search(query, **options))) == str(wanted)  # noqa: B023
+            for form in (query, np.array(query)):
+                assert str(fails(type(wanted), lambda: c.search(form, **options))) == str(wanted)  # noqa: B023
+        for c, queries in ((db.collection("none"), [vector]), (c, [vector, [float("inf")] * 4]), (c, [[1.0]])):
+            wanted = fails(grapedb.Error, lambda: c.search_many(queries))  # noqa: B023
+            assert str(fails(type(wanted), lambda: c.search_many(np.array(queries)))) == str(wanted)  # noqa: B023
+
+
+def test_a_refused_search_counts_once_for_the_rate_limit():
+    with grapedb.open(":memory:") as db:
+        c = fill(db)
+        db.request({"update_collection": {"collection_name": "c",
+                                          "strict_mode_config": {"enabled": True, "read_rate_limit": 4}}})
+        assert [fails(grapedb.InvalidError, lambda: c.search([1.0])).reason for _ in range(4)] == ["wrong_dimension"] * 4
 
 
 def test_searches_without_json_see_their_transaction():

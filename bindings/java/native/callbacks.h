@@ -9,6 +9,16 @@ namespace grape::java {
 // Returns the GrapeException for a failure.
 jthrowable make_error(JNIEnv* env, const grape_error& error);
 
+// Calls a function of grape.h, whose last parameter is the error. Throws the exception for a
+// failure.
+template <typename Function, typename... Arguments>
+void call(JNIEnv* env, Function function, Arguments... arguments) {
+    grape_error error;
+    if (function(arguments..., &error) >= 0) return;
+    env->Throw(make_error(env, error));
+    throw JavaException();
+}
+
 // Converts a reply to a byte[] with JSON, or to what make_points() returns.
 jobject make_reply(JNIEnv* env, bool has_points, const grape_buffer& reply);
 

@@ -24,16 +24,6 @@ class OptionalText {
     std::optional<std::string> text_;
 };
 
-// Calls a function of grape.h, whose last parameter is the error. Throws the exception for a
-// failure.
-template <typename Function, typename... Arguments>
-void call(JNIEnv* env, Function function, Arguments... arguments) {
-    grape_error error;
-    if (function(arguments..., &error) >= 0) return;
-    env->Throw(make_error(env, error));
-    throw JavaException();
-}
-
 // Returns a global reference, which stays valid after the native method has returned.
 jobject keep(JNIEnv* env, jobject object) {
     const jobject kept = env->NewGlobalRef(object);

@@ -1,10 +1,10 @@
 // Native.search(): a search for a dense vector, as FlatBuffers.
-#include "bindings/java/native/java.h"
+#include "bindings/java/native/callbacks.h"
 #include "schema/request_generated.h"
 
 namespace grape::java {
 
-// Returns null if the search fails.
+// Returns null if the vector is too long to copy.
 extern "C" JNIEXPORT jobject JNICALL Java_io_github_grapedb_Native_search(
     JNIEnv* env, jclass, jlong db, jlong transaction, jbyteArray collection, jfloatArray vector,
     jbyteArray vector_name, jbyteArray filter, jlong limit, jlong offset, jboolean has_payload) {
@@ -32,10 +32,9 @@ extern "C" JNIEXPORT jobject JNICALL Java_io_github_grapedb_Native_search(
         if (transaction != 0) request.add_transaction(static_cast<uint64_t>(transaction));
         fb::FinishRequestBuffer(out, request.Finish());
         Reply reply;
-        const grape_status status =
-            grape_request(as_db(db), GRAPE_FLATBUFFERS, out.GetBufferPointer(), out.GetSize(),
-                          nullptr, 0, &reply, nullptr);
-        return status == GRAPE_OK ? make_points(env, reply) : nullptr;
+        call(env, grape_request, as_db(db), GRAPE_FLATBUFFERS, out.GetBufferPointer(),
+             out.GetSize(), nullptr, size_t{0}, &reply);
+        return make_points(env, reply);
     });
 }
 

@@ -91,17 +91,13 @@ export class Collection<P extends object = Payload> {
     return parsePoints(await this.#connection.submit(Form.POINTS, [message], body.signal, blobs));
   }
 
-  /** Starts searches for dense vectors. Returns undefined for others, and for errors, which JSON describes better. */
+  /** Starts searches for dense vectors. Returns undefined for others. */
   #plain<T>(queries: readonly unknown[], isBatch: boolean, options: CallOptions,
             run: (form: Form, message: PlainSearch, signal: AbortSignal | undefined, blobs: Blobs) => T
   ): T | undefined {
-    try {
-      const blobs = denseRows(queries);
-      const message = blobs && plainSearch(isBatch, this.name, this.#transaction, options);
-      return message && run.call(this.#connection, Form.HITS, message, options.signal, blobs!);
-    } catch {
-      return undefined;
-    }
+    const blobs = denseRows(queries);
+    const message = blobs && plainSearch(isBatch, this.name, this.#transaction, options);
+    return message && run.call(this.#connection, Form.HITS, message, options.signal, blobs!);
   }
 
   #batchJson(form: Form, queries: readonly Query[], options: CallOptions): Promise<Reply> {

@@ -26,9 +26,9 @@ export function plainSearch(isBatch: boolean, name: string, transaction: number 
           with_vector: vector = false, params = {} } = options;
   if (!hasOnly(options, OPTIONS) || !hasOnly(params, PARAMS)) return undefined;
   const { exact = false, hnsw_ef: ef, recall } = params;
-  const isPlain = vector === false && isName(name) && isName(using) && isCount(limit, 1) && isCount(offset, 0)
-    && isFloat(threshold) && typeof payload === 'boolean' && typeof exact === 'boolean' && isFloat(recall)
-    && (ef === undefined || isCount(ef, 1)) && typeof transaction !== 'bigint';
+  const isPlain = vector === false && isName(name) && name !== '' && isName(using) && isCount(limit, 1)
+    && isCount(offset, 0) && isFloat(threshold) && typeof payload === 'boolean' && typeof exact === 'boolean'
+    && isFloat(recall) && (ef === undefined || isCount(ef, 1)) && typeof transaction !== 'bigint';
   const text = filter == null ? '' : stringify(filter, 'filter');
   if (!isPlain || text === undefined) return undefined;
   return [+isBatch, name, transaction, using, text, limit, offset, threshold, +payload, +exact, ef, recall];

@@ -15,7 +15,7 @@ from typing import Any, ParamSpec, TypeVar
 from . import _native
 from ._requests import encode
 from ._types import Durability
-from .errors import Error, InvalidError, LimitError
+from .errors import Error, InvalidError
 
 P = ParamSpec("P")
 R = TypeVar("R")
@@ -105,13 +105,9 @@ class Connection(_Connection):
         """Returns a reply that contains points."""
         return self.native.request(_native.MIXED, *encode(message))
 
-    def try_search(self, message: bytes | None, blobs: Sequence[Any]) -> _native.Buffer | None:
-        """Sends the result of `encode_search()`. Returns None if there is none or if it is refused: as
-        JSON, the request gets an error with the names that callers know."""
-        try:
-            return None if message is None else self.native.request(_native.FLATBUFFERS, message, blobs)
-        except (InvalidError, LimitError):
-            return None
+    def read_flat(self, message: bytes, blobs: Sequence[Any] = ()) -> _native.Buffer:
+        """Sends the result of `encode_search()`."""
+        return self.native.request(_native.FLATBUFFERS, message, blobs)
 
     def call(self, function: Callable[P, R], *args: P.args, **kwargs: P.kwargs) -> R:
         return function(*args, **kwargs)
@@ -126,11 +122,8 @@ class AsyncConnection(_Connection):
     async def read(self, message: Mapping[str, Any]) -> _native.Buffer:
         return await self._submit(_native.MIXED, *encode(message))
 
-    async def try_search(self, message: bytes | None, blobs: Sequence[Any]) -> _native.Buffer | None:
-        try:
-            return None if message is None else await self._submit(_native.FLATBUFFERS, message, blobs)
-        except (InvalidError, LimitError):
-            return None
+    async def read_flat(self, message: bytes, blobs: Sequence[Any] = ()) -> _native.Buffer:
+        return await self._submit(_native.FLATBUFFERS, message, blobs)
 
     async def call(self, function: Callable[P, R], *args: P.args, **kwargs: P.kwargs) -> R:
         return await asyncio.to_thread(function, *args, **kwargs)

@@ -313,11 +313,12 @@ class Collection:
                 `{"collection": name, "vector": name}`.
         """
         if type(query) in (np.ndarray, list) and text is None and prefetch is None and lookup_from is None:
-            reply = self._connection.try_search(encode_search(
+            message = encode_search(
                 query, self.name, self._transaction, limit,
                 None if filter is None else searches.filter_text(filter), payload, vectors, using, offset,
-                score_threshold, exact, ef, recall), ())
-            if reply is not None:
+                score_threshold, exact, ef, recall)
+            if message is not None:
+                reply = self._connection.read_flat(message)
                 return replies.points(reply, read_points(reply)[0][0])
         body = searches.search_body(
             query, text, prefetch, limit=limit, offset=offset, filter=filter, using=using,
@@ -361,12 +362,12 @@ class Collection:
                       score_threshold: float | None, exact: bool, ef: int | None, recall: float | None
                       ) -> Buffer:
         if type(queries) is np.ndarray and queries.ndim == 2 and queries.size != 0:
-            reply = self._connection.try_search(encode_search(
+            message = encode_search(
                 len(queries), self.name, self._transaction, limit,
                 None if filter is None else searches.filter_text(filter), payload, vectors, using, offset,
-                score_threshold, exact, ef, recall), [requests.matrix(queries, "queries")])
-            if reply is not None:
-                return reply
+                score_threshold, exact, ef, recall)
+            if message is not None:
+                return self._connection.read_flat(message, [requests.matrix(queries, "queries")])
         body = searches.search_body(
             None, None, None, limit=limit, offset=offset, filter=filter, using=using, lookup_from=None,
             score_threshold=score_threshold, exact=exact, ef=ef, recall=recall) | searches.parts(payload, vectors)

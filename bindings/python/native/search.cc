@@ -1,5 +1,7 @@
 #include "bindings/python/native/search.h"
 
+#include <algorithm>
+#include <cmath>
 #include <new>
 #include <optional>
 #include <string_view>
@@ -25,7 +27,7 @@ bool read(PyObject* value, uint64_t& out) {
 bool read(PyObject* value, float& out) {
     if (!PyFloat_CheckExact(value) && !PyLong_CheckExact(value)) return false;
     out = static_cast<float>(PyFloat_AsDouble(value));
-    return PyErr_Occurred() == nullptr;
+    return PyErr_Occurred() == nullptr && std::isfinite(out);
 }
 
 bool read(PyObject* value, std::string_view& out) {
@@ -52,10 +54,10 @@ struct Options {
 
     bool take(PyObject* const* next) {
         const auto all = [&next](auto&... each) { return (read(*next++, each) && ...); };
-        // FlatBuffers do not tell 0 from a missing limit.
+        // FlatBuffers do not tell 0 and "" from missing values.
         return all(collection, transaction, limit, filter, payload, vectors, vector_name, offset,
                    score_threshold, exact, ef, recall) &&
-               limit != 0 && ef.value_or(0) <= UINT32_MAX;
+               limit != 0 && !collection.empty() && ef.value_or(0) <= UINT32_MAX;
     }
 };
 constexpr Py_ssize_t kArguments = 13;
@@ -73,9 +75,12 @@ bool read_vector(PyObject* query, std::vector<float>& out) {
     const std::string_view format = view.ndim == 1 ? view.format : "";  // "=f" if not aligned
     const auto copy = [&](const auto* first) { out.assign(first, first + view.shape[0]); };
     if (format == "f") copy(static_cast<const float*>(view.buf));
-    if (format == "d") copy(static_cast<const double*>(view.buf));
+    const bool is_double = format == "d";
+    if (is_double) copy(static_cast<const double*>(view.buf));
     PyBuffer_Release(&view);
-    return !out.empty();
+    // The package tells an infinite double from one that is too large for a float.
+    const auto is_infinite = [](float each) { return std::isinf(each); };
+    return !out.empty() && (!is_double || std::ranges::none_of(out, is_infinite));
 }
 
 using Builder = flatbuffers::FlatBufferBuilder;
@@ -105,10 +110,10 @@ PyObject* encode(PyObject* const* arguments) {
         options.payload || options.vectors ? fb::CreateSelector(builder, fb::SelectorKind::ALL) : 0;
     const auto params = add_params(builder, options);
     const auto add_search = [&](flatbuffers::Offset<fb::DenseVector> query) {
-        return fb::CreateQueryPoints(builder, collection, fb::Query::DenseVector, query.Union(),
-                                     name, options.limit, options.offset, options.score_threshold,
-                                     params, filter, options.payload ? all : 0,
-                                     options.vectors ? all : 0);
+        return fb::CreateQueryPoints(builder, is_batch ? 0 : collection, fb::Query::DenseVector,
+                                     query.Union(), name, options.limit, options.offset,
+                                     options.score_threshold, params, filter,
+                                     options.payload ? all : 0, options.vectors ? all : 0);
     };
     flatbuffers::Offset<void> body;
     if (is_batch) {
@@ -116,7 +121,7 @@ PyObject* encode(PyObject* const* arguments) {
             return add_search(fb::CreateDenseVector(builder, fb::CreateBlobRow(builder, 0, row)));
         };
         const auto searches = builder.CreateVector<flatbuffers::Offset<fb::QueryPoints>>(rows, add);
-        body = fb::CreateQueryBatch(builder, 0, searches).Union();
+        body = fb::CreateQueryBatch(builder, collection, searches).Union();
     } else {
         const auto data =
             builder.CreateVector(reinterpret_cast<const uint8_t*>(vector.data()), bytes);

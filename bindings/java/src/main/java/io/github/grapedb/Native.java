@@ -33,7 +33,7 @@ final class Native {
 
     static native Object request(long db, boolean hasPoints, byte[] json, Object[] arrays, long[] shapes);
 
-    /** Returns null if the search fails. {@code filter} is JSON or null. */
+    /** Returns null if the vector is too long. {@code filter} is JSON or null. */
     static native Object search(long db, long transaction, byte[] collection, float[] vector, byte[] using,
                                 byte[] filter, long limit, long offset, boolean hasPayload);
 

@@ -11,7 +11,7 @@ final class PlainSearch {
 
     private PlainSearch() {}
 
-    /** Returns null if the search has other members, or fails: as JSON, it then gets the usual error. */
+    /** Returns null if the search has other members. */
     static Object run(long db, Map<String, Object> members, long transaction) {
         if (!MEMBERS.containsAll(members.keySet())
                 || !(members.get("query") instanceof Vector query && query.json instanceof Blobs.Rows rows)
@@ -23,7 +23,7 @@ final class PlainSearch {
         long limit = (Long) members.getOrDefault("limit", 10L);
         long offset = (Long) members.getOrDefault("offset", 0L);
         if (rows.kind() != Blobs.Kind.SINGLE || rows.vectors()[0] == null || name == null || using == null
-                || limit < 1 || offset < 0) {
+                || name.length == 0 || limit < 1 || offset < 0) {
             return null;
         }
         byte[] filter = members.get("filter") instanceof Filter given ? new Json().write(given).bytes() : null;
