@@ -35,11 +35,13 @@ bool matches_if(const JsonValue& part, bool assumed) {
     const JsonValue* const should = find_member(part, "should");
     const JsonValue* const some = find_member(part, "min_should");
     const JsonValue* const min_count = some == nullptr ? nullptr : some->find("min_count");
+    // The decoder refuses a missing count.
+    const uint64_t needed =
+        min_count != nullptr && min_count->is_integer() ? min_count->as_unsigned() : 1;
     return count(must, assumed) == conditions_of(must).size() &&
            count(find_member(part, "must_not"), !assumed) == 0 &&
            (should == nullptr || count(should, assumed) != 0) &&
-           (min_count == nullptr ||
-            count(find_member(*some, "conditions"), assumed) >= min_count->as_unsigned());
+           (some == nullptr || count(find_member(*some, "conditions"), assumed) >= needed);
 }
 
 bool lacks_value(const JsonValue& part, std::string_view name) {

@@ -26,9 +26,9 @@ test('conformance cluster', python,
   suite: ['server', 'slow'], timeout: 120)
 # Python cannot load a library that contains a sanitizer.
 if get_option('python')
-  log_bytes = executable('log_bytes', '../conformance/log_bytes.cc',
+  log_bytes = executable('log_bytes', 'log_bytes.cc',
     include_directories: root_inc, dependencies: host_dep, implicit_include_directories: false)
   test('recorded', python,
-    args: ['-B', files('../conformance/recorded_test.py'), grape_lib, log_bytes, flatc.full_path()],
+    args: ['-B', files('../conformance/recorded.py'), grape_lib, log_bytes, flatc.full_path()],
     suite: 'integration', timeout: 60)
 endif

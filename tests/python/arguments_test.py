@@ -158,7 +158,7 @@ def test_wrong_filters_show_a_right_one():
     with words() as c:
         fail_without_changes(c, grapedb.InvalidError, [(call, 'Field("year") == 1147') for call in (
             lambda: c.delete({"rank": 1}), lambda: c.delete(Field("rank")),
-            lambda: c.count("rank > 1"), lambda: c.search([1, 0], filter=Field("rank")),
+            lambda: c.count(["rank > 1"]), lambda: c.search([1, 0], filter=Field("rank")),
             lambda: list(c.scroll({"rank": 1})), lambda: c.facet("rank", filter={"rank": 1}),
             lambda: c.explain({"rank": 1}), lambda: c.scroll_by("rank", 1, filter={"rank": 1}),
             lambda: c.count((Field("rank") == 1) & Field("color")))])

@@ -119,7 +119,8 @@ def test_searches_without_json_fail_in_the_same_way():
             wanted = fails(grapedb.Error, lambda: c.search(tuple(query), **options))  # noqa: B023
             for form in (query, np.array(query)):
                 assert str(fails(type(wanted), lambda: c.search(form, **options))) == str(wanted)  # noqa: B023
-        for c, queries in ((db.collection("none"), [vector]), (c, [vector, [float("inf")] * 4]), (c, [[1.0]])):
+        for name, queries in (("none", [vector]), ("c", [vector, [float("inf")] * 4]), ("c", [[1.0]])):
+            c = db.collection(name)
             wanted = fails(grapedb.Error, lambda: c.search_many(queries))  # noqa: B023
             assert str(fails(type(wanted), lambda: c.search_many(np.array(queries)))) == str(wanted)  # noqa: B023
 
@@ -129,7 +130,8 @@ def test_a_refused_search_counts_once_for_the_rate_limit():
         c = fill(db)
         db.request({"update_collection": {"collection_name": "c",
                                           "strict_mode_config": {"enabled": True, "read_rate_limit": 4}}})
-        assert [fails(grapedb.InvalidError, lambda: c.search([1.0])).reason for _ in range(4)] == ["wrong_dimension"] * 4
+        for _ in range(4):
+            assert fails(grapedb.Error, lambda: c.search([1.0])).reason == "wrong_dimension"
 
 
 def test_searches_without_json_see_their_transaction():

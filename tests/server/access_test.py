@@ -24,8 +24,10 @@ PUBLIC = {"/", "/healthz", "/livez", "/readyz"}
 
 def routes():
     """Returns method and path of each route in the source code, for the collection `c`."""
-    with open(os.path.join(ROOT, "core", "rest", "routes.cc"), encoding="utf-8") as file:
-        found = re.findall(r'"([A-Z]+)",\s+"(/[^"]*)"', file.read())
+    found = []
+    for name in ("routes.cc", "operation_routes.h"):
+        with open(os.path.join(ROOT, "core", "rest", name), encoding="utf-8") as file:
+            found += re.findall(r'"([A-Z]+)",\s+"(/[^"]*)"', file.read())
     assert len(found) > 60
     return [(method, re.sub(r"\{\w*\}", "c", pattern)) for method, pattern in found]
 

@@ -37,11 +37,11 @@ def vectors_of_grpc_keep_their_values_and_checks(folder):
     values = [rng.uniform(-1, 1) * 2.0 ** rng.randrange(-140, 20) for _ in range(64)]
     with Server(folder) as server:
         assert server.send("PUT", "/collections/c", {"vectors": {"size": 64, "distance": "Dot"}}).result
-        points = connect(server, prefer_grpc=True).grpc_points
+        client = connect(server, prefer_grpc=True)
 
         def upsert(data):
             point = messages.PointStruct(id={"num": 1}, vectors={"vector": {"dense": {"data": data}}})
-            points.Upsert(messages.UpsertPoints(collection_name="c", points=[point]))
+            client.grpc_points.Upsert(messages.UpsertPoints(collection_name="c", points=[point]))
             return list(point.vectors.vector.dense.data)
 
         sent = upsert(values)

@@ -19,9 +19,10 @@ def route_row(name: str, attributes: dict[str, str]) -> str:
 
 
 def files(requests: dict[str, Message]) -> dict[str, str]:
-    """Returns the path and the text of each file. `requests` has the operations by name, in the order of RequestBody."""
+    """Returns the path and the text of each file. `requests` has the operations, in the order of RequestBody."""
     rows = "\n".join(operation_row(name, message) for name, message in requests.items())
-    routes = "\n".join(route_row(name, each.attributes) for name, each in requests.items() if "route" in each.attributes)
+    routes = "\n".join(route_row(name, each.attributes) for name, each in requests.items()
+                       if "route" in each.attributes)
     return {"core/request/operations.h": f"""{NOTE}#pragma once
 
 #include "core/request/operation.h"

@@ -1,4 +1,4 @@
-"""Writes the structs of replies, and their writers for JSON and FlatBuffers. schema/reply.fbs explains the attributes."""
+"""Writes the structs of replies, and their writers for JSON and FlatBuffers, from schema/reply.fbs."""
 
 import re
 from collections.abc import Iterator
@@ -52,7 +52,8 @@ class Replies:
         """The attribute `as`, or the name of the table or enum; "" for other types."""
         if "as" in field.attributes or field.index < 0:
             return str(field.attributes.get("as", ""))
-        return str((self.schema.messages if TABLE in (field.base, field.element) else self.schema.enums)[field.index].name)
+        types = self.schema.messages if TABLE in (field.base, field.element) else self.schema.enums
+        return str(types[field.index].name)
 
     def member(self, field: Field) -> str:
         key, is_list = self.key(field), field.base == LIST and "as" not in field.attributes
@@ -90,7 +91,8 @@ class Replies:
     def flat_writer(self, table: Message) -> Iterator[str]:
         fields = [each for each in self.members(table) if not each.is_deprecated]
         yield f"Offset<fb::{table.name}> to_flat(const {self.names[table.name]}& in, FlatWriter& out) {{"
-        yield from (f"const auto {each.name} = to_flat(in.{each.name}, out);" for each in fields if each.base not in SCALARS)
+        yield from (f"const auto {each.name} = to_flat(in.{each.name}, out);"
+                    for each in fields if each.base not in SCALARS)
         yield f"fb::{table.name}Builder table(out.builder);"
         for field in fields:
             if field.base not in SCALARS:
@@ -146,7 +148,8 @@ def files(schema: Schema, text: str, requests: list[Message]) -> dict[str, str]:
             "\n".join(json_heads)]),
         "core/reply/replies_json.cc": file('#include "core/reply/json_parts.h"', [
             "using base::JsonWriter;", *("\n".join(replies.json_writer(each)) for each in replies.generated("json"))]),
-        "core/reply/replies_flat.h": file('#pragma once\n\n#include "core/reply/flat_parts.h"', ["\n".join(flat_heads)]),
+        "core/reply/replies_flat.h": file('#pragma once\n\n#include "core/reply/flat_parts.h"',
+                                          ["\n".join(flat_heads)]),
         "core/reply/replies_flat.cc": file('#include "core/reply/replies_flat.h"', [
             "\n".join(replies.flat_writer(each)) for each in replies.generated("flat")]),
     }

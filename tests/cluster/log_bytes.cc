@@ -1,5 +1,5 @@
 // Reads a JSON request from each line of stdin, and prints its entry in the log of a shard as
-// hexadecimal digits, or a dash if the request is invalid. For recorded_test.py.
+// hexadecimal digits, or a dash if the request is invalid. For recorded.py.
 #include <iomanip>
 #include <iostream>
 #include <string>

@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """Compares the exact replies, errors and cluster log bytes of all cases with those in recorded.txt.
 
-usage: recorded_test.py LIBGRAPE LOG_BYTES FLATC [--update | --show]
+usage: recorded.py LIBGRAPE LOG_BYTES FLATC [--update | --show]
 
 The other runners check only the members that a case expects. This one notices any change, also of the order of members
 or of a message. recorded.txt has a line for each case, with a checksum for each form. To see what has changed, compare
@@ -23,7 +23,7 @@ from rest_calls import ROUTES, names_in_path, route_of
 
 HERE = pathlib.Path(__file__).resolve().parent
 sys.path.append(str(HERE.parent / "differential"))
-from grape_library import Buffer, Error, OpenOptions  # noqa: E402
+from grape_library import Buffer, Error, OpenOptions
 
 FORMS = ("json", "flatbuffers", "rest", "log")
 JSON, MIXED = 1, 3
@@ -79,7 +79,7 @@ def is_random(step):
 
 
 def run_case(library, steps):
-    """Returns the outcomes of the steps in each form. FlatBuffers and requests for the log are still to be converted."""
+    """Returns the outcomes of the steps in each form. FlatBuffers and requests for the log still need convert()."""
     databases = {form: Database(library) for form in FORMS[:3]}
     transactions = {form: {} for form in FORMS}
     out, comparison = {form: [] for form in FORMS}, Comparison()
@@ -117,7 +117,7 @@ def convert(outcomes, log_bytes, flatc):
         folder = pathlib.Path(name)
         for number, reply in enumerate(replies):
             (folder / f"{number}.bin").write_bytes(reply)
-        subprocess.run([flatc, "--json", "--strict-json", "--natural-utf8", HERE.parent.parent / "schema/reply.fbs", "--",
+        subprocess.run([flatc, "--json", "--strict-json", "--natural-utf8", HERE.parents[1] / "schema/reply.fbs", "--",
                         *(f"{number}.bin" for number in range(len(replies)))], cwd=folder, check=True)
         texts = {reply: json.dumps({**json.loads((folder / f"{number}.json").read_text(encoding="utf-8")), "time_s": 0})
                  for number, reply in enumerate(replies)}
