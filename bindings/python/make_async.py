@@ -13,7 +13,7 @@ import sys
 
 CLASSES = ("Database", "Collection", "Transaction", "Connection")
 # Methods of Connection that wait.
-WAITING = {"send", "read", "read_flat", "call"}
+WAITING = {"send", "read", "read_flat", "search", "call"}
 RENAMED = {"__enter__": "__aenter__", "__exit__": "__aexit__", "Iterator": "AsyncIterator",
            **{name: "Async" + name for name in CLASSES}}
 

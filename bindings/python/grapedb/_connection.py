@@ -13,9 +13,11 @@ from collections.abc import Callable, Mapping, Sequence
 from typing import Any, ParamSpec, TypeVar
 
 from . import _native
+from ._replies import points
 from ._requests import encode
 from ._types import Durability
 from .errors import Error, InvalidError
+from .results import Points
 
 P = ParamSpec("P")
 R = TypeVar("R")
@@ -97,6 +99,10 @@ def _close_all() -> None:
 class Connection(_Connection):
     """Sends requests on the calling thread."""
 
+    def __init__(self, native: _native.Database) -> None:
+        super().__init__(native)
+        self.search = native.search
+
     def send(self, message: Mapping[str, Any]) -> Any:
         """Returns the `result` of the reply."""
         return json.loads(bytes(self.native.request(_native.JSON, *encode(message))))["result"]
@@ -124,6 +130,12 @@ class AsyncConnection(_Connection):
 
     async def read_flat(self, message: bytes, blobs: Sequence[Any] = ()) -> _native.Buffer:
         return await self._submit(_native.FLATBUFFERS, message, blobs)
+
+    async def search(self, *arguments: Any) -> Points[Any] | None:
+        if (message := _native.encode_search(*arguments)) is None:
+            return None
+        reply = await self.read_flat(message)
+        return points(reply, _native.read_points(reply)[0][0])
 
     async def call(self, function: Callable[P, R], *args: P.args, **kwargs: P.kwargs) -> R:
         return await asyncio.to_thread(function, *args, **kwargs)

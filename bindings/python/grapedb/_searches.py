@@ -15,6 +15,8 @@ from .filters import FilterLike, filter_json
 
 #: How many points each part of a search by words and vectors finds at least.
 CANDIDATES = 100
+#: The types of queries that the extension module may read itself. Subclasses can have masks.
+PLAIN_VECTORS = (np.ndarray, list)
 
 
 def query_json(value: Query | None) -> Any:

@@ -312,14 +312,13 @@ class Collection:
             lookup_from: Where the points are whose ids are in `query`, if not in this collection:
                 `{"collection": name, "vector": name}`.
         """
-        if type(query) in (np.ndarray, list) and text is None and prefetch is None and lookup_from is None:
-            message = encode_search(
+        if type(query) in searches.PLAIN_VECTORS and text is None and prefetch is None and lookup_from is None:
+            found = self._connection.search(
                 query, self.name, self._transaction, limit,
                 None if filter is None else searches.filter_text(filter), payload, vectors, using, offset,
                 score_threshold, exact, ef, recall)
-            if message is not None:
-                reply = self._connection.read_flat(message)
-                return replies.points(reply, read_points(reply)[0][0])
+            if found is not None:
+                return found
         body = searches.search_body(
             query, text, prefetch, limit=limit, offset=offset, filter=filter, using=using,
             lookup_from=lookup_from, score_threshold=score_threshold, exact=exact, ef=ef, recall=recall)

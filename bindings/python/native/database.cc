@@ -6,6 +6,7 @@
 
 #include "bindings/python/native/blobs.h"
 #include "bindings/python/native/buffer.h"
+#include "bindings/python/native/search.h"
 
 namespace grape::python {
 namespace {
@@ -259,6 +260,10 @@ PyObject* submit(PyObject* self, PyObject* arguments) {
     return status < 0 ? raise(error) : PyLong_FromUnsignedLongLong(ticket);
 }
 
+PyObject* search(PyObject* self, PyObject* const* arguments, Py_ssize_t count) {
+    return run_search(as_database(self)->db, arguments, count);
+}
+
 PyObject* cancel(PyObject* self, PyObject* argument) {
     uint64_t ticket = 0;
     if (read_u64(argument, &ticket) == 0) return nullptr;
@@ -343,6 +348,8 @@ PyMethodDef methods[] = {
     {"close", close, METH_NOARGS, nullptr},
     {"request", guard<request>, METH_VARARGS, nullptr},
     {"submit", guard<submit>, METH_VARARGS, nullptr},
+    {"search", reinterpret_cast<PyCFunction>(reinterpret_cast<void (*)()>(search)), METH_FASTCALL,
+     nullptr},
     {"cancel", cancel, METH_O, nullptr},
     {"backup", backup, METH_VARARGS, nullptr},
     {"health", health, METH_NOARGS, nullptr},

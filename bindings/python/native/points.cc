@@ -151,15 +151,22 @@ Ref make_point(const fb::Points& points, uint32_t i, PyObject* payloads, const P
     return is_filled ? std::move(point) : Ref();
 }
 
-Ref make_columns(const fb::Points& points, const char* reply) {
+Ref make_points(const fb::Points& points) {
     const Package* const package = find_package();
     const Ref payloads = package == nullptr ? Ref() : make_payloads(points, *package);
-    const Ref list(payloads ? PyObject_CallNoArgs(package->points) : nullptr);
+    Ref list(payloads ? PyType_GenericAlloc(reinterpret_cast<PyTypeObject*>(package->points), 0)
+                      : nullptr);
     if (!list) return {};
     for (uint32_t i = 0; i < points.count(); i++) {
         const Ref point = make_point(points, i, payloads.get(), *package);
         if (!point || PyList_Append(list.get(), point.get()) != 0) return {};
     }
+    return list;
+}
+
+Ref make_columns(const fb::Points& points, const char* reply) {
+    const Ref list = make_points(points);
+    if (!list) return {};
     const Ref vectors = convert(points.vectors(), [&](const fb::ReplyVectorColumn* column) {
         return make_vector_column(*column, reply).release();
     });
@@ -223,6 +230,10 @@ Ref read_points(const grape_buffer& buffer) {
         if (!next) return {};
     }
     return Ref(PyTuple_Pack(2, lists.get(), next.get()));
+}
+
+Ref read_hits(const grape_buffer& buffer) {
+    return make_points(*fb::GetReply(buffer.data)->body_as_QueryReply()->points());
 }
 
 Ref read_arrays(const grape_buffer& buffer) {

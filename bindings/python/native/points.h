@@ -10,6 +10,8 @@ namespace grape::python {
 Ref read_points(const grape_buffer& reply);
 // Returns the groups in a reply, in the same way.
 Ref read_groups(const grape_buffer& reply);
+// Returns the hits in the reply to one search, without their vectors.
+Ref read_hits(const grape_buffer& reply);
 // Returns the ids and scores of a batch of searches as columns.
 Ref read_arrays(const grape_buffer& reply);
 

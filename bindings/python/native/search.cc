@@ -2,11 +2,13 @@
 
 #include <algorithm>
 #include <cmath>
+#include <memory>
 #include <new>
 #include <optional>
 #include <string_view>
 #include <vector>
 
+#include "bindings/python/native/points.h"
 #include "schema/request_generated.h"
 
 namespace grape::python {
@@ -90,18 +92,10 @@ flatbuffers::Offset<fb::SearchParams> add_params(Builder& builder, const Options
     return fb::CreateSearchParams(builder, options.exact, options.ef, false, 0, 0, options.recall);
 }
 
-PyObject* encode(PyObject* const* arguments) {
-    Options options;
-    std::vector<float> vector;
-    uint64_t rows = 0;
-    const bool is_batch = PyLong_CheckExact(arguments[0]);
-    if (!options.take(arguments + 1) ||
-        !(is_batch ? read(arguments[0], rows) : read_vector(arguments[0], vector))) {
-        PyErr_Clear();
-        Py_RETURN_NONE;
-    }
-    const size_t bytes = vector.size() * sizeof(float);
-    Builder builder(bytes + 512);
+// Writes one search for `vector`, or for row 0 of blob 0 if that is empty, or a batch for `rows`.
+void write_request(const Options& options, const std::vector<float>& vector,
+                   std::optional<uint64_t> rows, Builder& builder) {
+    const bool is_batch = rows.has_value();
     // All searches of a batch share these parts.
     const auto collection = builder.CreateString(options.collection);
     const auto name = options.vector_name.empty() ? 0 : builder.CreateString(options.vector_name);
@@ -115,35 +109,79 @@ PyObject* encode(PyObject* const* arguments) {
                                      options.score_threshold, params, filter,
                                      options.payload ? all : 0, options.vectors ? all : 0);
     };
+    const auto add_row = [&](size_t row) {
+        return add_search(fb::CreateDenseVector(builder, fb::CreateBlobRow(builder, 0, row)));
+    };
     flatbuffers::Offset<void> body;
     if (is_batch) {
-        const auto add = [&](size_t row) {
-            return add_search(fb::CreateDenseVector(builder, fb::CreateBlobRow(builder, 0, row)));
-        };
-        const auto searches = builder.CreateVector<flatbuffers::Offset<fb::QueryPoints>>(rows, add);
+        const auto searches =
+            builder.CreateVector<flatbuffers::Offset<fb::QueryPoints>>(*rows, add_row);
         body = fb::CreateQueryBatch(builder, collection, searches).Union();
+    } else if (vector.empty()) {
+        body = add_row(0).Union();
     } else {
-        const auto data =
-            builder.CreateVector(reinterpret_cast<const uint8_t*>(vector.data()), bytes);
+        const auto data = builder.CreateVector(reinterpret_cast<const uint8_t*>(vector.data()),
+                                               vector.size() * sizeof(float));
         body = add_search(fb::CreateDenseVector(builder, 0, data)).Union();
     }
     const auto type = is_batch ? fb::RequestBody::QueryBatch : fb::RequestBody::QueryPoints;
     fb::FinishRequestBuffer(builder,
                             fb::CreateRequest(builder, type, body, 0, options.transaction));
-    return PyBytes_FromStringAndSize(reinterpret_cast<const char*>(builder.GetBufferPointer()),
-                                     builder.GetSize());
+}
+
+// Calls `use` with the options and the query, or returns None if they are not plain.
+template <typename Use>
+PyObject* with_search(PyObject* const* arguments, Py_ssize_t count, const Use& use) {
+    if (count != kArguments)
+        return PyErr_Format(PyExc_TypeError, "expected %zd arguments", kArguments);
+    try {
+        Options options;
+        std::vector<float> vector;
+        std::optional<uint64_t> rows;
+        const bool is_batch = PyLong_CheckExact(arguments[0]);
+        if (options.take(arguments + 1) &&
+            (is_batch ? read(arguments[0], rows) : read_vector(arguments[0], vector))) {
+            return use(options, vector, rows);
+        }
+        PyErr_Clear();
+        Py_RETURN_NONE;
+    } catch (const std::bad_alloc&) {
+        return PyErr_NoMemory();
+    }
 }
 
 }  // namespace
 
 PyObject* encode_search(PyObject*, PyObject* const* arguments, Py_ssize_t count) {
-    if (count != kArguments)
-        return PyErr_Format(PyExc_TypeError, "expected %zd arguments", kArguments);
-    try {
-        return encode(arguments);
-    } catch (const std::bad_alloc&) {
-        return PyErr_NoMemory();
-    }
+    return with_search(arguments, count, [](const Options& options, const auto& vector, auto rows) {
+        Builder builder;
+        write_request(options, vector, rows, builder);
+        return PyBytes_FromStringAndSize(reinterpret_cast<const char*>(builder.GetBufferPointer()),
+                                         builder.GetSize());
+    });
+}
+
+PyObject* run_search(grape_db* db, PyObject* const* arguments, Py_ssize_t count) {
+    return with_search(arguments, count, [db](const Options& options, const auto& vector, auto) {
+        if (options.vectors || vector.empty() || vector.size() > UINT32_MAX)
+            return Py_NewRef(Py_None);
+        Builder builder(512);
+        write_request(options, {}, std::nullopt, builder);
+        grape_blob blob = {};
+        blob.data = vector.data();
+        blob.rows = 1;
+        blob.type = GRAPE_F32;
+        blob.dim = static_cast<uint32_t>(vector.size());
+        grape_buffer reply = GRAPE_BUFFER_INIT;
+        const std::unique_ptr<grape_buffer, void (*)(grape_buffer*)> owner(&reply,
+                                                                           grape_buffer_release);
+        grape_error error;
+        const grape_status status = without_gil([&] {
+            return grape_request(db, GRAPE_FLATBUFFERS, builder.GetBufferPointer(),
+                                 builder.GetSize(), &blob, 1, &reply, &error);
+        });
+        return status < 0 ? raise(error) : read_hits(reply).release();
+    });
 }
 
 }  // namespace grape::python
