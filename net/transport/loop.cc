@@ -26,6 +26,8 @@ namespace {
 
 constexpr uint64_t kSweepIntervalMs = 250;  // between checks of the deadlines
 
+thread_local bool is_turn_claimed = false;
+
 Status uv_status(int error) {
     return error == 0 ? Status() : Status::make_io("event loop: ", uv_strerror(error));
 }
@@ -54,6 +56,8 @@ class UvLoop final : public Loop {
         GRAPE_TRY(uv_status(uv_loop_init(&loop_)));
         loop_.data = this;
         uv_timer_init(&loop_, &sweep_);
+        uv_prepare_init(&loop_, &turn_);
+        uv_prepare_start(&turn_, [](uv_prepare_t*) { is_turn_claimed = false; });
         const auto woken = [](uv_async_t* async) { of(async).read_messages(); };
         GRAPE_TRY(uv_status(uv_async_init(&loop_, &async_, woken)));
         for (const auto& listener : listeners) GRAPE_TRY(listen(*listener));
@@ -187,6 +191,7 @@ class UvLoop final : public Loop {
         has_ended_ = true;
         for (uv_tcp_t& listener : listeners_) close_handle(listener);
         close_handle(sweep_);
+        close_handle(turn_);
         close_handle(async_);
     }
 
@@ -195,6 +200,7 @@ class UvLoop final : public Loop {
     uv_loop_t loop_ = {};
     uv_async_t async_ = {};
     uv_timer_t sweep_ = {};
+    uv_prepare_t turn_ = {};
     std::list<uv_tcp_t> listeners_;
     std::unordered_map<uint64_t, Connection> connections_;
     std::set<uint64_t> maybe_anonymous_;  // includes connections that have authenticated since
@@ -218,6 +224,10 @@ Result<std::unique_ptr<Loop>> Loop::start(std::span<const std::unique_ptr<Listen
     auto loop = std::make_unique<UvLoop>(std::move(make_protocol), limits);
     GRAPE_TRY(loop->run(listeners));
     return std::unique_ptr<Loop>(std::move(loop));
+}
+
+bool claim_turn() {
+    return !std::exchange(is_turn_claimed, true);
 }
 
 }  // namespace grape::net::transport

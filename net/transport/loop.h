@@ -32,4 +32,8 @@ class Loop {
     virtual void join() = 0;
 };
 
+// For code on a loop that wants to do longer work itself. Returns true only for the first call
+// since the loop last polled its sockets: further calls mean that clients are waiting for it.
+bool claim_turn();
+
 }  // namespace grape::net::transport

@@ -8,6 +8,7 @@
 #include "core/embed/documents.h"
 #include "core/rest/errors.h"
 #include "net/server/http/decompress.h"
+#include "net/transport/loop.h"
 
 namespace grape::net::server::call {
 
@@ -191,7 +192,8 @@ bool Call::try_on_loop() {
     if (may_write() || services_.cluster != nullptr || rights_.condition || !is_plain())
         return false;
     read_kind_ = ShortReads::kind_of(endpoint_.path, collection_);
-    if (!services_.short_reads.is_likely(*read_kind_)) return false;
+    // One loop serves several cores, so under load the workers answer more reads than it could.
+    if (!services_.short_reads.is_likely(*read_kind_) || !transport::claim_turn()) return false;
     body_copy_ = exchange_->copy_body(ShortReads::body_bytes_max);
     if (!body_copy_) return false;
     place_ = Place::loop;
