@@ -35,7 +35,7 @@ VARYING = re.compile(r'\\?"(time|time_s|heap_bytes|cpu_target|transaction|positi
 
 class Database:
     def __init__(self, library):
-        self.library, self.handle = library, ctypes.c_void_p()
+        self.grape, self.handle = library, ctypes.c_void_p()
         options = OpenOptions(ctypes.sizeof(OpenOptions), 3, IN_MEMORY_WITHOUT_BACKGROUND)
         assert library.grape_open(b"", ctypes.byref(options), ctypes.byref(self.handle), None) == 0
 
@@ -45,12 +45,12 @@ class Database:
         if function(self.handle, *arguments, ctypes.byref(reply), ctypes.byref(error)) < 0:
             return f"error {error.status} {error.detail} {error.message.decode(errors='replace')}"
         data = ctypes.string_at(reply.data, reply.size)
-        self.library.grape_buffer_release(ctypes.byref(reply))
+        self.grape.grape_buffer_release(ctypes.byref(reply))
         return data
 
     def request(self, encoding, request):
         text = json.dumps(request).encode()
-        return self.call(self.library.grape_request, encoding, text, ctypes.c_size_t(len(text)), None,
+        return self.call(self.grape.grape_request, encoding, text, ctypes.c_size_t(len(text)), None,
                          ctypes.c_size_t(0))
 
     def rest(self, call, arguments):
@@ -59,12 +59,12 @@ class Database:
         parts = {name: urllib.parse.quote(str(body.pop(name, "x")), safe="") for name in names_in_path(call)}
         path, _, query = path.format(**parts).partition("?")
         text, status = json.dumps(body).encode(), ctypes.c_int32()
-        reply = self.call(self.library.grape_rest, method.encode(), path.encode(), query.encode(), text,
+        reply = self.call(self.grape.grape_rest, method.encode(), path.encode(), query.encode(), text,
                           ctypes.c_size_t(len(text)), ctypes.byref(status))
         return reply if isinstance(reply, str) else f"{status.value} {reply.decode()}"
 
     def close(self):
-        self.library.grape_close(self.handle, None)
+        self.grape.grape_close(self.handle, None)
 
 
 def request_of(step, arguments, transactions):

@@ -16,7 +16,8 @@ struct PointsText {
 
 PointsText read_points(const grape_buffer& reply);
 
-// Converts the reply to searches without vectors. Returns the JSON for what is not in `table`.
+// Writes the numbers of a search reply, such as scores and versions, to `table`, and ignores its
+// vectors. Returns JSON with the payloads and with ids that a double cannot hold.
 std::string read_hits(const grape_buffer& reply, std::vector<double>& table);
 
 }  // namespace grape::node
