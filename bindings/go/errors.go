@@ -14,52 +14,6 @@ import (
 //	if errors.Is(err, grape.ErrNotFound) { ... }
 type Status int32
 
-const (
-	// ErrInvalid: an argument or a value in a request is invalid.
-	ErrInvalid Status = C.GRAPE_E_INVALID
-	// ErrNotFound: something does not exist; Error.What says what.
-	ErrNotFound Status = C.GRAPE_E_NOT_FOUND
-	// ErrExists: something exists already; Error.What says what.
-	ErrExists Status = C.GRAPE_E_EXISTS
-	// ErrUnsupported: the request is valid, but this version does not support it.
-	ErrUnsupported Status = C.GRAPE_E_UNSUPPORTED
-	// ErrLimit: a limit was exceeded. The message names it.
-	ErrLimit Status = C.GRAPE_E_LIMIT
-	// ErrConflict: a point does not have the required version, or another commit changed data that a
-	// transaction used. Repeat the whole transaction.
-	ErrConflict Status = C.GRAPE_E_CONFLICT
-	// ErrIO: the operating system reported an error.
-	ErrIO Status = C.GRAPE_E_IO
-	// ErrCorrupt: a file is damaged. The message names it.
-	ErrCorrupt Status = C.GRAPE_E_CORRUPT
-	// ErrNoMemory: there is not enough memory, or Options.MemoryBytesMax is too small for the request.
-	ErrNoMemory Status = C.GRAPE_E_NOMEM
-	// ErrBusy: the directory is open elsewhere, the transaction is in use by another goroutine, or too
-	// many requests are waiting.
-	ErrBusy Status = C.GRAPE_E_BUSY
-	// ErrClosed: the database was closed.
-	ErrClosed Status = C.GRAPE_E_CLOSED
-	// ErrForked: the database was opened by the parent process.
-	ErrForked Status = C.GRAPE_E_FORKED
-	// ErrReadOnly: an earlier failure stopped all writes. Open the database again.
-	ErrReadOnly Status = C.GRAPE_E_READONLY
-	// ErrFull: the collection is full until background work has freed space.
-	ErrFull Status = C.GRAPE_E_FULL
-	// ErrUnknownOutcome: the write may or may not have been committed. Open the database again to find
-	// out, or repeat the write with the same WriteOptions.IdempotencyKey.
-	ErrUnknownOutcome Status = C.GRAPE_E_UNKNOWN_OUTCOME
-	// ErrCancelled: the request was cancelled. The error is also that of the context.
-	ErrCancelled Status = C.GRAPE_E_CANCELLED
-	// ErrInternal: a bug in Grape. Please report it.
-	ErrInternal Status = C.GRAPE_E_INTERNAL
-	// ErrRetry: the transaction timed out or is too old. Repeat the whole transaction.
-	ErrRetry Status = C.GRAPE_E_RETRY
-	// ErrCrossShard: only in a cluster: an atomic operation would affect several shards.
-	ErrCrossShard Status = C.GRAPE_E_CROSS_SHARD
-	// ErrKey: the encryption key is missing, wrong or not available, or the database is not encrypted.
-	ErrKey Status = C.GRAPE_E_KEY
-)
-
 // Error returns a short description, such as "not found".
 func (s Status) Error() string { return C.GoString(C.grape_status_text(C.grape_status(s))) }
 

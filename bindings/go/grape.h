@@ -162,29 +162,46 @@ GRAPE_API const char* grape_build_info(void) GRAPE_NOEXCEPT;
 typedef int32_t grape_status;
 enum {
     GRAPE_OK = 0,
-    GRAPE_E_INVALID = -1,     /* an argument or a value in a request is invalid */
-    GRAPE_E_NOT_FOUND = -2,   /* something does not exist; grape_error.detail says what */
-    GRAPE_E_EXISTS = -3,      /* something exists already; grape_error.detail says what */
-    GRAPE_E_UNSUPPORTED = -4, /* valid, but not supported by this version */
-    GRAPE_E_LIMIT = -5,       /* a limit was exceeded */
-    /* A point has another version than required, or another commit changed data that a transaction
-     * read. */
+    /* An argument or a value in a request is invalid. */
+    GRAPE_E_INVALID = -1,
+    /* Something does not exist; grape_error.detail says what. */
+    GRAPE_E_NOT_FOUND = -2,
+    /* Something exists already; grape_error.detail says what. */
+    GRAPE_E_EXISTS = -3,
+    /* The request is valid, but this version does not support it. */
+    GRAPE_E_UNSUPPORTED = -4,
+    /* A limit was exceeded. The message names it. */
+    GRAPE_E_LIMIT = -5,
+    /* A point does not have the required version, or another commit changed data that a transaction
+     * used. Repeat the whole transaction. */
     GRAPE_E_CONFLICT = -6,
-    GRAPE_E_IO = -7,      /* the operating system reported an error */
-    GRAPE_E_CORRUPT = -8, /* a file is damaged; the message names it */
-    GRAPE_E_NOMEM = -9,   /* not enough memory; nothing was changed */
+    /* The operating system reported an error. */
+    GRAPE_E_IO = -7,
+    /* A file is damaged. The message names it. */
+    GRAPE_E_CORRUPT = -8,
+    /* There is not enough memory, or the memory limit is too small for the request. */
+    GRAPE_E_NOMEM = -9,
     /* The directory is open elsewhere, the transaction is in use by another call, or too many
-     * submitted requests or their results are waiting. */
+     * asynchronous requests or their results are waiting. */
     GRAPE_E_BUSY = -10,
-    GRAPE_E_CLOSED = -11,   /* the handle was closed, or is being closed */
-    GRAPE_E_FORKED = -12,   /* the handle belongs to the parent process */
-    GRAPE_E_READONLY = -13, /* opened read-only, or a failure stopped writes until reopening */
-    GRAPE_E_FULL = -14,     /* the collection is full until background work has freed rows */
-    /* The write may or may not have been committed; reopen the database to find out. */
+    /* The database was closed, or is being closed. */
+    GRAPE_E_CLOSED = -11,
+    /* The database was opened by the parent process. Open it after the fork instead. */
+    GRAPE_E_FORKED = -12,
+    /* The database was opened read-only, or a failure has stopped all writes until it is opened
+     * again. */
+    GRAPE_E_READONLY = -13,
+    /* The collection is full until background work has freed space. */
+    GRAPE_E_FULL = -14,
+    /* The write may or may not have been committed. Open the database again to find out, or repeat
+     * the write with the same idempotency key. */
     GRAPE_E_UNKNOWN_OUTCOME = -15,
-    GRAPE_E_CANCELLED = -16, /* the request was cancelled or has reached its timeout */
-    GRAPE_E_INTERNAL = -17,  /* a bug in Grape; please report it */
-    /* The transaction timed out, is too old, or its process has ended; run all of it again. */
+    /* The request was cancelled or has reached its timeout. */
+    GRAPE_E_CANCELLED = -16,
+    /* A bug in Grape. Please report it. */
+    GRAPE_E_INTERNAL = -17,
+    /* The transaction timed out, is too old, or its process has ended. Repeat the whole
+     * transaction. */
     GRAPE_E_RETRY = -18,
     /* Only in a cluster: an atomic operation would affect several shards. */
     GRAPE_E_CROSS_SHARD = -19,

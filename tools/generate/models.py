@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Generates the typed requests of the language bindings from schema/request.fbs.
+"""Generates the typed requests of the language bindings from schema/request.fbs, and their constants from grape.h.
 
 usage: models.py [--check] FLATC
 

@@ -7,7 +7,7 @@ use std::process::{Command, Stdio};
 use grapedb_sys::*;
 
 const HEADER: &str = include_str!("../../../../capi/include/grape/grape.h");
-const DECLARATIONS: &str = include_str!("../src/lib.rs");
+const DECLARATIONS: &str = include_str!("../src/declarations.rs");
 
 #[test]
 fn all_functions_are_declared() {

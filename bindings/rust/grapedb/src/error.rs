@@ -5,84 +5,11 @@ use std::fmt;
 
 use grapedb_sys as sys;
 
+pub use crate::error_kind::ErrorKind;
+use crate::error_kind::KINDS;
+
 /// The result of a call.
 pub type Result<T, E = Error> = std::result::Result<T, E>;
-
-/// What kind of error a call returned.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
-#[non_exhaustive]
-#[repr(i32)]
-pub enum ErrorKind {
-    /// An argument or a value in a request is invalid.
-    Invalid = sys::GRAPE_E_INVALID,
-    /// Something does not exist; [`Error::subject`] says what.
-    NotFound = sys::GRAPE_E_NOT_FOUND,
-    /// Something exists already; [`Error::subject`] says what.
-    Exists = sys::GRAPE_E_EXISTS,
-    /// The request is valid, but this version does not support it.
-    Unsupported = sys::GRAPE_E_UNSUPPORTED,
-    /// A limit was exceeded. The message names it.
-    Limit = sys::GRAPE_E_LIMIT,
-    /// A point does not have the required version, or another commit changed data that a
-    /// transaction used. Repeat the whole transaction.
-    Conflict = sys::GRAPE_E_CONFLICT,
-    /// The operating system reported an error.
-    Io = sys::GRAPE_E_IO,
-    /// A file is damaged. The message names it.
-    Corrupt = sys::GRAPE_E_CORRUPT,
-    /// There is not enough memory, or `memory_bytes_max` is too small for the request.
-    NoMemory = sys::GRAPE_E_NOMEM,
-    /// The directory is open elsewhere, the transaction is in use by another thread, or too many
-    /// asynchronous requests are waiting.
-    Busy = sys::GRAPE_E_BUSY,
-    /// The database was closed.
-    Closed = sys::GRAPE_E_CLOSED,
-    /// The database was opened by the parent process. Open it after the fork instead.
-    Forked = sys::GRAPE_E_FORKED,
-    /// An earlier failure stopped all writes. Open the database again.
-    ReadOnly = sys::GRAPE_E_READONLY,
-    /// The collection is full until background work has freed space.
-    Full = sys::GRAPE_E_FULL,
-    /// The write may or may not have been committed. Open the database again to find out, or
-    /// repeat the write with the same idempotency key.
-    UnknownOutcome = sys::GRAPE_E_UNKNOWN_OUTCOME,
-    /// The request was cancelled or has reached its timeout.
-    Cancelled = sys::GRAPE_E_CANCELLED,
-    /// A bug in Grape. Please report it.
-    Internal = sys::GRAPE_E_INTERNAL,
-    /// The transaction timed out or is too old. Repeat the whole transaction.
-    Retry = sys::GRAPE_E_RETRY,
-    /// Only in a cluster: an atomic operation would affect several shards.
-    CrossShard = sys::GRAPE_E_CROSS_SHARD,
-    /// The encryption key is missing, wrong or not available, or the database is not encrypted.
-    Key = sys::GRAPE_E_KEY,
-}
-
-const KINDS: [ErrorKind; 20] = {
-    use ErrorKind::*;
-    [
-        Invalid,
-        NotFound,
-        Exists,
-        Unsupported,
-        Limit,
-        Conflict,
-        Io,
-        Corrupt,
-        NoMemory,
-        Busy,
-        Closed,
-        Forked,
-        ReadOnly,
-        Full,
-        UnknownOutcome,
-        Cancelled,
-        Internal,
-        Retry,
-        CrossShard,
-        Key,
-    ]
-};
 
 /// What does not exist, or exists already.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
@@ -135,7 +62,7 @@ impl Error {
             sys::GRAPE_DETAIL_REQUEST => Some(Subject::Request),
             _ => None,
         };
-        let kind = KINDS.into_iter().find(|kind| *kind as i32 == error.status);
+        let kind = KINDS.iter().copied().find(|kind| *kind as i32 == error.status);
         let mut field = NO_ERROR.message;
         // SAFETY: the library ends all three texts with a zero byte, and reasons are constants.
         let (reason, [mut field, mut message]) = unsafe {

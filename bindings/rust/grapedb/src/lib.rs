@@ -33,6 +33,7 @@ mod collection;
 mod database;
 mod embedder;
 mod error;
+mod error_kind;
 mod filter;
 mod ids;
 mod message;
