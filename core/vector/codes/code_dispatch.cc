@@ -16,166 +16,81 @@ namespace grape::vector::codes {
 
 namespace {
 
-#if defined(__x86_64__)
-// __builtin_cpu_supports() also checks that the operating system saves the wide registers.
-bool can_run(CodeTarget target) {
-    __builtin_cpu_init();
-    switch (target) {
-        case CodeTarget::scalar:
-            return true;
-        case CodeTarget::sse41:
-            return __builtin_cpu_supports("sse4.1") != 0;
-        case CodeTarget::avx2:
-            return __builtin_cpu_supports("avx2") != 0;
-        case CodeTarget::avx512:
-            return __builtin_cpu_supports("avx512f") != 0 &&
-                   __builtin_cpu_supports("avx512bw") != 0;
-        case CodeTarget::vnni:
-            return can_run(CodeTarget::avx512) && __builtin_cpu_supports("avx512vnni") != 0;
-        case CodeTarget::neon:
-        case CodeTarget::dotprod:
-            return false;
-    }
-    return false;
-}
-
-const CodeKernels* kernels_of(CodeTarget target) {
-    switch (target) {
-        case CodeTarget::scalar:
-            return &scalar_code_kernels;
-        case CodeTarget::sse41:
-            return &sse41_code_kernels;
-        case CodeTarget::avx2:
-            return &avx2_code_kernels;
-        case CodeTarget::avx512:
-            return &avx512_code_kernels;
-        case CodeTarget::vnni:
-            return &vnni_code_kernels;
-        case CodeTarget::neon:
-        case CodeTarget::dotprod:
-            return nullptr;
-    }
-    return nullptr;
-}
-#elif defined(__AARCH64EL__)
-bool can_run(CodeTarget target) {
-#if defined(__ARM_FEATURE_DOTPROD)
-    if (target == CodeTarget::dotprod) return true;
-#elif defined(__linux__)
-    if (target == CodeTarget::dotprod) return (getauxval(AT_HWCAP) & HWCAP_ASIMDDP) != 0;
-#endif
-    return target == CodeTarget::scalar || target == CodeTarget::neon;
-}
-
-const CodeKernels* kernels_of(CodeTarget target) {
-    if (target == CodeTarget::dotprod) return &dotprod_code_kernels;
-    if (target == CodeTarget::neon) return &neon_code_kernels;
-    return target == CodeTarget::scalar ? &scalar_code_kernels : nullptr;
-}
-#else
-bool can_run(CodeTarget target) {
-    return target == CodeTarget::scalar;
-}
-
-const CodeKernels* kernels_of(CodeTarget target) {
-    return target == CodeTarget::scalar ? &scalar_code_kernels : nullptr;
-}
-#endif
-
-CodeTarget detect_code_target() {
+const CodeKernels* detect_code_kernels() {
     for (const CodeTarget target : {CodeTarget::vnni, CodeTarget::avx512, CodeTarget::avx2,
                                     CodeTarget::sse41, CodeTarget::dotprod, CodeTarget::neon}) {
-        if (can_run(target)) return target;
+        if (const CodeKernels* const kernels = code_kernels_for(target)) return kernels;
     }
-    return CodeTarget::scalar;
+    return &scalar_code_kernels;
 }
 
-CodeTarget best_code_target() {
-    constexpr int undecided = -1;
-    static std::atomic<int> chosen{undecided};
-    int target = chosen.load(std::memory_order_relaxed);
-    if (target == undecided) {
-        target = static_cast<int>(detect_code_target());
-        chosen.store(target, std::memory_order_relaxed);
+const CodeKernels& best_code_kernels() {
+    static std::atomic<const CodeKernels*> chosen{nullptr};
+    const CodeKernels* kernels = chosen.load(std::memory_order_relaxed);
+    if (kernels == nullptr) {
+        kernels = detect_code_kernels();
+        chosen.store(kernels, std::memory_order_relaxed);
     }
-    return static_cast<CodeTarget>(target);
+    return *kernels;
 }
 
-// Returns null if this CPU does not support the target.
-const CodeKernels* usable_kernels(CodeTarget target) {
-    return can_run(target) ? kernels_of(target) : nullptr;
-}
-
-// Returns null if `column` is outside the table.
+// The first kernel of a table has the number 1.
 template <typename Kernel, size_t size>
-Kernel kernel_at(const Kernel (&kernels)[size], int column) {
-    return column < 0 || column >= static_cast<int>(size) ? nullptr : kernels[column];
+Kernel kernel_at(const Kernel (&kernels)[size], size_t number) {
+    GRAPE_DCHECK(number >= 1 && number <= size);
+    return kernels[number - 1];
 }
 
 }  // namespace
 
-CodeDistances code_distances_for(CodeTarget target, CodeMeasure measure) {
-    const CodeKernels* kernels = usable_kernels(target);
-    return kernels == nullptr ? nullptr : kernel_at(kernels->of, static_cast<int>(measure) - 1);
+const CodeKernels* code_kernels_for(CodeTarget target) {
+#if defined(__x86_64__)
+    // __builtin_cpu_supports() also checks that the operating system saves the wide registers.
+    __builtin_cpu_init();
+    if (target == CodeTarget::sse41 && __builtin_cpu_supports("sse4.1") != 0)
+        return &sse41_code_kernels;
+    if (target == CodeTarget::avx2 && __builtin_cpu_supports("avx2") != 0)
+        return &avx2_code_kernels;
+    if (__builtin_cpu_supports("avx512f") != 0 && __builtin_cpu_supports("avx512bw") != 0) {
+        if (target == CodeTarget::avx512) return &avx512_code_kernels;
+        if (target == CodeTarget::vnni && __builtin_cpu_supports("avx512vnni") != 0)
+            return &vnni_code_kernels;
+    }
+#elif defined(__AARCH64EL__)
+    if (target == CodeTarget::neon) return &neon_code_kernels;
+#if defined(__ARM_FEATURE_DOTPROD)
+    if (target == CodeTarget::dotprod) return &dotprod_code_kernels;
+#elif defined(__linux__)
+    if (target == CodeTarget::dotprod && (getauxval(AT_HWCAP) & HWCAP_ASIMDDP) != 0)
+        return &dotprod_code_kernels;
+#endif
+#endif
+    return target == CodeTarget::scalar ? &scalar_code_kernels : nullptr;
 }
 
 CodeDistances code_distances(CodeMeasure measure) {
     if (measure > CodeMeasure::differences) return wide_distances(measure);
-    const CodeDistances kernel = code_distances_for(best_code_target(), measure);
-    GRAPE_DCHECK(kernel != nullptr);
-    return kernel;
-}
-
-CodeDistances bits_distances_for(CodeTarget target, Packing packing) {
-    const CodeKernels* kernels = usable_kernels(target);
-    return kernels == nullptr ? nullptr : kernel_at(kernels->bits, static_cast<int>(packing) - 1);
-}
-
-NeighbourDistances neighbour_distances_for(CodeTarget target, uint32_t bits) {
-    const CodeKernels* kernels = usable_kernels(target);
-    return kernels == nullptr ? nullptr
-                              : kernel_at(kernels->neighbours, static_cast<int>(bits) - 1);
-}
-
-NeighbourDistances neighbour_distances(uint32_t bits) {
-    const NeighbourDistances kernel = neighbour_distances_for(best_code_target(), bits);
-    GRAPE_DCHECK(kernel != nullptr);
-    return kernel;
-}
-
-NeighbourFields neighbour_fields_for(CodeTarget target, uint32_t bits) {
-    const CodeKernels* kernels = usable_kernels(target);
-    return kernels == nullptr ? nullptr : kernel_at(kernels->fields, static_cast<int>(bits) - 1);
-}
-
-NeighbourFields neighbour_fields(uint32_t bits) {
-    const NeighbourFields kernel = neighbour_fields_for(best_code_target(), bits);
-    GRAPE_DCHECK(kernel != nullptr);
-    return kernel;
-}
-
-Hadamard hadamard_kernel_for(CodeTarget target) {
-    const CodeKernels* kernels = usable_kernels(target);
-    return kernels == nullptr ? nullptr : kernels->hadamard;
-}
-
-Hadamard hadamard_kernel() {
-    return kernels_of(best_code_target())->hadamard;
-}
-
-const SearchKernels* search_kernels_for(CodeTarget target) {
-    const CodeKernels* kernels = usable_kernels(target);
-    return kernels == nullptr ? nullptr : &kernels->search;
-}
-
-const SearchKernels& search_kernels() {
-    return kernels_of(best_code_target())->search;
+    return kernel_at(best_code_kernels().of, static_cast<size_t>(measure));
 }
 
 CodeDistances bits_distances(Packing packing) {
-    const CodeDistances kernel = bits_distances_for(best_code_target(), packing);
-    GRAPE_DCHECK(kernel != nullptr);
-    return kernel;
+    return kernel_at(best_code_kernels().bits, static_cast<size_t>(packing));
+}
+
+NeighbourDistances neighbour_distances(uint32_t bits) {
+    return kernel_at(best_code_kernels().neighbours, bits);
+}
+
+NeighbourFields neighbour_fields(uint32_t bits) {
+    return kernel_at(best_code_kernels().fields, bits);
+}
+
+Hadamard hadamard_kernel() {
+    return best_code_kernels().hadamard;
+}
+
+const SearchKernels& search_kernels() {
+    return best_code_kernels().search;
 }
 
 }  // namespace grape::vector::codes

@@ -41,8 +41,6 @@ enum class CodeTarget : uint8_t { scalar, sse41, avx2, avx512, vnni, neon, dotpr
 
 // The fastest kernel that this CPU supports.
 CodeDistances code_distances(CodeMeasure measure);
-// The kernel of one target, for tests. Null if the build or the CPU does not support the target.
-CodeDistances code_distances_for(CodeTarget target, CodeMeasure measure);
 
 // See neighbours.h.
 using NeighbourDistances = uint32_t (*)(const uint8_t* query, const uint8_t* codes,
@@ -63,7 +61,6 @@ using NeighbourFields = FieldProducts (*)(const uint8_t* node, const uint8_t* co
 // is a power of two.
 using Hadamard = void (*)(float* values, const float* factors, size_t size);
 Hadamard hadamard_kernel();
-Hadamard hadamard_kernel_for(CodeTarget target);
 
 // For each of 64 bits: a weight from 0 to 7, as three binary digits, and whether it counts if the
 // bit is 0 instead of 1.
@@ -95,7 +92,6 @@ struct SearchKernels {
                        size_t count, size_t known, uint32_t* sums);
 };
 const SearchKernels& search_kernels();
-const SearchKernels* search_kernels_for(CodeTarget target);
 
 // The kernels of one target. Constant data, as ../kernels.h requires.
 struct CodeKernels {
@@ -113,5 +109,7 @@ extern const CodeKernels avx512_code_kernels;
 extern const CodeKernels vnni_code_kernels;
 extern const CodeKernels neon_code_kernels;
 extern const CodeKernels dotprod_code_kernels;
+// Null if the build or the CPU does not support the target.
+const CodeKernels* code_kernels_for(CodeTarget target);
 
 }  // namespace grape::vector::codes

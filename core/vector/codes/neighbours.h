@@ -62,11 +62,8 @@ inline constexpr uint32_t kNeighbourEstimateMax = (1u << 30) - 64;
 // bit mask of those below `bound`. `query` must be aligned to 64 bytes. Meanwhile, it
 // prefetches the codes of another node from `ahead`, which may be equal to `codes`.
 NeighbourDistances neighbour_distances(uint32_t bits);
-// The kernel of one target, for tests. Null if the build or the CPU does not support the target.
-NeighbourDistances neighbour_distances_for(CodeTarget target, uint32_t bits);
 
 // Returns the fastest kernel that chooses the fields of a neighbour.
 NeighbourFields neighbour_fields(uint32_t bits);
-NeighbourFields neighbour_fields_for(CodeTarget target, uint32_t bits);
 
 }  // namespace grape::vector::codes

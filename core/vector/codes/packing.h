@@ -59,7 +59,5 @@ constexpr size_t line_up(size_t bytes) {
 // Computes distances between a query and codes packed to bits. Up to 63 bytes after a code are read
 // but have no effect; `bytes`, the size of a code, only serves to prefetch.
 CodeDistances bits_distances(Packing packing);
-// The kernel of one target, for tests. Null if the build or the CPU does not support the target.
-CodeDistances bits_distances_for(CodeTarget target, Packing packing);
 
 }  // namespace grape::vector::codes

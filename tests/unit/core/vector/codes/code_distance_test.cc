@@ -9,6 +9,8 @@
 #include <random>
 #include <vector>
 
+#include "tests/unit/core/vector/codes/target_kernels.h"
+
 namespace grape::vector::codes {
 namespace {
 

@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "core/vector/convert.h"
+#include "tests/unit/core/vector/codes/target_kernels.h"
 
 namespace grape::vector::codes {
 namespace {

@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "core/vector/codes/rotation.h"
+#include "tests/unit/core/vector/codes/target_kernels.h"
 
 namespace grape::vector::codes {
 namespace {

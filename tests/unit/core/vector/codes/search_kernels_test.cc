@@ -15,9 +15,9 @@ namespace {
 std::vector<const SearchKernels*> all_search_kernels() {
     std::vector<const SearchKernels*> out;
     for (int target = 0; target <= static_cast<int>(CodeTarget::dotprod); ++target) {
-        out.push_back(search_kernels_for(static_cast<CodeTarget>(target)));
+        const CodeKernels* const kernels = code_kernels_for(static_cast<CodeTarget>(target));
+        if (kernels != nullptr) out.push_back(&kernels->search);
     }
-    std::erase(out, nullptr);
     return out;
 }
 
