@@ -89,28 +89,15 @@ std::optional<Counts> decode_footer(const VectorShape& shape, uint64_t length, b
     return counts;
 }
 
-template <typename Number, typename Get>
-Status append_column(storage::BlobWriter& out, std::span<const VectorEntry> entries, Get get) {
-    std::string buffer;
-    for (size_t i = 0; i < entries.size(); ++i) {
-        base::append_le(buffer, static_cast<Number>(get(entries[i])));
-        if (buffer.size() >= 65536 || i + 1 == entries.size()) {
-            GRAPE_TRY(out.append(base::as_bytes(buffer)));
-            buffer.clear();
-        }
-    }
-    return {};
-}
-
 Status append_entries(storage::BlobWriter& out, std::span<const VectorEntry> entries,
                       size_t alignment) {
-    GRAPE_TRY(append_column<uint32_t>(out, entries, [](const VectorEntry& e) { return e.row; }));
+    GRAPE_TRY(append_column(out, entries, &VectorEntry::row));
     GRAPE_TRY(out.align(alignment));
-    return append_column<uint64_t>(out, entries, [](const VectorEntry& e) { return e.version; });
+    return append_column(out, entries, &VectorEntry::version);
 }
 
 template <typename Number, typename Put>
-Status read_column(const storage::Blob& blob, uint64_t offset, size_t count, const Put& put) {
+Status read_numbers(const storage::Blob& blob, uint64_t offset, size_t count, const Put& put) {
     if (count == 0) return {};
     GRAPE_ASSIGN(const storage::BlobView view, blob.read(offset, count * sizeof(Number)));
     for (size_t i = 0; i < count; ++i) {
@@ -120,6 +107,19 @@ Status read_column(const storage::Blob& blob, uint64_t offset, size_t count, con
 }
 
 }  // namespace
+
+Status read_column(const storage::Blob& blob, uint64_t at, std::span<uint32_t> out) {
+    return read_numbers<uint32_t>(blob, at, out.size(),
+                                  [&](size_t i, uint32_t number) { out[i] = number; });
+}
+
+Status read_entries(const storage::Blob& blob, uint64_t rows_at, uint64_t versions_at,
+                    std::span<VectorEntry> out) {
+    GRAPE_TRY(read_numbers<uint32_t>(blob, rows_at, out.size(),
+                                     [&](size_t i, uint32_t row) { out[i].row = row; }));
+    return read_numbers<uint64_t>(blob, versions_at, out.size(),
+                                  [&](size_t i, uint64_t version) { out[i].version = version; });
+}
 
 Result<SectionLocation> write_section(storage::BlobWriter& out, const VectorShape& shape,
                                       std::span<const VectorEntry> entries,
@@ -259,15 +259,12 @@ void VectorFile::announce(uint32_t position) const {
 }
 
 Status VectorFile::rows(uint32_t first, std::span<uint32_t> rows) const {
-    return read_column<uint32_t>(*blob_, rows_at_ + 4 * uint64_t{first}, rows.size(),
-                                 [&](size_t i, uint32_t row) { rows[i] = row; });
+    return read_column(*blob_, rows_at_ + 4 * uint64_t{first}, rows);
 }
 
 Status VectorFile::entries(uint32_t first, std::span<VectorEntry> entries) const {
-    GRAPE_TRY(read_column<uint32_t>(*blob_, rows_at_ + 4 * uint64_t{first}, entries.size(),
-                                    [&](size_t i, uint32_t row) { entries[i].row = row; }));
-    return read_column<uint64_t>(*blob_, versions_at_ + 8 * uint64_t{first}, entries.size(),
-                                 [&](size_t i, uint64_t version) { entries[i].version = version; });
+    return read_entries(*blob_, rows_at_ + 4 * uint64_t{first}, versions_at_ + 8 * uint64_t{first},
+                        entries);
 }
 
 uint64_t VectorFile::stored_bytes(uint32_t) const {
@@ -280,10 +277,7 @@ size_t VectorFile::heap_bytes(uint32_t) const {
 
 Result<std::vector<VectorEntry>> VectorFile::tombstones() const {
     std::vector<VectorEntry> out(tombstone_count_);
-    GRAPE_TRY(read_column<uint32_t>(*blob_, tombstone_rows_at_, tombstone_count_,
-                                    [&](size_t i, uint32_t row) { out[i].row = row; }));
-    GRAPE_TRY(read_column<uint64_t>(*blob_, tombstone_versions_at_, tombstone_count_,
-                                    [&](size_t i, uint64_t version) { out[i].version = version; }));
+    GRAPE_TRY(read_entries(*blob_, tombstone_rows_at_, tombstone_versions_at_, out));
     return out;
 }
 

@@ -23,6 +23,24 @@ struct SectionLocation {
     uint64_t offset = 0, length = 0;  // in bytes, within the blob's content
 };
 
+// Appends get(item) for each item as a little-endian number, in few large writes.
+template <typename Items, typename Get = std::identity>
+base::Status append_column(storage::BlobWriter& out, const Items& items, Get get = {}) {
+    std::string buffer;
+    for (size_t i = 0; i < items.size(); ++i) {
+        base::append_le(buffer, std::invoke(get, items[i]));
+        if (buffer.size() >= 65536 || i + 1 == items.size()) {
+            GRAPE_TRY(out.append(base::as_bytes(buffer)));
+            buffer.clear();
+        }
+    }
+    return {};
+}
+// Read a column of numbers, and the columns of rows and versions, from offsets in the blob.
+base::Status read_column(const storage::Blob& blob, uint64_t at, std::span<uint32_t> out);
+base::Status read_entries(const storage::Blob& blob, uint64_t rows_at, uint64_t versions_at,
+                          std::span<VectorEntry> out);
+
 // Writes one section. Calls `next` once for each position, in order, to get the stored vector.
 // `tombstones` lists the rows that lost this vector. They have no position. `write_index` appends
 // an index of the vectors and returns its place; it may be empty.

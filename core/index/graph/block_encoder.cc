@@ -46,10 +46,7 @@ AlignedBytes BlockEncoder::roots() {
     for (size_t first = 0; first < entries.size(); first += shape_.degree) {
         // The projection maps this code to a shorter one with the same values.
         std::memset(block, vector::codes::kCodeOrigin, graph_.shape.code_dims());
-        for (uint32_t i = 0; i < shape_.degree; ++i) {
-            set_link(block + shape_.links_at(), i,
-                     first + i < entries.size() ? entries[first + i] : kNoNode);
-        }
+        write_links(block + shape_.links_at(), shape_.degree, std::span(entries).subspan(first));
         put_neighbours({block, block}, block);
         block += shape_.stride();
     }

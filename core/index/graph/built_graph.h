@@ -15,6 +15,13 @@
 
 namespace grape::index::graph {
 
+// Writes `targets` to the `degree` slots at `links`, as many as fit, and marks the others as
+// unused.
+inline void write_links(uint8_t* links, uint32_t degree, std::span<const uint32_t> targets) {
+    for (uint32_t i = 0; i < degree; ++i)
+        set_link(links, i, i < targets.size() ? targets[i] : kNoNode);
+}
+
 struct BuiltGraph {
     GraphShape shape;
     CodeScale scale;
@@ -38,6 +45,9 @@ struct BuiltGraph {
 
     vector::codes::Packing packing() const {
         return packer == nullptr ? vector::codes::Packing::none : packer->packing();
+    }
+    void set_links(uint32_t node, std::span<const uint32_t> targets) {
+        write_links(blocks.links(node), blocks.shape.degree, targets);
     }
     // Stores the weight that GraphShape::link_measure() needs after the code of a node.
     void weigh(uint32_t node) {

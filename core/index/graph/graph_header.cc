@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <bit>
 #include <cmath>
+#include <tuple>
 
 #include "core/base/bytes.h"
 #include "core/index/graph/projection.h"
@@ -28,6 +29,17 @@ bool has_sane_neighbours(const GraphHeader& header) {
     return bits <= 2 && header.degree == vector::codes::kNeighbourCount && header.packing == 0 &&
            projected % vector::codes::kCodeLineBytes == 0 && projected <= Projection::dims_max &&
            projected < header.dim && std::isfinite(header.projection_factor);
+}
+
+// The fields that follow the magic number and the version, in their order. Each has 32 bits.
+template <typename Header>
+auto stored_fields(Header& header) {
+    return std::tie(header.vector, header.datatype, header.distance, header.dim, header.code_bytes,
+                    header.degree, header.count, header.entry_points, header.step, header.norm_max,
+                    header.query_norm, header.packing, header.neighbours.bits,
+                    header.neighbours.projected_dims, header.projection_factor, header.defaults.ef,
+                    header.defaults.slack, header.zero_nodes, header.copies, header.has_floats,
+                    header.sketch_rows, header.regions);
 }
 
 }  // namespace
@@ -147,32 +159,11 @@ GraphLayout::GraphLayout(const GraphHeader& header, const GraphShape& shape) {
 
 std::string encode_header(const GraphHeader& header) {
     std::string out;
-    for (const uint32_t number : {kMagic,
-                                  header.version(),
-                                  header.vector,
-                                  header.datatype,
-                                  header.distance,
-                                  header.dim,
-                                  header.code_bytes,
-                                  header.degree,
-                                  header.count,
-                                  header.entry_points,
-                                  std::bit_cast<uint32_t>(header.step),
-                                  std::bit_cast<uint32_t>(header.norm_max),
-                                  std::bit_cast<uint32_t>(header.query_norm),
-                                  header.packing,
-                                  header.neighbours.bits,
-                                  header.neighbours.projected_dims,
-                                  std::bit_cast<uint32_t>(header.projection_factor),
-                                  header.defaults.ef,
-                                  std::bit_cast<uint32_t>(header.defaults.slack),
-                                  header.zero_nodes,
-                                  header.copies,
-                                  header.has_floats,
-                                  header.sketch_rows,
-                                  header.regions}) {
-        base::append_le(out, number);
-    }
+    const auto append = [&out](auto... fields) {
+        (base::append_le(out, std::bit_cast<uint32_t>(fields)), ...);
+    };
+    append(kMagic, header.version());
+    std::apply(append, stored_fields(header));
     out.resize(kGraphHeaderBytes, '\0');
     return out;
 }
@@ -181,25 +172,10 @@ bool decode_header(base::Bytes bytes, GraphHeader* header) {
     base::ByteReader in(base::as_text(bytes));
     if (in.le<uint32_t>() != kMagic) return false;
     const auto version = in.le<uint32_t>();
-    for (uint32_t* const number :
-         {&header->vector, &header->datatype, &header->distance, &header->dim, &header->code_bytes,
-          &header->degree, &header->count, &header->entry_points}) {
-        *number = in.le<uint32_t>();
-    }
-    for (float* const number : {&header->step, &header->norm_max, &header->query_norm}) {
-        *number = std::bit_cast<float>(in.le<uint32_t>());
-    }
-    header->packing = in.le<uint32_t>();
-    header->neighbours.bits = in.le<uint32_t>();
-    header->neighbours.projected_dims = in.le<uint32_t>();
-    header->projection_factor = std::bit_cast<float>(in.le<uint32_t>());
-    header->defaults.ef = in.le<uint32_t>();
-    header->defaults.slack = std::bit_cast<float>(in.le<uint32_t>());
-    header->zero_nodes = in.le<uint32_t>();
-    header->copies = in.le<uint32_t>();
-    header->has_floats = in.le<uint32_t>();
-    header->sketch_rows = in.le<uint32_t>();
-    header->regions = in.le<uint32_t>();
+    const auto read = [&in]<typename Field>(Field& field) {
+        field = std::bit_cast<Field>(in.le<uint32_t>());
+    };
+    std::apply([&read](auto&... fields) { (read(fields), ...); }, stored_fields(*header));
     return in.ok() && version == header->version();
 }
 

@@ -15,48 +15,21 @@ using base::Status;
 
 namespace {
 
-constexpr size_t kBufferBytes = 64u << 10;
-
-// Collects numbers in a buffer, so that the blob gets few large writes.
-class Column {
-  public:
-    explicit Column(storage::BlobWriter& out) : out_(out) {}
-    template <typename Number>
-    Status put(Number number) {
-        base::append_le(buffer_, number);
-        return buffer_.size() >= kBufferBytes ? flush() : Status();
-    }
-    Status flush() {
-        if (buffer_.empty()) return {};
-        GRAPE_TRY(out_.append(base::as_bytes(buffer_)));
-        buffer_.clear();
-        return {};
-    }
-
-  private:
-    storage::BlobWriter& out_;
-    std::string buffer_;
-};
-
 Status append_small(storage::BlobWriter& out, const BuiltGraph& graph,
                     const std::vector<uint32_t>& new_of) {
-    Column column(out);
-    for (const float centre : graph.scale.parameters().centres) {
-        GRAPE_TRY(column.put(std::bit_cast<uint32_t>(centre)));
-    }
-    for (const uint32_t node : graph.entry_points) GRAPE_TRY(column.put(new_of[node]));
-    GRAPE_TRY(column.flush());
+    GRAPE_TRY(append_column(out, graph.scale.parameters().centres,
+                            [](float centre) { return std::bit_cast<uint32_t>(centre); }));
+    GRAPE_TRY(append_column(out, graph.entry_points, [&](uint32_t node) { return new_of[node]; }));
     if (graph.packer != nullptr) GRAPE_TRY(out.append(graph.packer->parameters()));
     return out.align(kGraphAlignment);
 }
 
 Status append_entries(storage::BlobWriter& out, const BuiltGraph& graph) {
-    Column column(out);
-    for (const uint32_t node : graph.order) GRAPE_TRY(column.put(graph.entries[node].row));
-    GRAPE_TRY(column.flush());
+    GRAPE_TRY(
+        append_column(out, graph.order, [&](uint32_t node) { return graph.entries[node].row; }));
     GRAPE_TRY(out.align(kGraphAlignment));
-    for (const uint32_t node : graph.order) GRAPE_TRY(column.put(graph.entries[node].version));
-    return column.flush();
+    return append_column(out, graph.order,
+                         [&](uint32_t node) { return graph.entries[node].version; });
 }
 
 Status append_sorted(storage::BlobWriter& out, const BuiltGraph& graph) {
@@ -65,15 +38,11 @@ Status append_sorted(storage::BlobWriter& out, const BuiltGraph& graph) {
     for (uint32_t position = 0; position < sorted.size(); ++position) sorted[position] = position;
     std::sort(sorted.begin(), sorted.end(),
               [&](uint32_t a, uint32_t b) { return row_of(a) < row_of(b); });
-    Column column(out);
-    for (size_t i = 0; i < sorted.size(); ++i) {
-        if (GRAPE_NEVER(i > 0 && row_of(sorted[i]) == row_of(sorted[i - 1]))) {
-            return Status::make_internal("the graph contains a row twice");
-        }
-        GRAPE_TRY(column.put(sorted[i]));
+    if (GRAPE_NEVER(std::ranges::adjacent_find(sorted, {}, row_of) != sorted.end())) {
+        return Status::make_internal("the graph contains a row twice");
     }
-    for (const uint32_t original : graph.originals) GRAPE_TRY(column.put(original));
-    GRAPE_TRY(column.flush());
+    GRAPE_TRY(append_column(out, sorted));
+    GRAPE_TRY(append_column(out, graph.originals));
     return out.align(kGraphAlignment);
 }
 
@@ -95,8 +64,7 @@ Status append_blocks(storage::BlobWriter& out, const BuiltGraph& graph,
             encoder.encode(node, block.data());
         } else {
             std::fill_n(block.data(), stride, uint8_t{0});
-            for (uint32_t i = 0; i < graph.degree; ++i)
-                set_link(block.data() + encoder.shape().links_at(), i, kNoNode);
+            write_links(block.data() + encoder.shape().links_at(), graph.degree, {});
         }
         GRAPE_TRY(append(block.data()));
     }

@@ -29,14 +29,8 @@ Result<storage::BlobView> GraphSegment::read(uint64_t offset, uint64_t size) con
     return view;
 }
 
-template <typename Number, typename Put>
-Status GraphSegment::read_numbers(uint64_t offset, size_t count, Put put) const {
-    if (count == 0) return {};
-    GRAPE_ASSIGN(const storage::BlobView view, read(offset, count * sizeof(Number)));
-    for (size_t i = 0; i < count; ++i) {
-        put(i, base::load_le<Number>(view.bytes().data() + i * sizeof(Number)));
-    }
-    return {};
+Status GraphSegment::read_numbers(uint64_t offset, std::span<uint32_t> out) const {
+    return note_damage(read_column(*blob_, offset, out));
 }
 
 Status GraphSegment::malformed(const char* what) const {
@@ -95,15 +89,14 @@ Result<std::shared_ptr<GraphSegment>> GraphSegment::open(std::shared_ptr<storage
 Status GraphSegment::read_small(uint64_t offset, const GraphHeader& header) {
     const GraphLayout layout(header, shape_);
     CodeScale::Parameters parameters{header.step, header.norm_max, header.query_norm, {}};
-    parameters.centres.resize(shape_.code_dims());
-    GRAPE_TRY(read_numbers<uint32_t>(
-        offset + layout.centres, parameters.centres.size(),
-        [&](size_t i, uint32_t bits) { parameters.centres[i] = std::bit_cast<float>(bits); }));
+    std::vector<uint32_t> centres(shape_.code_dims());
+    GRAPE_TRY(read_numbers(offset + layout.centres, centres));
+    parameters.centres.reserve(centres.size());
+    for (const uint32_t bits : centres) parameters.centres.push_back(std::bit_cast<float>(bits));
     if (!CodeScale::is_valid(shape_, parameters)) return malformed("invalid quantisation scale");
     scale_ = CodeScale(shape_, std::move(parameters));
     entry_points_.resize(header.entry_points);
-    GRAPE_TRY(read_numbers<uint32_t>(offset + layout.entry_points, entry_points_.size(),
-                                     [&](size_t i, uint32_t node) { entry_points_[i] = node; }));
+    GRAPE_TRY(read_numbers(offset + layout.entry_points, entry_points_));
     // Also fails if a node is there twice.
     const bool ascend = std::adjacent_find(entry_points_.begin(), entry_points_.end(),
                                            std::greater_equal<>()) == entry_points_.end();
@@ -113,8 +106,7 @@ Status GraphSegment::read_small(uint64_t offset, const GraphHeader& header) {
 
 Status GraphSegment::read_originals(uint64_t offset, uint32_t copies) {
     originals_.resize(copies);
-    GRAPE_TRY(read_numbers<uint32_t>(offset, copies,
-                                     [&](size_t i, uint32_t node) { originals_[i] = node; }));
+    GRAPE_TRY(read_numbers(offset, originals_));
     if (copies == 0) return {};
     if (!std::ranges::is_sorted(originals_) || originals_.back() >= linked_nodes())
         return malformed("invalid originals of copies");
@@ -260,16 +252,12 @@ Status GraphSegment::check_all() const {
 }
 
 Status GraphSegment::rows(uint32_t first, std::span<uint32_t> rows) const {
-    return read_numbers<uint32_t>(rows_at_ + 4 * uint64_t{first}, rows.size(),
-                                  [&](size_t i, uint32_t row) { rows[i] = row; });
+    return read_numbers(rows_at_ + 4 * uint64_t{first}, rows);
 }
 
 Status GraphSegment::entries(uint32_t first, std::span<VectorEntry> entries) const {
-    GRAPE_TRY(read_numbers<uint32_t>(rows_at_ + 4 * uint64_t{first}, entries.size(),
-                                     [&](size_t i, uint32_t row) { entries[i].row = row; }));
-    return read_numbers<uint64_t>(
-        versions_at_ + 8 * uint64_t{first}, entries.size(),
-        [&](size_t i, uint64_t version) { entries[i].version = version; });
+    return note_damage(read_entries(*blob_, rows_at_ + 4 * uint64_t{first},
+                                    versions_at_ + 8 * uint64_t{first}, entries));
 }
 
 Result<storage::BlobView> GraphSegment::blocks(uint32_t first, uint32_t size) const {
@@ -337,8 +325,7 @@ Result<uint32_t> GraphSegment::find(uint32_t row) const {
     while (low < high) {
         const uint32_t middle = low + (high - low) / 2;
         uint32_t node = 0, found = 0;
-        GRAPE_TRY(read_numbers<uint32_t>(sorted_at_ + 4 * uint64_t{middle}, 1,
-                                         [&](size_t, uint32_t value) { node = value; }));
+        GRAPE_TRY(read_numbers(sorted_at_ + 4 * uint64_t{middle}, std::span(&node, 1)));
         if (node >= count()) return malformed("invalid row order");
         GRAPE_TRY(rows(node, std::span(&found, 1)));
         if (found == row) return node;
@@ -405,8 +392,7 @@ Status GraphSegment::verify() const {
             GRAPE_TRY(verify_piece(first, std::min(size, linked_nodes() - first)));
         }
         std::vector<uint32_t> nodes(size);
-        GRAPE_TRY(read_numbers<uint32_t>(sorted_at_ + 4 * uint64_t{first}, size,
-                                         [&](size_t i, uint32_t node) { nodes[i] = node; }));
+        GRAPE_TRY(read_numbers(sorted_at_ + 4 * uint64_t{first}, nodes));
         for (const uint32_t node : nodes) {
             if (node >= count()) return malformed("invalid row order");
             uint32_t row = 0;

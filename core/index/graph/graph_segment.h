@@ -138,8 +138,7 @@ class GraphSegment {
     GraphSegment() = default;
     base::Status note_damage(base::Status status) const;
     base::Result<storage::BlobView> read(uint64_t offset, uint64_t size) const;
-    template <typename Number, typename Put>
-    base::Status read_numbers(uint64_t offset, size_t count, Put put) const;
+    base::Status read_numbers(uint64_t offset, std::span<uint32_t> out) const;
     base::Status read_small(uint64_t offset, const GraphHeader& header);
     base::Status read_packer(uint64_t offset, const GraphHeader& header);
     base::Status read_originals(uint64_t offset, uint32_t copies);
