@@ -165,7 +165,7 @@ Result<std::unique_ptr<GraphBuilder>> GraphBuilder::create(const GraphShape& sha
         GRAPE_TRY(blocks.memory.allocate(blocks.shape.bytes()));
     }
     out->place_new(std::move(entries));
-    out->step_ = out->kept_ != 0 ? Step::reuse : Step::train;
+    out->step_ = out->kept_ != 0 ? &GraphBuilder::reuse : &GraphBuilder::train;
     return out;
 }
 
@@ -193,40 +193,10 @@ void GraphBuilder::start_workers() {
 
 Status GraphBuilder::run(const std::function<bool()>& stop) {
     stop_ = &stop;
-    while (step_ != Step::done) {
+    while (step_ != nullptr) {
         if (stop && stop()) return Status::make_cancelled("graph build: stopped");
         if (threads_ != threads_started_) start_workers();
-        GRAPE_TRY(step());
-    }
-    return {};
-}
-
-Status GraphBuilder::step() {
-    switch (step_) {
-        case Step::reuse:
-            return reuse();
-        case Step::train:
-            return train();
-        case Step::read:
-            return read_vectors();
-        case Step::survey:
-            return survey();
-        case Step::link:
-            return link_batch();
-        case Step::trim:
-            return trim();
-        case Step::pack:
-            return pack();
-        case Step::connect:
-            return connect();
-        case Step::fill:
-            return fill();
-        case Step::project:
-            return project();
-        case Step::tune:
-            return tune();
-        case Step::done:
-            break;
+        GRAPE_TRY((this->*step_)());
     }
     return {};
 }
@@ -237,7 +207,7 @@ Status GraphBuilder::reuse() {
     reuse_ = {};
     linked_ = kept_;
     progress_.nodes_linked = linked_;
-    step_ = Step::read;
+    step_ = &GraphBuilder::read_vectors;
     return {};
 }
 
@@ -248,7 +218,7 @@ Status GraphBuilder::train() {
     } else {
         GRAPE_ASSIGN(graph_.scale, train_scale(graph_.shape, count, read_));
     }
-    step_ = Step::read;
+    step_ = &GraphBuilder::read_vectors;
     return {};
 }
 
@@ -264,16 +234,16 @@ Status GraphBuilder::read_vectors() {
         const uint32_t node = node_of_[read_count_ + i];
         graph_.scale.encode(rows.data() + i * row_bytes, graph_.blocks.code(node), floats);
         graph_.weigh(node);
-        set_links(node, {});
+        graph_.set_links(node, {});
     }
     read_count_ += size;
-    if (read_count_ == count) step_ = Step::survey;
+    if (read_count_ == count) step_ = &GraphBuilder::survey;
     return {};
 }
 
 Status GraphBuilder::survey() {
     GRAPE_ASSIGN(landmarks_, find_landmarks(graph_.shape, graph_.blocks, kept_, *stop_));
-    step_ = Step::link;
+    step_ = &GraphBuilder::link_batch;
     return {};
 }
 
@@ -286,13 +256,6 @@ void GraphBuilder::choose_entry_points(uint32_t spread_end, uint32_t end) {
                    std::back_inserter(graph_.entry_points));
 }
 
-void GraphBuilder::set_links(uint32_t node, std::span<const uint32_t> links) {
-    uint8_t* out = graph_.blocks.links(node);
-    for (uint32_t i = 0; i < graph_.blocks.shape.degree; ++i) {
-        set_link(out, i, i < links.size() ? links[i] : kNoNode);
-    }
-}
-
 uint32_t GraphBuilder::batch_end() const {
     const uint32_t count = graph_.blocks.shape.count;
     if (linked_ == 0) return std::min(count, kFirstNodes);
@@ -303,7 +266,7 @@ uint32_t GraphBuilder::batch_end() const {
 Status GraphBuilder::link_batch() {
     const uint32_t first = linked_, end = batch_end();
     if (first == end) {
-        step_ = Step::trim;
+        step_ = &GraphBuilder::trim;
         return {};
     }
     choose_entry_points(kept_ != 0 ? kept_ : std::min(first, kFirstNodes), first);
@@ -332,11 +295,9 @@ void GraphBuilder::link_first(uint32_t end, uint32_t node, size_t worker) {
 // Selects the links of `node` from scratch.nodes.
 void GraphBuilder::choose_links(uint32_t node, size_t worker) {
     LinkScratch& scratch = *scratch_[worker];
-    scratch.candidates.clear();
-    scratch.chooser.measure(node, scratch.nodes, scratch.candidates);
+    const auto candidates = scratch.chooser.measure(node, scratch.nodes);
     progress_.distances.fetch_add(scratch.nodes.size(), std::memory_order_relaxed);
-    std::sort(scratch.candidates.begin(), scratch.candidates.end());
-    set_links(node, scratch.chooser.choose(scratch.candidates, options_.degree));
+    graph_.set_links(node, scratch.chooser.choose(candidates, options_.degree));
 }
 
 void GraphBuilder::link_node(uint32_t node, size_t worker) {
@@ -365,7 +326,7 @@ void GraphBuilder::link_node(uint32_t node, size_t worker) {
     for (uint64_t& each : candidates)
         each = make_link(CandidatePool::distance_of(each), CandidatePool::node_of(each));
     std::sort(candidates.begin(), candidates.end());
-    set_links(node, scratch.chooser.choose(candidates, options_.degree));
+    graph_.set_links(node, scratch.chooser.choose(candidates, options_.degree));
 }
 
 void GraphBuilder::search_links(uint32_t node, std::span<const uint32_t> entries, uint32_t ef,
@@ -422,11 +383,8 @@ Status GraphBuilder::link_back(uint32_t first, uint32_t end) {
 void GraphBuilder::add_links(std::span<const uint64_t> back_links, size_t worker) {
     const auto node = static_cast<uint32_t>(back_links.front() >> 32);
     std::vector<uint32_t>& nodes = scratch_[worker]->nodes;
-    nodes.clear();
-    const uint32_t degree = graph_.blocks.shape.degree;
-    const uint8_t* links = graph_.blocks.links(node);
-    const uint32_t count = link_count(links, degree);
-    for (uint32_t i = 0; i < count; ++i) nodes.push_back(link_at(links, i));
+    read_links(graph_.blocks, node, nodes);
+    const auto count = std::ssize(nodes);
     for (const uint64_t each : back_links) {
         const auto from = static_cast<uint32_t>(each);
         // Two nodes of the first batch may have chosen each other, so the link may exist.
@@ -434,25 +392,22 @@ void GraphBuilder::add_links(std::span<const uint64_t> back_links, size_t worker
             nodes.push_back(from);
         }
     }
-    if (nodes.size() > degree) {
+    if (nodes.size() > graph_.blocks.shape.degree) {
         choose_links(node, worker);
     } else {
-        set_links(node, nodes);
+        graph_.set_links(node, nodes);
     }
 }
 
 Status GraphBuilder::trim() {
     GRAPE_TRY(workers_->run(linked_, *stop_, [&](size_t item, size_t worker) {
         const auto node = static_cast<uint32_t>(item);
-        const uint8_t* links = graph_.blocks.links(node);
-        const uint32_t count = link_count(links, graph_.blocks.shape.degree);
-        if (count <= options_.degree) return;
-        std::vector<uint32_t>& nodes = scratch_[worker]->nodes;
-        nodes.clear();
-        for (uint32_t i = 0; i < count; ++i) nodes.push_back(link_at(links, i));
+        if (link_count(graph_.blocks.links(node), graph_.blocks.shape.degree) <= options_.degree)
+            return;
+        read_links(graph_.blocks, node, scratch_[worker]->nodes);
         choose_links(node, worker);
     }));
-    step_ = Step::pack;
+    step_ = &GraphBuilder::pack;
     return {};
 }
 
@@ -467,7 +422,7 @@ Status GraphBuilder::pack() {
                                 graph_.packed.data() + bytes * node, scratch_[worker]->beam.floats);
         }));
     }
-    step_ = Step::connect;
+    step_ = &GraphBuilder::connect;
     return {};
 }
 
@@ -490,7 +445,7 @@ Status GraphBuilder::connect() {
     link_equal_codes(graph_.blocks, graph_.degree);
     add_in_links(graph_.blocks, graph_.degree, options_.in_links);
     graph_.order = connect_nodes(graph_.blocks, graph_.degree, graph_.entry_points);
-    step_ = Step::fill;
+    step_ = &GraphBuilder::fill;
     return {};
 }
 
@@ -508,7 +463,7 @@ Status GraphBuilder::fill() {
             LinkFiller::close_gap(graph_.blocks, node, graph_.degree);
         }
     }
-    step_ = Step::project;
+    step_ = &GraphBuilder::project;
     return {};
 }
 
@@ -525,21 +480,19 @@ Status GraphBuilder::project() {
                                      scratch_[worker]->beam.prepared);
         }));
     }
-    step_ = Step::tune;
+    step_ = &GraphBuilder::tune;
     return {};
 }
 
 Status GraphBuilder::tune() {
-    GRAPE_ASSIGN(const Tuning tuning, tune_graph(graph_, formats_, *workers_, *stop_));
-    graph_.neighbours = tuning.neighbours;
-    graph_.defaults = tuning.defaults;
+    GRAPE_TRY(tune_graph(graph_, formats_, *workers_, *stop_));
     if (linked_ >= options_.sketches_nodes_min) graph_.sketches = train_sketches(graph_);
     if (graph_.sketches != nullptr && linked_ >= options_.regions_nodes_min) {
         GRAPE_TRY(add_regions(graph_, *workers_, *stop_));
     }
     scratch_.clear();
     workers_.reset();
-    step_ = Step::done;
+    step_ = nullptr;
     return {};
 }
 
@@ -566,7 +519,7 @@ Status GraphBuilder::write_draft(storage::BlobWriter& out) {
 }
 
 BuiltGraph GraphBuilder::take() {
-    GRAPE_DCHECK(step_ == Step::done);
+    GRAPE_DCHECK(step_ == nullptr);
     return std::move(graph_);
 }
 

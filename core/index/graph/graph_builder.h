@@ -93,25 +93,12 @@ class GraphBuilder {
     static bool has_fast_layout(const GraphShape& shape, const GraphBuildOptions& options);
 
   private:
-    enum class Step : uint8_t {
-        reuse,
-        train,
-        read,
-        survey,
-        link,
-        trim,
-        pack,
-        connect,
-        fill,
-        project,
-        tune,
-        done
-    };
+    // A part of the build. It sets step_ to the next one once it is complete.
+    using Step = base::Status (GraphBuilder::*)();
 
     GraphBuilder(const GraphShape& shape, const GraphBuildOptions& options, ReadVectors read);
     void place_new(std::vector<VectorEntry> entries);
     void start_workers();
-    base::Status step();
     base::Status reuse();
     base::Status train();
     base::Status read_vectors();
@@ -133,7 +120,6 @@ class GraphBuilder {
     base::Status fill();
     base::Status project();
     base::Status tune();
-    void set_links(uint32_t node, std::span<const uint32_t> links);
     uint32_t batch_end() const;
 
     const GraphBuildOptions options_;
@@ -143,7 +129,7 @@ class GraphBuilder {
     uint32_t threads_, threads_started_ = 0;
     GraphReuse reuse_;
     BuiltGraph graph_;
-    Step step_ = Step::reuse;
+    Step step_ = nullptr;                                // null once the graph is finished
     uint32_t kept_ = 0;                                  // nodes from the old graph
     uint32_t linked_ = 0;                                // nodes that have their links
     uint32_t read_count_ = 0;                            // new entries quantised so far

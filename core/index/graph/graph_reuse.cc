@@ -21,7 +21,6 @@ struct Relinker {
         : chooser(graph.blocks, graph.shape.link_measure()) {}
     LinkChooser chooser;
     std::vector<uint32_t> targets, lost;
-    std::vector<uint64_t> candidates;
     Status failure;
 };
 
@@ -35,17 +34,16 @@ class Loader {
 
   private:
     Status copy_piece(uint32_t first, uint32_t count);
-    Status copy_links(const uint8_t* links, uint32_t node);
     Status link_node(uint32_t old_node, uint32_t node, Relinker& own);
-    // Appends the neighbours of `old_node` to `targets`, with their new numbers. Deleted neighbours
-    // go to `lost` with their old numbers, unless it is null.
-    Status add_targets(uint32_t old_node, std::vector<uint32_t>& targets,
+    // Appends the neighbours in an old block to `targets`, with their new numbers. Deleted
+    // neighbours go to `lost` with their old numbers, unless it is null.
+    Status add_targets(const uint8_t* block, std::vector<uint32_t>& targets,
                        std::vector<uint32_t>* lost) const;
 
     const GraphSegment& old_;
     BuiltGraph& graph_;
     std::vector<uint32_t> new_of_;                      // by old node; kNoNode if deleted
-    std::vector<std::pair<uint32_t, uint32_t>> again_;  // nodes that lost a link: old, new
+    std::vector<std::pair<uint32_t, uint32_t>> again_;  // nodes that need new links: old, new
 };
 
 void Loader::number(const base::ChunkedBitset& dead) {
@@ -68,45 +66,29 @@ Status Loader::copy_piece(uint32_t first, uint32_t count) {
     GRAPE_TRY(old_.entries(first, entries));
     GRAPE_ASSIGN(const storage::BlobView view, old_.blocks(first, count));
     GRAPE_ASSIGN(const CodesView codes, old_.codes(first, count));
-    const BlockShape shape = old_.block_shape();
+    std::vector<uint32_t> targets, lost;
     for (uint32_t i = 0; i < count; ++i) {
         const uint32_t node = new_of_[first + i];
         if (node == kNoNode) continue;
-        const uint8_t* block = view.bytes().data() + shape.stride() * i;
+        const uint8_t* block = view.bytes().data() + old_.block_shape().stride() * i;
         std::memcpy(graph_.blocks.code(node), codes.at(i), graph_.blocks.shape.code_bytes);
         graph_.weigh(node);
         graph_.entries[node] = entries[i];
-        const size_t before = again_.size();
-        GRAPE_TRY(copy_links(block + shape.links_at(), node));
-        if (again_.size() != before) again_.back().first = first + i;
-    }
-    return {};
-}
-
-Status Loader::copy_links(const uint8_t* links, uint32_t node) {
-    const uint32_t degree = old_.block_shape().degree;
-    uint8_t* out = graph_.blocks.links(node);
-    uint32_t put = 0;
-    bool lost = false;
-    for (uint32_t i = 0; i < degree && link_at(links, i) != kNoNode; ++i) {
-        const uint32_t target = link_at(links, i);
-        if (target >= old_.linked_nodes()) return old_.bad_link();
-        const uint32_t new_target = new_of_[target];
-        if (new_target == kNoNode || put == graph_.degree) {
-            lost = true;
+        targets.clear();
+        lost.clear();
+        GRAPE_TRY(add_targets(block, targets, &lost));
+        if (lost.empty() && targets.size() <= graph_.degree) {
+            graph_.set_links(node, targets);
         } else {
-            set_link(out, put++, new_target);
+            again_.emplace_back(first + i, node);
         }
     }
-    for (; put < graph_.blocks.shape.degree; ++put) set_link(out, put, kNoNode);
-    if (lost) again_.emplace_back(0, node);
     return {};
 }
 
-Status Loader::add_targets(uint32_t old_node, std::vector<uint32_t>& targets,
+Status Loader::add_targets(const uint8_t* block, std::vector<uint32_t>& targets,
                            std::vector<uint32_t>* lost) const {
-    GRAPE_ASSIGN(const storage::BlobView view, old_.blocks(old_node, 1));
-    const uint8_t* links = view.bytes().data() + old_.block_shape().links_at();
+    const uint8_t* links = block + old_.block_shape().links_at();
     const uint32_t degree = old_.block_shape().degree;
     for (uint32_t i = 0; i < degree && link_at(links, i) != kNoNode; ++i) {
         const uint32_t target = link_at(links, i);
@@ -124,19 +106,16 @@ Status Loader::link_node(uint32_t old_node, uint32_t node, Relinker& own) {
     std::vector<uint32_t>& targets = own.targets;
     targets.clear();
     own.lost.clear();
-    GRAPE_TRY(add_targets(old_node, targets, &own.lost));
-    for (const uint32_t dead : own.lost) GRAPE_TRY(add_targets(dead, targets, nullptr));
+    GRAPE_ASSIGN(const storage::BlobView view, old_.blocks(old_node, 1));
+    GRAPE_TRY(add_targets(view.bytes().data(), targets, &own.lost));
+    for (const uint32_t dead : own.lost) {
+        GRAPE_ASSIGN(const storage::BlobView of_dead, old_.blocks(dead, 1));
+        GRAPE_TRY(add_targets(of_dead.bytes().data(), targets, nullptr));
+    }
     std::sort(targets.begin(), targets.end());
     targets.erase(std::unique(targets.begin(), targets.end()), targets.end());
     std::erase(targets, node);
-    own.candidates.clear();
-    own.chooser.measure(node, targets, own.candidates);
-    std::sort(own.candidates.begin(), own.candidates.end());
-    const auto links = own.chooser.choose(own.candidates, graph_.degree);
-    uint8_t* out = graph_.blocks.links(node);
-    for (uint32_t i = 0; i < graph_.blocks.shape.degree; ++i) {
-        set_link(out, i, i < links.size() ? links[i] : kNoNode);
-    }
+    graph_.set_links(node, own.chooser.choose(own.chooser.measure(node, targets), graph_.degree));
     return {};
 }
 

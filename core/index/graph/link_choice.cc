@@ -6,6 +6,12 @@
 
 namespace grape::index::graph {
 
+void read_links(const Blocks& blocks, uint32_t node, std::vector<uint32_t>& out) {
+    const uint8_t* const links = blocks.links(node);
+    out.resize(link_count(links, blocks.shape.degree));
+    for (uint32_t i = 0; i < out.size(); ++i) out[i] = link_at(links, i);
+}
+
 LinkChooser::LinkChooser(const Blocks& blocks, vector::codes::CodeMeasure measure)
     : blocks_(blocks), measure_(measure), kernel_(vector::codes::code_distances(measure)) {}
 
@@ -83,14 +89,16 @@ std::span<const uint32_t> LinkChooser::choose_more(std::span<const uint32_t> lin
     return chosen_;
 }
 
-void LinkChooser::measure(uint32_t node, std::span<const uint32_t> others,
-                          std::vector<uint64_t>& out) {
+std::span<const uint64_t> LinkChooser::measure(uint32_t node, std::span<const uint32_t> others) {
     codes_.clear();
     for (const uint32_t other : others) codes_.push_back(blocks_.code(other));
     distances_.resize(others.size());
     kernel_(blocks_.code(node), codes_.data(), codes_.size(), blocks_.shape.code_bytes,
             distances_.data());
-    for (size_t i = 0; i < others.size(); ++i) out.push_back(make_link(distances_[i], others[i]));
+    measured_.resize(others.size());
+    std::ranges::transform(distances_, others, measured_.begin(), make_link);
+    std::sort(measured_.begin(), measured_.end());
+    return measured_;
 }
 
 }  // namespace grape::index::graph

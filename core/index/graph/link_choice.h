@@ -26,6 +26,9 @@ constexpr uint32_t link_distance(uint64_t candidate) {
     return static_cast<uint32_t>(candidate >> 32);
 }
 
+// Replaces `out` by the links of `node`.
+void read_links(const Blocks& blocks, uint32_t node, std::vector<uint32_t>& out);
+
 class LinkChooser {
   public:
     LinkChooser(const Blocks& blocks, vector::codes::CodeMeasure measure);
@@ -37,8 +40,9 @@ class LinkChooser {
     // squared distance from a link is at most 3/4 of that from the node, and then none.
     std::span<const uint32_t> choose_more(std::span<const uint32_t> links,
                                           std::span<const uint64_t> candidates, uint32_t links_max);
-    // Appends the other nodes to `out` as candidates, with their distances from `node`.
-    void measure(uint32_t node, std::span<const uint32_t> others, std::vector<uint64_t>& out);
+    // Returns the other nodes as sorted candidates, with their distances from `node`. The result is
+    // valid until the next call of measure().
+    std::span<const uint64_t> measure(uint32_t node, std::span<const uint32_t> others);
     // Whether the pool of a search is full of nodes that are much nearer to each other than to the
     // query, at distances of at most 2 * `tenth`. False unless distances are sums of squares.
     bool is_one_cluster(const CandidatePool& pool, uint32_t tenth) const;
@@ -52,6 +56,7 @@ class LinkChooser {
     std::vector<uint32_t> chosen_;
     std::vector<const uint8_t*> codes_;
     std::vector<uint32_t> distances_;
+    std::vector<uint64_t> measured_;
 };
 
 }  // namespace grape::index::graph

@@ -53,13 +53,10 @@ void LinkFiller::fill(uint32_t node, uint32_t degree) {
     if (count == degree) return;
     collect(node, count);
     keep_best_connected();
-    candidates_.clear();
-    chooser_.measure(node, near_, candidates_);
-    std::sort(candidates_.begin(), candidates_.end());
-    near_.clear();
-    for (uint32_t i = 0; i < count; ++i) near_.push_back(link_at(links, i));
+    const auto candidates = chooser_.measure(node, near_);
+    read_links(blocks_, node, near_);
     uint32_t slot = count;
-    for (const uint32_t more : chooser_.choose_more(near_, candidates_, degree))
+    for (const uint32_t more : chooser_.choose_more(near_, candidates, degree))
         set_link(links, ++slot, more);
 }
 

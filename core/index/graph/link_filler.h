@@ -28,7 +28,6 @@ class LinkFiller {
     LinkChooser chooser_;
     std::vector<uint8_t> paths_;  // by node; 0 between calls
     std::vector<uint32_t> found_, near_;
-    std::vector<uint64_t> candidates_;
 };
 
 }  // namespace grape::index::graph

@@ -27,7 +27,7 @@ constexpr uint32_t kNodesPerQuery = 400, kQueriesMin = 32, kQueriesMax = 256;
 constexpr SearchDefaults kFastDefaults = {64, 0.3F};
 
 // Formats are compared in short searches, which miss enough results to show a difference.
-constexpr SearchDefaults kShortSearch = {16, 0};
+constexpr StoppingRule kShortSearch = {.ef = 16, .rank = SampleQuery::results};
 
 // Reads the blocks that the file would contain, and encodes only those that a search needs.
 class EncodedNodes {
@@ -57,65 +57,28 @@ uint32_t correct_results(const SampleQuery& query, const CandidatePool& found) {
     return correct;
 }
 
-class Tuner {
-  public:
-    Tuner(const BuiltGraph& graph, std::vector<SampleQuery> queries, Workers& workers,
-          const std::function<bool()>& stop)
-        : graph_(graph), queries_(std::move(queries)), workers_(workers), stop_(stop) {}
-
-    Result<NeighbourFormat> choose_format(std::span<const NeighbourFormat> formats) const;
-
-  private:
-    struct Average {
-        double recall = 0, visits = 0;
-    };
-    Result<Average> measure(const Tuning& tuning) const;
-    uint64_t search(const Tuning& tuning, const SampleQuery& query, base::Bytes roots,
-                    BeamScratch& scratch) const;
-    double cost(NeighbourFormat format, double visits) const;
-
-    const BuiltGraph& graph_;
-    const std::vector<SampleQuery> queries_;
-    Workers& workers_;
-    const std::function<bool()>& stop_;
-};
-
 // Leaves the results in scratch.pool, and returns the number of visits.
-uint64_t Tuner::search(const Tuning& tuning, const SampleQuery& query, base::Bytes roots,
-                       BeamScratch& scratch) const {
-    const GraphShape& shape = graph_.shape;
-    scratch.visited.reset(graph_.blocks.shape.count);
+uint64_t search_sample(const BuiltGraph& graph, NeighbourFormat format, const SampleQuery& query,
+                       base::Bytes roots, BeamScratch& scratch) {
+    const GraphShape& shape = graph.shape;
+    scratch.visited.reset(graph.blocks.shape.count);
     // Avoid the query's own node, whose links would lead directly to the results.
     scratch.visited.visit(query.node);
     const BeamQuery beam{query.code.data(), shape.code_bytes(),
                          vector::codes::code_distances(shape.measure())};
     const auto all = [](uint32_t) { return true; };
     uint64_t visits = 0;
-    scratch.neighbours.prepare(shape, tuning.neighbours, graph_.projection.get(), beam.code);
-    EncodedNodes nodes(graph_, tuning.neighbours);
-    const StoppingRule rule{tuning.defaults.ef, SampleQuery::results, tuning.defaults.slack};
-    NeighbourSearch(nodes, nodes.shape(), beam, rule, scratch, all).run(roots, &visits, UINT64_MAX);
+    scratch.neighbours.prepare(shape, format, graph.projection.get(), beam.code);
+    EncodedNodes nodes(graph, format);
+    NeighbourSearch(nodes, nodes.shape(), beam, kShortSearch, scratch, all)
+        .run(roots, &visits, UINT64_MAX);
     return visits;
 }
 
-Result<Tuner::Average> Tuner::measure(const Tuning& tuning) const {
-    const AlignedBytes roots = BlockEncoder(graph_, tuning.neighbours).roots();
-    std::vector<BeamScratch> scratch(workers_.count());
-    std::atomic<uint64_t> correct{0}, visits{0};
-    GRAPE_TRY(workers_.run(queries_.size(), stop_, [&](size_t i, size_t worker) {
-        visits += search(tuning, queries_[i], roots.bytes(), scratch[worker]);
-        correct += correct_results(queries_[i], scratch[worker].pool);
-    }));
-    const auto count = static_cast<double>(queries_.size());
-    return Average{static_cast<double>(correct) / (count * SampleQuery::results),
-                   static_cast<double>(visits) / count};
-}
-
 // Estimates the time of a search, as the number of bytes that could be read from memory instead.
-double Tuner::cost(NeighbourFormat format, double visits) const {
+double search_cost(const GraphShape& shape, NeighbourFormat format, double visits) {
     constexpr size_t kVisitBytes = 600;  // for links, pool and frontier
     constexpr size_t kCacheSpeed = 4;    // the projection stays in the CPU's cache
-    const GraphShape& shape = graph_.shape;
     const size_t visit = kVisitBytes + shape.code_bytes() + format.bytes(shape);
     const size_t query = Projection::stored_bytes(shape, format.projected_dims) / kCacheSpeed;
     return visits * static_cast<double>(visit) + static_cast<double>(query);
@@ -123,14 +86,25 @@ double Tuner::cost(NeighbourFormat format, double visits) const {
 
 // A search that takes twice as long misses about a quarter as many results. The format with the
 // smallest product of misses and squared cost is therefore the fastest one at equal recall.
-Result<NeighbourFormat> Tuner::choose_format(std::span<const NeighbourFormat> formats) const {
+Result<NeighbourFormat> choose_format(const BuiltGraph& graph,
+                                      std::span<const NeighbourFormat> formats,
+                                      std::span<const SampleQuery> queries, Workers& workers,
+                                      const std::function<bool()>& stop) {
     constexpr double kUnnoticed = 0.005;  // misses that the sample may be too small to show
     NeighbourFormat best;
     double least = std::numeric_limits<double>::infinity();
     for (const NeighbourFormat format : formats) {
-        GRAPE_ASSIGN(const Average average, measure({format, kShortSearch}));
-        const double time = cost(format, average.visits);
-        const double product = (1 - average.recall + kUnnoticed) * time * time;
+        const AlignedBytes roots = BlockEncoder(graph, format).roots();
+        std::vector<BeamScratch> scratch(workers.count());
+        std::atomic<uint64_t> correct{0}, visits{0};
+        GRAPE_TRY(workers.run(queries.size(), stop, [&](size_t i, size_t worker) {
+            visits += search_sample(graph, format, queries[i], roots.bytes(), scratch[worker]);
+            correct += correct_results(queries[i], scratch[worker].pool);
+        }));
+        const auto count = static_cast<double>(queries.size());
+        const double recall = static_cast<double>(correct) / (count * SampleQuery::results);
+        const double time = search_cost(graph.shape, format, static_cast<double>(visits) / count);
+        const double product = (1 - recall + kUnnoticed) * time * time;
         if (product >= least) continue;
         least = product;
         best = format;
@@ -140,8 +114,9 @@ Result<NeighbourFormat> Tuner::choose_format(std::span<const NeighbourFormat> fo
 
 }  // namespace
 
-Result<Tuning> tune_graph(const BuiltGraph& graph, std::span<const NeighbourFormat> formats,
-                          Workers& workers, const std::function<bool()>& stop) {
+base::Status tune_graph(BuiltGraph& graph, std::span<const NeighbourFormat> formats,
+                        Workers& workers, const std::function<bool()>& stop) {
+    if (formats.empty()) return {};
     const uint32_t nodes = graph.blocks.shape.count;
     std::vector<NeighbourFormat> modest(formats.begin(), formats.end());
     std::erase_if(modest, [&](NeighbourFormat format) {
@@ -150,15 +125,14 @@ Result<Tuning> tune_graph(const BuiltGraph& graph, std::span<const NeighbourForm
         return nodes >= kLargeNodesMin && block.stride() > kLargeBytesPerDim * graph.shape.dim;
     });
     if (!modest.empty()) formats = modest;
-    Tuning out;
-    if (!formats.empty()) out = {formats.back(), kFastDefaults};
-    if (nodes < kTunedNodesMin || formats.size() < 2) return out;
+    graph.neighbours = formats.back();
+    graph.defaults = kFastDefaults;
+    if (nodes < kTunedNodesMin || formats.size() < 2) return {};
     const uint32_t count = std::clamp(nodes / kNodesPerQuery, kQueriesMin, kQueriesMax);
-    GRAPE_ASSIGN(std::vector<SampleQuery> queries,
+    GRAPE_ASSIGN(const std::vector<SampleQuery> queries,
                  sample_queries(graph.shape, graph.scale, graph.blocks, count, stop));
-    const Tuner tuner(graph, std::move(queries), workers, stop);
-    GRAPE_ASSIGN(out.neighbours, tuner.choose_format(formats));
-    return out;
+    GRAPE_ASSIGN(graph.neighbours, choose_format(graph, formats, queries, workers, stop));
+    return {};
 }
 
 std::unique_ptr<const packing::Sketches> train_sketches(const BuiltGraph& graph) {

@@ -12,15 +12,10 @@
 
 namespace grape::index::graph {
 
-struct Tuning {
-    NeighbourFormat neighbours;
-    SearchDefaults defaults;
-};
-
-// Chooses one of `formats`, or no codes of neighbours if there is none. Returns Code::cancelled if
-// `stop` returns true.
-base::Result<Tuning> tune_graph(const BuiltGraph& graph, std::span<const NeighbourFormat> formats,
-                                Workers& workers, const std::function<bool()>& stop);
+// Gives the graph one of `formats` and the search defaults for it, or no codes of neighbours if
+// there is none. Returns Code::cancelled if `stop` returns true.
+base::Status tune_graph(BuiltGraph& graph, std::span<const NeighbourFormat> formats,
+                        Workers& workers, const std::function<bool()>& stop);
 
 // Returns null if sketches do not suit the graph.
 std::unique_ptr<const packing::Sketches> train_sketches(const BuiltGraph& graph);
