@@ -119,7 +119,7 @@ void try_input(const uint8_t* data, size_t size) {
         const size_t from_end = base::load_le<uint16_t>(data + at) % content.size();
         content[content.size() - 1 - from_end] = static_cast<char>(data[at + 2]);
     }
-    const partition::RowsAscending order;
+    const RowsAscending order;
     TopK top(10, order);
     const auto fill = [&](storage::BlobWriter& out) {
         fuzz_check(out.append(base::as_bytes(content)).ok());

@@ -16,6 +16,11 @@ class RowOrder {
     virtual bool before(uint32_t row_a, uint32_t row_b) const = 0;
 };
 
+// For searches that only measure.
+class RowsAscending final : public RowOrder {
+    bool before(uint32_t row_a, uint32_t row_b) const override { return row_a < row_b; }
+};
+
 // `key` is the score, negated if higher scores are nearer, so that a smaller key is always nearer.
 struct Candidate {
     float key = 0;

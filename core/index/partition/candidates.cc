@@ -3,9 +3,25 @@
 #include <algorithm>
 #include <tuple>
 
+#include "core/vector/convert.h"
+
 namespace grape::index::partition {
 
 using base::Status;
+
+base::Result<std::vector<float>> values_of(const Space& space, const FindPlace& find, uint32_t row,
+                                           size_t number) {
+    GRAPE_ASSIGN(const Place place, find({.item = row}));
+    if (GRAPE_NEVER(place.data == nullptr)) return Status::make_internal("a query has no vector");
+    GRAPE_ASSIGN(const VectorBlock block, place.data->block(place.position, 1));
+    const base::Bytes stored = block.at(block.first);
+    const uint64_t token =
+        (uint64_t{row} + number) * 0x9E3779B1u % (stored.size() / space.row_bytes());
+    std::vector<float> values(space.dim());
+    vector::decode(&stored[static_cast<size_t>(token) * space.row_bytes()], space.shape().datatype,
+                   values);
+    return values;
+}
 
 Candidates::Candidates(const Space& space, const FlatQuery& query, Items items, FindPlace find,
                        double deviations)

@@ -17,10 +17,10 @@ struct Place {
 };
 using FindPlace = std::function<base::Result<Place>(const Estimate& entry)>;
 
-// For searches that only measure.
-class RowsAscending final : public RowOrder {
-    bool before(uint32_t row_a, uint32_t row_b) const override { return row_a < row_b; }
-};
+// Returns the vector of a row as floats, for a query that measures an index. Of a multi-vector,
+// `number` selects one of its vectors pseudo-randomly.
+base::Result<std::vector<float>> values_of(const Space& space, const FindPlace& find, uint32_t row,
+                                           size_t number = 0);
 
 class Candidates {
   public:

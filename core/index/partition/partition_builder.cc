@@ -102,11 +102,10 @@ Result<uint64_t> PartitionBuilder::entries_in(VersionRange range) const {
 }
 
 // Takes one vector from each of `size` stretches. Even spacing could follow a pattern in the data.
-Result<std::vector<PartitionBuilder::Source>> PartitionBuilder::sample(VersionRange range,
-                                                                       uint64_t size) const {
+Result<std::vector<Place>> PartitionBuilder::sample(VersionRange range, uint64_t size) const {
     GRAPE_ASSIGN(const uint64_t all, count(range));
     size = std::min(size, all);
-    std::vector<Source> out;
+    std::vector<Place> out;
     out.reserve(static_cast<size_t>(size));
     uint64_t seen = 0, next = 0;
     GRAPE_TRY(visit(range, [&](const SegmentView& segment, uint32_t position, VectorEntry entry) {
@@ -206,13 +205,12 @@ Status PartitionBuilder::cluster(uint64_t count) {
                                   " vectors");
     }
     options_.progress(0, total_);
-    GRAPE_ASSIGN(const std::vector<Source> sources,
+    GRAPE_ASSIGN(const std::vector<Place> sources,
                  sample(range_, uint64_t{wanted} * kSamplePerCentre));
     // A multi-vector gives several of its vectors.
     const uint64_t size = std::min(uint64_t{wanted} * kSamplePerCentre, sources.size() * width_);
     const auto read = [&](uint32_t index, Point& out) -> Status {
-        const Source& source =
-            sources[static_cast<size_t>(uint64_t{index} * sources.size() / size)];
+        const Place& source = sources[static_cast<size_t>(uint64_t{index} * sources.size() / size)];
         GRAPE_ASSIGN(const VectorBlock block, source.data->block(source.position, 1));
         const base::Bytes stored = block.at(block.first);
         const uint64_t token = uint64_t{index} * 0x9E3779B1u % (stored.size() / space_.row_bytes());
@@ -354,9 +352,9 @@ Result<ReachCurve> PartitionBuilder::measure(const PartitionIndex& index,
     std::vector<uint32_t> rows[2];
     for (size_t kind = 0; kind < 2; ++kind) {
         if (kind == 1 && slice_.after == facts_.versions.after) break;
-        GRAPE_ASSIGN(const std::vector<Source> sources,
+        GRAPE_ASSIGN(const std::vector<Place> sources,
                      sample(kind == 0 ? facts_.versions : slice_, kQueriesPerKind));
-        for (const Source& each : sources) rows[kind].push_back(each.row);
+        for (const Place& each : sources) rows[kind].push_back(each.row);
     }
     if (!is_multi_) return measure_reach(index, find, rows[0], rows[1], options_.stop);
     const auto for_each_row = [this](const VisitRow& each) {

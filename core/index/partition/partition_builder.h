@@ -40,15 +40,11 @@ class PartitionBuilder {
     base::Result<ReachCurve> measure(const PartitionIndex& index, const FindPlace& find) const;
 
   private:
-    struct Source {
-        const VectorSegment* data = nullptr;
-        uint32_t position = 0, row = 0;
-    };
     using Visit = std::function<base::Status(const SegmentView&, uint32_t position, VectorEntry)>;
     base::Status visit(VersionRange range, const Visit& visit, bool in_files = true) const;
     base::Result<uint64_t> count(VersionRange range) const;
     base::Result<uint64_t> entries_in(VersionRange range) const;
-    base::Result<std::vector<Source>> sample(VersionRange range, uint64_t size) const;
+    base::Result<std::vector<Place>> sample(VersionRange range, uint64_t size) const;
     graph::Workers& workers();
     base::Status choose_range();
     base::Result<bool> can_extend(uint64_t all) const;

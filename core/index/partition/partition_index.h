@@ -7,6 +7,7 @@
 // Thread-safe. The index itself is immutable.
 #pragma once
 
+#include <algorithm>
 #include <array>
 #include <atomic>
 #include <memory>
@@ -37,6 +38,10 @@ struct ReachCurve {
     static constexpr std::array<float, 5> recalls = {0.9F, 0.95F, 0.98F, 0.99F, 0.995F};
     std::array<float, recalls.size()> reaches{}, ranks{};
 
+    // Returns the place of the first measured recall that is high enough, or the end.
+    static size_t step_of(float recall) {
+        return static_cast<size_t>(std::ranges::lower_bound(recalls, recall) - recalls.begin());
+    }
     std::string encode() const;
     static std::optional<ReachCurve> decode(std::string_view bytes);
 };

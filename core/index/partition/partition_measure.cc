@@ -82,15 +82,6 @@ class Probe {
     PartitionWalk walk_;
 };
 
-Result<std::vector<float>> values_of(const FlatShape& shape, const FindPlace& find, uint32_t row) {
-    GRAPE_ASSIGN(const Place place, find({.item = row}));
-    if (GRAPE_NEVER(place.data == nullptr)) return Status::make_internal("a query has no vector");
-    GRAPE_ASSIGN(const VectorBlock block, place.data->block(place.position, 1));
-    std::vector<float> values(shape.dim);
-    vector::decode(block.vectors, shape.datatype, values);
-    return values;
-}
-
 // The users of a recommender need not resemble its items, so products get other signs.
 void blend(const FlatShape& shape, std::vector<float>& values, const std::vector<float>& other) {
     const bool flips =
@@ -118,9 +109,9 @@ Result<ReachCurve> measure_reach(const PartitionIndex& index, const FindPlace& f
     const FlatShape& shape = index.space().shape();
     std::deque<Probe> probes;
     const auto add = [&](QueryKind kind, uint32_t row, uint32_t second) -> Status {
-        GRAPE_ASSIGN(std::vector<float> values, values_of(shape, find, row));
+        GRAPE_ASSIGN(std::vector<float> values, values_of(index.space(), find, row));
         if (kind == QueryKind::blend) {
-            GRAPE_ASSIGN(const std::vector<float> other, values_of(shape, find, second));
+            GRAPE_ASSIGN(const std::vector<float> other, values_of(index.space(), find, second));
             blend(shape, values, other);
         }
         // Such queries are exact, and would need a score of each vector.

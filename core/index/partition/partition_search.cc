@@ -13,12 +13,6 @@ constexpr double kEndless = std::numeric_limits<double>::infinity();
 // Each round reads its partitions together, and improves the bound for the next one.
 constexpr size_t kFirstRound = 4, kRoundMax = 32;
 
-// Returns the place of the first measured recall that is high enough, or the end.
-size_t step_of(float recall) {
-    return static_cast<size_t>(std::ranges::lower_bound(ReachCurve::recalls, recall) -
-                               ReachCurve::recalls.begin());
-}
-
 }  // namespace
 
 PartitionWalk::PartitionWalk(const PartitionIndex& index, const FlatQuery& query, FindPlace find,
@@ -95,13 +89,13 @@ bool PartitionWalk::is_beyond_nearest(const Near& near, double bound) const {
 }
 
 float measured_recall(float recall) {
-    const size_t step = step_of(recall);
+    const size_t step = ReachCurve::step_of(recall);
     return step < ReachCurve::recalls.size() ? ReachCurve::recalls[step] : 1;
 }
 
 double deviations_for(float recall) {
     constexpr double kDeviations[] = {1.4, 1.7, 2, 2.3, 2.6, 3.5};
-    return kDeviations[step_of(recall)];
+    return kDeviations[ReachCurve::step_of(recall)];
 }
 
 // Each of the two limits would miss its share, so both are a little wider than measured.
@@ -109,7 +103,7 @@ Status search_partitions(const PartitionIndex& index, const FlatQuery& query, co
                          float recall, uint64_t results) {
     constexpr double kMoreReach = 1.1, kMoreRanks = 1.5;
     const ReachCurve& curve = index.curve();
-    const size_t step = step_of(recall);
+    const size_t step = ReachCurve::step_of(recall);
     const bool has_rank_limit = query.test == nullptr && !index.space().is_dot();
     const double more_ranks =
         kMoreRanks * std::sqrt(std::max(1.0, static_cast<double>(results) / 10));

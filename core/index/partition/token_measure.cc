@@ -19,21 +19,6 @@ struct TokenProbe {
     TopK exact;
 };
 
-// Returns a vector of the row as floats.
-Result<std::vector<float>> token_of(const Space& space, const FindPlace& find, uint32_t row,
-                                    size_t number) {
-    GRAPE_ASSIGN(const Place place, find({.item = row}));
-    if (GRAPE_NEVER(place.data == nullptr)) return Status::make_internal("a query has no vector");
-    GRAPE_ASSIGN(const VectorBlock block, place.data->block(place.position, 1));
-    const base::Bytes stored = block.at(block.first);
-    const uint64_t token =
-        (uint64_t{row} + number) * 0x9E3779B1u % (stored.size() / space.row_bytes());
-    std::vector<float> values(space.dim());
-    vector::decode(&stored[static_cast<size_t>(token) * space.row_bytes()], space.shape().datatype,
-                   values);
-    return values;
-}
-
 Result<std::vector<uint8_t>> make_tokens(const Space& space, const FindPlace& find,
                                          std::array<uint32_t, 3> own) {
     constexpr float kShifts[] = {0.7F, 1, 1.5F, 1.5F};
@@ -41,9 +26,9 @@ Result<std::vector<uint8_t>> make_tokens(const Space& space, const FindPlace& fi
     const size_t token_bytes = shape.dim * vector::query_element_bytes(shape.datatype);
     std::vector<uint8_t> out(kQueryTokens * token_bytes);
     for (size_t i = 0; i < kQueryTokens; ++i) {
-        GRAPE_ASSIGN(std::vector<float> values, token_of(space, find, own[0], i));
-        GRAPE_ASSIGN(const std::vector<float> other, token_of(space, find, own[1], i));
-        GRAPE_ASSIGN(const std::vector<float> third, token_of(space, find, own[2], i));
+        GRAPE_ASSIGN(std::vector<float> values, values_of(space, find, own[0], i));
+        GRAPE_ASSIGN(const std::vector<float> other, values_of(space, find, own[1], i));
+        GRAPE_ASSIGN(const std::vector<float> third, values_of(space, find, own[2], i));
         for (size_t d = 0; d < values.size(); ++d) {
             values[d] += kShifts[i % std::size(kShifts)] * (other[d] - third[d]);
             values[d] = shape.datatype == vector::Datatype::u8

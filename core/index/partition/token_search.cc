@@ -276,8 +276,7 @@ Result<bool> TokenSearch::run(EffortStep step) {
 
 TokenEffort effort_for(const PartitionIndex& index, float recall) {
     const ReachCurve& curve = index.curve();
-    const auto step = static_cast<size_t>(std::ranges::lower_bound(curve.recalls, recall) -
-                                          curve.recalls.begin());
+    const size_t step = ReachCurve::step_of(recall);
     if (step == curve.recalls.size() || curve.ranks[step] < 1 || curve.ranks[step] > kEffortMax) {
         return {};
     }

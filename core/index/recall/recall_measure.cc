@@ -17,10 +17,6 @@ constexpr uint32_t kEfs[] = {10,  14,  20,  30,   44,   64,   100,  144,  216,
 constexpr uint32_t kCheapEfMax = 216;
 constexpr uint32_t kStepsBeyondTarget = 2;
 
-class ByRow final : public RowOrder {
-    bool before(uint32_t row_a, uint32_t row_b) const override { return row_a < row_b; }
-};
-
 class Meter {
   public:
     Meter(graph::GraphSegment& graph, const DistinctVectors& vectors, const ExactSample& sample,
@@ -78,7 +74,7 @@ base::Status Meter::search(const ExactQuery& exact, uint32_t ef, Totals& totals)
     }
     const vector::ScoreBlock kernel = vector::score_block(shape.datatype, shape.distance);
     std::vector<uint8_t> stored(shape.row_bytes());
-    const ByRow order;
+    const RowsAscending order;
     TopK top(ExactQuery::results, order);
     graph::GraphQuery query;
     query.query = exact.vector.data();
