@@ -29,7 +29,7 @@ class GraphBuild {
           commit_queue_(commit_queue),
           plan_(plan),
           must_end_(stop),
-          stop_([this] { return serve_searches(must_end_) || gives_way(); }),
+          stop_([this] { return serve_searches() || gives_way(); }),
           file_(services, commit_queue, plan) {}
 
     // Returns false if there are no vectors to add. `anew`: build from scratch instead of extending
@@ -51,10 +51,7 @@ class GraphBuild {
     void use_all_cores();
     uint64_t block_bytes_max() const;
     bool has_fast_layout() const;
-    Result<CurrentVector> current() const {
-        return CurrentVector::find(services_, plan_.collection, plan_.vector_id);
-    }
-    bool serve_searches(const std::function<bool()>& stop);
+    bool serve_searches();
     Result<index::graph::ScratchMaker> hold_memory(index::graph::GraphBuildOptions& options);
 
     snapshot::Services& services_;
@@ -119,7 +116,7 @@ Result<bool> GraphBuild::suits(const index::graph::CodeScale& scale) const {
 Result<bool> GraphBuild::prepare(bool anew) {
     builder_.reset();
     vectors_.reset();
-    GRAPE_ASSIGN(CurrentVector now, current());
+    GRAPE_ASSIGN(CurrentVector now, plan_.current(services_));
     if (now.shard == nullptr) return false;
     base_.reset();
     if (!anew) GRAPE_TRY(choose_base(now));
@@ -215,31 +212,30 @@ bool GraphBuild::has_fast_layout() const {
 }
 
 // Pauses the build for partitions, if searches would have to scan many vectors until its end. A
-// graph of few vectors is finished within seconds. Returns the result of `stop`.
-bool GraphBuild::serve_searches(const std::function<bool()>& stop) {
+// graph of few vectors is finished within seconds. Returns the result of `must_end_`.
+bool GraphBuild::serve_searches() {
     // With little memory, partitions would be coarse and have many slices.
     const base::MemoryBudget& budget = services_.build_memory;
     if (!may_partition_ || !*segments().is_searched || budget.used() > budget.bytes_max() / 4 * 3) {
-        return stop();
+        return must_end_();
     }
     const Status built = base::catch_nomem([&]() -> Status {
-        GRAPE_ASSIGN(const CurrentVector now, current());
-        if (now.shard == nullptr || now.shard->checkpoint == partitioned_ ||
-            now.segments().current() / 3 < services_.sizes.partition_vectors_min ||
-            is_graph_replaced(services_.sizes, *now.collection, now.segments(), now.number) ||
-            !are_partitions_due(services_.sizes, *now.collection, *now.shard, now.number,
-                                kUnindexedPercentBusy)) {
+        GRAPE_ASSIGN(const CurrentVector now, plan_.current(services_));
+        if (now.shard == nullptr || now.shard->checkpoint == partitioned_) return {};
+        const IndexChoice choice = now.choice(services_.sizes);
+        if (choice.vectors / 3 < services_.sizes.partition_vectors_min ||
+            choice.is_graph_replaced() || !choice.are_partitions_due(kUnindexedPercentBusy)) {
             return {};
         }
         partitioned_ = now.shard->checkpoint;
-        return build_partitions(services_, commit_queue_, plan_, false, stop, nullptr);
+        return build_partitions(services_, commit_queue_, plan_, false, must_end_, nullptr);
     });
     may_partition_ = built.ok();
     if (!built.ok() && built.code() != base::Code::cancelled) {
         base::log_failure(services_.logger, base::LogLevel::warning, built,
                           "searches have no partitions while a graph is built");
     }
-    return stop();
+    return must_end_();
 }
 
 // Reserves the memory of the build. Nodes that do not fit into the budget are put into a mapped
@@ -275,7 +271,7 @@ Result<index::graph::ScratchMaker> GraphBuild::hold_memory(
 // A build that has all vectors goes on.
 bool GraphBuild::gives_way() {
     if (!plan_.may_give_way || is_late_ || !plan_.may_give_way()) return false;
-    const Result<CurrentVector> now = current();
+    const Result<CurrentVector> now = plan_.current(services_);
     is_late_ =
         now.ok() && now->shard != nullptr && now->segments().current() == segments().current();
     return !is_late_;
@@ -358,7 +354,7 @@ Status GraphBuild::write() {
 
 Status GraphBuild::enter() {
     const base::MutexLock lock(services_.register_mutex);
-    GRAPE_ASSIGN(const CurrentVector now, current());
+    GRAPE_ASSIGN(const CurrentVector now, plan_.current(services_));
     if (now.shard == nullptr) return {};
     snapshot::GraphState graph = snapshot::GraphState::of(segment_);
     // A graph that has caught up is followed by no other one for this reason.

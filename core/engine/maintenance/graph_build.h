@@ -16,7 +16,7 @@
 #include <functional>
 
 #include "core/engine/commit/commit_queue.h"
-#include "core/engine/maintenance/graph_choice.h"
+#include "core/engine/maintenance/index_marks.h"
 
 namespace grape::engine::maintenance {
 
@@ -37,6 +37,10 @@ struct GraphPlan {
     // Whether it waits for the same collection. The build then ends with Code::cancelled instead,
     // if another one would have to follow it and much of its work is still to do. May be empty.
     std::function<bool()> may_give_way = {};
+
+    base::Result<CurrentVector> current(const snapshot::Services& services) const {
+        return CurrentVector::find(services, collection, vector_id);
+    }
 };
 
 // `stop` is called often. If it returns true, the build ends with Code::cancelled and leaves

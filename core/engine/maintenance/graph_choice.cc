@@ -42,8 +42,7 @@ bool has_large_graph(const snapshot::Sizes& sizes, const snapshot::VectorSegment
 }  // namespace
 
 // The nodes of a graph can be built in a mapped file, unless the placement is `cold`.
-bool has_outgrown_graphs(const snapshot::Sizes& sizes, const snapshot::Collection& collection,
-                         uint32_t vector, uint64_t vectors) {
+bool IndexChoice::has_outgrown_graphs() const {
     if (vectors < sizes.partition_vectors_min || !can_partition(collection, vector)) return false;
     if (collection.vector_index() != request::VectorIndex::automatic) {
         return collection.vector_index() == request::VectorIndex::partitions;
@@ -72,13 +71,10 @@ bool needs_packing(const snapshot::GraphState& graph, const snapshot::Collection
            graph.segment->packing() != collection.packing(vector);
 }
 
-bool is_graph_due(const snapshot::Sizes& sizes, const snapshot::Collection& collection,
-                  const snapshot::ShardState& shard, uint32_t vector, uint64_t percent) {
+bool IndexChoice::is_graph_due(uint64_t percent) const {
     // Only dense vectors have graphs.
     if (collection.vector(vector).kind != vector::VectorKind::dense) return false;
-    const snapshot::VectorSegments& segments = shard.vectors[vector];
-    const uint64_t vectors = segments.current();
-    if (has_outgrown_graphs(sizes, collection, vector, vectors)) return false;
+    if (has_outgrown_graphs()) return false;
     if (vectors != 0 && segments.graph && segments.graph->segment->is_damaged()) return true;
     const uint64_t vectors_min = graph_vectors_min(sizes, collection, vector, percent == 0);
     if (segments.graph && segments.graph->deleted.count() != 0 && vectors > vectors_min / 2 &&
@@ -98,26 +94,21 @@ bool is_graph_due(const snapshot::Sizes& sizes, const snapshot::Collection& coll
     return segments.unindexed() * 100 > base * percent;
 }
 
-bool is_graph_replaced(const snapshot::Sizes& sizes, const snapshot::Collection& collection,
-                       const snapshot::VectorSegments& segments, uint32_t vector) {
-    return segments.graph && has_outgrown_graphs(sizes, collection, vector, segments.current()) &&
+bool IndexChoice::is_graph_replaced() const {
+    return segments.graph && has_outgrown_graphs() &&
            (collection.vector_index() == request::VectorIndex::partitions ||
-            needs_rebuild(*segments.graph) || segments.unindexed() * 4 > segments.current());
+            needs_rebuild(*segments.graph) || segments.unindexed() * 4 > vectors);
 }
 
-bool has_only_partitions(const snapshot::Sizes& sizes, const snapshot::Collection& collection,
-                         const snapshot::VectorSegments& segments, uint32_t vector) {
-    return has_token_index(collection, vector) ||
-           has_outgrown_graphs(sizes, collection, vector, segments.current());
+bool IndexChoice::has_only_partitions() const {
+    return has_token_index(collection, vector) || has_outgrown_graphs();
 }
 
-bool are_partitions_due(const snapshot::Sizes& sizes, const snapshot::Collection& collection,
-                        const snapshot::ShardState& shard, uint32_t vector, uint64_t percent) {
-    const snapshot::VectorSegments& segments = shard.vectors[vector];
+bool IndexChoice::are_partitions_due(uint64_t percent) const {
     const bool is_multi = has_token_index(collection, vector);
     if (!is_multi && !can_partition(collection, vector)) return false;
-    const bool replaces = is_graph_replaced(sizes, collection, segments, vector);
-    const bool flushes = has_only_partitions(sizes, collection, segments, vector);
+    const bool replaces = is_graph_replaced();
+    const bool flushes = has_only_partitions();
     uint64_t uncovered = 0;
     for (const index::SegmentView& segment : segments.all) {
         if (!segment.data->in_file() && !flushes) continue;
@@ -134,9 +125,8 @@ bool are_partitions_due(const snapshot::Sizes& sizes, const snapshot::Collection
         segments.all, collection.vector_shape(vector).dense_bytes());
     const bool is_loading = percent == kUnindexedPercentBusy && !*segments.is_searched;
     const uint64_t part = is_multi ? (is_loading ? 4 : 64) : segments.graph ? 40 : 20;
-    return segments.current() * width >=
-               graph_vectors_min(sizes, collection, vector, percent == 0) &&
-           segments.current() >= least / 64 && uncovered * width >= least &&
+    return vectors * width >= graph_vectors_min(sizes, collection, vector, percent == 0) &&
+           vectors >= least / 64 && uncovered * width >= least &&
            uncovered >= segments.partitioned() / part;
 }
 
@@ -146,18 +136,15 @@ bool needs_regrouping(const snapshot::TenantState& tenants, uint32_t field) {
            uint64_t{tenants.covered()} * 5 < index.entries() * 4;
 }
 
-bool are_tenants_due(const snapshot::Sizes& sizes, const snapshot::Collection& collection,
-                     const snapshot::ShardState& shard, uint32_t vector, uint64_t percent) {
+bool IndexChoice::are_tenants_due(uint64_t percent) const {
     const snapshot::Collection::Field* const field = collection.tenant_field();
     if (field == nullptr || !can_partition(collection, vector)) return false;
-    const snapshot::VectorSegments& segments = shard.vectors[vector];
-    const uint64_t vectors = segments.current();
     if (!segments.tenants) {
         return vectors >= std::max(sizes.partition_vectors_min,
                                    graph_vectors_min(sizes, collection, vector, percent == 0));
     }
     const snapshot::TenantState& tenants = *segments.tenants;
-    if (are_tenants_obsolete(sizes, collection, segments)) return false;
+    if (are_tenants_obsolete()) return false;
     if (needs_regrouping(tenants, field->number)) return true;
     if (percent == 0) {
         return tenants.index->facts().version != shard.version.number ||
@@ -173,20 +160,18 @@ bool are_tenants_due(const snapshot::Sizes& sizes, const snapshot::Collection& c
 bool is_index_due(const snapshot::Sizes& sizes, const snapshot::Collection& collection,
                   const snapshot::ShardState& shard, uint64_t percent) {
     for (uint32_t vector = 0; vector < shard.vectors.size(); ++vector) {
-        if (is_graph_due(sizes, collection, shard, vector, percent) ||
-            are_partitions_due(sizes, collection, shard, vector, percent) ||
-            are_tenants_due(sizes, collection, shard, vector, percent)) {
+        const IndexChoice choice{sizes, collection, shard, vector};
+        if (choice.is_graph_due(percent) || choice.are_partitions_due(percent) ||
+            choice.are_tenants_due(percent)) {
             return true;
         }
     }
     return false;
 }
 
-bool is_graph_obsolete(const snapshot::Sizes& sizes, const snapshot::Collection& collection,
-                       const snapshot::ShardState& shard, uint32_t vector, bool erases) {
-    const snapshot::VectorSegments& segments = shard.vectors[vector];
+bool IndexChoice::is_graph_obsolete(bool erases) const {
     if (!segments.graph) return false;
-    if (has_outgrown_graphs(sizes, collection, vector, segments.current())) {
+    if (has_outgrown_graphs()) {
         // Partitions must be able to follow.
         return graph_vectors_min(sizes, collection, vector, erases) != UINT64_MAX &&
                ((erases && segments.graph->deleted.count() != 0) ||
@@ -194,12 +179,10 @@ bool is_graph_obsolete(const snapshot::Sizes& sizes, const snapshot::Collection&
                 segments.graph->deleted.count() == segments.graph->segment->count());
     }
     return segments.graph->deleted.count() != 0 &&
-           segments.current() <= graph_vectors_min(sizes, collection, vector, true) / 2;
+           vectors <= graph_vectors_min(sizes, collection, vector, true) / 2;
 }
 
-bool are_partitions_obsolete(const snapshot::Sizes& sizes, const snapshot::Collection& collection,
-                             const snapshot::ShardState& shard, uint32_t vector) {
-    const snapshot::VectorSegments& segments = shard.vectors[vector];
+bool IndexChoice::are_partitions_obsolete() const {
     if (!segments.partitions) return false;
     const index::partition::PartitionIndex& index = *segments.partitions->index;
     if (index.is_multi() && !has_token_index(collection, vector)) return true;
@@ -208,29 +191,25 @@ bool are_partitions_obsolete(const snapshot::Sizes& sizes, const snapshot::Colle
                sizes.partition_vectors_min / 4;
 }
 
-bool are_tenants_obsolete(const snapshot::Sizes& sizes, const snapshot::Collection& collection,
-                          const snapshot::VectorSegments& segments) {
-    return segments.tenants && (collection.tenant_field() == nullptr ||
-                                segments.current() <= sizes.partition_vectors_min / 4);
+bool IndexChoice::are_tenants_obsolete() const {
+    return segments.tenants &&
+           (collection.tenant_field() == nullptr || vectors <= sizes.partition_vectors_min / 4);
 }
 
-bool is_draft_obsolete(const snapshot::Sizes& sizes, const snapshot::Collection& collection,
-                       const snapshot::ShardState& shard, uint32_t vector) {
-    const snapshot::VectorSegments& segments = shard.vectors[vector];
+bool IndexChoice::is_draft_obsolete() const {
     if (segments.draft == nullptr) return false;
     const DraftKind kind = kind_of_draft(*segments.draft);
-    return !(kind == DraftKind::tenants ? are_tenants_due(sizes, collection, shard, vector, 0)
-             : kind == DraftKind::graph ? is_graph_due(sizes, collection, shard, vector, 0)
-                                        : is_graph_replaced(sizes, collection, segments, vector));
+    return !(kind == DraftKind::tenants ? are_tenants_due(0)
+             : kind == DraftKind::graph ? is_graph_due(0)
+                                        : is_graph_replaced());
 }
 
 bool has_obsolete_index(const snapshot::Sizes& sizes, const snapshot::Collection& collection,
                         const snapshot::ShardState& shard) {
     for (uint32_t vector = 0; vector < shard.vectors.size(); ++vector) {
-        if (is_graph_obsolete(sizes, collection, shard, vector) ||
-            are_partitions_obsolete(sizes, collection, shard, vector) ||
-            are_tenants_obsolete(sizes, collection, shard.vectors[vector]) ||
-            is_draft_obsolete(sizes, collection, shard, vector)) {
+        const IndexChoice choice{sizes, collection, shard, vector};
+        if (choice.is_graph_obsolete() || choice.are_partitions_obsolete() ||
+            choice.are_tenants_obsolete() || choice.is_draft_obsolete()) {
             return true;
         }
     }

@@ -13,58 +13,61 @@ constexpr uint64_t kUnindexedPercentBusy = 10, kUnindexedPercentIdle = 1;
 // It replaces both for large graphs, whose new vectors get partitions.
 constexpr uint64_t kUnindexedPercentLarge = 25;
 
-// Whether more than `percent` percent of the vectors are unindexed, or more than a fifth of the
-// graph's nodes are deleted. With fewer than `graph_vectors_min` vectors, no graph is needed. With
-// fewer than five times that number, `percent` is taken of five times `graph_vectors_min`. A graph
-// is also due if the current one is damaged, or its codes are not packed as the collection demands.
-// The collection's `indexing_threshold` can lower `graph_vectors_min`, or leave graphs to
-// `optimize`. An existing graph with deleted nodes is replaced down to half of that minimum; with 0
-// percent, one deleted node is enough.
-bool is_graph_due(const snapshot::Sizes& sizes, const snapshot::Collection& collection,
-                  const snapshot::ShardState& shard, uint32_t vector, uint64_t percent);
-// Whether partitions take the place of the graph, because the collection asks for it or even the
-// smallest one is too large. Vectors in memory then count for are_partitions_due() too.
-bool has_outgrown_graphs(const snapshot::Sizes& sizes, const snapshot::Collection& collection,
-                         uint32_t vector, uint64_t vectors);
-// Whether the next partitions take all vectors, and the graph ends when they are complete.
-bool is_graph_replaced(const snapshot::Sizes& sizes, const snapshot::Collection& collection,
-                       const snapshot::VectorSegments& segments, uint32_t vector);
-// Whether the vectors in files that no index has are at least `partition_vectors_min` (half as many
-// next to a large graph), and a small part of the partitioned ones. A multi-vector counts as all
-// its vectors, and new ones are due earlier once they are searched, because they have no codes.
-// Partitions are also due if they are damaged, or a fifth of their entries is outdated. With 0
-// percent, one vector or entry is enough for existing ones.
-bool are_partitions_due(const snapshot::Sizes& sizes, const snapshot::Collection& collection,
-                        const snapshot::ShardState& shard, uint32_t vector, uint64_t percent);
-// Whether vectors in memory are flushed for partitions, because no graph will take them.
-bool has_only_partitions(const snapshot::Sizes& sizes, const snapshot::Collection& collection,
-                         const snapshot::VectorSegments& segments, uint32_t vector);
-// Whether a field has the option `is_tenant`, there are `partition_vectors_min` vectors, and the
-// tenant index needs regrouping or lacks a sixteenth of them. With 0 percent, any change is enough.
-bool are_tenants_due(const snapshot::Sizes& sizes, const snapshot::Collection& collection,
-                     const snapshot::ShardState& shard, uint32_t vector, uint64_t percent);
-// Whether the index is damaged, is for another field, or a fifth of its entries is outdated.
-bool needs_regrouping(const snapshot::TenantState& tenants, uint32_t field);
+// The decisions for one named vector.
+struct IndexChoice {
+    const snapshot::Sizes& sizes;
+    const snapshot::Collection& collection;
+    const snapshot::ShardState& shard;
+    const uint32_t vector;
+    const snapshot::VectorSegments& segments = shard.vectors[vector];
+    const uint64_t vectors = segments.current();
+
+    // Whether more than `percent` percent of the vectors are unindexed, or more than a fifth of the
+    // graph's nodes are deleted. With fewer than `graph_vectors_min` vectors, no graph is needed.
+    // With fewer than five times that number, `percent` is taken of five times `graph_vectors_min`.
+    // A graph is also due if the current one is damaged, or its codes are not packed as the
+    // collection demands. The collection's `indexing_threshold` can lower `graph_vectors_min`, or
+    // leave graphs to `optimize`. An existing graph with deleted nodes is replaced down to half of
+    // that minimum; with 0 percent, one deleted node is enough.
+    bool is_graph_due(uint64_t percent) const;
+    // Whether partitions take the place of the graph, because the collection asks for it or even
+    // the smallest one is too large. Vectors in memory then count for are_partitions_due() too.
+    bool has_outgrown_graphs() const;
+    // Whether the next partitions take all vectors, and the graph ends when they are complete.
+    bool is_graph_replaced() const;
+    // Whether the vectors in files that no index has are at least `partition_vectors_min` (half as
+    // many next to a large graph), and a small part of the partitioned ones. A multi-vector counts
+    // as all its vectors, and new ones are due earlier once they are searched, because they have no
+    // codes. Partitions are also due if they are damaged, or a fifth of their entries is outdated.
+    // With 0 percent, one vector or entry is enough for existing ones.
+    bool are_partitions_due(uint64_t percent) const;
+    // Whether vectors in memory are flushed for partitions, because no graph will take them.
+    bool has_only_partitions() const;
+    // Whether a field has the option `is_tenant`, there are `partition_vectors_min` vectors, and
+    // the tenant index needs regrouping or lacks a sixteenth of them. With 0 percent, any change is
+    // enough.
+    bool are_tenants_due(uint64_t percent) const;
+
+    // Whether the graph has deleted nodes, and too few vectors remain to replace it, or whether it
+    // is useless and a new one would be too large. With `erases`, one deleted node is enough.
+    bool is_graph_obsolete(bool erases = false) const;
+    // Whether too few vectors remain in the partitions, or their multi-vectors are to have no
+    // index.
+    bool are_partitions_obsolete() const;
+    // Whether the field is gone, or too few vectors remain.
+    bool are_tenants_obsolete() const;
+    // Whether no build would continue from the draft.
+    bool is_draft_obsolete() const;
+};
+
 // Whether any index is due for at least one named vector of the shard.
 bool is_index_due(const snapshot::Sizes& sizes, const snapshot::Collection& collection,
                   const snapshot::ShardState& shard, uint64_t percent);
-
-// Whether the graph has deleted nodes, and too few vectors remain to replace it, or whether
-// it is useless and a new one would be too large. With `erases`, one deleted node is enough.
-bool is_graph_obsolete(const snapshot::Sizes& sizes, const snapshot::Collection& collection,
-                       const snapshot::ShardState& shard, uint32_t vector, bool erases = false);
-// Whether too few vectors remain in the partitions, or their multi-vectors are to have no index.
-bool are_partitions_obsolete(const snapshot::Sizes& sizes, const snapshot::Collection& collection,
-                             const snapshot::ShardState& shard, uint32_t vector);
-// Whether the field is gone, or too few vectors remain.
-bool are_tenants_obsolete(const snapshot::Sizes& sizes, const snapshot::Collection& collection,
-                          const snapshot::VectorSegments& segments);
-// Whether no build would continue from the draft.
-bool is_draft_obsolete(const snapshot::Sizes& sizes, const snapshot::Collection& collection,
-                       const snapshot::ShardState& shard, uint32_t vector);
 bool has_obsolete_index(const snapshot::Sizes& sizes, const snapshot::Collection& collection,
                         const snapshot::ShardState& shard);
 
+// Whether the index is damaged, is for another field, or a fifth of its entries is outdated.
+bool needs_regrouping(const snapshot::TenantState& tenants, uint32_t field);
 // Whether the next graph must be built from scratch, because this one is damaged or not measured.
 bool is_unusable(const snapshot::GraphState& graph);
 // Whether it is unusable, or a fifth of its nodes is deleted.

@@ -176,9 +176,8 @@ Status GraphWorker::update(GraphPlan plan, uint64_t percent, const std::function
         const auto shard = found == nullptr ? nullptr : found->shard->loaded();
         if (shard == nullptr) return {};
         for (uint32_t vector = 0; vector < shard->vectors.size(); ++vector) {
-            if (is_graph_due(services_.sizes, *found->collection, *shard, vector, percent)) {
-                due.push_back(found->collection->vector(vector).id);
-            }
+            const IndexChoice choice{services_.sizes, *found->collection, *shard, vector};
+            if (choice.is_graph_due(percent)) due.push_back(found->collection->vector(vector).id);
         }
         all = found->collection->vector_ids();
         in_files = shard->unflushed_bytes == 0;
@@ -216,12 +215,9 @@ Status GraphWorker::update_tenants(const GraphPlan& plan, uint64_t percent,
                                    const std::function<bool()>& stop) {
     bool flushes = false;
     {
-        GRAPE_ASSIGN(const CurrentVector now,
-                     CurrentVector::find(services_, plan.collection, plan.vector_id));
-        if (now.shard == nullptr ||
-            !are_tenants_due(services_.sizes, *now.collection, *now.shard, now.number, percent)) {
+        GRAPE_ASSIGN(const CurrentVector now, plan.current(services_));
+        if (now.shard == nullptr || !now.choice(services_.sizes).are_tenants_due(percent))
             return {};
-        }
         // A flush also completes the payload index.
         const auto* const field = now.shard->field(now.collection->tenant_field()->number);
         flushes = now.shard->checkpoint != now.shard->version.number ||
@@ -235,12 +231,8 @@ Status GraphWorker::update_tenants(const GraphPlan& plan, uint64_t percent,
 Status GraphWorker::update_graph(const GraphPlan& plan, uint64_t percent,
                                  const std::function<bool()>& stop) {
     {
-        GRAPE_ASSIGN(const CurrentVector now,
-                     CurrentVector::find(services_, plan.collection, plan.vector_id));
-        if (now.shard == nullptr ||
-            !is_graph_due(services_.sizes, *now.collection, *now.shard, now.number, percent)) {
-            return {};
-        }
+        GRAPE_ASSIGN(const CurrentVector now, plan.current(services_));
+        if (now.shard == nullptr || !now.choice(services_.sizes).is_graph_due(percent)) return {};
     }
     return build_graph(services_, commit_queue_, plan, stop, counts_);
 }
@@ -250,17 +242,12 @@ Status GraphWorker::update_partitions(const GraphPlan& plan, uint64_t percent, b
                                       const std::function<bool()>& stop) {
     bool flushes = false;
     {
-        GRAPE_ASSIGN(const CurrentVector now,
-                     CurrentVector::find(services_, plan.collection, plan.vector_id));
-        const snapshot::Sizes& sizes = services_.sizes;
-        if (now.shard == nullptr ||
-            !are_partitions_due(sizes, *now.collection, *now.shard, now.number, percent) ||
-            (!graph_failed && percent != 0 &&
-             is_graph_due(sizes, *now.collection, *now.shard, now.number, percent))) {
-            return {};
-        }
-        flushes = now.shard->unflushed_bytes != 0 &&
-                  has_only_partitions(sizes, *now.collection, now.segments(), now.number);
+        GRAPE_ASSIGN(const CurrentVector now, plan.current(services_));
+        if (now.shard == nullptr) return {};
+        const IndexChoice choice = now.choice(services_.sizes);
+        if (!choice.are_partitions_due(percent)) return {};
+        if (!graph_failed && percent != 0 && choice.is_graph_due(percent)) return {};
+        flushes = now.shard->unflushed_bytes != 0 && choice.has_only_partitions();
     }
     if (flushes) GRAPE_TRY(background_.flush_collection(plan.collection));
     return build_partitions(services_, commit_queue_, plan, percent == 0, stop, &counts_);

@@ -6,6 +6,7 @@
 // Not thread-safe: belongs to one build.
 #pragma once
 
+#include "core/engine/maintenance/graph_choice.h"
 #include "core/engine/snapshot/services.h"
 #include "core/index/partition/candidates.h"
 
@@ -20,6 +21,9 @@ struct CurrentVector {
     static base::Result<CurrentVector> find(const snapshot::Services& services, uint32_t collection,
                                             uint32_t vector_id);
     const snapshot::VectorSegments& segments() const { return shard->vectors[number]; }
+    IndexChoice choice(const snapshot::Sizes& sizes) const {
+        return {sizes, *collection, *shard, number};
+    }
     // Finds the vectors of rows. This object must outlive the result.
     index::partition::FindPlace places() const;
 };

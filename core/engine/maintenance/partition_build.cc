@@ -33,8 +33,7 @@ class PartitionBuild {
           file_(services, commit_queue, plan),
           plan_(plan),
           vector_(std::move(vector)),
-          ends_graph_(is_graph_replaced(services.sizes, *vector_.collection, vector_.segments(),
-                                        vector_.number)) {}
+          ends_graph_(vector_.choice(services.sizes).is_graph_replaced()) {}
 
     Status run(index::partition::PartitionOptions options, bool may_resume);
 
@@ -104,8 +103,7 @@ Status PartitionBuild::enter(PartitionBuilder& builder) {
         index_->set_curve(curve);
     }
     const base::MutexLock lock(services_.register_mutex);
-    GRAPE_ASSIGN(const CurrentVector now,
-                 CurrentVector::find(services_, plan_.collection, plan_.vector_id));
+    GRAPE_ASSIGN(const CurrentVector now, plan_.current(services_));
     if (now.shard == nullptr) return Status::make_cancelled("partitions: the vector was deleted");
     IndexMarks marks;
     GRAPE_TRY(
@@ -156,8 +154,7 @@ Status build_partitions(snapshot::Services& services, commit::CommitQueue& commi
     // If the old partitions or the draft turn out to be damaged, the second attempt does not use
     // them.
     for (int attempt = 0; attempt < 2; ++attempt) {
-        GRAPE_ASSIGN(CurrentVector vector,
-                     CurrentVector::find(services, plan.collection, plan.vector_id));
+        GRAPE_ASSIGN(CurrentVector vector, plan.current(services));
         if (vector.shard == nullptr) return {};
         options.rows_high = vector.shard->rows.high();
         built = PartitionBuild(services, commit_queue, plan, std::move(vector))

@@ -117,8 +117,7 @@ Result<std::shared_ptr<TenantIndex>> write_tenants(snapshot::Services& services,
                                                    GraphCounts& counts) {
     // Payloads may be read, so the garbage collector must keep them.
     std::shared_ptr<const snapshot::Snapshot> pinned = services.snapshots.current();
-    GRAPE_ASSIGN(const CurrentVector vector,
-                 CurrentVector::find(services, plan.collection, plan.vector_id));
+    GRAPE_ASSIGN(const CurrentVector vector, plan.current(services));
     const auto* const field = vector.shard != nullptr ? vector.collection->tenant_field() : nullptr;
     if (field == nullptr) return std::shared_ptr<TenantIndex>();
     std::optional<snapshot::TenantState> old =
@@ -164,8 +163,7 @@ Result<std::shared_ptr<TenantIndex>> write_tenants(snapshot::Services& services,
 // The outdated rows are found in a snapshot while commits continue, as in index_marks.h.
 Status enter_tenants(snapshot::Services& services, const GraphPlan& plan, IndexFile& file,
                      std::shared_ptr<TenantIndex> index) {
-    GRAPE_ASSIGN(const CurrentVector seen,
-                 CurrentVector::find(services, plan.collection, plan.vector_id));
+    GRAPE_ASSIGN(const CurrentVector seen, plan.current(services));
     if (seen.shard == nullptr) return {};
     GRAPE_ASSIGN(const snapshot::TenantState tenants,
                  snapshot::TenantState::of(std::move(index), seen.segments().all));

@@ -56,18 +56,12 @@ Status delete_unused_indexes(snapshot::Services& services, commit::CommitQueue& 
         if (found == nullptr) return {};
         GRAPE_ASSIGN(commit::StagedShard * shard, staged.shard(*found));
         for (uint32_t vector = 0; vector < shard->state->vectors.size(); ++vector) {
-            const snapshot::Sizes& sizes = services.sizes;
-            const snapshot::Collection& about = *shard->collection;
-            snapshot::ShardState& state = *shard->state;
-            snapshot::VectorSegments& segments = state.vectors[vector];
-            if (is_graph_obsolete(sizes, about, state, vector, cleaning != Cleaning::obsolete)) {
-                segments.delete_graph();
-            }
-            if (are_partitions_obsolete(sizes, about, state, vector)) segments.delete_partitions();
-            if (are_tenants_obsolete(sizes, about, segments)) segments.tenants.reset();
-            if (cleaning == Cleaning::drafts || is_draft_obsolete(sizes, about, state, vector)) {
-                segments.draft.reset();
-            }
+            const IndexChoice choice{services.sizes, *shard->collection, *shard->state, vector};
+            snapshot::VectorSegments& segments = shard->state->vectors[vector];
+            if (choice.is_graph_obsolete(cleaning != Cleaning::obsolete)) segments.delete_graph();
+            if (choice.are_partitions_obsolete()) segments.delete_partitions();
+            if (choice.are_tenants_obsolete()) segments.tenants.reset();
+            if (cleaning == Cleaning::drafts || choice.is_draft_obsolete()) segments.draft.reset();
         }
         return remove_unused_records(staged, *shard, files);
     };
