@@ -69,16 +69,12 @@ Status CommitQueue::lead() {
         if (!outcome.ok()) latch(outcome);
         return outcome;
     }
-    const Status undone = undo(group);
+    const Status undone = base::catch_nomem([&] {
+        const Status cleaned = group.undo();
+        return cleaned.ok() ? cleaned : cleaned.with_context("cannot undo a failed request");
+    });
     if (!undone.ok()) latch(undone);
     return outcome;
-}
-
-Status CommitQueue::undo(CommitGroup& group) {
-    return base::catch_nomem([&] {
-        const Status undone = group.undo();
-        return undone.ok() ? undone : undone.with_context("cannot undo a failed request");
-    });
 }
 
 void CommitQueue::latch(const Status& failure) {
@@ -111,6 +107,25 @@ Status CommitQueue::run(Change& change) {
     // files.
     services_.snapshots.reclaim_if_many();
     return std::move(change.status_);
+}
+
+Status CommitQueue::run(InternalWork work, std::function<Status(StagedCommit&)> apply) {
+    Change change;
+    change.apply = std::move(apply);
+    change.is_commit = false;
+    change.alone = work.alone;
+    change.sync = work.sync;
+    return run(change);
+}
+
+Status CommitQueue::run_on_shard(uint32_t collection, InternalWork work,
+                                 const std::function<Status(StagedCommit&, StagedShard&)>& apply) {
+    return run(work, [&](StagedCommit& staged) -> Status {
+        const snapshot::CollectionState* found = staged.state().collections.find(collection);
+        if (found == nullptr) return {};
+        GRAPE_ASSIGN(StagedShard* const shard, staged.shard(*found));
+        return apply(staged, *shard);
+    });
 }
 
 void CommitQueue::lead_locked() {

@@ -21,7 +21,11 @@
 
 namespace grape::engine::commit {
 
-class CommitGroup;
+// The options of a Change that is not a commit.
+struct InternalWork {
+    bool alone = false;
+    bool sync = true;
+};
 
 class CommitQueue {
   public:
@@ -30,6 +34,11 @@ class CommitQueue {
     // Must be called before the first commit. The observers must outlive the last one.
     void observe(std::vector<CommitObserver*> observers) { observers_ = std::move(observers); }
     base::Status run(Change& change) GRAPE_EXCLUDES(mutex_);
+    base::Status run(InternalWork work, std::function<base::Status(StagedCommit&)> apply);
+    // The same for the shard of a collection. Does nothing if the collection was deleted.
+    base::Status run_on_shard(
+        uint32_t collection, InternalWork work,
+        const std::function<base::Status(StagedCommit&, StagedShard&)>& apply);
     // Returns OK, or the reason why the database is read-only.
     base::Status health() const GRAPE_EXCLUDES(mutex_);
     // Records that the shard needs this vector log file, which is then not deleted. For recovery.
@@ -42,7 +51,6 @@ class CommitQueue {
 
   private:
     base::Status lead() GRAPE_EXCLUDES(mutex_);
-    static base::Status undo(CommitGroup& group);
     void next_group() GRAPE_REQUIRES(mutex_);
     void lead_locked() GRAPE_REQUIRES(mutex_);
     void settle(const base::Status& outcome) GRAPE_REQUIRES(mutex_);

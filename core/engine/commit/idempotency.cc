@@ -34,10 +34,7 @@ Result<bool> sweep_keys(const snapshot::Services& services, CommitQueue& commit_
     const bool more = iterator->valid();
     cursor = more ? std::string(iterator->key()) : std::string();
     if (expired.empty()) return more;
-    Change change;
-    change.is_commit = false;
-    change.sync = false;
-    change.apply = [&](StagedCommit& staged) -> Status {
+    const auto remove = [&](StagedCommit& staged) -> Status {
         for (const std::string& key : expired) {
             // Check again, because a request may have reused the key since it expired.
             GRAPE_ASSIGN(const std::optional<std::string> stored, services.store->get(key));
@@ -48,8 +45,7 @@ Result<bool> sweep_keys(const snapshot::Services& services, CommitQueue& commit_
         return {};
     };
     // Run in a separate group, because another commit of the group might claim one of these keys.
-    change.alone = true;
-    GRAPE_TRY(commit_queue.run(change));
+    GRAPE_TRY(commit_queue.run({.alone = true, .sync = false}, remove));
     return more;
 }
 

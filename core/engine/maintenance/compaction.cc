@@ -20,29 +20,23 @@ namespace {
 // state of the shard at that moment.
 Result<SealedShard> seal(commit::CommitQueue& commit_queue, uint32_t collection) {
     SealedShard out;
-    commit::Change change;
-    change.is_commit = false;
-    change.sync = false;
-    change.apply = [&](commit::StagedCommit& staged) -> Status {
+    const auto close = [&](commit::StagedCommit& staged, commit::StagedShard& shard) -> Status {
         out = {};
-        const snapshot::CollectionState* found = staged.state().collections.find(collection);
-        if (found == nullptr) return {};
-        GRAPE_ASSIGN(commit::StagedShard * shard, staged.shard(*found));
-        for (snapshot::VectorSegments& segments : shard->state->vectors) {
+        for (snapshot::VectorSegments& segments : shard.state->vectors) {
             segments.last_is_open = false;
-            out.segment_ids.push_back(shard->state->next_segment_id++);
+            out.segment_ids.push_back(shard.state->next_segment_id++);
         }
-        for (snapshot::FieldSegments& field : shard->state->fields) {
+        for (snapshot::FieldSegments& field : shard.state->fields) {
             field.last_is_open = false;
-            out.field_segment_ids.push_back(shard->state->next_segment_id++);
+            out.field_segment_ids.push_back(shard.state->next_segment_id++);
         }
-        out.collection = shard->collection;
-        out.state = shard->state;
-        out.version = shard->state->version.number;
+        out.collection = shard.collection;
+        out.state = shard.state;
+        out.version = shard.state->version.number;
         out.commit = staged.state().commit;
         return {};
     };
-    GRAPE_TRY(commit_queue.run(change));
+    GRAPE_TRY(commit_queue.run_on_shard(collection, {.sync = false}, close));
     return out;
 }
 
@@ -125,13 +119,11 @@ Status Registration::prepare_segments() {
 }
 
 Status Registration::run() {
-    commit::Change change;
-    change.is_commit = false;
-    change.apply = [&](commit::StagedCommit& staged) { return apply(staged); };
     {
         const base::MutexLock lock(services_.register_mutex);
         GRAPE_TRY(prepare_segments());
-        GRAPE_TRY(commit_queue_.run(change));
+        GRAPE_TRY(
+            commit_queue_.run({}, [this](commit::StagedCommit& staged) { return apply(staged); }));
     }
     if (!handed_over_) return {};
     // The removal of the old records is durable, so the old files can be deleted.

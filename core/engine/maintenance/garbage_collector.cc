@@ -221,11 +221,8 @@ Result<bool> GarbageCollector::collect_slice(commit::Garbage& item) {
     for (size_t i = item.deleted.size() - deleted; i < item.deleted.size(); ++i) {
         GRAPE_TRY(slice.add(item.deleted[i], true));
     }
-    commit::Change change;
-    change.is_commit = false;
-    change.sync = false;
-    change.apply = [&](commit::StagedCommit& staged) { return slice.apply(staged); };
-    GRAPE_TRY(commit_queue_.run(change));
+    const auto apply = [&](commit::StagedCommit& staged) { return slice.apply(staged); };
+    GRAPE_TRY(commit_queue_.run({.sync = false}, apply));
     item.replaced.resize(item.replaced.size() - replaced);
     item.deleted.resize(item.deleted.size() - deleted);
     services_.removed_bytes += slice.bytes();
@@ -273,13 +270,10 @@ Result<bool> GarbageCollector::delete_slice(const commit::Garbage& item) {
 // Releases the log files that the deleted collection used.
 Status GarbageCollector::drop_logs(const commit::Garbage& item) {
     const std::vector<uint64_t> files = commit_queue_.log_use_table().files_of(item.shard);
-    commit::Change change;
-    change.is_commit = false;
-    change.apply = [&](commit::StagedCommit& staged) -> Status {
+    return commit_queue_.run({}, [&](commit::StagedCommit& staged) -> Status {
         for (const uint64_t file : files) staged.release_log(file, item.shard);
         return {};
-    };
-    return commit_queue_.run(change);
+    });
 }
 
 void GarbageCollector::set_records(uint64_t first, uint64_t rows) {

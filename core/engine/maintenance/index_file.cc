@@ -36,9 +36,7 @@ Result<bool> IndexFile::enter(const Place& place) {
     const uint32_t index = storage::kGraphIndexBase + plan_.vector_id;
     std::set<uint64_t> old_files;
     bool is_staged = false;
-    commit::Change change;
-    change.is_commit = false;
-    change.apply = [&](commit::StagedCommit& staged) -> Status {
+    const auto apply = [&](commit::StagedCommit& staged) -> Status {
         is_staged = false;
         old_files.clear();
         const snapshot::CollectionState* found = staged.state().collections.find(plan_.collection);
@@ -62,7 +60,7 @@ Result<bool> IndexFile::enter(const Place& place) {
         is_staged = true;
         return {};
     };
-    const Status entered = commit_queue_.run(change);
+    const Status entered = commit_queue_.run({}, apply);
     // If the queue has failed, the record may be in the store.
     owns_file_ = !is_staged || (!entered.ok() && commit_queue_.health().ok());
     GRAPE_TRY(entered);

@@ -58,14 +58,8 @@ Result<Rows> find_reusable_rows(const snapshot::ShardState& state, const Rows& w
 }
 
 Status add_free_rows(commit::CommitQueue& commit_queue, uint32_t collection, const Rows& rows) {
-    commit::Change change;
-    change.is_commit = false;
-    change.sync = false;
-    change.apply = [&](commit::StagedCommit& staged) -> Status {
-        const snapshot::CollectionState* found = staged.state().collections.find(collection);
-        if (found == nullptr) return {};  // deleted meanwhile
-        GRAPE_ASSIGN(commit::StagedShard * shard, staged.shard(*found));
-        snapshot::ShardState& state = *shard->state;
+    const auto add = [&](commit::StagedCommit&, commit::StagedShard& shard) -> Status {
+        snapshot::ShardState& state = *shard.state;
         const std::span<const uint32_t> left = free_rows_left(state);
         auto free = std::make_shared<Rows>(left.begin(), left.end());
         free->insert(free->end(), rows.begin(), rows.end());
@@ -73,7 +67,7 @@ Status add_free_rows(commit::CommitQueue& commit_queue, uint32_t collection, con
         state.free_rows_used = 0;
         return {};
     };
-    return commit_queue.run(change);
+    return commit_queue.run_on_shard(collection, {.sync = false}, add);
 }
 
 Result<bool> reclaim_rows_of(const snapshot::Services& services, commit::CommitQueue& commit_queue,

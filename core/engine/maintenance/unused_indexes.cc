@@ -47,25 +47,20 @@ Status remove_unused_records(commit::StagedCommit& staged, const commit::StagedS
 Status delete_unused_indexes(snapshot::Services& services, commit::CommitQueue& commit_queue,
                              uint32_t collection, Cleaning cleaning) {
     std::set<uint64_t> files;
-    commit::Change change;
-    change.is_commit = false;
-    change.alone = true;  // so that the records in the store match the state
-    change.apply = [&](commit::StagedCommit& staged) -> Status {
+    const auto clean = [&](commit::StagedCommit& staged, commit::StagedShard& shard) {
         files.clear();
-        const snapshot::CollectionState* found = staged.state().collections.find(collection);
-        if (found == nullptr) return {};
-        GRAPE_ASSIGN(commit::StagedShard * shard, staged.shard(*found));
-        for (uint32_t vector = 0; vector < shard->state->vectors.size(); ++vector) {
-            const IndexChoice choice{services.sizes, *shard->collection, *shard->state, vector};
-            snapshot::VectorSegments& segments = shard->state->vectors[vector];
+        for (uint32_t vector = 0; vector < shard.state->vectors.size(); ++vector) {
+            const IndexChoice choice{services.sizes, *shard.collection, *shard.state, vector};
+            snapshot::VectorSegments& segments = shard.state->vectors[vector];
             if (choice.is_graph_obsolete(cleaning != Cleaning::obsolete)) segments.delete_graph();
             if (choice.are_partitions_obsolete()) segments.delete_partitions();
             if (choice.are_tenants_obsolete()) segments.tenants.reset();
             if (cleaning == Cleaning::drafts || choice.is_draft_obsolete()) segments.draft.reset();
         }
-        return remove_unused_records(staged, *shard, files);
+        return remove_unused_records(staged, shard, files);
     };
-    GRAPE_TRY(commit_queue.run(change));
+    // Alone, so that the records in the store match the state.
+    GRAPE_TRY(commit_queue.run_on_shard(collection, {.alone = true}, clean));
     for (const uint64_t file : files) services.files->delete_when_unused(file);
     services.snapshots.reclaim();
     return {};
