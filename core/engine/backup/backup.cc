@@ -105,11 +105,10 @@ Status Backup::choose_collections() {
         GRAPE_ASSIGN(const snapshot::CollectionState* found, snapshot_->find(options_.collection));
         return choose(*found);
     }
-    snapshot_->state().collections.for_each(
-        [&](uint32_t, const std::shared_ptr<const snapshot::CollectionState>& state) {
-            const bool is_staging = state->collection->name() == snapshot::kStagingName;
-            if (outcome.ok() && !is_staging) outcome = choose(*state);
-        });
+    snapshot_->state().for_each([&](const snapshot::CollectionState& state) {
+        const bool is_staging = state.collection->name() == snapshot::kStagingName;
+        if (outcome.ok() && !is_staging) outcome = choose(state);
+    });
     return outcome;
 }
 

@@ -234,11 +234,8 @@ Status Copier::flush() {
     }
     commit::CommitQueueState database;
     database.database.commit = copy_.commit;
-    database.database.collections.set(
-        collection_->number(),
-        std::make_shared<snapshot::CollectionState>(snapshot::CollectionState{
-            collection_, std::make_shared<snapshot::LazyShard>(std::move(state))}),
-        base::next_writer());
+    database.database.put({collection_, std::make_shared<snapshot::LazyShard>(std::move(state))},
+                          base::next_writer());
     commit::CommitQueue queue(copy_.to, std::move(database));
     return maintenance::run_compaction(copy_.to, queue, {collection_->number(), {}}).status();
 }

@@ -403,11 +403,8 @@ Status StagedCommit::seal() {
             GRAPE_TRY(append_to_feed(*this, shard));
         }
         if (state_.collections.find(key.collection) != nullptr) {
-            state_.collections.set(
-                key.collection,
-                std::make_shared<snapshot::CollectionState>(snapshot::CollectionState{
-                    shard.collection, std::make_shared<snapshot::LazyShard>(shard.state)}),
-                writer_);
+            state_.put({shard.collection, std::make_shared<snapshot::LazyShard>(shard.state)},
+                       writer_);
         }
     }
     for (auto& [key, shard] : shards_) {

@@ -178,18 +178,14 @@ void Background::loop() {
 Result<bool> Background::unit() {
     end_rests();
     note_rows();
-    GRAPE_ASSIGN(const bool compacted, compact_any());
+    const bool compacted = compact_any();
     GRAPE_ASSIGN(const bool collected, collect_garbage());
     GRAPE_ASSIGN(const bool returned, return_space());
     return compacted || collected || returned;
 }
 
-Result<bool> Background::compact_any() {
-    GRAPE_ASSIGN(const bool compacted, compact_one());
-    if (compacted) return true;
-    GRAPE_ASSIGN(const bool relieved, relieve());
-    if (relieved) return true;
-    return free_log(services_.sizes.log_files_max);
+bool Background::compact_any() {
+    return compact_one() || relieve() || free_log(services_.sizes.log_files_max);
 }
 
 // Processes only a few slices of garbage per call, because a flush may be due again after a few
@@ -211,7 +207,7 @@ Result<bool> Background::collect_garbage() {
 }
 
 // Flushes or compacts one of the changed collections. Those that were not checked stay in `dirty_`.
-Result<bool> Background::compact_one() {
+bool Background::compact_one() {
     std::set<uint32_t> dirty;
     bool all = false;
     {
@@ -221,34 +217,29 @@ Result<bool> Background::compact_one() {
     }
     const std::shared_ptr<const snapshot::Snapshot> snapshot = services_.snapshots.current();
     if (all) {
-        snapshot->state().collections.for_each(
-            [&](uint32_t number, const std::shared_ptr<const snapshot::CollectionState>&) {
-                dirty.insert(number);
-            });
+        snapshot->state().for_each(
+            [&](const auto& each) { dirty.insert(each.collection->number()); });
     }
-    Result<bool> worked = false;
-    while (!dirty.empty() && worked.ok() && !*worked) {
+    for (; !dirty.empty(); dirty.erase(dirty.begin())) {
         const uint32_t number = *dirty.begin();
-        const snapshot::CollectionState* collection = snapshot->state().collections.find(number);
-        const std::shared_ptr<const snapshot::ShardState> shard =
-            collection == nullptr ? nullptr : collection->shard->loaded();
-        if (shard != nullptr && !rests(number)) {
-            encode_new_vectors(*shard);
-            const CompactionPlan plan = compaction_plan(services_.sizes, number, *shard);
-            if (plan.merge() || wants_flush(services_.sizes, *shard, false)) worked = compact(plan);
-        }
+        const auto shard = snapshot->state().loaded(number);
+        if (shard == nullptr || rests(number)) continue;
+        encode_new_vectors(*shard);
+        const CompactionPlan plan = compaction_plan(services_.sizes, number, *shard);
+        if (!plan.merge() && !wants_flush(services_.sizes, *shard, false)) continue;
+        compact(plan);
         // Keep a compacted collection in `dirty`, because it may need more work.
-        if (worked.ok() && !*worked) dirty.erase(dirty.begin());
+        break;
     }
     const base::MutexLock lock(mutex_);
     dirty_.insert(dirty.begin(), dirty.end());
-    return worked;
+    return !dirty.empty();
 }
 
 // If there are too many log files, flushes a shard that has unflushed vectors in the oldest one. A
 // log file cannot be deleted before all its vectors are flushed, and a small shard may never reach
 // the size for a flush.
-Result<bool> Background::free_log(uint64_t files_max) {
+bool Background::free_log(uint64_t files_max) {
     const std::vector<storage::ShardKey> users =
         commit_queue_.log_use_table().oldest_users(files_max);
     if (users.empty()) return false;
@@ -259,29 +250,28 @@ Result<bool> Background::free_log(uint64_t files_max) {
         // The garbage collector releases the log files of deleted collections. Damaged collections
         // keep theirs.
         if (found == nullptr || rests(shard.collection) || !found->shard->get().ok()) continue;
-        return compact({shard.collection, {}});
+        compact({shard.collection, {}});
+        return true;
     }
     return false;
 }
 
-Result<bool> Background::compact(const CompactionPlan& plan) {
+void Background::compact(const CompactionPlan& plan) {
     ++(plan.merge() ? counts_.compactions_started : counts_.flushes_started);
     const Result<uint64_t> done = try_compact(plan);
     if (!done.ok()) {
         set_aside(plan.collection, done.status());
         recount_unflushed();  // writers must not wait for its vectors
-        return true;
+        return;
     }
     const uint64_t vectors = *done;
     ++(plan.merge() ? counts_.compactions_done : counts_.flushes_done);
     (plan.merge() ? counts_.vectors_compacted : counts_.vectors_flushed) += vectors;
     // A flush is no commit, but can make partitions due.
     const std::shared_ptr<const snapshot::Snapshot> snapshot = services_.snapshots.current();
-    const snapshot::CollectionState* found = snapshot->state().collections.find(plan.collection);
-    const auto shard = found == nullptr ? nullptr : found->shard->loaded();
+    const auto shard = snapshot->state().loaded(plan.collection);
     if (shard != nullptr && services_.on_load) services_.on_load(plan.collection, *shard);
     recount_unflushed();
-    return true;
 }
 
 Result<uint64_t> Background::try_compact(const CompactionPlan& plan) {
@@ -290,12 +280,13 @@ Result<uint64_t> Background::try_compact(const CompactionPlan& plan) {
 
 // Flushes the collection with the most unflushed vectors if all collections together have too many.
 // Each may be too small for a flush of its own, and writers would wait forever.
-Result<bool> Background::relieve() {
+bool Background::relieve() {
     const uint64_t limit = relief_limit();
     if (services_.unflushed_bytes <= limit) return false;
     const std::optional<uint32_t> largest = recount_unflushed();
     if (!largest || services_.unflushed_bytes <= limit) return false;
-    return compact({*largest, {}});
+    compact({*largest, {}});
+    return true;
 }
 
 // Sets `unflushed_bytes` to the size of the vectors that a flush can move to files, and returns the
@@ -313,16 +304,14 @@ std::optional<uint32_t> Background::recount_unflushed() {
     uint64_t bytes = 0;
     uint64_t most = 0;
     std::optional<uint32_t> largest;
-    services_.snapshots.current()->state().collections.for_each(
-        [&](uint32_t number, const std::shared_ptr<const snapshot::CollectionState>& collection) {
-            const auto shard = collection->shard->loaded();
-            if (shard == nullptr || shard->unflushed_bytes < services_.sizes.small_shard_bytes)
-                return;
-            if (resting.contains(number)) return;
-            bytes += shard->unflushed_bytes;
-            if (shard->unflushed_bytes <= most) return;
-            most = shard->unflushed_bytes;
-            largest = number;
+    services_.snapshots.current()->state().for_each_loaded(
+        [&](const snapshot::Collection& collection, const snapshot::ShardState& shard) {
+            if (shard.unflushed_bytes < services_.sizes.small_shard_bytes) return;
+            if (resting.contains(collection.number())) return;
+            bytes += shard.unflushed_bytes;
+            if (shard.unflushed_bytes <= most) return;
+            most = shard.unflushed_bytes;
+            largest = collection.number();
         });
     services_.unflushed_bytes += bytes - before;
     return largest;
@@ -340,12 +329,11 @@ Result<bool> Background::trim_records() {
     if (kept < kept_max / 4 && rows < rows_max / 4) return false;
     uint64_t floor = snapshot->commit();  // the last record is always kept
     const snapshot::CollectionState* lagging = nullptr;
-    snapshot->state().collections.for_each(
-        [&](uint32_t, const std::shared_ptr<const snapshot::CollectionState>& collection) {
-            if (collection->shard->floor() >= floor) return;
-            floor = collection->shard->floor();
-            lagging = collection.get();
-        });
+    snapshot->state().for_each([&](const snapshot::CollectionState& each) {
+        if (each.shard->floor() >= floor) return;
+        floor = each.shard->floor();
+        lagging = &each;
+    });
     GRAPE_ASSIGN(const bool trimmed, garbage_collector_.trim(floor));
     if (trimmed) return true;
     if ((kept <= kept_max && rows <= rows_max) || lagging == nullptr) return false;
@@ -353,7 +341,8 @@ Result<bool> Background::trim_records() {
     // A damaged shard cannot be flushed, so its records are kept.
     const uint32_t number = lagging->collection->number();
     if (rests(number) || !lagging->shard->get().ok()) return false;
-    return compact({number, {}});
+    compact({number, {}});
+    return true;
 }
 
 // Flushes each collection only once, even if more commits arrive meanwhile, so that the call ends
@@ -363,10 +352,9 @@ Status Background::drain(bool everything, std::optional<uint32_t> only) {
     std::shared_ptr<const snapshot::Snapshot> snapshot = services_.snapshots.current();
     const uint64_t commit = snapshot->commit();
     std::vector<uint32_t> all;
-    snapshot->state().collections.for_each(
-        [&](uint32_t number, const std::shared_ptr<const snapshot::CollectionState>&) {
-            if (!only || *only == number) all.push_back(number);
-        });
+    snapshot->state().for_each([&](const snapshot::CollectionState& each) {
+        if (!only || *only == each.collection->number()) all.push_back(each.collection->number());
+    });
     snapshot.reset();  // it would keep all replaced files on disk
     {
         const base::MutexLock lock(mutex_);
@@ -375,7 +363,7 @@ Status Background::drain(bool everything, std::optional<uint32_t> only) {
     for (const uint32_t number : all) {
         services_.snapshots.reclaim();
         if (everything) GRAPE_TRY(rewrite_deleted(number));
-        GRAPE_TRY(drain_collection(number, everything));
+        drain_collection(number, everything);
     }
     if (everything) GRAPE_TRY(drain_rest(commit));
     recount_unflushed();  // writers must not wait for deleted or small collections
@@ -383,26 +371,23 @@ Status Background::drain(bool everything, std::optional<uint32_t> only) {
     return set_aside_.empty() ? Status() : set_aside_.begin()->second.why;
 }
 
-Status Background::drain_collection(uint32_t number, bool merge) {
+void Background::drain_collection(uint32_t number, bool merge) {
     bool flushed = false;
     while (!rests(number)) {
         const std::shared_ptr<const snapshot::Snapshot> snapshot = services_.snapshots.current();
-        const snapshot::CollectionState* collection = snapshot->state().collections.find(number);
-        const std::shared_ptr<const snapshot::ShardState> shard =
-            collection == nullptr ? nullptr : collection->shard->loaded();
-        if (shard == nullptr) return {};
+        const auto shard = snapshot->state().loaded(number);
+        if (shard == nullptr) return;
         CompactionPlan plan{number, {}};
         if (merge) plan = compaction_plan(services_.sizes, number, *shard);
-        if (!plan.merge() && (flushed || !wants_flush(services_.sizes, *shard, true))) return {};
+        if (!plan.merge() && (flushed || !wants_flush(services_.sizes, *shard, true))) return;
         flushed = true;  // a compaction also flushes
-        GRAPE_TRY(compact(plan).status());
+        compact(plan);
     }
-    return {};
 }
 
 Status Background::flush_collection(uint32_t collection) {
     const base::MutexLock work(work_mutex_);
-    GRAPE_TRY(compact({collection, {}}).status());
+    compact({collection, {}});
     const base::MutexLock lock(mutex_);
     const auto failed = set_aside_.find(collection);
     return failed == set_aside_.end() ? Status() : failed->second.why;

@@ -80,17 +80,18 @@ class Background final : public commit::CommitObserver {
   private:
     void loop();
     base::Result<bool> unit() GRAPE_REQUIRES(work_mutex_);
-    base::Result<bool> compact_any();
-    base::Result<bool> compact_one();
+    bool compact_any();
+    bool compact_one();
     base::Result<bool> collect_garbage() GRAPE_REQUIRES(work_mutex_);
-    base::Status drain_collection(uint32_t number, bool merge);
+    void drain_collection(uint32_t number, bool merge);
     base::Status drain_rest(uint64_t commit);
     base::Result<bool> sweep() GRAPE_REQUIRES(work_mutex_);
-    base::Result<bool> free_log(uint64_t files_max);
+    bool free_log(uint64_t files_max);
     base::Result<bool> return_space() GRAPE_REQUIRES(work_mutex_);
     base::Result<bool> is_log_mostly_unused() const;
     base::Status rewrite_deleted(uint32_t number);
-    base::Result<bool> compact(const CompactionPlan& plan);
+    // A failure sets the collection aside.
+    void compact(const CompactionPlan& plan);
     base::Result<uint64_t> try_compact(const CompactionPlan& plan);
     base::Result<bool> trim_records();
     bool is_full(uint64_t bytes) const GRAPE_REQUIRES(mutex_);
@@ -99,7 +100,7 @@ class Background final : public commit::CommitObserver {
     bool garbage_is_behind() const;
     void note_rows();
     uint64_t relief_limit() const GRAPE_EXCLUDES(mutex_);
-    base::Result<bool> relieve();
+    bool relieve();
     std::optional<uint32_t> recount_unflushed();
     void set_aside(uint32_t collection, const base::Status& failure) GRAPE_EXCLUDES(mutex_);
     bool rests(uint32_t collection) const GRAPE_EXCLUDES(mutex_);

@@ -42,11 +42,8 @@ bool Background::garbage_is_behind() const {
 void Background::note_rows() {
     if (garbage_collector_.rows_waiting() <= services_.sizes.garbage_rows_min) return;
     uint64_t rows = 0;
-    services_.snapshots.current()->state().collections.for_each(
-        [&](uint32_t, const std::shared_ptr<const snapshot::CollectionState>& collection) {
-            const auto shard = collection->shard->loaded();
-            if (shard != nullptr) rows += shard->rows.high();
-        });
+    services_.snapshots.current()->state().for_each_loaded(
+        [&](const auto&, const snapshot::ShardState& shard) { rows += shard.rows.high(); });
     rows_ = rows;
 }
 

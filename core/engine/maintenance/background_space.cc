@@ -48,8 +48,7 @@ Result<bool> Background::return_space() {
     awaits_idle_ = !is_idle;
     if (is_idle) {
         GRAPE_ASSIGN(const bool is_wasteful, is_log_mostly_unused());
-        GRAPE_ASSIGN(const bool flushed, is_wasteful ? free_log(0) : Result<bool>(false));
-        if (flushed) return true;
+        if (is_wasteful && free_log(0)) return true;
     }
     return store_compaction_.step(is_idle);
 }
@@ -86,7 +85,7 @@ Status Background::rewrite_deleted(uint32_t number) {
         plans = plans_for_deleted_data(number, *shard);
     }
     for (const CompactionPlan& plan : plans) {
-        if (!rests(number)) GRAPE_TRY(compact(plan).status());
+        if (!rests(number)) compact(plan);
         services_.snapshots.reclaim();
     }
     return {};

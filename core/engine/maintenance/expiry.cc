@@ -23,10 +23,9 @@ int64_t Expiry::now_us() const {
 
 std::vector<std::shared_ptr<const snapshot::Collection>> Expiry::collections() const {
     std::vector<std::shared_ptr<const snapshot::Collection>> out;
-    services_.snapshots.current()->state().collections.for_each(
-        [&out](uint32_t, const std::shared_ptr<const snapshot::CollectionState>& each) {
-            if (!each->collection->record().ttl_field.empty()) out.push_back(each->collection);
-        });
+    services_.snapshots.current()->state().for_each([&out](const snapshot::CollectionState& each) {
+        if (!each.collection->record().ttl_field.empty()) out.push_back(each.collection);
+    });
     return out;
 }
 

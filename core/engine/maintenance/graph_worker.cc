@@ -31,9 +31,7 @@ void look_for_damage(const snapshot::CollectionState& collection) {
 }
 
 bool has_drafts(const snapshot::Services& services, uint32_t collection) {
-    const std::shared_ptr<const snapshot::Snapshot> snapshot = services.snapshots.current();
-    const snapshot::CollectionState* found = snapshot->state().collections.find(collection);
-    const auto shard = found == nullptr ? nullptr : found->shard->loaded();
+    const auto shard = services.snapshots.current()->state().loaded(collection);
     const auto has_draft = [](const auto& segments) { return segments.draft != nullptr; };
     return shard != nullptr && std::ranges::any_of(shard->vectors, has_draft);
 }
@@ -260,12 +258,11 @@ Status GraphWorker::optimize(std::optional<uint32_t> only, const std::function<b
         --worker->optimizing_;
     });
     std::vector<uint32_t> all;
-    services_.snapshots.current()->state().collections.for_each(
-        [&](uint32_t number, const std::shared_ptr<const snapshot::CollectionState>& collection) {
-            if (only && *only != number) return;
-            look_for_damage(*collection);
-            all.push_back(number);
-        });
+    services_.snapshots.current()->state().for_each([&](const snapshot::CollectionState& each) {
+        if (only && *only != each.collection->number()) return;
+        look_for_damage(each);
+        all.push_back(each.collection->number());
+    });
     for (const uint32_t number : all) {
         optimized_ = number;
         const Status updated = update({number, 0, [] { return true; }}, 0, stop);

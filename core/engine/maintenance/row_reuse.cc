@@ -89,21 +89,13 @@ Result<bool> reclaim_rows_of(const snapshot::Services& services, commit::CommitQ
 
 Result<bool> reclaim_rows(const snapshot::Services& services, commit::CommitQueue& commit_queue,
                           const GarbageCollector& garbage_collector) {
-    const std::shared_ptr<const snapshot::Snapshot> snapshot = services.snapshots.current();
-    std::vector<std::pair<const snapshot::Collection*, std::shared_ptr<const snapshot::ShardState>>>
-        shards;
-    snapshot->state().collections.for_each(
-        [&](uint32_t, const std::shared_ptr<const snapshot::CollectionState>& collection) {
-            auto shard = collection->shard->loaded();
-            if (shard == nullptr || shard->rows.high() == shard->rows.live()) return;
-            shards.emplace_back(collection->collection.get(), std::move(shard));
+    Result<bool> done = false;
+    services.snapshots.current()->state().for_each_loaded(
+        [&](const snapshot::Collection& collection, const snapshot::ShardState& shard) {
+            if (!done.ok() || *done || shard.rows.high() == shard.rows.live()) return;
+            done = reclaim_rows_of(services, commit_queue, garbage_collector, collection, shard);
         });
-    for (const auto& [collection, shard] : shards) {
-        GRAPE_ASSIGN(const bool done, reclaim_rows_of(services, commit_queue, garbage_collector,
-                                                      *collection, *shard));
-        if (done) return true;
-    }
-    return false;
+    return done;
 }
 
 }  // namespace grape::engine::maintenance

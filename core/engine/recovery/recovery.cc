@@ -423,11 +423,7 @@ void Recovery::build_state() {
         auto lazy_shard = std::make_shared<snapshot::LazyShard>(
             std::move(load), floor_of_inputs(*shard.inputs), std::move(on_load));
         database.names.put({shard.collection->name(), key.collection, false}, writer);
-        database.collections.set(
-            key.collection,
-            std::make_shared<snapshot::CollectionState>(
-                snapshot::CollectionState{shard.collection, std::move(lazy_shard)}),
-            writer);
+        database.put({shard.collection, std::move(lazy_shard)}, writer);
     }
 }
 

@@ -106,6 +106,16 @@ base::Result<const CollectionState*> DatabaseState::find(std::string_view name) 
     return found;
 }
 
+std::shared_ptr<const ShardState> DatabaseState::loaded(uint32_t collection) const {
+    const CollectionState* const found = collections.find(collection);
+    return found == nullptr ? nullptr : found->shard->loaded();
+}
+
+void DatabaseState::put(CollectionState state, uint64_t writer) {
+    const uint32_t number = state.collection->number();
+    collections.set(number, std::make_shared<CollectionState>(std::move(state)), writer);
+}
+
 SnapshotSlots::SnapshotSlots() : retired_(std::make_shared<Retired>()) {}
 
 std::shared_ptr<const Snapshot> SnapshotSlots::current() const {
@@ -131,13 +141,9 @@ std::shared_ptr<const Snapshot> SnapshotSlots::prepare(DatabaseState state,
     return {new Snapshot(std::move(state), std::move(pins)), retire};
 }
 
-void SnapshotSlots::publish(std::shared_ptr<const Snapshot> snapshot) {
-    swap_all(std::move(snapshot));
-}
-
 // Locks all slots before changing any, so that once one reader has seen the new snapshot, no other
 // reader gets the old one.
-void SnapshotSlots::swap_all(std::shared_ptr<const Snapshot> snapshot) {
+void SnapshotSlots::publish(std::shared_ptr<const Snapshot> snapshot) {
     std::array<std::shared_ptr<const Snapshot>, kSlots> old;
     old.fill(snapshot);
     for (Slot& slot : slots_) slot.lock();
@@ -169,7 +175,7 @@ void SnapshotSlots::reclaim_if_many() {
 }
 
 void SnapshotSlots::clear() {
-    swap_all(nullptr);
+    publish(nullptr);
     {
         const base::MutexLock lock(retired_->mutex);
         retired_->closed = true;

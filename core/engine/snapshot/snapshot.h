@@ -79,6 +79,22 @@ struct DatabaseState {
 
     // Finds a collection by its name or an alias. Fails with Code::not_found.
     base::Result<const CollectionState*> find(std::string_view name) const;
+    // Returns null if the collection does not exist, or its shard is not loaded.
+    std::shared_ptr<const ShardState> loaded(uint32_t collection) const;
+    // Adds or replaces a collection. Does not change `names`.
+    void put(CollectionState state, uint64_t writer);
+    // Calls visit(const CollectionState&) in the order of the numbers.
+    template <typename Visit>
+    void for_each(const Visit& visit) const {
+        collections.for_each([&](uint32_t, const auto& each) { visit(*each); });
+    }
+    // Calls visit(const Collection&, const ShardState&) for those whose shards are loaded.
+    template <typename Visit>
+    void for_each_loaded(const Visit& visit) const {
+        for_each([&](const CollectionState& each) {
+            if (const auto shard = each.shard->loaded()) visit(*each.collection, *shard);
+        });
+    }
 };
 
 // The commits of all existing snapshots, one entry per snapshot.
@@ -151,8 +167,7 @@ class SnapshotSlots {
         size_t count GRAPE_GUARDED_BY(mutex) = 0;
         bool closed GRAPE_GUARDED_BY(mutex) = false;
     };
-    void swap_all(std::shared_ptr<const Snapshot> snapshot);
-    // Uses std::mutex because swap_all() locks all slots at once, which the thread-safety analysis
+    // Uses std::mutex because publish() locks all slots at once, which the thread-safety analysis
     // of base::Mutex cannot follow.
     struct alignas(64) Slot {
         std::shared_ptr<const Snapshot> get() const {
@@ -166,7 +181,7 @@ class SnapshotSlots {
         mutable std::mutex mutex;
         std::shared_ptr<const Snapshot> snapshot;
     };
-    // swap_all() locks all slots at once, and ThreadSanitizer cannot track a thread with 64 locks.
+    // publish() locks all slots at once, and ThreadSanitizer cannot track a thread with 64 locks.
     static constexpr size_t kSlots = 32;  // a power of two
     std::shared_ptr<Retired> retired_;
     std::array<Slot, kSlots> slots_;

@@ -166,11 +166,7 @@ Result<const snapshot::Snapshot*> Transaction::read_snapshot() {
     snapshot::DatabaseState state = staged_->state();
     const uint64_t writer = base::next_writer();
     for (const auto& [key, shard] : staged_->shards()) {
-        auto lazy_shard = std::make_shared<snapshot::LazyShard>(shard.state);
-        state.collections.set(key.collection,
-                              std::make_shared<snapshot::CollectionState>(snapshot::CollectionState{
-                                  shard.collection, std::move(lazy_shard)}),
-                              writer);
+        state.put({shard.collection, std::make_shared<snapshot::LazyShard>(shard.state)}, writer);
     }
     read_snapshot_ = std::make_unique<const snapshot::Snapshot>(std::move(state), services_.pins,
                                                                 &staged_->keys());

@@ -73,10 +73,7 @@ Result<reply::VerifyReply> Verifier::run() {
     verify_commits();
     verify_logs();
     list_unnamed_files();
-    snapshot_.state().collections.for_each(
-        [&](uint32_t, const std::shared_ptr<const snapshot::CollectionState>& collection) {
-            verify_collection(*collection);
-        });
+    snapshot_.state().for_each([this](const auto& each) { verify_collection(each); });
     if (lacks_memory_) return base::out_of_memory();
     return std::move(out_);
 }
