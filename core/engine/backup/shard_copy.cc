@@ -4,6 +4,7 @@
 #include <map>
 
 #include "core/engine/backup/batch_writer.h"
+#include "core/engine/commit/segment_records.h"
 #include "core/engine/maintenance/compaction.h"
 #include "core/engine/maintenance/compaction_choice.h"
 #include "storage/blobs/blob_store.h"
@@ -73,10 +74,8 @@ Status Copier::copy_files() {
         for (const index::SegmentView& segment : segments.all) {
             if (!segment.data->in_file()) continue;
             const auto& file = static_cast<const index::VectorFile&>(*segment.data);
-            const auto [offset, length] = file.location();
-            GRAPE_TRY(copy_section(
-                file.blob(), BlobKind::vectors, vector_id,
-                {{}, offset, length, file.id(), file.count(), state_.version.number, 0}));
+            GRAPE_TRY(copy_section(file.blob(), BlobKind::vectors, vector_id,
+                                   commit::record_of(file, state_.version.number)));
         }
         const auto copy_index = [&](const storage::Blob& blob, storage::SegmentRecord record) {
             return copy_section(blob, BlobKind::graph, storage::kGraphIndexBase + vector_id,
@@ -94,17 +93,9 @@ Status Copier::copy_files() {
     }
     for (const snapshot::FieldSegments& field : state_.fields) {
         for (const auto& segment : field.files) {
-            const auto [offset, length] = segment->section().location();
-            const auto [low, high] = segment->interval();
             GRAPE_TRY(copy_section(segment->section().blob(), BlobKind::fields,
                                    storage::kFieldIndexBase + field.number,
-                                   {{},
-                                    offset,
-                                    length,
-                                    static_cast<uint32_t>(segment->id()),
-                                    segment->section().row_count(),
-                                    high,
-                                    low}));
+                                   commit::record_of(*segment)));
         }
     }
     return {};

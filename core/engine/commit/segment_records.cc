@@ -4,6 +4,19 @@ namespace grape::engine::commit {
 
 using base::Status;
 
+storage::SegmentRecord record_of(const index::VectorFile& file, uint64_t checkpoint) {
+    const auto [offset, length] = file.location();
+    return {file.blob().identity(), offset, length, file.id(), file.count(), checkpoint};
+}
+
+storage::SegmentRecord record_of(const index::field::FieldSegment& segment) {
+    const auto& section = segment.section();
+    const auto [offset, length] = section.location();
+    const auto [low, high] = segment.interval();
+    const auto id = static_cast<uint32_t>(segment.id());
+    return {section.blob().identity(), offset, length, id, section.row_count(), high, low};
+}
+
 Status remove_segment_records(StagedCommit& staged, storage::ShardKey shard, uint32_t index,
                               std::set<uint64_t>* files,
                               const std::function<bool(const storage::SegmentRecord&)>& keeps) {

@@ -86,20 +86,17 @@ Result<std::optional<uint32_t>> StagedCommit::find_row(const StagedShard& shard,
     return source(shard).live_row(id, entries);
 }
 
-uint32_t StagedCommit::take_row(snapshot::ShardState& state, bool* found) const {
-    *found = true;
+std::optional<uint32_t> StagedCommit::take_row(snapshot::ShardState& state) const {
     if (state.free_rows != nullptr && state.free_rows_used < state.free_rows->size()) {
         return (*state.free_rows)[state.free_rows_used++];
     }
     if (state.rows.high() < services_.sizes.rows_max) return state.rows.high();
-    *found = false;
-    return 0;
+    return std::nullopt;
 }
 
 Result<uint32_t> StagedCommit::insert(StagedShard& shard, const payload::PointId& id) {
-    bool found = false;
-    const uint32_t row = take_row(*shard.state, &found);
-    if (!found) {
+    const std::optional<uint32_t> row = take_row(*shard.state);
+    if (!row) {
         return Status::make_full("collection '", shard.collection->name(), "': all ",
                                  services_.sizes.rows_max,
                                  " rows are in use; rows of deleted points are reused after "
@@ -112,12 +109,12 @@ Result<uint32_t> StagedCommit::insert(StagedShard& shard, const payload::PointId
     } else {
         GRAPE_ASSIGN(entries, snapshot::read_id_entries(*services_.store, &keys_, key));
     }
-    entries.insert(entries.begin(), IdEntry{row, shard.next_version});
+    entries.insert(entries.begin(), IdEntry{*row, shard.next_version});
     batch_.put(key, storage::encode_id_entries(entries));
     keys_.ids.insert_or_assign(key, std::move(entries));
-    shard.state->rows.insert(row, id, writer_);
-    shard.change.inserted.push_back(row);
-    return row;
+    shard.state->rows.insert(*row, id, writer_);
+    shard.change.inserted.push_back(*row);
+    return *row;
 }
 
 void StagedCommit::remove(StagedShard& shard, uint32_t row) {
@@ -229,35 +226,17 @@ Status StagedCommit::prepare_reads(StagedShard& shard, const query::Filter* filt
     return state.staged_fields->update(services_, source(shard), changed);
 }
 
-index::SegmentView& StagedCommit::open_segment(StagedShard& shard, uint32_t vector) {
-    snapshot::VectorSegments& segments = shard.state->vectors[vector];
-    if (!segments.last_is_open) {
-        const uint32_t row_bytes = shard.collection->vector_shape(vector).row_bytes();
-        segments.all.push_back({std::make_shared<index::VectorMemorySegment>(
-                                    shard.state->next_segment_id++, row_bytes),
-                                0,
-                                {}});
-        segments.last_is_open = true;
-    }
-    return segments.all.back();
-}
-
 uint8_t* StagedCommit::put_vector(StagedShard& shard, uint32_t vector, uint32_t row,
                                   uint32_t size_bytes) {
     snapshot::ShardState& state = *shard.state;
     state.mark_deleted(vector, state.rows.location(row, vector), writer_);
-    index::SegmentView& segment = open_segment(shard, vector);
-    // Writing to a shared segment is safe: readers only use positions below the length in their
-    // snapshot, and only the commit queue writes at higher positions.
-    auto* memory = const_cast<index::VectorMemorySegment*>(
-        static_cast<const index::VectorMemorySegment*>(segment.data.get()));
-    const uint32_t position = segment.length++;
-    state.rows.set_location(row, vector, {segment.data->id(), position}, writer_);
+    const auto [location, memory] =
+        state.append_vector(*shard.collection, vector, {row, shard.next_version}, size_bytes);
+    state.rows.set_location(row, vector, location, writer_);
     state.rows.set_version(row, shard.next_version, writer_);
-    state.unflushed_bytes += size_bytes;
     private_bytes_ += kRowChangeBytes + size_bytes;
     shard.touched.emplace_back(vector, row);
-    return memory->put(position, row, shard.next_version, size_bytes);
+    return memory;
 }
 
 void StagedCommit::remove_vector(StagedShard& shard, uint32_t vector, uint32_t row) {

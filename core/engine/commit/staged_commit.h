@@ -144,8 +144,7 @@ class StagedCommit {
     base::Status write_point(StagedShard& shard, uint32_t row, std::string_view payload,
                              bool inserted);
     base::Status write_excerpts(StagedShard& shard, const query::Filter& filter);
-    uint32_t take_row(snapshot::ShardState& state, bool* found) const;
-    index::SegmentView& open_segment(StagedShard& shard, uint32_t vector);
+    std::optional<uint32_t> take_row(snapshot::ShardState& state) const;
     // Returns true if the key of an id is greater than all id keys of the shard. This is common for
     // new ids and makes a lookup in the store unnecessary.
     bool is_beyond_last(const StagedShard& shard, const std::string& key);

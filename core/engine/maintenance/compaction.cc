@@ -62,8 +62,8 @@ class Registration {
     Status remove_pending();
     void swap_segments(snapshot::ShardState& state);
     void swap_rows(snapshot::ShardState& state, uint64_t writer);
-    std::shared_ptr<snapshot::RowLeaf> repoint(const snapshot::ShardState& current, uint32_t leaf,
-                                               snapshot::ShardState& state, uint64_t writer);
+    std::shared_ptr<snapshot::RowLeaf> repoint(uint32_t leaf, snapshot::ShardState& state,
+                                               uint64_t writer);
     Status put_records(commit::StagedCommit& staged, const snapshot::ShardState& state);
     void drop_logs(commit::StagedCommit& staged, snapshot::ShardState& state);
 
@@ -109,10 +109,9 @@ Status Registration::prepare_segments() {
         // Not an error: searches use the full vectors instead, and a damaged graph must not prevent
         // a flush.
         if (!made.ok()) {
-            base::log(services_.logger, base::LogLevel::warning,
-                      base::cat("collection '", collection.name(),
-                                "': cannot quantise new vectors; searches use the full vectors: ",
-                                made.to_string()));
+            services_.warn(
+                collection,
+                "cannot quantise new vectors; searches use the full vectors: ", made.to_string());
         }
     }
     return {};
@@ -186,26 +185,24 @@ void Registration::swap_segments(snapshot::ShardState& state) {
 }
 
 void Registration::swap_rows(snapshot::ShardState& state, uint64_t writer) {
-    const snapshot::RowTable current = state.rows;
+    const snapshot::RowTable& current = state.rows;
     snapshot::RowTable rows = current;
     rows.reset(files_.row_files(), current.live());
     rows.raise_high(current.high());
-    snapshot::ShardState changed = state;
     current.overlay().for_each(
         [&](uint32_t index, const std::shared_ptr<const snapshot::RowLeaf>& leaf) {
             // The new row file contains this leaf if it has not changed since the seal.
             if (sealed_.state->rows.overlay().find_shared(index) == leaf) return;
-            rows.adopt_leaf(index, repoint(changed, index, state, writer), writer);
+            rows.adopt_leaf(index, repoint(index, state, writer), writer);
         });
     state.rows = std::move(rows);
 }
 
 // Copies a leaf that changed since the seal, with new locations for vectors that were moved. If
 // such a vector has been replaced or deleted since, its copy in the new file is marked as deleted.
-std::shared_ptr<snapshot::RowLeaf> Registration::repoint(const snapshot::ShardState& current,
-                                                         uint32_t leaf, snapshot::ShardState& state,
+std::shared_ptr<snapshot::RowLeaf> Registration::repoint(uint32_t leaf, snapshot::ShardState& state,
                                                          uint64_t writer) {
-    auto out = std::make_shared<snapshot::RowLeaf>(current.rows.leaf(leaf));
+    auto out = std::make_shared<snapshot::RowLeaf>(state.rows.leaf(leaf));
     out->writer = writer;
     for (uint32_t slot = 0; slot < snapshot::RowLeaf::kRows; ++slot) {
         const uint32_t row = leaf * snapshot::RowLeaf::kRows + slot;
@@ -245,13 +242,7 @@ Status Registration::put_records(commit::StagedCommit& staged, const snapshot::S
                 staged.batch().remove(storage::segment_key(key, vector_id, segment.data->id()));
         }
         if (output.file == nullptr) continue;
-        const storage::SegmentRecord record{files_.vectors_blob(),
-                                            output.location.offset,
-                                            output.location.length,
-                                            output.segment_id,
-                                            output.file->count(),
-                                            sealed_.version,
-                                            0};
+        const storage::SegmentRecord record = commit::record_of(*output.file, sealed_.version);
         staged.batch().put(storage::segment_key(key, vector_id, output.segment_id),
                            storage::encode(record));
     }
@@ -288,34 +279,25 @@ void Registration::drop_logs(commit::StagedCommit& staged, snapshot::ShardState&
     state.log_files = std::move(kept);
 }
 
-// Returns nothing if a vector was created or deleted meanwhile.
-Result<std::optional<uint64_t>> try_compaction(snapshot::Services& services,
-                                               commit::CommitQueue& commit_queue,
-                                               const CompactionPlan& plan) {
-    GRAPE_ASSIGN(const SealedShard sealed, seal(commit_queue, plan.collection));
-    if (sealed.state == nullptr) return std::optional<uint64_t>(0);
-    CompactionFiles files(services, sealed, plan);
-    GRAPE_TRY(files.write());
-    FieldCompaction fields(services, sealed, plan.all_indexes);
-    GRAPE_TRY(fields.write());
-    Registration registration(services, commit_queue, sealed, files, fields);
-    GRAPE_TRY(registration.run());
-    if (registration.is_outdated()) return std::optional<uint64_t>();
-    // Delete unused snapshots now, while `sealed` still refers to the old segments. The memory of
-    // the segments is then freed here, with `sealed`, and not by a writer.
-    services.snapshots.reclaim();
-    return std::optional<uint64_t>(files.vectors());
-}
-
 }  // namespace
 
 Result<uint64_t> run_compaction(snapshot::Services& services, commit::CommitQueue& commit_queue,
                                 const CompactionPlan& plan) {
-    std::optional<uint64_t> vectors;
-    while (!vectors) {
-        GRAPE_ASSIGN(vectors, try_compaction(services, commit_queue, plan));
+    while (true) {
+        GRAPE_ASSIGN(const SealedShard sealed, seal(commit_queue, plan.collection));
+        if (sealed.state == nullptr) return uint64_t{0};
+        CompactionFiles files(services, sealed, plan);
+        GRAPE_TRY(files.write());
+        FieldCompaction fields(services, sealed, plan.all_indexes);
+        GRAPE_TRY(fields.write());
+        Registration registration(services, commit_queue, sealed, files, fields);
+        GRAPE_TRY(registration.run());
+        if (registration.is_outdated()) continue;  // a vector was created or deleted meanwhile
+        // Delete unused snapshots now, while `sealed` still refers to the old segments. The memory
+        // of the segments is then freed here, with `sealed`, and not by a writer.
+        services.snapshots.reclaim();
+        return files.vectors();
     }
-    return *vectors;
 }
 
 }  // namespace grape::engine::maintenance

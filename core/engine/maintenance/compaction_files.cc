@@ -77,16 +77,13 @@ Status CompactionFiles::gather() {
 }
 
 Status CompactionFiles::gather_segment(VectorOutput& output, const index::SegmentView& segment) {
-    std::vector<VectorEntry> entries(segment.length);
-    if (segment.length != 0) GRAPE_TRY(segment.data->entries(0, entries));
     std::vector<uint32_t>& moved = output.moved[segment.data->id()];
     moved.assign(segment.length, VectorOutput::kNotCopied);
-    for (uint32_t position = 0; position < segment.length; ++position) {
-        if (segment.deleted.test(position)) continue;
+    return index::for_each_current(segment, [&](uint32_t position, const VectorEntry& entry) {
         moved[position] = static_cast<uint32_t>(output.entries.size());
-        output.entries.push_back(entries[position]);
-    }
-    return {};
+        output.entries.push_back(entry);
+        return Status();
+    });
 }
 
 // Keeps the tombstone of a vector while its point exists without the vector. An older file may

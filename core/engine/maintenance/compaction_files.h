@@ -65,7 +65,6 @@ class CompactionFiles {
 
     const std::vector<VectorOutput>& outputs() const { return outputs_; }
     uint64_t vectors() const;
-    const storage::BlobIdentity& vectors_blob() const { return vectors_blob_; }
     const storage::BlobIdentity& rows_blob() const { return rows_blob_; }
     const std::shared_ptr<const snapshot::RowFiles>& row_files() const { return row_files_; }
 

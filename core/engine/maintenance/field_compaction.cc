@@ -104,9 +104,8 @@ Status FieldCompaction::add_uncovered(const Output& output, snapshot::FieldSegme
         sealed_.collection->field_of_number(output.before->number);
     if (schema == nullptr) return Status::make_internal("a payload index has no schema");
     const snapshot::ShardSnapshot shard(services_, *sealed_.collection, *sealed_.state);
-    return snapshot::index_payloads(
-        *schema, {0, output.from_payloads}, sealed_.state->rows,
-        [&shard](uint32_t row) { return shard.payload(row); }, services_.logger, out);
+    return snapshot::index_payloads(*schema, {0, output.from_payloads}, shard, services_.logger,
+                                    out);
 }
 
 Status FieldCompaction::write_one(storage::BlobWriter& out, Output& output) {
@@ -157,9 +156,7 @@ Status FieldCompaction::try_write() {
         output.segment_id = sealed_.field_segment_ids[i];
         if (!choose(sealed_.state->fields[i], output)) continue;
         if (output.from_payloads != 0 && output.before->is_damaged()) {
-            base::log(services_.logger, base::LogLevel::warning,
-                      base::cat("collection '", sealed_.collection->name(),
-                                "': rebuilding a damaged payload index"));
+            services_.warn(*sealed_.collection, "rebuilding a damaged payload index");
         }
         outputs_.push_back(std::move(output));
     }
@@ -169,9 +166,9 @@ Status FieldCompaction::try_write() {
         const std::unique_ptr<storage::BlobWriter> out,
         services_.blobs->create(number, storage::BlobKind::fields, sealed_.collection->number()));
     for (Output& output : outputs_) GRAPE_TRY(write_one(*out, output));
-    GRAPE_ASSIGN(blob_, out->finish());
+    GRAPE_ASSIGN(const storage::BlobIdentity blob, out->finish());
     file_ = number;
-    return open_segments(blob_);
+    return open_segments(blob);
 }
 
 // Replaces the compacted segments of `field` by the new one. Adds their files to `gone`.
@@ -195,16 +192,8 @@ Status FieldCompaction::replace_segments(const Output& output, snapshot::FieldSe
     std::erase_if(field.in_memory, [this](const snapshot::FieldMemoryPart& part) {
         return part.length == 0 || part.segment->entry(part.length - 1).version <= sealed_.version;
     });
-    storage::SegmentRecord record;
-    record.blob = blob_;
-    record.offset = output.location.offset;
-    record.length = output.location.length;
-    record.segment_id = output.segment_id;
-    record.count = output.segment->section().row_count();
-    record.checkpoint = output.interval.high;
-    record.after_version = output.interval.low;
     staged.batch().put(storage::segment_key(key, index, output.segment_id),
-                       storage::encode(record));
+                       storage::encode(commit::record_of(*output.segment)));
     return {};
 }
 

@@ -60,7 +60,6 @@ class FieldCompaction {
     const SealedShard& sealed_;
     const bool merges_all_;
     std::vector<Output> outputs_;
-    storage::BlobIdentity blob_;
     uint64_t file_ = 0;  // 0: nothing was written
     bool handed_over_ = false;
     std::vector<uint64_t> old_files_;

@@ -125,11 +125,9 @@ Result<bool> GraphBuild::prepare(bool anew) {
     shard_ = std::move(now.shard);
     const std::optional<snapshot::GraphState>& old = segments().graph;
     if (old && old->segment->is_damaged()) {
-        base::log(services_.logger, base::LogLevel::warning,
-                  base::cat("collection '", collection_->name(), "': the graph of vector '",
-                            collection_->vector(vector_).name, "' in file ",
-                            old->segment->blob().identity().file_number,
-                            " is damaged; the graph will be rebuilt"));
+        services_.warn(*collection_, "the graph of vector '", collection_->vector(vector_).name,
+                       "' in file ", old->segment->blob().identity().file_number,
+                       " is damaged; the graph will be rebuilt");
     }
     reuses_ = base_.has_value();
     vectors_.emplace(segments().all, collection_->graph_shape(vector_));

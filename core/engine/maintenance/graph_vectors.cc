@@ -53,18 +53,15 @@ base::Status GraphVectors::read(std::span<const Source> sources, uint8_t* out) c
 base::Status GraphVectors::gather(const snapshot::GraphState* old,
                                   const std::function<bool()>& stop) {
     GRAPE_ASSIGN(const std::vector<uint32_t> linked, linked_rows(old));
-    std::vector<index::VectorEntry> entries, of_segment;
+    std::vector<index::VectorEntry> entries;
     std::vector<Source> sources;
     for (uint32_t i = 0; i < segments_.size(); ++i) {
-        const index::SegmentView& segment = segments_[i];
-        if (!segment.data->in_file() || segment.length == 0) continue;
-        of_segment.resize(segment.length);
-        GRAPE_TRY(segment.data->entries(0, of_segment));
-        for (uint32_t position = 0; position < segment.length; ++position) {
-            if (segment.deleted.test(position)) continue;
-            entries.push_back(of_segment[position]);
+        if (!segments_[i].data->in_file()) continue;
+        GRAPE_TRY(index::for_each_current(segments_[i], [&](uint32_t position, const auto& entry) {
+            entries.push_back(entry);
             sources.push_back({i, position});
-        }
+            return base::Status();
+        }));
     }
     const auto count = static_cast<uint32_t>(entries.size());
     const auto read_all = [&](uint32_t first, uint32_t size, uint8_t* out) {

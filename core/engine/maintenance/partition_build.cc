@@ -54,10 +54,8 @@ Status PartitionBuild::run(index::partition::PartitionOptions options, bool may_
     if (ends_graph_) segments.delete_graph();
     const auto old = segments.partitions ? segments.partitions->index : nullptr;
     if (old != nullptr && old->is_damaged()) {
-        base::log(services_.logger, base::LogLevel::warning,
-                  base::cat("collection '", vector_.collection->name(), "': file ",
-                            old->blob().identity().file_number,
-                            " is damaged; the partitions will be rebuilt"));
+        services_.warn(*vector_.collection, "file ", old->blob().identity().file_number,
+                       " is damaged; the partitions will be rebuilt");
     }
     const auto draft =
         ends_graph_ && may_resume ? open_partition_draft(services_, vector_) : nullptr;

@@ -2,7 +2,6 @@
 
 #include <algorithm>
 
-#include "core/engine/snapshot/file_table.h"
 #include "core/engine/snapshot/payload_index.h"
 
 namespace grape::engine::recovery {
@@ -60,20 +59,19 @@ Result<std::vector<std::shared_ptr<const index::field::FieldSegment>>> open_segm
     return out;
 }
 
-Status load_field(const snapshot::Collection& collection, const snapshot::Collection::Field& schema,
-                  const ShardInputs& inputs, snapshot::FileTable& files, const base::Logger& logger,
-                  const snapshot::ReadPayload& payload, snapshot::ShardState& state) {
+Status load_field(const snapshot::Services& services, const snapshot::Collection& collection,
+                  const ShardInputs& inputs, const snapshot::Collection::Field& schema,
+                  snapshot::ShardState& state) {
     snapshot::FieldSegments& field = state.fields.emplace_back();
     field.number = schema.number;
     field.type = schema.type;
-    auto segments = open_segments(inputs.segments, schema, files, collection.side_placement());
+    auto segments =
+        open_segments(inputs.segments, schema, *services.files, collection.side_placement());
     if (segments.ok()) {
         field.files = std::move(segments).value();
     } else if (segments.status().code() == base::Code::corrupt) {
-        base::log(logger, base::LogLevel::warning,
-                  base::cat("collection '", collection.name(), "': payload index of '",
-                            schema.path.to_string(), "': ", segments.status().to_string(),
-                            "; the index will be rebuilt"));
+        services.warn(collection, "payload index of '", schema.path.to_string(),
+                      "': ", segments.status().to_string(), "; the index will be rebuilt");
     } else {
         return segments.status();
     }
@@ -81,25 +79,16 @@ Status load_field(const snapshot::Collection& collection, const snapshot::Collec
     // the index. A small shard has no row files and checkpoint 0, so all its payloads are indexed
     // here.
     if (field.files.empty()) field.covered_after = state.checkpoint;
-    return snapshot::index_payloads(schema, {field.flushed_until(), UINT64_MAX}, state.rows,
-                                    payload, logger, field);
+    return snapshot::index_payloads(schema, {field.flushed_until(), UINT64_MAX},
+                                    {services, collection, state}, services.logger, field);
 }
 
 }  // namespace
 
-Status load_fields(const snapshot::Collection& collection, const ShardInputs& inputs,
-                   const storage::Store& store, snapshot::FileTable& files,
-                   const base::Logger& logger, snapshot::ShardState& state) {
-    const auto payload = [&](uint32_t row) -> Result<std::string> {
-        GRAPE_ASSIGN(const std::optional<std::string> stored,
-                     store.get(storage::point_key(collection.shard(), row,
-                                                  state.rows.payload_version(row))));
-        GRAPE_ASSIGN(const std::string_view bytes,
-                     collection.payload_of(state.rows.id(row), stored));
-        return std::string(bytes);
-    };
+Status load_fields(const snapshot::Services& services, const snapshot::Collection& collection,
+                   const ShardInputs& inputs, snapshot::ShardState& state) {
     for (const snapshot::Collection::Field& schema : collection.fields()) {
-        GRAPE_TRY(load_field(collection, schema, inputs, files, logger, payload, state));
+        GRAPE_TRY(load_field(services, collection, inputs, schema, state));
     }
     return {};
 }

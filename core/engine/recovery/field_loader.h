@@ -4,16 +4,13 @@
 // on its thread.
 #pragma once
 
-#include "core/base/log.h"
 #include "core/engine/recovery/shard_inputs.h"
-#include "core/engine/snapshot/file_table.h"
-#include "storage/store.h"
+#include "core/engine/snapshot/services.h"
 
 namespace grape::engine::recovery {
 
 // `state.rows` must be loaded already.
-base::Status load_fields(const snapshot::Collection& collection, const ShardInputs& inputs,
-                         const storage::Store& store, snapshot::FileTable& files,
-                         const base::Logger& logger, snapshot::ShardState& state);
+base::Status load_fields(const snapshot::Services& services, const snapshot::Collection& collection,
+                         const ShardInputs& inputs, snapshot::ShardState& state);
 
 }  // namespace grape::engine::recovery

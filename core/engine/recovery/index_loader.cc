@@ -14,19 +14,19 @@ using storage::SegmentRecord;
 struct IndexLoad {
     const snapshot::Collection& collection;
     const ShardInputs& inputs;
-    snapshot::FileTable& files;
+    const snapshot::Services& services;
     snapshot::VectorSegments& segments;
     uint32_t vector = 0, rows_high = 0;
 
     const storage::VectorRecord& about() const { return collection.vector(vector); }
     bool is_dense() const { return about().kind == vector::VectorKind::dense; }
     base::Result<std::shared_ptr<storage::Blob>> open(const SegmentRecord& record) const {
-        return files.open(record.blob, storage::BlobKind::graph, about().placement);
+        return services.files->open(record.blob, storage::BlobKind::graph, about().placement);
     }
     Status load_graph(const SegmentRecord& record) const;
     Status load_partitions(const SegmentRecord& record) const;
     Status load_tenants(const SegmentRecord& record) const;
-    void load(const SegmentRecord& record, const base::Logger& logger) const;
+    void load(const SegmentRecord& record) const;
 };
 
 Status IndexLoad::load_graph(const SegmentRecord& record) const {
@@ -82,7 +82,7 @@ Status IndexLoad::load_tenants(const SegmentRecord& record) const {
     return {};
 }
 
-void IndexLoad::load(const SegmentRecord& record, const base::Logger& logger) const {
+void IndexLoad::load(const SegmentRecord& record) const {
     Status loaded;
     std::string_view what;
     if (record.role == IndexRole::draft) {
@@ -98,32 +98,30 @@ void IndexLoad::load(const SegmentRecord& record, const base::Logger& logger) co
         if (loaded = load_graph(record); !loaded.ok()) segments.delete_graph();
     }
     if (loaded.ok()) return;
-    base::log(logger, base::LogLevel::warning,
-              base::cat("collection '", collection.name(), "': ", what, " of vector '",
-                        about().name, "': ", loaded.to_string(), "; ", what, " will be rebuilt"));
+    services.warn(collection, what, " of vector '", about().name, "': ", loaded.to_string(), "; ",
+                  what, " will be rebuilt");
 }
 
 }  // namespace
 
-void load_indexes(const snapshot::Collection& collection, const ShardInputs& inputs,
-                  snapshot::FileTable& files, const base::Logger& logger,
-                  snapshot::ShardState& state) {
+void load_indexes(const snapshot::Services& services, const snapshot::Collection& collection,
+                  const ShardInputs& inputs, snapshot::ShardState& state) {
     for (uint32_t vector = 0; vector < state.vectors.size(); ++vector) {
         snapshot::VectorSegments& segments = state.vectors[vector];
-        const IndexLoad load{collection, inputs, files, segments, vector, state.rows.high()};
+        const IndexLoad load{collection, inputs, services, segments, vector, state.rows.high()};
         // The marks of the partitions depend on those of the graph.
         for (const bool partitions : {false, true}) {
             for (const auto& [key, record] : inputs.segments) {
                 if (key.index == storage::kGraphIndexBase + load.about().id &&
                     record.role <= IndexRole::draft &&
                     snapshot::PartitionState::owns(record) == partitions) {
-                    load.load(record, logger);
+                    load.load(record);
                 }
             }
         }
         if (!load.is_dense() || (!segments.graph && !segments.partitions)) continue;
         segments.codes = std::make_shared<index::unindexed::UnindexedVectors>(
-            collection.flat_shape(vector), &files.pinned_memory());
+            collection.flat_shape(vector), &services.pinned_memory);
     }
 }
 

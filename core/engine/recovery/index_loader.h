@@ -3,16 +3,13 @@
 // new one. Thread-safe: no shared state.
 #pragma once
 
-#include "core/base/log.h"
 #include "core/engine/recovery/shard_inputs.h"
-#include "core/engine/snapshot/file_table.h"
-#include "core/engine/snapshot/shard_state.h"
+#include "core/engine/snapshot/services.h"
 
 namespace grape::engine::recovery {
 
 // The segments of `state` must have their deleted positions marked.
-void load_indexes(const snapshot::Collection& collection, const ShardInputs& inputs,
-                  snapshot::FileTable& files, const base::Logger& logger,
-                  snapshot::ShardState& state);
+void load_indexes(const snapshot::Services& services, const snapshot::Collection& collection,
+                  const ShardInputs& inputs, snapshot::ShardState& state);
 
 }  // namespace grape::engine::recovery

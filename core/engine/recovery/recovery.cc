@@ -58,7 +58,6 @@ class Recovery {
     std::set<uint64_t> named_files_;  // named by segment and log records
     std::vector<uint64_t> unused_logs_;
     std::set<uint64_t> damaged_logs_;
-    uint64_t last_commit_ = 0;
 };
 
 Result<Recovered> Recovery::run() {
@@ -175,12 +174,13 @@ Status Recovery::read_versions() {
 
 Status Recovery::read_commits() {
     bool first = true;
-    GRAPE_TRY(storage::scan(
+    uint64_t& last_commit = out_.state.database.commit;
+    return storage::scan(
         store_, storage::tree_prefix(Tree::commits),
         [&](std::string_view raw_key, std::string_view value) -> Status {
             const auto number = storage::parse_commit_key(raw_key);
             GRAPE_ASSIGN(const storage::CommitRecord record, storage::decode_commit(value));
-            const bool follows = first || (record.number == last_commit_ + 1 &&
+            const bool follows = first || (record.number == last_commit + 1 &&
                                            record.previous == out_.state.last_hash);
             if (!number || *number != record.number || !follows) {
                 return Status::make_corrupt("commit record ", record.number,
@@ -188,15 +188,13 @@ Status Recovery::read_commits() {
             }
             if (first) out_.first_record = record.number;
             first = false;
-            last_commit_ = record.number;
+            last_commit = record.number;
             out_.state.last_hash = base::checksum(value);
             for (const storage::ShardChange& change : record.changes) {
                 note_change(record.number, change);
             }
             return {};
-        }));
-    out_.state.database.commit = last_commit_;
-    return {};
+        });
 }
 
 // A shard whose version does not match the commit records and files must not be changed: it would
@@ -414,8 +412,7 @@ void Recovery::build_state() {
         snapshot::Services* const services = &services_;
         auto load = [services, collection = shard.collection,
                      inputs = std::shared_ptr<const ShardInputs>(shard.inputs)] {
-            return load_shard(*collection, *inputs, *services->store, *services->files,
-                              services->logger);
+            return load_shard(*services, *collection, *inputs);
         };
         auto on_load = [services, number = key.collection](const snapshot::ShardState& loaded) {
             if (services->on_load) services->on_load(number, loaded);

@@ -6,7 +6,6 @@
 #include "core/base/limits.h"
 #include "core/engine/recovery/field_loader.h"
 #include "core/engine/recovery/index_loader.h"
-#include "core/engine/snapshot/file_table.h"
 
 namespace grape::engine::recovery {
 namespace {
@@ -17,14 +16,12 @@ using storage::Tree;
 
 class Load {
   public:
-    Load(const snapshot::Collection& collection, const ShardInputs& inputs,
-         const storage::Store& store, snapshot::FileTable& files, const base::Logger& logger,
-         bool use_row_files)
-        : collection_(collection),
+    Load(const snapshot::Services& services, const snapshot::Collection& collection,
+         const ShardInputs& inputs, bool use_row_files)
+        : services_(services),
+          collection_(collection),
           inputs_(inputs),
-          store_(store),
-          files_(files),
-          logger_(logger),
+          store_(*services.store),
           use_row_files_(use_row_files) {}
 
     Result<std::shared_ptr<const snapshot::ShardState>> run();
@@ -47,13 +44,10 @@ class Load {
     Status meet(uint32_t row);
     Status check_version(uint64_t version) const;
 
-    index::SegmentView& open_segment(uint32_t vector);
-
+    const snapshot::Services& services_;
     const snapshot::Collection& collection_;
     const ShardInputs& inputs_;
     const storage::Store& store_;
-    snapshot::FileTable& files_;
-    const base::Logger& logger_;
     const bool use_row_files_;
     const uint64_t writer_ = base::next_writer();
     std::shared_ptr<snapshot::ShardState> state_;
@@ -82,8 +76,8 @@ Result<std::shared_ptr<const snapshot::ShardState>> Load::run() {
     GRAPE_TRY(gather_file_entries());
     settle_locations();
     GRAPE_TRY(mark_old_deleted());
-    load_indexes(collection_, inputs_, files_, logger_, *state_);
-    GRAPE_TRY(load_fields(collection_, inputs_, store_, files_, logger_, *state_));
+    load_indexes(services_, collection_, inputs_, *state_);
+    GRAPE_TRY(load_fields(services_, collection_, inputs_, *state_));
     state_->version = inputs_.version;
     state_->unflushed_since = inputs_.first_after_checkpoint();
     state_->log_files = inputs_.log_files;
@@ -117,23 +111,20 @@ Status Load::check_version(uint64_t version) const {
 Status Load::open_row_files() {
     if (!use_row_files_ || !inputs_.has_row_files) return {};
     if (!inputs_.has_all_after_checkpoint()) {
-        base::log(logger_, base::LogLevel::warning,
-                  base::cat("collection '", collection_.name(),
-                            "': its row files are outdated; reading its rows from the store"));
+        services_.warn(collection_, "its row files are outdated; reading its rows from the store");
         return {};
     }
     std::vector<std::shared_ptr<const snapshot::RowFile>> opened;
     for (const auto& [key, record] : inputs_.segments) {
         if (key.index != storage::kRowTableIndex) continue;
-        auto blob = files_.open(record.blob, storage::BlobKind::rows, collection_.side_placement());
+        auto blob = services_.files->open(record.blob, storage::BlobKind::rows,
+                                          collection_.side_placement());
         Result<std::shared_ptr<const snapshot::RowFile>> file =
             blob.ok() ? snapshot::RowFile::open(std::move(blob).value())
                       : Result<std::shared_ptr<const snapshot::RowFile>>(blob.status());
         if (!file.ok()) {
-            base::log(
-                logger_, base::LogLevel::warning,
-                base::cat("collection '", collection_.name(), "': ", file.status().to_string(),
-                          "; reading its rows from the store instead"));
+            services_.warn(collection_, file.status().to_string(),
+                           "; reading its rows from the store instead");
             return {};
         }
         opened.push_back(std::move(file).value());
@@ -158,8 +149,8 @@ Status Load::open_segments() {
         if (storage::index_kind(key.index) != storage::IndexKind::vectors) continue;
         GRAPE_ASSIGN(const uint32_t vector, vector_of(key));
         GRAPE_ASSIGN(std::shared_ptr<storage::Blob> blob,
-                     files_.open(record.blob, storage::BlobKind::vectors,
-                                 collection_.vector(vector).placement));
+                     services_.files->open(record.blob, storage::BlobKind::vectors,
+                                           collection_.vector(vector).placement));
         GRAPE_ASSIGN(const std::shared_ptr<index::VectorFile> file,
                      index::VectorFile::open(std::move(blob), {record.offset, record.length},
                                              collection_.vector_shape(vector), record.segment_id));
@@ -269,19 +260,6 @@ Status Load::gather_log_vectors() {
     return {};
 }
 
-index::SegmentView& Load::open_segment(uint32_t vector) {
-    snapshot::VectorSegments& segments = state_->vectors[vector];
-    if (!segments.last_is_open) {
-        segments.all.push_back(
-            {std::make_shared<index::VectorMemorySegment>(
-                 state_->next_segment_id++, collection_.vector_shape(vector).row_bytes()),
-             0,
-             {}});
-        segments.last_is_open = true;
-    }
-    return segments.all.back();
-}
-
 Status Load::gather_pending() {
     return storage::scan(
         store_, storage::shard_prefix(Tree::pending, collection_.shard()),
@@ -302,33 +280,22 @@ Status Load::gather_pending() {
                 offer(*vector, key->row, key->version, {});
                 return {};
             }
-            index::SegmentView& segment = open_segment(*vector);
-            auto* memory = const_cast<index::VectorMemorySegment*>(
-                static_cast<const index::VectorMemorySegment*>(segment.data.get()));
-            const uint32_t position = segment.length++;
-            std::copy(
-                value.begin(), value.end(),
-                memory->put(position, key->row, key->version, static_cast<uint32_t>(value.size())));
-            state_->unflushed_bytes += value.size();
-            offer(*vector, key->row, key->version, {segment.data->id(), position});
+            const auto [location, memory] =
+                state_->append_vector(collection_, *vector, {key->row, key->version},
+                                      static_cast<uint32_t>(value.size()));
+            std::copy(value.begin(), value.end(), memory);
+            offer(*vector, key->row, key->version, location);
             return {};
         });
 }
 
 Status Load::gather_segment(uint32_t vector, const index::SegmentView& segment) {
-    std::vector<index::VectorEntry> entries(std::min(segment.length, 65536u));
-    for (uint32_t first = 0; first < segment.length;) {
-        const auto count =
-            std::min<uint32_t>(segment.length - first, static_cast<uint32_t>(entries.size()));
-        const std::span<index::VectorEntry> part(entries.data(), count);
-        GRAPE_TRY(segment.data->entries(first, part));
-        for (uint32_t i = 0; i < count; ++i) {
-            if (part[i].version <= state_->checkpoint) continue;
-            offer(vector, part[i].row, part[i].version, {segment.data->id(), first + i});
+    return index::for_each_current(segment, [&](uint32_t at, const index::VectorEntry& entry) {
+        if (entry.version > state_->checkpoint) {
+            offer(vector, entry.row, entry.version, {segment.data->id(), at});
         }
-        first += count;
-    }
-    return {};
+        return Status();
+    });
 }
 
 // Collects the locations of vectors in files. Skips segments up to the checkpoint, because the row
@@ -408,14 +375,14 @@ Status Load::mark_old_deleted() {
 }  // namespace
 
 Result<std::shared_ptr<const snapshot::ShardState>> load_shard(
-    const snapshot::Collection& collection, const ShardInputs& inputs, const storage::Store& store,
-    snapshot::FileTable& files, const base::Logger& logger) {
-    auto loaded = Load(collection, inputs, store, files, logger, true).run();
+    const snapshot::Services& services, const snapshot::Collection& collection,
+    const ShardInputs& inputs) {
+    auto loaded = Load(services, collection, inputs, true).run();
     if (loaded.ok() || loaded.status().code() != base::Code::corrupt) return loaded;
     // Row files are derived data, so try again without them.
-    auto again = Load(collection, inputs, store, files, logger, false).run();
+    auto again = Load(services, collection, inputs, false).run();
     if (!again.ok()) return loaded;
-    base::log(logger, base::LogLevel::warning,
+    base::log(services.logger, base::LogLevel::warning,
               base::cat(loaded.status().to_string(), "; reading its rows from the store instead"));
     return again;
 }

@@ -8,15 +8,13 @@
 
 #include <memory>
 
-#include "core/base/log.h"
 #include "core/engine/recovery/shard_inputs.h"
-#include "core/engine/snapshot/file_table.h"
-#include "storage/store.h"
+#include "core/engine/snapshot/services.h"
 
 namespace grape::engine::recovery {
 
 base::Result<std::shared_ptr<const snapshot::ShardState>> load_shard(
-    const snapshot::Collection& collection, const ShardInputs& inputs, const storage::Store& store,
-    snapshot::FileTable& files, const base::Logger& logger);
+    const snapshot::Services& services, const snapshot::Collection& collection,
+    const ShardInputs& inputs);
 
 }  // namespace grape::engine::recovery

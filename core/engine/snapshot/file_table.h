@@ -32,14 +32,10 @@ class FileTable {
     void note_removed(uint64_t file_number) noexcept;
     // Returns the files deleted since the last call, so that the caller can delete their records.
     std::vector<uint64_t> take_removed();
-    storage::BlobStore& blobs() const { return *blobs_; }
     struct Totals {
         uint64_t files = 0, file_bytes = 0, heap_bytes = 0, mapped_bytes = 0;
     };
     Totals totals() const GRAPE_EXCLUDES(mutex_);
-
-    // The budget for pinned files and for quantised copies of unindexed vectors.
-    base::MemoryBudget& pinned_memory() { return memory_; }
 
   private:
     class File;

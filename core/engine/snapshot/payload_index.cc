@@ -11,8 +11,8 @@ using base::Status;
 using index::field::VersionInterval;
 
 Status index_payloads(const Collection::Field& schema, VersionInterval interval,
-                      const RowTable& rows, const ReadPayload& payload, const base::Logger& logger,
-                      FieldSegments& out) {
+                      const ShardSnapshot& shard, const base::Logger& logger, FieldSegments& out) {
+    const RowTable& rows = shard.state().rows;
     std::vector<std::pair<uint64_t, uint32_t>> wanted;  // (version, row)
     for (uint32_t row = 0; row < rows.high(); ++row) {
         const uint64_t version = rows.payload_version(row);
@@ -23,7 +23,7 @@ Status index_payloads(const Collection::Field& schema, VersionInterval interval,
     uint64_t damaged = 0;
     Status first_damage;
     for (const auto& [version, row] : wanted) {
-        Result<std::string> bytes = payload(row);
+        Result<std::string> bytes = shard.payload(row);
         if (bytes.status().code() == base::Code::corrupt) {
             if (damaged++ == 0) first_damage = bytes.status();
             bytes = std::string(payload::empty_payload());

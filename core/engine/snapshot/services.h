@@ -61,6 +61,11 @@ struct Services {
 
     bool is_read_only() const { return directory.is_read_only(); }
     bool memory_is_limited() const { return request_memory.limited(); }
+    template <typename... Parts>
+    void warn(const Collection& collection, const Parts&... parts) const {
+        base::log(logger, base::LogLevel::warning,
+                  base::cat("collection '", collection.name(), "': ", parts...));
+    }
     // Call it once `blobs` is set, and before the first reservation.
     void lend_to_cache();
     // Estimates the size of the payloads of a collection in the store.

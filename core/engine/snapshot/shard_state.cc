@@ -148,6 +148,26 @@ void ShardState::change_vectors(const Collection& before, const Collection& afte
     rows.set_version_min(after.record().vector_deleted_version);
 }
 
+std::pair<Location, uint8_t*> ShardState::append_vector(const Collection& collection,
+                                                        uint32_t vector, index::VectorEntry entry,
+                                                        uint32_t size_bytes) {
+    VectorSegments& segments = vectors[vector];
+    if (!segments.last_is_open) {
+        auto made = std::make_shared<index::VectorMemorySegment>(
+            next_segment_id++, collection.vector_shape(vector).row_bytes());
+        segments.all.push_back({std::move(made), 0, {}});
+        segments.last_is_open = true;
+    }
+    index::SegmentView& segment = segments.all.back();
+    // Writing to a shared segment is safe: readers only use positions below the length in their
+    // snapshot, and only the commit queue writes at higher positions.
+    auto* memory = const_cast<index::VectorMemorySegment*>(
+        static_cast<const index::VectorMemorySegment*>(segment.data.get()));
+    const Location location{memory->id(), segment.length++};
+    unflushed_bytes += size_bytes;
+    return {location, memory->put(location.position, entry.row, entry.version, size_bytes)};
+}
+
 void ShardState::mark_deleted(uint32_t vector, Location location, uint64_t writer) {
     if (location.none()) return;
     index::SegmentView* segment = vectors[vector].find(location.segment);

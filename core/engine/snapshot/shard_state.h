@@ -132,6 +132,10 @@ struct ShardState {
     // Gives the shard the vectors of `after` instead of those of `before`. Vectors that are in both
     // keep their data.
     void change_vectors(const Collection& before, const Collection& after, uint64_t writer);
+    // Adds a vector to the open in-memory segment, or to a new one. Returns its location and the
+    // memory for its `size_bytes` bytes, which the caller must fill in immediately.
+    std::pair<Location, uint8_t*> append_vector(const Collection& collection, uint32_t vector,
+                                                index::VectorEntry entry, uint32_t size_bytes);
     // Marks the vector at a location as deleted, in its segment and in the indexes.
     void mark_deleted(uint32_t vector, Location location, uint64_t writer);
     static void mark_node_deleted(VectorSegments& segments, const index::SegmentView& segment,

@@ -155,10 +155,8 @@ Status cover_fields(commit::StagedCommit& staged, const std::string& collection,
         added.type = field.type;
         const snapshot::Collection::Field* schema =
             shard->collection->field_of_number(field.number);
-        GRAPE_TRY(snapshot::index_payloads(
-            *schema, {0, field.covered_after}, state.rows,
-            [&source](uint32_t row) { return source.payload(row); }, staged.services().logger,
-            added));
+        GRAPE_TRY(snapshot::index_payloads(*schema, {0, field.covered_after}, source,
+                                           staged.services().logger, added));
         field.in_memory.insert(field.in_memory.begin(), added.in_memory.begin(),
                                added.in_memory.end());
         field.covered_after = 0;
