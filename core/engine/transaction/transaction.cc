@@ -2,8 +2,7 @@
 
 #include <algorithm>
 
-#include "core/engine/snapshot/shard_snapshot.h"
-#include "core/engine/snapshot/vector_input.h"
+#include "core/engine/transaction/transaction_check.h"
 #include "core/engine/transaction/transaction_points.h"
 #include "core/request/for_each_example.h"
 
@@ -274,42 +273,20 @@ Status Transaction::roll_back_to(const std::string& name) {
 
 // --- commit ---
 
-namespace {
-
-OpenPoints points_of(const snapshot::Services& services, const snapshot::Snapshot& snapshot) {
-    return [&services, &snapshot](const snapshot::Collection& collection)
-               -> Result<std::unique_ptr<const query::ShardSource>> {
-        GRAPE_ASSIGN(const snapshot::CollectionState* found, snapshot.find(collection.name()));
-        GRAPE_ASSIGN(const std::shared_ptr<const snapshot::ShardState> state, found->shard->get());
-        return std::unique_ptr<const query::ShardSource>(
-            std::make_unique<snapshot::ShardSnapshot>(services, *found->collection, *state));
-    };
-}
-
-}  // namespace
-
 Result<uint64_t> Transaction::check() const {
     const std::shared_ptr<const snapshot::Snapshot> now = services_.snapshots.current();
-    const auto find = [&now](const std::string& name) {
-        const auto found = now->find(name);
-        return found.ok() ? (*found)->collection : nullptr;
-    };
-    GRAPE_TRY(check_names(reads_, find));
+    GRAPE_TRY(check_names(reads_, now->state()));
     GRAPE_ASSIGN(const CommitList commits, ring_.between(snapshot_->commit(), now->commit()));
-    GRAPE_TRY(check_commits(reads_, commits, points_of(services_, *snapshot_),
-                            points_of(services_, *now)));
+    GRAPE_TRY(
+        check_commits(reads_, commits, {services_, snapshot_->state()}, {services_, now->state()}));
     return now->commit();
 }
 
 Status Transaction::check_rest(commit::StagedCommit& staged, uint64_t checked) const {
-    const auto find = [&staged](const std::string& name) {
-        const auto found = staged.find(name);
-        return found.ok() ? (*found)->collection : nullptr;
-    };
-    GRAPE_TRY(check_names(reads_, find));
+    GRAPE_TRY(check_names(reads_, staged.state()));
     GRAPE_ASSIGN(const CommitList commits, ring_.between(checked, staged.state().commit));
-    return check_commits(reads_, commits, points_of(services_, *snapshot_),
-                         points_of_staged(staged));
+    return check_commits(reads_, commits, {services_, snapshot_->state()},
+                         {services_, staged.state(), &staged.keys()});
 }
 
 Status Transaction::replay(commit::StagedCommit& staged) const {

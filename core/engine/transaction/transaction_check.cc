@@ -2,6 +2,7 @@
 
 #include <unordered_map>
 
+#include "core/engine/snapshot/shard_snapshot.h"
 #include "core/query/row_filter.h"
 
 namespace grape::engine::transaction {
@@ -72,12 +73,22 @@ Result<ChangedIds> changed_ids(uint32_t number, const ReadSet::CollectionReads& 
     return out;
 }
 
+// The collection must exist in that state.
+Result<std::unique_ptr<snapshot::ShardSnapshot>> open_points(const DatabaseView& view,
+                                                             const std::string& name) {
+    GRAPE_ASSIGN(const snapshot::CollectionState* found, view.state.find(name));
+    GRAPE_ASSIGN(const std::shared_ptr<const snapshot::ShardState> state, found->shard->get());
+    if (view.keys == nullptr)
+        return std::make_unique<snapshot::ShardSnapshot>(view.services, *found->collection, *state);
+    return std::make_unique<snapshot::ShardSnapshot>(view.services, *found->collection, *state,
+                                                     *view.keys);
+}
+
 Status check_ranges(const ReadSet::CollectionReads& reads, const ChangedIds& changed,
-                    const OpenPoints& snapshot, const OpenPoints& now) {
+                    const DatabaseView& snapshot, const DatabaseView& now) {
     if (changed.empty() || reads.ranges.empty()) return {};
-    GRAPE_ASSIGN(const std::unique_ptr<const query::ShardSource> before,
-                 snapshot(*reads.collection));
-    GRAPE_ASSIGN(const std::unique_ptr<const query::ShardSource> after, now(*reads.collection));
+    GRAPE_ASSIGN(const auto before, open_points(snapshot, reads.collection->name()));
+    GRAPE_ASSIGN(const auto after, open_points(now, reads.collection->name()));
     Matcher match_before(*before, reads.ranges);
     Matcher match_after(*after, reads.ranges);
     for (const auto& [id, commit] : changed) {
@@ -103,9 +114,10 @@ Status check_ranges(const ReadSet::CollectionReads& reads, const ChangedIds& cha
 
 }  // namespace
 
-Status check_names(const ReadSet& reads, const FindName& now) {
+Status check_names(const ReadSet& reads, const snapshot::DatabaseState& now) {
     for (const auto& [name, collection] : reads.names()) {
-        const std::shared_ptr<const snapshot::Collection> found = now(name);
+        const auto state = now.find(name);
+        const auto found = state.ok() ? (*state)->collection : nullptr;
         if (found == collection) continue;
         const bool is_other =
             found == nullptr || collection == nullptr || found->number() != collection->number();
@@ -129,8 +141,8 @@ Status check_names(const ReadSet& reads, const FindName& now) {
     return {};
 }
 
-Status check_commits(const ReadSet& reads, const CommitList& commits, const OpenPoints& snapshot,
-                     const OpenPoints& now) {
+Status check_commits(const ReadSet& reads, const CommitList& commits, const DatabaseView& snapshot,
+                     const DatabaseView& now) {
     if (commits.empty()) return {};
     for (const auto& [number, of_collection] : reads.collections()) {
         GRAPE_ASSIGN(const ChangedIds changed, changed_ids(number, of_collection, commits));

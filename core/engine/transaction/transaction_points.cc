@@ -1,7 +1,7 @@
 #include "core/engine/transaction/transaction_points.h"
 
-#include "core/engine/snapshot/shard_snapshot.h"
 #include "core/engine/snapshot/vector_input.h"
+#include "core/engine/transaction/read_set.h"
 
 namespace grape::engine::transaction {
 
@@ -28,39 +28,24 @@ uint64_t input_bytes(const std::vector<request::PointInput>& points) {
     return bytes;
 }
 
-struct Bytes {
-    Result<uint64_t> operator()(const request::UpsertPoints* o) const {
-        return input_bytes(o->points) + filter_bytes(o->update_filter);
-    }
-    Result<uint64_t> operator()(const request::UpdateVectors* o) const {
-        return input_bytes(o->points) + filter_bytes(o->update_filter);
-    }
-    Result<uint64_t> operator()(const request::SetPayload* o) const {
-        return with_payload(o->selection, o->payload);
-    }
-    Result<uint64_t> operator()(const request::OverwritePayload* o) const {
-        return with_payload(o->selection, o->payload);
-    }
-    Result<uint64_t> operator()(const request::DeletePayload* o) const {
-        return selected(o->selection) + kIdBytes * o->keys.size();
-    }
-    template <typename Other>
-    Result<uint64_t> operator()(const Other* o) const {
-        return selected(o->selection);
-    }
+uint64_t filter_bytes(const request::FilterPtr& filter) {
+    return filter == nullptr ? 0 : kIdBytes * filter_values(*filter);
+}
 
-    static uint64_t filter_bytes(const request::FilterPtr& filter) {
-        return filter == nullptr ? 0 : kIdBytes * filter_values(*filter);
+template <typename Operation>
+Result<uint64_t> operation_bytes(const Operation& o) {
+    if constexpr (requires { o.selection; }) {
+        uint64_t bytes = kIdBytes * (1 + o.selection.ids.size()) + filter_bytes(o.selection.filter);
+        if constexpr (requires { o.keys; }) bytes += kIdBytes * o.keys.size();
+        if constexpr (requires { o.payload; }) {
+            GRAPE_ASSIGN(const std::string encoded, payload::encode_payload(o.payload, "payload"));
+            bytes += encoded.size();
+        }
+        return bytes;
+    } else {
+        return input_bytes(o.points) + filter_bytes(o.update_filter);
     }
-    static uint64_t selected(const request::PointSelection& selection) {
-        return kIdBytes * (1 + selection.ids.size()) + filter_bytes(selection.filter);
-    }
-    static Result<uint64_t> with_payload(const request::PointSelection& selection,
-                                         const base::JsonValue& payload) {
-        GRAPE_ASSIGN(const std::string encoded, payload::encode_payload(payload, "payload"));
-        return selected(selection) + encoded.size();
-    }
-};
+}
 
 }  // namespace
 
@@ -84,7 +69,7 @@ request::PointOperation own_operation(const write::OperationRef& operation) {
 }
 
 Result<uint64_t> buffered_bytes(const write::OperationRef& operation) {
-    return std::visit(Bytes(), operation);
+    return std::visit([](const auto* o) { return operation_bytes(*o); }, operation);
 }
 
 void drop_conditions(request::PointOperation& operation) {
@@ -96,16 +81,6 @@ void drop_conditions(request::PointOperation& operation) {
         }
     };
     std::visit(drop, operation);
-}
-
-OpenPoints points_of_staged(commit::StagedCommit& staged) {
-    return [&staged](const snapshot::Collection& collection)
-               -> Result<std::unique_ptr<const query::ShardSource>> {
-        GRAPE_ASSIGN(const snapshot::CollectionState* found, staged.find(collection.name()));
-        GRAPE_ASSIGN(const std::shared_ptr<const snapshot::ShardState> state, found->shard->get());
-        return std::unique_ptr<const query::ShardSource>(
-            new snapshot::ShardSnapshot(staged.source(*found->collection, *state)));
-    };
 }
 
 }  // namespace grape::engine::transaction

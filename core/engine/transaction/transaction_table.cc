@@ -13,21 +13,13 @@ namespace {
 
 constexpr size_t kEndedMax = 1024;  // ended transactions whose outcome is remembered
 
-ConflictRing::Limits ring_limits(const snapshot::Sizes& sizes) {
-    ConflictRing::Limits out;
-    out.commits_max = static_cast<size_t>(sizes.compared_commits_max);
-    return out;
-}
-
 }  // namespace
 
 TransactionTable::TransactionTable(snapshot::Services& services, uint64_t last_id)
     : services_(services),
-      ring_(ring_limits(services.sizes)),
+      ring_({.commits_max = static_cast<size_t>(services.sizes.compared_commits_max)}),
       first_id_(last_id + 1),
       last_id_(last_id) {}
-
-TransactionTable::~TransactionTable() = default;
 
 Result<TransactionTable::Use> TransactionTable::begin(const request::BeginTransaction& request) {
     TransactionOptions options;

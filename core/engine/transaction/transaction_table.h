@@ -21,7 +21,6 @@ class TransactionTable {
     // instead of Code::not_found: such a transaction was open in another process that had the
     // database.
     explicit TransactionTable(snapshot::Services& services, uint64_t last_id = 0);
-    ~TransactionTable();
     TransactionTable(const TransactionTable&) = delete;
     TransactionTable& operator=(const TransactionTable&) = delete;
 
