@@ -11,6 +11,7 @@
 #include <array>
 #include <compare>
 #include <cstdint>
+#include <functional>
 #include <memory>
 #include <optional>
 #include <string>
@@ -66,3 +67,10 @@ class PointId {
 };
 
 }  // namespace grape::payload
+
+template <>
+struct std::hash<grape::payload::PointId> {
+    size_t operator()(const grape::payload::PointId& id) const {
+        return static_cast<size_t>(id.hash());
+    }
+};

@@ -72,10 +72,6 @@ Status check_blob(RequestBlob& blob, std::string_view field) {
     return {};
 }
 
-struct HashId {
-    size_t operator()(const payload::PointId& id) const { return static_cast<size_t>(id.hash()); }
-};
-
 Result<const RequestBlob*> find_blob(std::span<const RequestBlob> blobs, uint64_t blob,
                                      std::string_view field) {
     if (blob >= blobs.size()) {
@@ -229,7 +225,7 @@ Status check_if_versions(std::span<const PointInput> points, std::string_view fi
         return point.if_version.has_value();
     };
     if (std::none_of(points.begin(), points.end(), is_conditional)) return {};
-    std::unordered_map<payload::PointId, size_t, HashId> seen;
+    std::unordered_map<payload::PointId, size_t> seen;
     for (size_t i = 0; i < points.size(); i++) {
         const auto [place, is_new] = seen.emplace(points[i].id, i);
         if (is_new) continue;

@@ -27,10 +27,7 @@ struct Round {
 // Runs a search once, with the limits that it has. Its offset is 0.
 using RunRound = std::function<base::Result<Round>(const request::QueryPoints& search)>;
 
-struct RoundIdHash {
-    size_t operator()(const payload::PointId& id) const { return static_cast<size_t>(id.hash()); }
-};
-using SeenIds = std::unordered_set<payload::PointId, RoundIdHash>;
+using SeenIds = std::unordered_set<payload::PointId>;
 
 // Each round is so many times as deep as the one before.
 inline constexpr uint64_t kRoundGrowth = 4;

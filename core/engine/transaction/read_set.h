@@ -33,14 +33,9 @@ struct RangeRead {
 
 class ReadSet {
   public:
-    struct IdHash {
-        size_t operator()(const payload::PointId& id) const {
-            return static_cast<size_t>(id.hash());
-        }
-    };
     struct CollectionReads {
         std::shared_ptr<const snapshot::Collection> collection;
-        std::unordered_set<payload::PointId, IdHash> ids;
+        std::unordered_set<payload::PointId> ids;
         std::vector<RangeRead> ranges;
         size_t filter_values = 0;  // in all filters
         bool whole = false;        // `ranges` has one entry, for all points

@@ -40,12 +40,7 @@ Status check_version(const commit::StagedShard& shard, std::optional<uint32_t> r
 // Returns the positions in `points` of the entries to write. If an id appears more than once, the
 // last entry wins, but entries with `if_version` are always applied.
 std::vector<size_t> last_of_each_id(const std::vector<request::PointInput>& points) {
-    struct Hash {
-        size_t operator()(const payload::PointId& id) const {
-            return static_cast<size_t>(id.hash());
-        }
-    };
-    std::unordered_map<payload::PointId, size_t, Hash> last;
+    std::unordered_map<payload::PointId, size_t> last;
     last.reserve(points.size());
     for (size_t i = 0; i < points.size(); ++i) last[points[i].id] = i;
     std::vector<size_t> out;
