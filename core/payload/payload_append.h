@@ -3,6 +3,7 @@
 #pragma once
 
 #include <bit>
+#include <span>
 #include <string>
 
 #include "core/payload/payload_format.h"
@@ -13,9 +14,9 @@ inline void append_tag(std::string& out, unsigned tag) {
     out.push_back(static_cast<char>(tag));
 }
 
-inline void append_offset(std::string& out, size_t offset, uint8_t bits) {
+inline void append_offset(std::string& out, uint64_t offset, uint8_t bits) {
     char raw[8];
-    base::store_le(raw, static_cast<uint64_t>(offset));
+    base::store_le(raw, offset);
     out.append(raw, size_t{1} << bits);
 }
 
@@ -25,12 +26,20 @@ inline void append_head(std::string& out, PayloadTag tag, size_t count, uint8_t 
     append_offset(out, count, bits);
 }
 
+// Appends an array or object. `ends` has the end of each key, then of each value.
+inline void append_container(std::string& out, PayloadTag tag, std::span<const size_t> ends,
+                             std::string_view keys, std::string_view values) {
+    const size_t count = tag == kTagObject ? ends.size() / 2 : ends.size();
+    const uint8_t bits = offset_bits(std::max({count, keys.size(), values.size()}));
+    append_head(out, tag, count, bits);
+    for (const size_t end : ends) append_offset(out, end, bits);
+    out.append(keys).append(values);
+}
+
 inline void append_integer(std::string& out, int64_t value) {
     const uint8_t bits = integer_bits(value);
     append_tag(out, kTagInteger | bits);
-    char raw[8];
-    base::store_le(raw, static_cast<uint64_t>(value));
-    out.append(raw, size_t{1} << bits);
+    append_offset(out, static_cast<uint64_t>(value), bits);
 }
 
 inline void append_unsigned(std::string& out, uint64_t value) {

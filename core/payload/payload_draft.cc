@@ -151,11 +151,7 @@ void PayloadDraft::Node::append_to(std::string& out) const {
     };
     for (const auto& [key, value] : members_) add(*value);
     for (const Node& item : items_) add(item);
-    const size_t count = members_.size() + items_.size();
-    const uint8_t bits = offset_bits(std::max({count, keys.size(), values.size()}));
-    append_head(out, kind_ == JsonKind::object ? kTagObject : kTagArray, count, bits);
-    for (const size_t end : ends) append_offset(out, end, bits);
-    out.append(keys).append(values);
+    append_container(out, kind_ == JsonKind::object ? kTagObject : kTagArray, ends, keys, values);
 }
 
 PayloadDraft::Node PayloadDraft::Node::excerpt_of(PayloadView value, const PathTree& paths,

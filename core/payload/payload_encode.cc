@@ -19,10 +19,7 @@ void append_array(std::string& out, const std::vector<base::JsonValue>& items) {
         append_value(values, item);
         ends.push_back(values.size());
     }
-    const uint8_t bits = offset_bits(std::max(items.size(), values.size()));
-    append_head(out, kTagArray, items.size(), bits);
-    for (const size_t end : ends) append_offset(out, end, bits);
-    out.append(values);
+    append_container(out, kTagArray, ends, {}, values);
 }
 
 // Returns the members sorted by key. If a key appears twice, the last one wins.
@@ -33,12 +30,8 @@ std::vector<const base::JsonValue::Member*> sorted_members(
     for (const base::JsonValue::Member& member : all) sorted.push_back(&member);
     std::stable_sort(sorted.begin(), sorted.end(),
                      [](const auto* a, const auto* b) { return a->first < b->first; });
-    size_t kept = 0;
-    for (size_t i = 0; i < sorted.size(); ++i) {
-        if (i + 1 < sorted.size() && sorted[i]->first == sorted[i + 1]->first) continue;
-        sorted[kept++] = sorted[i];
-    }
-    sorted.resize(kept);
+    const auto same_key = [](const auto* a, const auto* b) { return a->first == b->first; };
+    sorted.erase(sorted.begin(), std::unique(sorted.rbegin(), sorted.rend(), same_key).base());
     return sorted;
 }
 
@@ -53,11 +46,7 @@ void append_object(std::string& out, const std::vector<base::JsonValue::Member>&
         append_value(values, members[i]->second);
         ends[members.size() + i] = values.size();
     }
-    const uint8_t bits = offset_bits(std::max({members.size(), keys.size(), values.size()}));
-    append_head(out, kTagObject, members.size(), bits);
-    for (const size_t end : ends) append_offset(out, end, bits);
-    out.append(keys);
-    out.append(values);
+    append_container(out, kTagObject, ends, keys, values);
 }
 
 void append_value(std::string& out, const base::JsonValue& value) {
