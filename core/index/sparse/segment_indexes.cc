@@ -1,6 +1,5 @@
 #include "core/index/sparse/segment_indexes.h"
 
-#include "core/index/sparse/segment_source.h"
 #include "core/index/vector_file.h"
 
 namespace grape::index::sparse {
@@ -27,15 +26,23 @@ Result<std::shared_ptr<const SparseIndex>> open_index(const VectorSegment& segme
                                 " of ", file.count(), " vectors");
 }
 
-// The vectors as a compaction has indexed them: malformed ones count as empty.
-class IndexedSource final : public SparseSource {
+// The vectors of a segment, as sparse indexes read them.
+class SegmentSource final : public SparseSource {
   public:
-    explicit IndexedSource(const VectorSegment& segment) : segment_(segment) {}
+    // A compaction indexes malformed vectors as empty ones.
+    enum class Malformed : uint8_t { error, empty };
+
+    // `segment` must outlive this object and the vectors that it returns.
+    explicit SegmentSource(const VectorSegment& segment, Malformed malformed = Malformed::error)
+        : segment_(segment), malformed_(malformed) {}
 
     Result<HeldVector> vector(uint32_t position) const override {
         GRAPE_ASSIGN(VectorBlock block, segment_.block(position, 1));
         const auto view = vector::decode_sparse(block.at(position));
-        return HeldVector{view.value_or(vector::SparseView()), std::move(block.owned)};
+        if (view) return HeldVector{*view, std::move(block.owned)};
+        if (malformed_ == Malformed::empty) return HeldVector();
+        return Status::make_corrupt("the sparse vector at position ", position, " of segment ",
+                                    segment_.id(), " is malformed");
     }
     Status rows(uint32_t first, std::span<uint32_t> rows) const override {
         return segment_.rows(first, rows);
@@ -43,23 +50,15 @@ class IndexedSource final : public SparseSource {
 
   private:
     const VectorSegment& segment_;
+    const Malformed malformed_;
 };
 
 }  // namespace
 
 Status verify_index(const VectorSegment& segment) {
     GRAPE_ASSIGN(const std::shared_ptr<const SparseIndex> index, open_index(segment));
-    return index == nullptr ? Status() : index->verify(IndexedSource(segment));
-}
-
-Result<HeldVector> SegmentSource::vector(uint32_t position) const {
-    GRAPE_ASSIGN(VectorBlock block, segment_.block(position, 1));
-    const std::optional<vector::SparseView> view = vector::decode_sparse(block.at(position));
-    if (!view) {
-        return Status::make_corrupt("the sparse vector at position ", position, " of segment ",
-                                    segment_.id(), " is malformed");
-    }
-    return HeldVector{*view, std::move(block.owned)};
+    const SegmentSource source(segment, SegmentSource::Malformed::empty);
+    return index == nullptr ? Status() : index->verify(source);
 }
 
 std::shared_ptr<SegmentIndexes::Entry> SegmentIndexes::entry_of(const SegmentView& segment) {
