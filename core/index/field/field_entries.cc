@@ -109,12 +109,9 @@ void EntriesContent::choose(uint32_t length, const EntryTest& test) {
     std::stable_sort(entries_.begin(), entries_.end(),
                      [](const auto* a, const auto* b) { return a->row < b->row; });
     // Keep only the last entry of each row.
-    size_t kept = 0;
-    for (size_t i = 0; i < entries_.size(); ++i) {
-        if (i + 1 < entries_.size() && entries_[i + 1]->row == entries_[i]->row) continue;
-        entries_[kept++] = entries_[i];
-    }
-    entries_.resize(kept);
+    const auto same_row = [](const auto* a, const auto* b) { return a->row == b->row; };
+    const auto kept = std::unique(entries_.rbegin(), entries_.rend(), same_row);
+    entries_.erase(entries_.begin(), kept.base());
 }
 
 void EntriesContent::sort_values() {

@@ -4,6 +4,7 @@
 #include <bit>
 
 #include "core/base/bytes.h"
+#include "core/index/field/token_weight.h"
 
 namespace grape::index::field {
 namespace {
@@ -38,6 +39,23 @@ bool is_sound(const FieldHeader& header) {
            largest <= header.rows;
 }
 
+// Visits the numbers that follow the kind, in the order of the file.
+template <typename Header, typename Visit>
+void for_each_header_number(Header& header, const Visit& visit) {
+    for (auto* number : {&header.interval.low, &header.interval.high, &header.rows, &header.values,
+                         &header.postings, &header.forward, &header.key_bytes}) {
+        visit(*number);
+    }
+    for (auto* number :
+         {&header.rows_with_values, &header.keys_per_row_max, &header.nulls, &header.empties,
+          &header.others, &header.severals, &header.fences, &header.fence_bytes}) {
+        visit(*number);
+    }
+    for (auto& number : header.counts) visit(number);
+    visit(header.text_length);
+    visit(header.uuid_spellings);
+}
+
 }  // namespace
 
 std::string encode_field_header(const FieldHeader& header) {
@@ -46,19 +64,7 @@ std::string encode_field_header(const FieldHeader& header) {
     base::append_le(out, format_version_of(header.kind));
     base::append_le(out, static_cast<uint32_t>(header.kind));
     base::append_le(out, uint32_t{0});
-    for (const uint64_t number :
-         {header.interval.low, header.interval.high, header.rows, header.values, header.postings,
-          header.forward, header.key_bytes}) {
-        base::append_le(out, number);
-    }
-    for (const uint32_t number :
-         {header.rows_with_values, header.keys_per_row_max, header.nulls, header.empties,
-          header.others, header.severals, header.fences, header.fence_bytes}) {
-        base::append_le(out, number);
-    }
-    for (const uint32_t number : header.counts) base::append_le(out, number);
-    base::append_le(out, header.text_length);
-    base::append_le(out, header.uuid_spellings);
+    for_each_header_number(header, [&out](auto number) { base::append_le(out, number); });
     out.resize(kFieldHeaderBytes, '\0');
     return out;
 }
@@ -81,19 +87,7 @@ std::optional<FieldHeader> decode_field_header(std::string_view bytes) {
     FieldHeader header;
     header.kind = static_cast<FieldKind>(kind);
     if (version != format_version_of(header.kind)) return std::nullopt;
-    for (uint64_t* number :
-         {&header.interval.low, &header.interval.high, &header.rows, &header.values,
-          &header.postings, &header.forward, &header.key_bytes}) {
-        *number = in.le<uint64_t>();
-    }
-    for (uint32_t* number :
-         {&header.rows_with_values, &header.keys_per_row_max, &header.nulls, &header.empties,
-          &header.others, &header.severals, &header.fences, &header.fence_bytes}) {
-        *number = in.le<uint32_t>();
-    }
-    for (uint32_t& number : header.counts) number = in.le<uint32_t>();
-    header.text_length = in.le<uint64_t>();
-    header.uuid_spellings = in.le<UuidSpellings>();
+    for_each_header_number(header, [&in]<typename T>(T& number) { number = in.le<T>(); });
     if (!in.ok() || !is_sound(header)) return std::nullopt;
     return header;
 }
@@ -117,6 +111,20 @@ FieldLayout::FieldLayout(const FieldHeader& header) {
 size_t count_bucket(uint32_t values_count) {
     return std::min<size_t>(static_cast<size_t>(std::bit_width(values_count)),
                             FieldHeader::kCountBuckets - 1);
+}
+
+void count_row(FieldHeader& header, const FieldFacts& facts, uint64_t keys) {
+    ++header.rows;
+    header.forward += keys;
+    if (header.kind == FieldKind::text) header.text_length += round_count(keys);
+    header.rows_with_values += keys > 0 ? 1 : 0;
+    header.keys_per_row_max = std::max(header.keys_per_row_max,
+                                       static_cast<uint32_t>(std::min<uint64_t>(keys, UINT32_MAX)));
+    header.nulls += facts.is_null ? 1 : 0;
+    header.empties += facts.is_empty ? 1 : 0;
+    header.others += facts.has_other ? 1 : 0;
+    header.severals += facts.has_several ? 1 : 0;
+    if (!facts.has_several) ++header.counts[count_bucket(facts.values_count)];
 }
 
 }  // namespace grape::index::field

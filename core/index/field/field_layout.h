@@ -41,5 +41,7 @@ struct FieldLayout {
 
 // The index into FieldHeader::counts for a row with this number of values.
 size_t count_bucket(uint32_t values_count);
+// Adds a row with `keys` ordinals in the forward column to the counts of the header.
+void count_row(FieldHeader& header, const FieldFacts& facts, uint64_t keys);
 
 }  // namespace grape::index::field

@@ -51,10 +51,7 @@ struct Matcher {
                    ? std::all_of(match.tokens.begin(), match.tokens.end(), has)
                    : std::any_of(match.tokens.begin(), match.tokens.end(), has);
     }
-    bool operator()(const CountRange& range) const {
-        return !facts.has_several && facts.values_count >= range.first &&
-               facts.values_count <= range.last;
-    }
+    bool operator()(const CountRange& range) const { return range.holds(facts); }
     bool operator()(const RowFact& fact) const { return fact.holds(facts); }
 };
 
@@ -139,12 +136,14 @@ bool GeoArea::contains(const GeoPoint& point) const {
     return std::visit([&](const auto& area) { return field::contains(area, point); }, shape);
 }
 
-std::vector<CodeRange> GeoArea::cover() const {
-    if (const auto* box = std::get_if<GeoBox>(&shape)) return z_order_cover({*box});
-    if (const auto* circle = std::get_if<GeoRadius>(&shape)) {
-        return z_order_cover(bounding_boxes(*circle));
+std::vector<KeyRange> GeoArea::cover() const {
+    const auto boxes = std::visit([](const auto& area) { return bounding_boxes(area); }, shape);
+    std::vector<KeyRange> out;
+    for (const CodeRange& codes : z_order_cover(boxes)) {
+        out.push_back({key_of_bits(codes.first), std::nullopt});
+        if (codes.last != UINT64_MAX) out.back().high = key_of_bits(codes.last + 1);
     }
-    return z_order_cover(bounding_boxes(std::get<GeoPolygon>(shape)));
+    return out;
 }
 
 bool RowFact::holds(const FieldFacts& facts) const {

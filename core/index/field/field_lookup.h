@@ -31,7 +31,8 @@ struct GeoArea {
     std::variant<GeoBox, GeoRadius, GeoPolygon> shape;
 
     bool contains(const GeoPoint& point) const;
-    std::vector<CodeRange> cover() const;
+    // Ranges that contain the keys of all points inside, and others.
+    std::vector<KeyRange> cover() const;
 };
 // Matches rows that contain all tokens, any of them, or all of them in this order without others in
 // between (phrase). An empty list of tokens matches no row.
@@ -43,6 +44,9 @@ struct TokenMatch {
 // the caller must test their payloads.
 struct CountRange {
     uint64_t first = 0, last = UINT64_MAX;
+    bool holds(const FieldFacts& facts) const {
+        return !facts.has_several && facts.values_count >= first && facts.values_count <= last;
+    }
 };
 // Matches rows by one of their FieldFacts.
 struct RowFact {

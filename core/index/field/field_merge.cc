@@ -69,21 +69,36 @@ class PostingReader {
 // contain the current key.
 class ValueMerge {
   public:
-    explicit ValueMerge(const std::vector<Input>& inputs) {
+    // Calls visit(merge) at each key.
+    template <typename Visit>
+    static Status for_each(const std::vector<Input>& inputs, const Visit& visit) {
+        ValueMerge merge;
         for (const Input& input : inputs) {
-            lanes_.push_back({{input.section(), 0, input.section().value_count()}});
+            merge.lanes_.push_back({{input.section(), 0, input.section().value_count()}});
+        }
+        for (;;) {
+            GRAPE_ASSIGN(const bool more, merge.next());
+            if (!more) return {};
+            GRAPE_TRY(visit(merge));
         }
     }
-    Status start() {
-        for (Lane& lane : lanes_) GRAPE_TRY(advance(lane));
-        return {};
-    }
+    std::string_view key() const { return key_; }
+    bool has(size_t input) const { return lanes_[input].here; }
+    uint32_t ordinal(size_t input) const { return lanes_[input].scan.ordinal(); }
+    PartSpan postings(size_t input) const { return lanes_[input].scan.postings(); }
+
+  private:
+    struct Lane {
+        ValueScan scan;
+        bool more = false;
+        bool here = true;  // the scan moves on at the next step
+    };
     Result<bool> next() {
-        for (Lane& lane : lanes_) {
-            if (lane.here) GRAPE_TRY(advance(lane));
-        }
         const Lane* first = nullptr;
-        for (const Lane& lane : lanes_) {
+        for (Lane& lane : lanes_) {
+            if (lane.here) {
+                GRAPE_ASSIGN(lane.more, lane.scan.next());
+            }
             if (lane.more && (first == nullptr || lane.scan.key() < first->scan.key())) {
                 first = &lane;
             }
@@ -92,22 +107,6 @@ class ValueMerge {
         key_ = first->scan.key();
         for (Lane& lane : lanes_) lane.here = lane.more && lane.scan.key() == key_;
         return true;
-    }
-    std::string_view key() const { return key_; }
-    bool has(size_t input) const { return lanes_[input].here; }
-    uint32_t ordinal(size_t input) const { return lanes_[input].scan.ordinal(); }
-    PartSpan postings(size_t input) const { return lanes_[input].scan.postings(); }
-    size_t size() const { return lanes_.size(); }
-
-  private:
-    struct Lane {
-        ValueScan scan;
-        bool more = false, here = false;
-    };
-    static Status advance(Lane& lane) {
-        lane.here = false;
-        GRAPE_ASSIGN(lane.more, lane.scan.next());
-        return {};
     }
     std::vector<Lane> lanes_;
     std::string_view key_;
@@ -151,18 +150,14 @@ Result<uint32_t> MergeContent::count_wanted(const Input& input, PartSpan span) c
 
 Status MergeContent::prepare() {
     for (Input& input : inputs_) input.ordinals.assign(input.section().value_count(), kNone);
-    ValueMerge merge(inputs_);
-    GRAPE_TRY(merge.start());
-    for (;;) {
-        GRAPE_ASSIGN(const bool more, merge.next());
-        if (!more) return {};
+    return ValueMerge::for_each(inputs_, [&](const ValueMerge& merge) -> Status {
         uint32_t count = 0;
         for (size_t i = 0; i < inputs_.size(); ++i) {
             if (!merge.has(i)) continue;
             GRAPE_ASSIGN(const uint32_t wanted, count_wanted(inputs_[i], merge.postings(i)));
             count += wanted;
         }
-        if (count == 0) continue;
+        if (count == 0) return {};
         if (counts_.size() == kNone)
             return Status::make_limit(
                 "payload index segment: too many distinct values (maximum 2^32 - 1)");
@@ -171,7 +166,8 @@ Status MergeContent::prepare() {
             inputs_[i].ordinals[merge.ordinal(i)] = static_cast<uint32_t>(counts_.size());
         }
         counts_.push_back(count);
-    }
+        return {};
+    });
 }
 
 uint32_t MergeContent::ordinal_of(const ValueMerge& merge) const {
@@ -182,24 +178,16 @@ uint32_t MergeContent::ordinal_of(const ValueMerge& merge) const {
 }
 
 Status MergeContent::values(const ValueVisit& visit) {
-    ValueMerge merge(inputs_);
-    GRAPE_TRY(merge.start());
-    for (;;) {
-        GRAPE_ASSIGN(const bool more, merge.next());
-        if (!more) return {};
+    return ValueMerge::for_each(inputs_, [&](const ValueMerge& merge) -> Status {
         const uint32_t ordinal = ordinal_of(merge);
-        if (ordinal != kNone) GRAPE_TRY(visit(merge.key(), counts_[ordinal]));
-    }
+        return ordinal == kNone ? Status() : visit(merge.key(), counts_[ordinal]);
+    });
 }
 
 Status MergeContent::copy(Part part, const NumbersVisit& visit) {
-    ValueMerge merge(inputs_);
-    GRAPE_TRY(merge.start());
-    for (;;) {
-        GRAPE_ASSIGN(const bool more, merge.next());
-        if (!more) return {};
-        if (ordinal_of(merge) != kNone) GRAPE_TRY(merge_postings(merge, part, visit));
-    }
+    return ValueMerge::for_each(inputs_, [&](const ValueMerge& merge) -> Status {
+        return ordinal_of(merge) == kNone ? Status() : merge_postings(merge, part, visit);
+    });
 }
 
 Status MergeContent::merge_postings(const ValueMerge& merge, Part part, const NumbersVisit& visit) {

@@ -44,11 +44,7 @@ class FieldOverlay::Search {
     }
     void operator()(const KeyRange& range) { visit(range, &Search::add); }
     void operator()(const GeoArea& area) {
-        for (const CodeRange& codes : area.cover()) {
-            KeyRange range{key_of_bits(codes.first), std::nullopt};
-            if (codes.last != UINT64_MAX) range.high = key_of_bits(codes.last + 1);
-            visit(range, &Search::add_matching);
-        }
+        for (const KeyRange& range : area.cover()) visit(range, &Search::add_matching);
     }
     void operator()(const TokenMatch& match) {
         if (match.kind == TokenMatch::Kind::any || match.tokens.size() <= 1) {

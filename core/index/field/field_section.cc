@@ -119,11 +119,16 @@ Result<storage::BlobView> FieldSection::read_keys(PartSpan span) const {
     return read(keys_at_ + span.begin, span.size());
 }
 
-Result<PartSpan> FieldSection::postings_of(std::string_view wanted) const {
+Result<std::optional<uint32_t>> FieldSection::ordinal_of(std::string_view wanted) const {
     GRAPE_ASSIGN(const uint32_t ordinal, lower_bound(wanted));
-    if (ordinal == value_count()) return PartSpan();
+    if (ordinal == value_count()) return std::optional<uint32_t>();
     GRAPE_ASSIGN(const HeldKey held, key(ordinal));
-    return held.key() == wanted ? postings_of(ordinal, ordinal + 1) : PartSpan();
+    return held.key() == wanted ? std::optional(ordinal) : std::nullopt;
+}
+
+Result<PartSpan> FieldSection::postings_of(std::string_view wanted) const {
+    GRAPE_ASSIGN(const std::optional<uint32_t> ordinal, ordinal_of(wanted));
+    return ordinal ? postings_of(*ordinal, *ordinal + 1) : PartSpan();
 }
 
 Result<PartSpan> FieldSection::postings_of(uint32_t first, uint32_t last) const {

@@ -82,6 +82,8 @@ class FieldSection {
     // Returns the ordinal of the first key that is >= `key`, or value_count() if there is none.
     base::Result<uint32_t> lower_bound(std::string_view key) const;
     base::Result<HeldKey> key(uint32_t ordinal) const;
+    // Returns nullopt if no row has this key.
+    base::Result<std::optional<uint32_t>> ordinal_of(std::string_view key) const;
     // Returns the postings of a key, or an empty range if it does not occur.
     base::Result<PartSpan> postings_of(std::string_view key) const;
     // Returns the range of postings that belongs to the ordinals [first, last).

@@ -28,25 +28,13 @@ Result<OrdinalRange> ordinals_of(const FieldSection& section, const KeyRange& ra
     return out;
 }
 
-// Returns nullopt if no row has this key.
-Result<std::optional<uint32_t>> ordinal_of(const FieldSection& section, std::string_view key) {
-    GRAPE_ASSIGN(const uint32_t ordinal, section.lower_bound(key));
-    if (ordinal == section.value_count()) return std::optional<uint32_t>();
-    GRAPE_ASSIGN(const FieldSection::HeldKey held, section.key(ordinal));
-    return held.key() == key ? std::optional<uint32_t>(ordinal) : std::nullopt;
-}
-
-// Returns the ordinals of the keys that exist, and adds the number of others to `missing`.
+// Returns the ordinals of the keys that exist.
 Result<std::vector<uint32_t>> ordinals_of(const FieldSection& section,
-                                          const std::vector<std::string>& keys, size_t& missing) {
+                                          const std::vector<std::string>& keys) {
     std::vector<uint32_t> out;
     for (const std::string& key : keys) {
-        GRAPE_ASSIGN(const std::optional<uint32_t> ordinal, ordinal_of(section, key));
-        if (ordinal.has_value()) {
-            out.push_back(*ordinal);
-        } else {
-            ++missing;
-        }
+        GRAPE_ASSIGN(const std::optional<uint32_t> ordinal, section.ordinal_of(key));
+        if (ordinal.has_value()) out.push_back(*ordinal);
     }
     return out;
 }
@@ -63,9 +51,7 @@ Result<std::vector<PartSpan>> postings_of(const FieldSection& section,
 
 Result<std::vector<OrdinalRange>> ordinals_of(const FieldSection& section, const GeoArea& area) {
     std::vector<OrdinalRange> out;
-    for (const CodeRange& codes : area.cover()) {
-        KeyRange range{key_of_bits(codes.first), std::nullopt};
-        if (codes.last != UINT64_MAX) range.high = key_of_bits(codes.last + 1);
+    for (const KeyRange& range : area.cover()) {
         GRAPE_ASSIGN(const OrdinalRange ordinals, ordinals_of(section, range));
         if (!ordinals.empty()) out.push_back(ordinals);
     }
@@ -77,9 +63,7 @@ class Finder {
     Finder(const FieldSection& section, const EntrySink& sink) : section_(section), sink_(sink) {}
 
     Status operator()(const KeySet& set) {
-        size_t missing = 0;
-        GRAPE_ASSIGN(const std::vector<uint32_t> ordinals,
-                     ordinals_of(section_, set.keys, missing));
+        GRAPE_ASSIGN(const std::vector<uint32_t> ordinals, ordinals_of(section_, set.keys));
         if (set.except) return find_except(ordinals);
         return give_ordinals(ordinals);
     }
@@ -95,15 +79,12 @@ class Finder {
     Status operator()(const TokenMatch& match);
     Status operator()(const CountRange& range) {
         if (range.first > range.last) return {};
-        return find_rows([&](const FieldFacts& facts) {
-            return !facts.has_several && facts.values_count >= range.first &&
-                   facts.values_count <= range.last;
-        });
+        return find_rows(range);
     }
     Status operator()(const RowFact& fact) {
         if (fact_count(section_.header(), fact) == 0) return {};
         if (fact.kind == RowFact::Kind::every_row) return give_all_rows();
-        return find_rows([&](const FieldFacts& facts) { return fact.holds(facts); });
+        return find_rows(fact);
     }
 
     static uint64_t fact_count(const FieldHeader& header, const RowFact& fact) {
@@ -137,8 +118,8 @@ class Finder {
         return {};
     }
     Status give_all_rows();
-    template <typename Holds>
-    Status find_rows(Holds holds);
+    template <typename Lookup>
+    Status find_rows(const Lookup& lookup);
     Status find_except(const std::vector<uint32_t>& ordinals);
     Status find_points(const GeoArea& area, OrdinalRange range);
     // Returns the rows that are in all spans. Starts with the shortest, to keep few candidates.
@@ -184,15 +165,15 @@ Status Finder::give_all_rows() {
     return {};
 }
 
-template <typename Holds>
-Status Finder::find_rows(Holds holds) {
+template <typename Lookup>
+Status Finder::find_rows(const Lookup& lookup) {
     RowScan scan(section_, RowScan::With::facts);
     SinkBuffer out(sink_, section_.header().interval);
     for (;;) {
         GRAPE_ASSIGN(const RowScan::Block block, scan.next_block());
         if (block.rows.empty()) return {};
         for (size_t i = 0; i < block.rows.size(); ++i) {
-            if (holds(FieldFacts::unpack(block.facts[i]))) out.add(block.rows[i]);
+            if (lookup.holds(FieldFacts::unpack(block.facts[i]))) out.add(block.rows[i]);
         }
     }
 }
@@ -226,11 +207,9 @@ Status Finder::find_points(const GeoArea& area, OrdinalRange range) {
 }
 
 Status Finder::operator()(const TokenMatch& match) {
-    size_t missing = 0;
-    GRAPE_ASSIGN(const std::vector<uint32_t> ordinals,
-                 ordinals_of(section_, match.tokens, missing));
+    GRAPE_ASSIGN(const std::vector<uint32_t> ordinals, ordinals_of(section_, match.tokens));
     if (match.kind == TokenMatch::Kind::any) return give_ordinals(ordinals);
-    if (missing > 0 || ordinals.empty()) return {};
+    if (ordinals.size() < match.tokens.size() || ordinals.empty()) return {};
     GRAPE_ASSIGN(std::vector<PartSpan> spans, postings_of(section_, ordinals));
     if (spans.size() == 1) return give(spans[0]);
     GRAPE_ASSIGN(const std::vector<uint32_t> rows, intersect(std::move(spans)));
@@ -293,9 +272,7 @@ class Estimator {
         : section_(section), header_(section.header()) {}
 
     Result<FieldEstimate> operator()(const KeySet& set) {
-        size_t missing = 0;
-        GRAPE_ASSIGN(const std::vector<uint32_t> ordinals,
-                     ordinals_of(section_, set.keys, missing));
+        GRAPE_ASSIGN(const std::vector<uint32_t> ordinals, ordinals_of(section_, set.keys));
         GRAPE_ASSIGN(const FieldEstimate listed, estimate_any(ordinals));
         if (!set.except) return listed;
         // A row can have both a listed value and another one, so up to all rows match. If no row
@@ -353,11 +330,9 @@ class Estimator {
 };
 
 Result<FieldEstimate> Estimator::operator()(const TokenMatch& match) {
-    size_t missing = 0;
-    GRAPE_ASSIGN(const std::vector<uint32_t> ordinals,
-                 ordinals_of(section_, match.tokens, missing));
+    GRAPE_ASSIGN(const std::vector<uint32_t> ordinals, ordinals_of(section_, match.tokens));
     if (match.kind == TokenMatch::Kind::any) return estimate_any(ordinals);
-    if (missing > 0 || ordinals.empty()) return FieldEstimate{};
+    if (ordinals.size() < match.tokens.size() || ordinals.empty()) return FieldEstimate{};
     GRAPE_ASSIGN(const std::vector<PartSpan> spans, postings_of(section_, ordinals));
     const auto rows = static_cast<double>(std::max(1u, header_.rows_with_values));
     double share = 1;

@@ -48,6 +48,7 @@ class Verifier {
 Status Verifier::check_rows() {
     RowScan scan(section_, RowScan::With::ordinals);
     FieldHeader counted;
+    counted.kind = section_.header().kind;
     std::optional<uint32_t> before;
     for (;;) {
         GRAPE_ASSIGN(const bool more, scan.next());
@@ -55,14 +56,7 @@ Status Verifier::check_rows() {
         if (before.has_value() && scan.row() <= *before)
             return section_.damaged("rows are not ascending");
         before = scan.row();
-        const FieldFacts facts = scan.facts();
-        counted.nulls += facts.is_null ? 1 : 0;
-        counted.empties += facts.is_empty ? 1 : 0;
-        counted.others += facts.has_other ? 1 : 0;
-        counted.severals += facts.has_several ? 1 : 0;
-        counted.rows_with_values += scan.ordinal_count() > 0 ? 1 : 0;
-        if (is_text_) counted.text_length += round_count(scan.ordinal_count());
-        if (!facts.has_several) ++counted.counts[count_bucket(facts.values_count)];
+        count_row(counted, scan.facts(), scan.ordinal_count());
         GRAPE_ASSIGN(const std::span<const uint32_t> ordinals, scan.ordinals());
         GRAPE_TRY(check_ordinals(scan.row(), ordinals));
     }

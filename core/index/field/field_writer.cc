@@ -5,7 +5,6 @@
 #include "core/base/bytes.h"
 #include "core/index/field/field_layout.h"
 #include "core/index/field/field_section.h"
-#include "core/index/field/token_weight.h"
 
 namespace grape::index::field {
 namespace {
@@ -61,18 +60,7 @@ Status SectionWriter::count() {
         return Status();
     }));
     GRAPE_TRY(content_.rows([&](uint32_t, FieldFacts facts, uint64_t forward) {
-        ++header_.rows;
-        header_.forward += forward;
-        if (header_.kind == FieldKind::text) header_.text_length += round_count(forward);
-        header_.rows_with_values += forward > 0 ? 1 : 0;
-        header_.keys_per_row_max =
-            std::max(header_.keys_per_row_max,
-                     static_cast<uint32_t>(std::min<uint64_t>(forward, UINT32_MAX)));
-        header_.nulls += facts.is_null ? 1 : 0;
-        header_.empties += facts.is_empty ? 1 : 0;
-        header_.others += facts.has_other ? 1 : 0;
-        header_.severals += facts.has_several ? 1 : 0;
-        if (!facts.has_several) ++header_.counts[count_bucket(facts.values_count)];
+        count_row(header_, facts, forward);
         return Status();
     }));
     if (header_.values > UINT32_MAX || header_.rows > UINT32_MAX) {

@@ -44,6 +44,9 @@ bool contains(const GeoRadius& circle, const GeoPoint& point);
 bool contains(const GeoPolygon& polygon, const GeoPoint& point);
 // Boxes that together contain the area: one, or two if it reaches the antimeridian. Points on the
 // border of a box can be inside the area, although contains() excludes them from the box.
+inline std::vector<GeoBox> bounding_boxes(const GeoBox& box) {
+    return {box};
+}
 std::vector<GeoBox> bounding_boxes(const GeoRadius& circle);
 std::vector<GeoBox> bounding_boxes(const GeoPolygon& polygon);
 
