@@ -38,8 +38,7 @@ bool keys_are_exact(FieldKind kind) {
 
 // Whether this kind of index never contains strings.
 bool strings_are_other(FieldKind kind) {
-    return kind == FieldKind::integer || kind == FieldKind::floating ||
-           kind == FieldKind::boolean || kind == FieldKind::geo;
+    return has_numbers(kind) || kind == FieldKind::boolean || kind == FieldKind::geo;
 }
 
 class Asker {
@@ -121,8 +120,7 @@ class Asker {
                       : match.kind == MatchText::Kind::text_any ? Kind::any
                                                                 : Kind::phrase;
         if (wanted.kind == Kind::phrase && !type_.phrase_matching) return no_help();
-        type_.tokenizer->query(match.text,
-                               [&](std::string_view token) { wanted.tokens.emplace_back(token); });
+        wanted.tokens = type_.tokenizer->query(match.text);
         const bool one_is_enough = wanted.kind == Kind::any || wanted.tokens.size() <= 1;
         Answer out = question(std::move(wanted));
         if (!one_is_enough) out->sure_if = index::field::CountRange{0, 1};

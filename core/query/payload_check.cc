@@ -45,73 +45,50 @@ class Subject {
     Status failure_;
 };
 
-class Test {
-  public:
-    virtual ~Test() = default;
-    virtual bool matches(Subject& subject) const = 0;
-    virtual bool needs_payload() const { return true; }
+struct Test {
+    std::function<bool(Subject& subject)> matches;
+    bool needs_payload = true;
 };
-using Tests = std::vector<std::unique_ptr<const Test>>;
+using Tests = std::vector<Test>;
 
-struct IdTest : Test {
-    explicit IdTest(const HasId& condition) : ids(condition.ids) {
-        std::sort(ids.begin(), ids.end());
-    }
-    bool matches(Subject& subject) const override {
-        const PointFacts* point = subject.point();
-        return point != nullptr && std::binary_search(ids.begin(), ids.end(), point->id());
-    }
-    bool needs_payload() const override { return false; }
-    std::vector<payload::PointId> ids;
-};
+// A test of the id or the vectors. Elements of nested arrays never pass it.
+template <typename Holds>
+Test point_test(Holds holds) {
+    auto matches = [holds = std::move(holds)](Subject& subject) {
+        return subject.point() != nullptr && holds(*subject.point());
+    };
+    return {std::move(matches), false};
+}
 
-struct VectorTest : Test {
-    explicit VectorTest(std::string vector) : name(std::move(vector)) {}
-    bool matches(Subject& subject) const override {
-        return subject.point() != nullptr && subject.point()->has_vector(name);
-    }
-    bool needs_payload() const override { return false; }
-    const std::string name;
-};
+Test id_test(std::vector<payload::PointId> ids) {
+    std::sort(ids.begin(), ids.end());
+    return point_test([ids = std::move(ids)](const PointFacts& point) {
+        return std::binary_search(ids.begin(), ids.end(), point.id());
+    });
+}
 
-struct SliceTest : Test {
-    explicit SliceTest(const Slice& condition) : slice(condition) {}
-    bool matches(Subject& subject) const override {
-        const PointFacts* point = subject.point();
-        return point != nullptr && slice_of(point->id(), slice.total) == slice.index;
-    }
-    bool needs_payload() const override { return false; }
-    const Slice slice;
-};
+Test field_test(FieldCheck check) {
+    return {[check = std::move(check)](Subject& subject) { return check(subject.payload()); }};
+}
 
-struct FieldTest : Test {
-    explicit FieldTest(std::unique_ptr<const FieldCheck> field) : check(std::move(field)) {}
-    bool matches(Subject& subject) const override { return check->matches(subject.payload()); }
-    const std::unique_ptr<const FieldCheck> check;
-};
-
-struct NestedTest : Test {
-    NestedTest(JsonPath path, std::unique_ptr<const Test> filter)
-        : key(std::move(path)), inner(std::move(filter)) {}
-    bool matches(Subject& subject) const override {
-        return payload::any_value_at(subject.payload(), key, [this](PayloadView value) {
+Test nested_test(JsonPath key, Test inner) {
+    return {[key = std::move(key), inner = std::move(inner)](Subject& subject) {
+        return payload::any_value_at(subject.payload(), key, [&inner](PayloadView value) {
             if (value.kind() != base::JsonKind::array) return false;
             const size_t size = value.size();
             for (size_t i = 0; i < size; ++i) {
                 if (value.item(i).kind() != base::JsonKind::object) continue;
                 Subject element(value.item(i));
-                if (inner->matches(element)) return true;
+                if (inner.matches(element)) return true;
             }
             return false;
         });
-    }
-    const JsonPath key;
-    const std::unique_ptr<const Test> inner;
-};
+    }};
+}
 
-struct FilterTest : Test {
-    bool matches(Subject& subject) const override {
-        const auto holds = [&subject](const auto& test) { return test->matches(subject); };
+struct FilterTest {
+    bool operator()(Subject& subject) const {
+        const auto holds = [&subject](const Test& test) { return test.matches(subject); };
         if (!std::all_of(must.begin(), must.end(), holds)) return false;
         if (!should.empty() && !std::any_of(should.begin(), should.end(), holds)) return false;
         if (!has_enough(subject)) return false;
@@ -120,14 +97,13 @@ struct FilterTest : Test {
     bool has_enough(Subject& subject) const {
         uint64_t missing = min_should.empty() ? 0 : min_count;
         for (size_t i = 0; i < min_should.size() && missing > 0; ++i) {
-            missing -= min_should[i]->matches(subject);
+            missing -= min_should[i].matches(subject);
         }
         return missing == 0;
     }
-    bool needs_payload() const override {
-        const auto needs = [](const auto& test) { return test->needs_payload(); };
-        const auto some = [&needs](const Tests& tests) {
-            return std::any_of(tests.begin(), tests.end(), needs);
+    bool needs_payload() const {
+        const auto some = [](const Tests& tests) {
+            return std::ranges::any_of(tests, &Test::needs_payload);
         };
         return some(must) || some(should) || some(must_not) || some(min_should);
     }
@@ -139,20 +115,20 @@ class Compiler {
   public:
     explicit Compiler(const TextFields& fields) : text_fields_(fields) {}
 
-    Result<std::unique_ptr<const Test>> filter(const Filter& in, const std::string& prefix,
-                                               size_t depth) {
+    Result<Test> filter(const Filter& in, const std::string& prefix, size_t depth) {
         if (depth == base::limits::filter_depth_max) {
             return Status::make_limit("filter: nested too deeply (maximum ", depth, " levels)");
         }
-        auto out = std::make_unique<FilterTest>();
-        GRAPE_TRY(list(in.must, prefix, depth, out->must));
-        GRAPE_TRY(list(in.should, prefix, depth, out->should));
-        GRAPE_TRY(list(in.must_not, prefix, depth, out->must_not));
+        FilterTest out;
+        GRAPE_TRY(list(in.must, prefix, depth, out.must));
+        GRAPE_TRY(list(in.should, prefix, depth, out.should));
+        GRAPE_TRY(list(in.must_not, prefix, depth, out.must_not));
         if (in.min_should) {
-            GRAPE_TRY(list(in.min_should->conditions, prefix, depth, out->min_should));
-            out->min_count = in.min_should->min_count;
+            GRAPE_TRY(list(in.min_should->conditions, prefix, depth, out.min_should));
+            out.min_count = in.min_should->min_count;
         }
-        return std::unique_ptr<const Test>(std::move(out));
+        const bool needs_payload = out.needs_payload();
+        return Test{std::move(out), needs_payload};
     }
 
   private:
@@ -163,35 +139,30 @@ class Compiler {
             out.push_back(std::move(test));
         }
         std::stable_partition(out.begin(), out.end(),
-                              [](const auto& test) { return !test->needs_payload(); });
+                              [](const Test& test) { return !test.needs_payload; });
         return {};
     }
 
-    Result<std::unique_ptr<const Test>> one(const Condition& condition, const std::string& prefix,
-                                            size_t depth) {
-        using Made = std::unique_ptr<const Test>;
+    Result<Test> one(const Condition& condition, const std::string& prefix, size_t depth) {
         if (const auto* c = std::get_if<FieldCondition>(&condition)) return field(*c, prefix);
-        if (const auto* c = std::get_if<IsEmpty>(&condition)) {
-            return Made(std::make_unique<FieldTest>(compile(*c)));
-        }
-        if (const auto* c = std::get_if<IsNull>(&condition)) {
-            return Made(std::make_unique<FieldTest>(compile(*c)));
-        }
-        if (const auto* c = std::get_if<HasId>(&condition))
-            return Made(std::make_unique<IdTest>(*c));
+        if (const auto* c = std::get_if<IsEmpty>(&condition)) return field_test(compile(*c));
+        if (const auto* c = std::get_if<IsNull>(&condition)) return field_test(compile(*c));
+        if (const auto* c = std::get_if<HasId>(&condition)) return id_test(c->ids);
         if (const auto* c = std::get_if<HasVector>(&condition)) {
-            return Made(std::make_unique<VectorTest>(c->name));
+            return point_test(
+                [name = c->name](const PointFacts& point) { return point.has_vector(name); });
         }
         if (const auto* c = std::get_if<Slice>(&condition)) {
             if (c->total == 0) return Status::make_invalid("slice.total: must not be 0");
-            return Made(std::make_unique<SliceTest>(*c));
+            return point_test([slice = *c](const PointFacts& point) {
+                return slice_of(point.id(), slice.total) == slice.index;
+            });
         }
         if (const auto* c = std::get_if<Nested>(&condition)) return nested(*c, prefix, depth);
         return filter(*std::get<SubFilter>(condition).filter, prefix, depth + 1);
     }
 
-    Result<std::unique_ptr<const Test>> field(const FieldCondition& condition,
-                                              const std::string& prefix) {
+    Test field(const FieldCondition& condition, const std::string& prefix) {
         std::optional<TextField> text;
         if (text_fields_ && std::holds_alternative<MatchText>(condition.check)) {
             const std::string whole = prefix + condition.key.to_string();
@@ -200,17 +171,15 @@ class Compiler {
             const Result<JsonPath> path = JsonPath::parse(whole, "key");
             if (path.ok()) text = text_fields_(*path);
         }
-        return std::unique_ptr<const Test>(std::make_unique<FieldTest>(compile(condition, text)));
+        return field_test(compile(condition, text));
     }
 
-    Result<std::unique_ptr<const Test>> nested(const Nested& condition, const std::string& prefix,
-                                               size_t depth) {
+    Result<Test> nested(const Nested& condition, const std::string& prefix, size_t depth) {
         // In a nested filter, `a[]` means the same as `a`, so remove the `[]`.
         JsonPath key = condition.key.array().value_or(condition.key);
         const std::string inner_prefix = base::cat(prefix, key.to_string(), "[].");
         GRAPE_ASSIGN(auto inner, filter(*condition.filter, inner_prefix, depth + 1));
-        return std::unique_ptr<const Test>(
-            std::make_unique<NestedTest>(std::move(key), std::move(inner)));
+        return nested_test(std::move(key), std::move(inner));
     }
 
     const TextFields& text_fields_;
@@ -218,17 +187,17 @@ class Compiler {
 
 class Compiled : public PayloadCheck {
   public:
-    explicit Compiled(std::unique_ptr<const Test> root) : root_(std::move(root)) {}
+    explicit Compiled(Test root) : root_(std::move(root)) {}
     Result<bool> matches(PointFacts& point) const override {
         Subject subject(point);
-        const bool matched = root_->matches(subject);
+        const bool matched = root_.matches(subject);
         GRAPE_TRY(subject.failure());
         return matched;
     }
-    bool needs_payload() const override { return root_->needs_payload(); }
+    bool needs_payload() const override { return root_.needs_payload; }
 
   private:
-    const std::unique_ptr<const Test> root_;
+    const Test root_;
 };
 
 }  // namespace

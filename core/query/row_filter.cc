@@ -22,10 +22,12 @@ void sort_few(RowSets& sets) {
 
 }  // namespace
 
-std::optional<TextField> text_field(const ShardSource& rows, const payload::JsonPath& path) {
-    const FieldIndex* found = rows.field(path);
-    if (found == nullptr || found->type.kind != index::field::FieldKind::text) return std::nullopt;
-    return TextField{found->type.tokenizer, found->type.phrase_matching};
+TextFields text_fields(const ShardSource& rows) {
+    return [&rows](const payload::JsonPath& path) -> std::optional<TextField> {
+        const FieldIndex* found = rows.field(path);
+        if (found == nullptr || found->type.kind != index::field::FieldKind::text) return {};
+        return TextField{found->type.tokenizer, found->type.phrase_matching};
+    };
 }
 
 Result<std::unique_ptr<RowFilter>> RowFilter::make(const Filter& filter, const ShardSource& rows) {
@@ -36,9 +38,7 @@ Result<std::unique_ptr<RowFilter>> RowFilter::make(const Filter& filter, const S
     sort_few(out->sets_);
     if (out->sets_.sure == out->sets_.possible) out->sets_.sure.reset();
     if (out->sets_.exact()) return out;
-    GRAPE_ASSIGN(out->check_, PayloadCheck::make(filter, [&rows](const payload::JsonPath& path) {
-                     return text_field(rows, path);
-                 }));
+    GRAPE_ASSIGN(out->check_, PayloadCheck::make(filter, text_fields(rows)));
     return out;
 }
 

@@ -37,6 +37,13 @@ struct FieldIndex {
     const index::field::FieldOverlay* overlay = nullptr;
     bool overlay_replaces_memory = false;  // it also has the entries of the sources in memory
 
+    // The versions whose payloads `sources` do not cover.
+    std::vector<index::field::VersionInterval> uncovered() const {
+        std::vector<index::field::VersionInterval> out;
+        if (covered_after != 0) out.push_back({0, covered_after});
+        if (covered_until != UINT64_MAX) out.push_back({covered_until, UINT64_MAX});
+        return out;
+    }
     index::field::UuidSpellings uuid_spellings() const {
         if (overlay != nullptr) return index::field::kAllUuidSpellings;
         index::field::UuidSpellings out = 0;
@@ -86,7 +93,7 @@ class ShardSource : public index::RowOrder {
     bool before(uint32_t row_a, uint32_t row_b) const final { return id(row_a) < id(row_b); }
 };
 
-// Returns the text index of the field, if it has one.
-std::optional<TextField> text_field(const ShardSource& rows, const payload::JsonPath& path);
+// The text indexes of a shard, which must outlive the result.
+TextFields text_fields(const ShardSource& rows);
 
 }  // namespace grape::query

@@ -3,7 +3,6 @@
 #include "core/query/text_check.h"
 
 #include <algorithm>
-#include <unordered_map>
 
 #include "core/index/text/unicode.h"
 
@@ -11,99 +10,61 @@ namespace grape::query {
 namespace {
 
 using Kind = MatchText::Kind;
+using SharedTokenizer = std::shared_ptr<const index::text::Tokenizer>;
 
-class Substring : public TextCheck {
-  public:
-    explicit Substring(std::string text) : text_(std::move(text)) {}
-    bool matches(std::string_view value) const override {
-        return value.find(text_) != std::string_view::npos;
-    }
-
-  private:
-    const std::string text_;
-};
-
-class Prefix : public TextCheck {
-  public:
-    explicit Prefix(std::string text) : text_(std::move(text)) {}
-    bool matches(std::string_view value) const override { return value.starts_with(text_); }
-
-  private:
-    const std::string text_;
-};
-
-class AnySubstring : public TextCheck {
-  public:
-    explicit AnySubstring(std::string_view text) {
-        std::string word;
-        while (!text.empty()) {
-            const char32_t character = index::text::take_character(text);
-            if (!index::text::is_white_space(character)) {
-                index::text::append_character(word, character);
-                if (!text.empty()) continue;
-            }
-            if (!word.empty()) words_.push_back(std::move(word));
-            word.clear();
+// Matches values that contain at least one of the words between the white space of `text`.
+TextCheck any_substring(std::string_view text) {
+    std::vector<std::string> words;
+    std::string word;
+    while (!text.empty()) {
+        const char32_t character = index::text::take_character(text);
+        if (!index::text::is_white_space(character)) {
+            index::text::append_character(word, character);
+            if (!text.empty()) continue;
         }
+        if (!word.empty()) words.push_back(std::move(word));
+        word.clear();
     }
-    bool matches(std::string_view value) const override {
-        return std::any_of(words_.begin(), words_.end(), [value](const std::string& word) {
-            return value.find(word) != std::string_view::npos;
+    return [words = std::move(words)](std::string_view value) {
+        return std::any_of(words.begin(), words.end(), [value](const std::string& each) {
+            return value.find(each) != std::string_view::npos;
         });
-    }
-
-  private:
-    std::vector<std::string> words_;
-};
-
-std::vector<std::string> tokens_of(const index::text::Tokenizer& tokenizer, std::string_view text) {
-    std::vector<std::string> tokens;
-    tokenizer.query(text, [&tokens](std::string_view token) { tokens.emplace_back(token); });
-    return tokens;
+    };
 }
 
 // Matches values that contain all tokens of the query, or at least one if `all` is false.
-class Tokens : public TextCheck {
-  public:
-    Tokens(std::shared_ptr<const index::text::Tokenizer> tokenizer, std::string_view text, bool all)
-        : tokenizer_(std::move(tokenizer)), wanted_(tokens_of(*tokenizer_, text)) {
-        std::sort(wanted_.begin(), wanted_.end());
-        wanted_.erase(std::unique(wanted_.begin(), wanted_.end()), wanted_.end());
-        needed_ = all ? wanted_.size() : 1;
-    }
-    bool matches(std::string_view value) const override {
-        if (wanted_.empty()) return false;
-        std::vector<bool> seen(wanted_.size());
+TextCheck has_tokens(const SharedTokenizer& tokenizer, std::string_view text, bool all) {
+    std::vector<std::string> wanted = tokenizer->query(text);
+    std::sort(wanted.begin(), wanted.end());
+    wanted.erase(std::unique(wanted.begin(), wanted.end()), wanted.end());
+    return [tokenizer, wanted = std::move(wanted), all](std::string_view value) {
+        if (wanted.empty()) return false;
+        std::vector<bool> seen(wanted.size());
         size_t found = 0;
-        tokenizer_->document(value, [&](std::string_view token) {
-            const auto at = std::lower_bound(wanted_.begin(), wanted_.end(), token);
-            if (at == wanted_.end() || *at != token) return;
-            const auto place = static_cast<size_t>(at - wanted_.begin());
+        tokenizer->document(value, [&](std::string_view token) {
+            const auto at = std::lower_bound(wanted.begin(), wanted.end(), token);
+            if (at == wanted.end() || *at != token) return;
+            const auto place = static_cast<size_t>(at - wanted.begin());
             found += !seen[place];
             seen[place] = true;
         });
-        return found >= needed_;
-    }
-
-  private:
-    const std::shared_ptr<const index::text::Tokenizer> tokenizer_;
-    std::vector<std::string> wanted_;
-    size_t needed_ = 0;
-};
+        return found >= (all ? wanted.size() : 1);
+    };
+}
 
 // Matches values that contain the tokens of the query next to each other and in the same order.
 // Uses the Knuth-Morris-Pratt algorithm to read each value only once.
-class Phrase : public TextCheck {
+class Phrase {
   public:
-    Phrase(std::shared_ptr<const index::text::Tokenizer> tokenizer, std::string_view text)
+    Phrase(SharedTokenizer tokenizer, std::string_view text)
         : tokenizer_(std::move(tokenizer)),
-          wanted_(tokens_of(*tokenizer_, text)),
+          wanted_(tokenizer_->query(text)),
           fallback_(wanted_.size()) {
         for (size_t i = 1; i < wanted_.size(); ++i) {
             fallback_[i] = advance(fallback_[i - 1], wanted_[i]);
         }
     }
-    bool matches(std::string_view value) const override {
+    bool operator()(std::string_view value) const {
         if (wanted_.empty()) return false;
         size_t matched = 0;
         tokenizer_->document(value, [&](std::string_view token) {
@@ -120,24 +81,27 @@ class Phrase : public TextCheck {
         return matched + (wanted_[matched] == token);
     }
 
-    const std::shared_ptr<const index::text::Tokenizer> tokenizer_;
-    const std::vector<std::string> wanted_;
+    SharedTokenizer tokenizer_;
+    std::vector<std::string> wanted_;
     std::vector<size_t> fallback_;
 };
 
 }  // namespace
 
-std::unique_ptr<const TextCheck> compile_text(const MatchText& match,
-                                              const std::optional<TextField>& field) {
-    if (match.kind == Kind::prefix) return std::make_unique<Prefix>(match.text);
+TextCheck compile_text(const MatchText& match, const std::optional<TextField>& field) {
+    if (match.kind == Kind::prefix) {
+        return [text = match.text](std::string_view value) { return value.starts_with(text); };
+    }
     const bool indexed = field.has_value() && match.kind != Kind::substring &&
                          (match.kind != Kind::phrase || field->phrase_matching);
     if (!indexed) {
-        if (match.kind == Kind::text_any) return std::make_unique<AnySubstring>(match.text);
-        return std::make_unique<Substring>(match.text);
+        if (match.kind == Kind::text_any) return any_substring(match.text);
+        return [text = match.text](std::string_view value) {
+            return value.find(text) != std::string_view::npos;
+        };
     }
-    if (match.kind == Kind::phrase) return std::make_unique<Phrase>(field->tokenizer, match.text);
-    return std::make_unique<Tokens>(field->tokenizer, match.text, match.kind == Kind::text);
+    if (match.kind == Kind::phrase) return Phrase(field->tokenizer, match.text);
+    return has_tokens(field->tokenizer, match.text, match.kind == Kind::text);
 }
 
 }  // namespace grape::query

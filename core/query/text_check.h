@@ -2,20 +2,15 @@
 // Immutable and thread-safe.
 #pragma once
 
-#include <memory>
+#include <functional>
 #include <string_view>
 
 #include "core/query/payload_check.h"
 
 namespace grape::query {
 
-class TextCheck {
-  public:
-    virtual ~TextCheck() = default;
-    virtual bool matches(std::string_view value) const = 0;
-};
+using TextCheck = std::function<bool(std::string_view value)>;
 
-std::unique_ptr<const TextCheck> compile_text(const MatchText& match,
-                                              const std::optional<TextField>& field);
+TextCheck compile_text(const MatchText& match, const std::optional<TextField>& field);
 
 }  // namespace grape::query

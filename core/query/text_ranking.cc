@@ -85,9 +85,7 @@ class TextRanking {
 };
 
 void TextRanking::read_terms() {
-    std::vector<std::string> tokens;
-    field_.type.tokenizer->query(query_.text,
-                                 [&](std::string_view token) { tokens.emplace_back(token); });
+    std::vector<std::string> tokens = field_.type.tokenizer->query(query_.text);
     std::sort(tokens.begin(), tokens.end());
     tokens.erase(std::unique(tokens.begin(), tokens.end()), tokens.end());
     for (std::string& token : tokens) {
@@ -231,10 +229,7 @@ Result<std::vector<Hit>> TextRanking::run() {
             GRAPE_TRY(read_memory(source->as_memory()->segment(), source->as_memory()->length()));
         }
     }
-    if (field_.covered_after != 0) GRAPE_TRY(read_payloads({0, field_.covered_after}));
-    if (field_.covered_until != UINT64_MAX) {
-        GRAPE_TRY(read_payloads({field_.covered_until, UINT64_MAX}));
-    }
+    for (const VersionInterval each : field_.uncovered()) GRAPE_TRY(read_payloads(each));
     if (totals_.documents == 0) return std::vector<Hit>();
     set_weights();
 

@@ -2,24 +2,19 @@
 // Immutable and thread-safe.
 #pragma once
 
-#include <memory>
+#include <functional>
 
 #include "core/payload/payload_values.h"
 #include "core/query/payload_check.h"
 
 namespace grape::query {
 
-class FieldCheck {
-  public:
-    virtual ~FieldCheck() = default;
-    // `object` is a payload, or an array element inside a nested filter.
-    virtual bool matches(payload::PayloadView object) const = 0;
-};
+// `object` is a payload, or an array element inside a nested filter.
+using FieldCheck = std::function<bool(payload::PayloadView object)>;
 
 // `text` is the text index of the field, if it has one.
-std::unique_ptr<const FieldCheck> compile(const FieldCondition& condition,
-                                          const std::optional<TextField>& text);
-std::unique_ptr<const FieldCheck> compile(const IsEmpty& condition);
-std::unique_ptr<const FieldCheck> compile(const IsNull& condition);
+FieldCheck compile(const FieldCondition& condition, const std::optional<TextField>& text);
+FieldCheck compile(const IsEmpty& condition);
+FieldCheck compile(const IsNull& condition);
 
 }  // namespace grape::query

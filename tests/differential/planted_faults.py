@@ -37,8 +37,8 @@ FAULTS = [
     Fault("except: null is another value", VALUES,
           "return value.kind() != JsonKind::null && !set.contains(value);",
           "return !set.contains(value);"),
-    Fault("values_count: a missing field counts as one", VALUES, "within(bounds_, uint64_t{0})",
-          "within(bounds_, uint64_t{1})"),
+    Fault("values_count: a missing field counts as one", VALUES, "within(bounds, uint64_t{0})",
+          "within(bounds, uint64_t{1})"),
     Fault("is_null: null in an array is passed over", VALUES,
           "const bool null = payload::any_element_at(",
           "const bool null = payload::any_value_at("),
@@ -54,7 +54,7 @@ FAULTS = [
     Fault("nested: an object without an array is an element", CHECK,
           "if (value.kind() != base::JsonKind::array) return false;",
           "if (value.kind() == base::JsonKind::object) {\n"
-          "                Subject whole(value);\n                return inner->matches(whole);\n"
+          "                Subject whole(value);\n                return inner.matches(whole);\n"
           "            }\n            if (value.kind() != base::JsonKind::array) return false;"),
     Fault("min_should: one less is enough", CHECK, "return missing == 0;", "return missing <= 1;"),
     Fault("geo box: the antimeridian is ignored", GEO, "? east || west : east && west",
@@ -63,8 +63,8 @@ FAULTS = [
           "return side_of(hole, point) != Side::border;"),
     Fault("datetimes: zones go the wrong way", DATES, "out.time_us -= ((hours",
           "out.time_us += ((hours"),
-    Fault("prefix: found anywhere", TEXT, "return value.starts_with(text_);",
-          "return value.find(text_) != std::string_view::npos;"),
+    Fault("prefix: found anywhere", TEXT, "return value.starts_with(text);",
+          "return value.find(text) != std::string_view::npos;"),
     Fault("phrase: any of its words starts anew", TEXT,
           "if (matched < wanted_.size()) matched = advance(matched, token);",
           "if (matched < wanted_.size()) matched += wanted_[matched] == token;"),

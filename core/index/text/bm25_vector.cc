@@ -91,8 +91,7 @@ Bm25Encoder::Vector Bm25Encoder::document(std::string_view text) const {
 
 Bm25Encoder::Vector Bm25Encoder::query(std::string_view text) const {
     Vector out;
-    tokenizer_->query(
-        text, [&](std::string_view token) { out.indices.push_back(token_dimension(token)); });
+    for (const auto& token : tokenizer_->query(text)) out.indices.push_back(token_dimension(token));
     std::sort(out.indices.begin(), out.indices.end());
     out.indices.erase(std::unique(out.indices.begin(), out.indices.end()), out.indices.end());
     out.values.assign(out.indices.size(), 1.0f);

@@ -7,6 +7,7 @@
 #include <unordered_set>
 
 #include "core/base/limits.h"
+#include "core/base/split.h"
 #include "core/index/text/stemmer.h"
 #include "core/index/text/stopwords.h"
 #include "core/index/text/unicode.h"
@@ -20,7 +21,6 @@ namespace {
 
 using Kind = TextOptions::Kind;
 using Visit = std::function<void(std::string_view)>;
-using WordList = std::unordered_set<std::string>;
 
 // Maximum length of a prefix in characters. Without it, the total size of a word's prefixes would
 // grow with the square of its length. Longer words in queries are cut to this length.
@@ -62,8 +62,8 @@ void split_unspaced(std::string_view run, Word&& visit) {
 
 class Words : public Tokenizer {
   public:
-    Words(const TextOptions& options, WordList stopwords, std::shared_ptr<const Stemmer> stemmer)
-        : options_(options), stopwords_(std::move(stopwords)), stemmer_(std::move(stemmer)) {}
+    Words(const TextOptions& options, std::shared_ptr<const Stemmer> stemmer)
+        : options_(options), stemmer_(std::move(stemmer)) {}
 
     void document(std::string_view text, const Visit& visit) const override {
         std::string token;
@@ -77,7 +77,8 @@ class Words : public Tokenizer {
         });
     }
 
-    void query(std::string_view text, const Visit& visit) const override {
+    std::vector<std::string> query(std::string_view text) const override {
+        std::vector<std::string> tokens;
         const bool prefix = options_.tokenizer == Kind::prefix;
         std::string token;
         each_word(text, [&](std::string_view word) {
@@ -85,10 +86,18 @@ class Words : public Tokenizer {
             if (!make_token(word, !prefix, token)) return;
             const std::string_view whole =
                 prefix ? first_characters(token, prefix_max()) : std::string_view(token);
-            if (has_length(whole)) visit(whole);
+            if (has_length(whole)) tokens.emplace_back(whole);
         });
+        return tokens;
     }
 
+    void add_stopword(std::string_view word) {
+        std::string normal;
+        normalize(word, normal);
+        stopwords_.insert(std::move(normal));
+    }
+
+  private:
     void normalize(std::string_view word, std::string& out) const {
         out.clear();
         while (!word.empty()) {
@@ -102,9 +111,6 @@ class Words : public Tokenizer {
         }
     }
 
-    void set_stopwords(WordList stopwords) { stopwords_ = std::move(stopwords); }
-
-  private:
     template <typename Word>
     void each_word(std::string_view text, Word&& visit) const {
         if (options_.tokenizer == Kind::whitespace) {
@@ -154,23 +160,17 @@ class Words : public Tokenizer {
     }
 
     const TextOptions options_;
-    WordList stopwords_;
+    std::unordered_set<std::string> stopwords_;
     const std::shared_ptr<const Stemmer> stemmer_;
 };
 
-Status add_language(const Words& words, std::string_view language, WordList& out) {
-    const std::optional<std::string_view> list = stopwords_of(language);
+Status add_language(Words& words, std::string_view language) {
+    std::optional<std::string_view> list = stopwords_of(language);
     if (!list) {
         return Status::make_unsupported("stopwords: no list for language '", language.substr(0, 64),
                                         "' (supported: ", stopword_languages(), ")");
     }
-    std::string word;
-    split(
-        *list, [](char32_t c) { return c == ' '; },
-        [&](std::string_view each) {
-            words.normalize(each, word);
-            out.insert(word);
-        });
+    while (!list->empty()) words.add_stopword(base::take_until(' ', *list));
     return {};
 }
 
@@ -200,17 +200,11 @@ Result<std::shared_ptr<const Tokenizer>> Tokenizer::make(const TextOptions& opti
     if (!options.stemmer.empty()) {
         GRAPE_ASSIGN(stemmer, Stemmer::make(options.stemmer));
     }
-    auto words = std::make_shared<Words>(options, WordList(), std::move(stemmer));
-    WordList stopwords;
+    auto words = std::make_shared<Words>(options, std::move(stemmer));
     for (const std::string& language : options.stopword_languages) {
-        GRAPE_TRY(add_language(*words, language, stopwords));
+        GRAPE_TRY(add_language(*words, language));
     }
-    std::string word;
-    for (const std::string& each : options.stopwords) {
-        words->normalize(each, word);
-        stopwords.insert(word);
-    }
-    words->set_stopwords(std::move(stopwords));
+    for (const std::string& each : options.stopwords) words->add_stopword(each);
     return std::shared_ptr<const Tokenizer>(std::move(words));
 }
 

@@ -41,10 +41,9 @@ class Tokenizer {
     // twice.
     virtual void document(std::string_view text,
                           const std::function<void(std::string_view token)>& visit) const = 0;
-    // Calls `visit` for each token of a query. With the kind `prefix`, these are the words without
+    // Returns the tokens of a query, in order. With the kind `prefix`, these are the words without
     // their shorter prefixes, and stop words are included.
-    virtual void query(std::string_view text,
-                       const std::function<void(std::string_view token)>& visit) const = 0;
+    virtual std::vector<std::string> query(std::string_view text) const = 0;
 };
 
 }  // namespace grape::index::text

@@ -45,10 +45,7 @@ Result<RowBitset> uncountable_rows(const ShardSource& shard, const FieldIndex& f
         for (const index::field::FieldLookup& lookup : lookups)
             GRAPE_TRY(source->find(lookup, add));
     }
-    if (field.covered_after != 0) out.or_with(shard.written_in({0, field.covered_after}));
-    if (field.covered_until != UINT64_MAX) {
-        out.or_with(shard.written_in({field.covered_until, UINT64_MAX}));
-    }
+    for (const VersionInterval each : field.uncovered()) out.or_with(shard.written_in(each));
     return out;
 }
 

@@ -37,10 +37,7 @@ Status BlockInputs::collect(const Expression& expression) {
     }
     Input input;
     if (const auto* test = std::get_if<Test>(&expression.value)) {
-        const auto text = [this](const payload::JsonPath& path) {
-            return text_field(*shard_, path);
-        };
-        GRAPE_ASSIGN(input.check, PayloadCheck::make(*test->filter, text));
+        GRAPE_ASSIGN(input.check, PayloadCheck::make(*test->filter, text_fields(*shard_)));
         needs_payload_ |= input.check->needs_payload();
     } else if (const auto* number = std::get_if<PayloadNumber>(&expression.value)) {
         input.number = number;

@@ -22,10 +22,7 @@ class PlainFacts final : public PointFacts {
 
 inline base::Result<index::field::RowBitset> plain_matches(const Filter& filter,
                                                            const PlainShard& rows) {
-    GRAPE_ASSIGN(const auto check,
-                 PayloadCheck::make(filter, [&rows](const payload::JsonPath& path) {
-                     return text_field(rows, path);
-                 }));
+    GRAPE_ASSIGN(const auto check, PayloadCheck::make(filter, text_fields(rows)));
     index::field::RowBitset out(rows.high());
     for (uint32_t row = 0; row < rows.high(); ++row) {
         if (!rows.alive(row)) continue;

@@ -29,8 +29,9 @@ std::string document(const TextOptions& options, std::string_view text) {
 
 std::string query(const TextOptions& options, std::string_view text) {
     std::string out;
-    make(options)->query(
-        text, [&](std::string_view token) { out.append(out.empty() ? "" : "|").append(token); });
+    for (const std::string& token : make(options)->query(text)) {
+        out.append(out.empty() ? "" : "|").append(token);
+    }
     return out;
 }
 
@@ -87,7 +88,7 @@ TEST(Tokenizer, bounds_the_prefixes_of_one_word) {
     });
     EXPECT_EQ(count, 255u);
     EXPECT_LT(bytes, 40'000u);
-    tokenizer->query(word, [&](std::string_view token) { EXPECT_EQ(token, longest); });
+    for (const std::string& token : tokenizer->query(word)) EXPECT_EQ(token, longest);
 }
 
 TEST(Tokenizer, takes_scripts_without_blanks_apart) {
