@@ -29,103 +29,59 @@ Status visit_payloads(const FieldRows& of, index::field::VersionInterval interva
     return {};
 }
 
-// Visits the keys of all rows that the index does not cover, by reading their payloads.
-template <typename Visit>
-Status visit_uncovered(const FieldRows& of, const Visit& visit) {
-    const uint64_t after = of.field.covered_after, until = of.field.covered_until;
-    if (after != 0) GRAPE_TRY(visit_payloads(of, {0, after}, visit));
-    return until == UINT64_MAX ? Status() : visit_payloads(of, {until, UINT64_MAX}, visit);
-}
+// The keys of all rows that the index does not cover, from their payloads.
+class UncoveredCursor final : public index::field::FieldCursor {
+  public:
+    Status read(const FieldRows& of, bool descending, const std::optional<std::string>& from) {
+        const auto add = [&](uint32_t row, std::string_view key) {
+            if (from && (descending ? key > *from : key < *from)) return;
+            entries_.emplace_back(std::string(key), row);
+        };
+        for (const auto each : of.field.uncovered()) GRAPE_TRY(visit_payloads(of, each, add));
+        std::sort(entries_.begin(), entries_.end());
+        if (descending) std::reverse(entries_.begin(), entries_.end());
+        return {};
+    }
+    Result<bool> next() override { return ++at_ < entries_.size(); }
+    std::string_view key() const override { return entries_[at_].first; }
+    std::span<const uint32_t> rows() const override { return {&entries_[at_].second, 1}; }
+    index::field::VersionInterval interval() const override { return {0, UINT64_MAX}; }
+
+  private:
+    std::vector<std::pair<std::string, uint32_t>> entries_;
+    size_t at_ = SIZE_MAX;  // before the first
+};
 
 // Keys in sorted order, each with its rows. There is one lane for each segment of the index, and
-// one for all rows that the index does not cover. visit_in_order() merges the lanes.
-class Lane {
-  public:
-    virtual ~Lane() = default;
-    virtual bool done() const = 0;
-    virtual std::string_view key() const = 0;
-    // Appends rows that have the current key to `rows`, except those that are deleted, outdated or
-    // excluded by the filter. Then moves on; the next key can be the same one again.
-    virtual Status take(const FieldRows& of, std::vector<uint32_t>& rows) = 0;
-};
+// one for all rows that the index does not cover. visit_values() merges the lanes.
+using Lane = std::unique_ptr<index::field::FieldCursor>;  // null at its end
 
-class SourceLane final : public Lane {
-  public:
-    explicit SourceLane(std::unique_ptr<index::field::FieldCursor> cursor)
-        : cursor_(std::move(cursor)) {}
+// The next key can be the same one again.
+Status advance_lane(Lane& lane) {
+    GRAPE_ASSIGN(const bool more, lane->next());
+    if (!more) lane.reset();
+    return {};
+}
 
-    Status start() { return step(); }
-    bool done() const override { return done_; }
-    std::string_view key() const override { return cursor_->key(); }
-    Status take(const FieldRows& of, std::vector<uint32_t>& rows) override {
-        for (const uint32_t row : cursor_->rows()) {
-            if (is_wanted(of, row, cursor_->interval())) rows.push_back(row);
-        }
-        return step();
-    }
-
-  private:
-    Status step() {
-        GRAPE_ASSIGN(const bool more, cursor_->next());
-        done_ = !more;
-        return {};
-    }
-
-    const std::unique_ptr<index::field::FieldCursor> cursor_;
-    bool done_ = false;
-};
-
-class UncoveredLane final : public Lane {
-  public:
-    UncoveredLane(bool descending, std::optional<std::string> from)
-        : descending_(descending), from_(std::move(from)) {}
-
-    Status start(const FieldRows& of) {
-        GRAPE_TRY(visit_uncovered(of, [&](uint32_t row, std::string_view key) {
-            if (from_ && (descending_ ? key > *from_ : key < *from_)) return;
-            entries_.emplace_back(std::string(key), row);
-        }));
-        std::sort(entries_.begin(), entries_.end());
-        if (descending_) std::reverse(entries_.begin(), entries_.end());
-        return {};
-    }
-    bool done() const override { return next_ == entries_.size(); }
-    std::string_view key() const override { return entries_[next_].first; }
-    Status take(const FieldRows&, std::vector<uint32_t>& rows) override {
-        rows.push_back(entries_[next_++].second);
-        return {};
-    }
-
-  private:
-    const bool descending_;
-    const std::optional<std::string> from_;
-    std::vector<std::pair<std::string, uint32_t>> entries_;
-    size_t next_ = 0;
-};
-
-Result<std::vector<std::unique_ptr<Lane>>> open_lanes(const FieldRows& of, bool descending,
-                                                      const std::optional<std::string>& from) {
-    std::vector<std::unique_ptr<Lane>> lanes;
+Result<std::vector<Lane>> open_lanes(const FieldRows& of, bool descending,
+                                     const std::optional<std::string>& from) {
+    std::vector<Lane> lanes;
     for (const auto& source : of.field.sources) {
-        GRAPE_ASSIGN(std::unique_ptr<index::field::FieldCursor> cursor,
-                     source->ordered(descending, from));
-        auto lane = std::make_unique<SourceLane>(std::move(cursor));
-        GRAPE_TRY(lane->start());
-        lanes.push_back(std::move(lane));
+        GRAPE_ASSIGN(lanes.emplace_back(), source->ordered(descending, from));
+        GRAPE_TRY(advance_lane(lanes.back()));
     }
-    auto rest = std::make_unique<UncoveredLane>(descending, from);
-    GRAPE_TRY(rest->start(of));
-    lanes.push_back(std::move(rest));
+    auto rest = std::make_unique<UncoveredCursor>();
+    GRAPE_TRY(rest->read(of, descending, from));
+    GRAPE_TRY(advance_lane(lanes.emplace_back(std::move(rest))));
     return lanes;
 }
 
 // Returns the smallest current key of all lanes, or the largest if `descending`. Returns nothing if
 // all lanes are done.
-std::optional<std::string> first_key(const std::vector<std::unique_ptr<Lane>>& lanes,
-                                     bool descending) {
+std::optional<std::string> first_key(const std::vector<Lane>& lanes, bool descending) {
     std::optional<std::string> best;
-    for (const auto& lane : lanes) {
-        if (lane->done()) continue;
+    for (const Lane& lane : lanes) {
+        if (lane == nullptr) continue;
         const std::string_view key = lane->key();
         if (!best || (descending ? key > *best : key < *best)) best = std::string(key);
     }
@@ -136,13 +92,19 @@ std::optional<std::string> first_key(const std::vector<std::unique_ptr<Lane>>& l
 
 Status visit_values(const FieldRows& of, bool descending, std::optional<std::string> from,
                     const ValueVisit& visit) {
-    GRAPE_ASSIGN(const std::vector<std::unique_ptr<Lane>> lanes, open_lanes(of, descending, from));
+    GRAPE_ASSIGN(std::vector<Lane> lanes, open_lanes(of, descending, from));
     std::vector<uint32_t> rows;
     while (const std::optional<std::string> key = first_key(lanes, descending)) {
         GRAPE_TRY(of.rows.stop().check());
         rows.clear();
-        for (const auto& lane : lanes) {
-            while (!lane->done() && lane->key() == *key) GRAPE_TRY(lane->take(of, rows));
+        for (Lane& lane : lanes) {
+            while (lane != nullptr && lane->key() == *key) {
+                const index::field::VersionInterval interval = lane->interval();
+                for (const uint32_t row : lane->rows()) {
+                    if (is_wanted(of, row, interval)) rows.push_back(row);
+                }
+                GRAPE_TRY(advance_lane(lane));
+            }
         }
         GRAPE_ASSIGN(const bool more, visit(*key, rows));
         if (!more) break;
