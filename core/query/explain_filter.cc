@@ -38,30 +38,22 @@ class Planner {
     // lookup that help to answer it, if there are any.
     struct Asked {
         std::string about;
-        const FieldIndex* field = nullptr;
-        std::optional<FieldQuestion> question;
+        std::optional<IndexQuestion> index = std::nullopt;
     };
-    Asked field(const FieldCondition& of) const {
-        std::optional<IndexQuestion> asked = ask(of, rows_);
-        if (!asked) return {of.key.to_string(), nullptr, std::nullopt};
-        return {of.key.to_string(), asked->field, std::move(asked->question)};
-    }
-    template <typename Presence>
-    Asked presence(const Presence& of) const {
-        const FieldIndex* field = rows_.field(of.key);
-        if (field == nullptr) return {of.key.to_string(), nullptr, std::nullopt};
-        return {of.key.to_string(), field, ask(of)};
+    template <typename OnField>
+    Asked field(const OnField& of) const {
+        return {of.key.to_string(), ask(of, rows_)};
     }
     Asked asked(const Condition& condition) const {
         if (const auto* of = std::get_if<FieldCondition>(&condition)) return field(*of);
-        if (const auto* of = std::get_if<IsEmpty>(&condition)) return presence(*of);
-        if (const auto* of = std::get_if<IsNull>(&condition)) return presence(*of);
+        if (const auto* of = std::get_if<IsEmpty>(&condition)) return field(*of);
+        if (const auto* of = std::get_if<IsNull>(&condition)) return field(*of);
         if (const auto* of = std::get_if<Nested>(&condition)) {
-            return {"nested " + of->key.to_string(), nullptr, std::nullopt};
+            return {"nested " + of->key.to_string()};
         }
         const bool by_id = std::holds_alternative<HasId>(condition);
         const bool by_vector = std::holds_alternative<HasVector>(condition);
-        return {by_id ? "has_id" : by_vector ? "has_vector" : "slice", nullptr, std::nullopt};
+        return {by_id ? "has_id" : by_vector ? "has_vector" : "slice"};
     }
 
     Status add_list(const std::vector<Condition>& list, const std::string& name) {
@@ -78,13 +70,13 @@ class Planner {
         ConditionPlan plan;
         plan.place = place;
         plan.about = what.about;
-        if (what.question) {
-            plan.index = what.field->type.kind;
-            for (const auto& source : what.field->sources) {
+        if (what.index) {
+            plan.index = what.index->field->type.kind;
+            for (const auto& source : what.index->field->sources) {
                 GRAPE_ASSIGN(const index::field::FieldEstimate each,
-                             source->estimate(what.question->lookup));
+                             source->estimate(what.index->question.lookup));
                 const index::field::FieldEstimate counted =
-                    what.question->negated ? all_but(each, source->entry_count()) : each;
+                    what.index->question.negated ? all_but(each, source->entry_count()) : each;
                 plan.estimate.min += counted.min;
                 plan.estimate.expected += counted.expected;
                 plan.estimate.max += counted.max;

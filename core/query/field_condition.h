@@ -35,5 +35,11 @@ struct IndexQuestion {
 std::optional<IndexQuestion> ask(const FieldCondition& condition, const ShardSource& rows);
 FieldQuestion ask(const IsEmpty& condition);
 FieldQuestion ask(const IsNull& condition);
+// For IsEmpty and IsNull, which every kind of index answers.
+template <typename Presence>
+std::optional<IndexQuestion> ask(const Presence& condition, const ShardSource& rows) {
+    const FieldIndex* field = rows.field(condition.key);
+    return field == nullptr ? std::nullopt : std::optional(IndexQuestion{field, ask(condition)});
+}
 
 }  // namespace grape::query

@@ -28,23 +28,26 @@ bool needs_one_value(const FieldCondition& condition) {
            !std::holds_alternative<ValuesCount>(condition.check);
 }
 
+// Adds a condition with "and". `sets` is absent before the first one.
+void narrow_sets(std::optional<RowSets>& sets, RowSets by) {
+    if (sets) {
+        sets->narrow(by);
+    } else {
+        sets = std::move(by);
+    }
+}
+
 class Finder {
   public:
     explicit Finder(const ShardSource& rows) : rows_(rows) {}
 
     Result<RowSets> find(const Filter& filter) const;
 
-    Result<RowSets> operator()(const FieldCondition& condition) const {
+    // FieldCondition, IsEmpty and IsNull.
+    template <typename OnField>
+    Result<RowSets> operator()(const OnField& condition) const {
         const std::optional<IndexQuestion> asked = ask(condition, rows_);
         return asked ? answer(*asked->field, asked->question) : unknown();
-    }
-    Result<RowSets> operator()(const IsEmpty& condition) const {
-        const FieldIndex* field = rows_.field(condition.key);
-        return field == nullptr ? unknown() : answer(*field, ask(condition));
-    }
-    Result<RowSets> operator()(const IsNull& condition) const {
-        const FieldIndex* field = rows_.field(condition.key);
-        return field == nullptr ? unknown() : answer(*field, ask(condition));
     }
     Result<RowSets> operator()(const HasId& condition) const {
         RowSets out = nothing();
@@ -213,11 +216,7 @@ Result<RowSets> Finder::all_of(const std::vector<Condition>& conditions) const {
     for (const Condition& each : conditions) {
         if (is_tested_by_row(each)) continue;
         GRAPE_ASSIGN(RowSets found, condition(each));
-        if (out) {
-            out->narrow(found);
-        } else {
-            out = std::move(found);
-        }
+        narrow_sets(out, std::move(found));
         if (!out->any()) break;
     }
     if (!out) out = everything();
@@ -286,27 +285,20 @@ Result<RowSets> Finder::at_least(const MinShould& part) const {
 
 Result<RowSets> Finder::find(const Filter& filter) const {
     std::optional<RowSets> out;
-    const auto narrow = [&out](RowSets by) {
-        if (out) {
-            out->narrow(by);
-        } else {
-            out = std::move(by);
-        }
-    };
     if (!filter.must.empty()) {
         GRAPE_ASSIGN(out, all_of(filter.must));
     }
     if (!filter.should.empty()) {
         GRAPE_ASSIGN(RowSets found, any_of(filter.should));
-        narrow(std::move(found));
+        narrow_sets(out, std::move(found));
     }
     if (!filter.must_not.empty()) {
         GRAPE_ASSIGN(const RowSets found, any_of(filter.must_not));
-        narrow(negation(found));
+        narrow_sets(out, negation(found));
     }
     if (filter.min_should) {
         GRAPE_ASSIGN(RowSets found, at_least(*filter.min_should));
-        narrow(std::move(found));
+        narrow_sets(out, std::move(found));
     }
     return out ? std::move(*out) : everything();
 }
