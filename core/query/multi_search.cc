@@ -76,9 +76,7 @@ base::Result<std::optional<std::vector<Hit>>> run_multi(const SearchSpace& space
     }
     if (!is_complete.ok() || !*is_complete) return hits;
     GRAPE_TRY(score_uncovered(space, query, top));
-    hits.emplace();
-    for (const index::Candidate& each : top.take()) hits->push_back({each.row, -each.key + 0.0F});
-    return hits;
+    return std::optional(take_hits(top));
 }
 
 }  // namespace grape::query

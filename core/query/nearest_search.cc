@@ -21,16 +21,6 @@ size_t candidates_wanted(const Nearest& query, uint64_t current) {
     return static_cast<size_t>(std::min(query.limit, current));
 }
 
-std::vector<Hit> hits_of(const std::vector<index::Candidate>& candidates,
-                         vector::Distance distance) {
-    std::vector<Hit> hits;
-    hits.reserve(candidates.size());
-    for (const index::Candidate& each : candidates) {
-        hits.push_back({each.row, index::score_of_key(each.key, distance)});
-    }
-    return hits;
-}
-
 // Looking up the vector of a single row and scoring it costs about this many times as much as
 // scoring one vector in a scan of all segments.
 constexpr uint64_t kScanPerRow = 8;
@@ -138,7 +128,7 @@ class Search {
         return {query_.vector.data(), &top_, query_.filter, space_.shard.stop()};
     }
     void forget_rows() { rows_.reset(); }
-    std::vector<Hit> hits() { return hits_of(top_.take(), space_.shape.distance); }
+    std::vector<Hit> hits() { return take_hits(top_, space_.shape.distance); }
 
   private:
     index::TopK make_heap() const {
@@ -438,12 +428,6 @@ base::Result<bool> Search::search_graph(bool by_rows) {
     return has_enough() && (!needs_positive || top_.bound() < 0);
 }
 
-uint64_t current_of(const SearchSpace& space) {
-    uint64_t current = 0;
-    for (const index::SegmentView& segment : space.segments) current += segment.current();
-    return current;
-}
-
 }  // namespace
 
 index::partition::Place SearchSpace::place_of(uint32_t row, bool is_partitioned) const {
@@ -466,6 +450,21 @@ void SearchSpace::note_search() const {
     }
 }
 
+uint64_t SearchSpace::current() const {
+    uint64_t count = 0;
+    for (const index::SegmentView& segment : segments) count += segment.current();
+    return count;
+}
+
+std::vector<Hit> take_hits(index::TopK& top, vector::Distance distance) {
+    std::vector<Hit> hits;
+    hits.reserve(top.size());
+    for (const index::Candidate& each : top.take()) {
+        hits.push_back({each.row, index::score_of_key(each.key, distance)});
+    }
+    return hits;
+}
+
 std::string_view way_name(SearchWay way) {
     constexpr std::string_view kNames[] = {"rows",       "codes", "graph",
                                            "partitions", "scan",  "tenants"};
@@ -473,15 +472,15 @@ std::string_view way_name(SearchWay way) {
 }
 
 SearchWay way_of(const SearchSpace& space, const Nearest& query) {
-    return Search(space, query, current_of(space)).first_way();
+    return Search(space, query, space.current()).first_way();
 }
 
 std::optional<float> expected_recall(const SearchSpace& space, const Nearest& query) {
-    return Search(space, query, current_of(space)).expected_recall();
+    return Search(space, query, space.current()).expected_recall();
 }
 
 base::Result<std::vector<Hit>> run_nearest(const SearchSpace& space, const Nearest& query) {
-    Search search(space, query, current_of(space));
+    Search search(space, query, space.current());
     GRAPE_ASSIGN(const bool answered, search.try_alone());
     if (!answered) {
         const index::FlatQuery scan = search.flat();
@@ -492,7 +491,7 @@ base::Result<std::vector<Hit>> run_nearest(const SearchSpace& space, const Neare
 
 base::Result<std::vector<std::vector<Hit>>> run_nearest(const SearchSpace& space,
                                                         std::span<const Nearest> queries) {
-    const uint64_t current = current_of(space);
+    const uint64_t current = space.current();
     std::vector<Search> searches;
     searches.reserve(queries.size());
     std::vector<index::FlatQuery> scans;

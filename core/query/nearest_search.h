@@ -58,7 +58,12 @@ struct SearchSpace {
     // The recall that a search wants of partitions. An `ef` counts as much as in a typical graph.
     float recall_of(const Effort& effort, float otherwise) const;
     void note_search() const;
+    // The number of vectors that can be found.
+    uint64_t current() const;
 };
+
+// Empties the heap. Its keys are those of `distance`; similarities count as dot products.
+std::vector<Hit> take_hits(index::TopK& top, vector::Distance distance = vector::Distance::dot);
 
 // How a query is answered. `rows` scores each row that passes the filter, `codes` first compares
 // the codes of these rows in the graph, `graph` searches the graph, `partitions` scans a part of

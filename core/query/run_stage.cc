@@ -25,6 +25,13 @@ bool is_excluded(const Stage& stage, uint32_t row) {
     return std::binary_search(stage.excluded.begin(), stage.excluded.end(), row);
 }
 
+// Returns the first `limit` hits that the stage does not exclude.
+std::vector<Hit> first_hits(const Stage& stage, std::vector<Hit> hits, uint64_t limit) {
+    std::erase_if(hits, [&stage](const Hit& hit) { return is_excluded(stage, hit.row); });
+    if (hits.size() > limit) hits.resize(static_cast<size_t>(limit));
+    return hits;
+}
+
 // A search of dense vectors or multi-vectors in the whole shard, which an index may answer.
 struct DenseSearch {
     const Stage& stage;
@@ -42,9 +49,8 @@ struct DenseSearch {
         return out;
     }
     Ranking finish(std::vector<Hit> hits) const {
-        std::erase_if(hits, [this](const Hit& hit) { return is_excluded(stage, hit.row); });
-        if (hits.size() > limit) hits.resize(static_cast<size_t>(limit));
-        return {std::move(hits), !vector::higher_is_better(order.field.distance)};
+        return {first_hits(stage, std::move(hits), limit),
+                !vector::higher_is_better(order.field.distance)};
     }
 };
 
@@ -67,14 +73,12 @@ Result<std::optional<std::vector<Hit>>> run_sparse(const StageSource& source, co
                                                    const ByDistance& order, uint64_t limit) {
     constexpr uint64_t kVectorsPerRow = 8;  // scoring a row takes as long as finding so many
     const SearchSpace space = source.space(order.field.number);
-    uint64_t current = 0;
-    for (const index::SegmentView& segment : space.segments) current += segment.current();
+    const uint64_t current = space.current();
     const bool few =
         stage.filter != nullptr && stage.filter->count_max() * kVectorsPerRow < current;
     if (few) return std::optional<std::vector<Hit>>();
     const uint64_t wanted = std::min(limit + stage.excluded.size(), current);
-    std::vector<Hit> hits;
-    if (wanted == 0) return std::optional(std::move(hits));
+    if (wanted == 0) return std::optional(std::vector<Hit>());
     index::TopK top(static_cast<size_t>(wanted), source.shard);
     if (stage.score_threshold) {
         top.limit_bound(std::nextafter(-*stage.score_threshold, -kInfinity));
@@ -83,18 +87,16 @@ Result<std::optional<std::vector<Hit>>> run_sparse(const StageSource& source, co
         {order.example.sparse(), &top, stage.filter, source.shard.stop()});
     GRAPE_TRY(space.sparse == nullptr ? index::sparse::scan_segments(space.segments, search)
                                       : space.sparse->search(space.segments, search));
-    for (const index::Candidate& each : top.take()) {
-        if (!is_excluded(stage, each.row)) hits.push_back({each.row, -each.key + 0.0F});
-    }
-    if (hits.size() > limit) hits.resize(static_cast<size_t>(limit));
-    return std::optional(std::move(hits));
+    return std::optional(first_hits(stage, take_hits(top), limit));
 }
 
 class Runner {
   public:
-    // `candidates` are the rows that may be in the results, sorted; null: all rows.
-    Runner(const StageSource& source, const Stage& stage, const std::vector<uint32_t>* candidates)
-        : source_(source), stage_(stage), candidates_(candidates) {}
+    // `candidates` are the rows that may be in the results, sorted; null: all rows. `inputs` are
+    // the rankings that found them.
+    Runner(const StageSource& source, const Stage& stage, const std::vector<uint32_t>* candidates,
+           std::span<const Ranking> inputs = {})
+        : source_(source), stage_(stage), candidates_(candidates), inputs_(inputs) {}
 
     Result<StageResult> operator()(const ById&) const;
     Result<StageResult> operator()(const ByDistance& order) const;
@@ -103,12 +105,17 @@ class Runner {
     Result<StageResult> operator()(const ByField& order) const;
     Result<StageResult> operator()(const ByText& order) const;
     Result<StageResult> operator()(const AtRandom& order) const;
-    // Run by fuse(), because they need the inputs and not their rows.
-    Result<StageResult> operator()(const ByRank&) const { return StageResult(); }
-    Result<StageResult> operator()(const ByScaledScore&) const { return StageResult(); }
-    Result<StageResult> operator()(const ByFunction&) const { return StageResult(); }
+    Result<StageResult> operator()(const ByRank& order) const {
+        return fused(fuse_ranks(inputs_, order.k, order.weights, source_.shard));
+    }
+    Result<StageResult> operator()(const ByScaledScore&) const {
+        return fused(fuse_scores(inputs_, source_.shard));
+    }
+    Result<StageResult> operator()(const ByFunction& order) const;
 
   private:
+    // Applies the threshold and the limit to the combined rankings of the inputs.
+    StageResult fused(std::vector<Hit> hits) const;
     // Calls visit(row) for each row that may be in the results and passes the filter.
     template <typename Visit>
     Status for_each_row(const Visit& visit) const;
@@ -123,6 +130,7 @@ class Runner {
     const StageSource& source_;
     const Stage& stage_;
     const std::vector<uint32_t>* const candidates_;
+    const std::span<const Ranking> inputs_;
 };
 
 Result<bool> Runner::passes(uint32_t row) const {
@@ -169,9 +177,7 @@ Result<std::vector<Hit>> Runner::rank(const VectorField& field, std::span<const 
         if (key <= top.bound()) top.offer({key, row});
         return {};
     }));
-    std::vector<Hit> out;
-    for (const index::Candidate& each : top.take()) out.push_back({each.row, -each.key + 0.0F});
-    return out;
+    return take_hits(top);
 }
 
 Result<Ranking> Runner::nearest(const ByDistance& order, uint64_t limit) const {
@@ -286,10 +292,8 @@ Result<StageResult> Runner::operator()(const ByText& order) const {
     text.rows = candidates_;
     GRAPE_ASSIGN(std::vector<Hit> hits, rank_text(source_.shard, text));
     const float bound = stage_.score_threshold.value_or(-kInfinity);
-    std::erase_if(
-        hits, [&](const Hit& hit) { return hit.score <= bound || is_excluded(stage_, hit.row); });
-    if (hits.size() > stage_.limit) hits.resize(static_cast<size_t>(stage_.limit));
-    return StageResult{{std::move(hits)}};
+    std::erase_if(hits, [bound](const Hit& hit) { return hit.score <= bound; });
+    return StageResult{{first_hits(stage_, std::move(hits), stage_.limit)}};
 }
 
 Result<StageResult> Runner::operator()(const AtRandom& order) const {
@@ -309,25 +313,22 @@ Result<StageResult> Runner::operator()(const AtRandom& order) const {
     return out;
 }
 
-using Hits = std::optional<std::vector<Hit>>;
-
-// Combines the rankings of the inputs, which found `rows`. Returns nothing if the stage ranks these
-// rows itself.
-Result<Hits> fuse(const StageSource& source, const Stage& stage, std::span<const Ranking> inputs,
-                  const std::vector<uint32_t>& rows) {
-    if (const auto* order = std::get_if<ByRank>(&stage.order)) {
-        return Hits(fuse_ranks(inputs, order->k, order->weights, source.shard));
-    }
-    if (std::holds_alternative<ByScaledScore>(stage.order)) {
-        return Hits(fuse_scores(inputs, source.shard));
-    }
-    const auto* order = std::get_if<ByFunction>(&stage.order);
-    if (order == nullptr) return Hits();
-    GRAPE_ASSIGN(const std::vector<float> scores, order->scores(rows, inputs));
+Result<StageResult> Runner::operator()(const ByFunction& order) const {
+    if (candidates_ == nullptr) return StageResult();
+    const std::vector<uint32_t>& rows = *candidates_;
+    GRAPE_ASSIGN(const std::vector<float> scores, order.scores(rows, inputs_));
     std::vector<Hit> hits;
     for (size_t i = 0; i < rows.size(); ++i) hits.push_back({rows[i], scores[i]});
-    sort_hits(hits, source.shard);
-    return Hits(std::move(hits));
+    sort_hits(hits, source_.shard);
+    return fused(std::move(hits));
+}
+
+StageResult Runner::fused(std::vector<Hit> hits) const {
+    if (stage_.score_threshold) {
+        std::erase_if(hits, [this](const Hit& hit) { return hit.score < *stage_.score_threshold; });
+    }
+    if (hits.size() > stage_.limit) hits.resize(static_cast<size_t>(stage_.limit));
+    return {{std::move(hits)}};
 }
 
 std::vector<uint32_t> rows_of(std::span<const Ranking> rankings) {
@@ -338,19 +339,6 @@ std::vector<uint32_t> rows_of(std::span<const Ranking> rankings) {
     std::sort(rows.begin(), rows.end());
     rows.erase(std::unique(rows.begin(), rows.end()), rows.end());
     return rows;
-}
-
-// Runs a stage whose inputs have already run. `rows` are the rows that they found.
-Result<StageResult> run_alone(const StageSource& source, const Stage& stage,
-                              std::span<const Ranking> inputs, const std::vector<uint32_t>& rows) {
-    if (stage.inputs.empty()) return std::visit(Runner(source, stage, nullptr), stage.order);
-    GRAPE_ASSIGN(Hits hits, fuse(source, stage, inputs, rows));
-    if (!hits) return std::visit(Runner(source, stage, &rows), stage.order);
-    if (stage.score_threshold) {
-        std::erase_if(*hits, [&](const Hit& hit) { return hit.score < *stage.score_threshold; });
-    }
-    if (hits->size() > stage.limit) hits->resize(static_cast<size_t>(stage.limit));
-    return StageResult{{std::move(*hits)}};
 }
 
 std::string_view method_of(const StageSource& source, const Stage& stage) {
@@ -387,13 +375,14 @@ Result<StageResult> run_stage(const StageSource& source, const Stage& stage, Sta
         inputs.push_back(std::move(result.ranking));
     }
     const std::vector<uint32_t> rows = rows_of(inputs);
-    if (trace == nullptr) return run_alone(source, stage, inputs, rows);
+    const Runner runner(source, stage, inputs.empty() ? nullptr : &rows, inputs);
+    if (trace == nullptr) return std::visit(runner, stage.order);
     trace->method = method_of(source, stage);
     trace->candidates = !inputs.empty()           ? rows.size()
                         : stage.filter != nullptr ? stage.filter->count_max()
                                                   : source.shard.live();
     const uint64_t start_us = source.clock.monotonic_us();
-    Result<StageResult> result = run_alone(source, stage, inputs, rows);
+    Result<StageResult> result = std::visit(runner, stage.order);
     trace->time_s = static_cast<double>(source.clock.monotonic_us() - start_us) / 1e6;
     if (result.ok()) trace->found = result->ranking.hits.size();
     return result;
