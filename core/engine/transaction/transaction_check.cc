@@ -24,10 +24,8 @@ class Matcher {
         GRAPE_ASSIGN(const std::optional<uint32_t> row, rows_.find_row(id));
         if (!row) return false;
         if (checks_[range] == nullptr) {
-            GRAPE_ASSIGN(checks_[range], query::PayloadCheck::make(
-                                             *ranges_[range].filter, [this](const auto& path) {
-                                                 return query::text_field(rows_, path);
-                                             }));
+            GRAPE_ASSIGN(checks_[range], query::PayloadCheck::make(*ranges_[range].filter,
+                                                                   query::text_fields(rows_)));
         }
         query::RowFacts facts(rows_, *row, id);
         return checks_[range]->matches(facts);
@@ -39,7 +37,7 @@ class Matcher {
     std::vector<std::shared_ptr<const query::PayloadCheck>> checks_;
 };
 
-using ChangedIds = std::unordered_map<PointId, uint64_t, ReadSet::IdHash>;  // id -> commit
+using ChangedIds = std::unordered_map<PointId, uint64_t>;  // id -> commit
 
 Status conflict_at(const snapshot::Collection& collection, const PointId& id, uint64_t commit,
                    std::string_view what) {
