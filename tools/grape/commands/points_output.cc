@@ -1,7 +1,6 @@
 #include "tools/grape/commands/points_output.h"
 
 #include <algorithm>
-#include <cstdio>
 #include <iterator>
 
 #include "tools/grape/requests/payload_fields.h"
@@ -103,12 +102,6 @@ std::string field_text(const Json& point, const Field& field) {
     return value ? cell_text(*value) : "";
 }
 
-std::string score_text(const Json& point) {
-    char text[32];
-    std::snprintf(text, sizeof(text), "%.4f", point["score"].real());
-    return text;
-}
-
 void print_lines(const std::vector<Json>& points, support::Output& out) {
     for (const Json& point : points) out.line(point.raw());
 }
@@ -141,7 +134,7 @@ void print_points(const syntax::Arguments& arguments, const std::vector<Json>& p
     if (arguments.has("vectors")) rows[0].emplace_back("vector");
     for (const Json& point : points) {
         std::vector<std::string>& row = rows.emplace_back();
-        if (scored) row.push_back(score_text(point));
+        if (scored) row.push_back(support::with_decimals(point["score"].real(), 4));
         row.push_back(point["id"].text());
         for (const Field& field : fields) row.push_back(field_text(point, field));
         if (arguments.has("vectors")) row.emplace_back(point["vector"].raw());

@@ -45,7 +45,7 @@ support::Exit change_points(const syntax::Arguments& arguments, const char* oper
     }
     if (points == 0) requests::hint_at_fields(arguments, session, out);
     session.close();
-    out.line(out.json() ? support::cat("{\"", done, "\":", std::to_string(points), "}")
+    out.line(out.json() ? support::cat("{\"", done, "\":", points, "}")
                         : support::cat(done, " ", support::points_text(points)));
     return support::Exit::ok;
 }

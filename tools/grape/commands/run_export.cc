@@ -71,8 +71,8 @@ void write_points(const std::string& collection, const std::string& filter, uint
         }
         const support::Json page = snapshot.request(
             "scroll_points", collection,
-            support::cat("\"with_payload\":true,\"with_vector\":true,\"limit\":",
-                         std::to_string(limit), filter, from.empty() ? "" : ",\"offset\":", from));
+            support::cat("\"with_payload\":true,\"with_vector\":true,\"limit\":", limit, filter,
+                         from.empty() ? "" : ",\"offset\":", from));
         const std::vector<support::Json> points = page["points"].elements();
         for (const support::Json& point : points) file.line(point.raw());
         done += points.size();

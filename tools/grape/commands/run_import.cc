@@ -2,7 +2,6 @@
 // Ctrl-C, a full disk), all points before some position in the file have been imported and none
 // after it. The error message says how many.
 #include <algorithm>
-#include <cstdio>
 #include <memory>
 #include <optional>
 
@@ -89,10 +88,18 @@ class Import {
             throw told(support::Failure(support::Exit::interrupted, "interrupted"));
     }
 
-    uint64_t points() const { return points_; }
-    uint64_t requests() const { return requests_; }
-    double seconds() const { return seconds_; }
-    double rate() const { return seconds_ > 0 ? static_cast<double>(points_) / seconds_ : 0; }
+    void report(support::Output& out) const {
+        const double rate = seconds_ > 0 ? static_cast<double>(points_) / seconds_ : 0;
+        if (out.json()) {
+            out.line(support::cat("{\"points\":", points_, ",\"requests\":", requests_,
+                                  ",\"seconds\":", support::with_decimals(seconds_, 3),
+                                  ",\"points_per_second\":", support::with_decimals(rate, 0), "}"));
+        } else {
+            out.line(support::cat("imported ", support::points_text(points_), " in ",
+                                  support::with_decimals(seconds_, 2), " s (",
+                                  support::grouped(static_cast<uint64_t>(rate)), " points/s)"));
+        }
+    }
 
   private:
     void send(const transfer::PointBatch& batch) {
@@ -130,24 +137,6 @@ class Import {
     double seconds_ = 0;
 };
 
-void report(const Import& import, support::Output& out) {
-    char text[160];
-    if (out.json()) {
-        std::snprintf(text, sizeof(text),
-                      "{\"points\":%llu,\"requests\":%llu,\"seconds\":%.3f,"
-                      "\"points_per_second\":%.0f}",
-                      static_cast<unsigned long long>(import.points()),
-                      static_cast<unsigned long long>(import.requests()), import.seconds(),
-                      import.rate());
-        out.line(text);
-        return;
-    }
-    std::snprintf(text, sizeof(text), "imported %s in %.2f s (%s points/s)",
-                  support::points_text(import.points()).c_str(), import.seconds(),
-                  support::grouped(static_cast<uint64_t>(import.rate())).c_str());
-    out.line(text);
-}
-
 }  // namespace
 
 support::Exit run_import(const syntax::Arguments& arguments, support::Output& out) {
@@ -173,7 +162,7 @@ support::Exit run_import(const syntax::Arguments& arguments, support::Output& ou
     Import import(arguments, session, *source, shown);
     import.run();
     source->check_end();
-    report(import, out);
+    import.report(out);
     out.finish();
     interrupts.reset();  // all points are imported: Ctrl-C may now end the program
     if (!arguments.has("no-optimize")) optimize(session, arguments.text("COLLECTION"), shown);

@@ -111,10 +111,10 @@ class QdrantImport {
         uint64_t done = 0;
         std::string offset = "null";
         do {
-            const Json page =
-                server_.request(path + "/points/scroll",
-                                cat("{\"with_payload\":true,\"with_vector\":true,\"limit\":",
-                                    std::to_string(page_size), ",\"offset\":", offset, "}"));
+            const Json page = server_.request(
+                path + "/points/scroll",
+                cat("{\"with_payload\":true,\"with_vector\":true,\"limit\":", page_size,
+                    ",\"offset\":", offset, "}"));
             session_.rest("PUT", path + "/points", cat("{\"points\":", page["points"].raw(), "}"));
             done += page["points"].elements().size();
             progress.update(done, total == 0 ? -1
@@ -180,9 +180,7 @@ support::Exit run_import_qdrant(const syntax::Arguments& arguments, support::Out
                 failure.status());
         }
     }
-    if (out.json())
-        out.line(cat("{\"collections\":", std::to_string(names.size()),
-                     ",\"points\":", std::to_string(points), "}"));
+    if (out.json()) out.line(cat("{\"collections\":", names.size(), ",\"points\":", points, "}"));
     out.finish();
     interrupts.reset();  // all points are imported: Ctrl-C may now end the program
     if (!arguments.has("no-optimize"))

@@ -1,6 +1,5 @@
 // The commands `grape optimize` and `grape erase-deleted`.
 #include <chrono>
-#include <cstdio>
 #include <optional>
 
 #include "tools/grape/commands/optimize.h"
@@ -53,19 +52,16 @@ support::Exit run_optimize(const syntax::Arguments& arguments, support::Output& 
     const uint64_t vectors = indexed_vectors(session, collection);
     session.close();
     const std::chrono::duration<double> seconds = std::chrono::steady_clock::now() - began;
-    char text[120];
     if (out.json()) {
-        std::snprintf(text, sizeof(text), "{\"seconds\":%.3f,\"indexed_vectors\":%llu}",
-                      seconds.count(), static_cast<unsigned long long>(vectors));
-    } else if (vectors == 0) {
-        std::snprintf(text, sizeof(text),
-                      "optimized in %.2f s; collections below 10,000 vectors need no graph",
-                      seconds.count());
+        out.line(support::cat("{\"seconds\":", support::with_decimals(seconds.count(), 3),
+                              ",\"indexed_vectors\":", vectors, "}"));
     } else {
-        std::snprintf(text, sizeof(text), "optimized in %.2f s; %s vectors are in a graph",
-                      seconds.count(), support::grouped(vectors).c_str());
+        const std::string graph = vectors == 0
+                                      ? "collections below 10,000 vectors need no graph"
+                                      : support::grouped(vectors) + " vectors are in a graph";
+        out.line(support::cat("optimized in ", support::with_decimals(seconds.count(), 2), " s; ",
+                              graph));
     }
-    out.line(text);
     return support::Exit::ok;
 }
 

@@ -61,10 +61,9 @@ support::Exit run_get(const syntax::Arguments& arguments, support::Output& out) 
     const size_t missing = typed.size() - std::min(typed.size(), points.size());
     if (missing == 0) return support::Exit::ok;
     out.finish();
-    const std::string which = typed.size() == 1
-                                  ? "there is no point " + typed[0]
-                                  : std::to_string(missing) + " of " +
-                                        std::to_string(typed.size()) + " points do not exist";
+    const std::string which =
+        typed.size() == 1 ? "there is no point " + typed[0]
+                          : support::cat(missing, " of ", typed.size(), " points do not exist");
     throw support::Failure(support::Exit::not_found, "ID: " + which);
 }
 
@@ -106,10 +105,9 @@ support::Exit run_scroll(const syntax::Arguments& arguments, support::Output& ou
 support::Exit run_facet(const syntax::Arguments& arguments, support::Output& out) {
     const std::optional<uint64_t> limit = arguments.number("limit");
     // Without --limit, one more value is requested, to see whether there are more.
-    const std::string members =
-        support::cat("\"key\":", support::quote(arguments.text("FIELD")),
-                     ",\"limit\":", std::to_string(limit.value_or(kValuesDefault + 1)),
-                     requests::filter_member(arguments));
+    const std::string members = support::cat("\"key\":", support::quote(arguments.text("FIELD")),
+                                             ",\"limit\":", limit.value_or(kValuesDefault + 1),
+                                             requests::filter_member(arguments));
     Session session(arguments, requests::Access::read);
     const support::Json result = session.on_collection("facet", members);
     std::vector<support::Json> hits = result["hits"].elements();

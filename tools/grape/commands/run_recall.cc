@@ -60,7 +60,7 @@ RecallMeter::RecallMeter(const syntax::Arguments& arguments)
     const support::Json sample = session_.request(requests::request_text(
         "query_points", collection_,
         cat(R"("query":{"sample":"random"},"filter":{"must":[{"has_vector":)", name,
-            R"(}]},"with_vector":[)", name, R"(],"limit":)", std::to_string(count))));
+            R"(}]},"with_vector":[)", name, R"(],"limit":)", count)));
     for (const support::Json& point : sample["points"].elements()) {
         const support::Json vector = point["vector"].find(name_).value_or(point["vector"]);
         queries_.push_back({std::string(vector.raw()), std::string(point["id"].raw()), {}});
@@ -74,7 +74,7 @@ std::vector<double> RecallMeter::search(size_t index, std::string_view params, d
     const std::string request = requests::request_text(
         "query_points", collection_,
         cat(R"("query":)", query.vector, R"(,"using":)", support::quote(name_), R"(,"limit":)",
-            std::to_string(limit_ + (file_ ? 0 : 1)), R"(,"params":{)", params, "}"));
+            limit_ + (file_ ? 0 : 1), R"(,"params":{)", params, "}"));
     const auto start = std::chrono::steady_clock::now();
     const support::Json result = session_.request(request, blobs);
     *time_us +=
@@ -157,7 +157,7 @@ support::Exit run_recall(const syntax::Arguments& arguments, support::Output& ou
     meter.measure("default", "");  // loads the graph
     std::vector<Measured> rows;
     for (uint64_t ef = 10; ef <= 10'240; ef *= 2) {
-        rows.push_back(meter.measure(std::to_string(ef), cat(R"("hnsw_ef":)", std::to_string(ef))));
+        rows.push_back(meter.measure(std::to_string(ef), cat(R"("hnsw_ef":)", ef)));
         if (rows.back().recall >= 0.999 || rows.back().time_us > exact.time_us) break;
     }
     rows.push_back(meter.measure("default", ""));

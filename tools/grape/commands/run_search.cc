@@ -1,10 +1,9 @@
 // The command `grape search`.
-#include <cstdio>
-
 #include "tools/grape/commands/points_output.h"
 #include "tools/grape/commands/run.h"
 #include "tools/grape/requests/filter_option.h"
 #include "tools/grape/requests/search_query.h"
+#include "tools/grape/support/text.h"
 
 namespace grape::cli::commands {
 namespace {
@@ -14,10 +13,8 @@ std::string options(const syntax::Arguments& arguments) {
     if (arguments.has("offset")) {
         json += ",\"offset\":" + std::to_string(arguments.number("offset").value_or(0));
     }
-    if (arguments.real("threshold")) {
-        char number[40];
-        std::snprintf(number, sizeof(number), "%.17g", *arguments.real("threshold"));
-        json += ",\"score_threshold\":" + std::string(number);
+    if (const std::optional<double> threshold = arguments.real("threshold")) {
+        json += support::cat(",\"score_threshold\":", *threshold);
     }
     return json + "," + wanted_parts(arguments) + requests::filter_member(arguments);
 }

@@ -51,22 +51,22 @@ void CsvReader::read_header(const CsvOptions& options) {
     for (size_t i = 0; i < cell_count_; ++i) {
         check_text(cells_[i]);
         const std::string& name = cells_[i].text;
-        if (name.empty()) throw wrong(cat("column ", std::to_string(i + 1), " has no name"));
+        if (name.empty()) throw wrong("column ", i + 1, " has no name");
         Column column = {support::quote(name), Type::empty};
         if (name == options.json_column) column.type = Type::json;
         const bool twice = std::any_of(columns_.begin(), columns_.end(), [&](const Column& other) {
             return other.name == column.name;
         });
-        if (twice) throw wrong(cat("two columns have the name '", name, "'"));
+        if (twice) throw wrong("two columns have the name '", name, "'");
         columns_.push_back(std::move(column));
     }
     if (columns_.size() > 1 || options.delimiter) return;
     for (const char other : {';', '\t', '|'}) {
         if (cells_[0].text.find(other) == std::string::npos) continue;
         throw wrong(
-            cat("the header has no comma; name the character between the columns, such as "
-                "--delimiter '",
-                other == '\t' ? "tab" : std::string(1, other), "'"));
+            "the header has no comma; name the character between the columns, such as "
+            "--delimiter '",
+            other == '\t' ? "tab" : std::string(1, other), "'");
     }
 }
 
@@ -109,8 +109,7 @@ std::vector<std::string> CsvReader::warnings() const {
     std::vector<std::string> found;
     for (const Column& column : columns_) {
         if (column.others == 0 || column.numbers <= column.others) continue;
-        found.push_back(cat(file_.path(), ": line ", std::to_string(column.other_line), ": ",
-                            column.name,
+        found.push_back(cat(file_.path(), ": line ", column.other_line, ": ", column.name,
                             " is not a number here, so the whole column is imported as text; to "
                             "import numbers, correct such cells or leave them empty"));
     }
@@ -122,8 +121,7 @@ bool CsvReader::read_row() {
         if (!read_cells()) return false;
     } while (cell_count_ == 1 && cells_[0].text.empty() && !cells_[0].quoted);
     if (cell_count_ == columns_.size()) return true;
-    throw wrong(cat("has ", std::to_string(cell_count_), " cells, but the header has ",
-                    std::to_string(columns_.size())));
+    throw wrong("has ", cell_count_, " cells, but the header has ", columns_.size());
 }
 
 bool CsvReader::read_cells() {
@@ -178,7 +176,7 @@ void CsvReader::read_quoted(Cell& cell) {
     }
     Cell rest;
     read_cell(rest);
-    if (!rest.text.empty()) throw wrong(cat("unexpected text after a closing quote: ", rest.text));
+    if (!rest.text.empty()) throw wrong("unexpected text after a closing quote: ", rest.text);
 }
 
 void CsvReader::append_value(const Column& column, const Cell& cell) {
@@ -187,7 +185,7 @@ void CsvReader::append_value(const Column& column, const Cell& cell) {
     } else if (column.type == Type::text) {
         object_ += support::quote(cell.text);
     } else if (column.type == Type::json && !base::split_json(cell.text).ok()) {
-        throw wrong(cat(column.name, ": expected JSON, such as [0.1, 0.2]"));
+        throw wrong(column.name, ": expected JSON, such as [0.1, 0.2]");
     } else {
         object_ += column.type == Type::boolean ? support::lowered(cell.text) : cell.text;
     }

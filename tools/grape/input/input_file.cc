@@ -53,7 +53,7 @@ void InputFile::read_at(uint64_t offset, void* out, size_t bytes) const {
         if (got < 0 && errno == EINTR) continue;
         if (got < 0) throw support::system_failure("cannot read", path_, errno);
         if (got == 0)
-            throw wrong("ends at byte " + std::to_string(offset) +
+            throw wrong("ends at byte ", offset,
                         ": the file was truncated while it was being read");
         to += got;
         offset += static_cast<uint64_t>(got);

@@ -5,6 +5,7 @@
 #include <string>
 
 #include "tools/grape/support/failure.h"
+#include "tools/grape/support/text.h"
 
 namespace grape::cli::input {
 
@@ -28,8 +29,8 @@ class InputFile {
     size_t read_some(char* out, size_t bytes);
     // Continues to read at the beginning. Only for regular files.
     void rewind();
-    support::Failure wrong(const std::string& what) const {
-        return support::Failure(support::Exit::invalid, path_ + ": " + what);
+    support::Failure wrong(const auto&... what) const {
+        return support::Failure(support::Exit::invalid, support::cat(path_, ": ", what...));
     }
 
   private:

@@ -3,8 +3,6 @@
 #include <algorithm>
 #include <vector>
 
-#include "tools/grape/support/text.h"
-
 namespace grape::cli::input {
 
 bool LineReader::fill() {
@@ -30,8 +28,7 @@ bool LineReader::next(std::string_view& line) {
         searched = buffer_.size() - begin_;
         if (searched > line_bytes_max_) {
             ++line_number_;
-            throw wrong(
-                support::cat("is longer than ", std::to_string(line_bytes_max_ >> 20), " MiB"));
+            throw wrong("is longer than ", line_bytes_max_ >> 20, " MiB");
         }
         if (!fill()) break;
     }

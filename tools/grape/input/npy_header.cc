@@ -11,7 +11,6 @@
 #include <utility>
 
 #include "tools/grape/input/vector_file.h"
-#include "tools/grape/support/text.h"
 
 namespace grape::cli::input {
 namespace {
@@ -48,7 +47,7 @@ class Dictionary {
 
   private:
     support::Failure wrong() const {
-        return file_.wrong("header: syntax error at character " + std::to_string(at_));
+        return file_.wrong("header: syntax error at character ", at_);
     }
     void blanks() {
         while (at_ < text_.size() && (text_[at_] == ' ' || text_[at_] == '\n')) ++at_;
@@ -149,20 +148,18 @@ NpyElement element_of(const InputFile& file, const std::string& descr) {
         found.swapped = descr[0] == '>';
         return found;
     }
-    throw file.wrong(
-        support::cat("dtype: '", descr,
+    throw file.wrong("dtype: '", descr,
                      "' is not supported; expected numbers of at most 64 bits; convert "
-                     "them with .astype('float32')"));
+                     "them with .astype('float32')");
 }
 
 void check_shape(const InputFile& file, const std::vector<uint64_t>& shape) {
     if (shape.size() != 2) {
-        throw file.wrong("shape: " + std::to_string(shape.size()) +
+        throw file.wrong("shape: ", shape.size(),
                          " dimensions; expected 2, (vectors, elements per vector)");
     }
     if (shape[1] == 0 || shape[1] > kDimMax) {
-        throw file.wrong("shape: vectors of " + std::to_string(shape[1]) +
-                         " elements; expected 1 to 65536");
+        throw file.wrong("shape: vectors of ", shape[1], " elements; expected 1 to 65536");
     }
 }
 
@@ -170,14 +167,12 @@ void check_size(const InputFile& file, const NpyHeader& header) {
     const uint64_t row = header.dim * header.element.bytes;
     const uint64_t data = file.size_bytes() - header.data_offset;
     if (data / row < header.rows) {
-        throw file.wrong("is cut off in row " + std::to_string(data / row) + ": its header says " +
-                         std::to_string(header.rows) + " rows of " + std::to_string(row) +
-                         " bytes, but there are only " + std::to_string(data) + " bytes");
+        throw file.wrong("is cut off in row ", data / row, ": its header says ", header.rows,
+                         " rows of ", row, " bytes, but there are only ", data, " bytes");
     }
     if (data != header.rows * row) {
-        throw file.wrong("has " + std::to_string(data - header.rows * row) +
-                         " bytes more than its header says (" + std::to_string(header.rows) +
-                         " rows of " + std::to_string(row) + " bytes)");
+        throw file.wrong("has ", data - header.rows * row, " bytes more than its header says (",
+                         header.rows, " rows of ", row, " bytes)");
     }
 }
 
@@ -191,14 +186,14 @@ std::string read_text(const InputFile& file, uint64_t& data_offset) {
     }
     const bool long_form = start[6] >= 2;
     if (start[6] < 1 || start[6] > 3) {
-        throw file.wrong("header: version " + std::to_string(start[6]) + ", expected 1, 2 or 3");
+        throw file.wrong("header: version ", start[6], ", expected 1, 2 or 3");
     }
     const size_t length_bytes = long_form ? 4 : 2;
     size_t length = 0;
     for (size_t i = 0; i < length_bytes; ++i) length |= size_t{start[8 + i]} << (8 * i);
     data_offset = 8 + length_bytes + length;
     if (length > kHeaderBytesMax || data_offset > file.size_bytes()) {
-        throw file.wrong("header: is cut off, or too long (" + std::to_string(length) + " bytes)");
+        throw file.wrong("header: is cut off, or too long (", length, " bytes)");
     }
     std::string text(length, '\0');
     file.read_at(8 + length_bytes, text.data(), length);

@@ -2,13 +2,8 @@
 
 #include "tools/grape/input/csv_reader.h"
 #include "tools/grape/input/line_reader.h"
-#include "tools/grape/support/text.h"
 
 namespace grape::cli::input {
-
-support::Failure ObjectReader::wrong(const std::string& what) const {
-    return file().wrong(support::cat("line ", std::to_string(line_number()), ": ", what));
-}
 
 base::JsonParts ObjectReader::object(std::string_view text) const {
     base::Result<base::JsonParts> read = base::split_json(text);

@@ -32,7 +32,9 @@ class ObjectReader {
     virtual std::vector<std::string> warnings() const { return {}; }
 
     // Returns an error "FILE: line 17: what" for the last object read.
-    support::Failure wrong(const std::string& what) const;
+    support::Failure wrong(const auto&... what) const {
+        return file().wrong("line ", line_number(), ": ", what...);
+    }
     // Parses a JSON object. Throws a Failure if the text is anything else.
     base::JsonParts object(std::string_view text) const;
 };

@@ -81,18 +81,17 @@ void VectorFile::open_vecs(uint32_t bytes) {
     file_.read_at(0, prefix, sizeof(prefix));
     dim_ = little_endian(prefix);
     if (dim_ == 0 || dim_ > kDimMax) {
-        throw file_.wrong("row 0: its length is " + std::to_string(dim_) +
+        throw file_.wrong("row 0: its length is ", dim_,
                           ", expected 1 to 65536; is this an .fvecs or .bvecs file?");
     }
     prefix_bytes_ = kVecsPrefixBytes;
     stride_bytes_ = prefix_bytes_ + uint64_t{dim_} * bytes;
     rows_ = file_.size_bytes() / stride_bytes_;
     if (file_.size_bytes() % stride_bytes_ != 0) {
-        throw file_.wrong(row_name(rows_) +
-                          ": is cut off, or the rows differ in length: the file size, " +
-                          std::to_string(file_.size_bytes()) + " bytes, is not a multiple of " +
-                          std::to_string(stride_bytes_) + ", the size of a row of length " +
-                          std::to_string(dim_));
+        throw file_.wrong(row_name(rows_),
+                          ": is cut off, or the rows differ in length: the file size, ",
+                          file_.size_bytes(), " bytes, is not a multiple of ", stride_bytes_,
+                          ", the size of a row of length ", dim_);
     }
 }
 
@@ -116,17 +115,16 @@ void VectorFile::convert(uint64_t first, uint64_t count) {
     floats_.resize(static_cast<size_t>(count * dim_));
     const size_t done = element_.to_floats(rows_read_.data(), floats_);
     if (done == floats_.size()) return;
-    throw file_.wrong(support::cat(row_name(first + done / dim_), ": element ",
-                                   std::to_string(done % dim_), " is too large for float32"));
+    throw file_.wrong(row_name(first + done / dim_), ": element ", done % dim_,
+                      " is too large for float32");
 }
 
 void VectorFile::check_lengths(uint64_t first, uint64_t count) const {
     const auto* row = reinterpret_cast<const unsigned char*>(rows_read_.data());
     for (uint64_t i = 0; i < count; ++i, row += stride_bytes_) {
         if (little_endian(row) == dim_) continue;
-        throw file_.wrong(row_name(first + i) + ": has length " +
-                          std::to_string(little_endian(row)) +
-                          ", but the rows before it have length " + std::to_string(dim_));
+        throw file_.wrong(row_name(first + i), ": has length ", little_endian(row),
+                          ", but the rows before it have length ", dim_);
     }
 }
 

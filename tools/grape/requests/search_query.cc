@@ -39,9 +39,8 @@ SearchQuery by_row(const syntax::Arguments& arguments) {
     query.file = std::make_unique<input::VectorFile>(path, input::file_format(path, ""));
     const uint64_t row = arguments.number("row").value_or(0);
     if (row >= query.file->rows()) {
-        throw Failure(Exit::invalid,
-                      cat("--row: ", std::to_string(row), " is out of range; ", path, " has ",
-                          std::to_string(query.file->rows()), " rows, numbered from 0"));
+        throw Failure(Exit::invalid, cat("--row: ", row, " is out of range; ", path, " has ",
+                                         query.file->rows(), " rows, numbered from 0"));
     }
     query.vector = "{\"blob\":0}";
     query.blobs = {query.file->read(row, 1)};
@@ -84,7 +83,7 @@ std::string params_member(const syntax::Arguments& arguments) {
     if (arguments.has("exact")) {
         throw arguments.wrong("--exact and --ef: only one of them is allowed");
     }
-    return cat(",\"params\":{\"hnsw_ef\":", std::to_string(*ef), "}");
+    return cat(",\"params\":{\"hnsw_ef\":", *ef, "}");
 }
 
 }  // namespace
@@ -130,7 +129,7 @@ SearchQuery read_query(const syntax::Arguments& arguments) {
 std::string query_members(const syntax::Arguments& arguments, const SearchQuery& query,
                           Session& session) {
     const uint64_t limit = arguments.number("limit").value_or(10);
-    const std::string limit_member = cat(",\"limit\":", std::to_string(limit));
+    const std::string limit_member = cat(",\"limit\":", limit);
     std::string by_vector = cat("\"query\":", query.vector, params_member(arguments));
     if (arguments.has("using")) {
         by_vector += cat(",\"using\":", support::quote(arguments.text("using")));
@@ -141,7 +140,7 @@ std::string query_members(const syntax::Arguments& arguments, const SearchQuery&
             "},\"using\":", support::quote(field_to_rank(arguments, session)));
     if (query.vector == "null") return by_words + limit_member;
     const uint64_t candidates = std::max(limit, kCandidates);
-    const std::string each = cat(",\"limit\":", std::to_string(candidates), ",\"expand\":true}");
+    const std::string each = cat(",\"limit\":", candidates, ",\"expand\":true}");
     return cat("\"query\":{\"fusion\":\"rrf\"},\"prefetch\":[{", by_vector, each, ",{", by_words,
                each, "]", limit_member);
 }

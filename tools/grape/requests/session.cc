@@ -156,11 +156,8 @@ std::string id_list(const std::vector<std::string>& typed) {
 
 std::string request_text(std::string_view operation, std::string_view collection,
                          std::string_view rest) {
-    std::string text = "{\"" + std::string(operation) + "\":{\"collection_name\":";
-    text += support::quote(collection);
-    if (!rest.empty()) text += ",";
-    text += rest;
-    return text + "}}";
+    return support::cat("{\"", operation, "\":{\"collection_name\":", support::quote(collection),
+                        rest.empty() ? "" : ",", rest, "}}");
 }
 
 }  // namespace grape::cli::requests

@@ -8,8 +8,8 @@ namespace grape::cli::requests {
 std::string VectorParams::json() const {
     std::string name = distance == "l2" ? "euclid" : distance;
     name[0] = static_cast<char>(name[0] - 'a' + 'A');
-    return support::cat("{\"size\":", std::to_string(dim), ",\"distance\":\"", name,
-                        "\",\"datatype\":\"", type, "\",\"memory\":\"", memory, "\"}");
+    return support::cat("{\"size\":", dim, ",\"distance\":\"", name, "\",\"datatype\":\"", type,
+                        "\",\"memory\":\"", memory, "\"}");
 }
 
 std::string vectors_json(const NamedVectors& vectors) {

@@ -86,8 +86,7 @@ void Output::fitted_table(const Rows& rows) {
 }
 
 void Output::timed_points(std::string_view done, unsigned long long points, double seconds) {
-    line(json_ ? cat("{\"points\":", std::to_string(points),
-                     ",\"seconds\":", with_decimals(seconds, 3), "}")
+    line(json_ ? cat("{\"points\":", points, ",\"seconds\":", with_decimals(seconds, 3), "}")
                : cat(done, " ", points_text(points), " in ", with_decimals(seconds, 2), " s"));
 }
 
@@ -112,7 +111,7 @@ std::string bytes_text(unsigned long long bytes) {
 }
 
 std::string with_decimals(double value, int decimals) {
-    char text[40];
+    char text[64];  // enough for any float
     std::snprintf(text, sizeof(text), "%.*f", decimals, value);
     return text;
 }

@@ -30,10 +30,9 @@ std::string percent(double part) {
 // "9 s", "2 min 5 s", "1 h 12 min".
 std::string time_text(double seconds) {
     const auto whole = static_cast<uint64_t>(std::ceil(seconds));
-    if (whole < 60) return std::to_string(whole) + " s";
-    if (whole < 3600)
-        return std::to_string(whole / 60) + " min " + std::to_string(whole % 60) + " s";
-    return std::to_string(whole / 3600) + " h " + std::to_string(whole / 60 % 60) + " min";
+    if (whole < 60) return cat(whole, " s");
+    if (whole < 3600) return cat(whole / 60, " min ", whole % 60, " s");
+    return cat(whole / 3600, " h ", whole / 60 % 60, " min");
 }
 
 }  // namespace

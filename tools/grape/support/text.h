@@ -5,16 +5,13 @@
 #include <string_view>
 #include <vector>
 
+#include "core/base/json.h"
+
 namespace grape::cli::support {
 
-// Joins texts. Unlike a chain of +, it does not trigger a false -Wrestrict warning of gcc 12 at
-// -O3.
-template <typename... Parts>
-std::string cat(const Parts&... parts) {
-    std::string text;
-    (text.append(std::string_view(parts)), ...);
-    return text;
-}
+// Joins texts and numbers; a real number keeps all its digits. Unlike a chain of +, it does not
+// trigger a false -Wrestrict warning of gcc 12 at -O3.
+using base::cat;
 
 // Joins texts with a separator between them.
 template <typename Texts>

@@ -102,17 +102,16 @@ class ColumnSource final : public PointSource {
         lines_ = input::open_objects(path, csv, csv_options(arguments));
         const std::optional<uint64_t> payloads = lines_->count();
         if (payloads && *payloads != vectors_->rows()) {
-            throw lines_->file().wrong(support::cat("has ", std::to_string(*payloads),
-                                                    " payloads, but ", vectors_->path(), " has ",
-                                                    std::to_string(vectors_->rows()), " rows"));
+            throw lines_->file().wrong("has ", *payloads, " payloads, but ", vectors_->path(),
+                                       " has ", vectors_->rows(), " rows");
         }
         std::string_view line;
         for (uint64_t row = 0; row < row_; ++row) read_line(line);
     }
     void read_line(std::string_view& line) {
         if (lines_->next(line)) return;
-        throw lines_->file().wrong("ends after line " + std::to_string(lines_->line_number()) +
-                                   "; each row of " + vectors_->path() + " needs a payload");
+        throw lines_->file().wrong("ends after line ", lines_->line_number(), "; each row of ",
+                                   vectors_->path(), " needs a payload");
     }
 
     // Reads up to `count` lines and returns how many it read.

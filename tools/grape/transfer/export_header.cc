@@ -33,7 +33,7 @@ std::string optional_members(const support::Json& object) {
 
 std::string export_header(const support::Json& info, uint64_t points) {
     const support::Json config = info["config"], params = config["params"];
-    return support::cat("{\"grape_export\":", kVersion, ",\"points\":", std::to_string(points),
+    return support::cat("{\"grape_export\":", kVersion, ",\"points\":", points,
                         ",\"vectors\":", params["vectors"].raw(),
                         ",\"sparse_vectors\":", params["sparse_vectors"].raw(),
                         ",\"quantization_config\":", config["quantization_config"].raw(),
@@ -50,8 +50,8 @@ std::optional<ExportHeader> read_export_header(const input::ObjectReader& lines,
     const std::optional<support::Json> version = object.find("grape_export");
     if (!version) return std::nullopt;
     if (version->raw() != kVersion) {
-        throw lines.wrong(support::cat("grape_export: format ", version->raw(),
-                                       " is not supported; expected ", kVersion));
+        throw lines.wrong("grape_export: format ", version->raw(), " is not supported; expected ",
+                          kVersion);
     }
     ExportHeader header;
     header.collection.exported = true;

@@ -12,8 +12,7 @@ using requests::Session;
 // strings.
 std::optional<support::Json> point_from(Session& session, uint64_t id) {
     const support::Json page = session.on_collection(
-        "scroll_points",
-        support::cat("\"limit\":1,\"with_payload\":false,\"offset\":", std::to_string(id)));
+        "scroll_points", support::cat("\"limit\":1,\"with_payload\":false,\"offset\":", id));
     const std::vector<support::Json> points = page["points"].elements();
     return points.empty() ? std::nullopt : std::optional(points[0]);
 }
@@ -35,14 +34,12 @@ std::optional<uint64_t> greatest_number(Session& session) {
 support::Failure refusal(Session& session, const std::string& collection, uint64_t first,
                          uint64_t next) {
     const support::Json counted = session.on_collection("count_points");
-    std::string text =
-        support::cat("collection '", collection, "' already has ",
-                     support::points_text(counted["count"].number()),
-                     ": use --append to number the ", "new points from ", std::to_string(next),
-                     ", --replace to overwrite ", "from ", std::to_string(first));
+    std::string text = support::cat("collection '", collection, "' already has ",
+                                    support::points_text(counted["count"].number()),
+                                    ": use --append to number the ", "new points from ", next,
+                                    ", --replace to overwrite ", "from ", first);
     if (next > first) {
-        text +=
-            support::cat(", or --skip ", std::to_string(next), " to resume an interrupted import");
+        text += support::cat(", or --skip ", next, " to resume an interrupted import");
     }
     return support::Failure(support::Exit::exists, text);
 }
@@ -59,7 +56,7 @@ void choose_ids(const syntax::Arguments& arguments, Session& session, PointSourc
     if (greatest && *greatest >= UINT64_MAX - source.total()) {
         throw support::Failure(support::Exit::invalid,
                                support::cat("no ids are left after the largest numeric id, ",
-                                            std::to_string(*greatest), "; use --first-id"));
+                                            *greatest, "; use --first-id"));
     }
     const uint64_t next = greatest ? *greatest + 1 : 0;
     if (!append) throw refusal(session, collection, first, next);

@@ -81,9 +81,9 @@ class LineSource final : public PointSource {
 
     void check_end() const override {
         if (!header_ || !header_->points || left_ == 0 || points_ == *header_->points) return;
-        throw lines_->file().wrong(
-            support::cat("has ", support::points_text(points_), ", but its first line says ",
-                         support::grouped(*header_->points), "; the file may be cut off"));
+        throw lines_->file().wrong("has ", support::points_text(points_),
+                                   ", but its first line says ", support::grouped(*header_->points),
+                                   "; the file may be cut off");
     }
 
     bool next(uint64_t count_max, PointBatch& batch) override {
