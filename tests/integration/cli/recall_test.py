@@ -35,5 +35,15 @@ def recall_grows_with_the_effort(folder):
     grape(folder, "recall", "db", "c", "--svg", "missing/chart.svg", code=8, text="--svg")
 
 
+def recall_keeps_all_its_digits(folder):
+    for name, recall in (("high", 0.9999999), ("low", 1e-7), ("all", 1)):
+        grape(folder, "create", "db", name, "-d", 2, "--recall", recall)
+        assert grape(folder, "info", "db", name, "--json").json()["config"]["recall"] == recall
+    for command in ("search", "explain"):
+        words = [command, "db", "all", "--vector", "[1, 0]", "--recall"]
+        grape(folder, *words, 1e-7)
+        grape(folder, *words, 1.0000004, code=4, text="at most 1")
+
+
 if __name__ == "__main__":
     run_cases(sys.modules[__name__])

@@ -82,7 +82,7 @@ support::Exit run_create(const syntax::Arguments& arguments, support::Output& ou
     if (const std::optional<double> recall = arguments.real("recall")) {
         if (!(*recall > 0 && *recall <= 1))
             throw arguments.wrong("--recall: must be above 0, and at most 1");
-        members += ",\"recall\":" + std::to_string(*recall);
+        members += support::cat(",\"recall\":", *recall);
     }
     if (arguments.has("vector-index")) {
         const std::string index = arguments.text("vector-index");

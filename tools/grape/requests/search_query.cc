@@ -76,7 +76,7 @@ std::string params_member(const syntax::Arguments& arguments) {
         if (arguments.has("exact") || arguments.has("ef")) {
             throw arguments.wrong("--recall: not allowed with --exact or --ef");
         }
-        return cat(",\"params\":{\"recall\":", std::to_string(*recall), "}");
+        return cat(",\"params\":{\"recall\":", *recall, "}");
     }
     const std::optional<uint64_t> ef = arguments.number("ef");
     if (!ef) return arguments.has("exact") ? ",\"params\":{\"exact\":true}" : "";
