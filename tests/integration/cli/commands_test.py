@@ -4,8 +4,10 @@
 import json
 import os
 import pathlib
+import socket
 import subprocess
 import sys
+from unittest import mock
 
 from cli_support import (GRAPE, count, fill, grape, make, on_terminal, rows, run_cases, start,
                          write, write_lines, write_npy)
@@ -482,6 +484,15 @@ def a_full_output_is_an_error(folder):
         done = subprocess.run([GRAPE, "count", "db", "c"], cwd=folder, stdout=full,
                               stderr=subprocess.PIPE, check=False)
     assert done.returncode == 8 and b"stdout" in done.stderr, done
+
+
+def errors_of_a_server_name_the_argument_with_its_url(folder):
+    with socket.socket() as refusing, mock.patch.dict(os.environ, no_proxy="*", QDRANT_API_KEY=""):
+        refusing.bind(("127.0.0.1", 0))  # it does not listen
+        url = f"http://127.0.0.1:{refusing.getsockname()[1]}"
+        for words, name in ((["cluster", "status"], "URL"), (["import", "db", "--from-qdrant"], "--from-qdrant")):
+            grape(folder, *words, url, code=8, text=f"grape: {name}: curl could not read")
+            grape(folder, *words, url + "/a\nb", code=4, text=f"grape: {name}: the url has a line break")
 
 
 if __name__ == "__main__":

@@ -6,7 +6,7 @@
 namespace grape::cli::commands {
 
 support::Exit run_cluster(const syntax::Arguments& arguments, support::Output& out) {
-    input::QdrantServer server(arguments.text_or("URL", "http://localhost:6333"));
+    input::QdrantServer server("URL", arguments.text_or("URL", "http://localhost:6333"));
     const support::Json cluster = server.request("/cluster");
     if (out.json()) {
         out.line(cluster.raw());

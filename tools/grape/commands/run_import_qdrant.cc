@@ -161,7 +161,7 @@ std::vector<std::string> wanted_collections(const syntax::Arguments& arguments,
 
 support::Exit run_import_qdrant(const syntax::Arguments& arguments, support::Output& out) {
     check_qdrant_arguments(arguments);
-    input::QdrantServer server(arguments.text("from-qdrant"));
+    input::QdrantServer server("--from-qdrant", arguments.text("from-qdrant"));
     std::optional<support::Interrupts> interrupts(std::in_place);
     const std::vector<std::string> names = wanted_collections(arguments, server);
     const bool shown = !out.json() && !arguments.has("quiet");

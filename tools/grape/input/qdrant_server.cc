@@ -20,20 +20,6 @@ constexpr const char* kCurl =
 constexpr size_t kStatusDigits = 3;
 constexpr unsigned kRateLimitWaitS = 2, kRateLimitAttempts = 60;
 
-// Returns a line of curl's configuration. Other users could see the key in a command line.
-std::string curl_option(std::string_view name, std::string_view value) {
-    std::string line = support::cat(name, " = \"");
-    for (const char each : value) {
-        if (each == '\n' || each == '\r' || each == '\0') {
-            throw support::Failure(support::Exit::invalid,
-                                   support::cat("--from-qdrant: the ", name, " has a line break"));
-        }
-        if (each == '"' || each == '\\') line += '\\';
-        line += each;
-    }
-    return line + "\"\n";
-}
-
 }  // namespace
 
 std::string collection_path(std::string_view name) {
@@ -50,9 +36,23 @@ std::string collection_path(std::string_view name) {
     return path;
 }
 
-QdrantServer::QdrantServer(std::string url) : url_(std::move(url)) {
+QdrantServer::QdrantServer(const char* argument, std::string url)
+    : argument_(argument), url_(std::move(url)) {
     if (const char* const key = std::getenv("QDRANT_API_KEY")) api_key_ = key;
     while (url_.ends_with('/')) url_.pop_back();
+}
+
+std::string QdrantServer::curl_option(std::string_view name, std::string_view value) const {
+    std::string line = support::cat(name, " = \"");
+    for (const char each : value) {
+        if (each == '\n' || each == '\r' || each == '\0') {
+            throw support::Failure(support::Exit::invalid,
+                                   support::cat(argument_, ": the ", name, " has a line break"));
+        }
+        if (each == '"' || each == '\\') line += '\\';
+        line += each;
+    }
+    return line + "\"\n";
 }
 
 std::string QdrantServer::send(const std::string& path, const std::string& body) {
@@ -65,7 +65,7 @@ std::string QdrantServer::send(const std::string& path, const std::string& body)
     if (support::interrupted()) throw support::Failure(support::Exit::interrupted, "interrupted");
     if (!output || output->size() < kStatusDigits) {
         throw support::Failure(support::Exit::io,
-                               "--from-qdrant: curl could not read from the server");
+                               support::cat(argument_, ": curl could not read from the server"));
     }
     reply_ = std::move(*output);
     std::string status = reply_.substr(reply_.size() - kStatusDigits);
@@ -90,7 +90,7 @@ support::Json QdrantServer::request(const std::string& path, const std::string& 
                                    : "this is not the REST API of Qdrant";
     throw support::Failure(
         status == "404" ? support::Exit::not_found : support::Exit::io,
-        support::cat("--from-qdrant: status ", status, " for ", path, ": ", reason));
+        support::cat(argument_, ": status ", status, " for ", path, ": ", reason));
 }
 
 }  // namespace grape::cli::input
