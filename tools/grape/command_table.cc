@@ -369,12 +369,10 @@ const Command& known_command(const std::string& name) {
         if (name == command.name) return command;
         if (!command.hidden) shown.emplace_back(command.name);
     }
-    const std::string similar = support::similar_word(name, shown);
-    throw support::Failure(
-        support::Exit::usage,
-        support::cat("unknown command '", name, "'; ",
-                     similar.empty() ? "`grape --help` lists all commands"
-                                     : support::cat("did you mean ", similar, "?")));
+    std::string advice = support::did_you_mean(name, shown);
+    if (advice.empty()) advice = "; `grape --help` lists all commands";
+    throw support::Failure(support::Exit::usage,
+                           support::cat("unknown command '", name, "'", advice));
 }
 
 }  // namespace grape::cli

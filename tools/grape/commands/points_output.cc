@@ -113,11 +113,7 @@ std::string wanted_parts(const syntax::Arguments& arguments) {
     json += "\"with_payload\":";
     const std::vector<std::string> paths = wanted_paths(arguments);
     if (paths.empty()) return json + (arguments.text("payload") == "none" ? "false" : "true");
-    std::string list;
-    for (const std::string& path : paths) {
-        list += support::cat(list.empty() ? "" : ",", support::quote(path));
-    }
-    return json + "[" + list + "]";
+    return support::cat(json, "[", support::join(paths, ",", support::quote), "]");
 }
 
 void print_points(const syntax::Arguments& arguments, const std::vector<Json>& points,

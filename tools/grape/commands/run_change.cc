@@ -69,8 +69,7 @@ support::Exit run_delete(const syntax::Arguments& arguments, support::Output& ou
 
 support::Exit run_set_payload(const syntax::Arguments& arguments, support::Output& out) {
     const std::string payload = arguments.text("PAYLOAD");
-    const base::Result<base::JsonParts> read = base::split_json(payload);
-    if (!read.ok() || read->value.kind != base::JsonKind::object) {
+    if (!support::Json::or_null(payload).is(base::JsonKind::object)) {
         throw support::Failure(support::Exit::invalid,
                                "PAYLOAD: expected a JSON object, such as '{\"seen\": true}'");
     }

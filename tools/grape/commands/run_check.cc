@@ -48,9 +48,7 @@ support::Exit run_verify(const syntax::Arguments& arguments, support::Output& ou
             print_problems(found, out);
         }
         out.finish();
-        throw support::Failure(failure.code(),
-                               failure.message() + "; `grape salvage` copies what is intact",
-                               failure.status());
+        throw failure.reworded(failure.message() + "; `grape salvage` copies what is intact");
     }
 }
 

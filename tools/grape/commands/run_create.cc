@@ -1,6 +1,5 @@
 // The commands `grape create`, `grape create-vector` and `grape delete-vector`.
 #include <algorithm>
-#include <charconv>
 
 #include "tools/grape/commands/run.h"
 #include "tools/grape/requests/session.h"
@@ -24,12 +23,11 @@ requests::NamedVectors::value_type named_vector(const syntax::Arguments& argumen
     const std::vector<std::string> parts = support::split(spec, ':');
     const std::string where = argument + " " + spec + ": ";
     if (parts.size() < 2) throw arguments.wrong(where + "expected NAME:DIM");
-    requests::VectorParams vector;
-    const char* end = parts[1].data() + parts[1].size();
-    const auto parsed = std::from_chars(parts[1].data(), end, vector.dim);
-    if (parsed.ec != std::errc() || parsed.ptr != end) {
+    const std::optional<uint64_t> dim = support::parse_number<uint64_t>(parts[1]);
+    if (!dim) {
         throw arguments.wrong(where + "expected a number of dimensions, got '" + parts[1] + "'");
     }
+    requests::VectorParams vector = {.dim = *dim};
     for (size_t i = 2; i < parts.size(); ++i) {
         const std::string part = support::lowered(parts[i]);
         if (is_one_of(part, {"cosine", "dot", "euclid", "l2", "manhattan"})) {

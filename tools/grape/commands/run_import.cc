@@ -109,9 +109,7 @@ class Import {
             session_.request(request, batch.blobs);
         } catch (const support::Failure& failure) {
             const size_t body_offset = request.size() - batch.body.size() - 2;
-            throw support::Failure(failure.code(),
-                                   transfer::placed_message(source_, batch, body_offset, failure),
-                                   failure.status());
+            throw failure.reworded(transfer::placed_message(source_, batch, body_offset, failure));
         }
         points_ += batch.count;
         ++requests_;
@@ -122,7 +120,7 @@ class Import {
         const uint64_t done = arguments_.number("skip").value_or(0) + points_;
         std::string text = failure.message() + "; " + support::points_text(points_) + " imported";
         if (points_ > 0) text += ", resume with --skip " + std::to_string(done);
-        support::Failure result(failure.code(), text, failure.status());
+        support::Failure result = failure.reworded(text);
         result.set_points(points_);
         return result;
     }

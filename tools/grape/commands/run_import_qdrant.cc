@@ -45,11 +45,8 @@ std::string creation_body(const Json& config) {
 
 // Returns the body that sets what would disturb the copy: limits and expiry.
 std::string final_settings(const Json& config) {
-    std::string limits;
-    for (const auto& [name, value] : config["strict_mode_config"].members()) {
-        limits += cat(limits.empty() ? "{" : ",", support::quote(name), ":", value.raw());
-    }
-    return cat("{\"strict_mode_config\":", limits.empty() ? "null" : limits + "}",
+    const Json limits = config["strict_mode_config"];
+    return cat("{\"strict_mode_config\":", limits.members().empty() ? "null" : limits.raw(),
                ",\"ttl_field\":", config["ttl_field"].raw(), "}");
 }
 
@@ -175,9 +172,8 @@ support::Exit run_import_qdrant(const syntax::Arguments& arguments, support::Out
                 out.line(cat("imported ", support::points_text(copied), " into '", name, "'"));
             points += copied;
         } catch (const support::Failure& failure) {
-            throw support::Failure(
-                failure.code(), cat("collection '", name, "' is incomplete: ", failure.message()),
-                failure.status());
+            throw failure.reworded(
+                cat("collection '", name, "' is incomplete: ", failure.message()));
         }
     }
     if (out.json()) out.line(cat("{\"collections\":", names.size(), ",\"points\":", points, "}"));

@@ -115,17 +115,14 @@ void print_database(const support::Json& info, const std::string& path, support:
 
 // Prints {"database": ..., "collections": [{"name": ..., "info": ...}, ...]}.
 void info_json(Session& session, support::Output& out) {
-    std::string collections;
-    for (const std::string& name : session.collection_names()) {
+    const auto describe = [&session](const std::string& name) {
         const support::Json info = session.request(request_text("get_collection", name));
-        collections += collections.empty() ? "{\"name\":" : ",{\"name\":";
-        collections += support::quote(name) + ",\"info\":";
-        collections += info.raw();
-        collections += "}";
-    }
+        return support::cat("{\"name\":", support::quote(name), ",\"info\":", info.raw(), "}");
+    };
+    const std::string collections = support::join(session.collection_names(), ",", describe);
     const support::Json database = session.request("{\"database_info\":{}}");
-    out.line("{\"database\":" + std::string(database.raw()) + ",\"collections\":[" + collections +
-             "]}");
+    out.line(
+        support::cat("{\"database\":", database.raw(), ",\"collections\":[", collections, "]}"));
 }
 
 void info_text(Session& session, const std::string& path, support::Output& out) {

@@ -79,13 +79,11 @@ support::Exit run_count(const syntax::Arguments& arguments, support::Output& out
 }
 
 support::Exit run_scroll(const syntax::Arguments& arguments, support::Output& out) {
-    if (arguments.has("all") && arguments.has("limit")) {
-        throw arguments.wrong("--all and --limit: only one of them is allowed");
-    }
+    const bool lists_all = arguments.has_one_of({"all", "limit"}) && arguments.has("all");
     const std::string from = arguments.has("from") ? requests::id_json(arguments.text("from")) : "";
     const std::string filter = requests::filter_member(arguments);
     Session session(arguments, requests::Access::read);
-    if (arguments.has("all")) {
+    if (lists_all) {
         scroll_all(arguments, session, from, filter, out);
         return support::Exit::ok;
     }

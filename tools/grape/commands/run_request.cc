@@ -32,8 +32,7 @@ void run_lines(Session& session, support::Output& out) {
         try {
             run_one(line, session, out);
         } catch (const support::Failure& failure) {
-            throw support::Failure(failure.code(), lines.wrong(failure.message()).message(),
-                                   failure.status());
+            throw failure.reworded(lines.wrong(failure.message()).message());
         }
         ++done;
     }

@@ -79,8 +79,7 @@ support::Json QdrantServer::request(const std::string& path, const std::string& 
         ::sleep(kRateLimitWaitS);
         status = send(path, body);
     }
-    const base::Result<base::JsonParts> read = base::split_json(reply_);
-    const support::Json reply = read.ok() ? support::Json(read->value) : support::Json();
+    const support::Json reply = support::Json::or_null(reply_);
     const support::Json result = reply["result"], error = reply["status"]["error"];
     if (status == "200" && result.is(base::JsonKind::object)) return result;
     const std::string reason = status == "401" || status == "403"

@@ -40,10 +40,7 @@ std::string filter_text(const syntax::Arguments& arguments) {
 }  // namespace
 
 std::string filter_member(const syntax::Arguments& arguments) {
-    if (arguments.has("where") && arguments.has("filter")) {
-        throw arguments.wrong("--where and --filter: only one of them is allowed");
-    }
-    if (!arguments.has("where") && !arguments.has("filter")) return {};
+    if (!arguments.has_one_of({"where", "filter"})) return {};
     return support::cat(",\"filter\":", filter_text(arguments));
 }
 
@@ -70,9 +67,8 @@ void refuse_misspelt_fields(const syntax::Arguments& arguments, Session& session
     std::vector<std::string> known = field_names(session);
     // set-payload may select the points that do not have its new field yet.
     const std::string payload = arguments.text("PAYLOAD");
-    if (const base::Result<base::JsonParts> added = base::split_json(payload); added.ok()) {
-        for (const base::JsonParts::Part& part : added->parts) known.push_back(part.name);
-    }
+    for (const auto& [name, value] : support::Json::or_null(payload).members())
+        known.push_back(name);
     for (const std::string& field : filter.fields) {
         const std::string key = first_key(field);
         if (std::find(known.begin(), known.end(), key) != known.end()) continue;

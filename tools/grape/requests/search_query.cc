@@ -79,10 +79,8 @@ std::string params_member(const syntax::Arguments& arguments) {
         return cat(",\"params\":{\"recall\":", *recall, "}");
     }
     const std::optional<uint64_t> ef = arguments.number("ef");
-    if (!ef) return arguments.has("exact") ? ",\"params\":{\"exact\":true}" : "";
-    if (arguments.has("exact")) {
-        throw arguments.wrong("--exact and --ef: only one of them is allowed");
-    }
+    if (!arguments.has_one_of({"exact", "ef"})) return "";
+    if (!ef) return ",\"params\":{\"exact\":true}";
     return cat(",\"params\":{\"hnsw_ef\":", *ef, "}");
 }
 

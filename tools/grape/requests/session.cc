@@ -1,7 +1,6 @@
 #include "tools/grape/requests/session.h"
 
 #include <algorithm>
-#include <charconv>
 #include <chrono>
 #include <cstdlib>
 #include <future>
@@ -137,21 +136,13 @@ void Session::close() {
 }
 
 std::string id_json(const std::string& typed) {
-    uint64_t number = 0;
-    const auto end = std::from_chars(typed.data(), typed.data() + typed.size(), number);
-    if (end.ec == std::errc() && end.ptr == typed.data() + typed.size()) {
-        return std::to_string(number);
-    }
+    if (const auto number = support::parse_number<uint64_t>(typed)) return std::to_string(*number);
     const bool quoted = typed.size() >= 2 && typed.front() == '"' && base::parse_json(typed).ok();
     return quoted ? typed : support::quote(typed);
 }
 
 std::string id_list(const std::vector<std::string>& typed) {
-    std::string json = "[";
-    for (const std::string& id : typed) {
-        json += support::cat(json.size() > 1 ? "," : "", id_json(id));
-    }
-    return json + "]";
+    return support::cat("[", support::join(typed, ",", id_json), "]");
 }
 
 std::string request_text(std::string_view operation, std::string_view collection,

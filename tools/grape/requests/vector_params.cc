@@ -6,8 +6,7 @@
 namespace grape::cli::requests {
 
 std::string VectorParams::json() const {
-    std::string name = distance == "l2" ? "euclid" : distance;
-    name[0] = static_cast<char>(name[0] - 'a' + 'A');
+    const std::string name = support::capitalised(distance == "l2" ? "euclid" : distance);
     return support::cat("{\"size\":", dim, ",\"distance\":\"", name, "\",\"datatype\":\"", type,
                         "\",\"memory\":\"", memory, "\"}");
 }

@@ -17,9 +17,7 @@ Failure failure(const std::string& what) {
 std::string embed(const std::string& program, const std::string& text) {
     const std::optional<std::string> output = run_program(program, cat("[", quote(text), "]\n"));
     if (!output) throw failure(cat("the program failed: ", program));
-    const base::Result<base::JsonParts> read = base::split_json(*output);
-    const std::vector<Json> vectors =
-        read.ok() ? Json(read->value).elements() : std::vector<Json>();
+    const std::vector<Json> vectors = Json::or_null(*output).elements();
     if (vectors.size() != 1) {
         throw failure("the program must print a JSON array with one vector for each text");
     }

@@ -25,17 +25,17 @@ constexpr std::array kExitCodes = {
     ExitInfo{Exit::interrupted, "interrupted", "interrupted (Ctrl-C); the database is consistent"},
 };
 
-}  // namespace
-
-std::span<const ExitInfo> exit_codes() {
-    return kExitCodes;
-}
-
 const char* exit_name(Exit code) {
     for (const ExitInfo& info : kExitCodes) {
         if (info.code == code) return info.name;
     }
     return "internal";
+}
+
+}  // namespace
+
+std::span<const ExitInfo> exit_codes() {
+    return kExitCodes;
 }
 
 Exit exit_of(grape_status status) {

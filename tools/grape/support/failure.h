@@ -37,7 +37,6 @@ struct ExitInfo {
 };
 // All exit codes in ascending order.
 std::span<const ExitInfo> exit_codes();
-const char* exit_name(Exit code);
 // Returns the exit code for an error of the library.
 Exit exit_of(grape_status status);
 
@@ -58,9 +57,10 @@ class Failure : public std::exception {
         field_ = std::move(field);
         return std::move(*this);
     }
+    // Returns a failure with the same code and status.
+    Failure reworded(std::string message) const { return {code_, std::move(message), status_}; }
 
     // Number of points imported before the error, if the command was an import.
-    const std::optional<uint64_t>& points() const { return points_; }
     void set_points(uint64_t points) { points_ = points; }
 
     // Returns the error as JSON: {"error": {"exit_code": 3, "name": "not_found", ...}}.

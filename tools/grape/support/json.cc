@@ -33,6 +33,11 @@ Json Json::of(std::string_view text) {
     return Json(split->value);
 }
 
+Json Json::or_null(std::string_view text) {
+    const base::Result<base::JsonParts> split = base::split_json(text);
+    return split.ok() ? Json(split->value) : Json();
+}
+
 Json Json::result_of(std::string_view reply) {
     const base::Result<base::JsonParts> split = base::split_json(reply);
     if (!split.ok()) throw Failure(Exit::internal, "reply: " + split.status().message());

@@ -22,6 +22,8 @@ class Json {
     explicit Json(base::JsonText value) : value_(value) {}
     // `text` must come from the library, which writes valid JSON.
     static Json of(std::string_view text);
+    // Returns null if `text` is not JSON.
+    static Json or_null(std::string_view text);
     // Returns the member "result" of a reply.
     static Json result_of(std::string_view reply);
 

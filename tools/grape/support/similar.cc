@@ -27,7 +27,7 @@ size_t edit_distance(std::string_view a, std::string_view b) {
 
 }  // namespace
 
-std::string similar_word(std::string_view typed, const std::vector<std::string>& known) {
+std::string did_you_mean(std::string_view typed, const std::vector<std::string>& known) {
     std::string best;
     size_t least = typed.size() / 3 + 1;  // a larger distance is not a typo
     for (const std::string& word : known) {
@@ -37,12 +37,7 @@ std::string similar_word(std::string_view typed, const std::vector<std::string>&
         least = distance;
         best = word;
     }
-    return best;
-}
-
-std::string did_you_mean(std::string_view typed, const std::vector<std::string>& known) {
-    const std::string similar = similar_word(typed, known);
-    return similar.empty() ? "" : cat("; did you mean ", similar, "?");
+    return best.empty() ? "" : cat("; did you mean ", best, "?");
 }
 
 }  // namespace grape::cli::support

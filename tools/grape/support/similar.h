@@ -7,9 +7,8 @@
 
 namespace grape::cli::support {
 
-// Returns the known word most similar to `typed`, or an empty string if none is similar enough.
-std::string similar_word(std::string_view typed, const std::vector<std::string>& known);
-// Returns the end of an error message, "; did you mean WORD?", or an empty string.
+// Returns the end of an error message, "; did you mean WORD?", with the known word most similar to
+// `typed`, or an empty string if none is similar enough.
 std::string did_you_mean(std::string_view typed, const std::vector<std::string>& known);
 
 }  // namespace grape::cli::support

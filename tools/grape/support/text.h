@@ -1,6 +1,9 @@
 // String helpers. Thread-safe: no shared state.
 #pragma once
 
+#include <charconv>
+#include <functional>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -13,13 +16,13 @@ namespace grape::cli::support {
 // trigger a false -Wrestrict warning of gcc 12 at -O3.
 using base::cat;
 
-// Joins texts with a separator between them.
-template <typename Texts>
-std::string join(const Texts& texts, std::string_view separator) {
+// Joins the texts of items with a separator between them.
+template <typename Items, typename TextOf = std::identity>
+std::string join(const Items& items, std::string_view separator, TextOf text_of = {}) {
     std::string out;
     std::string_view before;
-    for (const auto& text : texts) {
-        out.append(before).append(text);
+    for (const auto& item : items) {
+        out.append(before).append(std::invoke(text_of, item));
         before = separator;
     }
     return out;
@@ -39,6 +42,21 @@ inline std::vector<std::string> split(std::string_view text, char separator, boo
         }
     }
     return parts;
+}
+
+// Returns nothing unless the whole text is a number of this type.
+template <typename Number>
+std::optional<Number> parse_number(std::string_view text) {
+    Number number = 0;
+    const auto [last, error] = std::from_chars(text.data(), text.data() + text.size(), number);
+    if (error != std::errc() || last != text.data() + text.size()) return std::nullopt;
+    return number;
+}
+
+// The text must begin with a lower-case ASCII letter.
+inline std::string capitalised(std::string text) {
+    text[0] = static_cast<char>(text[0] - 'a' + 'A');
+    return text;
 }
 
 // Converts ASCII letters to lower case.

@@ -4,7 +4,6 @@
 #include <CLI/Config.hpp>
 #include <CLI/Formatter.hpp>
 #include <algorithm>
-#include <charconv>
 #include <cmath>
 
 #include "tools/grape/support/similar.h"
@@ -112,10 +111,9 @@ support::Failure Arguments::unexpected(const std::vector<std::string>& words) co
     const std::string typed = option->substr(0, option->find('='));
     std::vector<std::string> known;
     for (const Option& each : all_options(command_)) known.push_back(support::cat("--", each.name));
-    const std::string similar = typed.size() > 3 ? support::similar_word(typed, known) : "";
-    if (similar.empty()) return wrong("unknown option " + typed);
-    return support::Failure(support::Exit::usage, support::cat("unknown option ", typed,
-                                                               "; did you mean ", similar, "?"));
+    const std::string advice = typed.size() > 3 ? support::did_you_mean(typed, known) : "";
+    if (advice.empty()) return wrong("unknown option " + typed);
+    return support::Failure(support::Exit::usage, support::cat("unknown option ", typed, advice));
 }
 
 void Arguments::check_required() const {
@@ -165,13 +163,10 @@ std::optional<uint64_t> Arguments::number(std::string_view name, uint64_t least,
                                           uint64_t most) const {
     if (!has(name)) return std::nullopt;
     const std::string given = text(name);
-    uint64_t value = 0;
-    const auto end = std::from_chars(given.data(), given.data() + given.size(), value);
-    if (end.ec != std::errc() || end.ptr != given.data() + given.size() || value < least ||
-        value > most) {
-        throw wrong("--" + std::string(name) + ": expected a whole number from " +
-                    std::to_string(least) + " to " + std::to_string(most) + ", got '" + given +
-                    "'");
+    const std::optional<uint64_t> value = support::parse_number<uint64_t>(given);
+    if (!value || *value < least || *value > most) {
+        throw wrong(support::cat("--", name, ": expected a whole number from ", least, " to ", most,
+                                 ", got '", given, "'"));
     }
     return value;
 }
@@ -179,12 +174,24 @@ std::optional<uint64_t> Arguments::number(std::string_view name, uint64_t least,
 std::optional<double> Arguments::real(std::string_view name) const {
     if (!has(name)) return std::nullopt;
     const std::string given = text(name);
-    double value = 0;
-    const auto end = std::from_chars(given.data(), given.data() + given.size(), value);
-    if (end.ec != std::errc() || end.ptr != given.data() + given.size() || !std::isfinite(value)) {
+    const std::optional<double> value = support::parse_number<double>(given);
+    if (!value || !std::isfinite(*value)) {
         throw wrong("--" + std::string(name) + ": expected a number, got '" + given + "'");
     }
     return value;
+}
+
+bool Arguments::has_one_of(std::initializer_list<const char*> options) const {
+    const char* given = nullptr;
+    for (const char* option : options) {
+        if (!has(option)) continue;
+        if (given != nullptr) {
+            throw wrong(
+                support::cat("--", given, " and --", option, ": only one of them is allowed"));
+        }
+        given = option;
+    }
+    return given != nullptr;
 }
 
 support::Failure Arguments::wrong(const std::string& what) const {

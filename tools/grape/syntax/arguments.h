@@ -20,6 +20,8 @@ class Arguments {
 
     const Command& command() const { return command_; }
     bool has(std::string_view name) const { return values_.count(std::string(name)) != 0; }
+    // Whether one of these options is given. Throws Failure(Exit::usage) if several are.
+    bool has_one_of(std::initializer_list<const char*> options) const;
     // Returns the value of an option or argument by its name in the command table, or an empty
     // string.
     std::string text(std::string_view name) const;

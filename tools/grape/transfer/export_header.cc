@@ -44,9 +44,7 @@ std::string export_header(const support::Json& info, uint64_t points) {
 
 std::optional<ExportHeader> read_export_header(const input::ObjectReader& lines,
                                                std::string_view line) {
-    const base::Result<base::JsonParts> read = base::split_json(line);
-    if (!read.ok()) return std::nullopt;
-    const support::Json object(read->value);
+    const support::Json object = support::Json::or_null(line);
     const std::optional<support::Json> version = object.find("grape_export");
     if (!version) return std::nullopt;
     if (version->raw() != kVersion) {

@@ -3,8 +3,6 @@
 #include <algorithm>
 #include <charconv>
 
-#include "tools/grape/support/text.h"
-
 namespace grape::cli::transfer {
 namespace {
 
@@ -33,16 +31,8 @@ std::string placed_byte(const PointSource& source, const PointBatch& batch, size
 }  // namespace
 
 std::optional<uint64_t> first_id(const syntax::Arguments& arguments, bool has_ids) {
-    const char* given = nullptr;
-    for (const char* option : {"id-field", "first-id", "append", "replace"}) {
-        if (!arguments.has(option)) continue;
-        if (given != nullptr) {
-            throw arguments.wrong(
-                support::cat("--", given, " and --", option, ": only one of them is allowed"));
-        }
-        given = option;
-    }
-    if (given == nullptr ? has_ids : arguments.has("id-field")) return std::nullopt;
+    const bool is_chosen = arguments.has_one_of({"id-field", "first-id", "append", "replace"});
+    if (is_chosen ? arguments.has("id-field") : has_ids) return std::nullopt;
     return arguments.number("first-id").value_or(0);
 }
 
