@@ -352,22 +352,25 @@ const Command kCluster = {
 
 }  // namespace
 
-std::span<const Command> all_commands() {
+std::span<const Command> listed_commands() {
     static const std::array kAll = {
-        kCreate,     kImport,       kExport,       kOptimize,     kSearch,      kGet,
-        kScroll,     kCount,        kFacet,        kExplain,      kRecall,      kSetPayload,
-        kDelete,     kEraseDeleted, kCreateVector, kDeleteVector, kCreateIndex, kDeleteIndex,
-        kInfo,       kVerify,       kHealth,       kInspect,      kBackup,      kSalvage,
-        kChangeKey,  kRequest,      kServe,        kCluster,      kHelp,        kMan,
-        kCompletions};
+        kCreate,    kImport,       kExport,       kOptimize,     kSearch,      kGet,
+        kScroll,    kCount,        kFacet,        kExplain,      kRecall,      kSetPayload,
+        kDelete,    kEraseDeleted, kCreateVector, kDeleteVector, kCreateIndex, kDeleteIndex,
+        kInfo,      kVerify,       kHealth,       kInspect,      kBackup,      kSalvage,
+        kChangeKey, kRequest,      kServe,        kCluster,      kHelp};
     return kAll;
 }
 
 const Command& known_command(const std::string& name) {
+    // These are for packagers, so no page lists them.
+    for (const Command* command : {&kMan, &kCompletions}) {
+        if (name == command->name) return *command;
+    }
     std::vector<std::string> shown;
-    for (const Command& command : all_commands()) {
+    for (const Command& command : listed_commands()) {
         if (name == command.name) return command;
-        if (!command.hidden) shown.emplace_back(command.name);
+        shown.emplace_back(command.name);
     }
     std::string advice = support::did_you_mean(name, shown);
     if (advice.empty()) advice = "; `grape --help` lists all commands";

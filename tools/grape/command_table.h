@@ -8,7 +8,8 @@
 
 namespace grape::cli {
 
-std::span<const syntax::Command> all_commands();
+// The commands that help, the man page and the completions show.
+std::span<const syntax::Command> listed_commands();
 // Throws Failure(Exit::usage) if there is no such command.
 const syntax::Command& known_command(const std::string& name);
 

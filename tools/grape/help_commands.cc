@@ -11,7 +11,7 @@ namespace {
 
 support::Exit run_help(const syntax::Arguments& arguments, support::Output& out) {
     if (!arguments.has("COMMAND")) {
-        out.page(pages::help_text(all_commands()));
+        out.page(pages::help_text(listed_commands()));
         return support::Exit::ok;
     }
     out.page(pages::help_text(known_command(arguments.text("COMMAND"))));
@@ -19,12 +19,12 @@ support::Exit run_help(const syntax::Arguments& arguments, support::Output& out)
 }
 
 support::Exit run_man(const syntax::Arguments&, support::Output& out) {
-    out.page(pages::man_page(all_commands()));
+    out.page(pages::man_page(listed_commands()));
     return support::Exit::ok;
 }
 
 support::Exit run_completions(const syntax::Arguments& arguments, support::Output& out) {
-    out.page(pages::completions(all_commands(), arguments.text("SHELL")));
+    out.page(pages::completions(listed_commands(), arguments.text("SHELL")));
     return support::Exit::ok;
 }
 
@@ -38,8 +38,7 @@ const Command kHelp = {
     .examples = {{"", "grape help import"}},
     .run = run_help};
 
-const Command kMan = {
-    .name = "man", .summary = "print the man page", .text = {}, .run = run_man, .hidden = true};
+const Command kMan = {.name = "man", .summary = "print the man page", .text = {}, .run = run_man};
 
 const Command kCompletions = {.name = "completions",
                               .summary = "print the completions for a shell",
@@ -48,7 +47,6 @@ const Command kCompletions = {.name = "completions",
                                              .help = "bash, zsh or fish",
                                              .value = Value::choice,
                                              .choices = {"bash", "zsh", "fish"}}},
-                              .run = run_completions,
-                              .hidden = true};
+                              .run = run_completions};
 
 }  // namespace grape::cli

@@ -31,14 +31,14 @@ support::Exit run_command(const std::string& name, std::vector<std::string> word
 
 support::Exit run_program(std::vector<std::string> words, support::Output& out) {
     if (words.empty()) {
-        std::fputs(pages::help_text(all_commands()).c_str(), stderr);
+        std::fputs(pages::help_text(listed_commands()).c_str(), stderr);
         return support::Exit::usage;
     }
     replace_deprecated_command(words);
     const std::string first = words[0];
     words.erase(words.begin());
     if (first == "--help" || first == "-h") {
-        out.page(pages::help_text(all_commands()));
+        out.page(pages::help_text(listed_commands()));
     } else if (first == "--version") {
         out.line(out.json() ? "{\"version\":\"" + std::string(grape_version()) + "\"}"
                             : "grape " + std::string(grape_version()));

@@ -1,5 +1,6 @@
 #include <algorithm>
 #include <array>
+#include <functional>
 
 #include "tools/grape/pages/pages.h"
 #include "tools/grape/support/text.h"
@@ -20,10 +21,7 @@ constexpr size_t kIndent = 2;
 // `indent` spaces.
 std::string filled(std::string_view text, size_t indent, size_t column) {
     std::string out;
-    while (!text.empty()) {
-        const size_t end = std::min(text.find(' '), text.size());
-        const std::string_view word = text.substr(0, end);
-        text.remove_prefix(std::min(end + 1, text.size()));
+    for (const std::string& word : support::split(text, ' ')) {
         if (column > indent && column + 1 + word.size() > kWidth) {
             out += support::cat("\n", std::string(indent, ' '));
             column = indent;
@@ -56,10 +54,16 @@ std::string option_names(const Option& option) {
     return text;
 }
 
-size_t column_for(const std::vector<std::string>& lefts) {
+// Formats an entry for each item, with all texts in the same column.
+std::string entries(const auto& items, auto left_of, auto right_of) {
     size_t column = 0;
-    for (const std::string& left : lefts) column = std::max(column, kIndent + left.size() + 2);
-    return std::min<size_t>(column, 28);
+    for (const auto& item : items) {
+        const std::string left = std::invoke(left_of, item);
+        column = std::max(column, kIndent + left.size() + 2);
+    }
+    return support::join(items, "", [&](const auto& item) {
+        return entry(std::invoke(left_of, item), item.*right_of, std::min<size_t>(column, 28));
+    });
 }
 
 std::string examples_text(std::span<const Example> examples) {
@@ -71,14 +75,14 @@ std::string examples_text(std::span<const Example> examples) {
     return out;
 }
 
-std::string options_text(const Command& command) {
-    const std::vector<Option> options = all_options(command);
-    std::vector<std::string> lefts;
-    for (const Option& option : options) lefts.push_back(option_names(option));
-    const size_t column = column_for(lefts);
-    std::string out = "\nOptions:\n";
-    for (const Option& option : options) out += entry(option_names(option), option.help, column);
-    return out;
+// Returns a line such as "grape search DATABASE COLLECTION [OPTION...]".
+std::string usage_line(const Command& command) {
+    std::string text = "grape " + std::string(command.name);
+    for (const Argument& argument : command.arguments) {
+        const std::string name = argument.name + std::string(argument.repeated ? "..." : "");
+        text += argument.required ? " " + name : " [" + name + "]";
+    }
+    return text + " [OPTION...]";
 }
 
 }  // namespace
@@ -93,30 +97,15 @@ std::span<const Example> first_steps() {
     return kSteps;
 }
 
-std::string usage_line(const Command& command) {
-    std::string text = "grape " + std::string(command.name);
-    for (const Argument& argument : command.arguments) {
-        const std::string name = argument.name + std::string(argument.repeated ? "..." : "");
-        text += argument.required ? " " + name : " [" + name + "]";
-    }
-    return text + " [OPTION...]";
-}
-
 std::string help_text(const Command& command) {
-    std::string out = "usage: " + usage_line(command) + "\n\n" + command.summary + "\n";
-    out[out.find(command.summary)] = static_cast<char>(out[out.find(command.summary)] - 'a' + 'A');
-    out.back() = '.';
-    out.push_back('\n');
+    std::string out = support::cat("usage: ", usage_line(command), "\n\n",
+                                   support::capitalised(command.summary), ".\n");
     for (const char* paragraph : command.text) out += support::cat("\n", filled(paragraph, 0, 0));
     if (!command.arguments.empty()) {
-        std::vector<std::string> lefts;
-        for (const Argument& argument : command.arguments) lefts.emplace_back(argument.name);
-        out += "\nArguments:\n";
-        for (const Argument& argument : command.arguments) {
-            out += entry(argument.name, argument.help, column_for(lefts));
-        }
+        out += support::cat("\nArguments:\n",
+                            entries(command.arguments, &Argument::name, &Argument::help));
     }
-    out += options_text(command);
+    out += support::cat("\nOptions:\n", entries(all_options(command), option_names, &Option::help));
     if (!command.examples.empty()) out += examples_text(command.examples);
     return out;
 }
@@ -125,11 +114,7 @@ std::string help_text(std::span<const Command> commands) {
     std::string out =
         "grape stores vectors with JSON payloads in a directory and finds nearest neighbours.\n\n"
         "usage: grape COMMAND [ARGUMENT...] [OPTION...]\n\nCommands:\n";
-    std::vector<std::string> names;
-    for (const Command& command : commands) names.emplace_back(command.name);
-    for (const Command& command : commands) {
-        if (!command.hidden) out += entry(command.name, command.summary, column_for(names));
-    }
+    out += entries(commands, &Command::name, &Command::summary);
     out += "\nOptions:\n";
     out += entry("-h, --help", "show this help; after a command, show help for that command", 17);
     out += entry("    --version", "print the version", 17);

@@ -1,7 +1,6 @@
 // Generates the man page grape(1) in the format mdoc(7).
-#include <algorithm>
-
 #include "tools/grape/pages/pages.h"
+#include "tools/grape/support/text.h"
 
 namespace grape::cli::pages {
 namespace {
@@ -43,10 +42,7 @@ std::string prose(std::string_view text) {
         if (!line.empty()) out += roff(line) + "\n";
         line.clear();
     };
-    while (!text.empty()) {
-        const size_t end = std::min(text.find(' '), text.size());
-        const std::string_view word = text.substr(0, end);
-        text.remove_prefix(std::min(end + 1, text.size()));
+    for (const std::string& word : support::split(text, ' ')) {
         // Measure with escapes, which make the line longer.
         const size_t size = roff(line).size() + 1 + roff(word).size();
         if (!line.empty() && size > kColumns) end_line();
@@ -77,9 +73,7 @@ std::string synopsis(const Command& command) {
 
 std::string command_section(const Command& command) {
     std::string out = ".Ss " + std::string(command.name) + "\n" + synopsis(command) + ".Pp\n";
-    std::string summary = command.summary;
-    summary[0] = static_cast<char>(summary[0] - 'a' + 'A');
-    out += prose(summary + ".");
+    out += prose(support::capitalised(command.summary) + ".");
     for (const char* paragraph : command.text) out += ".Pp\n" + prose(paragraph);
     if (!command.options.empty()) {
         out += ".Bl -tag -width Ds\n";
@@ -92,9 +86,8 @@ std::string command_section(const Command& command) {
 std::string examples_section(std::span<const Command> commands) {
     std::string out = ".Sh EXAMPLES\n";
     const auto add = [&](const Example& example) {
-        std::string what = example.what;
-        if (what.empty()) return;
-        what[0] = static_cast<char>(what[0] - 'a' + 'A');
+        if (example.what[0] == '\0') return;
+        const std::string what = support::capitalised(example.what);
         out +=
             roff(what) + ":\n.Bd -literal -offset indent\n" + roff(example.line) + "\n.Ed\n.Pp\n";
     };
@@ -119,9 +112,7 @@ std::string man_page(std::span<const Command> commands) {
         "All commands accept these options:\n.Bl -tag -width Ds\n";
     for (const Option& option : syntax::common_options()) out += option_item(option);
     out += ".El\n.Sh COMMANDS\n";
-    for (const Command& command : commands) {
-        if (!command.hidden) out += command_section(command);
-    }
+    out += support::join(commands, "", command_section);
     out += ".Sh EXIT STATUS\n.Bl -tag -width Ds\n";
     for (const support::ExitInfo& info : support::exit_codes()) {
         out += ".It " + std::to_string(static_cast<int>(info.code)) + "\n" + prose(info.meaning);

@@ -17,8 +17,6 @@ std::string man_page(std::span<const syntax::Command> commands);
 // `shell` is bash, zsh or fish.
 std::string completions(std::span<const syntax::Command> commands, std::string_view shell);
 
-// Returns a line such as "grape search DATABASE COLLECTION [OPTION...]".
-std::string usage_line(const syntax::Command& command);
 // Examples for the help of the whole program.
 std::span<const syntax::Example> first_steps();
 

@@ -52,7 +52,6 @@ struct Command {
     std::vector<Example> examples = {};
     const char* too_many = "";  // end of the error for too many arguments
     support::Exit (*run)(const Arguments& arguments, support::Output& out) = nullptr;
-    bool hidden = false;
 };
 
 // Options of every command.
