@@ -163,8 +163,8 @@ void check_shape(const InputFile& file, const std::vector<uint64_t>& shape) {
     }
 }
 
-void check_size(const InputFile& file, const NpyHeader& header) {
-    const uint64_t row = header.dim * header.element.bytes;
+void check_size(const InputFile& file, const Layout& header) {
+    const uint64_t row = header.stride_bytes();
     const uint64_t data = file.size_bytes() - header.data_offset;
     if (data / row < header.rows) {
         throw file.wrong("is cut off in row ", data / row, ": its header says ", header.rows,
@@ -202,8 +202,8 @@ std::string read_text(const InputFile& file, uint64_t& data_offset) {
 
 }  // namespace
 
-NpyHeader read_npy_header(const InputFile& file) {
-    NpyHeader header;
+Layout read_npy_header(const InputFile& file) {
+    Layout header;
     const std::string text = read_text(file, header.data_offset);
     Dictionary dictionary(file, text);
     dictionary.read();

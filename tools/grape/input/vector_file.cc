@@ -52,79 +52,65 @@ FileFormat file_format(const std::string& path, const std::string& given) {
 
 VectorFile::VectorFile(const std::string& path, FileFormat format) : file_(open_unpacked(path)) {
     if (format == FileFormat::npy) {
-        open_npy();
+        layout_ = read_npy_header(file_);
     } else if (format == FileFormat::fvecs) {
-        type_ = GRAPE_F32;
-        open_vecs(sizeof(float));
+        open_vecs({sizeof(float), GRAPE_F32});
     } else if (format == FileFormat::bvecs) {
-        type_ = GRAPE_U8;
-        open_vecs(1);
+        open_vecs({1, GRAPE_U8});
     } else {
         throw file_.wrong("expected a vector file (.npy, .fvecs or .bvecs)");
     }
 }
 
-void VectorFile::open_npy() {
-    const NpyHeader header = read_npy_header(file_);
-    type_ = header.element.type;
-    element_ = header.element;
-    rows_ = header.rows;
-    dim_ = header.dim;
-    data_offset_ = header.data_offset;
-    stride_bytes_ = uint64_t{dim_} * header.element.bytes;
-}
-
-void VectorFile::open_vecs(uint32_t bytes) {
+void VectorFile::open_vecs(const NpyElement& element) {
     if (file_.size_bytes() == 0) throw file_.wrong("is empty");
     if (file_.size_bytes() < kVecsPrefixBytes) throw file_.wrong("row 0: is cut off");
     unsigned char prefix[kVecsPrefixBytes];
     file_.read_at(0, prefix, sizeof(prefix));
-    dim_ = little_endian(prefix);
-    if (dim_ == 0 || dim_ > kDimMax) {
-        throw file_.wrong("row 0: its length is ", dim_,
+    layout_ = {.element = element, .dim = little_endian(prefix), .prefix_bytes = kVecsPrefixBytes};
+    if (dim() == 0 || dim() > kDimMax) {
+        throw file_.wrong("row 0: its length is ", dim(),
                           ", expected 1 to 65536; is this an .fvecs or .bvecs file?");
     }
-    prefix_bytes_ = kVecsPrefixBytes;
-    stride_bytes_ = prefix_bytes_ + uint64_t{dim_} * bytes;
-    rows_ = file_.size_bytes() / stride_bytes_;
-    if (file_.size_bytes() % stride_bytes_ != 0) {
-        throw file_.wrong(row_name(rows_),
+    layout_.rows = file_.size_bytes() / layout_.stride_bytes();
+    if (file_.size_bytes() % layout_.stride_bytes() != 0) {
+        throw file_.wrong(row_name(layout_.rows),
                           ": is cut off, or the rows differ in length: the file size, ",
-                          file_.size_bytes(), " bytes, is not a multiple of ", stride_bytes_,
-                          ", the size of a row of length ", dim_);
+                          file_.size_bytes(), " bytes, is not a multiple of ",
+                          layout_.stride_bytes(), ", the size of a row of length ", dim());
     }
 }
 
 grape_blob VectorFile::read(uint64_t first, uint64_t count) {
     // With a large --batch, the rows may not fit into the address space of a 32-bit system.
-    if (count * stride_bytes_ > PTRDIFF_MAX) throw std::bad_alloc();
-    const auto bytes = static_cast<size_t>(count * stride_bytes_);
+    if (count * layout_.stride_bytes() > PTRDIFF_MAX) throw std::bad_alloc();
+    const auto bytes = static_cast<size_t>(count * layout_.stride_bytes());
     rows_read_.resize((bytes + sizeof(uint64_t) - 1) / sizeof(uint64_t));
-    file_.read_at(data_offset_ + first * stride_bytes_, rows_read_.data(), bytes);
-    if (prefix_bytes_ > 0) check_lengths(first, count);
-    if (element_.swapped) swap_bytes(rows_read_.data(), bytes, element_.bytes);
-    if (element_.to_floats != nullptr) {
+    file_.read_at(layout_.data_offset + first * layout_.stride_bytes(), rows_read_.data(), bytes);
+    if (layout_.prefix_bytes > 0) check_lengths(first, count);
+    if (layout_.element.swapped) swap_bytes(rows_read_.data(), bytes, layout_.element.bytes);
+    if (layout_.element.to_floats != nullptr) {
         convert(first, count);
-        return {floats_.data(), count, 0, GRAPE_F32, dim_};
+        return {floats_.data(), count, 0, GRAPE_F32, dim()};
     }
     const auto* start = reinterpret_cast<const unsigned char*>(rows_read_.data());
-    return {start + prefix_bytes_, count, stride_bytes_, type_, dim_};
+    return {start + layout_.prefix_bytes, count, layout_.stride_bytes(), type(), dim()};
 }
 
 void VectorFile::convert(uint64_t first, uint64_t count) {
-    floats_.resize(static_cast<size_t>(count * dim_));
-    const size_t done = element_.to_floats(rows_read_.data(), floats_);
+    floats_.resize(static_cast<size_t>(count * dim()));
+    const size_t done = layout_.element.to_floats(rows_read_.data(), floats_);
     if (done == floats_.size()) return;
-    throw file_.wrong(row_name(first + done / dim_), ": element ", done % dim_,
+    throw file_.wrong(row_name(first + done / dim()), ": element ", done % dim(),
                       " is too large for float32");
 }
 
 void VectorFile::check_lengths(uint64_t first, uint64_t count) const {
     const auto* row = reinterpret_cast<const unsigned char*>(rows_read_.data());
-    for (uint64_t i = 0; i < count; ++i, row += stride_bytes_) {
-        if (little_endian(row) == dim_) continue;
+    for (uint64_t i = 0; i < count; ++i, row += layout_.stride_bytes()) {
+        if (little_endian(row) == dim()) continue;
         throw file_.wrong(row_name(first + i), ": has length ", little_endian(row),
-                          ", but the rows before it have length ", dim_);
+                          ", but the rows before it have length ", dim());
     }
 }
 

@@ -27,14 +27,19 @@ struct NpyElement {
     size_t (*to_floats)(const void* elements, std::vector<float>& out) = nullptr;
 };
 
-// The header of a .npy file. read_npy_header() checks it against the size of the file.
-struct NpyHeader {
+// Where a file has its vectors.
+struct Layout {
     NpyElement element;
     uint64_t rows = 0;
     uint32_t dim = 0;
     uint64_t data_offset = 0;
+    uint64_t prefix_bytes = 0;  // before the elements of each row
+
+    // The distance between rows.
+    uint64_t stride_bytes() const { return prefix_bytes + dim * element.bytes; }
 };
-NpyHeader read_npy_header(const InputFile& file);
+// Reads the header of a .npy file, and checks it against the size of the file.
+Layout read_npy_header(const InputFile& file);
 
 enum class FileFormat { npy, fvecs, bvecs, jsonl, csv };
 // Returns the end of a file name in lower case, such as "csv" for "Words.CSV" and "words.csv.gz".
@@ -47,30 +52,23 @@ class VectorFile {
     VectorFile(const std::string& path, FileFormat format);
 
     const std::string& path() const { return file_.path(); }
-    uint64_t rows() const { return rows_; }
-    uint32_t dim() const { return dim_; }
-    uint32_t type() const { return type_; }  // GRAPE_F32, GRAPE_F16, GRAPE_U8
+    uint64_t rows() const { return layout_.rows; }
+    uint32_t dim() const { return layout_.dim; }
+    uint32_t type() const { return layout_.element.type; }  // GRAPE_F32, GRAPE_F16, GRAPE_U8
     std::string row_name(uint64_t row) const { return "row " + std::to_string(row); }
 
     // Reads `count` rows. The blob is valid until the next call.
     grape_blob read(uint64_t first, uint64_t count);
 
   private:
-    void open_npy();
-    void open_vecs(uint32_t element_bytes);
+    void open_vecs(const NpyElement& element);
     void check_lengths(uint64_t first, uint64_t count) const;
     void convert(uint64_t first, uint64_t count);
 
     InputFile file_;
-    uint64_t rows_ = 0;
-    uint32_t dim_ = 0;
-    uint32_t type_ = 0;
-    uint64_t data_offset_ = 0;
-    uint64_t stride_bytes_ = 0;        // distance between rows
-    uint64_t prefix_bytes_ = 0;        // before the elements of each row
+    Layout layout_;
     std::vector<uint64_t> rows_read_;  // 64-bit elements align it for every type
-    NpyElement element_;
-    std::vector<float> floats_;  // the rows in `rows_read_`, converted to float
+    std::vector<float> floats_;        // the rows in `rows_read_`, converted to float
 };
 
 }  // namespace grape::cli::input

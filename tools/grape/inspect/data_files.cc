@@ -112,7 +112,6 @@ const char* kind_name(storage::BlobKind kind) {
 
 void read_data_file(uint64_t database_id, std::string_view name, const std::string& path,
                     FileReport& report) {
-    report.kind = "unknown";
     Status status;
     if (const uint64_t log = base::number_of_name(name, ".vlog"); log != 0) {
         report.kind = "vector log";

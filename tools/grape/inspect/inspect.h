@@ -20,7 +20,7 @@ struct Fact {
 
 struct FileReport {
     std::string path;  // relative to the database directory
-    std::string kind;
+    std::string kind = "unknown";
     uint64_t size_bytes = 0;
     std::vector<Fact> facts;
     std::string problem;  // empty if no damage was found
@@ -36,7 +36,6 @@ struct FileReport {
 struct DirectoryReport {
     int32_t status = 0;  // a grape_status; if not 0, `message` explains the error
     std::string message;
-    uint64_t database_id = 0;  // 0 if the file GRAPE is damaged
     std::vector<FileReport> files;
 };
 

@@ -9,29 +9,26 @@ namespace {
 
 constexpr size_t kColumnsDefault = 80;
 
-// Reads the first character of `text`, which must not be empty. Returns its size in bytes and sets
-// `code` to -1 if it is invalid.
-size_t read_character(std::string_view text, utf8proc_int32_t& code) {
+// Removes the first character of `text`, which must not be empty. Returns the number of its
+// columns. An invalid byte takes one.
+size_t take_character(std::string_view& text) {
     const auto* bytes = reinterpret_cast<const utf8proc_uint8_t*>(text.data());
+    utf8proc_int32_t code = 0;
     const utf8proc_ssize_t size =
         utf8proc_iterate(bytes, static_cast<utf8proc_ssize_t>(text.size()), &code);
-    if (size > 0) return static_cast<size_t>(size);
-    code = -1;
-    return 1;
+    text.remove_prefix(size > 0 ? static_cast<size_t>(size) : 1);
+    return size > 0 ? static_cast<size_t>(utf8proc_charwidth(code)) : 1;
 }
 
 // Returns the length of the longest beginning of `text` that takes at most `columns` columns.
 size_t fitting(std::string_view text, size_t columns) {
-    size_t at = 0;
-    while (at < text.size()) {
-        utf8proc_int32_t code = 0;
-        const size_t size = read_character(text.substr(at), code);
-        const auto width = static_cast<size_t>(code < 0 ? 1 : utf8proc_charwidth(code));
-        if (width > columns) break;
-        columns -= width;
-        at += size;
+    size_t width = 0;
+    for (std::string_view rest = text; !rest.empty();) {
+        const size_t at = text.size() - rest.size();
+        width += take_character(rest);
+        if (width > columns) return at;
     }
-    return at;
+    return text.size();
 }
 
 }  // namespace
@@ -45,11 +42,7 @@ size_t terminal_columns(int descriptor) {
 
 size_t display_width(std::string_view text) {
     size_t width = 0;
-    while (!text.empty()) {
-        utf8proc_int32_t code = 0;
-        text.remove_prefix(read_character(text, code));
-        width += static_cast<size_t>(code < 0 ? 1 : utf8proc_charwidth(code));
-    }
+    while (!text.empty()) width += take_character(text);
     return width;
 }
 
