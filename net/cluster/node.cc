@@ -67,6 +67,11 @@ void Node::with_replica(ReplicaKey key, const Action& action) {
     router_.note(key.group, node_of(replica.group().leader()), replica.group().commit());
 }
 
+template <typename ForReplica>
+void Node::handle(ForReplica event) {
+    with_replica(event.replica, [&](Replica& replica) { replica.handle(std::move(event)); });
+}
+
 // Delivers the messages to this node itself, and applies the entries of the metadata group.
 void Node::run_own_effects() {
     while (seen_jobs_ < out_.jobs.size() || seen_messages_ < out_.messages.size()) {
@@ -268,36 +273,6 @@ void Node::handle(Stored stored) {
     }
     if (stored.batch.catalogue != nullptr)
         handle(Synced{key_of(kMetadataGroup), stored.batch.catalogue->index});
-}
-
-void Node::handle(Applied applied) {
-    with_replica(applied.replica,
-                 [&](Replica& replica) { replica.applied(applied.first_index, applied.results); });
-}
-
-void Node::handle(Synced synced) {
-    with_replica(synced.replica,
-                 [&](Replica& replica) { replica.synced(synced.index, synced.ends_fetch); });
-}
-
-void Node::handle(Answered answered) {
-    with_replica(answered.replica, [&](Replica& replica) {
-        replica.answered(answered.call, std::move(answered.result), answered.index);
-    });
-}
-
-void Node::handle(Measured measured) {
-    with_replica(measured.replica,
-                 [&](Replica& replica) { replica.measured(measured.measurement); });
-}
-
-void Node::handle(Stalled stalled) {
-    with_replica(stalled.replica,
-                 [&](Replica& replica) { replica.set_stalled(stalled.is_stalled); });
-}
-
-void Node::handle(Forget forget) {
-    with_replica(forget.replica, [&](Replica& replica) { replica.forget(forget.index); });
 }
 
 }  // namespace grape::net::cluster

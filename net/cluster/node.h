@@ -42,12 +42,9 @@ class Node {
     void handle(Received received);
     void handle(Call call) { router_.start(std::move(call), true); }
     void handle(Stored stored);
-    void handle(Applied applied);
-    void handle(Synced synced);
-    void handle(Answered answered);
-    void handle(Measured measured);
-    void handle(Stalled stalled);
-    void handle(Forget forget);
+    // All other events are for one replica.
+    template <typename ForReplica>
+    void handle(ForReplica event);
     void receive(NodeId from, GroupMessage message);
     void receive(NodeId from, const Attempt& attempt);
     void receive(NodeId from, const Answer& answer) { router_.receive(from, answer); }

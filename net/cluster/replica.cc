@@ -157,13 +157,15 @@ void Replica::start_applying() {
     out_.jobs.push_back(std::move(job));
 }
 
-void Replica::applied(uint64_t first_index, const std::vector<raft::Data>& results) {
+void Replica::handle(const Applied& event) {
+    const auto& [replica, first_index, results] = event;
     for (size_t i = 0; i < results.size(); ++i) calls_.set_result(first_index + i, results[i]);
     applied_ = std::max(applied_, first_index + results.size() - 1);
     dispatched_ = std::max(dispatched_, applied_);
 }
 
-void Replica::synced(uint64_t index, bool ends_fetch) {
+void Replica::handle(const Synced& event) {
+    const auto& [replica, index, ends_fetch] = event;
     synced_ = std::max(synced_, index);
     applied_ = std::max(applied_, index);
     dispatched_ = std::max(dispatched_, index);
@@ -250,12 +252,12 @@ bool Replica::continue_read(Waiting& read) {
     return true;
 }
 
-void Replica::answered(CallId call, raft::Data result, uint64_t seen_index) {
-    const auto running = running_reads_.extract(call);
+void Replica::handle(Answered event) {
+    const auto running = running_reads_.extract(event.call);
     if (running.empty()) return;
     const auto [from, index] = running.mapped();
-    const Answer::Kind kind = result == nullptr ? Answer::Kind::refused : Answer::Kind::done;
-    answer(from, call, kind, std::max(index, seen_index), std::move(result));
+    const Answer::Kind kind = event.result == nullptr ? Answer::Kind::refused : Answer::Kind::done;
+    answer(from, event.call, kind, std::max(index, event.index), std::move(event.result));
 }
 
 void Replica::answer(NodeId to, CallId call, Answer::Kind kind, uint64_t index, raft::Data result) {

@@ -37,18 +37,18 @@ class Replica {
     void tick();
     void receive(raft::Message message);
     void attempt(NodeId from, const Attempt& attempt);
-    void applied(uint64_t first_index, const std::vector<raft::Data>& results);
-    void synced(uint64_t index, bool ends_fetch);
-    void answered(CallId call, raft::Data result, uint64_t seen_index);
-    void measured(const Measurement& measurement) { measured_ = measurement; }
-    void set_stalled(bool is_stalled) { is_stalled_ = is_stalled; }
+    void handle(const Applied& event);
+    void handle(const Synced& event);
+    void handle(Answered event);
+    void handle(const Measured& event) { measured_ = event.measurement; }
+    void handle(const Stalled& event) { is_stalled_ = event.is_stalled; }
+    // Compacts the log up to the index, or as far as that is possible yet.
+    void handle(const Forget& event) { compact(event.index, 0); }
     // Slows writes down, so that the log stays within this size while a member fetches the data.
     // The copy would otherwise be too old when it arrives. 0 ends that.
     void pace_writes(uint64_t log_bytes_max);
     // Compacts the log even if other members still need its entries.
     void shrink_log();
-    // Compacts the log up to `index`, or as far as that is possible yet.
-    void forget(uint64_t index) { compact(index, 0); }
 
     raft::Group& group() { return group_; }
     const raft::Group& group() const { return group_; }
