@@ -24,6 +24,22 @@ void cut(std::vector<ScoredPoint>& points, uint64_t offset, uint64_t limit) {
                                                       std::min<uint64_t>(offset, points.size())));
 }
 
+// Gives the points the payloads and vectors that the request asks for. Removes deleted points.
+Status fill_in(const Sharded& shards, const QueryPoints& request,
+               std::vector<ScoredPoint>& points) {
+    request::GetPoints get = {"", {}, request.with_payload, request.with_vectors};
+    for (const ScoredPoint& each : points) get.ids.push_back(each.point.id);
+    GRAPE_ASSIGN(reply::PointsReply found, read(shards, std::move(get)));
+    std::vector<ScoredPoint> filled;
+    for (const ScoredPoint& each : points) {
+        if (filled.size() == found.points.size()) break;
+        reply::ReplyPoint& next = found.points[filled.size()];
+        if (next.id == each.point.id) filled.push_back({std::move(next), each.score});
+    }
+    points = std::move(filled);
+    return {};
+}
+
 // Returns whether the scores of a query are those of its vector's distance.
 bool has_plain_scores(const request::Query& query) {
     const auto* recommend = std::get_if<request::Recommend>(&query);
@@ -222,21 +238,6 @@ Result<reply::MatrixReply> search_matrix(const Sharded& shards, request::SearchM
     sample.filter = both(std::exchange(request.filter, nullptr), has_vector);
     GRAPE_ASSIGN(const Scratch scratch, gather(shards, std::move(sample)));
     return host::run_internal(*scratch, std::move(request));
-}
-
-Status fill_in(const Sharded& shards, const QueryPoints& request,
-               std::vector<ScoredPoint>& points) {
-    request::GetPoints get = {"", {}, request.with_payload, request.with_vectors};
-    for (const ScoredPoint& each : points) get.ids.push_back(each.point.id);
-    GRAPE_ASSIGN(reply::PointsReply found, read(shards, std::move(get)));
-    std::vector<ScoredPoint> filled;
-    for (const ScoredPoint& each : points) {
-        if (filled.size() == found.points.size()) break;
-        reply::ReplyPoint& next = found.points[filled.size()];
-        if (next.id == each.point.id) filled.push_back({std::move(next), each.score});
-    }
-    points = std::move(filled);
-    return {};
 }
 
 }  // namespace grape::net::cluster::gateway

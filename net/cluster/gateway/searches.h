@@ -23,8 +23,5 @@ base::Result<Found> search(const Sharded& shards, request::QueryPoints request);
 base::Result<Found> search_once(const Sharded& shards, request::QueryPoints request);
 base::Result<reply::MatrixReply> search_matrix(const Sharded& shards,
                                                request::SearchMatrix request);
-// Gives the points the payloads and vectors that the request asks for. Removes deleted points.
-base::Status fill_in(const Sharded& shards, const request::QueryPoints& request,
-                     std::vector<reply::ScoredPoint>& points);
 
 }  // namespace grape::net::cluster::gateway

@@ -14,6 +14,7 @@ namespace grape::net::cluster::host {
 
 using base::Result;
 using base::Status;
+using link::monotonic_ms;
 
 namespace {
 
@@ -21,10 +22,6 @@ constexpr uint64_t kInspectEveryMs = 1000;
 constexpr uint64_t kInspectionsPerExpiry = 15;
 constexpr uint64_t kAnnounceTimeoutMs = 1000, kAddNodeTimeoutMs = 10'000,
                    kCatchUpTimeoutMs = 10'000;
-
-uint64_t monotonic_ms() {
-    return base::Clock::system().monotonic_us() / 1000;
-}
 
 // A file that only takes up space, so that a node can start on a full disk and delete a collection.
 // It is smaller than the reserve of check_room(), so replicas do not use the released space.

@@ -27,10 +27,6 @@ constexpr uint64_t kCrashesMax = 2, kCrashPauseMs = 600'000;
 // Writes that were accepted just before the disk became too full must still fit.
 constexpr uint64_t kAcceptedBytes = 384u << 20;
 
-uint64_t steady_ms() {
-    return base::Clock::system().monotonic_us() / 1000;
-}
-
 // The size of this file counts the attempts that have begun and never ended.
 uint64_t count_attempts(const base::Path& path) {
     struct stat attributes;
@@ -161,7 +157,7 @@ void Shards::run_next(const LanePointer& lane) {
     const base::MutexLock lock(mutex_);
     if (lane->pause_ms != 0) {
         lane->work.front().swap(work);
-        lane->resume_ms = steady_ms() + std::exchange(lane->pause_ms, 0);
+        lane->resume_ms = link::monotonic_ms() + std::exchange(lane->pause_ms, 0);
         return;
     }
     lane->work.pop_front();
@@ -171,7 +167,7 @@ void Shards::run_next(const LanePointer& lane) {
 void Shards::resume() {
     const base::MutexLock lock(mutex_);
     for (const auto& [id, lane] : lanes_) {
-        if (lane->resume_ms && (*lane->resume_ms <= steady_ms() || lane->is_dropped))
+        if (lane->resume_ms && (*lane->resume_ms <= link::monotonic_ms() || lane->is_dropped))
             schedule(lane);
     }
 }

@@ -51,7 +51,7 @@ Result<std::string> OfferedCopy::read(const AskForPart& part) const {
     const auto& [name, size] = files_[part.file];
     GRAPE_ASSIGN(const File file, File::open(directory_ / name, File::Mode::read, nullptr));
     std::string bytes(std::min(size - part.offset, kCopyPartBytes), '\0');
-    GRAPE_TRY(file.read_at(part.offset, {reinterpret_cast<uint8_t*>(bytes.data()), bytes.size()}));
+    GRAPE_TRY(file.read_at(part.offset, base::as_mutable_bytes(bytes)));
     return bytes;
 }
 

@@ -3,7 +3,6 @@
 #include <charconv>
 #include <utility>
 
-#include "core/base/clock.h"
 #include "net/transport/dial.h"
 #include "net/transport/run_on.h"
 
@@ -18,10 +17,6 @@ namespace {
 constexpr uint64_t kRedialMs = 100;
 constexpr size_t kSmallMessageBytes = 64u << 10;
 
-uint64_t clock_ms() {
-    return base::Clock::system().monotonic_us() / 1000;
-}
-
 }  // namespace
 
 struct Conversation::Replies {
@@ -35,14 +30,14 @@ Conversation::Conversation(std::string address)
 
 Result<raft::Data> Conversation::ask(std::string question, uint64_t timeout_ms) {
     channel_->send(Frame{.question = std::make_shared<const std::string>(std::move(question))});
-    const uint64_t end_ms = clock_ms() + timeout_ms;
+    const uint64_t end_ms = monotonic_ms() + timeout_ms;
     const base::MutexLock lock(replies_->mutex);
     while (replies_->reply == nullptr) {
         if (channel_->is_closed()) {
             return Status::make_io(address_,
                                    ": the connection was closed; is cluster.token the same there?");
         }
-        if (clock_ms() >= end_ms) return Status::make_io(address_, ": no answer");
+        if (monotonic_ms() >= end_ms) return Status::make_io(address_, ": no answer");
         replies_->arrived.wait_for(replies_->mutex, std::chrono::milliseconds(50));
     }
     return std::exchange(replies_->reply, nullptr);
@@ -147,9 +142,9 @@ void Network::send(NodeId to, const std::string& address, Message message) {
                             size_of(message) > kSmallMessageBytes;
     Outlet& outlet = outlets_[{to, is_for_log}];
     if (outlet.channel == nullptr ||
-        (outlet.channel->is_closed() && clock_ms() >= outlet.dialled_ms + kRedialMs)) {
+        (outlet.channel->is_closed() && monotonic_ms() >= outlet.dialled_ms + kRedialMs)) {
         const auto channel = std::make_shared<Channel>();
-        outlet = {channel, clock_ms()};
+        outlet = {channel, monotonic_ms()};
         channel->send(Frame{.hello = Hello{cluster_id_, self_, to}});
         const Status dials = run_on(dialling_, [this, address, channel] {
             if (!connect(address, channel, [](Frame) { return false; }).ok()) channel->close();

@@ -6,12 +6,17 @@
 
 #include <atomic>
 
+#include "core/base/clock.h"
 #include "core/base/thread_pool.h"
 #include "net/cluster/link/channel.h"
 #include "net/transport/loop.h"
 #include "net/transport/tls.h"
 
 namespace grape::net::cluster::link {
+
+inline uint64_t monotonic_ms() {
+    return base::Clock::system().monotonic_us() / 1000;
+}
 
 // A connection on which this node asks questions, one at a time. Not thread-safe.
 class Conversation {
