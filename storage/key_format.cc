@@ -7,7 +7,6 @@
 namespace grape::storage {
 namespace {
 
-using base::append_be;
 using base::ByteReader;
 
 constexpr size_t kShardPrefixBytes = 9;  // tree (1), collection (4), shard (4)
@@ -20,22 +19,28 @@ ByteReader reader(std::string_view key, Tree tree) {
     return in;
 }
 
-std::string catalogue_key(char kind) {
-    std::string key = tree_prefix(Tree::catalogue);
-    key.push_back(kind);
+// Returns `parsed` if reading it has consumed the whole key.
+template <typename Parsed>
+std::optional<Parsed> if_done(const ByteReader& in, Parsed parsed) {
+    return in.done() ? std::optional(parsed) : std::nullopt;
+}
+
+// The type of each number decides its width in the key.
+template <typename... Numbers>
+std::string make_key(Tree tree, Numbers... numbers) {
+    std::string key = tree_prefix(tree);
+    (base::append_be(key, numbers), ...);
     return key;
 }
 
-std::string number_key(Tree tree, uint64_t number) {
-    std::string key = tree_prefix(tree);
-    append_be(key, number);
-    return key;
+template <typename... Numbers>
+std::string catalogue_key(char kind, Numbers... numbers) {
+    return make_key(Tree::catalogue, static_cast<uint8_t>(kind), numbers...);
 }
+
 std::optional<uint64_t> parse_number_key(Tree tree, std::string_view key) {
     ByteReader in = reader(key, tree);
-    const auto number = in.be<uint64_t>();
-    if (!in.done()) return std::nullopt;
-    return number;
+    return if_done(in, in.be<uint64_t>());
 }
 
 }  // namespace
@@ -57,10 +62,7 @@ std::string tree_prefix(Tree tree) {
 }
 
 std::string shard_prefix(Tree tree, ShardKey shard) {
-    std::string key = tree_prefix(tree);
-    append_be(key, shard.collection);
-    append_be(key, shard.shard);
-    return key;
+    return make_key(tree, shard.collection, shard.shard);
 }
 
 std::optional<uint32_t> parse_data_collection(std::string_view key) {
@@ -78,24 +80,18 @@ std::string collection_prefix() {
     return catalogue_key('c');
 }
 std::string collection_key(uint32_t collection) {
-    std::string key = collection_prefix();
-    append_be(key, collection);
-    return key;
+    return catalogue_key('c', collection);
 }
 std::string deleted_collection_prefix() {
     return catalogue_key('d');
 }
 std::string deleted_collection_key(uint32_t collection) {
-    std::string key = deleted_collection_prefix();
-    append_be(key, collection);
-    return key;
+    return catalogue_key('d', collection);
 }
 std::optional<uint32_t> parse_catalogue_number(std::string_view key) {
     ByteReader in = reader(key, Tree::catalogue);
     in.bytes(1);
-    const auto number = in.be<uint32_t>();
-    if (!in.done()) return std::nullopt;
-    return number;
+    return if_done(in, in.be<uint32_t>());
 }
 std::string alias_prefix() {
     return catalogue_key('a');
@@ -117,82 +113,51 @@ std::string_view id_of_key(std::string_view key) {
 }
 
 std::string point_row_prefix(ShardKey shard, uint32_t row) {
-    std::string key = shard_prefix(Tree::points, shard);
-    append_be(key, row);
-    return key;
+    return make_key(Tree::points, shard.collection, shard.shard, row);
 }
 std::string point_key(ShardKey shard, uint32_t row, uint64_t version) {
-    std::string key = point_row_prefix(shard, row);
-    append_be(key, version);
-    return key;
+    return make_key(Tree::points, shard.collection, shard.shard, row, version);
 }
 std::optional<PointKey> parse_point_key(std::string_view key) {
     ByteReader in = reader(key, Tree::points);
     in.bytes(8);
-    PointKey out{};
-    out.row = in.be<uint32_t>();
-    out.version = in.be<uint64_t>();
-    if (!in.done()) return std::nullopt;
-    return out;
+    return if_done(in, PointKey{.row = in.be<uint32_t>(), .version = in.be<uint64_t>()});
 }
 
 std::string pending_vector_prefix(ShardKey shard, uint32_t vector) {
-    std::string key = shard_prefix(Tree::pending, shard);
-    append_be(key, vector);
-    return key;
+    return make_key(Tree::pending, shard.collection, shard.shard, vector);
 }
 std::string pending_row_prefix(ShardKey shard, uint32_t vector, uint32_t row) {
-    std::string key = pending_vector_prefix(shard, vector);
-    append_be(key, row);
-    return key;
+    return make_key(Tree::pending, shard.collection, shard.shard, vector, row);
 }
 std::string pending_key(ShardKey shard, uint32_t vector, uint32_t row, uint64_t version) {
-    std::string key = pending_row_prefix(shard, vector, row);
-    append_be(key, version);
-    return key;
+    return make_key(Tree::pending, shard.collection, shard.shard, vector, row, version);
 }
 std::optional<PendingKey> parse_pending_key(std::string_view key) {
     ByteReader in = reader(key, Tree::pending);
     in.bytes(8);
-    PendingKey out{};
-    out.vector = in.be<uint32_t>();
-    out.row = in.be<uint32_t>();
-    out.version = in.be<uint64_t>();
-    if (!in.done()) return std::nullopt;
-    return out;
+    return if_done(in, PendingKey{.vector = in.be<uint32_t>(),
+                                  .row = in.be<uint32_t>(),
+                                  .version = in.be<uint64_t>()});
 }
 
 std::string segment_key(ShardKey shard, uint32_t index, uint64_t sequence) {
-    std::string key = shard_prefix(Tree::segments, shard);
-    append_be(key, index);
-    append_be(key, sequence);
-    return key;
+    return make_key(Tree::segments, shard.collection, shard.shard, index, sequence);
 }
 std::optional<SegmentKey> parse_segment_key(std::string_view key) {
     ByteReader in = reader(key, Tree::segments);
-    SegmentKey out{};
-    out.shard.collection = in.be<uint32_t>();
-    out.shard.shard = in.be<uint32_t>();
-    out.index = in.be<uint32_t>();
-    out.sequence = in.be<uint64_t>();
-    if (!in.done()) return std::nullopt;
-    return out;
+    const ShardKey shard{.collection = in.be<uint32_t>(), .shard = in.be<uint32_t>()};
+    return if_done(
+        in, SegmentKey{.shard = shard, .index = in.be<uint32_t>(), .sequence = in.be<uint64_t>()});
 }
 
 std::string feed_key(ShardKey shard, uint64_t version, uint32_t part) {
-    std::string key = shard_prefix(Tree::feed, shard);
-    append_be(key, version);
-    append_be(key, part);
-    return key;
+    return make_key(Tree::feed, shard.collection, shard.shard, version, part);
 }
 std::optional<FeedKey> parse_feed_key(std::string_view key) {
     ByteReader in = reader(key, Tree::feed);
     in.bytes(8);
-    FeedKey out{};
-    out.version = in.be<uint64_t>();
-    out.part = in.be<uint32_t>();
-    if (!in.done()) return std::nullopt;
-    return out;
+    return if_done(in, FeedKey{.version = in.be<uint64_t>(), .part = in.be<uint32_t>()});
 }
 
 std::string shard_key(ShardKey shard) {
@@ -200,15 +165,11 @@ std::string shard_key(ShardKey shard) {
 }
 std::optional<ShardKey> parse_shard_key(std::string_view key) {
     ByteReader in = reader(key, Tree::shards);
-    ShardKey out{};
-    out.collection = in.be<uint32_t>();
-    out.shard = in.be<uint32_t>();
-    if (!in.done()) return std::nullopt;
-    return out;
+    return if_done(in, ShardKey{.collection = in.be<uint32_t>(), .shard = in.be<uint32_t>()});
 }
 
 std::string commit_key(uint64_t commit) {
-    return number_key(Tree::commits, commit);
+    return make_key(Tree::commits, commit);
 }
 std::optional<uint64_t> parse_commit_key(std::string_view key) {
     return parse_number_key(Tree::commits, key);
@@ -217,13 +178,13 @@ std::string idempotency_key(std::string_view key) {
     return tree_prefix(Tree::keys).append(key);
 }
 std::string log_key(uint64_t file_number) {
-    return number_key(Tree::logs, file_number);
+    return make_key(Tree::logs, file_number);
 }
 std::optional<uint64_t> parse_log_key(std::string_view key) {
     return parse_number_key(Tree::logs, key);
 }
 std::string file_key(uint64_t file_number) {
-    return number_key(Tree::files, file_number);
+    return make_key(Tree::files, file_number);
 }
 std::optional<uint64_t> parse_file_key(std::string_view key) {
     return parse_number_key(Tree::files, key);

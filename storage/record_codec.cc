@@ -1,5 +1,6 @@
 #include "storage/record_codec.h"
 
+#include <algorithm>
 #include <cstring>
 
 #include "core/base/bytes.h"
@@ -68,6 +69,21 @@ Status malformed(std::string_view what) {
     return Status::make_corrupt("store: malformed ", what, " record");
 }
 
+// A record with a fixed layout consists of its numbers, in little-endian order.
+template <typename... Numbers>
+std::string encode_numbers(Numbers... numbers) {
+    std::string out;
+    (base::append_le(out, numbers), ...);
+    return out;
+}
+
+template <typename... Numbers>
+Status decode_numbers(std::string_view bytes, std::string_view what, Numbers&... numbers) {
+    base::ByteReader in(bytes);
+    ((numbers = in.le<Numbers>()), ...);
+    return in.done() ? Status() : malformed(what);
+}
+
 Result<VectorRecord> decode_vector(const record::VectorRecord& in) {
     VectorRecord out;
     out.id = in.id();
@@ -126,8 +142,7 @@ std::string encode(const CollectionRecord& in) {
     std::vector<flatbuffers::Offset<record::VectorRecord>> vectors;
     for (const VectorRecord& each : in.vectors) {
         const auto name = builder.CreateString(each.name);
-        flatbuffers::Offset<flatbuffers::String> model;
-        if (!each.model.empty()) model = builder.CreateString(each.model);
+        const auto model = each.model.empty() ? 0 : builder.CreateString(each.model);
         const auto quantization =
             each.quantization.empty() ? 0 : bytes_vector(builder, each.quantization);
         const auto qdrant_settings =
@@ -149,10 +164,7 @@ std::string encode(const CollectionRecord& in) {
     const auto metadata = bytes_vector(builder, in.metadata);
     const auto settings = in.settings.empty() ? 0 : bytes_vector(builder, in.settings);
     const auto ttl_field = in.ttl_field.empty() ? 0 : builder.CreateString(in.ttl_field);
-    const auto field_list =
-        fields.empty()
-            ? flatbuffers::Offset<flatbuffers::Vector<flatbuffers::Offset<record::FieldRecord>>>()
-            : builder.CreateVector(fields);
+    const auto field_list = fields.empty() ? 0 : builder.CreateVector(fields);
     return finish(builder, record::CreateCollectionRecord(
                                builder, in.number, name, in.created_commit, list, metadata, 1,
                                field_list, in.next_field, settings, in.next_vector_id,
@@ -177,9 +189,8 @@ Result<CollectionRecord> decode_collection(std::string_view bytes) {
     if (in->vectors() != nullptr) {
         for (const record::VectorRecord* each : *in->vectors()) {
             GRAPE_ASSIGN(VectorRecord vector_record, decode_vector(*each));
-            const bool is_new = std::none_of(
-                out.vectors.begin(), out.vectors.end(),
-                [&](const VectorRecord& other) { return other.id == vector_record.id; });
+            const bool is_new =
+                std::ranges::count(out.vectors, vector_record.id, &VectorRecord::id) == 0;
             if (!is_new || vector_record.id >= out.next_vector_id ||
                 out.vectors.size() == base::limits::vectors_per_collection_max) {
                 return malformed("collection");
@@ -297,67 +308,44 @@ Result<PointValue> decode_point(std::string_view bytes) {
 }
 
 std::string encode(const Settings& settings) {
-    std::string out;
-    base::append_le(out, settings.next_collection);
-    return out;
+    return encode_numbers(settings.next_collection);
 }
 
 Result<Settings> decode_settings(std::string_view bytes) {
-    base::ByteReader in(bytes);
     Settings out;
-    out.next_collection = in.le<uint32_t>();
-    if (!in.done()) return malformed("settings");
+    GRAPE_TRY(decode_numbers(bytes, "settings", out.next_collection));
     return out;
 }
 
 std::string encode(const KeyUse& use) {
-    std::string out;
-    base::append_le(out, use.commit);
-    base::append_le(out, use.version);
-    base::append_le(out, use.expires_wall_ms);
-    return out;
+    return encode_numbers(use.commit, use.version, use.expires_wall_ms);
 }
 
 Result<KeyUse> decode_key_use(std::string_view bytes) {
-    base::ByteReader in(bytes);
     KeyUse out;
-    out.commit = in.le<uint64_t>();
-    out.version = in.le<uint64_t>();
-    out.expires_wall_ms = in.le<uint64_t>();
-    if (!in.done()) return malformed("idempotency key");
+    GRAPE_TRY(
+        decode_numbers(bytes, "idempotency key", out.commit, out.version, out.expires_wall_ms));
     return out;
 }
 
 std::string encode(const ShardVersion& version) {
-    std::string out;
-    base::append_le(out, version.number);
-    base::append_le(out, version.history_hash);
-    return out;
+    return encode_numbers(version.number, version.history_hash);
 }
 
 Result<ShardVersion> decode_shard_version(std::string_view bytes) {
-    base::ByteReader in(bytes);
     ShardVersion out;
-    out.number = in.le<uint64_t>();
-    out.history_hash = in.le<uint64_t>();
-    if (!in.done()) return malformed("shard version");
+    GRAPE_TRY(decode_numbers(bytes, "shard version", out.number, out.history_hash));
     return out;
 }
 
 std::string encode(const LogPosition& position) {
-    std::string out;
-    base::append_le(out, position.length_bytes);
-    base::append_le(out, position.chain);
-    return out;
+    return encode_numbers(position.length_bytes, position.chain);
 }
 
 Result<LogPosition> decode_log_position(uint64_t file_number, std::string_view bytes) {
-    base::ByteReader in(bytes);
     LogPosition out;
     out.file_number = file_number;
-    out.length_bytes = in.le<uint64_t>();
-    out.chain = in.le<uint64_t>();
-    if (!in.done()) return malformed("vector log");
+    GRAPE_TRY(decode_numbers(bytes, "vector log", out.length_bytes, out.chain));
     return out;
 }
 
