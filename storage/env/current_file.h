@@ -26,7 +26,9 @@ base::Status allow_removal(EnvContext& context, const FileName& file);
 // Call this before the manifest grows. Replaces CURRENT if more keys were lost since it was
 // written.
 base::Status save_lost_ranges(EnvContext& context);
-// Records that the store was closed cleanly. All files must be closed.
+// Records that the store was closed cleanly. If the next open then finds that the end of the last
+// log is missing, it reports damage. Without this record, it assumes an interrupted write. All
+// files must be closed.
 base::Status mark_closed(EnvContext& context);
 
 }  // namespace grape::storage::env

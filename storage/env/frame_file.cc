@@ -74,9 +74,9 @@ leveldb::Status FrameWriter::Flush() {
 leveldb::Status FrameWriter::Sync() {
     return guard(
         [&] {
-            const Status flushed = flush();
-            if (flushed.ok()) make_room();
-            return flushed.ok() ? sync() : flushed;
+            GRAPE_TRY(flush());
+            make_room();
+            return sync();
         },
         &context_.latch);
 }
@@ -199,21 +199,10 @@ class FrameSequentialFile final : public leveldb::SequentialFile {
         *result = leveldb::Slice(scratch, status.ok() ? done : 0);
         return status;
     }
-    leveldb::Status Skip(uint64_t n) override {
-        return guard([&] { return skip(n); });
-    }
+    // LevelDB reads logs and manifests only from their start.
+    leveldb::Status Skip(uint64_t) override { return leveldb::Status::NotSupported("skip"); }
 
   private:
-    Status skip(uint64_t n) {
-        while (n > 0) {
-            GRAPE_ASSIGN(const bool more, fill());
-            if (!more) return {};
-            const auto part = static_cast<size_t>(std::min<uint64_t>(n, rest_.size()));
-            rest_ = rest_.subspan(part);
-            n -= part;
-        }
-        return {};
-    }
     // Moves to the next payload if rest_ is empty. Returns false at the end of the file.
     Result<bool> fill() {
         while (rest_.empty()) {

@@ -148,31 +148,21 @@ class PageRandomFile final : public leveldb::RandomAccessFile {
     const std::unique_ptr<PageReader> reader_;
 };
 
-class PageSequentialFile final : public leveldb::SequentialFile {
+class TextSequentialFile final : public leveldb::SequentialFile {
   public:
-    PageSequentialFile(std::unique_ptr<PageReader> reader, uint64_t size_bytes)
-        : reader_(std::move(reader)), size_bytes_(size_bytes) {}
+    explicit TextSequentialFile(std::string_view text) : rest_(text) {}
 
     leveldb::Status Read(size_t n, leveldb::Slice* result, char* scratch) override {
-        const auto part = static_cast<size_t>(std::min<uint64_t>(n, size_bytes_ - offset_));
-        size_t done = 0;
-        const leveldb::Status status = guard([&]() -> Status {
-            GRAPE_ASSIGN(done, reader_->read(offset_, part, scratch));
-            return {};
-        });
-        *result = leveldb::Slice(scratch, done);
-        offset_ += done;
-        return status;
+        *result = leveldb::Slice(scratch, rest_.copy(scratch, n));
+        return Skip(n);
     }
     leveldb::Status Skip(uint64_t n) override {
-        offset_ += std::min(n, size_bytes_ - offset_);
+        rest_.erase(0, static_cast<size_t>(std::min<uint64_t>(n, rest_.size())));
         return leveldb::Status::OK();
     }
 
   private:
-    const std::unique_ptr<PageReader> reader_;
-    const uint64_t size_bytes_;  // size as seen by LevelDB
-    uint64_t offset_ = 0;
+    std::string rest_;
 };
 
 }  // namespace
@@ -192,18 +182,16 @@ Result<std::unique_ptr<PageReader>> PageReader::open(const base::Path& path,
     GRAPE_ASSIGN(const PageHeader header, check_page(page, identity, last, path.text()));
     if (!header.last) return Status::make_corrupt(path, ": the last pages are missing");
     GRAPE_TRY(decrypt_page(page, identity, path.text()));
-    std::unique_ptr<PageReader> reader(new PageReader(std::move(file), identity));
-    reader->size_bytes_ = last * kStorePagePayloadBytes + header.payload_bytes;
-    return reader;
+    const uint64_t size = last * kStorePagePayloadBytes + header.payload_bytes;
+    return std::unique_ptr<PageReader>(new PageReader(std::move(file), identity, size));
 }
 
 Result<std::unique_ptr<PageReader>> PageReader::open_damaged(const std::string& path,
                                                              const FileIdentity& identity) {
     GRAPE_ASSIGN(base::File file, base::File::open(path, base::File::Mode::read, nullptr));
     GRAPE_ASSIGN(const uint64_t file_bytes, file.size());
-    std::unique_ptr<PageReader> reader(new PageReader(std::move(file), identity));
-    reader->size_bytes_ = file_bytes / kStorePageBytes * kStorePagePayloadBytes;
-    return reader;
+    const uint64_t size = file_bytes / kStorePageBytes * kStorePagePayloadBytes;
+    return std::unique_ptr<PageReader>(new PageReader(std::move(file), identity, size));
 }
 
 Status PageReader::verify() const {
@@ -263,17 +251,14 @@ Result<std::unique_ptr<leveldb::RandomAccessFile>> open_page_file(EnvContext& co
         new PageRandomFile(context, std::move(reader)));
 }
 
-Result<std::unique_ptr<leveldb::SequentialFile>> open_page_sequence(EnvContext& context,
-                                                                    const std::string& path) {
+Result<std::unique_ptr<leveldb::SequentialFile>> open_current_sequence(EnvContext& context,
+                                                                       const std::string& path) {
     GRAPE_ASSIGN(std::unique_ptr<PageReader> reader, open_page_reader(context, path));
-    uint64_t size = reader->size_bytes();
-    if (parse_file_name(path).kind == FileKind::current) {  // LevelDB sees only its first line
-        char text[kStorePagePayloadBytes];
-        GRAPE_ASSIGN(const size_t read, reader->read(0, sizeof(text), text));
-        size = std::string_view(text, read).find('\n') + 1;
-    }
+    char bytes[kStorePagePayloadBytes];
+    GRAPE_ASSIGN(const size_t size, reader->read(0, sizeof(bytes), bytes));
+    const std::string_view text(bytes, size);
     return std::unique_ptr<leveldb::SequentialFile>(
-        new PageSequentialFile(std::move(reader), size));
+        new TextSequentialFile(text.substr(0, text.find('\n') + 1)));
 }
 
 Status check_table_footer(const PageReader& reader, const std::string& path) {

@@ -34,12 +34,12 @@ class PageReader {
     base::Result<size_t> read(uint64_t offset, size_t size, char* out) const;
 
   private:
-    PageReader(base::File file, const FileIdentity& identity)
-        : file_(std::move(file)), identity_(identity) {}
+    PageReader(base::File file, const FileIdentity& identity, uint64_t size_bytes)
+        : file_(std::move(file)), identity_(identity), size_bytes_(size_bytes) {}
 
     base::File file_;
     FileIdentity identity_;
-    uint64_t size_bytes_ = 0;
+    uint64_t size_bytes_;
 };
 
 base::Result<std::unique_ptr<PageReader>> open_page_reader(const EnvContext& context,
@@ -48,8 +48,9 @@ base::Result<std::unique_ptr<leveldb::WritableFile>> make_page_writer(EnvContext
                                                                       const std::string& path);
 base::Result<std::unique_ptr<leveldb::RandomAccessFile>> open_page_file(EnvContext& context,
                                                                         const std::string& path);
-base::Result<std::unique_ptr<leveldb::SequentialFile>> open_page_sequence(EnvContext& context,
-                                                                          const std::string& path);
+// Opens CURRENT, of which LevelDB sees only the first line.
+base::Result<std::unique_ptr<leveldb::SequentialFile>> open_current_sequence(
+    EnvContext& context, const std::string& path);
 
 // Checks that the footer of a table refers to blocks within the table. LevelDB allocates memory for
 // these blocks before it reads them.

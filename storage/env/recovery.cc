@@ -1,5 +1,6 @@
 #include "storage/env/recovery.h"
 
+#include <algorithm>
 #include <map>
 
 #include "storage/env/current_file.h"
@@ -18,23 +19,9 @@ struct Scanned {
 };
 using Logs = std::map<uint64_t, Scanned>;
 
-struct Listing {
-    std::vector<uint64_t> logs;
-    bool has_current = false;
-    bool has_data = false;
-};
-
-Result<Listing> list_files(const EnvContext& context) {
-    GRAPE_ASSIGN(const std::vector<std::string> names,
-                 base::list_directory(context.directory, context.faults));
-    Listing listing;
-    for (const std::string& name : names) {
-        const FileName file = parse_file_name(name);
-        if (file.kind == FileKind::log) listing.logs.push_back(file.number);
-        if (file.kind == FileKind::log || file.kind == FileKind::table) listing.has_data = true;
-        if (name == "CURRENT") listing.has_current = true;
-    }
-    return listing;
+bool is_data_file(const std::string& name) {
+    const FileKind kind = parse_file_name(name).kind;
+    return kind == FileKind::log || kind == FileKind::table;
 }
 
 Result<Scanned> scan_one(const EnvContext& context, const std::string& name) {
@@ -107,21 +94,23 @@ Status cut_tail(EnvContext& context, const Scanned& file) {
 }  // namespace
 
 Result<uint64_t> recover_append_files(EnvContext& context, bool must_exist) {
-    GRAPE_ASSIGN(const Listing listing, list_files(context));
-    context.had_current = listing.has_current;
-    if (!listing.has_current) {
+    GRAPE_ASSIGN(const std::vector<std::string> names,
+                 base::list_directory(context.directory, context.faults));
+    context.had_current = std::ranges::count(names, "CURRENT") != 0;
+    if (!context.had_current) {
         // Without CURRENT, LevelDB would create an empty store and delete the existing files. Allow
         // that only if there are no data files.
-        if (!listing.has_data && !must_exist) return uint64_t{0};
+        if (std::ranges::none_of(names, is_data_file) && !must_exist) return uint64_t{0};
         return Status::make_corrupt(context.path_of("CURRENT"), ": the file is missing");
     }
     GRAPE_ASSIGN(const StoreRoot root, read_current(context));
     GRAPE_TRY(context.lost.decode(root.lost));
     GRAPE_ASSIGN(const Scanned manifest, scan_manifest(context, root));
     Logs logs;
-    for (const uint64_t number : listing.logs) {
+    for (const std::string& name : names) {
+        const auto [kind, number] = parse_file_name(name);
         // Older logs are no longer needed; a crash prevented their removal.
-        if (number < root.first_log) continue;
+        if (kind != FileKind::log || number < root.first_log) continue;
         GRAPE_ASSIGN(logs[number], scan_one(context, base::numbered_name(number, ".log")));
     }
     GRAPE_TRY(check_logs(context, root, logs));

@@ -8,14 +8,11 @@
 #include <thread>
 
 #include "core/base/clock.h"
-#include "storage/env/background.h"
 #include "storage/env/current_file.h"
-#include "storage/env/env_context.h"
 #include "storage/env/env_status.h"
 #include "storage/env/frame_file.h"
 #include "storage/env/page_file.h"
 #include "storage/env/read_only_env.h"
-#include "storage/env/recovery.h"
 
 namespace grape::storage::env {
 namespace {
@@ -63,20 +60,15 @@ Status not_ours(const std::string& path) {
 
 class StoreEnv::Impl final : public leveldb::Env {
   public:
+    explicit Impl(EnvContext& shared) : context(shared) {}
+
     leveldb::Status NewSequentialFile(const std::string& path,
                                       leveldb::SequentialFile** result) override {
         return give(result, [&]() -> Result<std::unique_ptr<leveldb::SequentialFile>> {
-            switch (parse_file_name(path).kind) {
-                case FileKind::log:
-                case FileKind::manifest:
-                    return open_frame_sequence(context, path);
-                case FileKind::table:
-                case FileKind::current:
-                    return open_page_sequence(context, path);
-                case FileKind::other:
-                    break;
-            }
-            return not_ours(path);
+            const FileKind kind = parse_file_name(path).kind;
+            if (kind == FileKind::current) return open_current_sequence(context, path);
+            if (kind != FileKind::log && kind != FileKind::manifest) return not_ours(path);
+            return open_frame_sequence(context, path);
         });
     }
 
@@ -137,17 +129,9 @@ class StoreEnv::Impl final : public leveldb::Env {
         return guard([&] { return not_ours(path); });
     }
 
-    leveldb::Status GetFileSize(const std::string& path, uint64_t* size) override {
-        *size = 0;
-        return guard([&] {
-            const FileName name = parse_file_name(path);
-            if (name.kind != FileKind::table && name.kind != FileKind::current) {
-                return not_ours(path);
-            }
-            const auto reader = open_page_reader(context, path);
-            if (reader.ok()) *size = reader.value()->size_bytes();
-            return reader.status();
-        });
+    // LevelDB needs this only to repair a store or to reuse its logs, and Grape does neither.
+    leveldb::Status GetFileSize(const std::string& path, uint64_t*) override {
+        return guard([&] { return not_ours(path); });
     }
 
     // LevelDB renames only one file: the temporary file that becomes CURRENT.
@@ -188,10 +172,9 @@ class StoreEnv::Impl final : public leveldb::Env {
         std::this_thread::sleep_for(std::chrono::microseconds(micros));
     }
 
-    EnvContext context;
-    std::unique_ptr<EnvLogger> info_log;
+    EnvContext& context;
+    EnvLogger info_log{context};
     ReadOnlyEnv read_only{this};
-    TableSurvey table_survey;
     Background background{context};  // last, because its thread uses the members above
 
   private:
@@ -205,30 +188,13 @@ class StoreEnv::Impl final : public leveldb::Env {
     }
 };
 
-StoreEnv::StoreEnv(Options options) : impl_(std::make_unique<Impl>()) {
-    impl_->context.directory = std::move(options.directory);
-    impl_->context.database_id = options.database_id;
-    impl_->context.key = options.key;
-    impl_->context.may_lose = std::move(options.may_lose);
-    impl_->context.logger = std::move(options.logger);
-    impl_->context.faults = options.faults;
-    impl_->info_log = std::make_unique<EnvLogger>(impl_->context);
-}
+StoreEnv::StoreEnv() : impl_(std::make_unique<Impl>(context)) {}
 
 StoreEnv::~StoreEnv() = default;
 
-Result<uint64_t> StoreEnv::recover(bool must_exist) {
-    return recover_append_files(impl_->context, must_exist);
-}
-void StoreEnv::mark_closed() {
-    static_cast<void>(env::mark_closed(impl_->context));
-}
-LostRanges& StoreEnv::lost() const {
-    return impl_->context.lost;
-}
 void StoreEnv::forget_repaired_tables() {
-    for (const LostRange& range : lost().all()) {
-        if (verify_table(range.table).ok()) lost().remove_table(range.table);
+    for (const LostRange& range : context.lost.all()) {
+        if (verify_table(range.table).ok()) context.lost.remove_table(range.table);
     }
 }
 bool StoreEnv::is_in_memory(uint64_t table) const {
@@ -236,85 +202,49 @@ bool StoreEnv::is_in_memory(uint64_t table) const {
 }
 Status StoreEnv::verify_table(uint64_t number) const {
     const std::string path = base::numbered_name(number, ".ldb");
-    GRAPE_ASSIGN(const std::unique_ptr<PageReader> reader, open_page_reader(impl_->context, path));
+    GRAPE_ASSIGN(const std::unique_ptr<PageReader> reader, open_page_reader(context, path));
     return reader->verify();
 }
-Result<SliceSurvey> StoreEnv::survey(std::span<const uint64_t> tables, std::string_view first,
-                                     std::string_view end) const {
-    return impl_->table_survey.run(impl_->context, tables, first, end);
-}
 Result<std::vector<uint64_t>> StoreEnv::list_tables_and_old_logs() const {
-    const EnvContext& context = impl_->context;
     GRAPE_ASSIGN(const std::vector<std::string> names,
                  base::list_directory(context.directory, context.faults));
     std::vector<uint64_t> numbers;
     for (const std::string& each : names) {
         const FileName name = parse_file_name(each);
-        const bool is_old_log = name.kind == FileKind::log && name.number < newest_log();
+        const bool is_old_log = name.kind == FileKind::log && name.number < context.logs.newest();
         if (is_old_log || name.kind == FileKind::table) numbers.push_back(name.number);
     }
     GRAPE_TRY(base::sync_directory(context.directory, context.faults));
     return numbers;
 }
-Result<uint64_t> StoreEnv::free_disk_bytes() const {
-    return base::free_disk_bytes(impl_->context.directory);
-}
 leveldb::Env* StoreEnv::env() {
-    if (impl_->context.directory.is_read_only()) return &impl_->read_only;
+    if (context.directory.is_read_only()) return &impl_->read_only;
     return impl_.get();
 }
 leveldb::Logger* StoreEnv::logger() {
-    return impl_->info_log.get();
+    return &impl_->info_log;
 }
-bool StoreEnv::failed() const {
-    return impl_->context.latch.failed();
-}
-Status StoreEnv::failure() const {
-    return impl_->context.latch.status();
-}
-void StoreEnv::keep_failure(const Status& status) {
-    static_cast<void>(impl_->context.latch.keep(status));
-}
-void StoreEnv::abandon() {
-    impl_->context.abandon();
-}
-bool StoreEnv::abandoned() const {
-    return impl_->context.abandoned;
+Background& StoreEnv::background() {
+    return impl_->background;
 }
 void StoreEnv::leave() {
     impl_->background.stop();
-    impl_->context.directory = {};  // closes its descriptors
-    impl_->context.of_current.set(nullptr, 0, 0);
-}
-void StoreEnv::run_without_thread() {
-    impl_->background.run_without_thread();
-}
-bool StoreEnv::ensure_thread() {
-    return impl_->background.ensure_thread();
+    context.directory = {};  // closes its descriptors
+    context.of_current.set(nullptr, 0, 0);
 }
 void StoreEnv::prepare_close() {
-    run_without_thread();
+    impl_->background.run_without_thread();
     impl_->read_only.cancel_compaction();
 }
 Status StoreEnv::check_log() const {
-    const uint64_t log = newest_log();
+    const uint64_t log = context.logs.newest();
     if (log == 0) return {};  // read-only
-    return base::check_not_deleted(impl_->context.path_of(base::numbered_name(log, ".log")));
+    return base::check_not_deleted(context.path_of(base::numbered_name(log, ".log")));
 }
 void StoreEnv::check_not_overwritten() {
-    EnvContext& context = impl_->context;
     if (!context.of_current.is_overwritten() && !context.of_log.is_overwritten()) return;
     context.directory.mark_replaced();
-    keep_failure(context.directory.check_marker());
-}
-uint64_t StoreEnv::newest_log() const {
-    return impl_->context.logs.newest();
-}
-bool StoreEnv::wait_until_logs_gone(uint64_t number, std::chrono::milliseconds timeout) {
-    return impl_->context.logs.wait_until_gone(number, timeout, impl_->context.latch);
-}
-uint64_t StoreEnv::open_table_bytes() const {
-    return impl_->context.open_table_bytes;
+    static_cast<void>(context.latch.keep(context.directory.check_marker()));
 }
 
 }  // namespace grape::storage::env

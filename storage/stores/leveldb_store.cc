@@ -35,7 +35,9 @@
 #include "core/base/check.h"
 #include "core/base/mutex.h"
 #include "core/base/nomem.h"
+#include "storage/env/current_file.h"
 #include "storage/env/env_status.h"
+#include "storage/env/recovery.h"
 #include "storage/env/store_env.h"
 #include "storage/key_format.h"
 #include "storage/store_limits.h"
@@ -75,7 +77,7 @@ leveldb::ReadOptions read_options() {
 // them.
 template <typename Call>
 Status call_leveldb(StoreEnv& env, const Call& call) {
-    if (env.abandoned()) {
+    if (env.context.abandoned) {
         return Status::make_nomem(
             "the store ran out of memory; close the database and open it again");
     }
@@ -83,7 +85,7 @@ Status call_leveldb(StoreEnv& env, const Call& call) {
         call();
         return {};
     } catch (const std::bad_alloc&) {
-        env.abandon();
+        env.context.abandon();
         return base::out_of_memory();
     }
 }
@@ -93,24 +95,17 @@ bool is_within_data_tree(std::string_view first, std::string_view last) {
     return parse_data_collection(first) && parse_data_collection(last) && first[0] == last[0];
 }
 
-StoreEnv::Options env_options(const StoreOptions& options, base::FileFaults* faults) {
-    StoreEnv::Options out{options.directory,   options.database_id, {},
-                          is_within_data_tree, options.logger,      faults};
-    if (options.keys != nullptr) out.key = options.keys->store_key();
-    return out;
-}
-
 // Checks the keys from `first` to `last`, or without `last` to the end of the prefix.
 Status check_not_lost(const StoreEnv& env, std::string_view first,
                       std::optional<std::string_view> last, std::string_view prefix = {}) {
-    if (env.lost().is_empty()) return {};
-    return env.lost().check(first, last ? std::string(*last) + '\0' : end_of_prefix(prefix));
+    if (env.context.lost.is_empty()) return {};
+    return env.context.lost.check(first, last ? std::string(*last) + '\0' : end_of_prefix(prefix));
 }
 
 struct IteratorDeleter {
     StoreEnv* env;
     void operator()(leveldb::Iterator* iterator) const {
-        if (!env->abandoned()) delete iterator;
+        if (!env->context.abandoned) delete iterator;
     }
 };
 using OwnedIterator = std::unique_ptr<leveldb::Iterator, IteratorDeleter>;
@@ -186,7 +181,7 @@ class LevelDbStore final : public Store {
     Result<std::optional<std::string>> compact(std::string_view first, std::string_view end,
                                                uint32_t dead_percent) override;
     Result<std::vector<uint64_t>> unused_files() override;
-    Status health() const override { return env_->failure(); }
+    Status health() const override { return env_->context.latch.status(); }
     Status check_not_overwritten() override {
         const base::MutexLock lock(write_mutex_);
         return check_own_files();
@@ -194,7 +189,7 @@ class LevelDbStore final : public Store {
     Status check_intact(std::string_view prefix) const override {
         return check_not_lost(*env_, prefix, std::nullopt, prefix);
     }
-    void forget_lost(std::string_view prefix) override { env_->lost().remove_within(prefix); }
+    void forget_lost(std::string_view prefix) override { env_->context.lost.remove_within(prefix); }
     Status verify_files(const std::function<Status(const Status&)>& report) const override;
     size_t memory_bytes() const override;
 
@@ -225,16 +220,24 @@ class LevelDbStore final : public Store {
 LevelDbStore::LevelDbStore(const StoreOptions& options, base::FileFaults* faults)
     : settle_timeout_(options.settle_timeout),
       is_read_only_(options.directory.is_read_only()),
-      env_(std::make_unique<StoreEnv>(env_options(options, faults))),
+      env_(std::make_unique<StoreEnv>()),
       filter_(leveldb::NewBloomFilterPolicy(kBloomBitsPerKey)),
-      cache_(leveldb::NewLRUCache(options.block_cache_bytes)) {}
+      cache_(leveldb::NewLRUCache(options.block_cache_bytes)) {
+    env::EnvContext& context = env_->context;
+    context.directory = options.directory;
+    context.database_id = options.database_id;
+    if (options.keys != nullptr) context.key = options.keys->store_key();
+    context.may_lose = is_within_data_tree;
+    context.logger = options.logger;
+    context.faults = faults;
+}
 
 LevelDbStore::~LevelDbStore() {
-    if (!inherited() && !env_->abandoned()) {
+    if (!inherited() && !env_->context.abandoned) {
         static_cast<void>(call_leveldb(*env_, [this] { env_->prepare_close(); }));
     }
     // Invariants 4 and 5: leak the LevelDB objects instead of destroying them.
-    if (inherited() || env_->abandoned()) {
+    if (inherited() || env_->context.abandoned) {
         if (!inherited()) env_->leave();
         static_cast<void>(db_.release());
         static_cast<void>(cache_.release());
@@ -244,14 +247,14 @@ LevelDbStore::~LevelDbStore() {
     }
     db_.reset();
     try {
-        env_->mark_closed();
+        static_cast<void>(env::mark_closed(env_->context));
     } catch (const std::bad_alloc&) {
         // The next open then treats the store as one that was not closed, which is always safe.
     }
 }
 
 Result<uint64_t> LevelDbStore::open(const StoreOptions& options) {
-    GRAPE_ASSIGN(const uint64_t cut, env_->recover(options.must_exist));
+    GRAPE_ASSIGN(const uint64_t cut, env::recover_append_files(env_->context, options.must_exist));
     if (!is_read_only_) GRAPE_TRY(base::make_directory(options.directory, nullptr));
     leveldb::Options settings;
     settings.create_if_missing = true;
@@ -345,9 +348,9 @@ Status LevelDbStore::verify_files(const std::function<Status(const Status&)>& re
 Status LevelDbStore::check_writable() const {
     if (inherited())
         return Status::make_forked("the store was opened before this process was forked");
-    if (!env_->failed()) return {};
+    if (!env_->context.latch.failed()) return {};
     return Status::make_readonly("the store is read-only because an earlier write failed: ",
-                                 env_->failure().to_string());
+                                 env_->context.latch.status().to_string());
 }
 
 Status LevelDbStore::check_own_files() {
@@ -366,7 +369,7 @@ Status LevelDbStore::write_batch(leveldb::WriteBatch* batch, Sync sync) {
 
 Status LevelDbStore::write_locked(leveldb::WriteBatch* batch, Sync sync) {
     GRAPE_TRY(check_own_files());
-    env_->run_without_thread();
+    env_->background().run_without_thread();
     GRAPE_TRY(check_writable());  // the job may have run out of memory inside LevelDB
     leveldb::WriteOptions options;
     options.sync = sync == Sync::yes;
@@ -376,7 +379,7 @@ Status LevelDbStore::write_locked(leveldb::WriteBatch* batch, Sync sync) {
     const Status failure = status.ok() ? base::catch_nomem([this] { return env_->check_log(); })
                                        : from_leveldb(status);
     if (failure.ok() || failure.code() == base::Code::nomem) return {};
-    env_->keep_failure(failure);
+    static_cast<void>(env_->context.latch.keep(failure));
     return Status::make_unknown_outcome("write to the store: ", failure.to_string());
 }
 
@@ -410,12 +413,14 @@ Status LevelDbStore::sync() {
 // only writes report that.
 Status LevelDbStore::settle() {
     GRAPE_TRY(check_writable());
-    const uint64_t newest = env_->newest_log();
+    env::LogTracker& logs = env_->context.logs;
+    const uint64_t newest = logs.newest();
     GRAPE_TRY(write_batch(nullptr, Sync::no));
-    env_->run_without_thread();
+    env_->background().run_without_thread();
     constexpr std::chrono::milliseconds kLook{500};
     std::chrono::milliseconds left = settle_timeout_;
-    while (!env_->wait_until_logs_gone(newest, std::min(left, kLook)) && left > kLook) {
+    while (!logs.wait_until_gone(newest, std::min(left, kLook), env_->context.latch) &&
+           left > kLook) {
         leveldb::WriteBatch nothing;
         if (!write_batch(&nothing, Sync::no).ok()) break;
         left -= kLook;
@@ -428,7 +433,7 @@ Result<env::SliceSurvey> LevelDbStore::survey(std::string_view first, std::strin
     std::vector<uint64_t> tried;
     while (true) {
         GRAPE_ASSIGN(std::vector<uint64_t> tables, live_tables());
-        Result<env::SliceSurvey> slice = env_->survey(tables, first, end);
+        Result<env::SliceSurvey> slice = env_->table_survey.run(env_->context, tables, first, end);
         if (slice.status().code() != base::Code::not_found) return slice;
         if (tables == tried) return Status::make_corrupt(slice.status().message());
         tried = std::move(tables);
@@ -439,14 +444,14 @@ Result<env::SliceSurvey> LevelDbStore::survey(std::string_view first, std::strin
 // writes one key of each table again, with the value that it has now.
 Status LevelDbStore::rewrite(std::string_view first, const env::SliceSurvey& slice) {
     // A failed compaction would make the store read-only.
-    GRAPE_ASSIGN(const uint64_t free_bytes, env_->free_disk_bytes());
+    GRAPE_ASSIGN(const uint64_t free_bytes, base::free_disk_bytes(env_->context.directory));
     const uint64_t needed_bytes = slice.file_bytes + memory_bytes();
     if (free_bytes < needed_bytes) {
         return Status::make_busy("compact the store: ", needed_bytes,
                                  " bytes of free disk space are needed, but there are ",
                                  free_bytes);
     }
-    if (!env_->ensure_thread())
+    if (!env_->background().ensure_thread())
         return Status::make_busy("compact the store: cannot start a thread");
     leveldb::WriteBatch batch;
     for (const std::string& key : slice.dead_keys) {
@@ -503,7 +508,7 @@ size_t LevelDbStore::memory_bytes() const {
     const Status called =
         call_leveldb(*env_, [&] { db_->GetProperty("leveldb.approximate-memory-usage", &text); });
     if (called.ok()) std::from_chars(text.data(), text.data() + text.size(), bytes);
-    return static_cast<size_t>(bytes + env_->open_table_bytes() / kTableOverheadDivisor);
+    return static_cast<size_t>(bytes + env_->context.open_table_bytes / kTableOverheadDivisor);
 }
 
 }  // namespace
