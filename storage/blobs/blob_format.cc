@@ -3,6 +3,7 @@
 #include <cstring>
 
 #include "core/base/checksum.h"
+#include "storage/header_page.h"
 
 namespace grape::storage::blobs {
 namespace {
@@ -18,16 +19,6 @@ constexpr char kFooterMagic[] = "GRAPEEND";
 constexpr size_t kMagicBytes = 8;
 constexpr uint32_t kBlobFormatVersion = 1;
 
-// Offsets in the header page.
-constexpr size_t kHeaderVersion = 8;
-constexpr size_t kHeaderKind = 12;
-constexpr size_t kHeaderDatabase = 16;
-constexpr size_t kHeaderNumber = 24;
-constexpr size_t kHeaderPageBytes = 32;
-constexpr size_t kHeaderPageHeaderBytes = 36;
-constexpr size_t kHeaderKey = 40;
-constexpr size_t kHeaderChecksum = kBlobPageBytes - 8;
-
 // Offsets in a page header, which is an entry of a table page.
 constexpr size_t kPageChecksum = 0;
 constexpr size_t kPageKey = 8;
@@ -42,15 +33,6 @@ constexpr size_t kFooterIndexChecksum = 40;
 constexpr size_t kFooterChecksum = kBlobFooterBytes - 8;
 
 enum class Part : uint64_t { content = 1, table = 2, index = 3, footer = 4, root = 5 };
-
-uint64_t seed_of(const BlobName& name, Part part, uint64_t number) {
-    uint8_t raw[32];
-    store_le(raw, name.database_id);
-    store_le(raw + 8, name.file_number);
-    store_le(raw + 16, static_cast<uint64_t>(part));
-    store_le(raw + 24, number);
-    return base::checksum(Bytes(raw, sizeof(raw)));
-}
 
 constexpr uint64_t divide_up(uint64_t count, uint64_t by) {
     return (count + by - 1) / by;
@@ -103,17 +85,8 @@ uint64_t table_page_checksum(const BlobName& name, uint64_t table_page, Bytes by
 }
 
 BlobPage encode_blob_header(const BlobName& name) {
-    BlobPage page{};
-    std::memcpy(page.data(), kHeaderMagic, kMagicBytes);
-    store_le(page.data() + kHeaderVersion, kBlobFormatVersion);
-    store_le(page.data() + kHeaderKind, static_cast<uint16_t>(name.kind));
-    store_le(page.data() + kHeaderDatabase, name.database_id);
-    store_le(page.data() + kHeaderNumber, name.file_number);
-    store_le(page.data() + kHeaderPageBytes, static_cast<uint32_t>(kBlobPageBytes));
-    store_le(page.data() + kHeaderPageHeaderBytes, static_cast<uint32_t>(kPageHeaderBytes));
-    store_le(page.data() + kHeaderKey, name.key_id);
-    store_le(page.data() + kHeaderChecksum, base::checksum(Bytes(page).first(kHeaderChecksum)));
-    return page;
+    return encode_header_page(name, kHeaderMagic, kBlobFormatVersion, kPageHeaderBytes,
+                              static_cast<uint16_t>(name.kind), name.key_id);
 }
 
 BlobPage encode_table_page(const BlobName& name, std::span<const uint64_t> checksums,

@@ -1,5 +1,5 @@
-// Encodes and decodes blob files. No other file knows this format. docs/formats/blob.md has the
-// byte tables.
+// Encodes and decodes blob files. No other file knows this format, except storage/header_page.h.
+// docs/formats/blob.md has the byte tables.
 //
 //   header | content pages | table pages | index (one checksum per table page) | footer
 //

@@ -81,8 +81,8 @@ Status DiskVectorLog::write(bool to_new_file, std::span<const LogFrame> frames, 
     const LogHeaderPage header_page = encode_log_header(tail.name);
     std::vector<Bytes> pieces;
     if (to_new_file) pieces.push_back(header_page);
-    GRAPE_ASSIGN(const EncodedFrames encoded, encode_frames(tail, frames));
-    for (const EncodedFrame& frame : encoded.frames) {
+    GRAPE_ASSIGN(const std::vector<EncodedFrame> encoded, encode_frames(tail, frames));
+    for (const EncodedFrame& frame : encoded) {
         pieces.insert(pieces.end(), frame.pieces.begin(), frame.pieces.end());
     }
     GRAPE_TRY(writer_.write(file_, offset, pieces));

@@ -1,9 +1,11 @@
 #include "storage/vlog/log_format.h"
 
+#include <algorithm>
 #include <cstring>
 #include <numeric>
 
 #include "core/base/checksum.h"
+#include "storage/header_page.h"
 #include "storage/vlog/checksum_stream.h"
 
 namespace grape::storage::vlog {
@@ -20,14 +22,6 @@ constexpr char kFrameMagic[] = "GRAPEFRM";
 constexpr size_t kMagicBytes = 8;
 constexpr uint32_t kFormatVersion = 1;
 constexpr size_t kVectorAlignment = 64;
-
-// Offsets in the header page.
-constexpr size_t kFileVersion = 8;
-constexpr size_t kFileDatabase = 16;
-constexpr size_t kFileNumber = 24;
-constexpr size_t kFilePageBytes = 32;
-constexpr size_t kFileFrameHeaderBytes = 36;
-constexpr size_t kFileChecksum = kLogPageBytes - 8;
 
 // Offsets in a frame header.
 constexpr size_t kFrameVersion = 8;
@@ -52,15 +46,6 @@ constexpr uint8_t kZeros[kLogPageBytes] = {};
 
 enum class Part : uint64_t { frame_header = 1, frame_body = 2 };
 
-uint64_t seed_of(const LogName& name, Part part, uint64_t offset) {
-    uint8_t raw[32];
-    store_le(raw, name.database_id);
-    store_le(raw + 8, name.file_number);
-    store_le(raw + 16, static_cast<uint64_t>(part));
-    store_le(raw + 24, offset / kLogPageBytes);
-    return base::checksum(Bytes(raw, sizeof(raw)));
-}
-
 constexpr uint64_t round_up(uint64_t size, uint64_t to) {
     return (size + to - 1) / to * to;
 }
@@ -82,13 +67,6 @@ bool sizes_match(const FrameHeader& header, std::span<const uint32_t> sizes) {
     }
     return sizes.size() == header.row_count &&
            std::accumulate(sizes.begin(), sizes.end(), uint64_t{0}) == header.vector_bytes;
-}
-
-bool all_zero(Bytes bytes) {
-    for (const uint8_t byte : bytes) {
-        if (byte != 0) return false;
-    }
-    return true;
 }
 
 // Stores the fields that describe the body. Encryption authenticates them.
@@ -115,8 +93,8 @@ void store_checksums(const LogName& name, FrameHeader& header, uint8_t* to) {
         store_le(to + kFrameKey, header.collection);
         header.seal->store(to + kFrameSeal);
     }
-    header.chain =
-        base::checksum(Bytes(to, kFrameChecksum), seed_of(name, Part::frame_header, header.offset));
+    header.chain = base::checksum(Bytes(to, kFrameChecksum),
+                                  seed_of(name, Part::frame_header, header.first_page()));
     store_le(to + kFrameChecksum, header.chain);
 }
 
@@ -133,8 +111,8 @@ FrameHeader header_of(const LogFrame& frame) {
 }
 
 // Copies all pieces into `encoded.head`, because the caller's vectors must not change.
-Result<crypto::Seal> encrypt_body(const LogName& name, const FrameHeader& header,
-                                  EncodedFrame& encoded) {
+Result<crypto::Seal> encrypt_body(const LogName& name, EncodedFrame& encoded) {
+    const FrameHeader& header = encoded.header;
     GRAPE_ASSIGN(const crypto::Key key, name.keys->file_key(header.collection, name.file_number));
     std::vector<uint8_t>& all = encoded.head;
     all.reserve(static_cast<size_t>(header.frame_bytes()));
@@ -146,9 +124,13 @@ Result<crypto::Seal> encrypt_body(const LogName& name, const FrameHeader& header
                        base::MutableBytes(all).subspan(kFrameHeaderBytes));
 }
 
-// Also sets body_checksum, seal and chain in `header`.
-Result<EncodedFrame> encode_frame(const LogName& name, const LogFrame& frame, FrameHeader& header) {
-    EncodedFrame encoded;
+Result<EncodedFrame> encode_frame(const LogTail& tail, const LogFrame& frame) {
+    const LogName& name = tail.name;
+    EncodedFrame encoded{header_of(frame), {}, {}};
+    FrameHeader& header = encoded.header;
+    header.offset = tail.length_bytes;
+    header.frame_number = tail.frame_number;
+    header.previous_chain = tail.chain;
     encoded.head.resize(static_cast<size_t>(header.vectors_offset()));
     uint8_t* to = encoded.head.data() + kFrameHeaderBytes;
     for (const std::span<const uint32_t> numbers : {frame.rows, frame.sizes}) {
@@ -164,10 +146,10 @@ Result<EncodedFrame> encode_frame(const LogName& name, const LogFrame& frame, Fr
     encoded.pieces.push_back(Bytes(kZeros, padding));
     store_description(name, header, encoded.head.data());
     if (name.keys != nullptr) {
-        GRAPE_ASSIGN(header.seal, encrypt_body(name, header, encoded));
+        GRAPE_ASSIGN(header.seal, encrypt_body(name, encoded));
     }
 
-    ChecksumStream body(seed_of(name, Part::frame_body, header.offset));
+    ChecksumStream body(seed_of(name, Part::frame_body, header.first_page()));
     body.add(Bytes(encoded.head).subspan(kFrameHeaderBytes));
     for (size_t i = 1; i < encoded.pieces.size(); ++i) body.add(encoded.pieces[i]);
     header.body_checksum = body.value();
@@ -197,19 +179,11 @@ LogFrame FrameHeader::frame() const {
 }
 
 LogHeaderPage encode_log_header(const LogName& name) {
-    LogHeaderPage page{};
-    std::memcpy(page.data(), kFileMagic, kMagicBytes);
-    store_le(page.data() + kFileVersion, kFormatVersion);
-    store_le(page.data() + kFileDatabase, name.database_id);
-    store_le(page.data() + kFileNumber, name.file_number);
-    store_le(page.data() + kFilePageBytes, static_cast<uint32_t>(kLogPageBytes));
-    store_le(page.data() + kFileFrameHeaderBytes, static_cast<uint32_t>(kFrameHeaderBytes));
-    store_le(page.data() + kFileChecksum, base::checksum(Bytes(page).first(kFileChecksum)));
-    return page;
+    return encode_header_page(name, kFileMagic, kFormatVersion, kFrameHeaderBytes);
 }
 
 uint64_t first_chain(const LogName& name) {
-    return load_le<uint64_t>(encode_log_header(name).data() + kFileChecksum);
+    return load_le<uint64_t>(encode_log_header(name).data() + kHeaderChecksum);
 }
 
 Status check_frames(std::span<const LogFrame> frames) {
@@ -230,19 +204,14 @@ Status check_frames(std::span<const LogFrame> frames) {
     return {};
 }
 
-Result<EncodedFrames> encode_frames(LogTail& tail, std::span<const LogFrame> frames) {
-    EncodedFrames encoded;
-    encoded.headers.reserve(frames.size());
-    encoded.frames.reserve(frames.size());
+Result<std::vector<EncodedFrame>> encode_frames(LogTail& tail, std::span<const LogFrame> frames) {
+    std::vector<EncodedFrame> encoded;
+    encoded.reserve(frames.size());
     for (const LogFrame& frame : frames) {
-        FrameHeader header = header_of(frame);
-        header.offset = tail.length_bytes;
-        header.frame_number = tail.frame_number++;
-        header.previous_chain = tail.chain;
-        GRAPE_ASSIGN(encoded.frames.emplace_back(), encode_frame(tail.name, frame, header));
-        encoded.headers.push_back(header);
-        tail.chain = header.chain;
-        tail.length_bytes = header.end();
+        GRAPE_ASSIGN(encoded.emplace_back(), encode_frame(tail, frame));
+        ++tail.frame_number;
+        tail.chain = encoded.back().header.chain;
+        tail.length_bytes = encoded.back().header.end();
     }
     return encoded;
 }
@@ -253,16 +222,16 @@ Result<FrameHeader> decode_frame_header(const LogName& name, uint64_t offset, By
         return Status::make_corrupt("no frame header at offset ", offset);
     }
     FrameHeader header;
+    header.offset = offset;
     header.chain = load_le<uint64_t>(from + kFrameChecksum);
-    if (header.chain !=
-        base::checksum(bytes.first(kFrameChecksum), seed_of(name, Part::frame_header, offset))) {
+    if (header.chain != base::checksum(bytes.first(kFrameChecksum),
+                                       seed_of(name, Part::frame_header, header.first_page()))) {
         return Status::make_corrupt("the frame header at offset ", offset, " is damaged");
     }
     if (const auto version = load_le<uint32_t>(from + kFrameVersion); version != kFormatVersion) {
         return Status::make_unsupported("unsupported vector log format version ", version,
                                         " (this library reads version ", kFormatVersion, ")");
     }
-    header.offset = offset;
     header.frame_number = load_le<uint64_t>(from + kFrameNumber);
     header.previous_chain = load_le<uint64_t>(from + kFramePrevious);
     header.commit = load_le<uint64_t>(from + kFrameCommit);
@@ -281,7 +250,7 @@ Result<FrameHeader> decode_frame_header(const LogName& name, uint64_t offset, By
         load_le<uint64_t>(from + kFrameFile) != name.file_number) {
         return Status::make_corrupt("the frame header at offset ", offset, " is inconsistent");
     }
-    if (!all_zero(bytes.subspan(kFrameReserved, kFrameChecksum - kFrameReserved))) {
+    if (!std::equal(from + kFrameReserved, from + kFrameChecksum, kZeros)) {
         return Status::make_unsupported("the frame at offset ", offset,
                                         " has fields that this version does not know");
     }
@@ -292,7 +261,7 @@ Result<FrameHeader> decode_frame_header(const LogName& name, uint64_t offset, By
 
 Result<bool> check_frame(const LogName& name, const FrameHeader& header, base::MutableBytes bytes) {
     const base::MutableBytes body = bytes.subspan(kFrameHeaderBytes);
-    if (base::checksum(body, seed_of(name, Part::frame_body, header.offset)) !=
+    if (base::checksum(body, seed_of(name, Part::frame_body, header.first_page())) !=
             header.body_checksum ||
         (name.keys != nullptr) != header.seal.has_value()) {
         return Status::make_corrupt("the body of the frame at offset ", header.offset,

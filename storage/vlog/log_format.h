@@ -1,5 +1,6 @@
 // Encodes and decodes vector log files: a header page, then frames that start on pages of 4096
-// bytes. No other file knows this format. docs/formats/vector_log.md has the byte tables.
+// bytes. No other file knows this format, except storage/header_page.h. docs/formats/vector_log.md
+// has the byte tables.
 //
 //   frame = header (192) | row numbers u32[] | sizes u32[], if vectors have different sizes |
 //           zeros to 64 | vectors | zeros to the page's end
@@ -59,6 +60,7 @@ struct FrameHeader {
     uint64_t vectors_offset() const;  // relative to the frame's start
     uint64_t content_bytes() const { return vectors_offset() + vector_bytes; }
     uint64_t frame_bytes() const;  // including padding to whole pages
+    uint64_t first_page() const { return offset / kLogPageBytes; }
     uint64_t end() const { return offset + frame_bytes(); }
     // Returns a LogFrame with the commit, collection, shard, vector and row size from this header,
     // but without row numbers and vectors.
@@ -72,6 +74,7 @@ uint64_t first_chain(const LogName& name);
 // An encoded frame as a list of pieces to write. The pieces point into `head` and the caller's
 // vectors.
 struct EncodedFrame {
+    FrameHeader header;
     std::vector<uint8_t> head;        // header, row numbers, zeros; all of an encrypted frame
     std::vector<base::Bytes> pieces;  // the whole frame, in order
 };
@@ -91,11 +94,8 @@ struct LogTail {
 // and sizes do not match its vectors.
 base::Status check_frames(std::span<const LogFrame> frames);
 // Encodes frames that passed check_frames() for writing at `tail`, and advances `tail` past them.
-struct EncodedFrames {
-    std::vector<FrameHeader> headers;
-    std::vector<EncodedFrame> frames;
-};
-base::Result<EncodedFrames> encode_frames(LogTail& tail, std::span<const LogFrame> frames);
+base::Result<std::vector<EncodedFrame>> encode_frames(LogTail& tail,
+                                                      std::span<const LogFrame> frames);
 
 // Decodes the frame header at `offset` from its kFrameHeaderBytes bytes. Returns Code::corrupt if
 // they are not a valid header for this position of this file.

@@ -56,13 +56,13 @@ Result<LogPosition> MemoryVectorLog::append(std::span<const LogFrame> frames) {
         if (number == 0) return Status::make_internal("vector log: invalid file number 0");
         tail = LogTail::of_new_file({0, number});
     }
-    GRAPE_ASSIGN(const EncodedFrames encoded, encode_frames(tail, frames));
+    GRAPE_ASSIGN(const std::vector<EncodedFrame> encoded, encode_frames(tail, frames));
     MemoryFrames added;
-    for (size_t i = 0; i < frames.size(); ++i) {
+    for (const EncodedFrame& each : encoded) {
         auto frame = std::make_shared<MemoryFrame>();
-        frame->header = encoded.headers[i];
+        frame->header = each.header;
         frame->bytes.reserve(static_cast<size_t>(frame->header.frame_bytes()));
-        for (const Bytes piece : encoded.frames[i].pieces) {
+        for (const Bytes piece : each.pieces) {
             frame->bytes.insert(frame->bytes.end(), piece.begin(), piece.end());
         }
         added.push_back(std::move(frame));

@@ -73,13 +73,13 @@ TEST_F(Encryption, a_frame_of_the_vector_log_cannot_be_forged) {
     const LogFrame frame{9, 1, 0, 0, 4, rows, {}, {base::as_bytes("abcd")}};
     const auto check = [&](const crypto::Keyring* written_with, size_t changed) {
         vlog::LogTail tail = vlog::LogTail::of_new_file({5, 7, written_with});
-        const vlog::EncodedFrames encoded = vlog::encode_frames(tail, {&frame, 1}).value();
+        const auto encoded = vlog::encode_frames(tail, {&frame, 1}).value();
         std::vector<uint8_t> bytes;
-        for (const base::Bytes piece : encoded.frames[0].pieces) {
+        for (const base::Bytes piece : encoded[0].pieces) {
             bytes.insert(bytes.end(), piece.begin(), piece.end());
         }
         bytes[changed] ^= 1;  // the checksum of the header is not checked here
-        return vlog::check_frame({5, 7, keys_.get()}, encoded.headers[0], bytes).ok();
+        return vlog::check_frame({5, 7, keys_.get()}, encoded[0].header, bytes).ok();
     };
     constexpr size_t kUnused = 150, kCommit = 40;
     EXPECT_TRUE(check(keys_.get(), kUnused));

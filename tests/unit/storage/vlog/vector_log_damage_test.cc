@@ -133,7 +133,7 @@ TEST_F(VectorLogDamage, never_makes_a_frame_of_the_bytes_of_a_vector) {
     outer.resize(1, 3 * kLogPageBytes);
     // The vector starts at byte 256 of its frame, so the second page starts 3840 bytes into it.
     size_t to = kLogPageBytes - 256;
-    for (const Bytes piece : encoded.frames[0].pieces) {
+    for (const Bytes piece : encoded[0].pieces) {
         std::copy(piece.begin(), piece.end(), outer.vectors.begin() + static_cast<ptrdiff_t>(to));
         to += piece.size();
     }
