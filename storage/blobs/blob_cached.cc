@@ -234,9 +234,7 @@ Result<Bytes> CachedBlob::table_page_of(uint64_t page) const {
 }
 
 Status CachedBlob::verify() const {
-    GRAPE_ASSIGN(const OpenedBlobFile opened,
-                 open_blob_file(map_->directory(), file_.identity(), file_.name().kind));
-    return opened.file.read_all(opened.descriptor);
+    return verify_blob_file(map_->directory(), file_.identity(), file_.name().kind);
 }
 
 Result<bool> FileMap::map(const base::File& file) {

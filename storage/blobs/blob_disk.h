@@ -50,7 +50,6 @@ class DescriptorCache {
 
     base::Result<std::shared_ptr<const base::File>> open(const base::Path& path);
     void forget(const std::string& path);
-    size_t size() const;
 
   private:
     // Shared, so that a file stays open for its readers after the cache has dropped it.
@@ -61,7 +60,7 @@ class DescriptorCache {
 
     const size_t descriptors_max_;
     base::FileFaults* const faults_;
-    mutable base::Mutex mutex_;
+    base::Mutex mutex_;
     Entries entries_ GRAPE_GUARDED_BY(mutex_);  // most recently used first
     // Indexes entries_ by path. The keys point into the entries.
     std::unordered_map<std::string_view, Entries::iterator> places_ GRAPE_GUARDED_BY(mutex_);
@@ -146,12 +145,14 @@ struct OpenedBlobFile {
 };
 base::Result<OpenedBlobFile> open_blob_file(const BlobDirectory& directory,
                                             const BlobIdentity& identity, BlobKind kind);
+// Verifies the file as it is on disk now, using a new file descriptor.
+base::Status verify_blob_file(const BlobDirectory& directory, const BlobIdentity& identity,
+                              BlobKind kind);
 
 // Open a blob with one of the three placements, and create a writer.
 base::Result<std::shared_ptr<Blob>> open_pinned_blob(std::shared_ptr<BlobDirectory> directory,
                                                      OpenedBlobFile opened);
-base::Result<std::shared_ptr<Blob>> open_cold_blob(std::shared_ptr<BlobDirectory> directory,
-                                                   OpenedBlobFile opened);
+std::shared_ptr<Blob> open_cold_blob(std::shared_ptr<BlobDirectory> directory, BlobFile file);
 // Returns null and leaves `opened` unchanged if FileMap::map() refuses to map the file, for example
 // because too many files are mapped. The caller then opens the blob as cold.
 base::Result<std::shared_ptr<Blob>> open_cached_blob(std::shared_ptr<BlobDirectory> directory,

@@ -59,11 +59,6 @@ void DescriptorCache::forget(const std::string& path) {
     if (found != places_.end()) drop(found->second);
 }
 
-size_t DescriptorCache::size() const {
-    const base::MutexLock lock(mutex_);
-    return entries_.size();
-}
-
 Status BlobFile::find_key(const crypto::Keyring* keys) {
     if (keys == nullptr) return {};
     const Result<crypto::Key> key = keys->file_key(name_.key_id, name_.file_number);
@@ -237,6 +232,12 @@ Result<OpenedBlobFile> open_blob_file(const BlobDirectory& directory, const Blob
     GRAPE_ASSIGN(BlobFile checked,
                  BlobFile::check(*file, name, identity, directory.options.keys.get()));
     return OpenedBlobFile{std::move(file).value(), std::move(checked)};
+}
+
+Status verify_blob_file(const BlobDirectory& directory, const BlobIdentity& identity,
+                        BlobKind kind) {
+    GRAPE_ASSIGN(const OpenedBlobFile opened, open_blob_file(directory, identity, kind));
+    return opened.file.read_all(opened.descriptor);
 }
 
 }  // namespace grape::storage::blobs

@@ -11,12 +11,6 @@ using base::MutableBytes;
 using base::Result;
 using base::Status;
 
-// Verifies the file as it is on disk now, using a new file descriptor.
-Status verify_file(const BlobDirectory& directory, const BlobIdentity& identity, BlobKind kind) {
-    GRAPE_ASSIGN(const OpenedBlobFile opened, open_blob_file(directory, identity, kind));
-    return opened.file.read_all(opened.descriptor);
-}
-
 class PinnedBlob final : public Blob {
   public:
     PinnedBlob(std::shared_ptr<BlobDirectory> directory, const BlobFile& file, MemoryBlock memory)
@@ -36,7 +30,7 @@ class PinnedBlob final : public Blob {
     const uint8_t* peek(uint64_t offset, uint64_t) const override {
         return memory_.data() + offset;
     }
-    Status verify() const override { return verify_file(*directory_, identity_, kind_); }
+    Status verify() const override { return verify_blob_file(*directory_, identity_, kind_); }
     size_t heap_bytes() const override { return memory_.size() + sizeof(*this); }
     size_t mapped_bytes() const override { return 0; }
     const BlobIdentity& identity() const override { return identity_; }
@@ -66,7 +60,7 @@ class ColdBlob final : public Blob {
     Result<BlobView> read(uint64_t offset, uint64_t size) const override;
     void announce(uint64_t offset, uint64_t size) const override;
     Status verify() const override {
-        return verify_file(*directory_, file_.identity(), file_.name().kind);
+        return verify_blob_file(*directory_, file_.identity(), file_.name().kind);
     }
     size_t heap_bytes() const override { return file_.heap_bytes() + sizeof(*this); }
     size_t mapped_bytes() const override { return 0; }
@@ -145,10 +139,8 @@ Result<std::shared_ptr<Blob>> open_pinned_blob(std::shared_ptr<BlobDirectory> di
         std::make_shared<PinnedBlob>(std::move(directory), file, std::move(memory)));
 }
 
-Result<std::shared_ptr<Blob>> open_cold_blob(std::shared_ptr<BlobDirectory> directory,
-                                             OpenedBlobFile opened) {
-    return std::shared_ptr<Blob>(
-        std::make_shared<ColdBlob>(std::move(directory), std::move(opened.file)));
+std::shared_ptr<Blob> open_cold_blob(std::shared_ptr<BlobDirectory> directory, BlobFile file) {
+    return std::make_shared<ColdBlob>(std::move(directory), std::move(file));
 }
 
 Result<std::shared_ptr<Blob>> open_damaged_blob(std::shared_ptr<BlobDirectory> directory,
@@ -159,7 +151,7 @@ Result<std::shared_ptr<Blob>> open_damaged_blob(std::shared_ptr<BlobDirectory> d
                  BlobFile::assume(directory->path_of(identity.file_number, kind).text(),
                                   {options.database_id, identity.file_number, kind, collection},
                                   identity, options.keys.get()));
-    return std::shared_ptr<Blob>(std::make_shared<ColdBlob>(std::move(directory), std::move(file)));
+    return open_cold_blob(std::move(directory), std::move(file));
 }
 
 }  // namespace grape::storage::blobs

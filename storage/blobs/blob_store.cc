@@ -56,7 +56,7 @@ Result<std::shared_ptr<Blob>> DiskBlobStore::open(const BlobIdentity& identity, 
         auto cached = open_cached_blob(directory_, opened);
         if (!cached.ok() || *cached != nullptr) return cached;
     }
-    return open_cold_blob(directory_, std::move(opened));
+    return open_cold_blob(directory_, std::move(opened.file));
 }
 
 Status DiskBlobStore::remove(uint64_t file_number) {
