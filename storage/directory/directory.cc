@@ -65,20 +65,20 @@ Status remove_leftovers(const base::Path& directory) {
     return {};
 }
 
+Status write_and_sync(base::File& file, const Identity& identity) {
+    GRAPE_TRY(file.write_at(0, base::Bytes(encode_identity(identity))));
+    return file.sync();
+}
+
 Status write_identity(const base::Path& directory, uint64_t database_id) {
     GRAPE_ASSIGN(const uint64_t tail, base::random_id());
     const base::Path temporary = directory / base::cat(kTemporaryPrefix, tail);
     GRAPE_ASSIGN(base::File file, base::File::open(temporary, base::File::Mode::create, nullptr));
-    const IdentityBytes bytes = encode_identity({database_id, false});
-    Status status = file.write_at(0, base::Bytes(bytes));
-    if (status.ok()) status = file.sync();
+    Status status = write_and_sync(file, {database_id, false});
     file.close();
     if (status.ok()) status = base::rename_to_new(temporary, directory / kName);
-    if (!status.ok()) {
-        static_cast<void>(base::remove_file(temporary, nullptr));
-        return status;
-    }
-    return {};
+    if (!status.ok()) static_cast<void>(base::remove_file(temporary, nullptr));
+    return status;
 }
 
 Status make_identity(const base::Path& directory) {
@@ -147,9 +147,7 @@ Result<Identity> read_identity(const base::Path& directory) {
 Status write_identity(const base::Path& directory, const Identity& identity) {
     const base::Path path = directory / kName;
     GRAPE_ASSIGN(base::File file, base::File::open(path, base::File::Mode::change, nullptr));
-    const IdentityBytes bytes = encode_identity(identity);
-    GRAPE_TRY(file.write_at(0, base::Bytes(bytes)));
-    return file.sync();
+    return write_and_sync(file, identity);
 }
 
 bool is_inside(const base::Path& path, const base::Path& directory) {
@@ -169,12 +167,6 @@ bool is_inside(const base::Path& path, const base::Path& directory) {
 
 NewDirectory::NewDirectory(const base::Path& path, base::FileFaults* faults)
     : name_(path), faults_(faults) {}
-
-void NewDirectory::use_path(const base::Path& path) {
-    path_ = path;
-    contents_ = {path / kUnfinishedName, path / kFolders[0], path / kFolders[1], path / "KEYS",
-                 path / "KEYS.tmp"};
-}
 
 Result<std::unique_ptr<NewDirectory>> NewDirectory::create(const base::Path& path,
                                                            base::FileFaults* faults) {
@@ -196,7 +188,9 @@ Result<std::unique_ptr<NewDirectory>> NewDirectory::create(const base::Path& pat
     if (!exists) GRAPE_TRY(base::make_directory(path, faults));
     made->created_ = !exists;
     GRAPE_ASSIGN(const base::Path bound, path.bind());
-    made->use_path(bound);
+    made->path_ = bound;
+    made->contents_ = {bound / kUnfinishedName, bound / kFolders[0], bound / kFolders[1],
+                       bound / "KEYS", bound / "KEYS.tmp"};
     // If another process fills the same directory, only one of them can create this file.
     GRAPE_TRY(base::File::open(made->contents_[0], base::File::Mode::create, faults).status());
     for (made->owned_ = 1; made->owned_ <= kFolders.size(); ++made->owned_) {
@@ -218,9 +212,7 @@ Status NewDirectory::complete(const Identity& identity) {
     }
     const base::Path& unfinished = contents_[0];
     GRAPE_ASSIGN(base::File file, base::File::open(unfinished, base::File::Mode::change, faults_));
-    const IdentityBytes bytes = encode_identity(identity);
-    GRAPE_TRY(file.write_at(0, base::Bytes(bytes)));
-    GRAPE_TRY(file.sync());
+    GRAPE_TRY(write_and_sync(file, identity));
     const base::Path name = path_ / kName;
     GRAPE_TRY(base::rename_to_new(unfinished, name));
     const Status synced = base::catch_nomem([&] { return base::sync_directory(path_, faults_); });

@@ -57,8 +57,6 @@ class NewDirectory {
   private:
     NewDirectory(const base::Path& path, base::FileFaults* faults);
 
-    void use_path(const base::Path& path);
-
     const base::Path name_;  // only for deleting the empty directory
     base::Path path_;
     // The paths that it may contain, in the order of their creation. They are prepared in advance,
