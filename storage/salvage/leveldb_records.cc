@@ -1,7 +1,5 @@
 #include "storage/salvage/leveldb_records.h"
 
-#include "storage/env/frame_reader.h"
-
 namespace grape::storage::salvage {
 namespace {
 
@@ -49,11 +47,7 @@ Status read_file(const env::EnvContext& context, const std::string& name, Record
     const Status read = read_payloads(context.path_of(name), identity, bytes);
     out.records = join_fragments(bytes);
     if (!read.ok() && read.code() != base::Code::corrupt) return read;
-    GRAPE_ASSIGN(const env::FrameScan scan,
-                 env::scan_frames(context.path_of(name), identity, nullptr));
-    out.good_bytes = scan.good_bytes;
-    out.is_sealed = scan.sealed;
-    out.next_log = scan.next_log;
+    GRAPE_ASSIGN(out.scan, env::scan_frames(context.path_of(name), identity, nullptr));
     return {};
 }
 

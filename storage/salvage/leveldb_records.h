@@ -6,16 +6,15 @@
 #include <string>
 #include <vector>
 
+#include "storage/env/frame_reader.h"
 #include "storage/env/table_blocks.h"
 
 namespace grape::storage::salvage {
 
 struct Records {
     std::vector<std::string> records;
-    uint64_t good_bytes = 0;  // of the file
-    bool is_sealed = false;
-    uint64_t next_log = 0;  // in the seal
-    base::Status damage;    // ok if the file only has a torn tail
+    env::FrameScan scan;
+    base::Status damage;  // ok if the file only has a torn tail
 };
 Records read_records(const env::EnvContext& context, const std::string& name);
 

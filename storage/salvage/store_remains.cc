@@ -123,7 +123,7 @@ Result<Manifest> Remains::read_manifest(const env::StoreRoot& root) {
     // Only CURRENT has the size of the manifest. But an outdated manifest names a deleted log or
     // deleted tables, and the latter become gaps.
     const bool has_size = root.manifest_bytes != kUnknownSize;
-    const bool is_complete = has_size ? file.good_bytes >= root.manifest_bytes
+    const bool is_complete = has_size ? file.scan.good_bytes >= root.manifest_bytes
                                       : files_[FileKind::log].contains(manifest.first_log);
     if (is_complete) return manifest;
     return Status::make_corrupt(context_.path_of(name), ": its end",
@@ -188,8 +188,8 @@ Status Remains::read_logs(const env::StoreRoot& root, uint64_t first_log) {
         if (!log.records.empty()) GRAPE_TRY(unsealed);
         GRAPE_TRY(apply(log.records));
         GRAPE_TRY(log.damage);
-        if (log.next_log > *at) logs.insert(log.next_log);
-        if (log.is_sealed) continue;
+        if (log.scan.next_log > *at) logs.insert(log.scan.next_log);
+        if (log.scan.sealed) continue;
         unsealed = Status::make_corrupt(context_.path_of(name), ": its end is missing or damaged");
     }
     return root.closed ? unsealed : Status();

@@ -5,7 +5,7 @@
 // iterator is open.
 //
 // Invariants:
-//  1. `open_` contains the sequence number of each open iterator.
+//  1. `iterators_` is the number of open iterators.
 //  2. The versions of a key have ascending sequence numbers. While no iterator is open, each key
 //     has exactly one version, which is not a deletion.
 //
@@ -57,7 +57,7 @@ class MemoryStore final : public Store {
     // With `after`, an entry for `key` itself is skipped.
     std::optional<Entry> find(std::string_view key, bool after, uint64_t sequence) const;
     uint64_t open_iterator() const;
-    void close_iterator(uint64_t sequence) const;
+    void close_iterator() const;
 
   private:
     using Versions = std::vector<Version>;
@@ -70,7 +70,7 @@ class MemoryStore final : public Store {
     mutable Map map_ GRAPE_GUARDED_BY(mutex_);
     uint64_t sequence_ GRAPE_GUARDED_BY(mutex_) = 0;
     mutable size_t bytes_ GRAPE_GUARDED_BY(mutex_) = 0;
-    mutable std::multiset<uint64_t> open_ GRAPE_GUARDED_BY(mutex_);
+    mutable size_t iterators_ GRAPE_GUARDED_BY(mutex_) = 0;
     // Keys with old versions or deletions to remove when the last iterator is closed.
     mutable std::set<std::string, std::less<>> stale_ GRAPE_GUARDED_BY(mutex_);
 };
@@ -88,7 +88,7 @@ class MemoryIterator final : public Iterator {
         : store_(store), prefix_(prefix), sequence_(store.open_iterator()) {
         move(prefix_, false);
     }
-    ~MemoryIterator() override { store_.close_iterator(sequence_); }
+    ~MemoryIterator() override { store_.close_iterator(); }
 
     bool valid() const override { return current_.has_value(); }
     void next() override {
@@ -148,14 +148,13 @@ std::optional<Entry> MemoryStore::find(std::string_view key, bool after, uint64_
 
 uint64_t MemoryStore::open_iterator() const {
     MutexLock lock(mutex_);
-    open_.insert(sequence_);
+    ++iterators_;
     return sequence_;
 }
 
-void MemoryStore::close_iterator(uint64_t sequence) const {
+void MemoryStore::close_iterator() const {
     MutexLock lock(mutex_);
-    open_.erase(open_.find(sequence));
-    if (!open_.empty()) return;
+    if (--iterators_ != 0) return;
     for (const std::string& key : stale_) {
         const auto entry = map_.find(key);
         if (entry != map_.end()) prune(entry);
@@ -166,7 +165,7 @@ void MemoryStore::close_iterator(uint64_t sequence) const {
 // Removes the old versions of a key, or postpones that while an iterator is open.
 void MemoryStore::prune(Map::iterator entry) const {
     Versions& versions = entry->second;
-    if (!open_.empty()) {
+    if (iterators_ != 0) {
         stale_.insert(entry->first);
         return;
     }

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <cstring>
+#include <utility>
 
 #include "core/base/check.h"
 
@@ -9,13 +10,6 @@ namespace grape::storage::vlog {
 
 using base::Bytes;
 using base::Status;
-
-Status DirectWriter::write_buffer(base::File& file, uint64_t* offset, size_t* used) {
-    GRAPE_TRY(file.write_at(*offset, Bytes(buffer_.data(), *used)));
-    *offset += *used;
-    *used = 0;
-    return {};
-}
 
 Status DirectWriter::write(base::File& file, uint64_t offset, std::span<const Bytes> pieces) {
     GRAPE_DCHECK(offset % kPageBytes == 0);
@@ -30,11 +24,13 @@ Status DirectWriter::write(base::File& file, uint64_t offset, std::span<const By
             std::memcpy(buffer_.data() + used, piece.data(), count);
             used += count;
             piece = piece.subspan(count);
-            if (used == kBufferBytes) GRAPE_TRY(write_buffer(file, &offset, &used));
+            if (used < kBufferBytes) continue;
+            GRAPE_TRY(file.write_at(offset, Bytes(buffer_.data(), used)));
+            offset += std::exchange(used, 0);
         }
     }
     GRAPE_DCHECK(used % kPageBytes == 0);
-    return used == 0 ? Status() : write_buffer(file, &offset, &used);
+    return used == 0 ? Status() : file.write_at(offset, Bytes(buffer_.data(), used));
 }
 
 }  // namespace grape::storage::vlog

@@ -25,8 +25,6 @@ class DirectWriter {
     base::Status write(base::File& file, uint64_t offset, std::span<const base::Bytes> pieces);
 
   private:
-    base::Status write_buffer(base::File& file, uint64_t* offset, size_t* used);
-
     MemoryBlock buffer_;
 };
 
