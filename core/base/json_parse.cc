@@ -58,7 +58,10 @@ const char* read_plain_real(const char* begin, const char* end, double& value) {
 // parser.
 class Builder : public JsonHandler {
   public:
-    explicit Builder(rapidjson::MemoryStream& stream) : JsonHandler(stream), next_(stream.src_) {}
+    explicit Builder(rapidjson::MemoryStream& stream) : JsonHandler(stream), next_(stream.src_) {
+        values_.reserve(std::min<size_t>(stream.size_ / 8, 4096));
+        keys_.reserve(8);
+    }
 
     bool Null() { return add(JsonValue()); }
     bool Bool(bool value) { return add(JsonValue::of(value)); }

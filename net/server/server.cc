@@ -19,8 +19,6 @@ using transport::Listener;
 
 namespace {
 
-constexpr unsigned kCoresPerLoop = 4;
-
 // Raises the limit of open files, and returns how many connections fit. Half of the limit is left
 // to the database, because a file that it cannot open may stop all writes.
 uint64_t possible_connections() {
@@ -54,8 +52,8 @@ Status open_services(call::Services& services) {
 
 Server::~Server() {
     services_.feeds.close();
-    for (const auto& loop : loops_) loop->shut_down(0);
-    for (const auto& loop : loops_) loop->join();
+    if (loop_ != nullptr) loop_->shut_down(0);
+    if (loop_ != nullptr) loop_->join();
     services_.workers.close();  // before the loops are destroyed, because workers wake them
 }
 
@@ -89,8 +87,8 @@ Status Server::reload(const settings::Settings& settings) {
 
 Status Server::stop() {
     services_.feeds.close();  // first, because these streams never end by themselves
-    for (const auto& loop : loops_) loop->shut_down(services_.settings.shutdown_timeout_s * 1000);
-    for (const auto& loop : loops_) loop->join();
+    if (loop_ != nullptr) loop_->shut_down(services_.settings.shutdown_timeout_s * 1000);
+    if (loop_ != nullptr) loop_->join();
     services_.snapshots.stop();
     const Status left = services_.cluster != nullptr ? services_.cluster->stop() : Status();
     services_.workers.close();
@@ -110,11 +108,8 @@ Status Server::start_loops(const Listeners& listeners) {
             http::make_http(services_.site, std::move(peer));
         return services_.settings.enable_tls ? tls_.wrap(std::move(plain)) : std::move(plain);
     };
-    const uint32_t loops = std::max(1u, base::system::usable_machine().cores / kCoresPerLoop);
-    while (loops_.size() < loops) {
-        GRAPE_ASSIGN(auto loop, transport::Loop::start(listeners, make_protocol, services_.limits));
-        loops_.push_back(std::move(loop));
-    }
+    GRAPE_ASSIGN(loop_, transport::Loop::start(listeners, make_protocol, services_.limits,
+                                               base::system::usable_machine().cores));
     return {};
 }
 

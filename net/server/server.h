@@ -32,7 +32,7 @@ class Server {
 
     call::Services services_;
     transport::Tls tls_;
-    std::vector<std::unique_ptr<transport::Loop>> loops_;
+    std::unique_ptr<transport::Loop> loop_;
 };
 
 }  // namespace grape::net::server

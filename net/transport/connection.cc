@@ -1,5 +1,6 @@
 #include "net/transport/connection.h"
 
+#include <fcntl.h>
 #include <unistd.h>
 
 #include <algorithm>
@@ -7,6 +8,7 @@
 #include <utility>
 
 #include "net/transport/listener.h"
+#include "net/transport/loop.h"
 
 namespace grape::net::transport {
 
@@ -20,8 +22,13 @@ constexpr uint64_t kLingerMs = 500;
 constexpr int kWritesPerTurn = 4;
 
 thread_local const Connection* acting = nullptr;  // on its loop
+thread_local bool has_turn = false;
 
 }  // namespace
+
+bool claim_turn() {
+    return std::exchange(has_turn, false);
+}
 
 Connection::Connection(const Limits& limits, std::span<char> buffer, std::function<void()> closed)
     : limits_(limits), buffer_(buffer), closed_(std::move(closed)) {
@@ -41,6 +48,13 @@ void Connection::adopt(uv_loop_t* loop, int socket) {
         return close();
     }
     uv_tcp_nodelay(&socket_, 1);
+}
+
+int Connection::release() {
+    int socket = -1;
+    if (uv_fileno(handle(), &socket) == 0) socket = ::fcntl(socket, F_DUPFD_CLOEXEC, 3);
+    close();
+    return socket;
 }
 
 void Connection::start(const MakeProtocol& make_protocol, std::function<void()> wake) {
@@ -110,7 +124,9 @@ void Connection::receive(ssize_t size) {
     }
     const std::string_view bytes(buffer_.data(), static_cast<size_t>(size));
     extend_deadline(bytes.size());
+    has_turn = true;
     with_protocol([&] { protocol_->receive(bytes); });
+    has_turn = false;
 }
 
 void Connection::send_output() {

@@ -29,6 +29,8 @@ class Connection {
     // connection of `listener`, or a connected socket.
     void accept(uv_stream_t* listener);
     void adopt(uv_loop_t* loop, int socket);
+    // Instead of start(): returns the socket, or -1, and closes this object.
+    int release();
     void start(const MakeProtocol& make_protocol, std::function<void()> wake);
     // Sends the output of the protocol and applies its state.
     void pump();

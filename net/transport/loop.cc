@@ -26,8 +26,6 @@ namespace {
 
 constexpr uint64_t kSweepIntervalMs = 250;  // between checks of the deadlines
 
-thread_local bool is_turn_claimed = false;
-
 Status uv_status(int error) {
     return error == 0 ? Status() : Status::make_io("event loop: ", uv_strerror(error));
 }
@@ -46,18 +44,22 @@ class UvLoop final : public Loop {
     ~UvLoop() override {
         if (loop_.data == nullptr) return;
         if (thread_.running()) shut_down(0);
+        for (const auto& other : others_) other->shut_down(0);
         join();
         close_own_handles();  // they are still open if run() has failed
         uv_run(&loop_, UV_RUN_DEFAULT);
         uv_loop_close(&loop_);
     }
 
-    Status run(std::span<const std::unique_ptr<Listener>> listeners) {
+    Status run(std::span<const std::unique_ptr<Listener>> listeners, uint32_t threads) {
+        while (others_.size() + 1 < threads) {
+            UvLoop& other = *others_.emplace_back(std::make_unique<UvLoop>(nullptr, limits_));
+            other.next_ = std::exchange(next_, &other);
+            GRAPE_TRY(other.run({}, 1));
+        }
         GRAPE_TRY(uv_status(uv_loop_init(&loop_)));
         loop_.data = this;
         uv_timer_init(&loop_, &sweep_);
-        uv_prepare_init(&loop_, &turn_);
-        uv_prepare_start(&turn_, [](uv_prepare_t*) { is_turn_claimed = false; });
         const auto woken = [](uv_async_t* async) { of(async).read_messages(); };
         GRAPE_TRY(uv_status(uv_async_init(&loop_, &async_, woken)));
         for (const auto& listener : listeners) GRAPE_TRY(listen(*listener));
@@ -65,13 +67,11 @@ class UvLoop final : public Loop {
     }
 
     void adopt(int socket, MakeProtocol make_protocol) override {
-        const base::MutexLock lock(mutex_);
-        if (is_ending_) return static_cast<void>(::close(socket));
-        dialled_.emplace_back(socket, std::move(make_protocol));
-        uv_async_send(&async_);
+        take({socket, std::move(make_protocol), 0});
     }
 
     void shut_down(uint64_t grace_ms) override {
+        for (const auto& other : others_) other->shut_down(grace_ms);
         const base::MutexLock lock(mutex_);
         is_ending_ = true;
         grace_ms_ = grace_ms;
@@ -80,9 +80,16 @@ class UvLoop final : public Loop {
 
     void join() override {
         if (thread_.running()) thread_.join();
+        for (const auto& other : others_) other->join();
     }
 
   private:
+    struct Arrival {
+        int socket;
+        MakeProtocol make_protocol;
+        size_t hops;  // how many further threads may have room for it
+    };
+
     template <typename Handle>
     static UvLoop& of(Handle* handle) {
         return *static_cast<UvLoop*>(handle->loop->data);
@@ -103,24 +110,42 @@ class UvLoop final : public Loop {
         return uv_status(uv_listen(reinterpret_cast<uv_stream_t*>(&socket), SOMAXCONN, connected));
     }
 
-    void accept(uv_stream_t* listener) {
-        add([listener](Connection& connection) { connection.accept(listener); }, make_protocol_);
+    void take(Arrival arrival) {
+        if (arrival.socket < 0) return;
+        const base::MutexLock lock(mutex_);
+        if (is_ending_) return static_cast<void>(::close(arrival.socket));
+        arrivals_.push_back(std::move(arrival));
+        uv_async_send(&async_);
     }
 
-    void add(const std::function<void(Connection&)>& open, const MakeProtocol& make_protocol) {
+    void accept(uv_stream_t* listener) {
+        Connection& connection = make_connection();
+        connection.accept(listener);
+        UvLoop& chosen = *std::exchange(turn_, turn_->next_);
+        if (&chosen == this) return start(connection, make_protocol_, others_.size());
+        chosen.take({connection.release(), make_protocol_, others_.size()});
+    }
+
+    Connection& make_connection() {
         const uint64_t id = ++last_id_;
-        Connection& connection =
-            connections_.try_emplace(id, limits_, buffer_, [this, id] { forget(id); })
-                .first->second;
-        open(connection);
-        if (connections_.size() == 1) {
+        if (connections_.empty()) {
             const auto tick = [](uv_timer_t* timer) { of(timer).sweep(); };
             uv_timer_start(&sweep_, tick, kSweepIntervalMs, kSweepIntervalMs);
         }
-        if (++limits_.connections > limits_.connections_max && !evict_one())
-            return connection.close();
-        connection.start(make_protocol, [this, id] { wake(id); });
-        if (connection.is_anonymous()) maybe_anonymous_.insert(id);
+        return connections_.try_emplace(id, limits_, buffer_, [this, id] { forget(id); })
+            .first->second;
+    }
+
+    // `connection` is the latest result of make_connection().
+    void start(Connection& connection, const MakeProtocol& make_protocol, size_t hops) {
+        if (++limits_.connections > limits_.connections_max && !evict_one()) {
+            --limits_.connections;
+            if (hops == 0) return connection.close();
+            return next_->take({connection.release(), make_protocol, hops - 1});
+        }
+        counted_.insert(last_id_);
+        connection.start(make_protocol, [this, id = last_id_] { wake(id); });
+        if (connection.is_anonymous()) maybe_anonymous_.insert(last_id_);
     }
 
     // Closes the oldest anonymous connection. Returns false if there is none.
@@ -138,7 +163,7 @@ class UvLoop final : public Loop {
     void forget(uint64_t id) {
         connections_.erase(id);
         maybe_anonymous_.erase(id);
-        --limits_.connections;
+        limits_.connections -= counted_.erase(id);
         if (!connections_.empty()) return;
         uv_timer_stop(&sweep_);
         if (end_ms_) close_own_handles();
@@ -154,15 +179,17 @@ class UvLoop final : public Loop {
     void read_messages() {
         std::vector<uint64_t> woken;
         std::optional<uint64_t> grace_ms;
-        std::vector<std::pair<int, MakeProtocol>> dialled;
+        std::vector<Arrival> arrivals;
         {
             const base::MutexLock lock(mutex_);
             woken.swap(woken_);
             grace_ms.swap(grace_ms_);
-            dialled.swap(dialled_);
+            arrivals.swap(arrivals_);
         }
-        for (const auto& each : dialled) {
-            add([&](Connection& connection) { connection.adopt(&loop_, each.first); }, each.second);
+        for (const Arrival& each : arrivals) {
+            Connection& connection = make_connection();
+            connection.adopt(&loop_, each.socket);
+            start(connection, each.make_protocol, each.hops);
         }
         for (const uint64_t id : woken) {
             const auto found = connections_.find(id);
@@ -191,18 +218,20 @@ class UvLoop final : public Loop {
         has_ended_ = true;
         for (uv_tcp_t& listener : listeners_) close_handle(listener);
         close_handle(sweep_);
-        close_handle(turn_);
         close_handle(async_);
     }
 
     const MakeProtocol make_protocol_;
     Limits& limits_;
+    std::vector<std::unique_ptr<UvLoop>> others_;  // only in the first thread
+    UvLoop* next_ = this;                          // the threads form a ring
+    UvLoop* turn_ = this;                          // gets the next connection
     uv_loop_t loop_ = {};
     uv_async_t async_ = {};
     uv_timer_t sweep_ = {};
-    uv_prepare_t turn_ = {};
     std::list<uv_tcp_t> listeners_;
     std::unordered_map<uint64_t, Connection> connections_;
+    std::set<uint64_t> counted_;          // in Limits::connections
     std::set<uint64_t> maybe_anonymous_;  // includes connections that have authenticated since
     uint64_t last_id_ = 0;
     std::optional<uint64_t> end_ms_;  // when a shutdown closes the remaining connections
@@ -212,7 +241,7 @@ class UvLoop final : public Loop {
     base::Mutex mutex_;
     std::vector<uint64_t> woken_ GRAPE_GUARDED_BY(mutex_);
     std::optional<uint64_t> grace_ms_ GRAPE_GUARDED_BY(mutex_);
-    std::vector<std::pair<int, MakeProtocol>> dialled_ GRAPE_GUARDED_BY(mutex_);
+    std::vector<Arrival> arrivals_ GRAPE_GUARDED_BY(mutex_);
     bool is_ending_ GRAPE_GUARDED_BY(mutex_) = false;
     bool has_ended_ GRAPE_GUARDED_BY(mutex_) = false;
 };
@@ -220,14 +249,11 @@ class UvLoop final : public Loop {
 }  // namespace
 
 Result<std::unique_ptr<Loop>> Loop::start(std::span<const std::unique_ptr<Listener>> listeners,
-                                          MakeProtocol make_protocol, Limits& limits) {
+                                          MakeProtocol make_protocol, Limits& limits,
+                                          uint32_t threads) {
     auto loop = std::make_unique<UvLoop>(std::move(make_protocol), limits);
-    GRAPE_TRY(loop->run(listeners));
+    GRAPE_TRY(loop->run(listeners, threads));
     return std::unique_ptr<Loop>(std::move(loop));
-}
-
-bool claim_turn() {
-    return !std::exchange(is_turn_claimed, true);
 }
 
 }  // namespace grape::net::transport

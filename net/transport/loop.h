@@ -1,4 +1,4 @@
-// Loop: a thread that accepts connections and does their I/O. Several loops can share listeners.
+// Loop: threads that do the I/O of connections. The first one accepts them, and deals them out.
 // Threads: one thread calls the functions. adopt() and Peer::wake may be called on any thread until
 // the loop is destroyed.
 #pragma once
@@ -19,8 +19,8 @@ class Loop {
     // The loop duplicates the sockets of the listeners. `limits` must outlive it.
     static base::Result<std::unique_ptr<Loop>> start(
         std::span<const std::unique_ptr<Listener>> listeners, MakeProtocol make_protocol,
-        Limits& limits);
-    // Closes all connections at once, and waits for the thread.
+        Limits& limits, uint32_t threads = 1);
+    // Closes all connections at once, and waits for the threads.
     virtual ~Loop() = default;
 
     // Takes over a socket from dial(). After shut_down(), only closes it.
@@ -33,7 +33,7 @@ class Loop {
 };
 
 // For code on a loop that wants to do longer work itself. Returns true only for the first call
-// since the loop last polled its sockets: further calls mean that clients are waiting for it.
+// since the connection last received bytes, so that one client's requests can use all cores.
 bool claim_turn();
 
 }  // namespace grape::net::transport

@@ -192,7 +192,6 @@ bool Call::try_on_loop() {
     if (may_write() || services_.cluster != nullptr || rights_.condition || !is_plain())
         return false;
     read_kind_ = ShortReads::kind_of(endpoint_.path, collection_);
-    // One loop serves several cores, so under load the workers answer more reads than it could.
     if (!services_.short_reads.is_likely(*read_kind_) || !transport::claim_turn()) return false;
     body_copy_ = exchange_->copy_body(ShortReads::body_bytes_max);
     if (!body_copy_) return false;

@@ -22,8 +22,7 @@ class Http1 final : public transport::Protocol {
 
     void receive(std::string_view bytes) override {
         if (is_finished_) return;
-        input_ += bytes;
-        parse();
+        parse(input_.empty() ? bytes : input_.append(bytes));
     }
 
     void produce(std::string& out) override {
@@ -32,7 +31,7 @@ class Http1 final : public transport::Protocol {
             // After a response to an incomplete request, the client may or may not send the rest.
             is_finished_ = is_last_ || !parser_->is_complete();
             end_exchange();
-            if (!is_finished_) parse();
+            if (!is_finished_) parse(input_);
             out += std::exchange(own_output_, {});
         }
     }
@@ -60,9 +59,8 @@ class Http1 final : public transport::Protocol {
         return {.wait = progress.is_streaming ? transport::Wait::request : transport::Wait::client};
     }
 
-    // Parses the input up to the end of one request.
-    void parse() {
-        std::string_view rest = input_;
+    // Parses up to the end of one request, and keeps the rest in `input_`.
+    void parse(std::string_view rest) {
         while (!rest.empty() && (parser_ == nullptr || !parser_->is_complete())) {
             if (parser_ == nullptr) parser_ = RequestParser::make();
             const base::Result<RequestParser::Step> step = parser_->parse(rest);
@@ -74,7 +72,7 @@ class Http1 final : public transport::Protocol {
             if (!step->body.empty()) exchange_->add_input(step->body);
             if (parser_->is_complete()) exchange_->end_input();
         }
-        input_.erase(0, input_.size() - rest.size());
+        if (rest.size() != input_.size() || rest.data() != input_.data()) input_.assign(rest);
         if (input_.empty() && input_.capacity() > 4096) std::string().swap(input_);
     }
 
@@ -112,6 +110,7 @@ class Http1 final : public transport::Protocol {
     }
 
     void write_head(const ResponseHead& head, std::string& out) {
+        out.reserve(out.size() + 1024);
         out.append("HTTP/1.1 ").append(base::cat(head.status, " ", reason_of(head.status), "\r\n"));
         for (const auto& [name, value] : head.headers)
             out.append(name).append(": ").append(value).append("\r\n");
