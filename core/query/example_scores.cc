@@ -4,6 +4,7 @@
 #include <cmath>
 #include <limits>
 
+#include "core/base/math/functions.h"
 #include "core/query/nearest.h"
 
 namespace grape::query {
@@ -88,7 +89,7 @@ ExampleScore feedback_score(std::vector<float> scores, float a, float b, float c
         for (size_t j = 0; j < scores.size(); ++j) {
             const double confidence = double{scores[i]} - double{scores[j]};
             if (confidence <= 0) continue;
-            const double factor = std::pow(confidence, double{b}) * double{c};
+            const double factor = base::math::pow(confidence, double{b}) * double{c};
             factors[i] += factor;
             factors[j] -= factor;
         }

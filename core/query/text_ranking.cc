@@ -6,9 +6,9 @@
 
 #include <algorithm>
 #include <bitset>
-#include <cmath>
 #include <numeric>
 
+#include "core/base/math/functions.h"
 #include "core/index/field/field_scan.h"
 #include "core/index/field/field_segment.h"
 #include "core/query/posting_ranking.h"
@@ -176,7 +176,7 @@ void TextRanking::set_weights() {
     const auto all = static_cast<double>(totals_.documents);
     for (Term& term : terms_) {
         const auto with = static_cast<double>(term.documents);
-        const double rarity = std::log1p((all - with + 0.5) / (with + 0.5));
+        const double rarity = base::math::log1p((all - with + 0.5) / (with + 0.5));
         term.weight = static_cast<float>(rarity * (query_.k + 1));
     }
     order_.resize(terms_.size());

@@ -47,6 +47,13 @@ class Symbols(unittest.TestCase):
             if line.split()[-2] != "A":
                 self.assertRegex(line.split()[-1], r"^grape_\w+@@GRAPE_\d+\.\d+$")
 
+    def test_functions_in_scores_come_from_one_library(self):
+        names = {line.split()[-1].split("@")[0] for line in nm("--undefined-only").splitlines()}
+        sleef = {name for name in names if name.startswith("Sleef_")}
+        libm = {name for name in names if re.fullmatch(r"(exp|log|log10|log1p|pow|acosh|sin|cos|sincos|asin)f?", name)}
+        self.assertNotEqual(bool(sleef), bool(libm), libm)
+        self.assertEqual({name for name in sleef if not name.startswith("Sleef_cinz_")}, set())
+
     def test_there_are_at_most_sixty(self):
         self.assertLessEqual(len(map_names()), 60)
 

@@ -183,6 +183,17 @@ class Forbidden(LintCase):
                 "Clock& system();\nvoid abort(int code);\n")
         self.assert_clean(forbidden.check, {"core/base/a.cc": text})
 
+    def test_inexact_functions_belong_to_their_folder(self):
+        for code in ("x = 2 * std::exp(y);", "return log1p(y);", "x = a * ::powf(y, z);", "f(std::acosh);",
+                     "x = __builtin_sin(y);", "x = a > atan2(y, z);"):
+            with self.subTest(code):
+                text = "void f() {\n    " + code + "\n}\n"
+                for path in ("core/query/a.cc", "storage/a.cc"):
+                    self.assert_found(forbidden.check, {path: text}, path, 2, "core/base/math/functions.h")
+                self.assert_clean(forbidden.check, {"core/base/math/a.cc": text, "tools/grape/a.cc": text})
+        text = "void log(int a);\nx = math::exp(std::sqrt(y)) + a.log(1) + b->log(2) + std::ldexp(y, 2) + cost(y);\n"
+        self.assert_clean(forbidden.check, {"core/query/a.cc": text})
+
     def test_tests_and_tools_may_print(self):
         self.assert_clean(forbidden.check, {"tools/grape/a.cc": "int main() { printf(a); }\n"})
 

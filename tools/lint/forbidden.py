@@ -18,6 +18,8 @@ CODE = LIBRARY + ("tools/grape/*", "bindings/*", "examples/*", "bench/*", "fuzz/
 # A call of a global or std function. Does not match members, functions in other namespaces, and
 # declarations (a type and a space before the name).
 CALL = r"(?<![\w.>:])(?:(?<=return )|(?<![\w&*>] ))(?:std::|::)?{}\s*\("
+# Functions of <cmath> whose results IEEE 754 does not define to the last bit.
+INEXACT = r"(?:exp(?:2|10|m1)?|log(?:2|10|1p)?|pow|cbrt|hypot|a?(?:sin|cos|tan)h?|atan2|sincos|erfc?|[lt]gamma)[fl]?\b"
 
 
 def call(names):
@@ -55,6 +57,11 @@ RULES = [
     Rule(call("strcpy|strcat|sprintf|vsprintf|gets|strtok|alloca"), CODE, (),
          "does not check sizes: use std::string, cat() or std::span"),
     Rule(call("system|popen"), LIBRARY, (), "the library must not start other programs"),
+    # nomem.h calls the log() of core/base/log.h.
+    Rule(rf"\b(?:std::|__builtin_){INEXACT}|"
+         rf'(?<![\w.:])(?<!->)(?:(?<=return )|(?<!\w ))(?:::)?{INEXACT}\s*\((?!\s*[")])',
+         ("core/*", "storage/*"), ("core/base/math/*", "core/base/nomem.h"),
+         "the last bit depends on the CPU and the C library: use core/base/math/functions.h"),
     Rule(call("assert"), LIBRARY, (),
          "use GRAPE_DCHECK for internal checks; return a Status for invalid input"),
     Rule(r"\bthread_local\b|\b__thread\b", LIBRARY, (),

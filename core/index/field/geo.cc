@@ -4,6 +4,8 @@
 #include <cmath>
 #include <numbers>
 
+#include "core/base/math/functions.h"
+
 namespace grape::index::field {
 namespace {
 
@@ -79,10 +81,11 @@ std::optional<GeoPoint> geo_point_of(payload::PayloadView value) {
 }
 
 double haversine_m(const GeoPoint& a, const GeoPoint& b) {
-    const double lat = std::sin((b.lat - a.lat) * kRadian / 2);
-    const double lon = std::sin((b.lon - a.lon) * kRadian / 2);
-    const double h = lat * lat + std::cos(a.lat * kRadian) * std::cos(b.lat * kRadian) * lon * lon;
-    return 2 * kEarthRadiusM * std::asin(std::sqrt(std::min(1.0, h)));
+    const auto [lat, lon] =
+        base::math::sin({(b.lat - a.lat) * kRadian / 2, (b.lon - a.lon) * kRadian / 2});
+    const auto [cos_a, cos_b] = base::math::cos({a.lat * kRadian, b.lat * kRadian});
+    const double h = lat * lat + cos_a * cos_b * lon * lon;
+    return 2 * kEarthRadiusM * base::math::asin(std::sqrt(std::min(1.0, h)));
 }
 
 bool contains(const GeoBox& box, const GeoPoint& point) {
@@ -110,8 +113,8 @@ std::vector<GeoBox> bounding_boxes(const GeoRadius& circle) {
     const double south = circle.center.lat - lat_reach;
     double lon_reach = 360;  // if the circle contains a pole
     if (north < 90 && south > -90) {
-        const double ratio = std::sin(angle) / std::cos(circle.center.lat * kRadian);
-        if (ratio < 1) lon_reach = std::asin(ratio) / kRadian * (1 + 1e-9) + kSlackDegrees;
+        const double ratio = base::math::sin(angle) / base::math::cos(circle.center.lat * kRadian);
+        if (ratio < 1) lon_reach = base::math::asin(ratio) / kRadian * (1 + 1e-9) + kSlackDegrees;
     }
     return wrap(circle.center.lon - lon_reach, circle.center.lon + lon_reach, south, north);
 }

@@ -2,9 +2,9 @@
 
 #include <algorithm>
 #include <bit>
-#include <cmath>
 
 #include "core/base/bytes.h"
+#include "core/base/math/functions.h"
 
 namespace grape::index::sparse {
 
@@ -190,7 +190,7 @@ Status SparseIndex::verify(const SparseSource& source) const {
 
 float idf(uint64_t total, uint64_t count) {
     const auto n = static_cast<double>(total), df = static_cast<double>(count);
-    return static_cast<float>(std::log((n - df + 0.5) / (df + 0.5) + 1));
+    return static_cast<float>(base::math::log((n - df + 0.5) / (df + 0.5) + 1));
 }
 
 }  // namespace grape::index::sparse

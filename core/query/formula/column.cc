@@ -4,6 +4,7 @@
 #include <cmath>
 
 #include "core/base/check.h"
+#include "core/base/math/functions.h"
 
 namespace grape::query::formula {
 namespace {
@@ -32,9 +33,11 @@ void decay(const Call& call, const Column& x, const Column& target, Column& out)
         each(out, out, [slope](double distance) { return std::max(0.0, 1 - slope * distance); });
         return;
     }
-    const double rate = std::log(call.midpoint);
+    const double rate = base::math::log(call.midpoint);
     if (call.function == Function::gauss_decay) each(out, out, [](double d) { return d * d; });
-    each(out, out, [rate](double distance) { return std::exp(rate * distance); });
+    Column exponents;
+    each(out, exponents, [rate](double distance) { return rate * distance; });
+    base::math::exp(exponents, out);
 }
 
 }  // namespace
@@ -48,18 +51,18 @@ void apply(const Call& call, const Column& a, const Column& b, Column& out) {
         case Function::sqrt:
             return each(a, out, [](double x) { return std::sqrt(x); });
         case Function::exp:
-            return each(a, out, [](double x) { return std::exp(x); });
+            return base::math::exp(a, out);
         case Function::ln:
-            return each(a, out, [](double x) { return std::log(x); });
+            return base::math::log(a, out);
         case Function::log10:
-            return each(a, out, [](double x) { return std::log10(x); });
+            return base::math::log10(a, out);
         case Function::acosh:
-            return each(a, out, [](double x) { return std::acosh(x); });
+            return base::math::acosh(a, out);
         case Function::div:
             return each(a, b, out,
                         [&](double x, double y) { return divide(x, y, call.by_zero_default); });
         case Function::pow:
-            return each(a, b, out, [](double x, double y) { return std::pow(x, y); });
+            return base::math::pow(a, b, out);
         case Function::lin_decay:
         case Function::exp_decay:
         case Function::gauss_decay:

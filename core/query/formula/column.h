@@ -1,5 +1,5 @@
 // Column: the values of one expression for a block of points. Functions compute all lanes of a
-// column in simple loops, which the compiler vectorises. Results in lanes that are not needed are
+// column with vectors, by SLEEF or in simple loops. Results in lanes that are not needed are
 // ignored, so they may be NaN.
 // Thread-safe: plain values and pure functions.
 #pragma once
@@ -23,6 +23,7 @@ LaneSet lanes_where(const Column& column, Predicate&& holds) {
 }
 
 // Computes a function of one or two operands. `b` is not used if the function has one operand.
+// `out` must be a third column.
 void apply(const Call& call, const Column& a, const Column& b, Column& out);
 
 }  // namespace grape::query::formula

@@ -12,7 +12,7 @@ struct NumberRead {
 };
 
 // An array counts as its elements, so an array with one element is that value and an empty one is
-// missing. Null is a value, but not a number.
+// missing. Null counts as missing, too.
 NumberRead read_number(const PayloadNumber& from, payload::PayloadView payload);
 
 // Returns the reason why there is no number, for an error message: "no value at \"price\"".

@@ -3,6 +3,7 @@
 
 #include <cmath>
 
+#include "core/base/math/functions.h"
 #include "tests/unit/core/query/formula/formula_fixture.h"
 
 namespace grape::query::formula {
@@ -63,6 +64,12 @@ TEST(Formula, computes_functions_of_one_operand) {
     EXPECT_FLOAT_EQ(score(R"({"ln":10})"), 2.3025851F);
     EXPECT_FLOAT_EQ(score(R"({"log10":0.001})"), -3);
     EXPECT_FLOAT_EQ(score(R"({"acosh":1.25})"), 0.6931472F);  // ln 2
+}
+
+// The subtraction exposes the last bit of exp, which in glibc depends on whether the CPU has FMA.
+TEST(Formula, scores_do_not_depend_on_the_cpu) {
+    if (!base::math::uses_sleef()) GTEST_SKIP() << "built without SLEEF";
+    EXPECT_EQ(score(R"({"sum":[{"exp":-0.052},-0.949328867]})"), -1.5711032e-10F);
 }
 
 TEST(Formula, computes_divisions_and_powers) {

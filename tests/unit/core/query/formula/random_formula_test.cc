@@ -3,6 +3,7 @@
 #include <cmath>
 
 #include "core/base/datetime.h"
+#include "core/base/math/functions.h"
 #include "tests/unit/core/query/formula/formula_fixture.h"
 #include "tests/unit/core/query/random_payloads.h"
 
@@ -74,7 +75,7 @@ class PlainEvaluator {
         if (name == "div") return divide(body);
         if (name == "pow") {
             const Number base = value(*body.find("base")), exponent = value(*body.find("exponent"));
-            return base && exponent ? finite(std::pow(*base, *exponent)) : Number();
+            return base && exponent ? finite(base::math::pow(*base, *exponent)) : Number();
         }
         if (name.ends_with("_decay")) return decay(name, body);
         const Number x = value(body);
@@ -88,9 +89,9 @@ class PlainEvaluator {
         if (name == "neg") return -x;
         if (name == "abs") return std::fabs(x);
         if (name == "sqrt") return finite(std::sqrt(x));
-        if (name == "exp") return finite(std::exp(x));
-        if (name == "ln") return finite(std::log(x));
-        return finite(name == "log10" ? std::log10(x) : std::acosh(x));
+        if (name == "exp") return finite(base::math::exp(x));
+        if (name == "ln") return finite(base::math::log(x));
+        return finite(name == "log10" ? base::math::log10(x) : base::math::acosh(x));
     }
 
     // An array counts as its elements.
@@ -161,7 +162,7 @@ class PlainEvaluator {
         const double distance = std::fabs(*x - *target) / scale;
         if (name == "lin_decay") return std::fmax(0, 1 - (1 - midpoint) * distance);
         const double exponent = name == "exp_decay" ? distance : distance * distance;
-        return finite(std::exp(std::log(midpoint) * exponent));
+        return finite(base::math::exp(base::math::log(midpoint) * exponent));
     }
 
     const JsonValue& payload_;
