@@ -4,6 +4,9 @@ build_tarball() {
     install_release "$STAGE/tarball" lib -Dpkgconfig.relocatable=true -Dserver=false
     find "$STAGE/tarball" -name 'libgrape.*' -type f -exec strip --strip-unneeded {} +
     strip "$STAGE/tarball/usr/bin/grape"
+    # SLEEF has its own folder, so that it does not replace the system's for other programs.
+    install -D -m 644 "$(pkg-config --variable=libdir sleef)/libsleef.so.3" "$STAGE/tarball/usr/lib/grape/libsleef.so.3"
+    patchelf --set-rpath '$ORIGIN/grape' "$STAGE/tarball/usr/lib/libgrape.so.$VERSION"
     tar -cJf "$PACKAGES/tarball/grape-$VERSION-linux-$(uname -m).tar.xz" --owner=0 --group=0 --sort=name \
         --transform "s,^usr,grape-$VERSION," -C "$STAGE/tarball" usr
 }

@@ -25,8 +25,9 @@ for source in native/*.cc; do
             -I $root/capi/include -I "$node_headers" -I build -c "$source" -o "$object"
     fi
 done
-cp -L "$library/libgrape.so.0" dist/
-${CXX:-g++} -shared -o dist/grapedb.node "${objects[@]}" dist/libgrape.so.0 -Wl,-rpath,'$ORIGIN'
+arguments=$(../copy_libraries.sh "$library/libgrape.so.0" dist)
+mapfile -t link <<<"$arguments"
+${CXX:-g++} -shared -o dist/grapedb.node "${objects[@]}" "${link[@]}"
 
 [ -d node_modules ] || npm ci --no-audit --no-fund
 npx tsc

@@ -148,7 +148,7 @@ def the_examples_of_the_headers_are_the_files():
 
 def the_static_library_contains_everything():
     link = [*flags("--cflags"), "-L" + os.path.dirname(find("libgrape.a")), "-l:libgrape.a",
-            "-lstdc++", "-lm"]
+            "-lsleef", "-lstdc++", "-lm"]
     assert "libgrape" not in compile_and_run_twice(["gcc", "-std=c99"], FIRST_C, link, EXPECTED_C)
     assert "libgrape" not in compile_and_run_twice(["g++", "-std=c++17"], FIRST_CC, link, EXPECTED_CPP)
     symbols = [line.split() for line in run(["nm", "-g", "--defined-only", find("libgrape.a")]).splitlines()]

@@ -4,7 +4,7 @@
 
 # The libraries that Grape and its tests link. They are installed next to those of this machine.
 CROSS_LIBRARIES=(libleveldb-dev libsnappy-dev libxxhash-dev libutf8proc-dev libstemmer-dev libflatbuffers-dev
-    zlib1g-dev libgtest-dev libjson-c-dev)
+    libsleef-dev zlib1g-dev libgtest-dev libjson-c-dev)
 
 # need_cross arm64|armhf [PACKAGE...]: installs the compiler, the emulator and the libraries.
 need_cross() {
@@ -26,7 +26,7 @@ verb_cross() {
     need_cross "$architecture"
     configure "$architecture" gcc --cross-file "packaging/cross/$architecture.txt" \
         -Dprofile="$profile" -Doptimization=2 -Ddebug=false -Ddebug_checks=true -Dtests=true \
-        -Dcpp_args=-D_GLIBCXX_ASSERTIONS
+        -Dsleef=enabled -Dcpp_args=-D_GLIBCXX_ASSERTIONS
     build "$architecture"
     # A test exchanges databases with this program.
     configure_demo

@@ -14,7 +14,7 @@ verb_packages() {
         [ -z "${PACKAGE_TOOLS[$name]:-}" ] || command -v "${PACKAGE_TOOLS[$name]}" >/dev/null ||
             fail "the package '$name' needs the program ${PACKAGE_TOOLS[$name]}"
     done
-    need_packages "${SERVER_PACKAGES[@]}" debhelper dpkg-dev lintian mmdebstrap uidmap xz-utils zip
+    need_packages "${SERVER_PACKAGES[@]}" debhelper dpkg-dev lintian mmdebstrap patchelf uidmap xz-utils zip
     PACKAGES="$BUILD/packages"
     STAGE="$BUILD/package-stage" # temporary files
     VERSION=$(awk -F"'" '/^  version:/ { print $2; exit }' meson.build)

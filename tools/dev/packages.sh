@@ -4,7 +4,7 @@
 
 BUILD_PACKAGES=(g++ ccache meson ninja-build pkg-config python3-minimal python3
     libleveldb-dev libsnappy-dev libxxhash-dev rapidjson-dev
-    libutf8proc-dev libstemmer-dev
+    libutf8proc-dev libstemmer-dev libsleef-dev
     libflatbuffers-dev flatbuffers-compiler libcli11-dev libbenchmark-dev zlib1g-dev)
 SERVER_PACKAGES=("${BUILD_PACKAGES[@]}" libuv1-dev libnghttp2-dev libboost1.81-dev libssl-dev libprotobuf-dev
     protobuf-compiler libyaml-cpp-dev libarchive-dev libcurl4-openssl-dev libzstd-dev libraft-dev)

@@ -17,7 +17,8 @@ verb_wheel() {
         "${options[@]/#/--config-settings=setup-args=}" \
         --config-settings=compile-args="-j$JOBS" . >&2 || fail "building the wheel failed, see above"
     built=$(echo "$out"/unstripped/*.whl)
-    # Strips the binaries, and replaces the platform in the name by the oldest glibc that they support.
+    # Copies SLEEF into the wheel, strips the binaries, and replaces the platform in the name by the oldest glibc that
+    # they support.
     PATH="$tools/bin:$PATH" "$tools/bin/auditwheel" repair --strip --wheel-dir "$out" "$built" ||
         fail "auditwheel failed"
     rm -r "$out/unstripped"

@@ -15,6 +15,8 @@ import java.util.List;
 final class Native {
     private static final String JNI = "libgrapejni.so";
     private static final String LIBRARY = "libgrape.so.0";
+    /** Only in the jar if the library was built with SLEEF. */
+    private static final String SLEEF = "libsleef.so.3";
     private static final Logger LOGGER = System.getLogger("io.github.grapedb");
     private static final Level[] LEVELS = {Level.ERROR, Level.WARNING, Level.INFO, Level.DEBUG};
     /** The exception of a function of the program, until the request that called it has failed. */
@@ -74,16 +76,18 @@ final class Native {
         try {
             Path folder = Files.createTempDirectory("grape");
             try {
-                for (String name : List.of(LIBRARY, JNI)) {
+                for (String name : List.of(SLEEF, LIBRARY, JNI)) {
                     try (InputStream in = Native.class.getResourceAsStream(platform + "/" + name)) {
-                        if (in == null) {
+                        if (in != null) {
+                            Files.copy(in, folder.resolve(name));
+                        } else if (!name.equals(SLEEF)) {
                             throw new UnsatisfiedLinkError("the package has no native code for " + platform);
                         }
-                        Files.copy(in, folder.resolve(name));
                     }
                 }
                 System.load(folder.resolve(JNI).toString());
             } finally { // Loaded libraries stay in memory.
+                Files.deleteIfExists(folder.resolve(SLEEF));
                 Files.deleteIfExists(folder.resolve(LIBRARY));
                 Files.deleteIfExists(folder.resolve(JNI));
                 Files.delete(folder);
