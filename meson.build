@@ -23,14 +23,39 @@ if is_32_bit
   # gcc passes in another way than version 6 did are of no use here.
   add_project_arguments('-D_TIME_BITS=64', '-Wno-psabi', language: ['c', 'cpp'])
 endif
+system = host_machine.system()
 if get_option('profile') == 'edge'
-  add_project_arguments('-Os', language: ['c', 'cpp'])
+  add_project_arguments('-Os', '-ffunction-sections', '-fdata-sections', language: ['c', 'cpp'])
+endif
+if system == 'windows'
+  add_project_arguments('-D_WIN32_WINNT=0x0A00', language: ['c', 'cpp'])
+  # Programs then need no DLL of the compiler.
+  add_project_link_arguments('-static', language: ['c', 'cpp'])
+  if cpp.get_id() == 'gcc'
+    # gcc does not align AVX vectors on the stack of Windows (bug 54412).
+    add_project_arguments('-Wa,-muse-unaligned-vector-move', '-Wa,-mbig-obj', language: 'cpp')
+  endif
 endif
 if get_option('debug_checks')
   add_project_arguments('-DGRAPE_DEBUG_CHECKS', language: ['c', 'cpp'])
 endif
 
+# As a subproject, Grape is only a library.
+has_command = get_option('command').disable_auto_if(meson.is_subproject() and not get_option('python')).allowed()
+has_tests = get_option('tests') and not meson.is_subproject()
+has_stemmers = get_option('stemmers').disable_auto_if(get_option('profile') == 'edge').allowed()
+has_sharing = get_option('sharing').require(system in ['linux', 'android'],
+  error_message: 'sharing needs the sockets of Linux').allowed()
+has_encryption = get_option('encryption').disable_auto_if(system in ['ios', 'emscripten']).allowed()
+if not has_encryption
+  add_project_arguments('-DGRAPE_WITHOUT_ENCRYPTION', language: 'cpp')
+endif
+if get_option('python') and not has_command
+  error('the Python package contains the command grape, so -Dpython=true excludes -Dcommand=disabled')
+endif
+
 root_inc = include_directories('.')
+subdir('packaging/dependencies')
 subdir('schema')
 subdir('core/base')
 subdir('core/payload')
@@ -55,7 +80,14 @@ subdir('core/query')
 subdir('core/query/formula')
 subdir('core/engine')
 subdir('capi')
-subdir('tools/grape')
+meson.override_dependency('grape', grape_dep)
+# A disabler leaves out the tests that use it.
+grape_program = disabler()
+grape_demo = disabler()
+page_examples = disabler()
+if has_command
+  subdir('tools/grape')
+endif
 if get_option('server')
   subdir('net/transport')
   # Older versions of libraft can lose committed entries, and newer ones free memory differently.
@@ -72,15 +104,19 @@ endif
 if get_option('python')
   subdir('bindings/python')
 endif
-subdir('examples')
-install_subdir('docs', install_dir: get_option('datadir') / 'doc' / 'grape', strip_directory: true)
-install_data('LICENSE', 'NOTICE', 'LICENSES.txt', install_dir: get_option('datadir') / 'doc' / 'grape')
+if not meson.is_subproject()
+  if has_command
+    subdir('examples')
+  endif
+  install_subdir('docs', install_dir: get_option('datadir') / 'doc' / 'grape', strip_directory: true)
+  install_data('LICENSE', 'NOTICE', 'LICENSES.txt', install_dir: get_option('datadir') / 'doc' / 'grape')
+endif
 if get_option('bench')
   subdir('bench')
 endif
-if get_option('tests')
+if has_tests
   subdir('tests')
 endif
-if get_option('tests') or get_option('fuzz')
+if has_tests or get_option('fuzz')
   subdir('fuzz')
 endif

@@ -7,25 +7,25 @@ executable('micro_distance', 'micro_distance.cc',
 
 bench_c_calls = files('c_calls.c', 'search_message.cc')
 bench_support = static_library('bench_support', 'dataset.cc',
-  dependencies: [vector_dep, dependency('zlib')],
+  dependencies: [vector_dep, zlib_dep],
   include_directories: root_inc,
   implicit_include_directories: false,
 )
 executable('import', 'import.cc',
   link_with: bench_support,
-  dependencies: [grape_dep, base_dep, dependency('threads')],
+  dependencies: [grape_dep, base_dep, cli11_dep, dependency('threads')],
   include_directories: root_inc,
   implicit_include_directories: false,
 )
 executable('graph_check', 'graph_check.cc',
   link_with: bench_support,
-  dependencies: [grape_dep, base_dep, dependency('threads')],
+  dependencies: [grape_dep, base_dep, cli11_dep, dependency('threads')],
   include_directories: root_inc,
   implicit_include_directories: false,
 )
 executable('recall_check', 'recall_check.cc',
   link_with: bench_support,
-  dependencies: [grape_dep, base_dep, dependency('threads')],
+  dependencies: [grape_dep, base_dep, cli11_dep, dependency('threads')],
   include_directories: root_inc,
   implicit_include_directories: false,
 )
@@ -41,7 +41,7 @@ executable('filters', 'filters.cc',
 )
 executable('readers', 'readers.cc',
   link_with: bench_support,
-  dependencies: [grape_dep, base_dep, dependency('threads')],
+  dependencies: [grape_dep, base_dep, cli11_dep, dependency('threads')],
   include_directories: root_inc,
   implicit_include_directories: false,
 )
@@ -51,7 +51,7 @@ executable('shared', 'shared.cc',
   implicit_include_directories: false,
 )
 executable('sparse', 'sparse.cc',
-  dependencies: [base_dep, vector_dep, sparse_dep, storage_dep],
+  dependencies: [base_dep, vector_dep, sparse_dep, storage_dep, cli11_dep],
   include_directories: root_inc,
   implicit_include_directories: false,
 )

@@ -6,45 +6,62 @@ capi_sources = files(
   'rest.cc', 'simple_read.cc', 'simple_write.cc', 'submit.cc', 'texts.cc', 'version.cc',
   'deprecated_functions.cc', 'deprecated/old_error.cc',
   'shared/connection.cc', 'shared/operation.cc', 'shared/protocol.cc', 'shared/server.cc',
-  'shared/session.cc', 'shared/socket.cc', 'shared/wire.cc',
+  'shared/session.cc', 'shared/wire.cc',
 )
 assert(capi_sources.length() % 8 != 0,
   'Meson 1.0 cannot extract the objects of a unity build from a multiple of 8 files; split one, or join two')
+# What grape_build_info() says about the options.
+lacking = ''
+foreach name, is_there : {'SLEEF': has_sleef, 'stemmers': has_stemmers, 'sharing': has_sharing,
+                          'encryption': has_encryption, 'the port of LevelDB': has_leveldb_port}
+  lacking += is_there ? '' : ', without ' + name
+endforeach
+capi_parts = [engine_dep, embed_dep, request_dep, reply_dep, rest_dep]
 capi_lib = static_library('grape_capi', capi_sources,
+  cpp_args: ['-DGRAPE_LACKING="' + lacking + '"', '-DGRAPE_SHARED', '-DGRAPE_BUILDING'],
   include_directories: root_inc,
-  dependencies: [base_dep, engine_dep, embed_dep, request_dep, reply_dep, rest_dep],
+  dependencies: [base_dep, capi_parts],
   implicit_include_directories: false,
   gnu_symbol_visibility: 'hidden', pic: true,
 )
 
-# The library exports only the symbols in grape.map. It stays in memory after dlclose() (-z nodelete),
-# because its threads may still be running.
+# The library exports only the functions of grape.h. It stays in memory after dlclose() (-z nodelete), because its
+# threads may still be running.
 shared_grape = {
-  # Linked as objects, because --exclude-libs hides all symbols from archives.
   'objects': capi_lib.extract_all_objects(recursive: false),
-  'dependencies': [engine_dep, embed_dep, request_dep, reply_dep, rest_dep],
-  'link_args': [
-    '-Wl,--version-script=' + meson.current_source_dir() / 'grape.map',
-    '-Wl,--exclude-libs,ALL', '-Wl,-z,nodelete', '-Wl,-z,relro', '-Wl,-z,now',
-  ],
-  'link_depends': files('grape.map'),
+  'dependencies': [capi_parts, sleef_dep],
   'gnu_symbol_visibility': 'hidden',
 }
-grape_lib = shared_library('grape',
-  soversion: '0', version: meson.project_version(),
-  install: true,
-  kwargs: shared_grape,
-)
+library_version = {'soversion': '0', 'version': meson.project_version()}
+if system == 'windows'
+  shared_grape += {'name_prefix': '', 'link_args': '-Wl,--gc-sections'}
+  library_version = {}
+elif system in ['darwin', 'ios']
+  shared_grape += {'link_args': '-Wl,-dead_strip'}
+else
+  elf_args = ['-Wl,--version-script=' + meson.current_source_dir() / 'grape.map', '-Wl,--gc-sections',
+    '-Wl,-z,nodelete', '-Wl,-z,relro', '-Wl,-z,now']
+  if system == 'android'
+    # Newer phones have pages of 16 KiB, and an app can contain no library with a version in its name.
+    elf_args += '-Wl,-z,max-page-size=16384'
+    library_version = {}
+  endif
+  shared_grape += {'link_args': elf_args, 'link_depends': files('grape.map')}
+endif
+grape_lib = shared_library('grape', install: true, kwargs: shared_grape + library_version)
 grape_dep = declare_dependency(link_with: grape_lib,
   include_directories: include_directories('include', '../bindings/cpp'))
+if meson.is_subproject()
+  subdir_done()
+endif
 
 # The static library consists of one object that exports the same symbols as the shared library. Its copy
 # of LevelDB therefore cannot conflict with another one in the program. Sanitizers do not support this.
-if get_option('b_sanitize') == 'none'
+if get_option('b_sanitize') in ['none', ''] and system == 'linux' and cpp.get_linker_id() == 'ld.bfd'
   grape_linked = executable('grape_linked', name_suffix: 'o',
     objects: capi_lib.extract_all_objects(recursive: false),
-    dependencies: [engine_dep, embed_dep, request_dep, reply_dep, rest_dep],
-    link_args: ['-r', '-nostdlib', '-Wl,--force-group-allocation'],
+    dependencies: capi_parts,
+    link_args: ['-r', '-nostdlib', '-Wl,--force-group-allocation'] + sleef_partial_link_args,
   )
   # objcopy hides global and weak symbols, but not unique ones, which C++ programs may also define.
   objcopy = [find_program('objcopy'), '--wildcard']
@@ -66,7 +83,8 @@ install_headers('include/grape/grape.h', '../bindings/cpp/grape.hpp', subdir: 'g
 import('pkgconfig').generate(
   name: 'grape', filebase: 'grape', description: 'An embedded vector database',
   version: meson.project_version(),
-  libraries: ['-L${libdir}', '-lgrape'], libraries_private: ['-lstdc++', '-lm', '-ldl', '-pthread'],
+  libraries: ['-L${libdir}', '-lgrape'],
+  libraries_private: (has_sleef ? ['-lsleef'] : []) + ['-lstdc++', '-lm', '-ldl', '-pthread'],
 )
 
 # For find_package(grape) in CMake.
@@ -78,6 +96,7 @@ cmake_values = {
   'version': meson.project_version(),
   'includedir': get_option('includedir'),
   'to_prefix': '/'.join(to_prefix),
+  'has_sleef': has_sleef.to_int(),
 }
 foreach name : ['grape-config.cmake', 'grape-config-version.cmake']
   configure_file(input: 'cmake' / name + '.in', output: name, configuration: cmake_values,

@@ -1,6 +1,5 @@
 # Generates C++ headers from the FlatBuffers schemas with flatc, in the build folder. Include them as
 # "schema/request_generated.h".
-flatc = find_program('flatc', native: true, version: '>=2.0.8')
 schema_sources = []
 foreach name : ['common', 'request', 'reply', 'record', 'record_0_1']
   schema_sources += custom_target('schema_' + name,
@@ -12,5 +11,7 @@ foreach name : ['common', 'request', 'reply', 'record', 'record_0_1']
   )
 endforeach
 # Installed for programs that send requests as FlatBuffers.
-install_data('common.fbs', 'request.fbs', 'reply.fbs', install_dir: get_option('datadir') / 'grape' / 'schema')
-schema_dep = declare_dependency(sources: schema_sources, include_directories: root_inc)
+if not meson.is_subproject()
+  install_data('common.fbs', 'request.fbs', 'reply.fbs', install_dir: get_option('datadir') / 'grape' / 'schema')
+endif
+schema_dep = declare_dependency(sources: schema_sources, include_directories: root_inc, dependencies: flatbuffers_dep)

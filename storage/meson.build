@@ -1,18 +1,3 @@
-# LevelDB is linked statically and its symbols are hidden. It has no pkg-config file. Debian's build needs
-# snappy. -Dleveldb_dir=FOLDER selects another build of LevelDB (used by ./dev tsan).
-cpp.has_header('leveldb/db.h', required: true)
-leveldb_archive = get_option('leveldb_dir') / 'libleveldb.a'
-if get_option('leveldb_dir') == ''
-  leveldb_archive = run_command(cpp.cmd_array(), '-print-file-name=libleveldb.a', check: true).stdout().strip()
-endif
-# env/leveldb_mutex.h explains why these calls are redirected.
-leveldb_lib = custom_target('grape_leveldb', input: leveldb_archive, output: 'libgrape_leveldb.a',
-  command: [find_program('objcopy'), '--redefine-sym=pthread_mutex_lock=lock_leveldb_mutex',
-    '--redefine-sym=pthread_mutex_unlock=unlock_leveldb_mutex', '@INPUT@', '@OUTPUT@'],
-)
-leveldb_dep = declare_dependency(link_with: leveldb_lib,
-  dependencies: [cpp.find_library('snappy', static: true), dependency('threads')])
-
 subdir('crypto')
 subdir('env')
 

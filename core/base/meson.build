@@ -1,5 +1,5 @@
-# Only the header is used (XXH_INLINE_ALL), so the library is not linked.
-xxhash_dep = dependency('libxxhash').partial_dependency(compile_args: true, includes: true)
+subdir('math')
+subdir('system')
 
 base_target_libs = []
 if host_machine.cpu_family() == 'x86_64'
@@ -12,13 +12,15 @@ if host_machine.cpu_family() == 'x86_64'
 endif
 
 base_lib = static_library('grape_base',
-  'bytes.cc', 'check.cc', 'checksum.cc', 'clock.cc', 'datetime.cc', 'file.cc', 'fork.cc', 'json.cc',
-  'json_parse.cc', 'json_split.cc', 'json_write.cc', 'system/machine.cc', 'path.cc', 'radix.cc',
-  'random.cc', 'status.cc', 'thread.cc', 'thread_pool.cc', 'utf8.cc',
+  'bytes.cc', 'check.cc', 'checksum.cc', 'clock.cc', 'datetime.cc', 'file.cc', 'json.cc', 'json_parse.cc',
+  'json_split.cc', 'json_write.cc', 'path.cc', 'radix.cc', 'random.cc', 'real.cc', 'status.cc', 'thread.cc',
+  'thread_pool.cc', 'utf8.cc',
+  objects: system_lib.extract_all_objects(recursive: false),
   include_directories: root_inc,
-  dependencies: [xxhash_dep, dependency('RapidJSON'), dependency('threads')],
-  link_with: base_target_libs,
+  dependencies: [xxhash_dep, rapidjson_dep],
+  link_with: [base_target_libs, math_lib],
   implicit_include_directories: false,
   gnu_symbol_visibility: 'hidden', pic: true,
 )
-base_dep = declare_dependency(link_with: base_lib, include_directories: root_inc, dependencies: dependency('threads'))
+base_dep = declare_dependency(link_with: base_lib, include_directories: root_inc,
+  dependencies: system_libs)

@@ -3,7 +3,7 @@ payload_lib = static_library('grape_payload',
   'payload_path.cc', 'payload_text.cc',
   'payload_values.cc', 'point_id.cc',
   include_directories: root_inc,
-  dependencies: base_dep,
+  dependencies: [base_dep, rapidjson_dep],
   implicit_include_directories: false,
   gnu_symbol_visibility: 'hidden', pic: true,
 )

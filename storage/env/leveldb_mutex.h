@@ -1,7 +1,7 @@
 // LevelDB is compiled without exceptions, so it does not unlock its mutex when std::bad_alloc
 // passes through it. Other threads would then wait forever. Grape therefore keeps track of the
-// mutex: storage/meson.build redirects LevelDB's calls of pthread_mutex_lock() and
-// pthread_mutex_unlock() to leveldb_mutex.cc.
+// mutex, in its port of LevelDB (subprojects/packagefiles/leveldb/port/). With another build of
+// LevelDB, the mutex stays locked.
 //
 // Thread-safe.
 #pragma once

@@ -1,6 +1,7 @@
 // Replaces LevelDB's cache of blocks and tables, which crashes if its call of malloc() fails. This
 // one throws std::bad_alloc, as all other allocations in LevelDB do. LevelDB offers no option for
-// its cache of tables, so this file defines the same symbols, and the linker leaves out LevelDB's.
+// its cache of tables, so this file defines the same symbols. The wrap does not compile LevelDB's,
+// and the linker leaves out those of another libleveldb.a.
 //
 // Thread-safe.
 #include <leveldb/cache.h>

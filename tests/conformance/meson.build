@@ -2,7 +2,7 @@
 conformance_cases = files('aliases.json', 'batches.json', 'changes.json', 'collections.json', 'databases.json',
   'embeddings.json', 'filters.json', 'indexes.json', 'payloads.json', 'points.json', 'queries.json', 'reads.json',
   'search.json', 'transactions.json', 'values.json', 'vectors.json')
-conformance_deps = [grape_dep, dependency('json-c').as_system(), cc.find_library('m', required: false)]
+conformance_deps = [grape_dep, json_c_dep, cc.find_library('m', required: false)]
 conformance_lib = static_library('conformance', 'cases.c', '../capi/support.c',
   include_directories: root_inc, dependencies: conformance_deps,
   override_options: 'unity=off', implicit_include_directories: false)

@@ -4,6 +4,11 @@
 # does not change the code.
 export CCACHE_IGNOREOPTIONS=-Werror
 
+# need_wraps [NAME...]: downloads and unpacks the wraps subprojects/grape-NAME.wrap, or all of them.
+need_wraps() {
+    python3 -B tools/dev/wraps.py "$CACHE/wraps" "$@" || fail "the sources of a library are missing, see above"
+}
+
 # configure NAME COMPILER OPTION...: creates build/NAME, or creates it again if COMPILER (gcc or clang)
 # or the options have changed.
 configure() {
@@ -14,6 +19,7 @@ configure() {
     local -a environment=("CC=ccache gcc" "CXX=ccache g++")
     [ "$compiler" = clang ] && environment=("CC=ccache clang-14" "CXX=ccache clang++-14")
     local wanted="$compiler $*"
+    need_wraps leveldb
     if [ -f "$folder/build.ninja" ] && [ "$(cat "$folder/.dev-options" 2>/dev/null)" = "$wanted" ]; then
         return
     fi
@@ -42,7 +48,7 @@ build() {
 }
 
 # The code as it is shipped.
-RELEASE=(-Dbuildtype=release -Ddebug_checks=false -Dtests=false)
+RELEASE=(-Dbuildtype=release -Ddebug_checks=false -Dtests=false -Dsleef=enabled)
 
 configure_release() {
     configure release gcc "${RELEASE[@]}" -Dbench=true
@@ -55,5 +61,5 @@ configure_demo() {
 # not break them unnoticed.
 configure_test() {
     configure test gcc -Doptimization=2 -Ddebug=false -Ddebug_checks=true -Dtests=true -Dbench=true \
-        -Dpython=true -Dserver=true -Dcpp_args=-D_GLIBCXX_ASSERTIONS
+        -Dpython=true -Dserver=true -Dsleef=enabled -Dcpp_args=-D_GLIBCXX_ASSERTIONS
 }

@@ -1,6 +1,6 @@
 # Messages and paths used by all parts of ./dev. Sourced by ./dev.
 
-# Contains the LevelDB build for ThreadSanitizer and the results of clang-tidy, which all checkouts share.
+# Contains the archives of the wraps and the results of clang-tidy, which all checkouts share.
 CACHE=${GRAPE_CACHE:-${XDG_CACHE_HOME:-$HOME/.cache}/grape}
 BUILD=${GRAPE_BUILD:-$ROOT/build}
 JOBS=${GRAPE_JOBS:-$(nproc)}

@@ -3,7 +3,7 @@
 # QEMU starts each program, because Linux itself may not run programs for other CPUs.
 
 # The libraries that Grape and its tests link. They are installed next to those of this machine.
-CROSS_LIBRARIES=(libleveldb-dev libsnappy-dev libxxhash-dev libutf8proc-dev libstemmer-dev libflatbuffers-dev
+CROSS_LIBRARIES=(libsnappy-dev libxxhash-dev libutf8proc-dev libstemmer-dev libflatbuffers-dev
     libsleef-dev zlib1g-dev libgtest-dev libjson-c-dev)
 
 # need_cross arm64|armhf [PACKAGE...]: installs the compiler, the emulator and the libraries.
@@ -25,7 +25,7 @@ verb_cross() {
     shift
     need_cross "$architecture"
     configure "$architecture" gcc --cross-file "packaging/cross/$architecture.txt" \
-        -Dprofile="$profile" -Doptimization=2 -Ddebug=false -Ddebug_checks=true -Dtests=true \
+        -Dprofile="$profile" -Dstemmers=enabled -Doptimization=2 -Ddebug=false -Ddebug_checks=true -Dtests=true \
         -Dsleef=enabled -Dcpp_args=-D_GLIBCXX_ASSERTIONS
     build "$architecture"
     # A test exchanges databases with this program.

@@ -3,7 +3,7 @@
 # If all packages are installed, this only runs dpkg-query and does not use the network.
 
 BUILD_PACKAGES=(g++ ccache meson ninja-build pkg-config python3-minimal python3
-    libleveldb-dev libsnappy-dev libxxhash-dev rapidjson-dev
+    libsnappy-dev libxxhash-dev rapidjson-dev
     libutf8proc-dev libstemmer-dev libsleef-dev
     libflatbuffers-dev flatbuffers-compiler libcli11-dev libbenchmark-dev zlib1g-dev)
 SERVER_PACKAGES=("${BUILD_PACKAGES[@]}" libuv1-dev libnghttp2-dev libboost1.81-dev libssl-dev libprotobuf-dev
@@ -11,7 +11,7 @@ SERVER_PACKAGES=("${BUILD_PACKAGES[@]}" libuv1-dev libnghttp2-dev libboost1.81-d
 FORMAT_PACKAGES=(git clang-format-14)
 # clang-tidy reads the headers of all libraries.
 LINT_PACKAGES=("${SERVER_PACKAGES[@]}" "${FORMAT_PACKAGES[@]}" clang-tidy-22 shellcheck libgtest-dev libjson-c-dev
-    python3-venv python3-dev)
+    libleveldb-dev python3-venv python3-dev)
 TEST_PACKAGES=("${LINT_PACKAGES[@]}" binutils mandoc abigail-tools curl openssl softhsm2 iproute2 nftables
     chromium-driver)
 # Without these, some tests are skipped.
@@ -21,7 +21,6 @@ BENCH_PACKAGES=("${BUILD_PACKAGES[@]}" python3-venv python3-dev)
 CLANG_PACKAGES=(clang-14 libclang-rt-14-dev llvm-14)
 FUZZ_PACKAGES=("${SERVER_PACKAGES[@]}" "${CLANG_PACKAGES[@]}" libgtest-dev)
 SANITIZER_PACKAGES=("${TEST_PACKAGES[@]}" "${CLANG_PACKAGES[@]}")
-TSAN_PACKAGES=("${SANITIZER_PACKAGES[@]}" dpkg-dev ca-certificates)
 
 # Debian 12 itself has libraft 0.15, which can lose committed entries.
 has_safe_libraft() {

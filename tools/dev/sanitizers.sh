@@ -23,9 +23,7 @@ configure_sanitizer() {
             "-Dcpp_args=$lines $hardened" ;;
         ubsan) configure ubsan clang "${common[@]}" -Db_sanitize=undefined \
             "-Dcpp_args=$lines $hardened" ;;
-        # ThreadSanitizer only sees LevelDB's locks if LevelDB is also compiled with it.
-        tsan) configure tsan clang "${common[@]}" -Db_sanitize=thread "-Dleveldb_dir=$CACHE/tsan" \
-            "-Dcpp_args=$lines" ;;
+        tsan) configure tsan clang "${common[@]}" -Db_sanitize=thread "-Dcpp_args=$lines" ;;
     esac
 }
 
@@ -37,12 +35,7 @@ verb_sanitizer() {
         build_only=true
         shift
     fi
-    if [ "$name" = tsan ]; then
-        need_packages "${TSAN_PACKAGES[@]}"
-        bash tools/dev/tsan_leveldb.sh "$CACHE/tsan"
-    else
-        need_packages "${SANITIZER_PACKAGES[@]}"
-    fi
+    need_packages "${SANITIZER_PACKAGES[@]}"
     configure_sanitizer "$name"
     local -a targets
     read -r -a targets < <(run_tests "$name" 1 --sanitizer --print-targets "$@")

@@ -4,6 +4,7 @@
 # must therefore be 3.11.
 verb_wheel() {
     need_packages "${BUILD_PACKAGES[@]}" python3.11-venv python3-dev
+    need_wraps leveldb
     local tools="$BUILD/wheel-tools" out="$BUILD/wheel" built
     [ -x "$tools/bin/pip" ] || python3.11 -m venv "$tools" || fail "python3.11 -m venv failed"
     "$tools/bin/pip" install --quiet --disable-pip-version-check --requirement tools/dev/wheel.txt ||

@@ -1,7 +1,9 @@
 # The command line tool. It links libgrape.so like any other program.
 subdir('inspect')
 
-grape_program_deps = [inspect_dep, where_dep, dependency('CLI11'), dependency('zlib'), utf8proc_dep]
+grape_program_deps = [inspect_dep, command_system_dep, where_dep, cli11_dep, zlib_dep, utf8proc_dep]
+# In a search path for libraries: the folder of the file that has the path. Windows looks there anyway.
+own_folder = host_machine.system() == 'darwin' ? '@loader_path' : '$ORIGIN'
 grape_program = executable('grape',
   'command_table.cc', 'help_commands.cc', 'main.cc', 'point_commands.cc', 'deprecated_commands.cc',
   'commands/points_output.cc', 'commands/run_backup.cc', 'commands/run_change.cc', 'commands/run_change_key.cc',
@@ -16,7 +18,7 @@ grape_program = executable('grape',
   'pages/completions.cc', 'pages/help.cc', 'pages/man_page.cc',
   'requests/filter_option.cc', 'requests/payload_fields.cc', 'requests/search_query.cc',
   'requests/session.cc', 'requests/vector_params.cc',
-  'support/embedder.cc', 'support/failure.cc', 'support/interrupts.cc', 'support/json.cc',
+  'support/embedder.cc', 'support/failure.cc', 'support/json.cc',
   'support/output.cc', 'support/program.cc', 'support/progress.cc', 'support/similar.cc',
   'support/terminal.cc',
   'syntax/arguments.cc', 'syntax/command.cc',
@@ -27,7 +29,9 @@ grape_program = executable('grape',
   implicit_include_directories: false,
   install: true,
   # A path relative to the program, so that it finds libgrape.so in any prefix and without ldconfig.
-  install_rpath: '$ORIGIN/..' / get_option('libdir'),
+  install_rpath: own_folder / '..' / get_option('libdir'),
 )
 
-subdir('pages')
+if host_machine.system() != 'windows' and meson.can_run_host_binaries()
+  subdir('pages')
+endif

@@ -11,7 +11,7 @@ TABLE = "tools/lint/layers.txt"
 # In layers.txt, this name stands for all public headers: the C ABI and its C++ wrapper.
 PUBLIC = "grape.h"
 # Code written like a user's program: its includes are relative to its own folder.
-USERS = ("tests/capi/", "bindings/", "examples/")
+USERS = ("tests/capi/", "bindings/", "examples/", "subprojects/")
 SYSTEM_FOLDERS = ("sys/", "linux/", "netinet/", "arpa/", "sanitizer/", "bits/")
 
 

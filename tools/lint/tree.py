@@ -17,7 +17,8 @@ SCRIPT_ENDINGS = (".py", ".sh")
 # Copies of the headers and schemas of older versions, which never change.
 OLD_VERSIONS = "tests/abi/0."
 # The folders that git ignores.
-IGNORED = re.compile(r"\.git|build[^/]*|out|bindings/\w+/(build|dist|target)|(.*/)?(__pycache__|node_modules)")
+IGNORED = re.compile(r"\.git|build[^/]*|out|bindings/\w+/(build|dist|target)|(.*/)?(__pycache__|node_modules)|"
+                     r"subprojects/(?!packagefiles$)[^/]+")
 
 # Comments and literals. A quote after a digit is not a literal but a digit separator, as in 1'000.
 TOKEN = re.compile(

@@ -16,7 +16,8 @@ namespace grape::index::text {
 
 class Stemmer {
   public:
-    // Returns Code::unsupported if libstemmer does not have the language.
+    // Returns Code::unsupported if libstemmer does not have the language, or if the build has no
+    // stemmers.
     static base::Result<std::shared_ptr<const Stemmer>> make(std::string_view language);
     ~Stemmer();
     Stemmer(const Stemmer&) = delete;

@@ -1,4 +1,7 @@
 # The man page and the shell completions, which the program itself generates.
+if not meson.can_run_host_binaries()
+  subdir_done()
+endif
 pages = {
   'grape.1': {'words': ['man'], 'folder': get_option('mandir') / 'man1'},
   'grape': {'words': ['completions', 'bash'],

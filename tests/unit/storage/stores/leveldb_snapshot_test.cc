@@ -6,6 +6,8 @@
 
 #include <random>
 
+#include "storage/env/recovery.h"
+#include "storage/env/store_env.h"
 #include "storage/stores/leveldb_store.h"
 #include "tests/unit/storage/store_fixture.h"
 
@@ -24,7 +26,12 @@ std::string padded_key(unsigned number) {
 class Raw {
   public:
     explicit Raw(const std::string& path) {
+        env_.context.directory = path;
+        env_.context.database_id = test_database_id;
+        EXPECT_TRUE(env::recover_append_files(env_.context, false).ok());
         leveldb::Options options;
+        options.env = env_.env();
+        options.info_log = env_.logger();
         options.create_if_missing = true;
         options.write_buffer_size = 1u << 20;
         options.max_file_size = 1u << 20;
@@ -75,6 +82,7 @@ class Raw {
         return keys;
     }
 
+    env::StoreEnv env_;
     std::unique_ptr<leveldb::DB> db_;
 };
 
