@@ -132,8 +132,11 @@ base::Result<std::shared_ptr<const Collection>> Collection::make(storage::Collec
     for (const storage::FieldRecord& each : out->record_.fields) {
         base::Result<Field> field = read_field(each);
         if (!field.ok()) {
-            return base::Status::make_corrupt("collection '", out->name(), "': payload index of '",
-                                              each.path, "': ", field.status().message());
+            // A stemmer that this build lacks is no damage: another build can open the database.
+            const bool is_intact = field.status().code() == base::Code::unsupported;
+            return base::Status(is_intact ? base::Code::unsupported : base::Code::corrupt,
+                                base::cat("collection '", out->name(), "': payload index of '",
+                                          each.path, "': ", field.status().message()));
         }
         out->fields_.push_back(std::move(field).value());
     }

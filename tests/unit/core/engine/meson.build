@@ -53,6 +53,14 @@ test_backup = executable('test_backup', 'backup/backup_test.cc',
 )
 test('backup_unit', test_backup, suite: 'unit', timeout: 300)
 
+test_no_stemmers = executable('test_no_stemmers', 'no_stemmers_test.cc', stemmer_absent,
+  override_options: ['optimization=0'],
+  include_directories: root_inc,
+  dependencies: [engine_dep, embed_dep, gtest_dep],
+  implicit_include_directories: false,
+)
+test('no_stemmers', test_no_stemmers, suite: 'unit', timeout: 60)
+
 # Not built with ThreadSanitizer, because both replace operator new.
 if get_option('b_sanitize') != 'thread'
   test_nomem = executable('test_nomem', 'commit/commit_observer_test.cc', 'nomem_test.cc', failing_memory,
