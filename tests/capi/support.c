@@ -1,7 +1,14 @@
 #define _XOPEN_SOURCE 700
+#define _DARWIN_C_SOURCE /* for mkdtemp() */
 #include "support.h"
 
+#ifdef _WIN32
+#include <wchar.h>
+#include <windows.h>
+#else
 #include <ftw.h>
+#include <unistd.h>
+#endif
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -41,6 +48,46 @@ int check_holds(int holds, const char* what, const char* file, int line) {
     return 0;
 }
 
+#ifdef _WIN32
+enum { kPathMax = 1024 };
+
+const char* make_folder(void) {
+    static char path[201];
+    static unsigned number;
+    wchar_t base[MAX_PATH + 2], wide[kPathMax];
+    const DWORD size = GetTempPathW(MAX_PATH + 2, base);
+    while (size != 0 && size <= MAX_PATH) {
+        swprintf(wide, kPathMax, L"%lsgrape-capi-%lu-%u", base, GetCurrentProcessId(), ++number);
+        if (WideCharToMultiByte(CP_UTF8, 0, wide, -1, path, sizeof(path), NULL, NULL) == 0) break;
+        if (CreateDirectoryW(wide, NULL)) return path;
+        if (GetLastError() != ERROR_ALREADY_EXISTS) break;
+    }
+    fprintf(stderr, "cannot create a temporary folder: error %lu\n", GetLastError());
+    exit(2);
+}
+
+static void remove_entry(const wchar_t* path) {
+    wchar_t inner[kPathMax];
+    WIN32_FIND_DATAW entry;
+    if (DeleteFileW(path) || RemoveDirectoryW(path)) return; /* so no link is followed */
+    if (wcslen(path) + MAX_PATH + 2 > kPathMax) return;
+    swprintf(inner, kPathMax, L"%ls\\*", path);
+    const HANDLE search = FindFirstFileW(inner, &entry);
+    if (search == INVALID_HANDLE_VALUE) return;
+    do {
+        if (wcscmp(entry.cFileName, L".") == 0 || wcscmp(entry.cFileName, L"..") == 0) continue;
+        swprintf(inner, kPathMax, L"%ls\\%ls", path, entry.cFileName);
+        remove_entry(inner);
+    } while (FindNextFileW(search, &entry));
+    FindClose(search);
+    RemoveDirectoryW(path);
+}
+
+void remove_folder(const char* path) {
+    wchar_t wide[kPathMax];
+    if (MultiByteToWideChar(CP_UTF8, 0, path, -1, wide, kPathMax) != 0) remove_entry(wide);
+}
+#else
 const char* make_folder(void) {
     static char path[256];
     const char* base = getenv("TMPDIR");
@@ -63,3 +110,4 @@ static int remove_entry(const char* path, const struct stat* info, int kind, str
 void remove_folder(const char* path) {
     nftw(path, remove_entry, 8, FTW_DEPTH | FTW_PHYS);
 }
+#endif

@@ -280,6 +280,17 @@ static int run_one(const struct binding* binding, json_object* setup, json_objec
     return passed;
 }
 
+/* Reports a case as skipped if `needs` names a part that this build of the library lacks. */
+static int is_skipped(json_object* text, json_object* needs) {
+    char words[64];
+    if (needs == NULL) return 0;
+    snprintf(words, sizeof(words), "without %s", json_object_get_string(needs));
+    if (strstr(grape_build_info(), words) == NULL) return 0;
+    printf("skipped: %s: the library is built %s\n", json_object_get_string(member(text, "name")),
+           words);
+    return 1;
+}
+
 static json_object* read_file(const char* path) {
     const int descriptor = open(path, O_RDONLY);
     json_object* content = json_object_from_fd_ex(descriptor, kDepthMax);
@@ -299,6 +310,8 @@ int run_files(const struct binding* binding, int count, char** paths) {
         }
         for (size_t at = 0; at < json_object_array_length(cases); at++) {
             json_object* text = json_object_array_get_idx(cases, at);
+            if (is_skipped(text, member(file, "needs")) || is_skipped(text, member(text, "needs")))
+                continue;
             const int ok = run_one(binding, member(file, "setup"), text, 0) &&
                            run_one(binding, member(file, "setup"), text, 1);
             passed += ok;

@@ -33,8 +33,8 @@ struct binding {
     void (*end_case)(void); /* closes all databases */
 };
 
-/* Runs the cases of the given files and prints failures, the names of all called functions and the
- * numbers of passed and failed cases. Returns the exit code of the program. */
+/* Runs the cases of the given files and prints failures, skipped cases, the names of all called
+ * functions and the numbers of passed and failed cases. Returns the exit code of the program. */
 int run_files(const struct binding* binding, int count, char** paths);
 
 /* Records that a public function was called. */

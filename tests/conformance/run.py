@@ -4,10 +4,13 @@
 usage: run.py HEADER RUNNER CASES.json...
 
 The public functions are read from the header. The runner prints a line `called: NAME` for each function
-that it called.
+that it called. The variable GRAPE_TEST_WRAPPER may have a command that starts the runner, such as `wine`,
+`qemu-arm-static -L FOLDER` or `node`.
 """
 
+import os
 import re
+import shlex
 import subprocess
 import sys
 
@@ -91,7 +94,8 @@ def main():
     with open(header, encoding="utf-8") as file:
         text = file.read()
     public = functions_of_cpp(text) if header.endswith(".hpp") else functions_of_c(text)
-    done = subprocess.run(command, stdout=subprocess.PIPE, text=True)
+    wrapper = shlex.split(os.environ.get("GRAPE_TEST_WRAPPER", ""))
+    done = subprocess.run(wrapper + command, stdout=subprocess.PIPE, encoding="utf-8", errors="replace")
     called = set(re.findall(r"^called: (.*)$", done.stdout, re.M))
     print(re.sub(r"^called: .*\n", "", done.stdout, flags=re.M), end="")
     uncalled = sorted(public - called - UNCALLED.keys())
@@ -104,7 +108,8 @@ def main():
     if not counts:
         return f"the runner ended early (exit code {done.returncode})"
     passed, failed = map(int, counts.groups())
-    print(f"{passed} passed, {failed + len(uncalled)} failed, 0 skipped")
+    skipped = len(re.findall(r"^skipped: ", done.stdout, re.M))
+    print(f"{passed} passed, {failed + len(uncalled)} failed, {skipped} skipped")
     return 1 if done.returncode or uncalled else 0
 
 
