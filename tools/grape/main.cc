@@ -1,10 +1,10 @@
 // The command line `grape`: finds the command, runs it and reports errors. It uses the database
 // only through grape.h, except for `inspect`, which reads the files directly.
 #include <algorithm>
-#include <cstdio>
 #include <exception>
 #include <new>
 
+#include "core/base/system/command/environment.h"
 #include "core/base/utf8.h"
 #include "tools/grape/command_table.h"
 #include "tools/grape/deprecated_commands.h"
@@ -31,7 +31,7 @@ support::Exit run_command(const std::string& name, std::vector<std::string> word
 
 support::Exit run_program(std::vector<std::string> words, support::Output& out) {
     if (words.empty()) {
-        std::fputs(pages::help_text(listed_commands()).c_str(), stderr);
+        support::write_to_stderr(pages::help_text(listed_commands()));
         return support::Exit::usage;
     }
     replace_deprecated_command(words);
@@ -59,7 +59,7 @@ bool wants_json(const std::vector<std::string>& words) {
 
 support::Exit report(const support::Failure& failure, bool json) {
     const std::string text = json ? failure.to_json() : "grape: " + failure.message();
-    std::fprintf(stderr, "%s\n", grape::base::printable(text).c_str());
+    support::write_to_stderr(base::printable(text) + "\n");
     return failure.code();
 }
 
@@ -81,6 +81,6 @@ support::Exit run_guarded(const std::vector<std::string>& words) {
 }  // namespace grape::cli
 
 int main(int argc, char** argv) {
-    const std::vector<std::string> words(argv + std::min(argc, 1), argv + argc);
+    const std::vector<std::string> words = grape::base::system::command::arguments(argc, argv);
     return static_cast<int>(grape::cli::run_guarded(words));
 }

@@ -1,7 +1,7 @@
 // The command `grape export`.
 #include <algorithm>
-#include <filesystem>
 
+#include "core/base/system/files.h"
 #include "tools/grape/commands/run.h"
 #include "tools/grape/requests/filter_option.h"
 #include "tools/grape/requests/session.h"
@@ -49,9 +49,12 @@ class Snapshot {
 
 // Throws a Failure if the name promises another format than JSON lines.
 void check_name(const std::string& path) {
-    std::filesystem::path name(path);
-    if (name.extension() == ".gz") name.replace_extension();
-    const std::string ending = support::lowered(name.extension().string());
+    std::string_view name = path;
+    name.remove_prefix(name.find_last_of(base::system::kSeparators) + 1);
+    if (name.ends_with(".gz")) name.remove_suffix(3);
+    const size_t dot = name.rfind('.');
+    if (dot == std::string_view::npos || dot == 0) return;
+    const std::string ending = support::lowered(name.substr(dot));
     for (const char* other : {".csv", ".tsv", ".json", ".npy", ".npz", ".fvecs", ".bvecs",
                               ".parquet", ".xlsx", ".zip", ".xz", ".zst", ".bz2"}) {
         if (ending != other) continue;

@@ -2,9 +2,10 @@
 #include <algorithm>
 #include <chrono>
 #include <cmath>
-#include <fstream>
 #include <optional>
 
+#include "core/base/system/command/streams.h"
+#include "core/base/system/command/user_files.h"
 #include "tools/grape/commands/run.h"
 #include "tools/grape/input/vector_file.h"
 #include "tools/grape/requests/session.h"
@@ -173,10 +174,14 @@ support::Exit run_recall(const syntax::Arguments& arguments, support::Output& ou
     }
     if (!out.json()) out.table(table);
     if (!arguments.has("svg")) return support::Exit::ok;
-    std::ofstream chart(arguments.text("svg"));
-    if (!(chart << recall_chart(rows) << std::flush)) {
-        throw support::Failure(support::Exit::io,
-                               cat("--svg: cannot write ", arguments.text("svg")));
+    using base::system::command::IfExists;
+    const std::string path = arguments.text("svg");
+    base::system::command::OwnedHandle chart;
+    int error = base::system::command::create_output(path, IfExists::overwrite, chart);
+    if (error == 0) error = base::system::command::write_all(chart.get(), recall_chart(rows));
+    if (error != 0) {
+        throw support::Failure(support::Exit::io, cat("--svg: cannot write ", path, ": ",
+                                                      base::system::error_text(error)));
     }
     return support::Exit::ok;
 }

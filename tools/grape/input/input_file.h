@@ -4,6 +4,7 @@
 #include <cstdint>
 #include <string>
 
+#include "core/base/system/command/owned_handle.h"
 #include "tools/grape/support/failure.h"
 #include "tools/grape/support/text.h"
 
@@ -13,11 +14,10 @@ namespace grape::cli::input {
 class InputFile {
   public:
     explicit InputFile(const std::string& path);
-    // Takes over an open file. `path` is its name in error messages.
-    InputFile(std::string path, int descriptor);
+    // Takes over an open regular file. `path` is its name in error messages.
+    InputFile(std::string path, base::system::command::OwnedHandle handle, uint64_t size_bytes);
     InputFile(const InputFile&) = delete;
     InputFile& operator=(const InputFile&) = delete;
-    ~InputFile();
 
     const std::string& path() const { return path_; }
     uint64_t size_bytes() const { return size_bytes_; }
@@ -28,16 +28,19 @@ class InputFile {
     // end.
     size_t read_some(char* out, size_t bytes);
     // Continues to read at the beginning. Only for regular files.
-    void rewind();
+    void rewind() { position_ = 0; }
     support::Failure wrong(const auto&... what) const {
         return support::Failure(support::Exit::invalid, support::cat(path_, ": ", what...));
     }
 
   private:
+    size_t read_from(uint64_t offset, void* out, size_t bytes) const;
+
     std::string path_;
+    base::system::command::OwnedHandle handle_;
     uint64_t size_bytes_ = 0;
+    uint64_t position_ = 0;  // only in a regular file
     bool regular_ = true;
-    int descriptor_ = -1;
 };
 
 }  // namespace grape::cli::input

@@ -1,11 +1,11 @@
 #include "tools/grape/input/qdrant_server.h"
 
-#include <unistd.h>
-
 #include <cctype>
-#include <cstdlib>
+#include <chrono>
+#include <thread>
 #include <utility>
 
+#include "core/base/system/command/environment.h"
 #include "tools/grape/support/failure.h"
 #include "tools/grape/support/interrupts.h"
 #include "tools/grape/support/program.h"
@@ -15,8 +15,11 @@ namespace grape::cli::input {
 namespace {
 
 constexpr const char* kCurl =
-    "curl --disable --silent --show-error --globoff --compressed --proto =http,https "
-    "--connect-timeout 30 --speed-time 300 --speed-limit 1 --write-out '%{http_code}' --config -";
+    "curl --disable --silent --show-error --globoff --proto =http,https "
+#ifndef _WIN32  // The curl that comes with Windows may refuse this option.
+    "--compressed "
+#endif
+    "--connect-timeout 30 --speed-time 300 --speed-limit 1 --write-out %{http_code} --config -";
 constexpr size_t kStatusDigits = 3;
 constexpr unsigned kRateLimitWaitS = 2, kRateLimitAttempts = 60;
 
@@ -38,7 +41,7 @@ std::string collection_path(std::string_view name) {
 
 QdrantServer::QdrantServer(const char* argument, std::string url)
     : argument_(argument), url_(std::move(url)) {
-    if (const char* const key = std::getenv("QDRANT_API_KEY")) api_key_ = key;
+    api_key_ = base::system::command::variable("QDRANT_API_KEY").value_or("");
     while (url_.ends_with('/')) url_.pop_back();
 }
 
@@ -61,7 +64,7 @@ std::string QdrantServer::send(const std::string& path, const std::string& body)
     if (!body.empty())
         options +=
             curl_option("header", "content-type: application/json") + curl_option("data-raw", body);
-    std::optional<std::string> output = support::run_program(kCurl, options);
+    std::optional<std::string> output = support::run_program(support::split(kCurl, ' '), options);
     if (support::interrupted()) throw support::Failure(support::Exit::interrupted, "interrupted");
     if (!output || output->size() < kStatusDigits) {
         throw support::Failure(support::Exit::io,
@@ -76,7 +79,7 @@ std::string QdrantServer::send(const std::string& path, const std::string& body)
 support::Json QdrantServer::request(const std::string& path, const std::string& body) {
     std::string status = send(path, body);
     for (unsigned attempt = 1; status == "429" && attempt < kRateLimitAttempts; ++attempt) {
-        ::sleep(kRateLimitWaitS);
+        std::this_thread::sleep_for(std::chrono::seconds(kRateLimitWaitS));
         status = send(path, body);
     }
     const support::Json reply = support::Json::or_null(reply_);

@@ -1,15 +1,12 @@
 #include "tools/grape/input/text_file.h"
 
-#include <errno.h>
-#include <fcntl.h>
-#include <unistd.h>
-
 #include <algorithm>
-#include <cstdio>
-#include <cstdlib>
 #include <cstring>
-#include <memory>
 #include <new>
+#include <utility>
+
+#include "core/base/system/command/streams.h"
+#include "core/base/system/command/user_files.h"
 
 namespace grape::cli::input {
 namespace {
@@ -17,26 +14,20 @@ namespace {
 constexpr size_t kInputBytes = 1u << 16;
 constexpr int kGzipWindow = 15 + 16;  // largest window, with gzip header
 
-// Copies the text to a new temporary file without a name. Returns its descriptor.
-int unpack(TextFile& text) {
-    const char* folder = std::getenv("TMPDIR");
-    std::string path = std::string(folder == nullptr ? "/tmp" : folder) + "/grape-XXXXXX";
-    const int descriptor = ::mkostemp(path.data(), O_CLOEXEC);
-    if (descriptor < 0) throw support::system_failure("cannot create", path, errno);
-    ::unlink(path.c_str());
-    const std::unique_ptr<std::FILE, int (*)(std::FILE*)> file(::fdopen(descriptor, "w"),
-                                                               std::fclose);
-    if (file == nullptr) throw std::bad_alloc();
+// Copies the text to a new temporary file.
+InputFile unpack(TextFile& text) {
+    std::string path;
+    base::system::command::OwnedHandle file;
+    if (const int error = base::system::command::create_temporary(path, file))
+        throw support::system_failure("cannot create", path, error);
     std::vector<char> buffer(kInputBytes);
+    uint64_t size_bytes = 0;
     while (const size_t got = text.read_some(buffer.data(), buffer.size())) {
-        if (std::fwrite(buffer.data(), 1, got, file.get()) != got) {
-            throw support::system_failure("cannot write the temporary file", path, errno);
-        }
+        if (const int error = base::system::command::write_all(file.get(), {buffer.data(), got}))
+            throw support::system_failure("cannot write the temporary file", path, error);
+        size_bytes += got;
     }
-    if (std::fflush(file.get()) != 0 || std::fseek(file.get(), 0, SEEK_SET) != 0) {
-        throw support::system_failure("cannot write the temporary file", path, errno);
-    }
-    return ::fcntl(descriptor, F_DUPFD_CLOEXEC, 0);
+    return InputFile(text.file().path(), std::move(file), size_bytes);
 }
 
 }  // namespace
@@ -106,7 +97,7 @@ size_t TextFile::decompress(char* out, size_t bytes) {
 InputFile open_unpacked(const std::string& path) {
     TextFile packed(path);
     if (packed.file().is_regular() && !packed.is_gzip()) return InputFile(path);
-    return InputFile(packed.file().path(), unpack(packed));
+    return unpack(packed);
 }
 
 }  // namespace grape::cli::input

@@ -1,13 +1,10 @@
 #include "tools/grape/inspect/inspect.h"
 
-#include <errno.h>
-#include <sys/stat.h>
-#include <unistd.h>
-
 #include <algorithm>
 #include <cstdio>
 
 #include "core/base/file.h"
+#include "core/base/system/files.h"
 #include "storage/crypto/keys_file.h"
 #include "storage/directory/directory.h"
 #include "storage/directory/directory_lock.h"
@@ -18,20 +15,21 @@ namespace {
 
 using base::Result;
 using base::Status;
+using base::system::Attributes;
 using storage::directory::Identity;
 
 // Sets the size. Returns false and reports a problem if the path is not a regular file.
 bool measure(const std::string& path, FileReport& report) {
-    struct stat attributes = {};
-    if (::lstat(path.c_str(), &attributes) != 0) {
-        report.problem = base::errno_status(errno, "open", path).message();
+    Attributes attributes;
+    if (const int error = read_attributes(base::Path(path).name(), attributes, false)) {
+        report.problem = base::errno_status(error, "open", path).message();
         return false;
     }
-    if (!S_ISREG(attributes.st_mode)) {
+    if (attributes.kind != Attributes::Kind::file) {
         report.problem = path + ": not a regular file";
         return false;
     }
-    report.size_bytes = static_cast<uint64_t>(attributes.st_size);
+    report.size_bytes = attributes.size_bytes;
     return true;
 }
 
@@ -89,10 +87,11 @@ Status read_folder(const std::string& directory, const std::string& folder,
 }
 
 Status read_directory(const std::string& directory, std::vector<FileReport>& files) {
-    struct stat attributes = {};
-    if (::stat(directory.c_str(), &attributes) != 0)
-        return base::errno_status(errno, "open database", directory);
-    if (!S_ISDIR(attributes.st_mode)) return Status::make_invalid(directory, ": not a directory");
+    Attributes attributes;
+    if (const int error = read_attributes(base::Path(directory).name(), attributes))
+        return base::errno_status(error, "open database", directory);
+    if (attributes.kind != Attributes::Kind::directory)
+        return Status::make_invalid(directory, ": not a directory");
     GRAPE_ASSIGN(const auto lock, storage::directory::take_read_lock(directory));
     const Result<Identity> identity = storage::directory::read_identity(directory);
     for (const char* folder : {"", "store", "files", "files/unnamed"}) {

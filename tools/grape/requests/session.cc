@@ -2,10 +2,10 @@
 
 #include <algorithm>
 #include <chrono>
-#include <cstdlib>
 #include <future>
 #include <memory>
 
+#include "core/base/system/command/environment.h"
 #include "tools/grape/support/failure.h"
 #include "tools/grape/support/similar.h"
 #include "tools/grape/support/text.h"
@@ -48,15 +48,14 @@ support::Failure failure_of(const Error& error) {
 
 // An empty variable is probably a mistake, and must not create a database without encryption.
 std::optional<std::string> database_key() {
-    const char* const key = std::getenv("GRAPE_KEY");
-    if (key == nullptr) return std::nullopt;
-    if (*key != '\0') return key;
+    std::optional<std::string> key = base::system::command::variable("GRAPE_KEY");
+    if (!key || !key->empty()) return key;
     throw support::Failure(support::Exit::usage, "GRAPE_KEY: must not be empty");
 }
 
 std::string new_key() {
-    const char* const key = std::getenv("GRAPE_NEW_KEY");
-    if (key != nullptr && *key != '\0') return key;
+    std::string key = base::system::command::variable("GRAPE_NEW_KEY").value_or("");
+    if (!key.empty()) return key;
     throw support::Failure(support::Exit::usage, "GRAPE_NEW_KEY: set it to the new key");
 }
 

@@ -15,7 +15,7 @@ Failure failure(const std::string& what) {
 }  // namespace
 
 std::string embed(const std::string& program, const std::string& text) {
-    const std::optional<std::string> output = run_program(program, cat("[", quote(text), "]\n"));
+    const std::optional<std::string> output = run_in_shell(program, cat("[", quote(text), "]\n"));
     if (!output) throw failure(cat("the program failed: ", program));
     const std::vector<Json> vectors = Json::or_null(*output).elements();
     if (vectors.size() != 1) {

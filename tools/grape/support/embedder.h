@@ -1,5 +1,5 @@
-// Runs the program of the option --embedder, which computes the vectors of texts. Thread-safe: no
-// shared state.
+// Runs the program of the option --embedder, which computes the vectors of texts. Only for the
+// main thread.
 #pragma once
 
 #include <string>

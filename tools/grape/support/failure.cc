@@ -1,10 +1,9 @@
 #include "tools/grape/support/failure.h"
 
-#include <errno.h>
-
 #include <array>
-#include <system_error>
+#include <cerrno>
 
+#include "core/base/system/files.h"
 #include "tools/grape/support/json.h"
 
 namespace grape::cli::support {
@@ -81,8 +80,7 @@ Failure system_failure(const char* what, const std::string& path, int error) {
     const Exit code = error == ENOENT || error == ENOTDIR ? Exit::not_found
                       : error == ENOMEM                   ? Exit::no_memory
                                                           : Exit::io;
-    return Failure(code,
-                   std::string(what) + " " + path + ": " + std::generic_category().message(error));
+    return Failure(code, std::string(what) + " " + path + ": " + base::system::error_text(error));
 }
 
 }  // namespace grape::cli::support

@@ -1,13 +1,11 @@
 #include "tools/grape/support/output.h"
 
-#include <errno.h>
-#include <unistd.h>
-
 #include <algorithm>
 #include <array>
 #include <cstdio>
 #include <numeric>
 
+#include "core/base/system/command/streams.h"
 #include "core/base/utf8.h"
 #include "tools/grape/support/failure.h"
 #include "tools/grape/support/terminal.h"
@@ -15,6 +13,8 @@
 
 namespace grape::cli::support {
 namespace {
+
+using base::system::command::Stream;
 
 constexpr size_t kWaitingBytesMax = 1u << 16;
 constexpr size_t kGap = 2;       // between columns
@@ -58,12 +58,12 @@ std::string aligned(const std::vector<std::string>& row, const std::vector<size_
 
 }  // namespace
 
-Output::Output(bool json) : json_(json), columns_(terminal_columns(STDOUT_FILENO)) {}
+Output::Output(bool json) : json_(json), columns_(terminal_columns(Stream::output)) {}
 
 void Output::line(std::string_view text) {
     waiting_ += base::printable(text);
     waiting_ += '\n';
-    if (waiting_.size() > kWaitingBytesMax) write_out();
+    if (waiting_.size() > kWaitingBytesMax) finish();
 }
 
 void Output::page(std::string_view text) {
@@ -71,7 +71,7 @@ void Output::page(std::string_view text) {
 }
 
 void Output::hint(std::string_view text) const {
-    if (!json_) std::fprintf(stderr, "%s\n", base::printable(text).c_str());
+    if (!json_) write_to_stderr(base::printable(text) + "\n");
 }
 
 void Output::table(const Rows& rows) {
@@ -90,15 +90,14 @@ void Output::timed_points(std::string_view done, unsigned long long points, doub
                : cat(done, " ", points_text(points), " in ", with_decimals(seconds, 2), " s"));
 }
 
-void Output::write_out() {
-    const size_t written = std::fwrite(waiting_.data(), 1, waiting_.size(), stdout);
-    if (written != waiting_.size()) throw system_failure("cannot write to", "stdout", errno);
+void Output::finish() {
+    if (const int error = base::system::command::write_all(handle_of(Stream::output), waiting_))
+        throw system_failure("cannot write to", "stdout", error);
     waiting_.clear();
 }
 
-void Output::finish() {
-    write_out();
-    if (std::fflush(stdout) != 0) throw system_failure("cannot write to", "stdout", errno);
+void write_to_stderr(std::string_view text) {
+    base::system::command::write_all(handle_of(Stream::error), text);
 }
 
 std::string bytes_text(unsigned long long bytes) {

@@ -39,12 +39,13 @@ class Output {
     void finish();
 
   private:
-    void write_out();
-
     bool json_;
     size_t columns_;
     std::string waiting_;
 };
+
+// Writes text unchanged, and ignores errors.
+void write_to_stderr(std::string_view text);
 
 // Returns "12.3 MB" or "17 bytes".
 std::string bytes_text(unsigned long long bytes);

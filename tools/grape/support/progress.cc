@@ -1,18 +1,17 @@
 #include "tools/grape/support/progress.h"
 
-#include <unistd.h>
-
 #include <algorithm>
 #include <chrono>
 #include <cmath>
-#include <cstdio>
 
+#include "core/base/system/command/streams.h"
 #include "tools/grape/support/output.h"
-#include "tools/grape/support/terminal.h"
 #include "tools/grape/support/text.h"
 
 namespace grape::cli::support {
 namespace {
+
+using base::system::command::Stream;
 
 constexpr double kDrawSeconds = 0.1;
 constexpr double kLogSeconds = 10;
@@ -41,7 +40,7 @@ Progress::Progress(const char* command, uint64_t total, bool shown)
     : command_(command),
       total_(total),
       shown_(shown),
-      terminal_(::isatty(STDERR_FILENO) != 0),
+      terminal_(terminal_columns(Stream::error) != 0),
       started_(now_seconds()),
       last_shown_(started_) {}
 
@@ -81,9 +80,8 @@ void Progress::draw(uint64_t done, double part, double now) {
     }
     text += words(done, part, now);
     // A wrapped line could not be overwritten.
-    text.resize(std::min(text.size(), terminal_columns(STDERR_FILENO) - 1));
-    std::fprintf(stderr, "\r%s\x1b[K", text.c_str());
-    std::fflush(stderr);
+    text.resize(std::min(text.size(), terminal_columns(Stream::error) - 1));
+    write_to_stderr(cat("\r", text, "\x1b[K"));
     last_shown_ = now;
     drawn_ = true;
 }
@@ -94,13 +92,13 @@ void Progress::log(uint64_t done, double part, double now) {
     if (!first && quarter <= quarters_ && now - last_shown_ < kLogSeconds) return;
     quarters_ = std::max(quarter, quarters_);
     const std::string text = (part < 0 ? "" : percent(part)) + words(done, part, now);
-    std::fprintf(stderr, "%s: %s\n", command_, text.c_str());
+    write_to_stderr(cat(command_, ": ", text, "\n"));
     last_shown_ = now;
     logged_ = true;
 }
 
 void Progress::clear() {
-    if (drawn_) std::fprintf(stderr, "\r\x1b[K");
+    if (drawn_) write_to_stderr("\r\x1b[K");
     drawn_ = false;
 }
 

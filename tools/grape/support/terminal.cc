@@ -1,13 +1,9 @@
 #include "tools/grape/support/terminal.h"
 
-#include <sys/ioctl.h>
-#include <unistd.h>
 #include <utf8proc.h>
 
 namespace grape::cli::support {
 namespace {
-
-constexpr size_t kColumnsDefault = 80;
 
 // Removes the first character of `text`, which must not be empty. Returns the number of its
 // columns. An invalid byte takes one.
@@ -32,13 +28,6 @@ size_t fitting(std::string_view text, size_t columns) {
 }
 
 }  // namespace
-
-size_t terminal_columns(int descriptor) {
-    if (::isatty(descriptor) == 0) return 0;
-    struct winsize size = {};
-    if (::ioctl(descriptor, TIOCGWINSZ, &size) != 0 || size.ws_col == 0) return kColumnsDefault;
-    return size.ws_col;
-}
 
 size_t display_width(std::string_view text) {
     size_t width = 0;

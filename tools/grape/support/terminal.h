@@ -7,9 +7,6 @@
 
 namespace grape::cli::support {
 
-// Returns the number of columns of the terminal behind a file descriptor, or 0 if it is none.
-size_t terminal_columns(int descriptor);
-
 // Returns the number of columns that the text takes: 2 for each Chinese character, for example. The
 // text must not contain control characters.
 size_t display_width(std::string_view text);

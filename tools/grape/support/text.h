@@ -6,9 +6,11 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <type_traits>
 #include <vector>
 
 #include "core/base/json.h"
+#include "core/base/real.h"
 
 namespace grape::cli::support {
 
@@ -48,8 +50,14 @@ inline std::vector<std::string> split(std::string_view text, char separator, boo
 template <typename Number>
 std::optional<Number> parse_number(std::string_view text) {
     Number number = 0;
-    const auto [last, error] = std::from_chars(text.data(), text.data() + text.size(), number);
-    if (error != std::errc() || last != text.data() + text.size()) return std::nullopt;
+    const char* const end = text.data() + text.size();
+    std::from_chars_result read;
+    if constexpr (std::is_floating_point_v<Number>) {
+        read = base::read_real(text.data(), end, number);
+    } else {
+        read = std::from_chars(text.data(), end, number);
+    }
+    if (read.ec != std::errc() || read.ptr != end) return std::nullopt;
     return number;
 }
 

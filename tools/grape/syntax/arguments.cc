@@ -69,6 +69,7 @@ Arguments::Arguments(const Command& command, std::vector<std::string> words) : c
 void Arguments::parse(std::vector<std::string> words) {
     CLI::App app;
     app.set_help_flag();
+    app.allow_windows_style_options(false);  // "/data/my.grape" is a path there too
     std::map<std::string, bool> flags;
     Values values;
     for (const Option& option : all_options(command_)) add_option(app, option, values, flags);

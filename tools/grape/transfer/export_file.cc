@@ -1,69 +1,97 @@
 #include "tools/grape/transfer/export_file.h"
 
-#include <errno.h>
-#include <fcntl.h>
-#include <unistd.h>
-
+#include <array>
+#include <cerrno>
 #include <new>
 
+#include "core/base/system/command/streams.h"
+#include "core/base/system/command/user_files.h"
 #include "tools/grape/support/failure.h"
 #include "tools/grape/support/text.h"
 
 namespace grape::cli::transfer {
+namespace {
 
-ExportFile::ExportFile(const std::string& path) : path_(path) {
-    if (path_ == "-") {
-        path_ = "stdout";
-        descriptor_ = ::fcntl(STDOUT_FILENO, F_DUPFD_CLOEXEC, 0);
-    } else {
-        if (::access(path_.c_str(), F_OK) == 0) {
-            throw support::Failure(support::Exit::exists,
-                                   support::cat(path_, ": the file exists; delete it first"));
-        }
-        part_path_ = path_ + ".part";
-        descriptor_ = ::open(part_path_.c_str(), O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0666);
-        if (descriptor_ < 0 && errno == EEXIST) {
-            throw support::Failure(support::Exit::exists,
-                                   support::cat(part_path_, ": the file exists; delete it first"));
-        }
+constexpr size_t kWriteBytes = 1u << 16;
+// Level 1 is four times as fast as the default, and the files are a quarter larger.
+constexpr int kGzipLevel = 1;
+constexpr int kGzipWindow = 15 + 16;  // largest window, with gzip header
+constexpr int kGzipMemoryLevel = 8;   // the default
+
+base::system::Name name_of_file(const std::string& path) {
+    return {base::system::kNoHandle, path.c_str()};
+}
+
+support::Failure file_exists(const std::string& path) {
+    return {support::Exit::exists, support::cat(path, ": the file exists; delete it first")};
+}
+
+}  // namespace
+
+ExportFile::ExportFile(const std::string& path)
+    : path_(path == "-" ? "stdout" : path), is_gzip_(path.ends_with(".gz")) {
+    if (path == "-") return;
+    if (check_right(name_of_file(path_), base::system::Right::none) == 0) throw file_exists(path_);
+    part_path_ = path_ + ".part";
+    const int error = create_output(part_path_, base::system::command::IfExists::fail, part_);
+    if (error == EEXIST) throw file_exists(part_path_);
+    if (error != 0) throw support::system_failure("cannot create", path_, error);
+    if (is_gzip_ && deflateInit2(&stream_, kGzipLevel, Z_DEFLATED, kGzipWindow, kGzipMemoryLevel,
+                                 Z_DEFAULT_STRATEGY) != Z_OK) {
+        delete_part();
+        throw std::bad_alloc();
     }
-    if (descriptor_ < 0) throw support::system_failure("cannot create", path_, errno);
-    // The mode T writes plain text. Level 1 is four times as fast as the default, and the files are
-    // a quarter larger. gzclose() closes only the copy of the descriptor.
-    const int copy = ::fcntl(descriptor_, F_DUPFD_CLOEXEC, 0);
-    stream_ = ::gzdopen(copy, path_.ends_with(".gz") ? "wb1" : "wbT");
-    if (stream_ == nullptr) throw std::bad_alloc();
 }
 
 ExportFile::~ExportFile() {
-    if (stream_ != nullptr) ::gzclose(stream_);
-    ::close(descriptor_);
-    if (!part_path_.empty()) ::unlink(part_path_.c_str());
+    if (is_gzip_) ::deflateEnd(&stream_);
+    if (!part_path_.empty()) delete_part();
 }
 
-void ExportFile::fail() {
-    throw support::system_failure("cannot write to", path_, errno);
+// Windows may refuse to delete or rename a file that is open.
+void ExportFile::delete_part() {
+    part_.reset();
+    base::system::remove_file(name_of_file(part_path_));
 }
 
-void ExportFile::write(std::string_view text) {
-    if (text.empty()) return;
-    errno = EIO;  // zlib does not set it for errors of its own
-    if (::gzwrite(stream_, text.data(), static_cast<unsigned>(text.size())) <= 0) fail();
+void ExportFile::check(int error) const {
+    if (error != 0) throw support::system_failure("cannot write to", path_, error);
+}
+
+void ExportFile::write(std::string_view bytes) {
+    const base::system::Handle target =
+        part_path_.empty() ? handle_of(base::system::command::Stream::output) : part_.get();
+    check(base::system::command::write_all(target, bytes));
+}
+
+void ExportFile::write_waiting(bool is_last) {
+    if (is_gzip_) {
+        stream_.next_in = reinterpret_cast<Bytef*>(waiting_.data());
+        stream_.avail_in = static_cast<uInt>(waiting_.size());
+        std::array<char, kWriteBytes> packed;
+        do {  // zlib has finished when it leaves room
+            stream_.next_out = reinterpret_cast<Bytef*>(packed.data());
+            stream_.avail_out = kWriteBytes;
+            if (::deflate(&stream_, is_last ? Z_FINISH : Z_NO_FLUSH) == Z_STREAM_ERROR) check(EIO);
+            write({packed.data(), packed.size() - stream_.avail_out});
+        } while (stream_.avail_out == 0);
+    } else {
+        write(waiting_);
+    }
+    waiting_.clear();
 }
 
 void ExportFile::line(std::string_view text) {
-    write(text);
-    write("\n");
+    waiting_.append(text).append("\n");
+    if (waiting_.size() >= kWriteBytes) write_waiting(false);
 }
 
 void ExportFile::finish() {
-    errno = EIO;
-    const int closed = ::gzclose(stream_);
-    stream_ = nullptr;
-    if (closed != Z_OK) fail();
+    write_waiting(true);
     if (part_path_.empty()) return;
-    if (::fsync(descriptor_) != 0) fail();
-    if (::rename(part_path_.c_str(), path_.c_str()) != 0) fail();
+    check(base::system::sync(part_.get()));
+    part_.reset();
+    check(base::system::rename(name_of_file(part_path_), name_of_file(path_)));
     part_path_.clear();
 }
 

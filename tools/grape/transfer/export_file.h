@@ -9,6 +9,8 @@
 #include <string>
 #include <string_view>
 
+#include "core/base/system/command/owned_handle.h"
+
 namespace grape::cli::transfer {
 
 class ExportFile {
@@ -23,13 +25,17 @@ class ExportFile {
     void finish();
 
   private:
-    [[noreturn]] void fail();
-    void write(std::string_view text);
+    void check(int error) const;
+    void write(std::string_view bytes);
+    void write_waiting(bool is_last);
+    void delete_part();
 
     std::string path_;
     std::string part_path_;  // empty for stdout and after finish()
-    int descriptor_ = -1;
-    gzFile stream_ = nullptr;
+    base::system::command::OwnedHandle part_;
+    std::string waiting_;  // lines that are not yet written
+    const bool is_gzip_;
+    z_stream stream_ = {};
 };
 
 }  // namespace grape::cli::transfer

@@ -1,0 +1,28 @@
+// Starts other programs, which inherit stderr and the environment, and also get Ctrl-C. All
+// functions return 0 or an errno value. Only for the main thread.
+#pragma once
+
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "core/base/system/command/owned_handle.h"
+
+namespace grape::base::system::command {
+
+// Makes a temporary file as the stdin of a program. Unlike a pipe, it cannot block the writer.
+int make_input(std::string_view content, OwnedHandle& out);
+
+// These wait for the program. `output` is what it printed, or nothing unless its exit code was 0.
+// run_program() needs no shell. It searches PATH for words[0], which is a name without a folder.
+int run_program(const std::vector<std::string>& words, Handle input,
+                std::optional<std::string>& output);
+// run_in_shell() uses /bin/sh, or cmd.exe on Windows.
+int run_in_shell(const std::string& line, Handle input, std::optional<std::string>& output);
+
+// Replaces this process by the program words[0] from the same folder, or else from PATH. Returns
+// only if that fails, with ENOSYS on other systems than Linux.
+int replace_process(const std::vector<std::string>& words);
+
+}  // namespace grape::base::system::command

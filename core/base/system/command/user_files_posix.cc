@@ -1,0 +1,39 @@
+// user_files.h for POSIX systems.
+#include <fcntl.h>
+#include <unistd.h>
+
+#include <cerrno>
+#include <cstdlib>
+
+#include "core/base/system/command/environment.h"
+#include "core/base/system/command/user_files.h"
+
+namespace grape::base::system::command {
+namespace {
+
+int take_result(int descriptor, OwnedHandle& out) {
+    if (descriptor < 0) return errno;
+    out.reset(descriptor);
+    return 0;
+}
+
+}  // namespace
+
+int open_input(const std::string& path, OwnedHandle& out, Attributes& attributes) {
+    const int error = take_result(::open(path.c_str(), O_RDONLY | O_CLOEXEC), out);
+    return error != 0 ? error : read_attributes(out.get(), attributes);
+}
+
+int create_output(const std::string& path, IfExists if_exists, OwnedHandle& out) {
+    const int existing = if_exists == IfExists::fail ? O_EXCL : O_TRUNC;
+    return take_result(::open(path.c_str(), O_WRONLY | O_CREAT | O_CLOEXEC | existing, 0666), out);
+}
+
+int create_temporary(std::string& path, OwnedHandle& out) {
+    path = variable("TMPDIR").value_or("/tmp") + "/grape-XXXXXX";
+    const int error = take_result(::mkostemp(path.data(), O_CLOEXEC), out);
+    if (error == 0) ::unlink(path.c_str());
+    return error;
+}
+
+}  // namespace grape::base::system::command
