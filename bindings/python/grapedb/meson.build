@@ -1,22 +1,24 @@
 package_dir = python.get_install_dir(subdir: 'grapedb')
 package_file = {'install': true, 'install_dir': package_dir, 'install_tag': 'python-runtime'}
+# Windows has no libraries of MinGW, so they are linked into each file.
+package_link_args = is_windows_package ? ['-static'] : []
 
 # Without a version in its name, because wheels cannot contain symbolic links.
 package_lib = shared_library('grape', kwargs: shared_grape + package_file)
 package_program = executable('grape',
   objects: grape_program.extract_all_objects(recursive: false),
-  dependencies: grape_program_deps, link_with: package_lib,
-  install_rpath: '$ORIGIN', kwargs: package_file,
+  dependencies: grape_program_deps, link_with: package_lib, link_args: package_link_args,
+  install_rpath: own_folder, kwargs: package_file,
 )
 # Meson 1.0 has no option for the stable ABI. The module does not link libpython, which only exists in
-# some installations.
+# some installations. On Windows it must link python3.dll, which forwards to the running version.
 package_module = shared_module('_native', native_sources,
-  name_prefix: '', name_suffix: 'abi3.so',
+  name_prefix: '', name_suffix: is_windows_package ? 'pyd' : 'abi3.so',
   include_directories: [root_inc, '../../../capi/include'],
-  dependencies: [schema_dep, python.dependency().partial_dependency(compile_args: true, includes: true)
-    .as_system()],
+  dependencies: [schema_dep, python_headers],
+  link_args: package_link_args + (is_windows_package ? [python_library] : []),
   link_with: package_lib, implicit_include_directories: false,
-  gnu_symbol_visibility: 'hidden', install_rpath: '$ORIGIN', kwargs: package_file,
+  gnu_symbol_visibility: 'hidden', install_rpath: own_folder, kwargs: package_file,
 )
 
 package_files = [custom_target('aio.py', input: ['collection.py', 'database.py'], output: 'aio.py',

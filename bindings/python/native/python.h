@@ -4,11 +4,16 @@
 
 #define PY_SSIZE_T_CLEAN
 #define Py_LIMITED_API 0x030b0000
+// Python's headers for Windows assume 32 bits with other compilers than Microsoft's.
+#if defined(_WIN64) && !defined(_MSC_VER) && !defined(MS_WIN64)
+#define MS_WIN64
+#endif
 #include <Python.h>
 #include <grape/grape.h>
-#include <unistd.h>
 
+#include <chrono>
 #include <cstring>
+#include <thread>
 #include <utility>
 
 namespace grape::python {
@@ -55,7 +60,7 @@ auto without_unwinding(const Call& call) {
     try {
         return call();
     } catch (...) {
-        while (true) ::pause();
+        while (true) std::this_thread::sleep_for(std::chrono::hours(1));
     }
 }
 
