@@ -19,6 +19,7 @@ import locks  # noqa: E402
 import marks  # noqa: E402
 import sizes  # noqa: E402
 import summary  # noqa: E402
+import system_headers  # noqa: E402
 import unused  # noqa: E402
 from tree import Tree  # noqa: E402
 
@@ -108,6 +109,40 @@ class Includes(LintCase):
     def test_finds_our_header_in_angle_brackets(self):
         files = {"core/b.h": "#pragma once\n", "core/a.cc": "#include <core/b.h>\n"}
         self.assert_found(includes.check, files, "core/a.cc", 1, "in quotes")
+
+
+class SystemHeaders(LintCase):
+    def test_finds_headers_of_any_system_in_each_portable_folder(self):
+        paths = ("core/base/a.cc", "storage/a.h", "capi/a.cc", "tools/grape/input/a.cc", "bindings/python/native/a.h",
+                 "bindings/go/a.c")
+        for name in ("unistd.h", "sys/mman.h", "windows.h", "mach-o/dyld.h", "unknown.h", "filesystem", "fstream",
+                     "csignal", "signal.h"):
+            with self.subTest(name):
+                found = self.problems(system_headers.check,
+                                      dict.fromkeys(paths, f"#include <string>\n#  include <{name}>\n"))
+                self.assertEqual(sorted((path, line) for path, line, _ in found), sorted((path, 2) for path in paths))
+                self.assertIn(f"only core/base/system/ may include {name}", found[0][2])
+
+    def test_finds_windows_behind_a_header_of_the_system_folder(self):
+        files = {"core/base/system/windows.h": "", "storage/a.cc": '#include "core/base/system/windows.h"\n'}
+        self.assert_found(system_headers.check, files, "storage/a.cc", 1, "windows.h")
+
+    def test_allows_standard_headers_intrinsics_libraries_and_own_headers(self):
+        text = "".join(f"#include <{name}>\n" for name in ("vector", "cerrno", "stdint.h", "immintrin.h", "arm_neon.h",
+                                                           "leveldb/db.h"))
+        text += '#include "core/base/system/files.h"\n// #include <unistd.h>\n'
+        self.assert_clean(system_headers.check, {"storage/a.cc": text, "core/base/system/files.h": ""})
+
+    def test_the_system_folder_the_server_and_tests_may_include_them(self):
+        paths = ("core/base/system/a.cc", "core/base/system/command/a.cc", "net/transport/a.cc", "tests/unit/a.cc")
+        self.assert_clean(system_headers.check, dict.fromkeys(paths, "#include <unistd.h>\n"))
+
+    def test_the_part_for_the_command_is_not_part_of_the_library(self):
+        header = "core/base/system/command/a.h"
+        self.assert_clean(forbidden.check, {header: "void f() { signal(1, g); getenv(a); printf(a); }\n"})
+        self.assert_found(forbidden.check, {header: "void f() { strcpy(a, b); }\n"}, header, 1, "strcpy")
+        for path in ("core/base/a.cc", "core/base/system/a.cc", "storage/a.cc"):
+            self.assert_found(layers.check, {header: "", path: f'#include "{header}"\n'}, path, 1, "must not include")
 
 
 class Sizes(LintCase):

@@ -20,6 +20,7 @@ import linters
 import locks
 import marks
 import sizes
+import system_headers
 import tidy
 import unused
 from tree import Tree
@@ -28,6 +29,7 @@ CHECKS = {
     "layers": layers.check,
     "folders": folders.check,
     "includes": includes.check,
+    "system": system_headers.check,
     "sizes": sizes.check,
     "english": english.check,
     "forbidden": forbidden.check,
