@@ -86,6 +86,7 @@ grape_program = disabler()
 grape_demo = disabler()
 page_examples = disabler()
 if has_command
+  subdir('core/base/system/command')
   subdir('tools/grape')
 endif
 if get_option('server')
@@ -105,7 +106,7 @@ if get_option('python')
   subdir('bindings/python')
 endif
 if not meson.is_subproject()
-  if has_command
+  if has_command and system == 'linux'
     subdir('examples')
   endif
   install_subdir('docs', install_dir: get_option('datadir') / 'doc' / 'grape', strip_directory: true)
@@ -116,6 +117,8 @@ if get_option('bench')
 endif
 if has_tests
   subdir('tests')
+elif get_option('portable_tests')
+  subdir('tests/portable')
 endif
 if has_tests or get_option('fuzz')
   subdir('fuzz')

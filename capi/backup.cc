@@ -9,7 +9,7 @@ using base::Status;
 
 Status BackUp::run(shared::Runner& runner) const {
     GRAPE_TRY(check_path(path));
-    if (*path != '/') return Status::make_invalid("path: not absolute");
+    if (!base::system::is_absolute(path)) return Status::make_invalid("path: not absolute");
     engine::backup::BackupOptions options;
     options.path = path;
     if (collection != nullptr) {

@@ -1,5 +1,4 @@
 // grape_open() and grape_close().
-#include <unistd.h>
 
 #include <algorithm>
 #include <memory>
@@ -12,6 +11,7 @@
 #include "capi/options.h"
 #include "core/base/limits.h"
 #include "core/base/system/machine.h"
+#include "core/base/system/process.h"
 #include "core/base/utf8.h"
 
 namespace grape::capi {
@@ -88,7 +88,7 @@ Status open(const char* path, const grape_open_options* given, const grape_open_
     GRAPE_ASSIGN(Claim claim, Claim::take());
     auto opened = std::make_unique<OpenDatabase>();
     opened->log = std::move(log);
-    opened->process = getpid();
+    opened->process = base::system::process_id();
     opened->close_timeout_ms = copy.close_timeout_ms;
     opened->completions = std::make_unique<CompletionQueue>(submit_waiting_max(copy));
     opened->pool = make_pool(copy);

@@ -1,13 +1,11 @@
 #include "capi/handle.h"
 
-#include <unistd.h>
-
 #include <atomic>
 #include <string>
 #include <utility>
 
 #include "capi/guard.h"
-#include "core/base/fork.h"
+#include "core/base/system/process.h"
 #include "core/base/utf8.h"
 
 namespace grape::capi {
@@ -112,10 +110,10 @@ LogSink::LogSink(const grape_open_options& options)
     : log_(options.log),
       ctx_(options.log_ctx),
       ctx_free_(options.log_ctx_free),
-      process_(getpid()) {}
+      process_(base::system::process_id()) {}
 
 LogSink::~LogSink() {
-    if (ctx_free_ != nullptr && process_ == getpid()) ctx_free_(ctx_);
+    if (ctx_free_ != nullptr && process_ == base::system::process_id()) ctx_free_(ctx_);
 }
 
 base::Logger LogSink::logger() const {
@@ -172,7 +170,7 @@ Result<Call> Call::enter(const grape_db* handle) {
         if ((word & kCalls) == kCalls) return Status::make_limit("db: too many concurrent calls");
     } while (!slot.word.compare_exchange_weak(word, word + 1, std::memory_order_acq_rel));
     Call call(ticket.slot);
-    if (slot.open->process != base::process_id()) {
+    if (slot.open->process != base::system::process_id()) {
         return Status::make_forked("db: opened by process ", slot.open->process,
                                    " before fork(); open the database again in this process");
     }

@@ -1,11 +1,5 @@
 #include "capi/options.h"
 
-#include <errno.h>
-#include <unistd.h>
-
-#include <cstdlib>
-#include <memory>
-
 #include "capi/guard.h"
 #include "core/base/file.h"
 #include "core/base/limits.h"
@@ -34,10 +28,10 @@ Status check_path(const char* path) {
 }
 
 base::Result<std::string> absolute_path(const char* path) {
-    if (*path == '/') return std::string(path);
-    const std::unique_ptr<char, decltype(&std::free)> current(::getcwd(nullptr, 0), std::free);
-    if (current == nullptr) return base::errno_status(errno, "working directory", path);
-    return base::cat(current.get(), "/", path);
+    std::string absolute;
+    if (const int error = base::system::absolute_path(path, absolute))
+        return base::errno_status(error, "working directory", path);
+    return absolute;
 }
 
 base::Result<std::string> read_key(const char* key) {

@@ -15,6 +15,11 @@
 #define GRAPE_CHECKS "without checks"
 #endif
 
+// The build sets it to a text such as ", without sharing".
+#ifndef GRAPE_LACKING
+#define GRAPE_LACKING ""
+#endif
+
 const char* grape_version() noexcept {
     return GRAPE_VERSION_STRING;
 }
@@ -24,5 +29,5 @@ uint32_t grape_abi_version() noexcept {
 }
 
 const char* grape_build_info() noexcept {
-    return "grape " GRAPE_VERSION_STRING ", " GRAPE_COMPILER ", " GRAPE_CHECKS;
+    return "grape " GRAPE_VERSION_STRING ", " GRAPE_COMPILER ", " GRAPE_CHECKS GRAPE_LACKING;
 }

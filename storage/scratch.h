@@ -31,9 +31,10 @@ class ScratchMemory {
     size_t size() const { return size_; }
 
   private:
-    ScratchMemory(uint8_t* data, size_t size) : data_(data), size_(size) {}
-    uint8_t* const data_;
+    explicit ScratchMemory(size_t size) : size_(size) {}
     const size_t size_;
+    uint8_t* data_ = nullptr;
+    base::system::Handle file_ = base::system::kNoHandle;
 };
 
 }  // namespace grape::storage

@@ -5,6 +5,8 @@ failing_memory = files('support/failing_memory.cc')
 quick_build = ['unity=on', 'unity_size=8', 'optimization=1']
 # Many tests use 64-bit random numbers as sizes.
 test_args = unity_args + (is_32_bit ? ['-Wno-conversion'] : [])
+# For tests that follow the rules of Windows for files; see core/base/system/strict_files.h.
+strict_files = ['GRAPE_STRICT_FILES=1']
 subdir('unit')
 subdir('lint')
 subdir('capi')

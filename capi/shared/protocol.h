@@ -17,10 +17,13 @@
 #include <memory>
 #include <string>
 
-#include "capi/shared/socket.h"
 #include "capi/shared/wire.h"
+#include "core/base/system/socket.h"
 
 namespace grape::capi::shared {
+
+using base::system::Socket;
+using base::system::Waiting;
 
 // How long a process may take to answer before it counts as stopped.
 inline constexpr uint32_t kPatienceMs = 5'000;

@@ -1,21 +1,14 @@
 #include "core/base/file.h"
 
-#include <dirent.h>
-#include <errno.h>
-#include <fcntl.h>
-#include <stdio.h>
-#include <string.h>
-#include <sys/stat.h>
-#include <sys/statvfs.h>
-#include <sys/uio.h>
-#include <unistd.h>
-
 #include <algorithm>
+#include <array>
+#include <cerrno>
 #include <charconv>
 #include <memory>
 #include <utility>
 
 #include "core/base/nomem.h"
+#include "core/base/system/strict_files.h"
 
 namespace grape::base {
 namespace {
@@ -24,25 +17,7 @@ using base::Bytes;
 using base::Result;
 using base::Status;
 
-constexpr mode_t kFileMode = 0644;       // minus the umask
-constexpr mode_t kDirectoryMode = 0755;  // minus the umask
-constexpr size_t kPiecesPerCall = 256;   // below every system's IOV_MAX
 constexpr size_t kNumberDigitsMin = 6;
-#ifdef SYNC_FILE_RANGE_WRITE
-constexpr unsigned kBeginWriting = SYNC_FILE_RANGE_WRITE;
-constexpr unsigned kWaitForWriting = SYNC_FILE_RANGE_WAIT_BEFORE;
-#else
-constexpr unsigned kBeginWriting = 0, kWaitForWriting = 0;
-#endif
-
-// strerror_r returns a string in glibc and an int in POSIX. Overload resolution selects the
-// function that matches.
-[[maybe_unused]] const char* reason(const char* text, const char*) {
-    return text;
-}
-[[maybe_unused]] const char* reason(int, const char* buffer) {
-    return buffer;
-}
 
 int asked(FileFaults* faults, FileOperation operation, const std::string& path, size_t* bytes) {
     size_t ignored = 0;
@@ -62,20 +37,8 @@ bool may_remove(const Path& path) {
     return !path.is_read_only() && !path.is_deleted();
 }
 
-int link_name(const Path& from, const Path& to) {
-    return ::linkat(from.descriptor(), from.relative(), to.descriptor(), to.relative(), 0);
-}
-
-int move_name(const Path& from, const Path& to) {
-    return ::renameat(from.descriptor(), from.relative(), to.descriptor(), to.relative());
-}
-
-int sync_again(int descriptor, bool data_only) {
-    int result = -1;
-    do {
-        result = data_only ? ::fdatasync(descriptor) : ::fsync(descriptor);
-    } while (result != 0 && errno == EINTR);
-    return result;
+Status status_of(int error, const char* context, const std::string& path) {
+    return error == 0 ? Status() : errno_status(error, context, path);
 }
 
 // The position within a write of several pieces.
@@ -90,54 +53,22 @@ struct Cursor {
             pieces = pieces.subspan(1);
         }
     }
-    // Returns up to `size_max` of the remaining bytes, as buffers for one system call.
-    std::vector<iovec> next(size_t size_max) const {
-        std::vector<iovec> vectors;
-        size_t from = skip;
-        for (const Bytes piece : pieces) {
-            if (vectors.size() == kPiecesPerCall || size_max == 0) break;
-            const size_t size = std::min(piece.size() - from, size_max);
-            // writev only reads its buffers, but iovec has no const pointer.
-            vectors.push_back({const_cast<uint8_t*>(piece.data()) + from, size});
-            size_max -= size;
-            from = 0;
+    // Returns up to `size_max` of the remaining bytes, as pieces for one system call.
+    std::span<const Bytes> next(size_t size_max, std::span<Bytes> room) const {
+        size_t count = 0;
+        for (size_t from = skip; count < std::min(pieces.size(), room.size()) && size_max != 0;) {
+            const Bytes rest = pieces[count].subspan(std::exchange(from, 0));
+            room[count] = rest.first(std::min(rest.size(), size_max));
+            size_max -= room[count++].size();
         }
-        return vectors;
+        return room.first(count);
     }
 };
-
-struct CloseDirectory {
-    void operator()(DIR* directory) const { ::closedir(directory); }
-};
-
-// Takes over the descriptor. Returns null and keeps errno if that is -1.
-std::unique_ptr<DIR, CloseDirectory> open_entries(int descriptor) {
-    if (descriptor < 0) return nullptr;
-    std::unique_ptr<DIR, CloseDirectory> entries(::fdopendir(descriptor));
-    if (entries == nullptr) ::close(descriptor);
-    return entries;
-}
-
-bool is_entry(std::string_view name) {
-    return name != "." && name != "..";
-}
-
-void remove_entry(int directory, const char* name) {
-    if (::unlinkat(directory, name, 0) == 0) return;
-    const auto entries =
-        open_entries(::openat(directory, name, O_RDONLY | O_DIRECTORY | O_NOFOLLOW | O_CLOEXEC));
-    while (const dirent* entry = entries == nullptr ? nullptr : ::readdir(entries.get())) {
-        if (is_entry(entry->d_name)) remove_entry(::dirfd(entries.get()), entry->d_name);
-    }
-    ::unlinkat(directory, name, AT_REMOVEDIR);
-}
 
 }  // namespace
 
 Status errno_status(int error, const char* context, const std::string& path) {
-    char buffer[256] = "";
-    const char* text = reason(strerror_r(error, buffer, sizeof(buffer)), buffer);
-    std::string message = base::cat(context, ": ", path, ": ", text);
+    std::string message = base::cat(context, ": ", path, ": ", system::error_text(error));
     if (error == ENOENT) return Status(Code::not_found, std::move(message));
     if (error == ENOMEM) return Status(Code::nomem, std::move(message));
     return Status(Code::io, std::move(message));
@@ -146,7 +77,7 @@ Status errno_status(int error, const char* context, const std::string& path) {
 File::File(File&& other) noexcept
     : path_(std::move(other.path_)),
       faults_(other.faults_),
-      descriptor_(std::exchange(other.descriptor_, -1)),
+      descriptor_(std::exchange(other.descriptor_, system::kNoHandle)),
       bypasses_cache_(other.bypasses_cache_) {}
 
 File& File::operator=(File&& other) noexcept {
@@ -154,7 +85,7 @@ File& File::operator=(File&& other) noexcept {
     close();
     path_ = std::move(other.path_);
     faults_ = other.faults_;
-    descriptor_ = std::exchange(other.descriptor_, -1);
+    descriptor_ = std::exchange(other.descriptor_, system::kNoHandle);
     bypasses_cache_ = other.bypasses_cache_;
     return *this;
 }
@@ -170,41 +101,44 @@ Result<File> File::open(const Path& path, Mode mode, FileFaults* faults) {
     const FileOperation operation = create ? FileOperation::create : FileOperation::open;
     GRAPE_TRY(allow(faults, operation, context, path));
     if (path.is_read_only() && mode != Mode::read) return errno_status(EROFS, context, path.text());
-    int flags = O_NONBLOCK | (mode == Mode::read ? O_RDONLY : O_RDWR);
+    using system::Access;
     // Caches of downloads and build tools provide each file as a link. Nothing is written there.
-    if (!path.is_read_only()) flags |= O_NOFOLLOW;
-    if (create) flags |= O_CREAT | O_EXCL;
+    const Access access = mode != Mode::read    ? (create ? Access::create : Access::change)
+                          : path.is_read_only() ? Access::read_following
+                                                : Access::read;
     File file;
     file.path_ = path.text();
     file.faults_ = faults;
-    file.descriptor_ = open_descriptor(path, flags, kFileMode);
-    if (file.descriptor_ < 0) return errno_status(errno, context, path.text());
+    GRAPE_TRY(status_of(system::open(path.name(), access, file.descriptor_), context, path.text()));
+    system::strict::note_open(file.descriptor_);
     // Nothing may fail after a file was created, because the caller would not delete it.
     if (!create) GRAPE_TRY(file.size().status());
     return file;
 }
 
 Result<uint64_t> File::size() const {
-    struct stat attributes;
-    if (::fstat(descriptor_, &attributes) != 0) return errno_status(errno, "stat", path_);
-    if (!S_ISREG(attributes.st_mode)) return Status::make_corrupt(path_, ": not a regular file");
-    return static_cast<uint64_t>(attributes.st_size);
+    system::Attributes attributes;
+    GRAPE_TRY(status_of(system::read_attributes(descriptor_, attributes), "stat", path_));
+    if (attributes.kind != system::Attributes::Kind::file)
+        return Status::make_corrupt(path_, ": not a regular file");
+    return attributes.size_bytes;
 }
 
 Status File::read_at(uint64_t offset, MutableBytes out) const {
     size_t size = out.size();
     GRAPE_TRY(fault(FileOperation::read, "read", &size));
+    GRAPE_TRY(status_of(system::strict::check_transfer(descriptor_, {offset, out.size()}, false),
+                        "read", path_));
     size_t done = 0;
     while (done < out.size()) {
-        const ssize_t count = ::pread(descriptor_, out.data() + done, out.size() - done,
-                                      static_cast<off_t>(offset + done));
-        if (count < 0 && errno == EINTR) continue;
-        if (count < 0) return errno_status(errno, "read", path_);
+        size_t count = 0;
+        GRAPE_TRY(status_of(system::read(descriptor_, offset + done, out.subspan(done), count),
+                            "read", path_));
         if (count == 0) {
             return Status::make_corrupt(path_, ": unexpected end of file at offset ", offset + done,
                                         " (", out.size() - done, " more bytes expected)");
         }
-        done += static_cast<size_t>(count);
+        done += count;
     }
     return {};
 }
@@ -212,6 +146,9 @@ Status File::read_at(uint64_t offset, MutableBytes out) const {
 Status File::write_at(uint64_t offset, std::span<const Bytes> pieces) {
     size_t total = 0;
     for (const Bytes piece : pieces) total += piece.size();
+    GRAPE_TRY(status_of(system::strict::check_transfer(descriptor_, {offset, total}, true), "write",
+                        path_));
+    std::array<Bytes, system::kPiecesMax> room;
     Cursor cursor{pieces};
     cursor.advance(0);
     size_t done = 0;
@@ -219,20 +156,18 @@ Status File::write_at(uint64_t offset, std::span<const Bytes> pieces) {
         size_t size = total - done;
         const int error = asked(faults_, FileOperation::write, path_, &size);
         if (size != total - done) use_cache();  // shortened by a test, so not whole pages
-        const std::vector<iovec> vectors = cursor.next(size);
-        const ssize_t count =
-            ::pwritev(descriptor_, vectors.data(), static_cast<int>(vectors.size()),
-                      static_cast<off_t>(offset + done));
+        size_t count = 0;
+        const int failure =
+            system::write(descriptor_, offset + done, cursor.next(size, room), count);
         if (error != 0) return errno_status(error, "write", path_);
-        if (count < 0 && errno == EINTR) continue;
-        if (count < 0 && errno == EINVAL && bypasses_cache_) {
+        if (failure == EINVAL && bypasses_cache_) {
             use_cache();
             continue;
         }
-        if (count < 0) return errno_status(errno, "write", path_);
+        if (failure != 0) return errno_status(failure, "write", path_);
         if (count == 0) return Status::make_io("write: ", path_, ": nothing was written");
-        done += static_cast<size_t>(count);
-        cursor.advance(static_cast<size_t>(count));
+        done += count;
+        cursor.advance(count);
     }
     return {};
 }
@@ -241,149 +176,107 @@ Status File::write_at(uint64_t offset, Bytes bytes) {
     return write_at(offset, {&bytes, 1});
 }
 
-namespace {
-
-#ifdef O_DIRECT
-bool set_direct(int descriptor, bool direct) {
-    const int flags = ::fcntl(descriptor, F_GETFL);
-    if (flags < 0) return false;
-    return ::fcntl(descriptor, F_SETFL, direct ? flags | O_DIRECT : flags & ~O_DIRECT) == 0;
-}
-#else
-bool set_direct(int, bool) {
-    return false;
-}
-#endif
-
-}  // namespace
-
 void File::bypass_cache() {
-    bypasses_cache_ = bypasses_cache_ || set_direct(descriptor_, true);
+    bypasses_cache_ = bypasses_cache_ || system::set_direct(descriptor_, true);
 }
 
 void File::use_cache() {
-    if (bypasses_cache_) set_direct(descriptor_, false);
+    if (bypasses_cache_) system::set_direct(descriptor_, false);
     bypasses_cache_ = false;
 }
 
 Status File::truncate(uint64_t size_bytes) {
     GRAPE_TRY(fault(FileOperation::truncate, "truncate", nullptr));
-    int result = -1;
-    do {
-        result = ::ftruncate(descriptor_, static_cast<off_t>(size_bytes));
-    } while (result != 0 && errno == EINTR);
-    return result == 0 ? Status() : errno_status(errno, "truncate", path_);
+    GRAPE_TRY(status_of(system::strict::check_truncation(descriptor_), "truncate", path_));
+    return status_of(system::truncate(descriptor_, size_bytes), "truncate", path_);
 }
 
 Status File::sync() {
     GRAPE_TRY(fault(FileOperation::sync, "sync", nullptr));
-    // fdatasync also writes the file size. It skips only metadata such as timestamps.
-    if (sync_again(descriptor_, true) != 0) return errno_status(errno, "sync", path_);
-    return {};
+    return status_of(system::sync(descriptor_), "sync", path_);
 }
 
 bool File::can_begin_writing() const {
-#ifdef SYNC_FILE_RANGE_WRITE
-    return ::sync_file_range(descriptor_, 0, 0, 0) == 0;
-#else
-    return false;
-#endif
+    return system::control_writing(descriptor_, system::Writing::check, 0, 0) == 0;
 }
 
 // Callers must not ignore an error from this function. The kernel reports a failed write to the
 // disk only once, so a later sync() might succeed although data was lost.
-Status File::sync_range([[maybe_unused]] uint64_t offset, [[maybe_unused]] uint64_t size_bytes,
-                        [[maybe_unused]] unsigned flags) {
-#ifdef SYNC_FILE_RANGE_WRITE
+Status File::sync_range(uint64_t offset, uint64_t size_bytes, system::Writing step) {
     if (size_bytes == 0) return {};
-    const int result = ::sync_file_range(descriptor_, static_cast<off_t>(offset),
-                                         static_cast<off_t>(size_bytes), flags);
-    if (result != 0) return errno_status(errno, "sync", path_);
-#endif
-    return {};
+    return status_of(system::control_writing(descriptor_, step, offset, size_bytes), "sync", path_);
 }
 
-void File::begin_reading([[maybe_unused]] uint64_t offset,
-                         [[maybe_unused]] uint64_t size_bytes) const {
-#ifdef POSIX_FADV_WILLNEED
-    ::posix_fadvise(descriptor_, static_cast<off_t>(offset), static_cast<off_t>(size_bytes),
-                    POSIX_FADV_WILLNEED);
-#endif
+void File::begin_reading(uint64_t offset, uint64_t size_bytes) const {
+    system::begin_reading(descriptor_, offset, size_bytes);
 }
 
 Status File::begin_writing(uint64_t offset, uint64_t size_bytes) {
-    return sync_range(offset, size_bytes, kBeginWriting);
+    return sync_range(offset, size_bytes, system::Writing::begin);
 }
 
 Status File::wait_for_writing(uint64_t offset, uint64_t size_bytes) {
-    return sync_range(offset, size_bytes, kWaitForWriting);
+    return sync_range(offset, size_bytes, system::Writing::wait);
+}
+
+int File::lock(system::Lock kind, system::Range range, bool waits) const {
+    const int error = system::lock(descriptor_, kind, range, waits);
+    if (error == 0) system::strict::note_lock(descriptor_, kind, range);
+    return error;
 }
 
 void File::close() {
-    if (descriptor_ < 0) return;
-    ::close(descriptor_);  // callers have already synced all data that must be durable
-    descriptor_ = -1;
-}
-
-int open_descriptor(const Path& path, int flags, mode_t mode) {
-    int descriptor = -1;
-    do {
-        descriptor = ::openat(path.descriptor(), path.relative(), flags | O_CLOEXEC, mode);
-    } while (descriptor < 0 && errno == EINTR);
-    return descriptor;
-}
-
-bool read_attributes(const Path& path, struct stat* attributes) {
-    return ::fstatat(path.descriptor(), path.relative(), attributes, 0) == 0;
+    if (!is_open()) return;
+    system::strict::note_closed(descriptor_);
+    // Callers have already synced all data that must be durable.
+    system::close(std::exchange(descriptor_, system::kNoHandle));
 }
 
 bool exists(const Path& path) {
-    return ::faccessat(path.descriptor(), path.relative(), F_OK, 0) == 0;
+    return system::check_right(path.name(), system::Right::none) == 0;
 }
 
 Status check_not_deleted(const Path& path) {
-    if (exists(path) || (errno != ENOENT && errno != ESTALE)) return {};
+    if (!system::is_missing(system::check_right(path.name(), system::Right::none))) return {};
     return Status::make_io(path, ": the file was deleted while the database was open");
 }
 
 Result<uint64_t> free_disk_bytes(const Path& directory) {
-    struct statvfs disk;
-    const int descriptor = open_descriptor(directory, O_PATH);
-    const int error = descriptor >= 0 && ::fstatvfs(descriptor, &disk) == 0 ? 0 : errno;
-    if (descriptor >= 0) ::close(descriptor);
-    if (error != 0) return errno_status(error, "stat", directory.text());
-    return uint64_t{disk.f_bavail} * disk.f_frsize;
+    system::DiskSpace disk;
+    GRAPE_TRY(status_of(system::read_disk_space(directory.name(), disk), "stat", directory.text()));
+    return disk.free_bytes;
 }
 
 Status remove_file(const Path& path, FileFaults* faults) {
     GRAPE_TRY(allow(faults, FileOperation::remove, "remove", path));
-    if (::unlinkat(path.descriptor(), path.relative(), 0) == 0 || errno == ENOENT) return {};
-    return errno_status(errno, "remove", path.text());
+    GRAPE_TRY(status_of(system::strict::check_removal(path.name()), "remove", path.text()));
+    const int error = system::remove_file(path.name());
+    return status_of(error == ENOENT ? 0 : error, "remove", path.text());
 }
 
 Status link_file(const Path& from, const Path& to, FileFaults* faults) {
     GRAPE_TRY(allow(faults, FileOperation::link, "link", to));
-    return link_name(from, to) == 0 ? Status() : errno_status(errno, "link", to.text());
+    return status_of(system::link(from.name(), to.name()), "link", to.text());
 }
 
 Status rename_to_new(const Path& from, const Path& to) {
     GRAPE_TRY(allow(nullptr, FileOperation::link, "rename", to));
-    if (::renameat2(from.descriptor(), from.relative(), to.descriptor(), to.relative(),
-                    RENAME_NOREPLACE) == 0)
-        return {};
-    // Some file systems do not support RENAME_NOREPLACE. link() does not replace a file either.
-    if ((errno == EINVAL || errno == ENOSYS) && link_name(from, to) == 0) {
-        return remove_file(from, nullptr);
+    int error = system::rename_to_new(from.name(), to.name());
+    if (error == ENOSYS) {
+        // A link does not replace a file either.
+        error = system::link(from.name(), to.name());
+        if (error == 0) return remove_file(from, nullptr);
+        // Some file systems have no hard links, and Android forbids them.
+        if (error != EEXIST) error = exists(to) ? EEXIST : system::rename(from.name(), to.name());
     }
-    // Some of these file systems have no hard links either.
-    const bool no_links = errno == EPERM || errno == ENOSYS || errno == EOPNOTSUPP;
-    if (no_links && !exists(to) && move_name(from, to) == 0) return {};
-    return errno == EEXIST ? Status::make_exists(to) : errno_status(errno, "rename", to.text());
+    return error == EEXIST ? Status::make_exists(to) : status_of(error, "rename", to.text());
 }
 
 Status replace_file(const Path& from, const Path& to) {
     GRAPE_TRY(allow(nullptr, FileOperation::link, "rename", to));
-    return move_name(from, to) == 0 ? Status() : errno_status(errno, "rename", to.text());
+    GRAPE_TRY(status_of(system::strict::check_move(from.name()), "rename", from.text()));
+    GRAPE_TRY(status_of(system::strict::check_removal(to.name()), "rename", to.text()));
+    return status_of(system::rename(from.name(), to.name()), "rename", to.text());
 }
 
 Status rename_directory(const Path& from, const Path& to) {
@@ -391,32 +284,28 @@ Status rename_directory(const Path& from, const Path& to) {
 }
 
 void remove_empty_directory(const Path& path) noexcept {
-    if (may_remove(path)) ::unlinkat(path.descriptor(), path.relative(), AT_REMOVEDIR);
+    if (may_remove(path)) system::remove_directory(path.name());
 }
 
 void remove_tree(const Path& path) noexcept {
-    if (may_remove(path)) remove_entry(path.descriptor(), path.relative());
+    if (may_remove(path) && system::strict::check_removal(path.name()) == 0)
+        system::remove_tree(path.name());
 }
 
 Status sync_directory(const Path& path, FileFaults* faults) {
     GRAPE_TRY(allow(faults, FileOperation::sync_directory, "sync directory", path));
-    const int descriptor = open_descriptor(path, O_RDONLY | O_DIRECTORY);
-    if (descriptor < 0) return errno_status(errno, "open directory", path.text());
-    const int error = sync_again(descriptor, false) == 0 ? 0 : errno;
-    ::close(descriptor);
-    return error == 0 ? Status() : errno_status(error, "sync directory", path.text());
+    return status_of(system::sync_directory(path.name()), "sync directory", path.text());
 }
 
 Status make_new_directory(const Path& path, FileFaults* faults) {
     const FileOperation operation = FileOperation::make_directory;
     GRAPE_TRY(allow(faults, operation, "make directory", path));
-    if (::mkdirat(path.descriptor(), path.relative(), kDirectoryMode) == 0) {
-        const Status synced = catch_nomem([&] { return sync_directory(path.parent(), faults); });
-        if (!synced.ok()) remove_empty_directory(path);
-        return synced;
-    }
-    if (errno == EEXIST) return Status::make_exists(path, ": exists already");
-    return errno_status(errno, "make directory", path.text());
+    const int error = system::make_directory(path.name());
+    if (error == EEXIST) return Status::make_exists(path, ": exists already");
+    GRAPE_TRY(status_of(error, "make directory", path.text()));
+    const Status synced = catch_nomem([&] { return sync_directory(path.parent(), faults); });
+    if (!synced.ok()) remove_empty_directory(path);
+    return synced;
 }
 
 Status make_directory(const Path& path, FileFaults* faults) {
@@ -440,17 +329,8 @@ Result<File> create_in(const Path& directory, const std::string& name, FileFault
 Result<std::vector<std::string>> list_directory(const Path& path, FileFaults* faults) {
     GRAPE_TRY(allow(faults, FileOperation::list, "list", path));
     std::vector<std::string> names;
-    const auto directory = open_entries(open_descriptor(path, O_RDONLY | O_DIRECTORY));
-    if (directory == nullptr) {
-        if (errno == ENOENT) return names;
-        return errno_status(errno, "list", path.text());
-    }
-    errno = 0;
-    while (const dirent* entry = ::readdir(directory.get())) {
-        if (is_entry(entry->d_name)) names.emplace_back(entry->d_name);
-        errno = 0;
-    }
-    if (errno != 0) return errno_status(errno, "list", path.text());
+    const int error = system::list(path.name(), names);
+    GRAPE_TRY(status_of(error == ENOENT && names.empty() ? 0 : error, "list", path.text()));
     return names;
 }
 

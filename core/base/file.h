@@ -1,12 +1,10 @@
-// File: access to files and directories through POSIX calls. It repeats interrupted and partial
+// File: access to files and directories through system/files.h. It continues partial
 // calls, names the path and the system's reason in errors, and lets tests inject faults.
 //
 // Invariants: opening a file never truncates it, and creating a file never replaces one. No file
 // is opened, created or deleted through a path whose marker is gone (path.h).
 // Only read_at() and size() are thread-safe. Other functions of a File need exclusive access.
 #pragma once
-
-#include <sys/stat.h>
 
 #include <cstddef>
 #include <cstdint>
@@ -68,8 +66,8 @@ class File {
     File(File&& other) noexcept;
     File& operator=(File&& other) noexcept;
 
-    bool is_open() const { return descriptor_ >= 0; }
-    int descriptor() const { return descriptor_; }
+    bool is_open() const { return descriptor_ != system::kNoHandle; }
+    system::Handle descriptor() const { return descriptor_; }
     // For messages only.
     const std::string& path() const { return path_; }
 
@@ -96,22 +94,20 @@ class File {
     // range that have started. Neither makes data durable: only sync() does.
     Status begin_writing(uint64_t offset, uint64_t size_bytes);
     Status wait_for_writing(uint64_t offset, uint64_t size_bytes);
+    // Returns 0 or an errno value; see system::lock().
+    int lock(system::Lock kind, system::Range range, bool waits = false) const;
     void close();
 
   private:
     Status fault(FileOperation operation, const char* context, size_t* bytes) const;
-    Status sync_range(uint64_t offset, uint64_t size_bytes, unsigned flags);
+    Status sync_range(uint64_t offset, uint64_t size_bytes, system::Writing step);
 
     std::string path_;
     FileFaults* faults_ = nullptr;
-    int descriptor_ = -1;
+    system::Handle descriptor_ = system::kNoHandle;
     bool bypasses_cache_ = false;
 };
 
-// Like open(), for files that File does not cover. Returns -1 and sets errno if it fails.
-int open_descriptor(const Path& path, int flags, mode_t mode = 0);
-// Like stat(). Returns false and sets errno if it fails.
-bool read_attributes(const Path& path, struct stat* attributes);
 bool exists(const Path& path);
 // Returns Code::io if a file that is being written has lost its name, and so all its data.
 Status check_not_deleted(const Path& path);
@@ -122,7 +118,7 @@ Status remove_file(const Path& path, FileFaults* faults);
 // Gives a file a second name in the same file system (a hard link). Never replaces another file.
 Status link_file(const Path& from, const Path& to, FileFaults* faults);
 // Renames a file, but never replaces another: returns Code::exists if the new name is taken. On
-// file systems without RENAME_NOREPLACE and hard links, the check and the rename are two steps.
+// file systems without such a call and without hard links, the check and the rename are two steps.
 Status rename_to_new(const Path& from, const Path& to);
 // Renames a file, and replaces any file with the new name.
 Status replace_file(const Path& from, const Path& to);

@@ -48,7 +48,7 @@ const char* read_plain_real(const char* begin, const char* end, double& value) {
     const bool is_plain = point != first && (point == first + 1 || *first != '0') &&
                           is_digit(point + 1, end) && *point == '.';
     if (!is_plain) return nullptr;
-    const auto [last, error] = std::from_chars(begin, end, value);
+    const auto [last, error] = read_real(begin, end, value);
     // RapidJSON refuses 0.0e999.
     return error == std::errc() && (value != 0 || last == point + 2) ? last : nullptr;
 }

@@ -17,6 +17,7 @@
 #include <vector>
 
 #include "core/base/limits.h"
+#include "core/base/real.h"
 #include "core/base/status.h"
 #include "core/base/utf8.h"
 
@@ -102,7 +103,7 @@ class JsonHandler {
     bool read_real(double rough, double* value) const {
         const char* begin = stream_.src_;
         while (begin != stream_.begin_ && is_number_part(begin[-1])) --begin;
-        const auto read = std::from_chars(begin, stream_.src_, *value);
+        const auto read = base::read_real(begin, stream_.src_, *value);
         if (read.ec == std::errc()) return true;
         *value = std::signbit(rough) ? -0.0 : 0.0;  // out of range: too small or too large
         return std::abs(rough) < 1;

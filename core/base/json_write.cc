@@ -4,6 +4,7 @@
 #include <cmath>
 
 #include "core/base/json.h"
+#include "core/base/real.h"
 #include "core/base/utf8.h"
 
 namespace grape::base {
@@ -172,7 +173,7 @@ JsonWriter& JsonWriter::value(float value) {
     // where most scores and elements of vectors are, shows that none of them needs this.
     double read = value;
     if (out_ == nullptr || std::abs(value) < 1.0F / 1024 || std::abs(value) >= 1024)
-        std::from_chars(digits.data(), digits.data() + digits.size(), read);
+        read_real(digits.data(), digits.data() + digits.size(), read);
     if (static_cast<float>(read) != value) return this->value(static_cast<double>(value));
     if (out_ == nullptr) return add(JsonValue::of_real(read));
     separate();

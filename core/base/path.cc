@@ -1,14 +1,10 @@
 #include "core/base/path.h"
 
-#include <fcntl.h>
-#include <sys/stat.h>
-#include <unistd.h>
-
 #include <atomic>
-#include <cerrno>
 
 #include "core/base/check.h"
 #include "core/base/file.h"
+#include "core/base/system/strict_files.h"
 
 namespace grape::base {
 
@@ -17,15 +13,19 @@ struct Path::Anchor {
     Anchor(const Anchor&) = delete;
     Anchor& operator=(const Anchor&) = delete;
     ~Anchor() {
-        if (directory >= 0) ::close(directory);
-        if (marker_file >= 0) ::close(marker_file);
+        for (const system::Handle each : {directory, marker_file}) {
+            if (each == system::kNoHandle) continue;
+            system::strict::note_closed(each);
+            system::close(each);
+        }
     }
 
     std::string text;
-    int directory = -1;
+    system::Handle directory = system::kNoHandle;
     std::string marker;
-    int marker_file = -1;  // stays open, so that no other file gets its inode number
-    ino_t marker_inode = 0;
+    // Stays open, so that no other file gets its number.
+    system::Handle marker_file = system::kNoHandle;
+    uint64_t marker_inode = 0;
     mutable std::atomic<bool> is_replaced{false};
     std::shared_ptr<const Anchor> outer;  // only without a marker
 };
@@ -33,8 +33,9 @@ struct Path::Anchor {
 Result<Path> Path::bind(const std::string& marker) const {
     const auto anchor = std::make_shared<Anchor>();
     anchor->text = text_;
-    anchor->directory = open_descriptor(*this, O_PATH | O_DIRECTORY);
-    if (anchor->directory < 0) return errno_status(errno, "open directory", text_);
+    if (const int error = system::open(name(), system::Access::directory, anchor->directory))
+        return errno_status(error, "open directory", text_);
+    system::strict::note_open(anchor->directory);
     // Checked after opening, so that the directory cannot be part of a replacement.
     GRAPE_TRY(check_marker());
     Path bound = *this;
@@ -46,12 +47,12 @@ Result<Path> Path::bind(const std::string& marker) const {
     }
     const Path file = bound / marker;
     anchor->marker = marker;
-    anchor->marker_file = open_descriptor(file, O_PATH);
-    struct stat attributes = {};
-    if (anchor->marker_file < 0 || ::fstat(anchor->marker_file, &attributes) != 0) {
-        return errno_status(errno, "open", file.text());
-    }
-    anchor->marker_inode = attributes.st_ino;
+    system::Attributes attributes;
+    int error = system::open(file.name(), system::Access::attributes, anchor->marker_file);
+    if (error == 0) error = system::read_attributes(anchor->marker_file, attributes);
+    if (error != 0) return errno_status(error, "open", file.text());
+    system::strict::note_open(anchor->marker_file);
+    anchor->marker_inode = attributes.number;
     return bound;
 }
 
@@ -72,14 +73,13 @@ bool Path::is_deleted() const {
     const Anchor* const anchor = marked_anchor();
     if (anchor == nullptr) return false;
     if (anchor->is_replaced) return true;
-    struct stat attributes = {};
-    if (::fstatat(anchor->directory, anchor->marker.c_str(), &attributes, 0) != 0) {
-        return errno == ENOENT || errno == ESTALE;
-    }
-    if (attributes.st_ino == anchor->marker_inode) return false;
+    system::Attributes found, own;
+    if (const int error =
+            system::read_attributes({anchor->directory, anchor->marker.c_str()}, found))
+        return system::is_missing(error);
+    if (found.number == anchor->marker_inode) return false;
     // An overlay file system may give the file another number when it is first opened for writing.
-    struct stat own = {};
-    return ::fstat(anchor->marker_file, &own) != 0 || own.st_ino != attributes.st_ino;
+    return system::read_attributes(anchor->marker_file, own) != 0 || own.number != found.number;
 }
 
 void Path::mark_replaced() const {
@@ -101,15 +101,20 @@ Path Path::operator/(std::string_view name) const {
 
 Path Path::parent() const {
     if (is_bound_directory()) return *this / "..";
-    const size_t slash = text_.find_last_of('/', text_.find_last_not_of('/'));
+    const size_t slash =
+        text_.find_last_of(system::kSeparators, text_.find_last_not_of(system::kSeparators));
     Path out = *this;
-    out.text_ = slash == std::string::npos ? "." : text_.substr(0, slash == 0 ? 1 : slash);
+    out.text_ = slash == std::string::npos ? "." : text_.substr(0, slash);
+    // The name of a root, such as "/" or "C:/", ends with its separator.
+    if (slash != std::string::npos && !system::is_absolute(out.text_) && system::is_absolute(text_))
+        out.text_ += text_[slash];
     GRAPE_DCHECK(start_ <= out.text_.size() + 1);
     return out;
 }
 
-int Path::descriptor() const {
-    return anchor_ == nullptr ? AT_FDCWD : anchor_->directory;
+system::Name Path::name() const {
+    return {anchor_ == nullptr ? system::kNoHandle : anchor_->directory,
+            is_bound_directory() ? "." : text_.c_str() + start_};
 }
 
 }  // namespace grape::base

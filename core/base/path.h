@@ -14,6 +14,7 @@
 #include <utility>
 
 #include "core/base/result.h"
+#include "core/base/system/files.h"
 
 namespace grape::base {
 
@@ -45,9 +46,8 @@ class Path {
     bool is_read_only() const { return is_read_only_; }
     // For messages. A bound directory may have another name by now.
     const std::string& text() const { return text_; }
-    // The first two arguments of openat() and similar calls.
-    int descriptor() const;
-    const char* relative() const { return is_bound_directory() ? "." : text_.c_str() + start_; }
+    // For the functions of system/files.h. Valid as long as this object.
+    system::Name name() const;
 
   private:
     struct Anchor;

@@ -1,19 +1,13 @@
 #include "core/base/random.h"
 
-#include <errno.h>
-#include <sys/random.h>
-
 #include "core/base/file.h"
+#include "core/base/system/process.h"
 
 namespace grape::base {
 
 Status fill_randomly(MutableBytes out) {
-    while (!out.empty()) {
-        const ssize_t size = ::getrandom(out.data(), out.size(), 0);
-        if (size < 0 && errno != EINTR) return errno_status(errno, "random number", "getrandom");
-        if (size > 0) out = out.subspan(static_cast<size_t>(size));
-    }
-    return {};
+    const int error = system::fill_randomly(out);
+    return error == 0 ? Status() : errno_status(error, "random number", "getrandom");
 }
 
 Result<uint64_t> random_id() {

@@ -25,7 +25,7 @@ class Thread {
     bool is_current() const;
 
   private:
-    unsigned long handle_ = 0;  // pthread_t
+    uintptr_t handle_ = 0;
     bool started_ = false;
 };
 

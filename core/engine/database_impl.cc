@@ -1,11 +1,8 @@
 #include "core/engine/database_impl.h"
 
-#include <sys/stat.h>
-#include <unistd.h>
-
-#include "core/base/fork.h"
 #include "core/base/nomem.h"
 #include "core/base/random.h"
+#include "core/base/system/process.h"
 #include "core/engine/memory_plan.h"
 #include "core/engine/run_upgrade.h"
 #include "core/request/validate.h"
@@ -24,7 +21,7 @@ using base::Status;
 
 DatabaseImpl::DatabaseImpl(const OpenOptions& options)
     : options_(options),
-      opener_(base::process_id()),
+      opener_(base::system::process_id()),
       calls_(options.clock == nullptr ? base::Clock::system() : *options.clock) {
     services_.sizes = options.sizes;
     services_.is_in_memory = options.path.empty();
@@ -47,7 +44,7 @@ void DatabaseImpl::enter(State state) {
 }
 
 bool DatabaseImpl::forked() const {
-    return base::process_id() != opener_;
+    return base::system::process_id() != opener_;
 }
 
 Result<std::unique_ptr<DatabaseImpl>> DatabaseImpl::open(const OpenOptions& options) {

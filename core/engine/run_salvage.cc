@@ -1,6 +1,5 @@
 // Creates a new database from what is intact in a damaged one. It gets its name only when it is
 // complete.
-#include <unistd.h>
 
 #include "core/base/nomem.h"
 #include "core/engine/database_impl.h"
@@ -26,7 +25,7 @@ Status DatabaseImpl::fill_from(salvage::Salvage& source, const OpenOptions& opti
 
 Result<std::string> salvage_database(const std::string& from, const std::string& to,
                                      const std::string& key) {
-    if (!to.empty() && ::access(to.c_str(), F_OK) == 0) {
+    if (!to.empty() && base::exists(to)) {
         return Status::make_exists(to, ": already exists").with_detail(base::Detail::database);
     }
     if (!to.empty() && storage::directory::is_inside(to, from)) {
@@ -35,7 +34,7 @@ Result<std::string> salvage_database(const std::string& from, const std::string&
     GRAPE_ASSIGN(const std::unique_ptr<salvage::Salvage> source, salvage::Salvage::open(from, key));
     if (to.empty()) return source->report().to_json();
     OpenOptions options;
-    options.path = to.substr(0, to.find_last_not_of('/') + 1) + ".unfinished";
+    options.path = to.substr(0, to.find_last_not_of(base::system::kSeparators) + 1) + ".unfinished";
     options.key = key;
     options.background = false;
     options.durability = request::Durability::none;

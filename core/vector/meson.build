@@ -45,7 +45,8 @@ if host_machine.cpu_family() == 'x86_64'
     endforeach
   endif
 elif host_machine.cpu_family() == 'aarch64' and host_machine.endian() == 'little'
-  vector_code_targets = {'neon': [], 'dotprod': ['-march=armv8.2-a+dotprod']}
+  vector_code_targets = {'neon': [],
+    'dotprod': cpp.first_supported_argument('-march=armv8.2-a+dotprod', '-mcpu=generic+dotprod')}
 endif
 foreach target, flags : vector_code_targets
   vector_target_libs += static_library('grape_vector_code_' + target,

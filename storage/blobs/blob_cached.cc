@@ -11,8 +11,6 @@
 // file system. Graph searches otherwise miss the TLB in nearly every step.
 //
 // Thread-safe.
-#include <sys/mman.h>
-#include <unistd.h>
 
 #include <algorithm>
 #include <atomic>
@@ -20,14 +18,9 @@
 #include <memory>
 #include <vector>
 
+#include "core/base/system/memory.h"
+#include "core/base/system/strict_files.h"
 #include "storage/blobs/blob_disk.h"
-
-#ifndef MADV_POPULATE_READ
-#define MADV_POPULATE_READ 22  // since Linux 5.14; older kernels return EINVAL
-#endif
-#ifndef MADV_COLLAPSE
-#define MADV_COLLAPSE 25  // since Linux 6.1
-#endif
 
 namespace grape::storage::blobs {
 namespace {
@@ -35,9 +28,9 @@ namespace {
 using base::Bytes;
 using base::Result;
 using base::Status;
+using base::system::kHugePageBytes;
 
 constexpr uint64_t kExtentPages = 256;  // 1 MiB: 5.9 ms per 100 MB; with 64 KiB: 7.3 ms
-constexpr uint64_t kHugePageBytes = 2u << 20;
 // A move takes 1 to 8 ms and loads the whole huge page, so small reads must first have touched
 // half as many pages as it holds. Scans have larger reads, and gain nothing.
 constexpr uint64_t kSmallReadBytes = 64u << 10, kHotPages = 255;
@@ -93,7 +86,10 @@ class FileMap {
         allowed_ = few && size <= bytes_max && others <= bytes_max - size;
     }
     ~FileMap() {
-        if (data_ != nullptr) ::munmap(data_, size_);
+        if (data_ != nullptr) {
+            base::system::strict::note_unmapped(data_);
+            base::system::unmap_file(data_, size_);
+        }
         directory_->maps.fetch_sub(1);
         directory_->mapped_bytes.fetch_sub(counted_bytes_);
     }
@@ -104,7 +100,7 @@ class FileMap {
     // store then opens the blob as cold.
     Result<bool> map(const base::File& file);
     BlobDirectory& directory() const { return *directory_; }
-    const uint8_t* data() const { return static_cast<const uint8_t*>(data_); }
+    const uint8_t* data() const { return data_; }
     size_t size() const { return size_; }
     // Loads the file's bytes [offset, offset + size) into memory, or returns the read error.
     Status populate(uint64_t offset, uint64_t size, const std::string& path) const;
@@ -120,7 +116,7 @@ class FileMap {
     // For each huge page, the pages that small reads have touched, up to kHotPages. Counts that
     // threads lose by racing do not matter.
     mutable std::vector<std::atomic<uint8_t>> heat_;
-    void* data_ = nullptr;
+    uint8_t* data_ = nullptr;
     size_t size_ = 0;
     bool allowed_ = false;
 };
@@ -246,10 +242,10 @@ Result<bool> FileMap::map(const base::File& file) {
         const int error = faults->before(base::FileOperation::map, file.path(), &bytes);
         if (error != 0) return base::errno_status(error, "map", file.path());
     }
-    void* data = ::mmap(nullptr, size, PROT_READ, MAP_SHARED, file.descriptor(), 0);
-    if (data == MAP_FAILED && errno == ENOMEM) return false;
-    if (data == MAP_FAILED) return base::errno_status(errno, "map", file.path());
-    data_ = data;
+    const int error = base::system::map_file(file.descriptor(), size, false, data_);
+    if (error == ENOMEM) return false;
+    if (error != 0) return base::errno_status(error, "map", file.path());
+    base::system::strict::note_mapped(file.descriptor(), data_);
     size_ = size;
     return true;
 }
@@ -262,8 +258,7 @@ void FileMap::note_small_read(uint64_t offset, uint64_t size) const {
     const uint64_t after = std::min(kHotPages, before + 1 + size / kBlobPageBytes);
     heat_[index].store(static_cast<uint8_t>(after), std::memory_order_relaxed);
     if (after < kHotPages) return;
-    uint8_t* const start = static_cast<uint8_t*>(data_) + index * kHugePageBytes;
-    if (::madvise(start, kHugePageBytes, MADV_COLLAPSE) == 0) return;
+    if (base::system::move_to_huge_page(data_ + index * kHugePageBytes)) return;
     // A failure does no harm, but may be as slow as a move.
     end_moves();
 }
@@ -272,15 +267,7 @@ Status FileMap::populate(uint64_t offset, uint64_t size, const std::string& path
     base::FileFaults* faults = directory_->options.faults;
     size_t bytes = static_cast<size_t>(size);
     int error = faults == nullptr ? 0 : faults->before(base::FileOperation::map, path, &bytes);
-    if (error == 0) {
-        // madvise() needs an address at the start of a system page, which may be larger than the
-        // 4096 bytes of a blob page.
-        const uint64_t system_page = static_cast<uint64_t>(::sysconf(_SC_PAGESIZE));
-        const uint64_t start = offset / system_page * system_page;
-        uint8_t* from = static_cast<uint8_t*>(data_) + start;
-        const size_t length = static_cast<size_t>(offset + size - start);
-        if (::madvise(from, length, MADV_POPULATE_READ) != 0) error = errno;
-    }
+    if (error == 0) error = base::system::load_pages(data_ + offset, static_cast<size_t>(size));
     // The kernel does not support the call or was interrupted: page faults will load the pages
     // instead.
     if (error == 0 || error == EINVAL || error == EINTR || error == EAGAIN) return {};

@@ -28,7 +28,9 @@ void Seal::store(uint8_t* to) const {
 }
 
 void wipe(MutableBytes secret) {
-    if (!secret.empty()) ::explicit_bzero(secret.data(), secret.size());
+    std::fill(secret.begin(), secret.end(), 0);
+    // Otherwise the compiler may drop writes that nothing reads.
+    __asm__ __volatile__("" : : "r"(secret.data()) : "memory");
 }
 
 Key::Key(std::span<const uint8_t, kKeyBytes> bytes) {

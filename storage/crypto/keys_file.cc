@@ -1,15 +1,11 @@
 #include "storage/crypto/keys_file.h"
 
-#include <errno.h>
-#include <stdio.h>
-#include <sys/stat.h>
-#include <unistd.h>
-
 #include <algorithm>
 
 #include "core/base/checksum.h"
 #include "core/base/file.h"
 #include "core/base/nomem.h"
+#include "core/base/system/strict_files.h"
 
 namespace grape::storage::crypto {
 namespace {
@@ -75,9 +71,10 @@ Result<std::string> encode_copy(const MasterKey& master, const Secret& secret) {
 // Overwrites a file that has no hard links left. A remaining link would belong to a copy of the
 // directory, which needs the file.
 Status overwrite(File& file) {
-    struct stat attributes;
-    if (::fstat(file.descriptor(), &attributes) != 0 || attributes.st_nlink != 0) return {};
-    const auto size = std::min(static_cast<uint64_t>(attributes.st_size), kKeysFileBytesMax);
+    base::system::Attributes attributes;
+    if (base::system::read_attributes(file.descriptor(), attributes) != 0 || attributes.links != 0)
+        return {};
+    const uint64_t size = std::min(attributes.size_bytes, kKeysFileBytesMax);
     GRAPE_TRY(file.write_at(0, std::vector<uint8_t>(static_cast<size_t>(size))));
     return file.sync();
 }
@@ -85,10 +82,9 @@ Status overwrite(File& file) {
 // If root changes the key, the owner must still be able to open the database. Failures are ignored,
 // because some file systems have no permissions.
 void keep_permissions(const base::Path& old_path, const File& file) {
-    struct stat old;
-    const bool is_kept = base::read_attributes(old_path, &old) &&
-                         ::fchown(file.descriptor(), old.st_uid, old.st_gid) == 0;
-    ::fchmod(file.descriptor(), is_kept ? old.st_mode & 0666 : 0600);
+    base::system::Attributes old;
+    const bool has_old = base::system::read_attributes(old_path.name(), old) == 0;
+    base::system::copy_permissions(has_old ? std::optional(old) : std::nullopt, file.descriptor());
 }
 
 }  // namespace
@@ -126,12 +122,16 @@ Status write_keys_file(const base::Path& directory, const MasterKey& master, con
     const base::Bytes copies[] = {base::as_bytes(copy), base::as_bytes(copy)};
     GRAPE_TRY(file.write_at(0, copies));
     GRAPE_TRY(file.sync());
-    Result<File> old = File::open(path, File::Mode::change, nullptr);
+    // Windows cannot replace an open file.
+    Result<File> old = base::system::has_rules_of_windows()
+                           ? File()
+                           : File::open(path, File::Mode::change, nullptr);
     GRAPE_TRY(base::replace_file(temporary, path));
     Status synced = base::catch_nomem([&] { return base::sync_directory(directory, nullptr); });
     if (!synced.ok()) return Status::make_unknown_outcome(synced.message());
     // This is only a precaution, which cannot work on all disks anyway.
-    if (old.ok()) static_cast<void>(base::catch_nomem([&] { return overwrite(*old); }));
+    if (old.ok() && old->is_open())
+        static_cast<void>(base::catch_nomem([&] { return overwrite(*old); }));
     return {};
 }
 

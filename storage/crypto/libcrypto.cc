@@ -1,9 +1,9 @@
 #include "storage/crypto/libcrypto.h"
 
-#include <dlfcn.h>
-
 #include <atomic>
 #include <memory>
+
+#include "core/base/system/process.h"
 
 namespace grape::storage::crypto {
 namespace {
@@ -16,9 +16,10 @@ constinit std::atomic<const Libcrypto*> loaded_libcrypto{nullptr};
 
 template <typename Function>
 Status find_function(void* library, const char* name, Function*& function) {
-    function = reinterpret_cast<Function*>(::dlsym(library, name));
+    function = reinterpret_cast<Function*>(base::system::find_function(library, name));
     if (function != nullptr) return {};
-    return Status::make_unsupported("encryption: libcrypto.so.3 has no function ", name);
+    return Status::make_unsupported("encryption: ", base::system::libcrypto_name(),
+                                    " has no function ", name);
 }
 
 Status find_algorithms(void* library, Libcrypto& out) {
@@ -40,10 +41,14 @@ Status find_algorithms(void* library, Libcrypto& out) {
 }
 
 Status open_libcrypto(Libcrypto& out) {
-    void* const library = ::dlopen("libcrypto.so.3", RTLD_NOW | RTLD_LOCAL);
-    if (library == nullptr) {
+    if (!kHasEncryption) {
         return Status::make_unsupported(
-            "encryption: cannot load libcrypto.so.3; install OpenSSL 3");
+            "encryption: this library was built without the option `encryption`");
+    }
+    void* const library = base::system::load_library(base::system::libcrypto_name());
+    if (library == nullptr) {
+        return Status::make_unsupported("encryption: cannot load ", base::system::libcrypto_name(),
+                                        "; install OpenSSL 3");
     }
     GRAPE_TRY(find_function(library, "EVP_CIPHER_CTX_new", out.EVP_CIPHER_CTX_new));
     GRAPE_TRY(find_function(library, "EVP_CIPHER_CTX_free", out.EVP_CIPHER_CTX_free));

@@ -9,6 +9,12 @@
 
 namespace grape::storage::crypto {
 
+#ifdef GRAPE_WITHOUT_ENCRYPTION
+inline constexpr bool kHasEncryption = false;
+#else
+inline constexpr bool kHasEncryption = true;
+#endif
+
 // Each function has the name and the arguments that it has in OpenSSL 3.
 struct Libcrypto {
     struct Context;
@@ -33,7 +39,7 @@ struct Libcrypto {
     const Digest* sha_256;
 };
 
-// Returns Code::unsupported if libcrypto.so.3 is not installed.
+// Returns Code::unsupported if libcrypto is not installed, or without kHasEncryption.
 base::Result<const Libcrypto*> load_libcrypto();
 
 }  // namespace grape::storage::crypto

@@ -1,13 +1,11 @@
 #include "storage/crypto/master_key.h"
 
-#include <errno.h>
-#include <stdlib.h>
-
 #include <charconv>
 #include <memory>
 
 #include "core/base/file.h"
 #include "core/base/random.h"
+#include "storage/crypto/libcrypto.h"
 #include "storage/crypto/pkcs11.h"
 
 namespace grape::storage::crypto {
@@ -18,11 +16,9 @@ using base::Status;
 
 Result<std::string> read_small_file(const std::string& path) {
     constexpr uint64_t kBytesMax = 1024;
-    const std::unique_ptr<char, decltype(&::free)> target(::realpath(path.c_str(), nullptr),
-                                                          ::free);
-    if (target == nullptr) return base::errno_status(errno, "open", path);
+    // A read-only path may be a symbolic link.
     GRAPE_ASSIGN(const base::File file,
-                 base::File::open(target.get(), base::File::Mode::read, nullptr));
+                 base::File::open(base::Path(path).read_only(), base::File::Mode::read, nullptr));
     GRAPE_ASSIGN(const uint64_t size, file.size());
     if (size > kBytesMax) return Status::make_limit(path, ": too large for a key or a PIN");
     std::string text(static_cast<size_t>(size), '\0');
@@ -54,6 +50,7 @@ Result<Key> key_of_file(std::string_view path, base::Bytes salt) {
 }
 
 Result<Key> compute_master_key(std::string_view user_key, const MasterKey::Salt& salt) {
+    GRAPE_TRY(load_libcrypto().status());
     const size_t colon = user_key.find(':');
     if (colon != std::string_view::npos && colon + 1 < user_key.size()) {
         const std::string_view form = user_key.substr(0, colon), rest = user_key.substr(colon + 1);

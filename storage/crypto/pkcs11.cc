@@ -1,13 +1,12 @@
 #include "storage/crypto/pkcs11.h"
 
-#include <dlfcn.h>
-
 #include <algorithm>
 #include <charconv>
 #include <map>
 #include <vector>
 
 #include "core/base/mutex.h"
+#include "core/base/system/process.h"
 #include "storage/crypto/master_key.h"
 
 namespace grape::storage::crypto {
@@ -112,8 +111,14 @@ class Token {
     }
 
     Status load(const std::string& module_path) {
-        void* const library = ::dlopen(module_path.c_str(), RTLD_NOW | RTLD_LOCAL);
-        void* const entry = library == nullptr ? nullptr : ::dlsym(library, "C_GetFunctionList");
+#ifdef _WIN32
+        // Its structs have another layout there.
+        return Status::make_unsupported("key: PKCS#11 is not supported on Windows");
+#endif
+        void* const library = base::system::load_library(module_path.c_str());
+        void* const entry = library == nullptr
+                                ? nullptr
+                                : base::system::find_function(library, "C_GetFunctionList");
         if (entry == nullptr || reinterpret_cast<Ulong (*)(FunctionList**)>(entry)(&list_) != 0) {
             return Status::make_key("key: cannot load the PKCS#11 module ", module_path);
         }

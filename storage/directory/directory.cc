@@ -5,10 +5,8 @@
 // Thread-safe. If two processes create the same database at once, both end up with the same id.
 #include "storage/directory/directory.h"
 
-#include <errno.h>
-#include <sys/stat.h>
-
 #include <array>
+#include <cerrno>
 
 #include "core/base/file.h"
 #include "core/base/nomem.h"
@@ -21,6 +19,8 @@ namespace {
 using base::Code;
 using base::Result;
 using base::Status;
+using base::system::Attributes;
+using base::system::read_attributes;
 
 constexpr std::string_view kName = "GRAPE";
 constexpr std::string_view kTemporaryPrefix = "GRAPE.tmp.";
@@ -105,13 +105,12 @@ Status make_identity(const base::Path& directory) {
 }  // namespace
 
 Status prepare_directory(const base::Path& directory, bool create) {
-    struct stat attributes;
-    if (!base::read_attributes(directory, &attributes)) {
-        const int error = errno;
+    Attributes attributes;
+    if (const int error = read_attributes(directory.name(), attributes)) {
         if (error != ENOENT || !create)
             return base::errno_status(error, "open database", directory.text());
         GRAPE_TRY(base::make_directory(directory, nullptr));
-    } else if (!S_ISDIR(attributes.st_mode)) {
+    } else if (attributes.kind != Attributes::Kind::directory) {
         return Status::make_invalid(directory, ": not a directory");
     }
     if (has_identity(directory)) return {};
@@ -151,14 +150,13 @@ Status write_identity(const base::Path& directory, const Identity& identity) {
 }
 
 bool is_inside(const base::Path& path, const base::Path& directory) {
-    struct stat wanted, found;
-    if (!base::read_attributes(directory, &wanted)) return false;
+    Attributes wanted, found, last;
+    if (read_attributes(directory.name(), wanted) != 0) return false;
     base::Path each = base::exists(path) ? path : path.parent();
     // Every directory is compared with its parent, and the root is its own parent.
-    struct stat last = {};
-    while (base::read_attributes(each, &found)) {
-        if (found.st_dev == wanted.st_dev && found.st_ino == wanted.st_ino) return true;
-        if (found.st_dev == last.st_dev && found.st_ino == last.st_ino) return false;
+    while (read_attributes(each.name(), found) == 0) {
+        if (found.is_same_file(wanted)) return true;
+        if (found.is_same_file(last)) return false;
         last = found;
         each = each / "..";
     }
@@ -170,10 +168,10 @@ NewDirectory::NewDirectory(const base::Path& path, base::FileFaults* faults)
 
 Result<std::unique_ptr<NewDirectory>> NewDirectory::create(const base::Path& path,
                                                            base::FileFaults* faults) {
-    struct stat attributes;
-    const bool exists = base::read_attributes(path, &attributes);
+    Attributes attributes;
+    const bool exists = read_attributes(path.name(), attributes) == 0;
     if (exists) {
-        if (!S_ISDIR(attributes.st_mode)) {
+        if (attributes.kind != Attributes::Kind::directory) {
             return Status::make_exists(path, ": exists and is not a directory")
                 .with_detail(base::Detail::database);
         }
@@ -213,6 +211,7 @@ Status NewDirectory::complete(const Identity& identity) {
     const base::Path& unfinished = contents_[0];
     GRAPE_ASSIGN(base::File file, base::File::open(unfinished, base::File::Mode::change, faults_));
     GRAPE_TRY(write_and_sync(file, identity));
+    file.close();
     const base::Path name = path_ / kName;
     GRAPE_TRY(base::rename_to_new(unfinished, name));
     const Status synced = base::catch_nomem([&] { return base::sync_directory(path_, faults_); });

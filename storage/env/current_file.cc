@@ -44,6 +44,7 @@ Status write_page(EnvContext& context, const StoreRoot& root) {
     GRAPE_TRY(file.write_at(0, base::Bytes(page)));
     GRAPE_TRY(file.sync());
     auto written = base::share(std::move(file));
+    context.of_current.set(nullptr, 0, 0);  // Windows cannot replace an open file
     GRAPE_TRY(rename_over(context, temporary, context.path_of("CURRENT")));
     constexpr size_t kChecksumAt = kStorePageHeaderBytes - sizeof(uint64_t);
     context.of_current.set(std::move(written), kChecksumAt,

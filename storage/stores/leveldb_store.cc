@@ -25,7 +25,6 @@
 #include <leveldb/filter_policy.h>
 #include <leveldb/iterator.h>
 #include <leveldb/write_batch.h>
-#include <unistd.h>
 
 #include <algorithm>
 #include <charconv>
@@ -35,6 +34,7 @@
 #include "core/base/check.h"
 #include "core/base/mutex.h"
 #include "core/base/nomem.h"
+#include "core/base/system/process.h"
 #include "storage/env/current_file.h"
 #include "storage/env/env_status.h"
 #include "storage/env/recovery.h"
@@ -194,7 +194,7 @@ class LevelDbStore final : public Store {
     size_t memory_bytes() const override;
 
   private:
-    bool inherited() const { return ::getpid() != pid_; }
+    bool inherited() const { return base::system::process_id() != pid_; }
     Status check_writable() const;
     Status check_own_files() GRAPE_REQUIRES(write_mutex_);
     Result<std::vector<uint64_t>> live_tables() const;
@@ -204,7 +204,7 @@ class LevelDbStore final : public Store {
     Status rewrite(std::string_view first, const env::SliceSurvey& slice)
         GRAPE_REQUIRES(write_mutex_);
 
-    const pid_t pid_ = ::getpid();
+    const int pid_ = base::system::process_id();
     // Held during every write, so that LevelDB never queues writers itself: if a writer ran out of
     // memory, those queued behind it would never wake up.
     base::Mutex write_mutex_;

@@ -1,12 +1,8 @@
 #include "storage/upgrade/old_directory.h"
 
-#include <fcntl.h>
-#include <unistd.h>
-
 #include <algorithm>
 #include <array>
 #include <cerrno>
-#include <tuple>
 
 #include "core/base/check.h"
 #include "core/base/file.h"
@@ -22,6 +18,8 @@ namespace {
 using base::Path;
 using base::Result;
 using base::Status;
+using base::system::Attributes;
+using base::system::read_attributes;
 using directory::Identity;
 
 constexpr std::string_view kCopy = "GRAPE.upgrade";
@@ -30,10 +28,10 @@ constexpr std::array<std::string_view, 2> kReplaced = {"files", "store"};
 
 // Unlike base::exists(), this does not take an error for absence, after which data is deleted.
 Result<bool> is_present(const Path& path) {
-    struct stat attributes = {};
-    if (base::read_attributes(path, &attributes)) return true;
-    if (errno == ENOENT) return false;
-    return base::errno_status(errno, "read attributes", path.text());
+    Attributes attributes;
+    const int error = read_attributes(path.name(), attributes);
+    if (error == 0 || error == ENOENT) return error == 0;
+    return base::errno_status(error, "read attributes", path.text());
 }
 
 Result<env::StoreRoot> read_root(const Path& path, const Identity& identity) {
@@ -48,11 +46,9 @@ Result<base::File> take_old_lock(const Path& path) {
     const Path name = path / "LOCK";
     const auto mode = base::exists(name) ? base::File::Mode::change : base::File::Mode::create;
     GRAPE_ASSIGN(base::File file, base::File::open(name, mode, nullptr));
-    struct flock range = {};
-    range.l_type = F_WRLCK;
-    range.l_whence = SEEK_SET;
-    if (::fcntl(file.descriptor(), F_OFD_SETLK, &range) == 0) return file;
-    if (errno != EAGAIN && errno != EACCES) return base::errno_status(errno, "lock", file.path());
+    const int error = file.lock(base::system::Lock::exclusive, {});
+    if (error == 0) return file;
+    if (error != EAGAIN) return base::errno_status(error, "lock", file.path());
     return Status::make_busy(path, ": in use by a program with version 0.1")
         .with_detail(base::Detail::database);
 }
@@ -88,15 +84,14 @@ Status check_old_logs(const Path& path, const Identity& identity) {
 
 // A folder on another file system cannot be replaced by renaming, and a link would be lost.
 Status check_replaceable(const Path& path) {
-    struct stat parent = {};
-    if (!base::read_attributes(path, &parent)) {
-        return base::errno_status(errno, "read attributes", path.text());
-    }
+    Attributes parent;
+    if (const int error = read_attributes(path.name(), parent))
+        return base::errno_status(error, "read attributes", path.text());
     for (const std::string_view name : kReplaced) {
         const Path folder = path / name;
-        struct stat own = {};
-        if (::fstatat(folder.descriptor(), folder.relative(), &own, AT_SYMLINK_NOFOLLOW) == 0 &&
-            (!S_ISDIR(own.st_mode) || own.st_dev != parent.st_dev)) {
+        Attributes own;
+        if (read_attributes(folder.name(), own, false) == 0 &&
+            (own.kind != Attributes::Kind::directory || own.device != parent.device)) {
             return Status::make_unsupported(folder, ": must not be a link or a mount point");
         }
     }
@@ -105,20 +100,16 @@ Status check_replaceable(const Path& path) {
 
 // If root upgrades the database of another user, that user must still be able to write to it.
 Status keep_owner(const Path& path) {
-    struct stat old = {};
-    if (::geteuid() != 0 || !base::read_attributes(path / "store", &old) || old.st_uid == 0) {
+    Attributes old;
+    if (!base::system::is_superuser() || read_attributes((path / "store").name(), old) != 0 ||
+        old.user == 0) {
         return {};
     }
     for (const std::string_view name : kReplaced) {
         const Path folder = path / kCopy / name;
         GRAPE_ASSIGN(std::vector<std::string> files, base::list_directory(folder, nullptr));
         files.emplace_back();  // the folder itself
-        for (const std::string& each : files) {
-            const Path file = folder / each;
-            // Some file systems have one owner for all files, and refuse this.
-            std::ignore = ::fchownat(file.descriptor(), file.relative(), old.st_uid, old.st_gid,
-                                     AT_SYMLINK_NOFOLLOW);
-        }
+        for (const std::string& each : files) base::system::copy_owner(old, (folder / each).name());
     }
     return {};
 }

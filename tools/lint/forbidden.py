@@ -13,6 +13,8 @@ from tree import Problem, line_of
 Rule = collections.namedtuple("Rule", "pattern where but instead")
 
 LIBRARY = ("core/*", "storage/*", "capi/*")
+# Only the command `grape` links this folder, so the rules for the library do not apply.
+COMMAND_SYSTEM = ("core/base/system/command/*",)
 ALL = ("*",)
 CODE = LIBRARY + ("tools/grape/*", "bindings/*", "examples/*", "bench/*", "fuzz/*", "tests/*")
 # A call of a global or std function. Does not match members, functions in other namespaces, and
@@ -30,16 +32,16 @@ RULES = [
     Rule(r"\bGetSnapshot\b", ALL, ("tests/unit/storage/stores/leveldb_snapshot_test.cc",),
          "LevelDB snapshots can show deleted keys; use the versions in the keys"),
     Rule(call("printf|fprintf|vprintf|puts|fputs|putchar|perror") + r"|\bstd::(cout|cerr|clog)\b",
-         LIBRARY, ("core/base/check.cc",),
+         LIBRARY, ("core/base/check.cc", "core/base/system/strict_files.cc"),
          "the library must not print: return a Status, or use core/base/log.h"),
     Rule(call("abort|exit|_exit|_Exit|quick_exit|terminate|atexit"), LIBRARY,
          ("core/base/check.cc",),
          "the library must not end the process: return a Status, or use GRAPE_NEVER for impossible cases"),
     Rule(call("signal|sigaction|raise"), LIBRARY, (),
          "signals belong to the program; core/base/thread.h blocks them in the library's threads"),
-    Rule(call("setlocale|uselocale|strtod|strtof|atof|atoi|stoi|stod|stof|stoul"), LIBRARY, (),
+    Rule(call("setlocale|uselocale|strtod|strtof|atof|atoi|stoi|stod|stof|stoul"), LIBRARY, ("core/base/real.cc",),
          "depends on the locale or throws exceptions: use std::from_chars"),
-    Rule(call("getenv|secure_getenv|setenv|putenv"), LIBRARY, (),
+    Rule(call("getenv|secure_getenv|setenv|putenv"), LIBRARY, ("core/base/system/strict_files.cc",),
          "the library must not use environment variables: pass an option"),
     Rule(r"\bstd::(thread|jthread|async)\b(?!::)", LIBRARY, (),
          "use core/base/thread.h, which names threads and blocks signals"),
@@ -49,7 +51,7 @@ RULES = [
     # storage/env may read the clock and sleep, because it implements these functions for LevelDB.
     Rule(call("time|clock|gettimeofday|clock_gettime|localtime|gmtime") +
          r"|\b(system|steady|high_resolution)_clock::now\b", LIBRARY,
-         ("core/base/clock.cc", "storage/env/*"), "tests must control the time: use core/base/clock.h"),
+         ("core/base/system/process_*", "storage/env/*"), "tests must control the time: use core/base/clock.h"),
     Rule(call("sleep|usleep|nanosleep") + r"|\bsleep_(for|until)\b", LIBRARY, ("storage/env/*",),
          "wait for a Condition instead (core/base/mutex.h)"),
     Rule(r"\bthrow\b(?!\s*;)", LIBRARY, (), "the library must not throw exceptions: return Status or Result"),
@@ -71,7 +73,7 @@ RULES = [
     Rule(r"\bstd::(mutex|condition_variable|lock_guard|unique_lock|shared_mutex)\b", LIBRARY,
          ("core/base/mutex.h", "core/engine/snapshot/snapshot.h"), "use core/base/mutex.h, so that clang can check the locks"),
     Rule(r"\bstd::(regex|iostream|endl)\b", LIBRARY, (), "large and slow: write simple code instead"),
-    Rule(r"\bpthread_create\b", LIBRARY, ("core/base/thread.cc",), "use core/base/thread.h"),
+    Rule(r"\bpthread_create\b", LIBRARY, ("core/base/system/process_posix.cc",), "use core/base/thread.h"),
 ]
 
 COMPILED = [(re.compile(rule.pattern), rule) for rule in RULES]
@@ -86,6 +88,8 @@ def check(tree):
         code = tree.code(path)
         for pattern, rule in COMPILED:
             if not fits(path, rule.where) or fits(path, rule.but):
+                continue
+            if rule.where == LIBRARY and fits(path, COMMAND_SYSTEM):
                 continue
             for match in pattern.finditer(code):
                 word = match.group().strip(" (\t\n")

@@ -1,31 +1,14 @@
 #include "core/base/system/machine.h"
 
-#include <fcntl.h>
-#include <sched.h>
-#include <unistd.h>
-#ifdef __GLIBC__
-#include <malloc.h>
-#endif
-
 #include <algorithm>
 #include <charconv>
 #include <optional>
 #include <string_view>
-#include <thread>
+
+#include "core/base/system/files.h"
 
 namespace grape::base::system {
 namespace {
-
-// Returns an empty text if the file cannot be read.
-std::string read_small_file(const std::string& path) {
-    std::string text(8192, '\0');
-    const int file = ::open(path.c_str(), O_RDONLY | O_CLOEXEC);
-    if (file < 0) return {};
-    const ssize_t size = ::read(file, text.data(), text.size());
-    ::close(file);
-    text.resize(static_cast<size_t>(std::max<ssize_t>(size, 0)));
-    return text;
-}
 
 // Removes the text up to the first `separator`, and returns it.
 std::string_view take_until(std::string_view& text, char separator) {
@@ -86,21 +69,15 @@ Machine limit_by_control_groups(Machine machine, const std::string& root) {
     return machine;
 }
 
-Machine usable_machine() {
-    Machine machine;
-    cpu_set_t allowed;
-    machine.cores = ::sched_getaffinity(::getpid(), sizeof(allowed), &allowed) == 0
-                        ? static_cast<uint32_t>(CPU_COUNT(&allowed))
-                        : std::max(1u, std::thread::hardware_concurrency());
-    machine.memory_bytes = static_cast<uint64_t>(::sysconf(_SC_PHYS_PAGES)) *
-                           static_cast<uint64_t>(::sysconf(_SC_PAGESIZE));
-    return limit_by_control_groups(machine);
-}
-
-void release_free_memory() noexcept {
-#ifdef __GLIBC__
-    ::malloc_trim(0);
-#endif
+std::string read_small_file(const std::string& path) {
+    std::string text(8192, '\0');
+    Handle file = kNoHandle;
+    size_t size = 0;
+    if (open({kNoHandle, path.c_str()}, Access::read_following, file) != 0) return {};
+    read(file, 0, as_mutable_bytes(text), size);
+    close(file);
+    text.resize(size);
+    return text;
 }
 
 }  // namespace grape::base::system

@@ -4,6 +4,7 @@
 #pragma once
 
 #include <cstdint>
+#include <optional>
 #include <string>
 
 namespace grape::base::system {
@@ -16,11 +17,20 @@ struct Machine {
 // Reads some small files at each call, because limits can change.
 Machine usable_machine();
 
+// The memory that this process occupies, without mapped files. Nothing if the system does not tell.
+std::optional<uint64_t> resident_bytes();
+
+// Only on 64-bit ARM.
+bool has_arm_dot_product();
+
 // Gives the system the memory that malloc() keeps after free(), where that is possible.
 void release_free_memory() noexcept;
 
 // Applies the limits of the process's control groups (version 1 or 2) and of all their parents. A
 // part of a core counts as a whole one. `root` is put before /proc and /sys.
 Machine limit_by_control_groups(Machine machine, const std::string& root = {});
+
+// Returns the first 8 KiB of a file, or an empty text if it cannot be read.
+std::string read_small_file(const std::string& path);
 
 }  // namespace grape::base::system

@@ -1,9 +1,8 @@
 #include "core/engine/salvage/salvage.h"
 
-#include <unistd.h>
-
 #include <algorithm>
 
+#include "core/base/file.h"
 #include "core/base/json.h"
 #include "core/request/message_rules.h"
 #include "core/request/validate.h"
@@ -134,8 +133,8 @@ Status Salvage::read_identity(const std::string& directory, std::string_view use
         note(identity.status());
         const Result<uint64_t> id = storage::salvage::find_database_id(directory + "/store");
         if (!id.ok()) return Status(identity.status()).with_detail(base::Detail::database);
-        identity = storage::directory::Identity{*id, true, false,
-                                                ::access((directory + "/KEYS").c_str(), F_OK) == 0};
+        identity =
+            storage::directory::Identity{*id, true, false, base::exists(directory + "/KEYS")};
     }
     if (const auto is_old = storage::upgrade::needs_upgrade(directory, *identity);
         is_old.ok() && *is_old) {

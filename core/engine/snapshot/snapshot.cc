@@ -1,10 +1,9 @@
 #include "core/engine/snapshot/snapshot.h"
 
-#include <pthread.h>
-
 #include <algorithm>
 
 #include "core/base/checksum.h"
+#include "core/base/system/process.h"
 
 namespace grape::engine::snapshot {
 namespace {
@@ -120,7 +119,7 @@ SnapshotSlots::SnapshotSlots() : retired_(std::make_shared<Retired>()) {}
 
 std::shared_ptr<const Snapshot> SnapshotSlots::current() const {
     // Thread handles are aligned addresses, so their low bits do not distinguish threads.
-    const auto self = static_cast<uint64_t>(pthread_self());
+    const uint64_t self = base::system::current_thread_number();
     return slots_[(self * 0x9E3779B97F4A7C15ull >> 32) % kSlots].get();
 }
 

@@ -1,12 +1,6 @@
 #include "core/engine/strict/machine_usage.h"
 
-#include <fcntl.h>
-#include <sys/statvfs.h>
-#include <unistd.h>
-
 #include <algorithm>
-#include <cerrno>
-#include <fstream>
 
 #include "core/base/file.h"
 #include "core/base/system/machine.h"
@@ -21,24 +15,19 @@ namespace {
 // Mapped files do not count, because the system can drop their pages. In a container, the limit of
 // its control group replaces the memory of the machine.
 Result<uint64_t> used_memory_percent() {
-    uint64_t pages = 0;
-    uint64_t resident = 0;
-    uint64_t mapped = 0;
-    if (!(std::ifstream("/proc/self/statm") >> pages >> resident >> mapped))
+    const std::optional<uint64_t> used = base::system::resident_bytes();
+    if (!used) {
         return Status::make_unsupported(
-            "max_resident_memory_percent: cannot read /proc/self/statm");
-    const auto page_bytes = static_cast<uint64_t>(::sysconf(_SC_PAGESIZE));
-    return (resident - std::min(resident, mapped)) * page_bytes * 100 /
-           std::max<uint64_t>(base::system::usable_machine().memory_bytes, 1);
+            "max_resident_memory_percent: the system does not tell how much memory is in use");
+    }
+    return *used * 100 / std::max<uint64_t>(base::system::usable_machine().memory_bytes, 1);
 }
 
 Result<uint64_t> used_disk_percent(const base::Path& directory) {
-    struct statvfs disk = {};
-    const int descriptor = base::open_descriptor(directory, O_RDONLY | O_DIRECTORY);
-    const int error = descriptor >= 0 && ::fstatvfs(descriptor, &disk) == 0 ? 0 : errno;
-    if (descriptor >= 0) ::close(descriptor);
-    if (error != 0) return base::errno_status(error, "stat", "the directory of the database");
-    return uint64_t{disk.f_blocks - disk.f_bavail} * 100 / std::max<uint64_t>(disk.f_blocks, 1);
+    base::system::DiskSpace disk;
+    if (const int error = base::system::read_disk_space(directory.name(), disk))
+        return base::errno_status(error, "stat", "the directory of the database");
+    return (disk.total_bytes - disk.free_bytes) * 100 / std::max<uint64_t>(disk.total_bytes, 1);
 }
 
 Status check_percent(std::string_view setting, const Result<uint64_t>& used, uint64_t max) {

@@ -1,8 +1,8 @@
 #include "core/index/graph/graph_blocks.h"
 
-#include <sys/mman.h>
-
 #include <utility>
+
+#include "core/base/system/memory.h"
 
 namespace grape::index::graph {
 
@@ -24,15 +24,9 @@ GraphMemory& GraphMemory::operator=(GraphMemory&& other) noexcept {
 base::Status GraphMemory::allocate(size_t size) {
     release();
     if (size == 0) return {};
-    void* data = ::mmap(nullptr, size, PROT_READ | PROT_WRITE, MAP_PRIVATE | MAP_ANONYMOUS, -1, 0);
-    if (data == MAP_FAILED)
+    data_ = base::system::allocate_pages(size, size >= 2 * base::system::kHugePageBytes);
+    if (data_ == nullptr)
         return base::Status::make_nomem("graph: cannot allocate ", size, " bytes");
-#ifdef MADV_HUGEPAGE
-    constexpr size_t kLarge = 4u << 20;
-    // This is only a hint, so a failure does not matter.
-    if (size >= kLarge) ::madvise(data, size, MADV_HUGEPAGE);
-#endif
-    data_ = static_cast<uint8_t*>(data);
     size_ = size;
     return {};
 }
@@ -45,7 +39,7 @@ void GraphMemory::use(std::unique_ptr<storage::ScratchMemory> scratch) {
 }
 
 void GraphMemory::release() {
-    if (data_ != nullptr && scratch_ == nullptr) ::munmap(data_, size_);
+    if (data_ != nullptr && scratch_ == nullptr) base::system::free_pages(data_, size_);
     scratch_.reset();
     data_ = nullptr;
     size_ = 0;

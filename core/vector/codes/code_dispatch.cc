@@ -2,11 +2,8 @@
 #include <atomic>
 #include <initializer_list>
 
-#if defined(__AARCH64EL__) && defined(__linux__)
-#include <sys/auxv.h>
-#endif
-
 #include "core/base/check.h"
+#include "core/base/system/machine.h"
 #include "core/vector/codes/code_distance.h"
 #include "core/vector/codes/neighbours.h"
 #include "core/vector/codes/packing.h"
@@ -58,12 +55,8 @@ const CodeKernels* code_kernels_for(CodeTarget target) {
     }
 #elif defined(__AARCH64EL__)
     if (target == CodeTarget::neon) return &neon_code_kernels;
-#if defined(__ARM_FEATURE_DOTPROD)
-    if (target == CodeTarget::dotprod) return &dotprod_code_kernels;
-#elif defined(__linux__)
-    if (target == CodeTarget::dotprod && (getauxval(AT_HWCAP) & HWCAP_ASIMDDP) != 0)
+    if (target == CodeTarget::dotprod && base::system::has_arm_dot_product())
         return &dotprod_code_kernels;
-#endif
 #endif
     return target == CodeTarget::scalar ? &scalar_code_kernels : nullptr;
 }

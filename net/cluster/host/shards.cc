@@ -29,8 +29,8 @@ constexpr uint64_t kAcceptedBytes = 384u << 20;
 
 // The size of this file counts the attempts that have begun and never ended.
 uint64_t count_attempts(const base::Path& path) {
-    struct stat attributes;
-    return base::read_attributes(path, &attributes) ? static_cast<uint64_t>(attributes.st_size) : 0;
+    base::system::Attributes attributes;
+    return base::system::read_attributes(path.name(), attributes) == 0 ? attributes.size_bytes : 0;
 }
 
 Status add_attempt(const base::Path& path) {

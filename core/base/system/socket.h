@@ -13,10 +13,10 @@
 #include "core/base/path.h"
 #include "core/base/result.h"
 
-namespace grape::capi::shared {
+namespace grape::base::system {
 
 // Called when nothing could be sent or received within the timeout. Returns an error to give up.
-using Waiting = std::function<base::Status()>;
+using Waiting = std::function<Status()>;
 
 class Socket {
   public:
@@ -32,28 +32,30 @@ class Socket {
     int descriptor() const { return descriptor_; }
     // Timeouts after which Waiting is called; 0: never.
     void set_timeouts(uint32_t receive_ms, uint32_t send_ms) const;
-    base::Status send(const void* data, size_t size, const Waiting& waiting) const;
-    base::Status receive(void* data, size_t size, const Waiting& waiting) const;
+    Status send(const void* data, size_t size, const Waiting& waiting) const;
+    Status receive(void* data, size_t size, const Waiting& waiting) const;
     // Ends the connection and wakes threads that wait for it.
     void shut_down() const;
     // The id of the process at the other end.
     int process() const;
     // Returns an error unless the other process belongs to the same user, to the owner of the
     // directory, or to root.
-    base::Status check_user(const base::Path& directory) const;
+    Status check_user(const Path& directory) const;
 
   private:
     int descriptor_;
 };
 
+// False in a build without sharing. Then the other functions return Code::unsupported.
+bool has_sockets();
 // Creates a socket without an address.
-base::Result<Socket> make_socket();
+Result<Socket> make_socket();
 // Creates the socket of the directory, replacing that of a process that has ended. The caller must
 // hold the lock on the directory. Only the user of this process, and root, can connect. Returns
 // Code::unsupported if the file system has no sockets.
-base::Result<Socket> listen_in(const base::Path& directory);
-base::Result<Socket> accept_from(const Socket& listener);
-base::Result<Socket> connect_in(const base::Path& directory);
-void remove_socket(const base::Path& directory);
+Result<Socket> listen_in(const Path& directory);
+Result<Socket> accept_from(const Socket& listener);
+Result<Socket> connect_in(const Path& directory);
+void remove_socket(const Path& directory);
 
-}  // namespace grape::capi::shared
+}  // namespace grape::base::system

@@ -1,4 +1,4 @@
-#include "capi/shared/socket.h"
+#include "core/base/system/socket.h"
 
 #include <errno.h>
 #include <sys/socket.h>
@@ -11,14 +11,11 @@
 
 #include "core/base/clock.h"
 #include "core/base/file.h"
-#include "core/base/fork.h"
 #include "core/base/nomem.h"
+#include "core/base/system/process.h"
 
-namespace grape::capi::shared {
+namespace grape::base::system {
 namespace {
-
-using base::Result;
-using base::Status;
 
 constexpr const char* kName = "socket";
 
@@ -26,21 +23,21 @@ Status failure(int error, const char* context, const std::string& path) {
     const bool gone = error == EPIPE || error == ECONNRESET || error == ECONNREFUSED ||
                       error == ENOENT || error == ENOTDIR || error == ENOTCONN;
     if (gone) return Status::make_closed(path, ": no process answers here");
-    return base::errno_status(error, context, path);
+    return errno_status(error, context, path);
 }
 
 // Returns a name of the socket for bind() and connect(), which take no descriptor of a directory
 // and at most 107 bytes. The name leads through /proc. Without /proc, the directory must still have
 // its original name.
-Result<std::string> name_of_socket(const base::Path& directory) {
-    struct stat wanted = {}, found = {};
-    if (!base::read_attributes(directory, &wanted))
-        return base::errno_status(errno, "stat", directory.text());
+Result<std::string> name_of_socket(const Path& directory) {
+    Attributes wanted, found;
+    if (const int error = read_attributes(directory.name(), wanted))
+        return errno_status(error, "stat", directory.text());
     for (const std::string& each :
-         {base::cat("/proc/self/fd/", directory.descriptor()), directory.text()}) {
-        std::string name = base::cat(each, "/", kName);
-        if (name.size() < sizeof(sockaddr_un::sun_path) && base::read_attributes(each, &found) &&
-            found.st_dev == wanted.st_dev && found.st_ino == wanted.st_ino)
+         {cat("/proc/self/fd/", directory.name().directory), directory.text()}) {
+        std::string name = cat(each, "/", kName);
+        if (name.size() < sizeof(sockaddr_un::sun_path) &&
+            read_attributes({kNoHandle, each.c_str()}, found) == 0 && found.is_same_file(wanted))
             return name;
     }
     return Status::make_unsupported(directory, ": its socket cannot be reached without /proc");
@@ -83,7 +80,7 @@ class Interruptions {
     Interruptions(int descriptor, int option) : descriptor_(descriptor), option_(option) {}
     // Called after a signal. Returns whether the timeout is over.
     bool is_over() {
-        const uint64_t now_us = base::Clock::system().monotonic_us();
+        const uint64_t now_us = Clock::system().monotonic_us();
         if (begin_us_ == 0) begin_us_ = now_us;
         timeval time = {};
         socklen_t size = sizeof(time);
@@ -124,13 +121,13 @@ Status transfer_all(Byte* data, size_t size, const Waiting& waiting, Interruptio
 }  // namespace
 
 Socket::Socket(int descriptor) : descriptor_(descriptor) {
-    base::keep_from_children(descriptor);
+    keep_from_children(descriptor);
 }
 
 Socket::~Socket() {
     if (descriptor_ < 0) return;
     shut_down();  // also if a child that has not called exec() yet has a copy
-    base::forget_descriptor(descriptor_);
+    forget_handle(descriptor_);
     ::close(descriptor_);
 }
 
@@ -161,22 +158,26 @@ int Socket::process() const {
     return peer(descriptor_).pid;
 }
 
-Status Socket::check_user(const base::Path& directory) const {
+Status Socket::check_user(const Path& directory) const {
     const uid_t user = peer(descriptor_).uid;
     if (user == ::geteuid() || user == 0) return {};
-    struct stat attributes = {};
-    if (base::read_attributes(directory, &attributes) && attributes.st_uid == user) return {};
+    Attributes attributes;
+    if (read_attributes(directory.name(), attributes) == 0 && attributes.user == user) return {};
     return Status::make_busy(directory, ": in use by process ", process(), " of user ", user,
                              ", which this user cannot share it with");
 }
 
+bool has_sockets() {
+    return true;
+}
+
 Result<Socket> make_socket() {
     const int descriptor = ::socket(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0);
-    if (descriptor < 0) return base::errno_status(errno, "socket", "AF_UNIX");
+    if (descriptor < 0) return errno_status(errno, "socket", "AF_UNIX");
     return Socket(descriptor);
 }
 
-Result<Socket> listen_in(const base::Path& directory) {
+Result<Socket> listen_in(const Path& directory) {
     GRAPE_ASSIGN(Socket socket, make_socket());
     GRAPE_TRY(directory.check_marker());
     remove_socket(directory);
@@ -188,21 +189,21 @@ Result<Socket> listen_in(const base::Path& directory) {
     if (::fchmod(socket.descriptor(), S_IRUSR | S_IWUSR) != 0 ||
         ::bind(socket.descriptor(), address.get(), Address::kSize) != 0) {
         return Status::make_unsupported(
-            base::errno_status(errno, "bind", (directory / kName).text()).message());
+            errno_status(errno, "bind", (directory / kName).text()).message());
     }
     if (::listen(socket.descriptor(), kWaitingMax) != 0) {
-        return base::errno_status(errno, "listen", (directory / kName).text());
+        return errno_status(errno, "listen", (directory / kName).text());
     }
     return socket;
 }
 
 Result<Socket> accept_from(const Socket& listener) {
     const int descriptor = ::accept4(listener.descriptor(), nullptr, nullptr, SOCK_CLOEXEC);
-    if (descriptor < 0) return base::errno_status(errno, "accept", "socket");
+    if (descriptor < 0) return errno_status(errno, "accept", "socket");
     return Socket(descriptor);
 }
 
-Result<Socket> connect_in(const base::Path& directory) {
+Result<Socket> connect_in(const Path& directory) {
     GRAPE_ASSIGN(Socket socket, make_socket());
     constexpr uint32_t kTimeoutMs = 2000;
     socket.set_timeouts(kTimeoutMs, kTimeoutMs);
@@ -222,9 +223,8 @@ Result<Socket> connect_in(const base::Path& directory) {
     return socket;
 }
 
-void remove_socket(const base::Path& directory) {
-    static_cast<void>(
-        base::catch_nomem([&] { return base::remove_file(directory / kName, nullptr); }));
+void remove_socket(const Path& directory) {
+    static_cast<void>(catch_nomem([&] { return base::remove_file(directory / kName, nullptr); }));
 }
 
-}  // namespace grape::capi::shared
+}  // namespace grape::base::system

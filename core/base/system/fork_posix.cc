@@ -1,16 +1,19 @@
-#include "core/base/fork.h"
-
+// The functions of process.h that concern fork().
 #include <fcntl.h>
 #include <pthread.h>
-#include <sys/eventfd.h>
 #include <unistd.h>
+#ifdef __linux__
+#include <sys/eventfd.h>
+#endif
 
 #include <atomic>
 #include <bit>
 #include <cstddef>
 #include <cstdint>
 
-namespace grape::base {
+#include "core/base/system/process.h"
+
+namespace grape::base::system {
 namespace {
 
 // One bit for each descriptor. Linux allows no more by default (fs.nr_open); larger ones are
@@ -23,11 +26,16 @@ constinit std::atomic<int> known_process = 0;  // 0: not known yet
 
 // Runs in the child before fork() returns, so it may only call async-signal-safe functions.
 void replace_descriptors() {
-    const int unused = ::eventfd(0, EFD_CLOEXEC);
+#ifdef __linux__
+    const int unused = ::eventfd(0, EFD_CLOEXEC);  // /dev may be missing
+#else
+    const int unused = ::open("/dev/null", O_RDONLY | O_CLOEXEC);
+#endif
     for (size_t i = 0; i < words_used; ++i) {
         for (uint32_t bits = words[i].exchange(0); bits != 0; bits &= bits - 1) {
             const int descriptor = static_cast<int>(i * kWordBits) + std::countr_zero(bits);
-            if (unused < 0 || ::dup3(unused, descriptor, O_CLOEXEC) < 0) ::close(descriptor);
+            if (unused < 0 || ::dup2(unused, descriptor) < 0) ::close(descriptor);
+            ::fcntl(descriptor, F_SETFD, FD_CLOEXEC);
         }
     }
     if (unused >= 0) ::close(unused);
@@ -60,10 +68,10 @@ void keep_from_children(int descriptor) {
     words[word].fetch_or(uint32_t{1} << number % kWordBits);
 }
 
-void forget_descriptor(int descriptor) {
+void forget_handle(int descriptor) {
     const auto number = static_cast<size_t>(descriptor);
     if (number >= kDescriptors) return;
     words[number / kWordBits].fetch_and(~(uint32_t{1} << number % kWordBits));
 }
 
-}  // namespace grape::base
+}  // namespace grape::base::system

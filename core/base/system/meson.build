@@ -1,0 +1,19 @@
+# The calls of the operating system. Their objects become a part of base_lib. They are not compiled in
+# groups, so that the system's macros reach no other code.
+system_sources = files('machine.cc', 'strict_files.cc', has_sharing ? 'socket_linux.cc' : 'socket_none.cc')
+system_libs = [dependency('threads')]
+if host_machine.system() == 'windows'
+  system_sources += files('files_windows.cc', 'memory_windows.cc', 'process_windows.cc')
+  system_libs += declare_dependency(link_args: '-lbcrypt')
+else
+  system_sources += files('files_posix.cc', 'fork_posix.cc', 'memory_posix.cc', 'process_posix.cc')
+  system_libs += dl_dep
+endif
+has_strict_files = get_option('strict_files').disable_auto_if(not has_tests).allowed()
+system_lib = static_library('grape_system', system_sources,
+  include_directories: root_inc,
+  cpp_args: has_strict_files ? '-DGRAPE_WITH_STRICT_FILES' : [],
+  override_options: 'unity=off',
+  implicit_include_directories: false,
+  gnu_symbol_visibility: 'hidden', pic: true,
+)
