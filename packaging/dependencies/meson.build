@@ -26,7 +26,7 @@ if has_command or get_option('bench')
     'zlib': {'header': 'zlib.h', 'package': 'zlib', 'library': 'z'},
   }
 endif
-if has_tests
+if has_tests or get_option('portable_tests')
   libraries += {
     'json-c': {'header': 'json-c/json_c_version.h', 'package': 'json-c', 'library': 'json-c',
       'condition': 'JSON_C_VERSION_NUM >= 0x0E00'},

@@ -1,0 +1,116 @@
+#!/usr/bin/env python3
+"""Tests what depends on the operating system, on every platform: portable_test.py GRAPE.
+
+GRAPE may be a script that starts the command in an emulator or under Wine. In the strict file mode, no case may cause
+a refusal.
+"""
+
+import json
+import os
+import random
+import subprocess
+import sys
+import time
+
+import cli_support
+from cli_support import Skip, rows, run_cases, start, write, write_npy
+from sample_database import change, create, request, searches
+
+
+def grape(folder, *words, **options):
+    done = cli_support.grape(folder, *words, **options)
+    assert "strict file mode" not in done.err, done.err
+    return done
+
+
+def upsert(number):
+    points = [{"id": 10 * number + i, "vector": [number, i, 1], "payload": {"text": "x" * 2000}} for i in range(10)]
+    return {"upsert_points": {"collection_name": "c", "points": points}}
+
+
+def send(process, message):
+    process.stdin.write(json.dumps(message).encode() + b"\n")
+    process.stdin.flush()
+
+
+def ask(process, message):
+    send(process, message)
+    reply = process.stdout.readline()
+    assert reply and json.loads(reply)["status"] == "ok", (reply, process.stderr.read())
+
+
+def holder_of(folder):
+    """Returns a process that has the database open."""
+    process = start(folder, "request", "db", "-", stdin=subprocess.PIPE)
+    ask(process, {"get_collections": {}})
+    return process
+
+
+def acknowledged_writes_survive_kills(folder):
+    generator = random.Random(43)
+    grape(folder, "create", "db", "c", "--dim", 3)
+    written = 0
+    for _ in range(6):
+        with holder_of(folder) as process:
+            for _ in range(generator.randrange(5, 40)):
+                ask(process, upsert(written))
+                written += 1
+                if generator.random() < 0.2:
+                    ask(process, {generator.choice(["flush", "optimize", "erase_deleted"]): {}})
+            send(process, generator.choice([upsert(written), {"flush": {}}, {"optimize": {}}]))
+            time.sleep(generator.random() * 0.02)
+            process.kill()
+            assert b"strict file mode" not in process.stderr.read()
+        grape(folder, "verify", "db")
+        assert int(grape(folder, "count", "db", "c").out) in (10 * written, 10 * written + 10)
+
+
+def a_second_process_shares_the_database_or_learns_why_not(folder):
+    grape(folder, "create", "db", "c", "--dim", 3)
+    with holder_of(folder) as process:
+        ask(process, upsert(0))
+        second = grape(folder, "count", "db", "c", code=None)
+        assert second.out == "10\n" or (second.code != 0 and "without the option `sharing`" in second.err), second.err
+        ask(process, upsert(1))
+    assert grape(folder, "count", "db", "c").out == "20\n"
+
+
+def paths_may_be_long_and_have_any_letters(folder):
+    parent = os.path.join(*["päth 路径 🍇" + "x" * 40] * 7)
+    os.makedirs(os.path.join(folder, parent))
+    vectors = write_npy(folder, rows(5, 3), os.path.join(parent, "é.npy"))
+    database, copy = os.path.join(parent, "données"), os.path.join(parent, "копия")
+    grape(folder, "import", database, "词", vectors, "--create")
+    grape(folder, "backup", database, copy)
+    assert grape(folder, "count", copy, "词").out == "5\n"
+    assert sorted(os.listdir(os.path.join(folder, parent))) == ["données", "é.npy", "копия"]
+    grape(folder, "backup", database, os.path.join(database, "inner"), code=None, text="inside")
+
+
+def maintenance_leaves_no_old_files(folder):
+    create(folder, many_points=100)
+    change(folder)
+    before = request(folder, *list(searches())[3:])
+    grape(folder, "optimize", "db")
+    grape(folder, "salvage", "db", "saved")
+    grape(folder, "verify", "saved")
+    assert request(folder, *list(searches())[3:]) == before
+    deletions = [{"delete_collection": {"collection_name": name}} for name in ("all", "many")]
+    lines = "".join(json.dumps(each) + "\n" for each in (*searches(), *deletions, {"erase_deleted": {}}))
+    grape(folder, "request", "db", "-", stdin=lines.replace('"query": 501', '"query": 1').encode())
+    assert not [name for name in os.listdir(os.path.join(folder, "db", "files")) if not name.endswith(".vlog")]
+
+
+def keys_can_be_changed(folder):
+    old, new = ("file:" + write(folder, name, letter * 64) for name, letter in (("old", "a"), ("new", "b")))
+    made = grape(folder, "create", "db", "c", "--dim", 3, "--key", old, code=None)
+    if "encryption: " in made.err:
+        raise Skip(made.err.strip())
+    grape(folder, "import", "db", "c", write_npy(folder, rows(5, 3)), "--key", old)
+    grape(folder, "change-key", "db", "--key", old, "--new-key", new)
+    assert grape(folder, "count", "db", "c", "--key", new).out == "5\n"
+    grape(folder, "count", "db", "c", "--key", old, code=None, text="wrong")
+
+
+if __name__ == "__main__":
+    run_cases(sys.modules[__name__])
