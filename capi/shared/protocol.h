@@ -18,7 +18,7 @@
 #include <string>
 
 #include "capi/shared/wire.h"
-#include "core/base/system/socket.h"
+#include "core/base/system/sockets/socket.h"
 
 namespace grape::capi::shared {
 

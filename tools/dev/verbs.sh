@@ -20,6 +20,7 @@ usage: ./dev COMMAND [OPTION...]
                        Haystack and vectordb-bench; tests/clients/README.md lists the names
   cross arm64|armhf    build for 64-bit or 32-bit ARM and run the tests in an emulator; same
                        options as `test`
+  platforms [NAME...]  build for other systems and test there; docs/platforms.md lists the names
   bench [NAME] [-- OPTION...]
                        build and run all benchmarks in bench/, or the one called NAME
   bench data [--sets fashion,lsi,sift200,dot,gloss,mpnet,colbert]

@@ -12,7 +12,7 @@ TABLE = "tools/lint/layers.txt"
 PUBLIC = "grape.h"
 # Code written like a user's program: its includes are relative to its own folder.
 USERS = ("tests/capi/", "bindings/", "examples/", "subprojects/")
-SYSTEM_FOLDERS = ("sys/", "linux/", "netinet/", "arpa/", "sanitizer/", "bits/")
+SYSTEM_FOLDERS = ("sys/", "linux/", "mach/", "netinet/", "arpa/", "sanitizer/", "bits/")
 
 
 class Layers:

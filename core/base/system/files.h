@@ -13,9 +13,10 @@
 #include <string_view>
 #include <vector>
 
-#include "core/base/bytes.h"
-
 namespace grape::base::system {
+
+using Bytes = std::span<const uint8_t>;
+using MutableBytes = std::span<uint8_t>;
 
 // A descriptor, or a handle of Windows, of which only 32 bits are significant.
 using Handle = int;

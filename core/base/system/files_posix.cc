@@ -16,7 +16,6 @@
 #include <cstring>
 #include <memory>
 
-#include "core/base/check.h"
 #include "core/base/system/files.h"
 
 namespace grape::base::system {
@@ -177,7 +176,7 @@ int read(Handle handle, uint64_t offset, MutableBytes out, size_t& count) {
 }
 
 int write(Handle handle, uint64_t offset, std::span<const Bytes> pieces, size_t& count) {
-    GRAPE_DCHECK(pieces.size() <= kPiecesMax);
+    if (pieces.size() > kPiecesMax) pieces = pieces.first(kPiecesMax);
     std::array<iovec, kPiecesMax> parts;
     for (size_t i = 0; i < pieces.size(); ++i) {
         // pwritev() only reads its buffers, but iovec has no const pointer.

@@ -74,7 +74,7 @@ std::string read_small_file(const std::string& path) {
     Handle file = kNoHandle;
     size_t size = 0;
     if (open({kNoHandle, path.c_str()}, Access::read_following, file) != 0) return {};
-    read(file, 0, as_mutable_bytes(text), size);
+    read(file, 0, {reinterpret_cast<uint8_t*>(text.data()), text.size()}, size);
     close(file);
     text.resize(size);
     return text;

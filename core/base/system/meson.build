@@ -1,6 +1,7 @@
 # The calls of the operating system. Their objects become a part of base_lib. They are not compiled in
 # groups, so that the system's macros reach no other code.
-system_sources = files('machine.cc', 'strict_files.cc', has_sharing ? 'socket_linux.cc' : 'socket_none.cc')
+system_sources = files('machine.cc', 'strict_files.cc',
+  has_sharing ? 'sockets/socket_linux.cc' : 'sockets/socket_none.cc')
 system_libs = [dependency('threads')]
 if host_machine.system() == 'windows'
   system_sources += files('files_windows.cc', 'memory_windows.cc', 'process_windows.cc')

@@ -7,7 +7,6 @@
 #include <cstdlib>
 #include <new>
 
-#include "core/base/check.h"
 #include "core/base/system/process.h"
 
 namespace grape::base::system::strict {
@@ -47,8 +46,7 @@ void add_use(Use::Kind kind, Handle handle, uintptr_t owner, Range range = {}) {
     Attributes file;
     if (!is_on() || read_attributes(handle, file) != 0) return;
     const Table table;
-    GRAPE_DCHECK(use_count < kUsesMax);
-    uses[use_count++] = {kind, owner, file.device, file.number, range};
+    if (use_count < kUsesMax) uses[use_count++] = {kind, owner, file.device, file.number, range};
 }
 
 template <typename Matches>

@@ -19,6 +19,8 @@ foreach name, script : cli_tests
   test('cli_' + name, python, args: ['-B', script, grape_program, cli_page],
     suite: ['integration', 'programs'], timeout: 120)
 endforeach
+test('cli_portable', python, args: ['-B', files('portable_test.py'), grape_program], env: strict_files,
+  suite: ['integration', 'programs'], timeout: 120)
 # Compares with a build for this machine, which ./dev cross provides.
 if meson.is_cross_build()
   test('cli_exchange', python, args: ['-B', files('exchange_test.py'), grape_program], suite: 'integration',

@@ -11,6 +11,7 @@ import random
 import subprocess
 import sys
 import time
+from unittest import mock
 
 import cli_support
 from cli_support import Skip, rows, run_cases, start, write, write_npy
@@ -103,13 +104,15 @@ def maintenance_leaves_no_old_files(folder):
 
 def keys_can_be_changed(folder):
     old, new = ("file:" + write(folder, name, letter * 64) for name, letter in (("old", "a"), ("new", "b")))
-    made = grape(folder, "create", "db", "c", "--dim", 3, "--key", old, code=None)
-    if "encryption: " in made.err:
-        raise Skip(made.err.strip())
-    grape(folder, "import", "db", "c", write_npy(folder, rows(5, 3)), "--key", old)
-    grape(folder, "change-key", "db", "--key", old, "--new-key", new)
-    assert grape(folder, "count", "db", "c", "--key", new).out == "5\n"
-    grape(folder, "count", "db", "c", "--key", old, code=None, text="wrong")
+    with mock.patch.dict(os.environ, GRAPE_KEY=old, GRAPE_NEW_KEY=new):
+        made = grape(folder, "create", "db", "c", "--dim", 3, code=None)
+        if "encryption: " in made.err:
+            raise Skip(made.err.strip())
+        grape(folder, "import", "db", "c", write_npy(folder, rows(5, 3)))
+        grape(folder, "change-key", "db")
+        grape(folder, "count", "db", "c", code=None, text="wrong")
+        os.environ["GRAPE_KEY"] = new
+        assert grape(folder, "count", "db", "c").out == "5\n"
 
 
 if __name__ == "__main__":
