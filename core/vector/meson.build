@@ -2,12 +2,14 @@
 # With -fno-math-errno, sqrt compiles to an instruction instead of a function call. Most of the time of a
 # search is spent here, so -Dprofile=edge optimises for speed, too.
 vector_kernel_args = ['-fno-math-errno'] + (get_option('profile') == 'edge' ? ['-O2'] : [])
+# zig does not enable the wide registers together with AVX-512.
+wide = cpp.get_id() == 'clang' ? cpp.get_supported_arguments('-mevex512') : []
 vector_targets = {}
 if host_machine.cpu_family() == 'x86_64'
   vector_targets = {
     'sse41': ['-msse4.1'],
     'avx2': ['-mavx2', '-mf16c'],
-    'avx512': ['-mavx512f', '-mavx512bw', '-mavx512vl', '-mavx512dq'],
+    'avx512': ['-mavx512f', '-mavx512bw', '-mavx512vl', '-mavx512dq', wide],
   }
 elif host_machine.cpu_family() == 'aarch64' and host_machine.endian() == 'little'
   vector_targets = {'neon': []}
@@ -36,8 +38,8 @@ if host_machine.cpu_family() == 'x86_64'
   vector_code_targets = {
     'sse41': ['-msse4.1'],
     'avx2': ['-mavx2'],
-    'avx512': ['-mavx512f', '-mavx512bw'],
-    'vnni': ['-mavx512f', '-mavx512bw', '-mavx512vnni'],
+    'avx512': ['-mavx512f', '-mavx512bw', wide],
+    'vnni': ['-mavx512f', '-mavx512bw', '-mavx512vnni', wide],
   }
   if cpp.get_id() == 'gcc'
     foreach target : ['avx512', 'vnni']

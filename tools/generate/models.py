@@ -4,7 +4,7 @@
 usage: models.py [--check] FLATC
 
 Each file tools/generate/models_LANGUAGE.py writes the source files of one language: its function
-`files(requests)` returns their texts by path. `requests` are the requests of the C ABI in their JSON
+`files(requests)` returns their texts by path. models_abi.py writes the constants of several. `requests` are the requests of the C ABI in their JSON
 form (docs/requests.md), with the structs that they contain. With --check, nothing is changed, and the
 program fails if a file is not up to date.
 """

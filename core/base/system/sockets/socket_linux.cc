@@ -1,4 +1,4 @@
-#include "core/base/system/socket.h"
+#include "core/base/system/sockets/socket.h"
 
 #include <errno.h>
 #include <sys/socket.h>

@@ -1,5 +1,5 @@
 // socket.h for builds without sharing, in which no socket can be created.
-#include "core/base/system/socket.h"
+#include "core/base/system/sockets/socket.h"
 
 namespace grape::base::system {
 namespace {
