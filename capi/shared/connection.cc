@@ -29,7 +29,7 @@ Result<Greeting> greet(const Socket& socket, const base::Path& directory) {
 // long operation runs. Other failures, such as a missing file or descriptor, say nothing about the
 // owner: if it ends, so does the connection with the operation.
 Status check_alive(const base::Path& directory) {
-    const Result<Socket> socket = base::system::connect_in(directory);
+    const Result<Socket> socket = sockets::connect_in(directory);
     const Status answer = socket.ok() ? greet(*socket, directory).status() : socket.status();
     return answer.code() == Code::busy ? answer : Status();
 }
@@ -37,7 +37,7 @@ Status check_alive(const base::Path& directory) {
 }  // namespace
 
 Result<Connection> Connection::open(const base::Path& directory) {
-    GRAPE_ASSIGN(Socket socket, base::system::connect_in(directory));
+    GRAPE_ASSIGN(Socket socket, sockets::connect_in(directory));
     GRAPE_ASSIGN(const Greeting greeting, greet(socket, directory));
     if (!is_same_version(greeting)) {
         return Status::make_unsupported(directory, ": process ", socket.process(),

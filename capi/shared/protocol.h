@@ -22,8 +22,9 @@
 
 namespace grape::capi::shared {
 
-using base::system::Socket;
-using base::system::Waiting;
+namespace sockets = base::system::sockets;
+using sockets::Socket;
+using sockets::Waiting;
 
 // How long a process may take to answer before it counts as stopped.
 inline constexpr uint32_t kPatienceMs = 5'000;

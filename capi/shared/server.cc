@@ -109,8 +109,8 @@ bool report(const Socket& socket, uint64_t done, uint64_t total) {
 
 Status Server::start(const base::Path& directory) {
     directory_ = directory;
-    GRAPE_ASSIGN(spare_, base::system::make_socket());
-    GRAPE_ASSIGN(listener_, base::system::listen_in(directory));
+    GRAPE_ASSIGN(spare_, sockets::make_socket());
+    GRAPE_ASSIGN(listener_, sockets::listen_in(directory));
     return thread_.start("grape-share", [this] { accept_clients(); });
 }
 
@@ -134,7 +134,7 @@ void Server::stop() {
     listener_->shut_down();
     thread_.join();
     join_ended_clients();
-    base::system::remove_socket(directory_);
+    sockets::remove_socket(directory_);
     listener_.reset();
 }
 
@@ -150,13 +150,13 @@ void Server::accept_clients() {
 
 Result<Socket> Server::accept_socket() {
     if (!spare_) {
-        Result<Socket> spare = base::system::make_socket();
+        Result<Socket> spare = sockets::make_socket();
         if (spare.ok()) spare_ = std::move(*spare);
     }
-    Result<Socket> socket = base::system::accept_from(*listener_);
+    Result<Socket> socket = sockets::accept_from(*listener_);
     if (socket.ok() || !spare_) return socket;
     spare_.reset();
-    return base::system::accept_from(*listener_);
+    return sockets::accept_from(*listener_);
 }
 
 bool Server::accept_next() {
@@ -182,7 +182,7 @@ Answer Server::add_client(Socket& socket) {
     if (closing_) return Answer::closing;
     if (clients_.size() >= kConnectionsMax && !end_idle_client()) return Answer::full;
     // The last free descriptor is for answers: without one, this process would seem to be stopped.
-    if (!base::system::make_socket().ok()) return Answer::full;
+    if (!sockets::make_socket().ok()) return Answer::full;
     Client& client = clients_.emplace_back(std::move(socket));
     if (client.thread.start("grape-client", [this, &client] { serve(client); }).ok()) {
         return Answer::ready;

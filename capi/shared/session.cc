@@ -53,7 +53,7 @@ bool may_write(const Operation& operation) {
 Result<std::unique_ptr<Session>> Session::open(engine::OpenOptions options,
                                                MakeOperation make_operation) {
     // The packages ask for sharing by default, so only a second handle can be refused.
-    const bool is_refused = options.shared && !base::system::has_sockets();
+    const bool is_refused = options.shared && !sockets::has_sockets();
     if (is_refused) options.shared = false;
     std::unique_ptr<Session> session(new Session(std::move(options), make_operation));
     if (session->options_.shared) {
@@ -71,7 +71,7 @@ Result<std::unique_ptr<Session>> Session::open(engine::OpenOptions options,
     Result<std::unique_ptr<engine::Database>> opened = engine::Database::open(session->options_);
     if (is_refused && opened.status().code() == Code::busy) {
         return Status::make_unsupported(session->options_.path, ": open elsewhere, and ",
-                                        base::system::make_socket().status().message());
+                                        sockets::make_socket().status().message());
     }
     GRAPE_ASSIGN(session->database_, std::move(opened));
     session->opened_ = session->database_.get();

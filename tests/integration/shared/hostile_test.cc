@@ -24,7 +24,7 @@ class HostileClients : public SharedDatabases {
 
     // Connects and sends the greeting of a client.
     Socket greet(const shared::Greeting& greeting) {
-        base::Result<Socket> socket = shared::connect_in(path);
+        base::Result<Socket> socket = base::system::sockets::connect_in(path);
         EXPECT_TRUE(socket.ok()) << socket.status().to_string();
         // Fails if the owner has too many connections and ends this one at once.
         static_cast<void>(socket->send(&greeting, sizeof(greeting), give_up));
@@ -55,7 +55,7 @@ TEST_F(HostileClients, with_another_version_are_refused) {
 
 TEST_F(HostileClients, meet_an_owner_with_another_version) {
     ASSERT_TRUE(close(owner));
-    base::Result<Socket> listener = shared::listen_in(path);
+    base::Result<Socket> listener = base::system::sockets::listen_in(path);
     ASSERT_TRUE(listener.ok());
     // The connection waits in the queue of the socket until this thread answers it.
     Child client([&](const Progress&) {
@@ -65,7 +65,7 @@ TEST_F(HostileClients, meet_an_owner_with_another_version) {
         const grape_status status = grape_open(path.c_str(), &options, &db, &error);
         return status == GRAPE_E_UNSUPPORTED && says("0.0.9") ? 0 : 1;
     });
-    base::Result<Socket> socket = shared::accept_from(*listener);
+    base::Result<Socket> socket = base::system::sockets::accept_from(*listener);
     ASSERT_TRUE(socket.ok());
     const shared::Greeting greeting = greeting_of_another_version(shared::Answer::ready);
     ASSERT_TRUE(socket->send(&greeting, sizeof(greeting), give_up).ok());

@@ -20,7 +20,7 @@ base::Status wait_forever() {
 class FakeOwner {
   public:
     FakeOwner(const std::string& path, std::function<void(const Socket&)> then)
-        : path_(path), listener_(shared::listen_in(path)), then_(std::move(then)) {
+        : path_(path), listener_(base::system::sockets::listen_in(path)), then_(std::move(then)) {
         EXPECT_TRUE(listener_.ok()) << listener_.status().to_string();
         thread_ = std::thread([this] { run(); });
     }
@@ -28,7 +28,7 @@ class FakeOwner {
 
   private:
     void run() {
-        base::Result<Socket> client = shared::accept_from(*listener_);
+        base::Result<Socket> client = base::system::sockets::accept_from(*listener_);
         ASSERT_TRUE(client.ok());
         shared::Greeting greeting;
         ASSERT_TRUE(client->receive(&greeting, sizeof(greeting), wait_forever).ok());

@@ -13,7 +13,7 @@
 #include "core/base/path.h"
 #include "core/base/result.h"
 
-namespace grape::base::system {
+namespace grape::base::system::sockets {
 
 // Called when nothing could be sent or received within the timeout. Returns an error to give up.
 using Waiting = std::function<Status()>;
@@ -58,4 +58,4 @@ Result<Socket> accept_from(const Socket& listener);
 Result<Socket> connect_in(const Path& directory);
 void remove_socket(const Path& directory);
 
-}  // namespace grape::base::system
+}  // namespace grape::base::system::sockets

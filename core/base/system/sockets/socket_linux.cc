@@ -14,7 +14,7 @@
 #include "core/base/nomem.h"
 #include "core/base/system/process.h"
 
-namespace grape::base::system {
+namespace grape::base::system::sockets {
 namespace {
 
 constexpr const char* kName = "socket";
@@ -227,4 +227,4 @@ void remove_socket(const Path& directory) {
     static_cast<void>(catch_nomem([&] { return base::remove_file(directory / kName, nullptr); }));
 }
 
-}  // namespace grape::base::system
+}  // namespace grape::base::system::sockets

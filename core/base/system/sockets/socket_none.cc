@@ -1,7 +1,7 @@
 // socket.h for builds without sharing, in which no socket can be created.
 #include "core/base/system/sockets/socket.h"
 
-namespace grape::base::system {
+namespace grape::base::system::sockets {
 namespace {
 
 Status no_sockets() {
@@ -44,4 +44,4 @@ Result<Socket> connect_in(const Path&) {
 }
 void remove_socket(const Path&) {}
 
-}  // namespace grape::base::system
+}  // namespace grape::base::system::sockets
