@@ -5,7 +5,6 @@
 
 #include "core/base/check.h"
 #include "core/base/nomem.h"
-#include "core/base/system/process.h"
 
 namespace grape::base {
 
@@ -13,11 +12,11 @@ Thread::~Thread() {
     GRAPE_DCHECK(!started_);
 }
 
-Status Thread::start(const std::string& name, std::function<void()> body) {
+Status Thread::start(const std::string& name, std::function<void()> body, system::Step step) {
     GRAPE_DCHECK(!started_);
     try {
-        auto start =
-            std::make_unique<system::ThreadStart>(system::ThreadStart{name, std::move(body)});
+        auto start = std::make_unique<system::ThreadStart>(
+            system::ThreadStart{name, std::move(body), std::move(step)});
         if (!system::start_thread(std::move(start), handle_))
             return Status::make_nomem("cannot start thread '", name, "'");
         started_ = true;

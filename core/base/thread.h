@@ -8,6 +8,7 @@
 #include <string>
 
 #include "core/base/status.h"
+#include "core/base/system/process.h"
 
 namespace grape::base {
 
@@ -17,8 +18,9 @@ class Thread {
     ~Thread();
     Thread(const Thread&) = delete;
     Thread& operator=(const Thread&) = delete;
-    // `name` has at most 15 characters, which is the limit of Linux.
-    Status start(const std::string& name, std::function<void()> body);
+    // `name` has at most 15 characters, which is the limit of Linux. On systems without threads,
+    // `step` takes the place of `body`; see system::ThreadStart.
+    Status start(const std::string& name, std::function<void()> body, system::Step step = {});
     void join();
     bool running() const { return started_; }
     // Returns whether the caller runs on this thread. Valid only after start() has returned.

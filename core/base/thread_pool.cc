@@ -34,13 +34,15 @@ Status ThreadPool::submit(std::unique_ptr<Task> task, uint64_t* ticket) {
         return Status::make_busy("too many requests are waiting (maximum ", options_.waiting_max,
                                  "); try again later");
     }
-    GRAPE_TRY(make_thread_if_needed());
+    if (system::kHasThreads) GRAPE_TRY(make_thread_if_needed());
     // Allocate the queue entry before moving the task into it. If the allocation throws, `task`
     // still owns the task and deletes it after the lock is released.
     std::unique_ptr<Task>& place = waiting_[last_ticket_ + 1];
     place = std::move(task);
     place->ticket = *ticket = ++last_ticket_;
     wake_.notify_one();
+    // A task that another one submits runs after it.
+    while (!system::kHasThreads && running_.empty() && waiting() != 0) run_next();
     return {};
 }
 
@@ -69,6 +71,7 @@ void ThreadPool::close() {
 
 bool ThreadPool::is_own_thread() const {
     const MutexLock lock(mutex_);
+    if (!system::kHasThreads) return !running_.empty();
     return std::any_of(threads_.begin(), threads_.end(),
                        [](const auto& thread) { return thread->is_current(); });
 }

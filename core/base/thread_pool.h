@@ -1,6 +1,6 @@
 // ThreadPool: a bounded queue of tasks, and the threads that run them, oldest first. The pool
 // starts a thread when a task arrives and no thread is idle, up to `threads_max`. Threads run until
-// close().
+// close(). On systems without threads, submit() runs the task itself.
 //
 // Invariants: for each task that submit() accepts, the pool calls either run() or cancel(), exactly
 // once and on one of its own threads, and then deletes the task on that thread. All of this has

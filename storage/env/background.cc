@@ -17,10 +17,21 @@ constexpr std::chrono::milliseconds kRetryPause{10};
 }  // namespace
 
 bool Background::start() {
+    if (!base::system::kHasThreads) return true;
     return thread_.running() || thread_.start("grape-store", [this] { work(); }).ok();
 }
 
+// LevelDB holds its mutex here, but without threads that does not block the job. It submits jobs
+// only in states in which its background thread could begin, and it may wait for them next.
 void Background::submit(Function function, void* argument) {
+    if (!base::system::kHasThreads) {
+        try {
+            return function(argument);
+        } catch (const std::bad_alloc&) {
+            context_.abandon();
+            throw;
+        }
+    }
     MutexLock lock(mutex_);
     GRAPE_DCHECK(job_.function == nullptr);
     job_ = {function, argument};

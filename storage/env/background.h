@@ -18,7 +18,8 @@ class Background {
     ~Background() { stop(); }
     // Stores a job for the background thread, and starts that thread if it is not running. If the
     // thread cannot be started, the job waits for run_without_thread(). There is room for only one
-    // waiting job, because LevelDB never submits another before the first has started.
+    // waiting job, because LevelDB never submits another before the first has started. On systems
+    // without threads, runs the job at once.
     void submit(Function function, void* argument) GRAPE_EXCLUDES(mutex_);
     // Runs waiting jobs on the calling thread if the background thread cannot be started. Call this
     // before a write, because LevelDB may wait for the job during the write.

@@ -2,6 +2,7 @@
 // Thread-safe.
 #pragma once
 
+#include <chrono>
 #include <cstdint>
 #include <functional>
 #include <memory>
@@ -21,9 +22,19 @@ void keep_from_children(Handle handle);
 // Call it before the handle is closed, because another file may get its number.
 void forget_handle(Handle handle);
 
+#ifdef __EMSCRIPTEN__
+inline constexpr bool kHasThreads = false;
+#else
+inline constexpr bool kHasThreads = true;
+#endif
+// Does one unit of a thread's work without waiting, and returns the time until the next one is due.
+using Step = std::function<std::chrono::milliseconds()>;
 struct ThreadStart {
     std::string name;
     std::function<void()> body;
+    // Without threads, the program calls this between its calls of the library, until the thread is
+    // joined. A thread without a step cannot be started there.
+    Step step = {};
 };
 inline constexpr size_t kStackBytes = 1u << 20;
 // The thread blocks all signals. Returns false if it cannot be started.

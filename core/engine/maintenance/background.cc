@@ -38,7 +38,8 @@ Status Background::start() {
         const base::MutexLock lock(mutex_);
         threaded_ = true;
     }
-    return thread_.start("grape-work", [this] { loop(); });
+    return thread_.start(
+        "grape-work", [this] { loop(); }, [this] { return step(); });
 }
 
 void Background::stop() {
@@ -142,35 +143,45 @@ void Background::end_rests() {
 
 // After a failed unit of work the thread sleeps for up to a second. Otherwise it would retry
 // without a pause while the disk is full.
+std::chrono::seconds Background::sleep_time(bool rest) const {
+    const bool soon = rest || (!paused_ && (awaits_idle_ || garbage_collector_.pending()));
+    return soon ? kSleepWhileCollecting : kLongestSleep;
+}
+
 void Background::loop() {
     bool rest = false;
     while (true) {
-        {
-            const base::MutexLock lock(mutex_);
-            if (!stopping_ && (paused_ || rest || !woken_)) {
-                const bool soon =
-                    rest || (!paused_ && (awaits_idle_ || garbage_collector_.pending()));
-                wake_.wait_for(mutex_, soon ? kSleepWhileCollecting : kLongestSleep);
-            }
-            if (stopping_) return;
-            if (paused_) continue;
-            woken_ = false;
-            running_ = true;
-        }
-        const Result<bool> done = base::catch_nomem([this]() -> Result<bool> {
-            const bool extra = extra_work_ && extra_work_();
-            const base::MutexLock work(work_mutex_);
-            GRAPE_ASSIGN(const bool worked, unit());
-            return extra || worked;
-        });
-        rest = !done.ok();
-        if (rest) note_failure(done.status());
         const base::MutexLock lock(mutex_);
-        running_ = false;
-        woken_ = woken_ || (done.ok() && *done);
-        all_dirty_ = all_dirty_ || rest;  // the failed unit may have lost entries
-        changed_.notify_all();
+        if (!stopping_ && (paused_ || rest || !woken_)) wake_.wait_for(mutex_, sleep_time(rest));
+        if (stopping_) return;
+        if (!paused_) rest = !work();
     }
+}
+
+std::chrono::milliseconds Background::step() {
+    const base::MutexLock lock(mutex_);
+    const bool rest = !paused_ && !work();
+    return paused_ || rest || !woken_ ? sleep_time(rest) : std::chrono::seconds(0);
+}
+
+// Runs one unit, and releases `mutex_` meanwhile. Returns false if it has failed.
+bool Background::work() {
+    woken_ = false;
+    running_ = true;
+    mutex_.unlock();
+    const Result<bool> done = base::catch_nomem([this]() -> Result<bool> {
+        const bool extra = extra_work_ && extra_work_();
+        const base::MutexLock lock(work_mutex_);
+        GRAPE_ASSIGN(const bool worked, unit());
+        return extra || worked;
+    });
+    if (!done.ok()) note_failure(done.status());
+    mutex_.lock();
+    running_ = false;
+    woken_ = woken_ || (done.ok() && *done);
+    all_dirty_ = all_dirty_ || !done.ok();  // the failed unit may have lost entries
+    changed_.notify_all();
+    return done.ok();
 }
 
 // Collects garbage in every unit, even after a flush. Under steady writing a flush may always be

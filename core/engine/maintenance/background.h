@@ -79,6 +79,9 @@ class Background final : public commit::CommitObserver {
 
   private:
     void loop();
+    std::chrono::milliseconds step() GRAPE_EXCLUDES(mutex_);
+    bool work() GRAPE_REQUIRES(mutex_);
+    std::chrono::seconds sleep_time(bool rest) const GRAPE_REQUIRES(mutex_);
     base::Result<bool> unit() GRAPE_REQUIRES(work_mutex_);
     bool compact_any();
     bool compact_one();

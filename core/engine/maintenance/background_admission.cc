@@ -55,6 +55,10 @@ Status Background::admit(uint64_t bytes) {
     const base::MutexLock lock(mutex_);
     while ((is_full(bytes) || garbage_is_behind()) && threaded_ && !paused_ && !stopping_) {
         wanted_bytes_ = bytes;
+        if (!base::system::kHasThreads) {
+            if (work() && woken_) continue;
+            break;  // no other thread could make room
+        }
         woken_ = true;
         wake_.notify_one();
         changed_.wait_for(mutex_, std::chrono::milliseconds(100));

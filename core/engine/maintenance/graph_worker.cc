@@ -87,7 +87,9 @@ void GraphWorker::schedule(uint32_t collection) {
     waiting.changed_us = services_.clock->monotonic_us();
     if (threaded_) return;
     // If the thread does not start, the next commit tries again.
-    threaded_ = thread_.start("grape-graph", [this] { loop(); }).ok();
+    const auto next_step = [this, last = uint32_t{0}]() mutable { return step(last); };
+    const auto body = [this] { loop(); };
+    threaded_ = thread_.start("grape-graph", body, next_step).ok();
 }
 
 void GraphWorker::on_published(const commit::StagedCommit& staged) noexcept {
@@ -100,18 +102,33 @@ void GraphWorker::on_published(const commit::StagedCommit& staged) noexcept {
 
 void GraphWorker::loop() {
     std::optional<Task> task;
-    while ((task = next_task(task ? task->collection : 0))) {
-        const uint64_t percent = task->idle ? kUnindexedPercentIdle : kUnindexedPercentBusy;
-        const auto stop = [this] {
-            const base::MutexLock lock(mutex_);
-            return stopping_ || paused_;
-        };
-        end_task(*task, base::catch_nomem([&] {
-            const auto is_awaited = [this] { return optimizing_ != 0; };
-            const auto is_next = [&] { return optimized_ == task->collection; };
-            return update({task->collection, 0, is_awaited, is_next}, percent, stop);
-        }));
+    while ((task = next_task(task ? task->collection : 0))) run_task(*task);
+}
+
+std::chrono::milliseconds GraphWorker::step(uint32_t& last) {
+    std::optional<Task> task;
+    {
+        const base::MutexLock lock(mutex_);
+        task = take_task(last);
+        last = task ? task->collection : 0;
+        if (paused_ || waiting_.empty()) return std::chrono::milliseconds::max();
     }
+    if (!task) return kRoundTime;
+    run_task(*task);
+    return {};
+}
+
+void GraphWorker::run_task(const Task& task) {
+    const uint64_t percent = task.idle ? kUnindexedPercentIdle : kUnindexedPercentBusy;
+    const auto stop = [this] {
+        const base::MutexLock lock(mutex_);
+        return stopping_ || paused_;
+    };
+    end_task(task, base::catch_nomem([&] {
+                 const auto is_awaited = [this] { return optimizing_ != 0; };
+                 const auto is_next = [&] { return optimized_ == task.collection; };
+                 return update({task.collection, 0, is_awaited, is_next}, percent, stop);
+             }));
 }
 
 // Returns the next collection that may need a graph, in the order of collection numbers after
@@ -120,23 +137,26 @@ void GraphWorker::loop() {
 std::optional<GraphWorker::Task> GraphWorker::next_task(uint32_t last) {
     const base::MutexLock lock(mutex_);
     while (!stopping_) {
-        const auto next = waiting_.upper_bound(last);
-        if (paused_ || optimizing_ != 0 || next == waiting_.end()) {
-            if (paused_ || waiting_.empty()) {
-                wake_.wait(mutex_);
-            } else if (!woken_) {
-                wake_.wait_for(mutex_, kRoundTime);
-            }
-            woken_ = false;
-            last = 0;
-            continue;
+        if (const std::optional<Task> task = take_task(last)) return task;
+        if (paused_ || waiting_.empty()) {
+            wake_.wait(mutex_);
+        } else if (!woken_) {
+            wake_.wait_for(mutex_, kRoundTime);
         }
-        last = next->first;
+        woken_ = false;
+        last = 0;
+    }
+    return std::nullopt;
+}
+
+std::optional<GraphWorker::Task> GraphWorker::take_task(uint32_t last) {
+    if (paused_ || optimizing_ != 0) return std::nullopt;
+    for (auto next = waiting_.upper_bound(last); next != waiting_.end(); ++next) {
         const uint64_t now_us = services_.clock->monotonic_us();
         if (now_us < next->second.retry_us) continue;
         next->second.changed = false;
         running_ = true;
-        return Task{last, now_us - next->second.changed_us >= kIdleUs};
+        return Task{next->first, now_us - next->second.changed_us >= kIdleUs};
     }
     return std::nullopt;
 }

@@ -56,7 +56,10 @@ class GraphWorker final : public commit::CommitObserver {
     };
 
     void loop() GRAPE_EXCLUDES(mutex_);
+    std::chrono::milliseconds step(uint32_t& last) GRAPE_EXCLUDES(mutex_);
+    void run_task(const Task& task) GRAPE_EXCLUDES(mutex_);
     std::optional<Task> next_task(uint32_t last) GRAPE_EXCLUDES(mutex_);
+    std::optional<Task> take_task(uint32_t last) GRAPE_REQUIRES(mutex_);
     void end_task(const Task& task, const base::Status& outcome) GRAPE_EXCLUDES(mutex_);
     base::Status update(GraphPlan plan, uint64_t percent, const std::function<bool()>& stop)
         GRAPE_EXCLUDES(build_mutex_);
