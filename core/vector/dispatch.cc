@@ -51,6 +51,8 @@ constexpr BuiltTarget kBuiltTargets[] = {
     {Target::sse41, &sse41_kernels},
 #elif defined(__AARCH64EL__)
     {Target::neon, &neon_kernels},
+#elif defined(__EMSCRIPTEN__)
+    {Target::sse41, &sse41_kernels},
 #endif
     {Target::scalar, &scalar_kernels},
 };
@@ -97,7 +99,11 @@ const char* target_name(Target target) {
         case Target::scalar:
             return "scalar";
         case Target::sse41:
+#ifdef __EMSCRIPTEN__
+            return "simd128";
+#else
             return "sse4.1";
+#endif
         case Target::avx2:
             return "avx2";
         case Target::avx512:

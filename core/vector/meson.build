@@ -13,6 +13,9 @@ if host_machine.cpu_family() == 'x86_64'
   }
 elif host_machine.cpu_family() == 'aarch64' and host_machine.endian() == 'little'
   vector_targets = {'neon': []}
+elif system == 'emscripten'
+  # Emscripten translates the intrinsics of SSE to the SIMD instructions of WebAssembly, with the same results.
+  vector_targets = {'sse41': ['-msse4.1']}
 endif
 
 # gcc 12 reports false warnings about uninitialised variables in its own AVX-512 header (GCC bug 105593).
@@ -49,6 +52,8 @@ if host_machine.cpu_family() == 'x86_64'
 elif host_machine.cpu_family() == 'aarch64' and host_machine.endian() == 'little'
   vector_code_targets = {'neon': [],
     'dotprod': cpp.first_supported_argument('-march=armv8.2-a+dotprod', '-mcpu=generic+dotprod')}
+elif system == 'emscripten'
+  vector_code_targets = vector_targets
 endif
 foreach target, flags : vector_code_targets
   vector_target_libs += static_library('grape_vector_code_' + target,

@@ -6,7 +6,7 @@
 #include <cstddef>
 #include <cstdint>
 
-#if defined(__x86_64__)
+#if defined(__SSE2__)
 #include <emmintrin.h>
 #endif
 
@@ -40,9 +40,9 @@ inline Halves load_part_16(const uint8_t* from, size_t n) {
     return {load_word<uint64_t>(from), load_low_bytes(from + 8, n - 8)};
 }
 
-#if defined(__x86_64__)
+#if defined(__SSE2__)
 inline __m128i load_16(const uint8_t* from) {
-    return _mm_loadu_si128(reinterpret_cast<const __m128i_u*>(from));
+    return _mm_loadu_si128(reinterpret_cast<const __m128i*>(from));
 }
 inline __m128i load_below_16(const uint8_t* from, size_t n) {
     const Halves part = load_part_16(from, n);

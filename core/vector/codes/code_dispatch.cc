@@ -57,6 +57,8 @@ const CodeKernels* code_kernels_for(CodeTarget target) {
     if (target == CodeTarget::neon) return &neon_code_kernels;
     if (target == CodeTarget::dotprod && base::system::has_arm_dot_product())
         return &dotprod_code_kernels;
+#elif defined(__EMSCRIPTEN__)
+    if (target == CodeTarget::sse41) return &sse41_code_kernels;
 #endif
     return target == CodeTarget::scalar ? &scalar_code_kernels : nullptr;
 }
