@@ -4,6 +4,7 @@
 #include <cinttypes>
 #include <cmath>
 #include <cstdio>
+#include <cstdlib>
 #include <span>
 #include <string_view>
 #include <system_error>
@@ -218,10 +219,16 @@ void Writer::hit_texts(std::span<const fb::Points* const> lists, bool has_ids, b
 
 // Returns the number with the shortest digits of the float, as in JSON: 0.1, not 0.10000000149.
 double widen(float value) {
-    char digits[32];
+    char digits[32] = {};
+    [[maybe_unused]] const char* const end =
+        std::to_chars(digits, digits + sizeof digits, value).ptr;
+#ifdef __cpp_lib_to_chars
     double wide = value;
-    std::from_chars(digits, std::to_chars(digits, digits + sizeof digits, value).ptr, wide);
+    std::from_chars(digits, end, wide);
     return wide;
+#else
+    return std::strtod(digits, nullptr);  // libc++ has no std::from_chars() for doubles
+#endif
 }
 
 }  // namespace

@@ -81,8 +81,6 @@ function log(connection: number, level: number, message: string): void {
 }
 
 native.setup([done, embed, progress, log]);
-// Node waits for its thread pool at exit, so those threads must not wait for answers.
-process.on('exit', () => native.stop());
 
 /** Starts a job that runs on another thread. */
 function start<T>(begin: (job: number) => void, job: Partial<Job> = {}): Promise<T> {

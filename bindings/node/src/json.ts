@@ -2,12 +2,10 @@
  * JSON with integers that a `number` cannot hold exactly: they are `bigint` in JavaScript.
  * JSON.parse() and JSON.stringify() do the work. Only texts that contain such integers take a detour.
  */
-import { randomUUID } from 'node:crypto';
-
 import { GrapeError } from './errors.js';
 
 /** Marks integers that are passed through JSON as strings. */
-const MARK = `bigint ${randomUUID()} `;
+const MARK = `bigint ${crypto.getRandomValues(new Uint32Array(4)).join('-')} `;
 const MARKED = new RegExp(`"${MARK}(-?\\d+)"`, 'g');
 /** Also finds digits in strings, which is harmless. */
 const MAY_BE_LARGE = /[[:,]-?\d{16,}[,\]}]/;

@@ -79,4 +79,4 @@ export interface VectorColumn {
   indices?: number;
 }
 
-export const native = require('./grapedb.node') as Native;
+export { native } from './addon.js';
