@@ -36,13 +36,20 @@ if system == 'windows'
     add_project_arguments('-Wa,-muse-unaligned-vector-move', '-Wa,-mbig-obj', language: 'cpp')
   endif
 endif
+if system == 'emscripten'
+  # Everything is linked into one module, so the position-independent code of the libraries would only be larger.
+  add_project_arguments('-Xclang', '-mrelocation-model', '-Xclang', 'static', language: ['c', 'cpp'])
+  # On 32-bit systems, clang would warn wherever an unsigned number is added to an iterator.
+  add_project_arguments('-Wno-sign-conversion', '-Wno-sign-compare', language: 'cpp')
+endif
 if get_option('debug_checks')
   add_project_arguments('-DGRAPE_DEBUG_CHECKS', language: ['c', 'cpp'])
 endif
 
 # As a subproject, Grape is only a library.
-has_command = get_option('command').disable_auto_if(meson.is_subproject() and not get_option('python')).allowed()
-has_tests = get_option('tests') and not meson.is_subproject()
+has_command = get_option('command').disable_auto_if(
+  system == 'emscripten' or (meson.is_subproject() and not get_option('python'))).allowed()
+has_tests = get_option('tests') and not meson.is_subproject() and system != 'emscripten'
 has_stemmers = get_option('stemmers').disable_auto_if(get_option('profile') == 'edge').allowed()
 has_sharing = get_option('sharing').require(system in ['linux', 'android'],
   error_message: 'sharing needs the sockets of Linux').allowed()
@@ -104,6 +111,9 @@ if get_option('server')
 endif
 if get_option('python')
   subdir('bindings/python')
+endif
+if system == 'emscripten'
+  subdir('bindings/web')
 endif
 if not meson.is_subproject()
   if has_command and system == 'linux'

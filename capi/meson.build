@@ -25,6 +25,12 @@ capi_lib = static_library('grape_capi', capi_sources,
   gnu_symbol_visibility: 'hidden', pic: true,
 )
 
+if system == 'emscripten'
+  # Each module of WebAssembly has the library inside.
+  grape_dep = declare_dependency(link_with: capi_lib, include_directories: include_directories('include'))
+  subdir_done()
+endif
+
 # The library exports only the functions of grape.h. It stays in memory after dlclose() (-z nodelete), because its
 # threads may still be running.
 shared_grape = {

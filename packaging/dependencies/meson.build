@@ -135,7 +135,9 @@ if not has_leveldb_port
 endif
 
 absent = dependency('', required: false)
-leveldb_dep = declare_dependency(dependencies: [found['leveldb'], dependency('threads')])
+# With threads, WebAssembly needs shared memory, which only pages with special headers get.
+system_threads = system == 'emscripten' ? absent : dependency('threads')
+leveldb_dep = declare_dependency(dependencies: [found['leveldb'], system_threads])
 # Windows has no dlopen().
 dl_dep = dependency('dl', required: false)
 xxhash_dep = found['xxhash']

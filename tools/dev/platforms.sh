@@ -3,7 +3,7 @@
 # Each platform has a cross file in packaging/cross/, a build folder build/NAME, and a function run_on_NAME.
 # docs/platforms.md says what these show.
 
-PLATFORMS=(glibc-x64 glibc-arm64 musl-x64 musl-arm64 armhf windows macos edge)
+PLATFORMS=(glibc-x64 glibc-arm64 musl-x64 musl-arm64 armhf windows macos edge web)
 KITS=$BUILD/platforms # toolchains, and parts of the other systems
 EDGE_BYTES_MAX=3000000
 

@@ -2,10 +2,12 @@
 # groups, so that the system's macros reach no other code.
 system_sources = files('machine.cc', 'strict_files.cc',
   has_sharing ? 'sockets/socket_linux.cc' : 'sockets/socket_none.cc')
-system_libs = [dependency('threads')]
+system_libs = [system_threads]
 if host_machine.system() == 'windows'
   system_sources += files('files_windows.cc', 'memory_windows.cc', 'process_windows.cc')
   system_libs += declare_dependency(link_args: '-lbcrypt')
+elif host_machine.system() == 'emscripten'
+  system_sources += files('files_web.cc', 'memory_web.cc', 'process_web.cc')
 else
   system_sources += files('files_posix.cc', 'fork_posix.cc', 'memory_posix.cc', 'process_posix.cc')
   system_libs += dl_dep

@@ -258,7 +258,7 @@ Status PointWriter::change_payload(uint32_t row, const PayloadEdit& edit) {
     constexpr uint64_t kDraftBytesMin = 256;  // a smaller payload is cheap to write again
     const bool is_repeated = shard_.state->rows.payload_version(row) == shard_.next_version;
     std::optional<payload::PayloadDraft> draft = shard_.unwritten.take(row);
-    uint64_t reread_bytes = 0;
+    size_t reread_bytes = 0;
     if (!draft) {
         GRAPE_ASSIGN(std::string before, staged_.source(shard_).payload(row));
         reread_bytes = before.size();
@@ -266,7 +266,7 @@ Status PointWriter::change_payload(uint32_t row, const PayloadEdit& edit) {
     }
     if (edit.copies) {
         const std::string shape = draft->excerpt(edit.copies->paths(), false);
-        reread_bytes = std::max<uint64_t>(reread_bytes, shape.size());
+        reread_bytes = std::max(reread_bytes, shape.size());
         GRAPE_TRY(check_copies(*edit.copies, shape));
     }
     if (is_repeated) GRAPE_TRY(check_rewrite(reread_bytes));

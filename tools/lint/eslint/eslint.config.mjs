@@ -4,7 +4,7 @@ import { defineConfig } from "eslint/config";
 import globals from "globals";
 import typescript from "typescript-eslint";
 
-const browser = ["net/server/dashboard/**"];
+const browser = ["net/server/dashboard/**", "examples/web/**"];
 
 export default defineConfig(
   js.configs.recommended,
