@@ -132,7 +132,8 @@ class Token {
         GRAPE_ASSIGN(const Ulong slot, find_slot(label));
         GRAPE_TRY(run(kOpenSession, slot, kSerialSession, kNull, kNull, &session_));
         if (pin.empty()) return {};
-        const Ulong result = call(kLogIn, session_, kUser, pin.data(), Ulong{pin.size()});
+        const Ulong result =
+            call(kLogIn, session_, kUser, pin.data(), static_cast<Ulong>(pin.size()));
         if (result == kWrongPin) return Status::make_key("key: wrong PIN for token '", label, "'");
         return result == kAlreadyLoggedIn ? Status() : status_of(kLogIn, result);
     }
@@ -189,7 +190,7 @@ class Token {
 
     Result<Ulong> find_object(const std::string& label) const {
         const Typed wanted[] = {{kClassAttribute, &kSecretKeyClass, sizeof(Ulong)},
-                                {kLabelAttribute, label.data(), label.size()}};
+                                {kLabelAttribute, label.data(), static_cast<Ulong>(label.size())}};
         Ulong objects[2] = {}, count = 0;
         GRAPE_TRY(run(kBeginSearch, session_, &wanted[0], Ulong{2}));
         GRAPE_TRY(run(kSearch, session_, &objects[0], Ulong{2}, &count));

@@ -24,7 +24,7 @@ model_test = executable('model_test', 'model/main.cc',
   dependencies: model_dep,
   implicit_include_directories: false,
 )
-test('model', model_test, suite: 'integration', timeout: 120)
+test('model', model_test, env: strict_files, suite: 'integration', timeout: 120)
 
 # Uses the C ABI with size limits that grape_open() does not offer, so it links the parts directly.
 capi_parts_dep = declare_dependency(link_with: capi_lib,
@@ -37,7 +37,7 @@ kill_test = executable('kill_test',
   dependencies: capi_parts_dep,
   implicit_include_directories: false,
 )
-test('kill', kill_test, suite: 'integration', timeout: 120)
+test('kill', kill_test, env: strict_files, suite: 'integration', timeout: 120)
 
 # Databases that several processes share. Some tests send damaged messages, so they use internal headers.
 shared_test = executable('shared_test',
@@ -98,7 +98,7 @@ transactions_test = executable('transactions_test',
   dependencies: [engine_dep, dependency('gtest', main: true), dependency('threads')],
   implicit_include_directories: false,
 )
-test('transactions', transactions_test, suite: 'integration', timeout: 180)
+test('transactions', transactions_test, env: strict_files, suite: 'integration', timeout: 180)
 
 pause_test = executable('pause_test', 'pause_test.cc',
   include_directories: root_inc,
@@ -112,4 +112,4 @@ backup_test = executable('backup_test', 'backup_test.cc',
   dependencies: [engine_dep, dependency('gtest', main: true), dependency('threads')],
   implicit_include_directories: false,
 )
-test('backup', backup_test, suite: 'integration', timeout: 300)
+test('backup', backup_test, env: strict_files, suite: 'integration', timeout: 300)

@@ -5,3 +5,4 @@ test('lint', python, args: files('../../tools/lint/lint.py'), suite: 'tree', tim
 test('lint_rules', python, args: files('lint_test.py'), suite: 'tree', timeout: 60)
 test('test_runner', python, args: files('runner_test.py'), suite: 'tree', timeout: 60)
 test('linters', python, args: files('linters_test.py'), suite: 'tree', timeout: 60)
+test('systems', python, args: ['-B', files('systems_test.py')], suite: 'tree', timeout: 120)

@@ -23,5 +23,6 @@ soak = executable('soak',
 test('soak', soak, args: ['--minutes', '0.12', '--step', '37'], suite: 'attack', timeout: 120)
 # A process is killed before it has synced that its new database is encrypted.
 test('soak_creation', soak, args: ['--part', 'crashes', '--seed', '153', '--seeds', '1', '--count', '120'],
+  env: strict_files,
   suite: 'attack', timeout: 120)
 test('soak_planted_faults', find_program('python3'), args: [files('planted_faults.py'), '--check'], suite: 'tree')

@@ -11,7 +11,7 @@ SERVER_PACKAGES=("${BUILD_PACKAGES[@]}" libuv1-dev libnghttp2-dev libboost1.81-d
 FORMAT_PACKAGES=(git clang-format-14)
 # clang-tidy reads the headers of all libraries.
 LINT_PACKAGES=("${SERVER_PACKAGES[@]}" "${FORMAT_PACKAGES[@]}" clang-tidy-22 shellcheck libgtest-dev libjson-c-dev
-    libleveldb-dev python3-venv python3-dev)
+    libleveldb-dev python3-venv python3-dev g++-mingw-w64-x86-64-posix)
 TEST_PACKAGES=("${LINT_PACKAGES[@]}" binutils mandoc abigail-tools curl openssl softhsm2 iproute2 nftables
     chromium-driver)
 # Without these, some tests are skipped.

@@ -57,6 +57,10 @@ def default_command(tree: Tree, path: str) -> Command:
     """Returns flags for a file that Meson does not compile, such as the native code for Java and Node.js."""
     flags = ["-std=c99" if path.endswith(".c") else "-std=c++20", "-I.", "-Ischema"]
     flags += [f"-I{tree.root}/{folder}" for folder in ("", "capi/include", "bindings/cpp")]
+    if "windows" in os.path.basename(path):
+        flags += ["--target=x86_64-w64-mingw32", "-D_WIN32_WINNT=0x0A00"]
+        for folder in sorted(Path("/usr/lib/gcc/x86_64-w64-mingw32").glob("*-posix/include/c++")):
+            flags += [f"-isystem{folder}", f"-isystem{folder}/x86_64-w64-mingw32"]
     for program, folder in (("node", "include/node"), ("javac", "include"), ("javac", "include/linux")):
         if found := shutil.which(program):
             flags.append(f"-isystem{Path(found).resolve().parents[1] / folder}")

@@ -4,6 +4,8 @@
 #include <cerrno>
 #include <cstring>
 #include <cwchar>
+#include <map>
+#include <new>
 #include <utility>
 
 #include "core/base/system/windows.h"
@@ -76,6 +78,51 @@ using windows::native;
 constexpr DWORD kShareAll = FILE_SHARE_READ | FILE_SHARE_WRITE | FILE_SHARE_DELETE;
 constexpr size_t kTransferBytesMax = 64u << 20;
 
+// The paths by which directories were opened. Windows knows their current paths, except on some RAM
+// disks and, under Wine, if they are long.
+class OpenedPaths {
+  public:
+    // Returns false if there is no memory.
+    bool add(Handle handle, const wchar_t* path) {
+        try {
+            const Locked lock(guard_);
+            paths_[handle] = path;
+            return true;
+        } catch (const std::bad_alloc&) {
+            return false;
+        }
+    }
+    void remove(Handle handle) {
+        const Locked lock(guard_);
+        paths_.erase(handle);
+    }
+    // Returns the length, or 0 if the path is not known or does not fit.
+    DWORD copy(Handle handle, std::span<wchar_t> out) {
+        const Locked lock(guard_);
+        const auto found = paths_.find(handle);
+        if (found == paths_.end() || found->second.size() >= out.size()) return 0;
+        return static_cast<DWORD>(found->second.copy(out.data(), out.size()));
+    }
+
+  private:
+    struct Locked {
+        explicit Locked(SRWLOCK& given) : held(given) { AcquireSRWLockExclusive(&held); }
+        ~Locked() { ReleaseSRWLockExclusive(&held); }
+        Locked(const Locked&) = delete;
+        Locked& operator=(const Locked&) = delete;
+        SRWLOCK& held;
+    };
+    SRWLOCK guard_ = SRWLOCK_INIT;
+    std::map<Handle, std::wstring> paths_;
+};
+
+// Never destroyed, because threads may still run while the process exits.
+OpenedPaths& opened_paths() {
+    alignas(OpenedPaths) static std::byte room[sizeof(OpenedPaths)];
+    static auto* const paths = new (room) OpenedPaths;
+    return *paths;
+}
+
 // A Name as a full path that begins with "\\?\", so that it may exceed 260 characters.
 class FullPath {
   public:
@@ -104,6 +151,7 @@ class FullPath {
         DWORD size = 0;
         if (name.directory != kNoHandle) {
             size = GetFinalPathNameByHandleW(native(name.directory), given.data(), kSizeMax, 0);
+            if (size == 0) size = opened_paths().copy(name.directory, given);
             if (size == 0) return last_error();
             if (size + 2 > kSizeMax) return ENAMETOOLONG;
             given[size++] = L'\\';
@@ -232,6 +280,12 @@ int open(Name name, Access access, Handle& out) {
         case Access::nameless:
             return ENOSYS;
         case Access::directory:
+            if (const int error = open(name, Access::attributes, out)) return error;
+            if (const FullPath path(name);
+                path.error() == 0 && opened_paths().add(out, path.text()))
+                return 0;
+            close(std::exchange(out, kNoHandle));
+            return ENOMEM;
         case Access::attributes:
             return open_with(name, FILE_READ_ATTRIBUTES, OPEN_EXISTING, FILE_FLAG_BACKUP_SEMANTICS,
                              out);
@@ -240,6 +294,7 @@ int open(Name name, Access access, Handle& out) {
 }
 
 void close(Handle handle) {
+    opened_paths().remove(handle);
     CloseHandle(native(handle));
 }
 

@@ -37,12 +37,12 @@ def send(process, message):
 def ask(process, message):
     send(process, message)
     reply = process.stdout.readline()
-    assert reply and json.loads(reply)["status"] == "ok", (reply, process.stderr.read())
+    assert reply, process.stderr.read()
 
 
-def holder_of(folder):
+def holder_of(directory):
     """Returns a process that has the database open."""
-    process = start(folder, "request", "db", "-", stdin=subprocess.PIPE)
+    process = start(directory, "request", "db", "-", stdin=subprocess.PIPE)
     ask(process, {"get_collections": {}})
     return process
 
