@@ -379,7 +379,7 @@ int sync(Handle handle) {
     return error_of(FlushFileBuffers(native(handle)));
 }
 
-// Only NTFS and ReFS can flush a directory, and only for those who may add files to it. Other file
+// Only NTFS and ReFS can flush a directory, and only with the right to add files to it. Other file
 // systems write a name when the file is flushed.
 int sync_directory(Name name) {
     Handle handle = kNoHandle;

@@ -45,8 +45,9 @@ uintptr_t owner_of(Handle handle) {
 void add_use(Use::Kind kind, Handle handle, uintptr_t owner, Range range = {}) {
     Attributes file;
     if (!is_on() || read_attributes(handle, file) != 0) return;
+    const Use use = {kind, owner, file.device, file.number, range};
     const Table table;
-    if (use_count < kUsesMax) uses[use_count++] = {kind, owner, file.device, file.number, range};
+    if (use_count < kUsesMax) uses[use_count++] = use;
 }
 
 template <typename Matches>

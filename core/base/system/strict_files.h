@@ -3,7 +3,7 @@
 //  - deleting or replacing a file that is open or mapped, and truncating one that is mapped
 //  - deleting or renaming a directory with such a file, or with an open directory, inside
 //  - reading and writing bytes that another handle has locked
-//  - asking who has a lock
+//  - asking for the length of a lock
 //
 // It is for tests, because Linux and Wine allow most of this. Builds with the option strict_files
 // use it if the environment variable GRAPE_STRICT_FILES is 1, and print each refusal. It knows only

@@ -8,6 +8,7 @@ a refusal.
 import json
 import os
 import random
+import socket
 import subprocess
 import sys
 import time
@@ -74,6 +75,18 @@ def a_second_process_shares_the_database_or_learns_why_not(folder):
         assert second.out == "10\n" or (second.code != 0 and "without the option `sharing`" in second.err), second.err
         ask(process, upsert(1))
     assert grape(folder, "count", "db", "c").out == "20\n"
+
+
+def standard_input_may_be_a_socket(folder):
+    grape(folder, "create", "db", "c", "--dim", 3)
+    ours, theirs = socket.socketpair()
+    with ours, theirs:
+        ours.sendall(json.dumps(upsert(0)).encode() + b"\n")
+        ours.shutdown(socket.SHUT_WR)
+        with start(folder, "request", "db", "-", stdin=theirs) as process:
+            error = process.communicate()[1]
+    assert process.returncode == 0, error
+    assert grape(folder, "count", "db", "c").out == "10\n"
 
 
 def paths_may_be_long_and_have_any_letters(folder):

@@ -34,6 +34,11 @@ def results_are_a_table_with_a_column_for_each_field(folder):
     assert lines[0] == "id" and len(lines) == 5, lines
 
 
+def empty_texts_keep_their_place_in_a_list(folder):
+    words(folder, [{"tags": ["", "a"]}])
+    assert on_terminal(folder, "scroll", "db", "c")[1].endswith(" , a")
+
+
 def tables_fit_the_terminal(folder):
     texts = ["short", "long " * 100, "\u6f22\u5b57" * 100, "e\u0301" * 200, "\U0001f333" * 100]
     words(folder, [{"word": f"w{i}", "text": text} for i, text in enumerate(texts)])

@@ -39,7 +39,7 @@ class FakeOwner {
         shared::Body body(header.bytes);
         ASSERT_TRUE(body.receive(*client, wait_forever).ok());
         then_(*client);
-        shared::remove_socket(path_);
+        base::system::sockets::remove_socket(path_);
         const Socket listener = std::move(listener_).value();  // ends before the connection does
     }
 
@@ -97,7 +97,7 @@ TEST_F(Interrupted, backup_has_an_unknown_outcome_if_its_copy_exists) {
 // The client checks after two seconds whether the owner is alive.
 TEST_F(Interrupted, write_waits_for_a_slow_owner_without_a_socket) {
     const FakeOwner owner(path, [&](const Socket& client) {
-        shared::remove_socket(path);
+        base::system::sockets::remove_socket(path);
         std::this_thread::sleep_for(std::chrono::milliseconds(2500));
         send_ok(client);
     });

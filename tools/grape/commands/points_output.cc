@@ -87,7 +87,8 @@ std::string cell_text(const Json& value) {
             return each.is(base::JsonKind::string);
         });
     std::string text;
-    for (const Json& each : elements) text += support::cat(text.empty() ? "" : ", ", each.text());
+    for (const Json& each : elements)
+        text += support::cat(&each == elements.data() ? "" : ", ", each.text());
     if (!texts) text = value.text();
     std::replace_if(
         text.begin(), text.end(), [](char c) { return c == '\n' || c == '\r' || c == '\t'; }, ' ');

@@ -20,7 +20,11 @@ int take_result(int descriptor, OwnedHandle& out) {
 }  // namespace
 
 int open_input(const std::string& path, OwnedHandle& out, Attributes& attributes) {
-    const int error = take_result(::open(path.c_str(), O_RDONLY | O_CLOEXEC), out);
+    int error = take_result(::open(path.c_str(), O_RDONLY | O_CLOEXEC), out);
+    // Linux cannot open a socket by its name, and Node.js passes one to the programs that it
+    // starts.
+    if (error != 0 && path == kStandardInputPath)
+        error = take_result(::fcntl(STDIN_FILENO, F_DUPFD_CLOEXEC, 3), out);
     return error != 0 ? error : read_attributes(out.get(), attributes);
 }
 
