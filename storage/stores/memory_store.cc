@@ -85,8 +85,8 @@ const Version* visible(const std::vector<Version>& versions, uint64_t sequence) 
 class MemoryIterator final : public Iterator {
   public:
     MemoryIterator(const MemoryStore& store, std::string_view prefix)
-        : store_(store), prefix_(prefix), sequence_(store.open_iterator()) {
-        move(prefix_, false);
+        : MemoryIterator(std::string(prefix), store) {
+        move(prefix_, false);  // if it throws, the destructor runs, because of the delegation
     }
     ~MemoryIterator() override { store_.close_iterator(); }
 
@@ -104,6 +104,9 @@ class MemoryIterator final : public Iterator {
     Status status() const override { return {}; }
 
   private:
+    MemoryIterator(std::string prefix, const MemoryStore& store)
+        : store_(store), prefix_(std::move(prefix)), sequence_(store.open_iterator()) {}
+
     void move(std::string_view key, bool after) {
         current_ = store_.find(key, after, sequence_);
         if (current_ && !current_->key.starts_with(prefix_)) current_.reset();
