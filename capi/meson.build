@@ -55,9 +55,15 @@ else
   shared_grape += {'link_args': elf_args, 'link_depends': files('grape.map')}
 endif
 grape_lib = shared_library('grape', install: true, kwargs: shared_grape + library_version)
-grape_dep = declare_dependency(link_with: grape_lib,
-  include_directories: include_directories('include', '../bindings/cpp'))
+grape_inc = include_directories('include', '../bindings/cpp')
+grape_dep = declare_dependency(link_with: grape_lib, include_directories: grape_inc)
+# For the native code of a binding that has the library inside, and does not export it.
+grape_inside_dep = declare_dependency(link_with: capi_lib, include_directories: grape_inc,
+  dependencies: [capi_parts, sleef_dep],
+  link_args: system in ['linux', 'android'] ? ['-Wl,--exclude-libs,ALL', '-Wl,--gc-sections', '-Wl,-z,nodelete'] : [],
+)
 if meson.is_subproject()
+  subdir('include/grape')
   subdir_done()
 endif
 
@@ -81,16 +87,30 @@ if get_option('b_sanitize') in ['none', ''] and system == 'linux' and cpp.get_li
     command: [find_program('ar'), 'rcs', '@OUTPUT@', '@INPUT@'],
     build_by_default: true, install: true, install_dir: get_option('libdir'),
   )
+elif get_option('b_sanitize') in ['none', ''] and meson.version().version_compare('>=1.3')
+  # Other linkers cannot hide symbols in this way, so they get an ordinary archive. Meson adds the objects of all
+  # libraries that are not installed; older versions miscount them in unity builds.
+  static_library('grape', objects: capi_lib.extract_all_objects(recursive: false), dependencies: capi_parts,
+    install: true)
 endif
 
-install_headers('include/grape/grape.h', '../bindings/cpp/grape.hpp', subdir: 'grape')
+# The libraries of the system that programs link after libgrape.a.
+static_needs = has_sleef ? ['sleef'] : []
+static_needs += cpp.get_define('_LIBCPP_VERSION', prefix: '#include <cstddef>') == '' ? 'stdc++' : 'c++'
+static_needs += {'linux': ['m', 'dl', 'pthread'], 'android': ['m', 'dl'], 'windows': ['bcrypt', 'pthread']}.get(system, [])
+static_flags = []
+foreach name : static_needs
+  static_flags += '-l' + name
+endforeach
+
+install_headers('include/grape/grape.h', 'include/grape/module.modulemap', '../bindings/cpp/grape.hpp', subdir: 'grape')
 # `libraries` contains only -L and -l flags for libgrape, because cgo rejects other linker flags. Programs
 # that link libgrape.a also need `libraries_private` (pkg-config --static).
 import('pkgconfig').generate(
   name: 'grape', filebase: 'grape', description: 'An embedded vector database',
   version: meson.project_version(),
   libraries: ['-L${libdir}', '-lgrape'],
-  libraries_private: (has_sleef ? ['-lsleef'] : []) + ['-lstdc++', '-lm', '-ldl', '-pthread'],
+  libraries_private: static_flags,
 )
 
 # For find_package(grape) in CMake.
@@ -102,7 +122,7 @@ cmake_values = {
   'version': meson.project_version(),
   'includedir': get_option('includedir'),
   'to_prefix': '/'.join(to_prefix),
-  'has_sleef': has_sleef.to_int(),
+  'static_needs': ' '.join(static_needs),
 }
 foreach name : ['grape-config.cmake', 'grape-config-version.cmake']
   configure_file(input: 'cmake' / name + '.in', output: name, configuration: cmake_values,
