@@ -17,10 +17,15 @@ thread_local Detacher detacher;
 // Returns null if the virtual machine is shutting down.
 JNIEnv* environment() {
     void* env = nullptr;
-    if (names.vm->GetEnv(&env, JNI_VERSION_10) == JNI_OK) return static_cast<JNIEnv*>(env);
-    if (names.vm->AttachCurrentThreadAsDaemon(&env, nullptr) != JNI_OK) return nullptr;
+    if (names.vm->GetEnv(&env, JNI_VERSION_1_6) == JNI_OK) return static_cast<JNIEnv*>(env);
+#ifdef __ANDROID__
+    JNIEnv* attached = nullptr;
+#else
+    void* attached = nullptr;
+#endif
+    if (names.vm->AttachCurrentThreadAsDaemon(&attached, nullptr) != JNI_OK) return nullptr;
     detacher.is_attached = true;
-    return static_cast<JNIEnv*>(env);
+    return static_cast<JNIEnv*>(attached);
 }
 
 // Runs `call(env)`. Returns `failure` if it sets an exception, which is discarded because no Java

@@ -66,7 +66,7 @@ extern "C" {
 
 JNIEXPORT jint JNICALL JNI_OnLoad(JavaVM* vm, void*) {
     void* env = nullptr;
-    if (vm->GetEnv(&env, JNI_VERSION_10) != JNI_OK) return JNI_ERR;
+    if (vm->GetEnv(&env, JNI_VERSION_1_6) != JNI_OK) return JNI_ERR;
     names.vm = vm;
     try {
         find_names(static_cast<JNIEnv*>(env));
@@ -75,7 +75,7 @@ JNIEXPORT jint JNICALL JNI_OnLoad(JavaVM* vm, void*) {
     } catch (const std::bad_alloc&) {
         return JNI_ERR;
     }
-    return JNI_VERSION_10;
+    return JNI_VERSION_1_6;
 }
 
 // Returns the version of the library. If the library is too old for this package, returns a

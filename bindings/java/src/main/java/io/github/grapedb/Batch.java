@@ -42,19 +42,19 @@ public final class Batch extends Message {
     /** The vectors with this name, one after another, with {@code dim} numbers each. A direct buffer in
      *  native byte order is not copied; it must stay unchanged until the call has finished. */
     public Batch vectors(String name, FloatBuffer vectors, int dim) {
-        return column(name, direct(vectors, vectors.order(), Blobs.F32, Float.BYTES, dim,
+        return column(name, direct(vectors.slice(), vectors.order(), Blobs.F32, Float.BYTES, dim,
                 copy -> copy.asFloatBuffer().put(vectors.duplicate())));
     }
 
     /** The same for vectors of 16-bit floats, given by their bits. */
     public Batch vectors(String name, ShortBuffer vectors, int dim) {
-        return column(name, direct(vectors, vectors.order(), Blobs.F16, Short.BYTES, dim,
+        return column(name, direct(vectors.slice(), vectors.order(), Blobs.F16, Short.BYTES, dim,
                 copy -> copy.asShortBuffer().put(vectors.duplicate())));
     }
 
     /** The same for vectors of unsigned 8-bit integers. */
     public Batch vectors(String name, ByteBuffer vectors, int dim) {
-        return column(name, direct(vectors, ByteOrder.nativeOrder(), Blobs.U8, 1, dim,
+        return column(name, direct(vectors.slice(), ByteOrder.nativeOrder(), Blobs.U8, 1, dim,
                 copy -> copy.put(vectors.duplicate())));
     }
 
@@ -66,7 +66,7 @@ public final class Batch extends Message {
                     + " dimensions");
         }
         if (vectors.isDirect() && order == ByteOrder.nativeOrder()) {
-            return new Blobs.Direct(vectors.slice(), type, count / dim, dim);
+            return new Blobs.Direct(vectors, type, count / dim, dim);
         }
         ByteBuffer copy = ByteBuffer.allocateDirect(count * size).order(ByteOrder.nativeOrder());
         fill.accept(copy);

@@ -1,26 +1,32 @@
 package io.github.grapedb;
 
-import java.lang.ref.Cleaner;
-import java.lang.ref.Reference;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import java.util.function.Function;
 
 /** An open database. It is closed when neither the database nor its collections are in use any more. */
 final class Connection {
-    private static final Cleaner CLEANER = Cleaner.create();
-
     private final long db;
+    /** Always true. */
+    private volatile boolean isReachable = true;
 
     Connection(long db) {
         this.db = db;
-        CLEANER.register(this, () -> close(db));
+        Cleanup.register(this, () -> close(db));
+    }
+
+    /** Replaces Reference.reachabilityFence(), which Android 8 lacks. A compiler can neither remove this read nor
+     *  move it before a native call. */
+    private void keepOpenUntilHere() {
+        if (!isReachable) {
+            throw new AssertionError();
+        }
     }
 
     /** Closes the database, unless this was done before. */
     void close() {
         close(db);
-        Reference.reachabilityFence(this);
+        keepOpenUntilHere();
     }
 
     /** Always asks the library, because it may have refused an earlier call. */
@@ -44,7 +50,7 @@ final class Connection {
             Json json = new Json().request(message, transaction);
             return Native.request(db, hasPoints, json.bytes(), json.blobs().arrays(), json.blobs().shapes());
         } finally {
-            Reference.reachabilityFence(this);
+            keepOpenUntilHere();
         }
     }
 
@@ -58,18 +64,18 @@ final class Connection {
 
     void cancel(long ticket) {
         Native.cancel(db, ticket);
-        Reference.reachabilityFence(this);
+        keepOpenUntilHere();
     }
 
     void backup(String path, String collection, String key, Progress progress) {
         Native.backup(db, Native.argument(path), Native.optionalArgument(collection), Native.optionalArgument(key),
                 progress);
-        Reference.reachabilityFence(this);
+        keepOpenUntilHere();
     }
 
     Map<String, Object> health() {
         byte[] report = Native.health(db);
-        Reference.reachabilityFence(this);
+        keepOpenUntilHere();
         return Replies.map(Json.parse(new String(report, StandardCharsets.UTF_8)));
     }
 
@@ -77,12 +83,12 @@ final class Connection {
         int[] status = new int[1];
         byte[] reply = Native.rest(db, Native.argument(method), Native.argument(path), Native.argument(query),
                 Native.argument(body), status);
-        Reference.reachabilityFence(this);
+        keepOpenUntilHere();
         return new HttpResponse(status[0], new String(reply, StandardCharsets.UTF_8));
     }
 
     void registerEmbedder(String model, Embedder embedder) {
         Native.registerEmbedder(db, Native.argument(model), embedder);
-        Reference.reachabilityFence(this);
+        keepOpenUntilHere();
     }
 }

@@ -1,6 +1,6 @@
 package io.github.grapedb;
 
-import java.nio.file.Path;
+import java.nio.file.Paths;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
@@ -18,7 +18,8 @@ import java.util.function.Consumer;
  *  garbage collector when it and its collections are no longer used. Acknowledged writes are also safe
  *  without this.
  *
- *  <p>Messages of the library go to the {@link System.Logger} {@code io.github.grapedb}. */
+ *  <p>Messages of the library go to the {@link System.Logger} {@code io.github.grapedb}; on Android, to
+ *  {@code java.util.logging}. */
 public final class Database implements AutoCloseable {
     private final Session session;
 
@@ -182,7 +183,7 @@ public final class Database implements AutoCloseable {
     public static Database open(String path, Consumer<OpenOptions> options) {
         OpenOptions chosen = new OpenOptions();
         options.accept(chosen);
-        return new Database(chosen.open(Path.of(path).toString()));
+        return new Database(chosen.open(Paths.get(path).toString()));
     }
 
     /** Creates a database without files. */

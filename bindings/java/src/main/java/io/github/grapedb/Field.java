@@ -110,11 +110,11 @@ public final class Field {
     @SafeVarargs
     public final Filter geoPolygon(List<GeoPoint> exterior, List<GeoPoint>... interiors) {
         return check("geo_polygon", Map.of("exterior", ring(exterior),
-                "interiors", Arrays.stream(interiors).map(Field::ring).toList()));
+                "interiors", Lists.map(Arrays.asList(interiors), Field::ring)));
     }
 
     private static Map<String, ?> ring(List<GeoPoint> points) {
-        return Map.of("points", points.stream().map(GeoPoint::json).toList());
+        return Map.of("points", Lists.map(points, GeoPoint::json));
     }
 
     /** Matches fields whose number of values is within the bounds, as in {@link #range}. An array counts its

@@ -60,7 +60,7 @@ public final class Filter {
         if (conditions.length == 0 && count > 0) {
             return of(Map.of()).not(); // An empty clause would match all points.
         }
-        List<?> list = Arrays.stream(conditions).map(each -> each.json).toList();
+        List<?> list = Lists.map(Arrays.asList(conditions), each -> each.json);
         return of(Map.of("min_should", Map.of("conditions", list, "min_count", count)));
     }
 

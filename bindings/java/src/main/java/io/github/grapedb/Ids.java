@@ -11,7 +11,7 @@ record Ids(long[] numbers) {
     }
 
     static Object of(Collection<?> ids) {
-        return ids.stream().map(id -> checked("ids", id)).toList();
+        return Lists.map(ids, id -> checked("ids", id));
     }
 
     static Object one(Object id) {

@@ -3,22 +3,21 @@ package io.github.grapedb;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
-import java.lang.System.Logger;
-import java.lang.System.Logger.Level;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.Paths;
 import java.util.Arrays;
 import java.util.List;
 
 /** The native code: functions of grape.h, and the methods that it calls. */
 final class Native {
     private static final String JNI = "libgrapejni.so";
+    /** Only in the jar if the library is not a part of the native code. */
     private static final String LIBRARY = "libgrape.so.0";
     /** Only in the jar if the library was built with SLEEF. */
     private static final String SLEEF = "libsleef.so.3";
-    private static final Logger LOGGER = System.getLogger("io.github.grapedb");
-    private static final Level[] LEVELS = {Level.ERROR, Level.WARNING, Level.INFO, Level.DEBUG};
+    private static final Log LOG = Log.named("io.github.grapedb");
     /** The exception of a function of the program, until the request that called it has failed. */
     private static final ThreadLocal<Throwable> THROWN = new ThreadLocal<>();
 
@@ -56,11 +55,13 @@ final class Native {
 
     // --- loading ---
 
-    /** Loads the libraries from the folder in the property grape.lib.path, or from the jar. */
+    /** Loads the libraries from the folder in the property grape.lib.path, from an Android app, or from the jar. */
     private static String load() {
         String folder = System.getProperty("grape.lib.path");
         if (folder != null) {
-            System.load(Path.of(folder, JNI).toAbsolutePath().toString());
+            System.load(Paths.get(folder, JNI).toAbsolutePath().toString());
+        } else if ("Dalvik".equals(System.getProperty("java.vm.name"))) {
+            System.loadLibrary("grapejni");
         } else {
             extract();
         }
@@ -80,7 +81,7 @@ final class Native {
                     try (InputStream in = Native.class.getResourceAsStream(platform + "/" + name)) {
                         if (in != null) {
                             Files.copy(in, folder.resolve(name));
-                        } else if (!name.equals(SLEEF)) {
+                        } else if (name.equals(JNI)) {
                             throw new UnsatisfiedLinkError("the package has no native code for " + platform);
                         }
                     }
@@ -131,7 +132,7 @@ final class Native {
     }
 
     private static void log(int level, byte[] message) {
-        LOGGER.log(LEVELS[Math.min(Math.max(level, 1), LEVELS.length) - 1], text(message));
+        LOG.write(Math.min(Math.max(level, 1), 4) - 1, text(message));
     }
 
     private static void complete(Submitted<?> future, Object result) {
@@ -151,7 +152,7 @@ final class Native {
     /** Returns a float[][], or a message if the embedder failed. */
     private static Object embed(Embedder embedder, byte[][] texts, boolean areQueries) {
         try {
-            List<String> list = Arrays.stream(texts).map(Native::text).toList();
+            List<String> list = Lists.map(Arrays.asList(texts), Native::text);
             float[][] vectors = areQueries ? embedder.embedQueries(list) : embedder.embed(list);
             if (vectors.length != texts.length) {
                 return bytes("expected " + texts.length + " vectors, got " + vectors.length);

@@ -74,7 +74,7 @@ final class Replies {
     }
 
     static List<String> names(Object result) {
-        return items(result, "collections").stream().map(each -> (String) each.get("name")).toList();
+        return Lists.map(items(result, "collections"), each -> (String) each.get("name"));
     }
 
     static Map<String, String> aliases(Object result) {
@@ -85,13 +85,11 @@ final class Replies {
     }
 
     static List<FacetValue> facet(Object result) {
-        return items(result, "hits").stream()
-                .map(each -> new FacetValue(each.get("value"), (Long) each.get("count"))).toList();
+        return Lists.map(items(result, "hits"), each -> new FacetValue(each.get("value"), (Long) each.get("count")));
     }
 
     static Changes changes(Object result) {
-        return new Changes(items(result, "commits").stream().map(Replies::commit).toList(),
-                (String) map(result).get("position"));
+        return new Changes(Lists.map(items(result, "commits"), Replies::commit), (String) map(result).get("position"));
     }
 
     private static Commit commit(Map<String, Object> members) {
@@ -101,8 +99,7 @@ final class Replies {
     }
 
     static List<Pair> pairs(Object result) {
-        return items(result, "pairs").stream()
-                .map(each -> new Pair(each.get("a"), each.get("b"), ((Number) each.get("score")).doubleValue()))
-                .toList();
+        return Lists.map(items(result, "pairs"),
+                each -> new Pair(each.get("a"), each.get("b"), ((Number) each.get("score")).doubleValue()));
     }
 }

@@ -24,14 +24,14 @@ final class Submitted<T> extends CompletableFuture<T> {
      *  @param result  a reply or an exception */
     void finish(Object result) {
         isFinished = true;
-        defaultExecutor().execute(() -> {
+        runAsync(() -> {
             try {
                 if (result instanceof Throwable error) {
                     completeExceptionally(error);
                 } else {
                     complete(convert.apply(result));
                 }
-            } catch (RuntimeException error) {
+            } catch (RuntimeException | Error error) {
                 completeExceptionally(error);
             }
         });
