@@ -1,6 +1,7 @@
 package grape
 
-// #cgo pkg-config: grape
+// #cgo !nopkgconfig pkg-config: grape
+// #cgo nopkgconfig LDFLAGS: -lgrape
 // #include "bridge.h"
 import "C"
 

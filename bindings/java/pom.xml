@@ -18,8 +18,8 @@
   <properties>
     <maven.compiler.release>17</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
-    <!-- The folder that contains libgrape.so. -->
-    <grape.libfolder>/usr/local/lib</grape.libfolder>
+    <!-- The folder that contains libgrape.so, or none to compile the library. -->
+    <grape.libfolder>none</grape.libfolder>
   </properties>
 
   <dependencies>
@@ -72,6 +72,22 @@
         <configuration>
           <argLine>-Xcheck:jni --enable-native-access=ALL-UNNAMED</argLine>
           <useModulePath>false</useModulePath>
+        </configuration>
+      </plugin>
+      <plugin>
+        <!-- animal-sniffer:check allows what Android 8 has, and what its build tools translate. -->
+        <groupId>org.codehaus.mojo</groupId>
+        <artifactId>animal-sniffer-maven-plugin</artifactId>
+        <version>1.24</version>
+        <configuration>
+          <signature>
+            <groupId>com.toasttab.android</groupId>
+            <artifactId>gummy-bears-api-26</artifactId>
+            <version>0.12.0</version>
+          </signature>
+          <ignores>
+            <ignore>java.lang.Record</ignore>
+          </ignores>
         </configuration>
       </plugin>
       <plugin>

@@ -35,7 +35,10 @@ jni_errors() {
     fi
 }
 
-goals=(package)
+# Only ./dev packages compiles with meson.build.
+for source in native/*.cc; do check grep --quiet "'${source#native/}'" native/meson.build; done
+
+goals=(package animal-sniffer:check)
 rm -rf target/surefire-reports
 for home in $(realpath /usr/lib/jvm/*/ | sort -u); do
     [ -x "$home/bin/javac" ] || continue

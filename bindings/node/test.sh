@@ -8,6 +8,9 @@ need node 20.0
 need npm 9.0
 [ -d node_modules ] || download npm ci --no-audit --no-fund
 
+# Only ./dev packages compiles with meson.build, and uses the package.json in the root.
+for source in native/*.cc; do check grep --quiet "'${source#native/}'" native/meson.build; done
+check diff <(grep -e '"version"' -e '"typescript"' package.json) <(grep -e '"version"' -e '"typescript"' ../../package.json)
 check ./build.sh "$libraries"
 check without_skips ' (skipped|todo) [1-9][0-9]*$' node --expose-gc test/package.test.mjs
 check without_skips ' (skipped|todo) [1-9][0-9]*$' node test/search.test.mjs
