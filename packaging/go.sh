@@ -15,14 +15,20 @@ build_go() {
     echo "v$VERSION" > "$versions/list"
 }
 
-# Debian 12 has no Go 1.24, so the test uses the one of this system.
+# Debian 12 has no Go 1.24, so the tests use the one of this system.
+add_go_hooks() {
+    hooks+=('mkdir "$1/usr/local/go"' "sync-in $(go env GOROOT) /usr/local/go")
+}
+
 test_go() {
+    local -a hooks=()
+    add_go_hooks
     cp -r "$PACKAGES/go" "$STAGE/test/proxy"
     cp "$PACKAGES"/debian/libgrape*.deb "$STAGE/test"
     mkdir "$STAGE/test/first"
     block bindings/go/README.md go > "$STAGE/test/first/main.go"
     block bindings/go/README.md text > "$STAGE/test/expected.txt"
-    in_debian gcc,libc6-dev,pkg-config 'mkdir "$1/usr/local/go"' "sync-in $(go env GOROOT) /usr/local/go" <<'END'
+    in_debian gcc,libc6-dev,pkg-config "${hooks[@]}" <<'END'
 apt-get install --yes ./*.deb
 cd first
 export GOPROXY=file:///test/proxy,${GOPROXY:-https://proxy.golang.org} GOSUMDB=off

@@ -9,13 +9,11 @@ build_java() {
     cp bindings/java/pom.xml "$PACKAGES/java/grape-$VERSION.pom"
 }
 
-# The project has the <dependency> of the README.
-test_java() {
-    local project="$STAGE/test/first"
-    cp "$PACKAGES/java/grape-$VERSION".{jar,pom} "$STAGE/test"
+# write_java_project FOLDER: writes a project with the <dependency> and the first program of the README.
+write_java_project() {
+    local project=$1
     mkdir -p "$project/src/main/java"
     block bindings/java/README.md java > "$project/src/main/java/First.java"
-    block bindings/java/README.md text > "$STAGE/test/expected.txt"
     cat > "$project/pom.xml" <<END
 <project>
   <modelVersion>4.0.0</modelVersion>
@@ -32,6 +30,12 @@ $(block bindings/java/README.md xml)
   </dependencies>
 </project>
 END
+}
+
+test_java() {
+    cp "$PACKAGES/java/grape-$VERSION".{jar,pom} "$STAGE/test"
+    write_java_project "$STAGE/test/first"
+    block bindings/java/README.md text > "$STAGE/test/expected.txt"
     in_debian default-jdk-headless,maven <<'END'
 maven=(mvn --batch-mode --quiet)
 "${maven[@]}" install:install-file -Dfile="$(echo grape-*.jar)" -DpomFile="$(echo grape-*.pom)"

@@ -8,16 +8,22 @@ build_node() {
     npm pack --silent --pack-destination "$PACKAGES/node" "$STAGE/node" >&2
 }
 
-# Debian 12 has no Node.js 20, so the test uses the one of this system.
-test_node() {
+# Debian 12 has no Node.js 20, so the tests use the one of this system.
+add_node_hooks() {
     local npm
     npm=$(dirname "$(dirname "$(readlink -f "$(command -v npm)")")")
+    hooks+=("upload $(readlink -f "$(command -v node)") /usr/local/bin/node" 'chmod +x "$1/usr/local/bin/node"'
+        "copy-in $npm /usr/local/lib" 'ln -s ../lib/npm/bin/npm-cli.js "$1/usr/local/bin/npm"')
+}
+
+test_node() {
+    local -a hooks=()
+    add_node_hooks
     cp "$PACKAGES"/node/*.tgz "$STAGE/test"
     block bindings/node/README.md js > "$STAGE/test/first.mjs"
     block bindings/node/README.md text > "$STAGE/test/expected.txt"
-    in_debian libstdc++6 "upload $(readlink -f "$(command -v node)") /usr/local/bin/node" \
-        'chmod +x "$1/usr/local/bin/node"' "copy-in $npm /usr/local/lib" <<'END'
-node /usr/local/lib/npm/bin/npm-cli.js install ./*.tgz
+    in_debian libstdc++6 "${hooks[@]}" <<'END'
+npm install ./*.tgz
 node first.mjs | diff expected.txt -
 END
 }

@@ -1,14 +1,20 @@
 # Builds the Python package for distribution. Sourced by ./dev.
 
+WHEEL_TOOLS=$BUILD/wheel-tools
+
+need_wheel_tools() {
+    need_packages "${BUILD_PACKAGES[@]}" python3.11-venv python3-dev
+    [ -x "$WHEEL_TOOLS/bin/pip" ] || python3.11 -m venv "$WHEEL_TOOLS" || fail "python3.11 -m venv failed"
+    "$WHEEL_TOOLS/bin/pip" install --quiet --disable-pip-version-check --requirement tools/dev/wheel.txt ||
+        fail "pip could not install tools/dev/wheel.txt"
+}
+
 # One wheel serves all versions of CPython from 3.11 on. Its tag names the version that builds it, which
 # must therefore be 3.11.
 verb_wheel() {
-    need_packages "${BUILD_PACKAGES[@]}" python3.11-venv python3-dev
+    need_wheel_tools
     need_wraps leveldb
-    local tools="$BUILD/wheel-tools" out="$BUILD/wheel" built
-    [ -x "$tools/bin/pip" ] || python3.11 -m venv "$tools" || fail "python3.11 -m venv failed"
-    "$tools/bin/pip" install --quiet --disable-pip-version-check --requirement tools/dev/wheel.txt ||
-        fail "pip could not install tools/dev/wheel.txt"
+    local tools=$WHEEL_TOOLS out="$BUILD/wheel" built
     rm -rf "$out"
     # With the options of `configure_demo`, ccache compiles nothing again for the wheel.
     local -a options=(-Dwerror=true "${RELEASE[@]}")
