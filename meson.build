@@ -44,6 +44,9 @@ if system == 'emscripten'
 endif
 if get_option('debug_checks')
   add_project_arguments('-DGRAPE_DEBUG_CHECKS', language: ['c', 'cpp'])
+elif meson.version().version_compare('>=1.4')
+  # Meson would turn on the assertions of libstdc++, which slow down searches.
+  add_project_arguments('-U_GLIBCXX_ASSERTIONS', language: 'cpp')
 endif
 
 # As a subproject, Grape is only a library.
@@ -59,6 +62,13 @@ if not has_encryption
 endif
 if get_option('python') and not has_command
   error('the Python package contains the command grape, so -Dpython=true excludes -Dcommand=disabled')
+endif
+
+# Optimising the whole library at once makes it much smaller, but would take minutes for each test program.
+is_optimised_whole = get_option('profile') == 'edge' and not has_tests and cpp.has_link_argument('-flto')
+if is_optimised_whole
+  add_project_arguments('-flto', language: ['c', 'cpp'])
+  add_project_link_arguments(cpp.first_supported_link_argument('-flto=auto', '-flto'), '-Os', language: ['c', 'cpp'])
 endif
 
 root_inc = include_directories('.')

@@ -73,7 +73,8 @@ if get_option('b_sanitize') in ['none', ''] and system == 'linux' and cpp.get_li
   grape_linked = executable('grape_linked', name_suffix: 'o',
     objects: capi_lib.extract_all_objects(recursive: false),
     dependencies: capi_parts,
-    link_args: ['-r', '-nostdlib', '-Wl,--force-group-allocation'] + sleef_partial_link_args,
+    link_args: ['-r', '-nostdlib', '-Wl,--force-group-allocation'] + sleef_partial_link_args +
+      (is_optimised_whole ? cpp.get_supported_link_arguments('-flinker-output=nolto-rel') : []),
   )
   # objcopy hides global and weak symbols, but not unique ones, which C++ programs may also define.
   objcopy = [find_program('objcopy'), '--wildcard']

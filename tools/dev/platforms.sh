@@ -68,7 +68,7 @@ cross_build() {
     cmp -s "$KITS/$name.new" "$KITS/$name.txt" || cp "$KITS/$name.new" "$KITS/$name.txt"
     need_wraps
     PATH=$KITS/tools/bin:$PATH configure "$name" gcc "${files[@]}" -Dbuildtype=release -Ddebug_checks=false \
-        -Dtests=false -Dportable_tests=true -Dcpp_link_args=-s "$@"
+        -Db_ndebug=true -Dtests=false -Dportable_tests=true -Dcpp_link_args=-s "$@"
     PATH=$KITS/tools/bin:$PATH build "$name"
 }
 
@@ -186,7 +186,7 @@ set_strict_files() {
 }
 
 run_on_macos() {
-    cross_build macos ""
+    cross_build macos "" -Doptimization=1 # nothing runs it
     say "linked for macOS, but not run: $(cd "$BUILD/macos" && echo capi/*.dylib tools/grape/grape)"
 }
 

@@ -50,7 +50,7 @@ usage: ./dev COMMAND [OPTION...]
                        measure what the server adds to a search, its memory, and uploads
   wheel                build the Python package for distribution, in build/wheel
   packages [NAME...]   build all packages for distribution, in build/packages, and test them, or
-                       only some of: tarball, debian, python, node, java, rust, go
+                       only some of: tarball, debian, python, node, java, rust, go, source
   lint                 check layers, includes, sizes, forbidden calls, formatting, commit subjects;
                        run clang-tidy, ruff, mypy, shellcheck and eslint
     --only CHECK         run one of these checks

@@ -2,7 +2,6 @@
 #include <dlfcn.h>
 #include <pthread.h>
 #include <sched.h>
-#include <sys/random.h>
 #include <unistd.h>
 #ifdef __GLIBC__
 #include <malloc.h>
@@ -19,6 +18,7 @@
 #include <cerrno>
 #include <charconv>
 #include <csignal>
+#include <cstdlib>
 #include <ctime>
 
 #include "core/base/system/machine.h"
@@ -90,12 +90,16 @@ uint64_t monotonic_us() {
 }
 
 int fill_randomly(MutableBytes out) {
+#if defined(__ANDROID__) || defined(__APPLE__)
+    ::arc4random_buf(out.data(), out.size());  // iOS and Android 8 lack getentropy()
+#else
     constexpr size_t kBytesMax = 256;  // for one call
     while (!out.empty()) {
         const size_t size = std::min(out.size(), kBytesMax);
         if (::getentropy(out.data(), size) != 0) return errno;
         out = out.subspan(size);
     }
+#endif
     return 0;
 }
 
