@@ -136,8 +136,6 @@ def build(arguments: argparse.Namespace, options: list[str], work: Path) -> None
     if arguments.until == "copy":
         return
     meson = find_meson(work)
-    # Meson 1.4 and later would turn on the assertions of libstdc++.
-    os.environ["CXXFLAGS"] = "-U_GLIBCXX_ASSERTIONS " + os.environ.get("CXXFLAGS", "")
     if not is_configured:
         run("configure Grape, which needs compilers for C and C++20", *meson, "setup", *options, objects, source)
         stamp.write_text(settings)

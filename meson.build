@@ -67,8 +67,10 @@ endif
 # Optimising the whole library at once makes it much smaller, but would take minutes for each test program.
 is_optimised_whole = get_option('profile') == 'edge' and not has_tests and cpp.has_link_argument('-flto')
 if is_optimised_whole
-  add_project_arguments('-flto', language: ['c', 'cpp'])
-  add_project_link_arguments(cpp.first_supported_link_argument('-flto=auto', '-flto'), '-Os', language: ['c', 'cpp'])
+  smallest = cpp.get_supported_arguments('-Oz', '-fno-asynchronous-unwind-tables', '-fmerge-all-constants')
+  add_project_arguments('-flto', smallest, language: ['c', 'cpp'])
+  add_project_arguments('-fno-rtti', language: 'cpp')
+  add_project_link_arguments(cpp.first_supported_link_argument('-flto=auto', '-flto'), smallest, language: ['c', 'cpp'])
 endif
 
 root_inc = include_directories('.')

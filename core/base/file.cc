@@ -256,6 +256,8 @@ Status remove_file(const Path& path, FileFaults* faults) {
 
 Status link_file(const Path& from, const Path& to, FileFaults* faults) {
     GRAPE_TRY(allow(faults, FileOperation::link, "link", to));
+    // Windows could then delete neither name while the file is mapped through the other.
+    if (system::has_rules_of_windows()) return errno_status(ENOSYS, "link", to.text());
     return status_of(system::link(from.name(), to.name()), "link", to.text());
 }
 

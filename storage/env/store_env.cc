@@ -8,6 +8,7 @@
 #include <thread>
 
 #include "core/base/clock.h"
+#include "core/base/system/strict_files.h"
 #include "storage/env/current_file.h"
 #include "storage/env/env_status.h"
 #include "storage/env/frame_file.h"
@@ -114,8 +115,11 @@ class StoreEnv::Impl final : public leveldb::Env {
                 Status status = context.latch.status();
                 if (status.ok()) status = allow_removal(context, name);
                 if (status.ok()) status = base::remove_file(context.path_of(path), context.faults);
-                if (!status.ok())
-                    base::log(context.logger, base::LogLevel::warning, status.message());
+                // A check may be reading the table. LevelDB tries again after the next compaction.
+                const bool is_expected =
+                    name.kind == FileKind::table && base::system::has_rules_of_windows();
+                const auto level = is_expected ? base::LogLevel::debug : base::LogLevel::warning;
+                if (!status.ok()) base::log(context.logger, level, status.message());
                 if (name.kind == FileKind::log) context.logs.removed(name.number);
                 return status;
             },

@@ -10,7 +10,7 @@ from pathlib import Path
 ROOT = Path(__file__).resolve().parents[2]
 sys.path.insert(0, str(ROOT / "tools/lint"))
 
-from linters import BUILD  # noqa: E402
+from linters import BUILD
 
 FLAGS = ["-std=c++20", "-Wall", "-Wextra", "-Wconversion", "-Wshadow", "-Werror", "-D_FILE_OFFSET_BITS=64", f"-I{ROOT}"]
 MINGW = "x86_64-w64-mingw32-g++-posix"
@@ -31,7 +31,8 @@ class Systems(unittest.TestCase):
         zig = next(BUILD.glob("python/lib/*/site-packages/ziglang/zig"), None)
         if zig is None:
             self.skipTest("zig is not installed")
-        self.check([zig, "c++", "-target", target, "-g0", "-fno-sanitize=all", "-S", "-o", "-"], "_posix", *endings)
+        self.check([zig, "c++", "-target", target, "-g0", "-fno-sanitize=all", "-S", "-o", "-",
+                    "-Wno-unused-command-line-argument"], "_posix", *endings)
 
     def test_windows(self):
         if shutil.which(MINGW) is None:

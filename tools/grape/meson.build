@@ -25,6 +25,7 @@ grape_program = executable('grape',
   'transfer/column_source.cc', 'transfer/export_file.cc', 'transfer/export_header.cc',
   'transfer/import_ids.cc', 'transfer/line_source.cc', 'transfer/point_source.cc',
   include_directories: root_inc,
+  cpp_args: is_optimised_whole ? '-frtti' : [], # for CLI11
   dependencies: [grape_dep, grape_program_deps],
   implicit_include_directories: false,
   install: true,

@@ -59,8 +59,8 @@ def default_command(tree: Tree, path: str) -> Command:
     flags += [f"-I{tree.root}/{folder}" for folder in ("", "capi/include", "bindings/cpp")]
     if "windows" in os.path.basename(path):
         flags += ["--target=x86_64-w64-mingw32", "-D_WIN32_WINNT=0x0A00"]
-        for folder in sorted(Path("/usr/lib/gcc/x86_64-w64-mingw32").glob("*-posix/include/c++")):
-            flags += [f"-isystem{folder}", f"-isystem{folder}/x86_64-w64-mingw32"]
+        for headers in sorted(Path("/usr/lib/gcc/x86_64-w64-mingw32").glob("*-posix/include/c++")):
+            flags += [f"-isystem{headers}", f"-isystem{headers}/x86_64-w64-mingw32"]
     for program, folder in (("node", "include/node"), ("javac", "include"), ("javac", "include/linux")):
         if found := shutil.which(program):
             flags.append(f"-isystem{Path(found).resolve().parents[1] / folder}")

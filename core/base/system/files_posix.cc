@@ -47,7 +47,9 @@ auto repeated(const Call& call) {
 int open_with(Name name, int flags, Handle& out, mode_t mode = 0) {
     out =
         repeated([&] { return ::openat(directory_of(name), name.path, flags | O_CLOEXEC, mode); });
-    return out < 0 ? errno : 0;
+    if (out >= 0) return 0;
+    const int error = errno;
+    return error != 0 ? error : EIO;
 }
 
 int convert(int result, const struct stat& found, Attributes& out) {

@@ -55,6 +55,7 @@ int windows::last_error() {
 std::wstring windows::to_utf16(std::string_view text) {
     std::wstring out(text.size(), L'\0');
     const auto size = static_cast<int>(text.size());
+    // NOLINTNEXTLINE(bugprone-suspicious-stringview-data-usage): `size` is its size
     const int made = MultiByteToWideChar(CP_UTF8, 0, text.data(), size, out.data(), size);
     out.resize(static_cast<size_t>(made));
     return out;

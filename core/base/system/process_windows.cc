@@ -49,12 +49,12 @@ bool start_thread(std::unique_ptr<ThreadStart> start, uintptr_t& thread) {
 }
 
 void join_thread(uintptr_t thread) {
-    WaitForSingleObject(reinterpret_cast<HANDLE>(thread), INFINITE);
-    CloseHandle(reinterpret_cast<HANDLE>(thread));
+    WaitForSingleObject(std::bit_cast<HANDLE>(thread), INFINITE);
+    CloseHandle(std::bit_cast<HANDLE>(thread));
 }
 
 bool is_current_thread(uintptr_t thread) {
-    return GetThreadId(reinterpret_cast<HANDLE>(thread)) == GetCurrentThreadId();
+    return GetThreadId(std::bit_cast<HANDLE>(thread)) == GetCurrentThreadId();
 }
 
 uintptr_t current_thread_number() {

@@ -7,6 +7,7 @@
 #endif
 #include <windows.h>
 
+#include <bit>
 #include <cstdint>
 #include <string>
 #include <string_view>
@@ -16,7 +17,7 @@
 namespace grape::base::system::windows {
 
 inline HANDLE native(Handle handle) {
-    return reinterpret_cast<HANDLE>(static_cast<intptr_t>(handle));
+    return std::bit_cast<HANDLE>(intptr_t{handle});
 }
 
 // Returns the errno value that is nearest to GetLastError().
