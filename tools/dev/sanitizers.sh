@@ -16,6 +16,8 @@ configure_sanitizer() {
         -Dtests=true -Dserver=true -Dunity_size=16)
     # Reports only need line numbers. Full debug information would take a quarter of the build time.
     local lines=-gline-tables-only hardened=-D_GLIBCXX_ASSERTIONS
+    # CI saves that time too: its reports name the functions.
+    [ -z "${CI:-}" ] || lines=-g0
     case "$1" in
         asan) configure asan clang "${common[@]}" -Db_sanitize=address "-Dcpp_args=$lines $hardened" ;;
         # CI runs both sanitizers in one build, because building takes longer than testing.

@@ -98,7 +98,7 @@ def paths_may_be_long_and_have_any_letters(folder):
     grape(folder, "backup", database, copy)
     assert grape(folder, "count", copy, "词").out == "5\n"
     assert sorted(os.listdir(os.path.join(folder, parent))) == ["données", "é.npy", "копия"]
-    grape(folder, "backup", database, os.path.join(database, "inner"), code=2)
+    grape(folder, "backup", database, os.path.join(database, "inner"), code=4)
 
 
 def maintenance_leaves_no_old_files(folder):
