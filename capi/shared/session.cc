@@ -40,6 +40,11 @@ bool is_certain(const Status& status) {
     }
 }
 
+bool has_writer(const base::Path& directory) {
+    const auto holder = storage::directory::find_lock_holder(directory);
+    return holder.ok() && holder->has_value() && (*holder)->process != 0;
+}
+
 bool may_write(const Operation& operation) {
     try {
         return operation.may_write();
@@ -69,8 +74,8 @@ Result<std::unique_ptr<Session>> Session::open(engine::OpenOptions options,
         return session;
     }
     Result<std::unique_ptr<engine::Database>> opened = engine::Database::open(session->options_);
-    if (is_refused && opened.status().code() == Code::busy) {
-        return Status::make_unsupported(session->options_.path, ": open elsewhere, and ",
+    if (is_refused && opened.status().code() == Code::busy && has_writer(session->options_.path)) {
+        return Status::make_unsupported(opened.status().message(), ", and ",
                                         sockets::make_socket().status().message());
     }
     GRAPE_ASSIGN(session->database_, std::move(opened));

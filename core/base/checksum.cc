@@ -1,4 +1,5 @@
 #include "core/base/checksum.h"
+#include "core/base/system/cpu.h"
 
 #define XXH_INLINE_ALL
 #include <xxhash.h>
@@ -10,7 +11,7 @@ uint64_t checksum_avx2(const uint8_t* bytes, size_t size, uint64_t seed);
 uint64_t checksum(Bytes bytes, uint64_t seed) {
 #if defined(__x86_64__)
     // Shorter inputs use no vectors.
-    if (bytes.size() > 240 && __builtin_cpu_supports("avx2")) {
+    if (bytes.size() > 240 && cpu_has(system::X86::avx2)) {
         return checksum_avx2(bytes.data(), bytes.size(), seed);
     }
 #endif

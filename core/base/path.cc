@@ -106,7 +106,8 @@ Path Path::parent() const {
     Path out = *this;
     out.text_ = slash == std::string::npos ? "." : text_.substr(0, slash);
     // The name of a root, such as "/" or "C:/", ends with its separator.
-    if (slash != std::string::npos && !system::is_absolute(out.text_) && system::is_absolute(text_))
+    if (slash == 0 || (slash != std::string::npos && !system::is_absolute(out.text_) &&
+                       system::is_absolute(text_)))
         out.text_ += text_[slash];
     GRAPE_DCHECK(start_ <= out.text_.size() + 1);
     return out;

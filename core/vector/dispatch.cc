@@ -3,11 +3,8 @@
 #include <algorithm>
 #include <atomic>
 
-#if defined(__x86_64__)
-#include <cpuid.h>
-#endif
-
 #include "core/base/check.h"
+#include "core/base/system/cpu.h"
 #include "core/vector/distance.h"
 #include "core/vector/kernels.h"
 
@@ -15,22 +12,15 @@ namespace grape::vector {
 
 namespace {
 
-#if defined(__x86_64__)
-// Reads CPUID directly, because some supported compilers do not know F16C in
-// __builtin_cpu_supports().
-bool has_f16c() {
-    unsigned int eax = 0, ebx = 0, ecx = 0, edx = 0;
-    return __get_cpuid(1, &eax, &ebx, &ecx, &edx) != 0 && (ecx & bit_F16C) != 0;
-}
+using base::system::X86;
 
-// __builtin_cpu_supports() also checks that the operating system saves the wide registers.
+#if defined(__x86_64__)
 bool can_run(Target target) {
-    __builtin_cpu_init();
-    if (target == Target::sse41) return __builtin_cpu_supports("sse4.1") != 0;
-    if (target == Target::avx2) return __builtin_cpu_supports("avx2") != 0 && has_f16c();
+    if (target == Target::sse41) return cpu_has(X86::sse41);
+    if (target == Target::avx2) return cpu_has(X86::avx2) && cpu_has(X86::f16c);
     if (target != Target::avx512) return true;
-    return __builtin_cpu_supports("avx512f") != 0 && __builtin_cpu_supports("avx512bw") != 0 &&
-           __builtin_cpu_supports("avx512vl") != 0 && __builtin_cpu_supports("avx512dq") != 0;
+    return cpu_has(X86::avx512f) && cpu_has(X86::avx512bw) && cpu_has(X86::avx512vl) &&
+           cpu_has(X86::avx512dq);
 }
 #else
 bool can_run(Target) {

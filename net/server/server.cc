@@ -108,8 +108,11 @@ Status Server::start_loops(const Listeners& listeners) {
             http::make_http(services_.site, std::move(peer));
         return services_.settings.enable_tls ? tls_.wrap(std::move(plain)) : std::move(plain);
     };
+    // A loop takes about five descriptors.
+    const uint64_t loops =
+        std::clamp<uint64_t>(possible_connections() / 64, 1, base::system::usable_machine().cores);
     GRAPE_ASSIGN(loop_, transport::Loop::start(listeners, make_protocol, services_.limits,
-                                               base::system::usable_machine().cores));
+                                               static_cast<uint32_t>(loops)));
     return {};
 }
 

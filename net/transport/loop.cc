@@ -25,6 +25,8 @@ using base::Status;
 namespace {
 
 constexpr uint64_t kSweepIntervalMs = 250;  // between checks of the deadlines
+// Sockets on their way to another thread take descriptors, but do not count as connections yet.
+constexpr size_t kInTransitMax = 32;
 
 Status uv_status(int error) {
     return error == 0 ? Status() : Status::make_io("event loop: ", uv_strerror(error));
@@ -54,6 +56,7 @@ class UvLoop final : public Loop {
     Status run(std::span<const std::unique_ptr<Listener>> listeners, uint32_t threads) {
         while (others_.size() + 1 < threads) {
             UvLoop& other = *others_.emplace_back(std::make_unique<UvLoop>(nullptr, limits_));
+            other.in_transit_ = in_transit_;
             other.next_ = std::exchange(next_, &other);
             GRAPE_TRY(other.run({}, 1));
         }
@@ -115,12 +118,14 @@ class UvLoop final : public Loop {
         const base::MutexLock lock(mutex_);
         if (is_ending_) return static_cast<void>(::close(arrival.socket));
         arrivals_.push_back(std::move(arrival));
+        ++*in_transit_;
         uv_async_send(&async_);
     }
 
     void accept(uv_stream_t* listener) {
         Connection& connection = make_connection();
         connection.accept(listener);
+        if (*in_transit_ >= kInTransitMax) return start(connection, make_protocol_, 0);
         UvLoop& chosen = *std::exchange(turn_, turn_->next_);
         if (&chosen == this) return start(connection, make_protocol_, others_.size());
         chosen.take({connection.release(), make_protocol_, others_.size()});
@@ -189,6 +194,7 @@ class UvLoop final : public Loop {
         for (const Arrival& each : arrivals) {
             Connection& connection = make_connection();
             connection.adopt(&loop_, each.socket);
+            --*in_transit_;
             start(connection, each.make_protocol, each.hops);
         }
         for (const uint64_t id : woken) {
@@ -226,6 +232,7 @@ class UvLoop final : public Loop {
     std::vector<std::unique_ptr<UvLoop>> others_;  // only in the first thread
     UvLoop* next_ = this;                          // the threads form a ring
     UvLoop* turn_ = this;                          // gets the next connection
+    std::shared_ptr<std::atomic<size_t>> in_transit_ = std::make_shared<std::atomic<size_t>>();
     uv_loop_t loop_ = {};
     uv_async_t async_ = {};
     uv_timer_t sweep_ = {};

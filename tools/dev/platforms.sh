@@ -68,7 +68,7 @@ cross_build() {
     cmp -s "$KITS/$name.new" "$KITS/$name.txt" || cp "$KITS/$name.new" "$KITS/$name.txt"
     need_wraps
     PATH=$KITS/tools/bin:$PATH configure "$name" gcc "${files[@]}" -Dbuildtype=release -Ddebug_checks=false \
-        -Db_ndebug=true -Dtests=false -Dportable_tests=true -Dcpp_link_args=-s "$@"
+        -Db_ndebug=true -Dtests=false -Dportable_tests=true "$@"
     PATH=$KITS/tools/bin:$PATH build "$name"
 }
 

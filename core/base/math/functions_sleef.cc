@@ -11,6 +11,7 @@
 
 #include "core/base/math/avx.h"
 #include "core/base/math/functions.h"
+#include "core/base/system/cpu.h"
 
 namespace grape::base::math {
 namespace {
@@ -51,7 +52,7 @@ template <Function kFunction, auto kVector, typename Scalar, typename... Inputs>
 void each(Scalar scalar, std::span<double> out, const Inputs&... in) {
     size_t done = 0;
 #if defined(GRAPE_MATH_AVX)
-    if (__builtin_cpu_supports("avx")) {
+    if (cpu_has(system::X86::avx)) {
         done = compute_avx(kFunction, out.size(), out.data(), in.data()...);
     }
 #endif

@@ -9,6 +9,7 @@
 #include <sys/syscall.h>
 #endif
 
+#include <algorithm>
 #include <array>
 #include <cerrno>
 #include <cstdio>
@@ -199,8 +200,16 @@ int truncate(Handle handle, uint64_t size_bytes) {
 int reserve(Handle handle, uint64_t size_bytes) {
 #ifdef __APPLE__
     fstore_t wanted = {F_ALLOCATEALL, F_PEOFPOSMODE, 0, static_cast<off_t>(size_bytes), 0};
-    if (repeated([&] { return ::fcntl(handle, F_PREALLOCATE, &wanted); }) < 0) return errno;
-    return truncate(handle, size_bytes);
+    if (repeated([&] { return ::fcntl(handle, F_PREALLOCATE, &wanted); }) >= 0)
+        return truncate(handle, size_bytes);
+    if (errno != ENOTSUP && errno != EINVAL) return errno;
+    static constexpr uint8_t kZeros[16u << 10] = {};
+    size_t count = 0;
+    for (uint64_t done = 0; done < size_bytes; done += count) {
+        const Bytes piece(kZeros, std::min<uint64_t>(sizeof(kZeros), size_bytes - done));
+        if (const int error = write(handle, done, {&piece, 1}, count)) return error;
+    }
+    return 0;
 #else
     int error = EINTR;
     while (error == EINTR) error = ::posix_fallocate(handle, 0, static_cast<off_t>(size_bytes));
@@ -299,7 +308,7 @@ int rename_to_new([[maybe_unused]] Name from, [[maybe_unused]] Name to) {
 #elif defined(__GLIBC__)
     const int error = error_of(
         ::renameat2(directory_of(from), from.path, directory_of(to), to.path, RENAME_NOREPLACE));
-#elif defined(__linux__)
+#elif defined(__linux__) && !defined(__ANDROID__)  // Android 8 kills an app for this call
     constexpr unsigned kNoReplace = 1;  // other C libraries lack the function
     const int error = error_of(static_cast<int>(::syscall(
         SYS_renameat2, directory_of(from), from.path, directory_of(to), to.path, kNoReplace)));

@@ -192,14 +192,28 @@ class FullPath {
     const int error_;
 };
 
+// Virus scanners and search indexers open new files for a moment, which blocks other calls.
+constexpr DWORD kPauseMsMax = 1024;
+
+// A deleted file keeps its name until its last handle is closed. Only the status of the kernel
+// tells that from a lack of rights.
 int open_with(Name name, DWORD rights, DWORD creation, DWORD flags, Handle& out) {
+    constexpr uint32_t kDeletePending = 0xC0000056;
+    static const auto last_status = std::bit_cast<uint32_t(WINAPI*)()>(
+        GetProcAddress(GetModuleHandleW(L"ntdll.dll"), "RtlGetLastNtStatus"));
     out = kNoHandle;
     const FullPath path(name);
     if (path.error() != 0) return path.error();
-    const HANDLE opened =
-        CreateFileW(path.text(), rights, kShareAll, nullptr, creation, flags, nullptr);
-    out = static_cast<Handle>(reinterpret_cast<intptr_t>(opened));
-    return error_of(opened != INVALID_HANDLE_VALUE);
+    for (DWORD pause_ms = 1;; pause_ms *= 2) {
+        const HANDLE opened =
+            CreateFileW(path.text(), rights, kShareAll, nullptr, creation, flags, nullptr);
+        out = static_cast<Handle>(reinterpret_cast<intptr_t>(opened));
+        int error = error_of(opened != INVALID_HANDLE_VALUE);
+        if (error == EACCES && last_status != nullptr && last_status() == kDeletePending)
+            error = creation == CREATE_NEW ? EBUSY : ENOENT;
+        if (error != EBUSY || pause_ms > kPauseMsMax) return error;
+        Sleep(pause_ms);
+    }
 }
 
 OVERLAPPED position(uint64_t offset) {
@@ -209,10 +223,8 @@ OVERLAPPED position(uint64_t offset) {
     return at;
 }
 
-// Virus scanners and search indexers open new files for a moment, which blocks changes of names.
 template <typename Call>
 int patiently(const Call& call) {
-    constexpr DWORD kPauseMsMax = 1024;
     for (DWORD pause_ms = 1;; pause_ms *= 2) {
         const int error = error_of(call());
         if ((error != EACCES && error != EBUSY) || pause_ms > kPauseMsMax) return error;

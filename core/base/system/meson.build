@@ -1,6 +1,6 @@
 # The calls of the operating system. Their objects become a part of base_lib. They are not compiled in
 # groups, so that the system's macros reach no other code.
-system_sources = files('machine.cc', 'strict_files.cc',
+system_sources = files('cpu.cc', 'machine.cc', 'strict_files.cc',
   has_sharing ? 'sockets/socket_linux.cc' : 'sockets/socket_none.cc')
 system_libs = [system_threads]
 if host_machine.system() == 'windows'

@@ -105,7 +105,12 @@ int fill_randomly(MutableBytes out) {
 
 const char* libcrypto_name() {
 #ifdef __APPLE__
-    return "libcrypto.3.dylib";
+    // Without a folder, dlopen() would search the working directory, but not that of Homebrew.
+    for (const char* path :
+         {"/opt/local/lib/libcrypto.3.dylib", "/usr/local/opt/openssl@3/lib/libcrypto.3.dylib"}) {
+        if (::access(path, R_OK) == 0) return path;
+    }
+    return "/opt/homebrew/opt/openssl@3/lib/libcrypto.3.dylib";
 #else
     return "libcrypto.so.3";
 #endif

@@ -3,6 +3,7 @@
 #include <initializer_list>
 
 #include "core/base/check.h"
+#include "core/base/system/cpu.h"
 #include "core/base/system/machine.h"
 #include "core/vector/codes/code_distance.h"
 #include "core/vector/codes/neighbours.h"
@@ -12,6 +13,8 @@
 namespace grape::vector::codes {
 
 namespace {
+
+using base::system::X86;
 
 const CodeKernels* detect_code_kernels() {
     for (const CodeTarget target : {CodeTarget::vnni, CodeTarget::avx512, CodeTarget::avx2,
@@ -42,16 +45,11 @@ Kernel kernel_at(const Kernel (&kernels)[size], size_t number) {
 
 const CodeKernels* code_kernels_for(CodeTarget target) {
 #if defined(__x86_64__)
-    // __builtin_cpu_supports() also checks that the operating system saves the wide registers.
-    __builtin_cpu_init();
-    if (target == CodeTarget::sse41 && __builtin_cpu_supports("sse4.1") != 0)
-        return &sse41_code_kernels;
-    if (target == CodeTarget::avx2 && __builtin_cpu_supports("avx2") != 0)
-        return &avx2_code_kernels;
-    if (__builtin_cpu_supports("avx512f") != 0 && __builtin_cpu_supports("avx512bw") != 0) {
+    if (target == CodeTarget::sse41 && cpu_has(X86::sse41)) return &sse41_code_kernels;
+    if (target == CodeTarget::avx2 && cpu_has(X86::avx2)) return &avx2_code_kernels;
+    if (cpu_has(X86::avx512f) && cpu_has(X86::avx512bw)) {
         if (target == CodeTarget::avx512) return &avx512_code_kernels;
-        if (target == CodeTarget::vnni && __builtin_cpu_supports("avx512vnni") != 0)
-            return &vnni_code_kernels;
+        if (target == CodeTarget::vnni && cpu_has(X86::vnni)) return &vnni_code_kernels;
     }
 #elif defined(__AARCH64EL__)
     if (target == CodeTarget::neon) return &neon_code_kernels;
