@@ -100,9 +100,10 @@ test_wheel() {
     source packaging/chroot.sh
     rm -rf "$folder"
     "$KITS/tools/bin/pip" install --quiet --disable-pip-version-check --target "$folder" --platform "$tag" \
-        --python-version 3.11 --only-binary :all: "$BUILD"/wheels/*-"$tag".whl "numpy<2"
+        --platform "${tag/_2_28_/_2_17_}" --python-version 3.11 --only-binary :all: "$BUILD"/wheels/*-"$tag".whl "numpy<2"
     block bindings/python/README.md python >"$folder/first.py"
-    (cd "$folder" && "$@" first.py </dev/null | tr -d '\r') | diff <(block bindings/python/README.md text) -
+    (cd "$folder" && "$@" first.py </dev/null | tr -d '\r') | diff <(block bindings/python/README.md text) - ||
+        fail "the wheel for $tag does not work"
     say "the wheel for $tag works"
 }
 

@@ -199,8 +199,9 @@ constexpr DWORD kPauseMsMax = 1024;
 // tells that from a lack of rights.
 int open_with(Name name, DWORD rights, DWORD creation, DWORD flags, Handle& out) {
     constexpr uint32_t kDeletePending = 0xC0000056;
-    static const auto last_status = std::bit_cast<uint32_t(WINAPI*)()>(
-        GetProcAddress(GetModuleHandleW(L"ntdll.dll"), "RtlGetLastNtStatus"));
+    static const auto last_status =
+        reinterpret_cast<uint32_t(WINAPI*)()>(reinterpret_cast<void (*)()>(
+            GetProcAddress(GetModuleHandleW(L"ntdll.dll"), "RtlGetLastNtStatus")));
     out = kNoHandle;
     const FullPath path(name);
     if (path.error() != 0) return path.error();
