@@ -1,5 +1,6 @@
 """Tests databases that are opened read-only."""
 
+import contextlib
 import os
 import pathlib
 import random
@@ -18,6 +19,18 @@ def answers(db):
             [hit.id for hit in points.search(np.arange(64.0), limit=20, exact=True)])
 
 
+def copy_open_database(path, copy):
+    """Copies again if LevelDB's thread has meanwhile replaced or removed a file."""
+    for _ in range(100):
+        before = sorted(os.listdir(f"{path}/store"))
+        with contextlib.suppress(shutil.Error):
+            shutil.copytree(path, copy, ignore=shutil.ignore_patterns("socket"))
+            if sorted(os.listdir(f"{path}/store")) == before:
+                return
+        shutil.rmtree(copy)
+    raise AssertionError("the store keeps changing")
+
+
 def test_closed_and_killed_databases_give_all_answers_and_stay_unchanged():
     pathlib.Path("key").write_bytes(bytes(range(32)))
     for seed, key in enumerate([None, "file:key"]):
@@ -32,7 +45,7 @@ def test_closed_and_killed_databases_give_all_answers_and_stay_unchanged():
                     points.upsert(ids, vectors.random((count, 64)), [{"n": choices.randrange(99)} for _ in ids])
                 points.delete(choices.sample(range(1000), 100))
                 expected = answers(db)
-                shutil.copytree(path, "killed", ignore=shutil.ignore_patterns("socket"))
+                copy_open_database(path, "killed")
             with max(pathlib.Path("killed/store").glob("*.log")).open("ab") as log:
                 log.write(b"a write that was torn")
             for each in (path, "killed"):
