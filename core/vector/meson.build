@@ -50,8 +50,9 @@ if host_machine.cpu_family() == 'x86_64'
     endforeach
   endif
 elif host_machine.cpu_family() == 'aarch64' and host_machine.endian() == 'little'
+  has_dotprod = cpp.get_define('__ARM_FEATURE_DOTPROD') != ''
   vector_code_targets = {'neon': [],
-    'dotprod': cpp.first_supported_argument('-march=armv8.2-a+dotprod', '-mcpu=generic+dotprod')}
+    'dotprod': has_dotprod ? [] : cpp.first_supported_argument('-march=armv8.2-a+dotprod', '-mcpu=generic+dotprod')}
 elif system == 'emscripten'
   vector_code_targets = vector_targets
 endif
