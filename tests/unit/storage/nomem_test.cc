@@ -82,7 +82,7 @@ TEST(StoreNoMemory, after_a_failure_inside_leveldb_the_store_refuses_all_calls) 
 // LevelDB allocates the parts of an iterator while it holds its mutex.
 TEST(StoreNoMemory, a_failure_inside_leveldb_does_not_block_other_threads) {
 #ifndef GRAPE_LEVELDB_PORT
-    GTEST_SKIP() << "only the wrap of LevelDB can release its mutex";
+    GTEST_SKIP() << "the system's LevelDB keeps its mutex locked when an allocation fails";
 #endif
     for (uint64_t n = 1; n <= 40; ++n) {
         const TemporaryDirectory directory;

@@ -19,8 +19,8 @@ inline constexpr size_t kColumnsDefault = 80;  // of a terminal that does not te
 // Returns the number of columns of the terminal that shows a stream, or 0 if there is none.
 size_t terminal_columns(Stream stream);
 
-// Waits for input, and reads what is there. Reading 0 bytes means that the input has ended. Returns
-// EINTR as soon as interrupted() is true; input may be lost then.
+// Blocks until input is available, then reads it. A count of 0 means end of file. Returns EINTR as
+// soon as interrupted() is true; input may be lost in that case.
 int read_some(Handle handle, std::span<char> out, size_t& count);
 // A terminal must get whole characters. If the reader of a pipe has gone, the program ends
 // silently, unless it was started with SIGPIPE ignored.

@@ -189,7 +189,7 @@ TEST(Math, spans_and_pairs_give_the_bits_of_single_values) {
 }
 
 TEST(Math, sleef_gives_the_same_bits_everywhere) {
-    if (!uses_sleef()) GTEST_SKIP() << "built without SLEEF";
+    if (!uses_sleef()) GTEST_SKIP() << "without SLEEF, the last bits depend on the C library";
     const Arguments in = arguments();
     for (const Tested& function : kTested) {
         uint64_t sum = 0;

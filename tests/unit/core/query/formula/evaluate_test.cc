@@ -68,7 +68,7 @@ TEST(Formula, computes_functions_of_one_operand) {
 
 // The subtraction exposes the last bit of exp, which in glibc depends on whether the CPU has FMA.
 TEST(Formula, scores_do_not_depend_on_the_cpu) {
-    if (!base::math::uses_sleef()) GTEST_SKIP() << "built without SLEEF";
+    if (!base::math::uses_sleef()) GTEST_SKIP() << "without SLEEF, scores depend on the C library";
     EXPECT_EQ(score(R"({"sum":[{"exp":-0.052},-0.949328867]})"), -1.5711032e-10F);
 }
 
