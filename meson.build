@@ -53,7 +53,7 @@ endif
 has_command = get_option('command').disable_auto_if(
   system == 'emscripten' or (meson.is_subproject() and not get_option('python'))).allowed()
 has_tests = get_option('tests') and not meson.is_subproject() and system != 'emscripten'
-has_stemmers = get_option('stemmers').disable_auto_if(get_option('profile') == 'edge').allowed()
+has_stemmers = get_option('stemmers').allowed()
 has_sharing = get_option('sharing').require(system in ['linux', 'android'],
   error_message: 'sharing needs the sockets of Linux').allowed()
 has_encryption = get_option('encryption').disable_auto_if(system in ['ios', 'emscripten']).allowed()

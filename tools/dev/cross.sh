@@ -25,7 +25,7 @@ verb_cross() {
     shift
     need_cross "$architecture"
     configure "$architecture" gcc --cross-file "packaging/cross/$architecture.txt" \
-        -Dprofile="$profile" -Dstemmers=enabled -Doptimization=2 -Ddebug=false -Ddebug_checks=true -Dtests=true \
+        -Dprofile="$profile" -Doptimization=2 -Ddebug=false -Ddebug_checks=true -Dtests=true \
         -Dsleef=enabled -Dcpp_args=-D_GLIBCXX_ASSERTIONS
     build "$architecture"
     # A test exchanges databases with this program.

@@ -7,7 +7,7 @@ build_web() {
     need_wraps
     local -x PATH=$KITS/tools/bin:$PATH:$KITS/web/bin EMCC_CORES=$JOBS
     configure web gcc --cross-file packaging/cross/web.txt -Dbuildtype=release -Ddebug_checks=false -Dprofile=edge \
-        -Dstemmers=enabled -Db_ndebug=true -Dportable_tests=true
+        -Db_ndebug=true -Dportable_tests=true
     build web
     bindings/web/build.sh "$BUILD/web"
 }

@@ -156,7 +156,7 @@ run_on_musl-arm64() {
 run_on_armhf() {
     need_cross armhf
     configure armhf-portable gcc --cross-file packaging/cross/armhf.txt "${RELEASE[@]}" -Dportable_tests=true \
-        -Dprofile=edge -Dstemmers=enabled
+        -Dprofile=edge
     build armhf-portable
     test_through armhf-portable qemu-arm-static
 }
