@@ -70,11 +70,12 @@ endif
 # The static library consists of one object that exports the same symbols as the shared library. Its copy
 # of LevelDB therefore cannot conflict with another one in the program. Sanitizers do not support this.
 if get_option('b_sanitize') in ['none', ''] and system == 'linux' and cpp.get_linker_id() == 'ld.bfd'
+  # gcc 12 crashes in this link if it splits the optimised code into partitions.
   grape_linked = executable('grape_linked', name_suffix: 'o',
     objects: capi_lib.extract_all_objects(recursive: false),
     dependencies: capi_parts,
     link_args: ['-r', '-nostdlib', '-Wl,--force-group-allocation'] + sleef_partial_link_args +
-      (is_optimised_whole ? cpp.get_supported_link_arguments('-flinker-output=nolto-rel') : []),
+      (is_optimised_whole ? cpp.get_supported_link_arguments('-flinker-output=nolto-rel', '-flto-partition=one') : []),
   )
   # objcopy hides global and weak symbols, but not unique ones, which C++ programs may also define.
   objcopy = [find_program('objcopy'), '--wildcard']
