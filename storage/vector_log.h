@@ -6,8 +6,8 @@
 // own checksum and that of the previous frame, so the frames form a chain. The store records the
 // committed length of each file; bytes after that are ignored. Layout: docs/formats/vector_log.md.
 //
-// Threads: scan() and list() are thread-safe. The other functions may run on only one thread at a
-// time: recovery calls them while the database opens, and the commit queue after that.
+// Threads: scan(), remove() and list() are thread-safe. The other functions may run on only one
+// thread at a time: recovery calls them while the database opens, and the commit queue after that.
 #pragma once
 
 #include <cstdint>
@@ -67,6 +67,7 @@ class VectorLog {
     // and the chain links it to the last committed frame or to the start of the file. Reports
     // everything else to `scan.damage`. Skips encrypted frames of collections without a key.
     virtual base::Status scan(const LogPosition& committed, const LogScan& scan) const = 0;
+    // To remove current_file(), call roll() first.
     virtual base::Status remove(uint64_t file_number) = 0;
     virtual base::Result<std::vector<uint64_t>> list() const = 0;
 };

@@ -92,6 +92,7 @@ struct Reader {
     }
     auto run(const request::VerifyDatabase&) const {
         Result<reply::VerifyReply> found = verify::verify(services, snapshot, view.stop);
+        services.retry_removals();
         if (found.ok() && !found->problems.empty()) background.note_all();
         return found;
     }

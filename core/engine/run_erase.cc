@@ -103,6 +103,7 @@ Status DatabaseImpl::wait_for_readers(const std::function<Result<bool>()>& are_g
     for (uint64_t waited_ms = 0;; waited_ms += kPauseMs) {
         transactions_->expire(services_.clock->monotonic_us());
         services_.snapshots.reclaim();
+        services_.retry_removals();
         GRAPE_ASSIGN(const bool done, are_gone());
         if (done) return {};
         if (stops_reads_ || waited_ms >= services_.sizes.erase_wait_ms) break;

@@ -31,12 +31,14 @@ class DiskVectorLog final : public VectorLog {
 
     Result<LogPosition> append(std::span<const LogFrame> frames) override;
     void roll() override { file_.close(); }
-    uint64_t current_file() const override { return can_extend() ? tail_.name.file_number : 0; }
+    uint64_t current_file() const override { return file_.is_open() ? tail_.name.file_number : 0; }
     Status scan(const LogPosition& committed, const LogScan& scan) const override {
         const LogName name{database_id_, committed.file_number, keys_.get()};
         return scan_log_file(path_of(committed.file_number), name, committed, scan, faults_);
     }
-    Status remove(uint64_t file_number) override;
+    Status remove(uint64_t file_number) override {
+        return base::remove_file(path_of(file_number), faults_);
+    }
     Result<std::vector<uint64_t>> list() const override {
         return base::list_numbered(directory_, kSuffix, faults_);
     }
@@ -45,7 +47,6 @@ class DiskVectorLog final : public VectorLog {
     base::Path path_of(uint64_t file_number) const {
         return directory_ / base::numbered_name(file_number, kSuffix);
     }
-    bool can_extend() const { return file_.is_open() && tail_.length_bytes < file_bytes_max_; }
     Status open_new_file();
     Status write(bool to_new_file, std::span<const LogFrame> frames, LogTail& tail);
     // Closes the file after a failed append. Deletes it if the append created it (`new_file`);
@@ -59,8 +60,8 @@ class DiskVectorLog final : public VectorLog {
     const std::function<base::Result<uint64_t>()> next_file_number_;
     base::FileFaults* const faults_;
     const std::shared_ptr<const crypto::Keyring> keys_;  // null: not encrypted
-    // No mutex protects the members below: only append(), roll(), remove() and current_file() use
-    // them, and the callers run these on one thread at a time.
+    // No mutex protects the members below: only append(), roll() and current_file() use them, and
+    // the callers run these on one thread at a time.
     base::File file_;  // closed if the next append must start a new file
     LogTail tail_;     // the end of file_; everything before it is synced
     DirectWriter writer_;
@@ -102,7 +103,7 @@ Result<LogPosition> DiskVectorLog::append(std::span<const LogFrame> frames) {
     GRAPE_TRY(check_frames(frames));
     // If std::bad_alloc interrupted the last append (`busy_`), it may have written pages after the
     // committed end. A page is never written twice, so start a new file.
-    if (busy_ || !can_extend()) file_.close();
+    if (busy_) file_.close();
     busy_ = true;
     const bool to_new_file = !file_.is_open();
     Status status = to_new_file ? open_new_file() : Status();
@@ -111,6 +112,7 @@ Result<LogPosition> DiskVectorLog::append(std::span<const LogFrame> frames) {
         status = write(to_new_file, frames, tail);
         if (status.ok()) {
             tail_ = tail;
+            if (tail_.length_bytes >= file_bytes_max_) file_.close();
         } else {
             abandon(to_new_file);
         }
@@ -118,11 +120,6 @@ Result<LogPosition> DiskVectorLog::append(std::span<const LogFrame> frames) {
     busy_ = false;
     if (!status.ok()) return status;
     return tail_.position();
-}
-
-Status DiskVectorLog::remove(uint64_t file_number) {
-    if (file_.is_open() && tail_.name.file_number == file_number) file_.close();
-    return base::remove_file(path_of(file_number), faults_);
 }
 
 }  // namespace

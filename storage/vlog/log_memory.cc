@@ -99,7 +99,6 @@ Status MemoryVectorLog::scan(const LogPosition& committed, const LogScan& scan) 
 }
 
 Status MemoryVectorLog::remove(uint64_t file_number) {
-    if (tail_.name.file_number == file_number) open_ = false;
     const base::MutexLock lock(mutex_);
     files_.erase(file_number);
     return {};

@@ -66,6 +66,7 @@ class FaultLog final : public storage::VectorLog {
 
     std::function<base::Status()> before_append;
     std::atomic<uint64_t> appends{0}, rolls{0};
+    bool fail_remove = false;
 
     base::Result<storage::LogPosition> append(std::span<const storage::LogFrame> frames) override {
         ++appends;
@@ -82,7 +83,9 @@ class FaultLog final : public storage::VectorLog {
                       const storage::LogScan& scan) const override {
         return log_->scan(committed, scan);
     }
-    base::Status remove(uint64_t file_number) override { return log_->remove(file_number); }
+    base::Status remove(uint64_t file_number) override {
+        return fail_remove ? base::Status::make_io("remove") : log_->remove(file_number);
+    }
     base::Result<std::vector<uint64_t>> list() const override { return log_->list(); }
 
   private:
@@ -97,6 +100,7 @@ class FaultBlobs final : public storage::BlobStore {
     std::function<base::Status(storage::BlobKind)> before_create;
     std::function<void(uint64_t file_number)> before_remove;
     bool fail_sync = false;  // makes sync_removals() fail
+    bool fail_remove = false;
 
     base::Result<std::unique_ptr<storage::BlobWriter>> create(uint64_t file_number,
                                                               storage::BlobKind kind,
@@ -112,7 +116,7 @@ class FaultBlobs final : public storage::BlobStore {
     }
     base::Status remove(uint64_t file_number) override {
         if (before_remove) before_remove(file_number);
-        return blobs_->remove(file_number);
+        return fail_remove ? base::Status::make_io("remove") : blobs_->remove(file_number);
     }
     base::Status sync_removals() override {
         return fail_sync ? base::Status::make_io("sync") : blobs_->sync_removals();

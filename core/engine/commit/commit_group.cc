@@ -6,6 +6,7 @@
 #include <new>
 
 #include "core/base/checksum.h"
+#include "core/base/system/strict_files.h"
 #include "core/engine/commit/idempotency.h"
 #include "storage/store_limits.h"
 
@@ -274,9 +275,12 @@ void CommitGroup::remove_dead_logs() {
         const Status removed = services_.log->remove(file);
         if (removed.ok()) {
             services_.files->note_removed(file);
-        } else {
-            base::log(services_.logger, base::LogLevel::warning, removed.message());
+            continue;
         }
+        services_.files->note_refused(file);
+        const bool may_be_read = base::system::has_rules_of_windows();
+        const auto level = may_be_read ? base::LogLevel::debug : base::LogLevel::warning;
+        base::log(services_.logger, level, removed.message());
     }
 }
 

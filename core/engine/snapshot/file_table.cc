@@ -9,28 +9,34 @@ class FileTable::Remover {
   public:
     explicit Remover(std::shared_ptr<storage::BlobStore> blobs) : blobs_(std::move(blobs)) {}
 
-    // If deletion fails, the next open of the database deletes the file.
     void remove(uint64_t number) noexcept {
+        bool is_removed = false;
         try {
-            if (blobs_->remove(number).ok()) note(number);
+            is_removed = blobs_->remove(number).ok();
+        } catch (const std::bad_alloc&) {
+            // Like any other failure.
+        }
+        note(number, is_removed);
+    }
+    void note(uint64_t number, bool is_removed) noexcept GRAPE_EXCLUDES(mutex_) {
+        const base::MutexLock lock(mutex_);
+        try {
+            (is_removed ? removed_ : refused_).push_back(number);
         } catch (const std::bad_alloc&) {
             // Out of memory. The next open of the database deletes the file, if it still exists,
             // and its record in the store.
         }
     }
-    void note(uint64_t number) GRAPE_EXCLUDES(mutex_) {
+    std::vector<uint64_t> take(bool are_removed) GRAPE_EXCLUDES(mutex_) {
         const base::MutexLock lock(mutex_);
-        removed_.push_back(number);
-    }
-    std::vector<uint64_t> take() GRAPE_EXCLUDES(mutex_) {
-        const base::MutexLock lock(mutex_);
-        return std::exchange(removed_, {});
+        return std::exchange(are_removed ? removed_ : refused_, {});
     }
 
   private:
     const std::shared_ptr<storage::BlobStore> blobs_;
     base::Mutex mutex_;
     std::vector<uint64_t> removed_ GRAPE_GUARDED_BY(mutex_);
+    std::vector<uint64_t> refused_ GRAPE_GUARDED_BY(mutex_);
 };
 
 // State shared by all handles of a file. Its destructor deletes a file scheduled for deletion.
@@ -61,15 +67,19 @@ FileTable::FileTable(std::shared_ptr<storage::BlobStore> blobs, base::MemoryBudg
     : blobs_(std::move(blobs)), remover_(std::make_shared<Remover>(blobs_)), memory_(memory) {}
 
 void FileTable::note_removed(uint64_t file_number) noexcept {
-    try {
-        remover_->note(file_number);
-    } catch (const std::bad_alloc&) {
-        // Out of memory. The next open of the database deletes the file's record in the store.
-    }
+    remover_->note(file_number, true);
+}
+
+void FileTable::note_refused(uint64_t file_number) noexcept {
+    remover_->note(file_number, false);
 }
 
 std::vector<uint64_t> FileTable::take_removed() {
-    return remover_->take();
+    return remover_->take(true);
+}
+
+std::vector<uint64_t> FileTable::take_refused() {
+    return remover_->take(false);
 }
 
 std::shared_ptr<FileTable::Handle> FileTable::find(const Key& key) const {

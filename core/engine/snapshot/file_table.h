@@ -30,6 +30,10 @@ class FileTable {
     // Adds a file that the caller has deleted, such as a vector log file, to the result of
     // take_removed().
     void note_removed(uint64_t file_number) noexcept;
+    // Adds a file that the caller could not delete to the result of take_refused().
+    void note_refused(uint64_t file_number) noexcept;
+    // Returns the files whose deletion has failed since the last call.
+    std::vector<uint64_t> take_refused();
     // Returns the files deleted since the last call, so that the caller can delete their records.
     std::vector<uint64_t> take_removed();
     struct Totals {

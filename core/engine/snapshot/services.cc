@@ -12,7 +12,18 @@ void Services::lend_to_cache() {
     }
 }
 
+void Services::retry_removals() const {
+    for (const uint64_t file : files->take_refused()) {
+        if (blobs->remove(file).ok() && log->remove(file).ok()) {
+            files->note_removed(file);
+        } else {
+            files->note_refused(file);
+        }
+    }
+}
+
 base::Result<uint64_t> Services::next_file_number() {
+    retry_removals();
     const uint64_t number = last_file_number.fetch_add(1) + 1;
     storage::WriteBatch batch;
     batch.put(storage::file_key(number), "");

@@ -76,6 +76,9 @@ struct Services {
     // Allocates a file number. Records it in the store first, so that the next open can delete the
     // file if no other record refers to it.
     base::Result<uint64_t> next_file_number();
+    // Tries again to delete the files whose deletion has failed. Windows may refuse to delete a
+    // file while it is read, for example by a verification or by another program.
+    void retry_removals() const;
     // Makes version 0.3 refuse the database. The leader of the commit queue calls this before it
     // writes data that such a library would misread.
     base::Status require_version_0_4();

@@ -72,7 +72,7 @@ bool report(const char* name, const Mismatch& mismatch,
             std::chrono::steady_clock::time_point begin) {
     const std::chrono::duration<double> took = std::chrono::steady_clock::now() - begin;
     std::printf("%s: %s, %.1f s\n", name, mismatch.empty() ? "agreed" : "FAILED", took.count());
-    if (!mismatch.empty()) std::printf("%s\n", mismatch.c_str());
+    if (!mismatch.empty()) std::printf("model: %s\n", mismatch.c_str());
     std::fflush(stdout);
     return mismatch.empty();
 }

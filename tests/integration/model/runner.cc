@@ -190,7 +190,7 @@ int Runner::be_killed(uint64_t operations, uint64_t variant, const test::Progres
     }
     if (mismatch.empty()) mismatch = at(session.close(), "close");
     if (mismatch.empty()) return 0;
-    std::printf("%s\n", mismatch.c_str());
+    std::printf("model: %s\n", mismatch.c_str());
     std::fflush(stdout);
     return 1;
 }

@@ -88,7 +88,7 @@ TEST_P(VectorLogContract, sees_only_what_is_committed) {
     EXPECT_TRUE(nothing.frames.empty() && nothing.damage.empty());
 }
 
-TEST_P(VectorLogContract, opens_a_new_file_when_one_is_full_or_rolled_or_removed) {
+TEST_P(VectorLogContract, opens_a_new_file_when_one_is_full_or_rolled) {
     reopen(3 * kLogPageBytes);
     std::mt19937_64 random(4);
     std::vector<OwnedFrame> small{storage::random_frame(random)};
@@ -102,6 +102,7 @@ TEST_P(VectorLogContract, opens_a_new_file_when_one_is_full_or_rolled_or_removed
     log_->roll();
     EXPECT_EQ(log_->current_file(), 0u);
     EXPECT_EQ(log_->append(storage::views_of(small))->file_number, 3u);
+    log_->roll();
     EXPECT_TRUE(log_->remove(3).ok());
     EXPECT_TRUE(log_->remove(3).ok());
     EXPECT_EQ(log_->append(storage::views_of(small))->file_number, 4u);
