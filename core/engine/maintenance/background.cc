@@ -238,7 +238,7 @@ bool Background::compact_one() {
         encode_new_vectors(*shard);
         const CompactionPlan plan = compaction_plan(services_.sizes, number, *shard);
         if (!plan.merge() && !wants_flush(services_.sizes, *shard, false)) continue;
-        compact(plan);
+        static_cast<void>(compact(plan));
         // Keep a compacted collection in `dirty`, because it may need more work.
         break;
     }
@@ -261,19 +261,19 @@ bool Background::free_log(uint64_t files_max) {
         // The garbage collector releases the log files of deleted collections. Damaged collections
         // keep theirs.
         if (found == nullptr || rests(shard.collection) || !found->shard->get().ok()) continue;
-        compact({shard.collection, {}});
+        static_cast<void>(compact({shard.collection, {}}));
         return true;
     }
     return false;
 }
 
-void Background::compact(const CompactionPlan& plan) {
+Status Background::compact(const CompactionPlan& plan) {
     ++(plan.merge() ? counts_.compactions_started : counts_.flushes_started);
     const Result<uint64_t> done = try_compact(plan);
     if (!done.ok()) {
         set_aside(plan.collection, done.status());
         recount_unflushed();  // writers must not wait for its vectors
-        return;
+        return done.status();
     }
     const uint64_t vectors = *done;
     ++(plan.merge() ? counts_.compactions_done : counts_.flushes_done);
@@ -283,6 +283,7 @@ void Background::compact(const CompactionPlan& plan) {
     const auto shard = snapshot->state().loaded(plan.collection);
     if (shard != nullptr && services_.on_load) services_.on_load(plan.collection, *shard);
     recount_unflushed();
+    return {};
 }
 
 Result<uint64_t> Background::try_compact(const CompactionPlan& plan) {
@@ -296,7 +297,7 @@ bool Background::relieve() {
     if (services_.unflushed_bytes <= limit) return false;
     const std::optional<uint32_t> largest = recount_unflushed();
     if (!largest || services_.unflushed_bytes <= limit) return false;
-    compact({*largest, {}});
+    static_cast<void>(compact({*largest, {}}));
     return true;
 }
 
@@ -352,7 +353,7 @@ Result<bool> Background::trim_records() {
     // A damaged shard cannot be flushed, so its records are kept.
     const uint32_t number = lagging->collection->number();
     if (rests(number) || !lagging->shard->get().ok()) return false;
-    compact({number, {}});
+    static_cast<void>(compact({number, {}}));
     return true;
 }
 
@@ -392,16 +393,13 @@ void Background::drain_collection(uint32_t number, bool merge) {
         if (merge) plan = compaction_plan(services_.sizes, number, *shard);
         if (!plan.merge() && (flushed || !wants_flush(services_.sizes, *shard, true))) return;
         flushed = true;  // a compaction also flushes
-        compact(plan);
+        static_cast<void>(compact(plan));
     }
 }
 
 Status Background::flush_collection(uint32_t collection) {
     const base::MutexLock work(work_mutex_);
-    compact({collection, {}});
-    const base::MutexLock lock(mutex_);
-    const auto failed = set_aside_.find(collection);
-    return failed == set_aside_.end() ? Status() : failed->second.why;
+    return compact({collection, {}});
 }
 
 Status Background::cover_fields(const std::string& name) {

@@ -94,7 +94,7 @@ class Background final : public commit::CommitObserver {
     base::Result<bool> is_log_mostly_unused() const;
     base::Status rewrite_deleted(uint32_t number);
     // A failure sets the collection aside.
-    void compact(const CompactionPlan& plan);
+    base::Status compact(const CompactionPlan& plan);
     base::Result<uint64_t> try_compact(const CompactionPlan& plan);
     base::Result<bool> trim_records();
     bool is_full(uint64_t bytes) const GRAPE_REQUIRES(mutex_);

@@ -85,7 +85,7 @@ Status Background::rewrite_deleted(uint32_t number) {
         plans = plans_for_deleted_data(number, *shard);
     }
     for (const CompactionPlan& plan : plans) {
-        if (!rests(number)) compact(plan);
+        if (!rests(number)) static_cast<void>(compact(plan));
         services_.snapshots.reclaim();
     }
     return {};

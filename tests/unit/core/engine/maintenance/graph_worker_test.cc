@@ -80,6 +80,16 @@ TEST(GraphWorker, an_index_that_is_registered_during_a_compaction_keeps_its_vect
     }
 }
 
+TEST(GraphWorker, its_flush_does_not_report_an_earlier_failure) {
+    EngineParts parts;
+    Background background(parts.services(), *parts.commit_queue, *parts.garbage_collector);
+    ASSERT_TRUE(parts.run(pairs("points", 0, 10)).ok());
+    parts.blobs->before_create = [](storage::BlobKind) { return Status::make_io("no space left"); };
+    EXPECT_EQ(background.flush_collection(1).code(), base::Code::io);
+    parts.blobs->before_create = nullptr;
+    EXPECT_TRUE(background.flush_collection(1).ok());
+}
+
 TEST(GraphWorker, an_awaited_build_gives_way_only_if_it_lacks_vectors) {
     for (const bool lacks : {false, true}) {
         EngineParts parts(sizes_for_graphs());
