@@ -291,12 +291,14 @@ Status DatabaseImpl::restore_collection(DatabaseImpl& source, const RestoreOptio
 }
 
 Result<uint64_t> DatabaseImpl::last_commit() {
+    GRAPE_TRY(check_opener());
     const RunningCalls::Call call(calls_, CallKind::other);
     GRAPE_TRY(call.status());
     return services_.snapshots.current()->commit();
 }
 
 Status DatabaseImpl::commit_nothing() {
+    GRAPE_TRY(check_opener());
     const RunningCalls::Call call(calls_, CallKind::other);
     GRAPE_TRY(call.status());
     commit::Change change;
@@ -305,12 +307,14 @@ Status DatabaseImpl::commit_nothing() {
 }
 
 Status DatabaseImpl::sync() {
+    GRAPE_TRY(check_opener());
     const RunningCalls::Call call(calls_, CallKind::other);
     GRAPE_TRY(call.status());
     return services_.store->sync();
 }
 
 Status DatabaseImpl::check_allowed(const request::Request& request) {
+    GRAPE_TRY(check_opener());
     const RunningCalls::Call call(calls_, CallKind::other);
     GRAPE_TRY(call.status());
     GRAPE_TRY(strict::check_request(services_, rate_limits_, request));

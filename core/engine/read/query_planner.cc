@@ -64,7 +64,7 @@ struct VectorPlanner {
     }
     Status operator()(const request::Discover& query) {
         const FieldPath here(search.at, "discover");
-        GRAPE_TRY(append_list(std::span(&query.target, 1), FieldPath(here, "target")));
+        GRAPE_TRY(append(query.target, FieldPath(here, "target")));
         GRAPE_TRY(append_pairs(query.context, FieldPath(here, "context")));
         return rank(query::discover_score(query.context.size()));
     }
@@ -75,7 +75,7 @@ struct VectorPlanner {
     Status operator()(const request::RelevanceFeedback& query) {
         const FieldPath here(search.at, "relevance_feedback"), list(here, "feedback");
         std::vector<float> scores;
-        GRAPE_TRY(append_list(std::span(&query.target, 1), FieldPath(here, "target")));
+        GRAPE_TRY(append(query.target, FieldPath(here, "target")));
         for (const request::RelevanceFeedback::Feedback& each : query.feedback) {
             GRAPE_TRY(append(each.example, FieldPath(list, scores.size())));
             scores.push_back(each.score);

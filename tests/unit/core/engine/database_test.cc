@@ -78,6 +78,9 @@ TEST(Database, a_forked_child_can_do_no_harm) {
         const bool refused =
             code_of(database.database(), request::GetCollections{}) == Code::forked &&
             code_of(database.database(), pairs("a", 1, 1)) == Code::forked &&
+            database.database().last_commit().status().code() == Code::forked &&
+            database.database().commit_nothing().code() == Code::forked &&
+            database.database().check_allowed({}).code() == Code::forked &&
             database.database().close().code() == Code::forked;
         OpenOptions options;
         options.path = database.path();

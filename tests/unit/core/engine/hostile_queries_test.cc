@@ -31,6 +31,7 @@ TEST(HostileQueries, the_average_of_examples_must_be_finite) {
         {R"("query": {"recommend": {"positive": [2], "negative": [1]}},
             "lookup_from": {"collection": "plain"})",
          "query.recommend: the examples result in a vector with infinite elements"},
+        {R"("query": {"discover": {"target": [1], "context": []}})", "query.discover.target: "},
     };
     for (const auto& [members, message] : cases) {
         const std::string refused = database.run(query("angles", members));
