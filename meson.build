@@ -24,7 +24,8 @@ if is_32_bit
   add_project_arguments('-D_TIME_BITS=64', '-Wno-psabi', language: ['c', 'cpp'])
 endif
 system = host_machine.system()
-if get_option('profile') == 'edge'
+is_edge = get_option('profile') == 'edge'
+if is_edge
   add_project_arguments('-Os', '-ffunction-sections', '-fdata-sections', language: ['c', 'cpp'])
 endif
 if system == 'windows'
@@ -65,12 +66,19 @@ if get_option('python') and not has_command
 endif
 
 # Optimising the whole library at once makes it much smaller, but would take minutes for each test program.
-is_optimised_whole = get_option('profile') == 'edge' and not has_tests and cpp.has_link_argument('-flto')
+is_optimised_whole = is_edge and not has_tests and cpp.has_link_argument('-flto')
 if is_optimised_whole
   smallest = cpp.get_supported_arguments('-Oz', '-fno-asynchronous-unwind-tables', '-fmerge-all-constants')
+  if cpp.get_id() == 'gcc'
+    # A function costs more than gcc assumes, because it needs an entry for unwinding. The "expensive" optimisations
+    # make the code larger.
+    smallest += ['--param=uninlined-function-insns=8', '-fno-expensive-optimizations']
+  endif
   add_project_arguments('-flto', smallest, language: ['c', 'cpp'])
-  add_project_arguments('-fno-rtti', language: 'cpp')
-  add_project_link_arguments(cpp.first_supported_link_argument('-flto=auto', '-flto'), smallest, language: ['c', 'cpp'])
+  add_project_arguments('-fno-rtti', '-fno-sized-deallocation', language: 'cpp')
+  # gcc 12 crashes in the link of the static library if it splits the code into partitions.
+  add_project_link_arguments('-flto', smallest, cpp.get_supported_link_arguments('-flto-partition=one'),
+    language: ['c', 'cpp'])
 endif
 
 root_inc = include_directories('.')

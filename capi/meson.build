@@ -52,6 +52,15 @@ else
     elf_args += '-Wl,-z,max-page-size=16384'
     library_version = {}
   endif
+  if is_optimised_whole
+    # Merges functions with the same code, which GNU's usual linker cannot do.
+    foreach merging : [['-Wl,--icf=all'], ['-fuse-ld=gold', '-Wl,--icf=all'], ['-fuse-ld=lld', '-Wl,--icf=all']]
+      if cpp.has_multi_link_arguments(merging)
+        elf_args += merging + ['-ffunction-sections']
+        break
+      endif
+    endforeach
+  endif
   shared_grape += {'link_args': elf_args, 'link_depends': files('grape.map')}
 endif
 grape_lib = shared_library('grape', install: true, kwargs: shared_grape + library_version)
@@ -70,12 +79,11 @@ endif
 # The static library consists of one object that exports the same symbols as the shared library. Its copy
 # of LevelDB therefore cannot conflict with another one in the program. Sanitizers do not support this.
 if get_option('b_sanitize') in ['none', ''] and system == 'linux' and cpp.get_linker_id() == 'ld.bfd'
-  # gcc 12 crashes in this link if it splits the optimised code into partitions.
   grape_linked = executable('grape_linked', name_suffix: 'o',
     objects: capi_lib.extract_all_objects(recursive: false),
     dependencies: capi_parts,
     link_args: ['-r', '-nostdlib', '-Wl,--force-group-allocation'] + sleef_partial_link_args +
-      (is_optimised_whole ? cpp.get_supported_link_arguments('-flinker-output=nolto-rel', '-flto-partition=one') : []),
+      (is_optimised_whole ? cpp.get_supported_link_arguments('-flinker-output=nolto-rel') : []),
   )
   # objcopy hides global and weak symbols, but not unique ones, which C++ programs may also define.
   objcopy = [find_program('objcopy'), '--wildcard']

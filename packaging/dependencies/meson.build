@@ -6,6 +6,7 @@
 # library:   its name for the linker, unless only headers are used
 # is_static: a static library is preferred, so that libgrape.so needs no other libraries
 # needs:     a library before it that it calls
+# is_packed: its wrap is much smaller than the system's copy, so the profile edge prefers the wrap
 libraries = {
   'snappy': {'header': 'snappy.h', 'package': 'snappy', 'library': 'snappy', 'is_static': true},
   'leveldb': {'header': 'leveldb/db.h', 'package': 'leveldb', 'library': 'leveldb', 'is_static': true,
@@ -13,11 +14,13 @@ libraries = {
   # Older versions compute other checksums.
   'xxhash': {'header': 'xxhash.h', 'package': 'libxxhash', 'condition': 'XXH_VERSION_NUMBER >= 800'},
   'rapidjson': {'header': 'rapidjson/rapidjson.h', 'package': 'RapidJSON'},
-  'utf8proc': {'header': 'utf8proc.h', 'package': 'libutf8proc', 'library': 'utf8proc', 'is_static': true},
+  'utf8proc': {'header': 'utf8proc.h', 'package': 'libutf8proc', 'library': 'utf8proc', 'is_static': true,
+    'is_packed': true},
 }
 if has_stemmers
   libraries += {
-    'snowball': {'header': 'libstemmer.h', 'package': 'libstemmer', 'library': 'stemmer', 'is_static': true},
+    'snowball': {'header': 'libstemmer.h', 'package': 'libstemmer', 'library': 'stemmer', 'is_static': true,
+      'is_packed': true},
   }
 endif
 if has_command or get_option('bench')
@@ -52,6 +55,8 @@ foreach name, library : libraries
     forced += name
   elif get_option('wrap_mode') == 'nofallback'
     barred += name
+  elif is_edge and library.get('is_packed', false) and subproject('grape-' + name, required: false).found()
+    forced += name
   endif
 endforeach
 
@@ -107,8 +112,10 @@ foreach name, library : libraries
       wrap_args = ['-w', '-ffunction-sections', '-fdata-sections'] + wrap.get_variable('args', [])
       # As fast as Debian's builds, except in builds for debugging or for size.
       optimization = get_option('optimization') in ['0', 'g', 's'] ? get_option('optimization') : '2'
+      sources = wrap.get_variable('sources')
       result = declare_dependency(dependencies: result,
-        link_with: static_library('grape_' + name.underscorify(), wrap.get_variable('sources'),
+        link_with: static_library('grape_' + name.underscorify(),
+          is_edge ? wrap.get_variable('small_sources', sources) : sources,
           c_args: wrap_args + wrap.get_variable('header_args', []),
           cpp_args: wrap_args,
           include_directories: wrap.get_variable('includes', []),

@@ -21,7 +21,7 @@ namespace {
 constexpr uint64_t kSmallSync = 64u << 10;
 constexpr size_t kZeroBytes = 16u << 10, kRoomPieces = 16;
 constexpr uint64_t kRoomBytes = kZeroBytes * kRoomPieces;
-constexpr uint8_t kZeros[kZeroBytes] = {};
+uint8_t zero_bytes[kZeroBytes] = {};  // a constant would take room in the library's file
 
 }  // namespace
 
@@ -118,7 +118,7 @@ Status FrameWriter::sync() {
 void FrameWriter::make_room() {
     const bool small = offset_ > synced_ && offset_ - synced_ <= kSmallSync;
     if (identity_.kind != FileKind::log || !small || offset_ <= room_ || room_refused_) return;
-    const std::vector<Bytes> zeros(kRoomPieces, Bytes(kZeros));
+    const std::vector<Bytes> zeros(kRoomPieces, Bytes(zero_bytes));
     room_refused_ = !file_->write_at(offset_, zeros).ok();
     if (room_refused_) {
         static_cast<void>(file_->truncate(offset_));

@@ -1,0 +1,62 @@
+#!/usr/bin/env python3
+"""Writes utf8proc as one file with packed tables: pack.py FOLDER_OF_UTF8PROC OUTPUT.c
+
+Each column of a table is packed by itself. column.h has the format; unpack.h restores the tables when needed.
+"""
+
+import itertools
+import re
+import sys
+from collections.abc import Iterator
+from pathlib import Path
+
+NONE = 0xFFFF
+TABLE = re.compile(r"static const (\w+) utf8proc_(\w+)\[\] = \{(.*?)\};", re.S)
+PACKED = ("stage1table", "stage2table", "properties")
+
+
+def varint(number: int) -> Iterator[int]:
+    while number >= 128:
+        yield number & 127 | 128
+        number >>= 7
+    yield number
+
+
+def steps(column: list[int]) -> Iterator[int]:
+    last = 0
+    for value in column:
+        if value == NONE:
+            yield 0
+        else:
+            yield 1 + (2 * (value - last) if value >= last else 2 * (last - value) - 1)
+            last = value
+
+
+def pack_column(column: list[int]) -> str:
+    packed: list[int] = []
+    for step, run in itertools.groupby(steps(column)):
+        count = len(list(run))
+        packed += [*varint(2 * step + 1), *varint(count)] if count > 1 else varint(2 * step)
+    return f"{{(const unsigned char[]){{{','.join(map(str, packed))}}}}}"
+
+
+def pack(folder: Path) -> str:
+    header, code, data = ((folder / f"utf8proc{end}").read_text(encoding="utf-8") for end in (".h", ".c", "_data.c"))
+    constants = {"false": "0", "true": "1", "UINT16_MAX": str(NONE)}
+    constants.update(re.findall(r"(UTF8PROC_\w+) *= *(\d+)", header))
+
+    def pack_table(table: re.Match[str]) -> str:
+        kind, name, body = table.groups()
+        if name not in PACKED:
+            return table.group()
+        rows = [[int(constants.get(word, word)) for word in re.findall(r"\w+", row)]
+                for row in re.findall(r"\{.*?\}|\w+", body)]
+        columns = [pack_column(list(column)) for column in zip(*rows)]
+        return f"static {kind} {name}[{len(rows)}];\nstatic Column {name}_columns[] = {{{', '.join(columns)}}};"
+
+    tables = TABLE.sub(pack_table, data)
+    return code.replace('#include "utf8proc_data.c"', f'#include "column.h"\n{tables}\n#include "unpack.h"')
+
+
+if __name__ == "__main__":
+    Path(sys.argv[2]).write_text(pack(Path(sys.argv[1])), encoding="utf-8")
