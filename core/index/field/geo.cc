@@ -70,6 +70,24 @@ std::vector<GeoBox> wrap(double west, double east, double south, double north) {
     return boxes;
 }
 
+// The sine of -90 to 90 degrees by its Taylor series, with a relative error below 1e-7.
+double rough_sin(double degrees) {
+    const double x = degrees * kRadian, square = x * x;
+    double sum = 0;
+    for (const double factor : {-1.0 / 39916800, 1.0 / 362880, -1.0 / 5040, 1.0 / 120, -1.0 / 6})
+        sum = (sum + factor) * square;
+    return x + x * sum;
+}
+
+// Estimates the squared sine of half the angle between two points.
+double rough_haversine(const GeoPoint& a, const GeoPoint& b) {
+    const double apart = std::abs(b.lon - a.lon);
+    const double lat = rough_sin((b.lat - a.lat) / 2);
+    const double lon = rough_sin(std::min(apart, 360 - apart) / 2);
+    return lat * lat +
+           rough_sin(90 - std::abs(a.lat)) * rough_sin(90 - std::abs(b.lat)) * lon * lon;
+}
+
 }  // namespace
 
 std::optional<GeoPoint> geo_point_of(payload::PayloadView value) {
@@ -96,6 +114,12 @@ bool contains(const GeoBox& box, const GeoPoint& point) {
 }
 
 bool contains(const GeoRadius& circle, const GeoPoint& point) {
+    // An estimate decides, except near the border. The margin covers its errors, and those that
+    // rounding causes in the exact distance near the poles.
+    const double reach =
+        rough_sin(std::clamp(circle.radius_m * (0.5 / kEarthRadiusM / kRadian), 0.0, 90.0));
+    const double beyond = rough_haversine(circle.center, point) - reach * reach;
+    if (std::abs(beyond) > 1e-6 * reach * reach + 1e-15) return beyond < 0;
     return haversine_m(circle.center, point) < circle.radius_m;
 }
 

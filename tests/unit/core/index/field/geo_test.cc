@@ -77,6 +77,26 @@ TEST(Geo, leaves_the_border_of_circles_out) {
     EXPECT_FALSE(contains(GeoRadius{kBerlin, 0}, kBerlin));
 }
 
+// Pairs are far apart or very near, also at the poles and across the antimeridian.
+TEST(Geo, circles_contain_the_points_whose_distance_is_less_than_the_radius) {
+    std::mt19937_64 random(3);
+    const auto any = [&](double most) {
+        return std::uniform_real_distribution(-most, most)(random);
+    };
+    const auto tiny = [&] { return any(1) * std::pow(10, any(7) - 7); };
+    const auto near = [&](double other, double most) {
+        const double choices[] = {any(most), other, -other, most, -most};
+        return std::clamp(choices[random() % std::size(choices)] + tiny(), -most, most);
+    };
+    for (int round = 0; round < 200'000; ++round) {
+        const GeoPoint center{near(any(180), 180), near(any(90), 90)};
+        const GeoPoint point{near(center.lon, 180), near(center.lat, 90)};
+        const double distance = haversine_m(center, point);
+        const double radius = distance * (1 + tiny());
+        ASSERT_EQ(contains(GeoRadius{center, radius}, point), distance < radius) << round;
+    }
+}
+
 TEST(Geo, tells_the_inside_of_polygons_with_holes) {
     const GeoPolygon polygon{{{0, 0}, {10, 0}, {10, 10}, {0, 10}, {0, 0}},
                              {{{4, 4}, {6, 4}, {6, 6}, {4, 6}, {4, 4}}}};
