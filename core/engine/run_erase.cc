@@ -100,13 +100,15 @@ Status DatabaseImpl::wait_for_readers(const std::function<Result<bool>()>& are_g
     constexpr uint64_t kPauseMs = 50;
     base::Mutex mutex;
     base::Condition never;
-    for (uint64_t waited_ms = 0;; waited_ms += kPauseMs) {
+    const auto end =
+        std::chrono::steady_clock::now() + std::chrono::milliseconds(services_.sizes.erase_wait_ms);
+    while (true) {
         transactions_->expire(services_.clock->monotonic_us());
         services_.snapshots.reclaim();
         services_.retry_removals();
         GRAPE_ASSIGN(const bool done, are_gone());
         if (done) return {};
-        if (stops_reads_ || waited_ms >= services_.sizes.erase_wait_ms) break;
+        if (stops_reads_ || std::chrono::steady_clock::now() >= end) break;
         const base::MutexLock lock(mutex);
         never.wait_for(mutex, std::chrono::milliseconds(kPauseMs));
     }

@@ -21,7 +21,7 @@ namespace {
 // waiting.
 constexpr std::chrono::seconds kSleepWhileCollecting{1};
 constexpr std::chrono::seconds kLongestSleep{60};
-constexpr uint64_t kRestUs = 60'000'000;  // delay before a failed compaction is retried
+constexpr uint64_t kRestUs = 60'000'000;  // delay before failed work is retried
 
 }  // namespace
 
@@ -188,6 +188,10 @@ bool Background::work() {
 // due, and garbage would otherwise never be collected.
 Result<bool> Background::unit() {
     end_rests();
+    if (const uint64_t now_us = services_.clock->monotonic_us(); now_us >= next_removals_us_) {
+        next_removals_us_ = now_us + kRestUs;
+        services_.retry_removals();
+    }
     note_rows();
     const bool compacted = compact_any();
     GRAPE_ASSIGN(const bool collected, collect_garbage());

@@ -126,6 +126,7 @@ class Background final : public commit::CommitObserver {
     // The last commit, and when the background thread first saw it.
     uint64_t seen_commit_ GRAPE_GUARDED_BY(work_mutex_) = UINT64_MAX;
     uint64_t seen_commit_us_ GRAPE_GUARDED_BY(work_mutex_) = 0;
+    uint64_t next_removals_us_ GRAPE_GUARDED_BY(work_mutex_) = 0;
     std::atomic<bool> awaits_idle_{true};  // some work is done only when commits pause
 
     mutable base::Mutex mutex_;

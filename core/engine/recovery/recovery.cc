@@ -390,8 +390,9 @@ Status Recovery::remove_unnamed_files() {
     for (const uint64_t file : files) {
         if (named_files_.contains(file) || services_.is_read_only()) continue;
         if (removable.contains(file)) {
-            GRAPE_TRY(services_.blobs->remove(file));
-            GRAPE_TRY(services_.log->remove(file));
+            if (services_.blobs->remove(file).ok() && services_.log->remove(file).ok()) continue;
+            removable.erase(file);  // keeps its record
+            services_.files->note_refused(file);
             continue;
         }
         base::log(services_.logger, base::LogLevel::warning,

@@ -12,18 +12,19 @@ void Services::lend_to_cache() {
     }
 }
 
+// Windows waits for seconds before it refuses, so this stops at the first refusal. That file is the
+// last one next time.
 void Services::retry_removals() const {
-    for (const uint64_t file : files->take_refused()) {
-        if (blobs->remove(file).ok() && log->remove(file).ok()) {
-            files->note_removed(file);
-        } else {
-            files->note_refused(file);
-        }
-    }
+    const std::vector<uint64_t> refused = files->take_refused();
+    auto file = refused.begin();
+    for (; file != refused.end() && blobs->remove(*file).ok() && log->remove(*file).ok(); ++file)
+        files->note_removed(*file);
+    if (file == refused.end()) return;
+    for (auto later = file + 1; later != refused.end(); ++later) files->note_refused(*later);
+    files->note_refused(*file);
 }
 
 base::Result<uint64_t> Services::next_file_number() {
-    retry_removals();
     const uint64_t number = last_file_number.fetch_add(1) + 1;
     storage::WriteBatch batch;
     batch.put(storage::file_key(number), "");
