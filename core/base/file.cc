@@ -269,7 +269,8 @@ Status rename_to_new(const Path& from, const Path& to) {
         error = system::link(from.name(), to.name());
         if (error == 0) return remove_file(from, nullptr);
         // Some file systems have no hard links, and Android forbids them.
-        if (error != EEXIST) error = exists(to) ? EEXIST : system::rename(from.name(), to.name());
+        if (error == EPERM || error == EACCES || error == ENOSYS || error == EOPNOTSUPP)
+            error = exists(to) ? EEXIST : system::rename(from.name(), to.name());
     }
     return error == EEXIST ? Status::make_exists(to) : status_of(error, "rename", to.text());
 }
