@@ -222,7 +222,7 @@ export class Host {
   // --- closed databases ---
 
   listDatabases(job: number): void {
-    this.#start(job, async () => (await this.#volumes.storage.names()).sort());
+    this.#start(job, () => this.#volumes.list());
   }
 
   deleteDatabase(job: number, name: string): void {

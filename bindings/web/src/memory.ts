@@ -1,5 +1,6 @@
 /** A storage in memory, which ends with the program. */
 import type { Folder, Slot, Storage } from './storage.js';
+import { readAll } from './table.js';
 
 /** What the library is told about free space, which JavaScript does not know. */
 const SPACE_BYTES = 2 ** 32;
@@ -54,6 +55,10 @@ export class MemoryStorage implements Storage {
 
   async names(): Promise<string[]> {
     return [...this.#folders.keys()];
+  }
+
+  async peek(name: string, file: string): Promise<Uint8Array> {
+    return readAll(this.#folders.get(name)?.get(file) ?? new MemorySlot());
   }
 
   space(): [number, number] {

@@ -78,6 +78,16 @@ export class OpfsStorage implements Storage {
     return namesIn(await topFolder());
   }
 
+  async peek(name: string, file: string): Promise<Uint8Array> {
+    try {
+      const handle = await (await (await topFolder()).getDirectoryHandle(name)).getFileHandle(file);
+      return new Uint8Array(await (await handle.getFile()).arrayBuffer());
+    } catch (error) {
+      if ((error as Error).name === 'NotFoundError') return new Uint8Array();
+      throw error;
+    }
+  }
+
   space(): [number, number] {
     this.#measure().catch(() => undefined);
     return this.#space;

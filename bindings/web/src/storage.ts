@@ -23,6 +23,8 @@ export interface Storage {
   /** Creates the folder if it is missing. */
   take(name: string): Promise<Folder>;
   names(): Promise<string[]>;
+  /** Returns the bytes of a file without taking its folder, or none if it is missing. */
+  peek(name: string, file: string): Promise<Uint8Array>;
   /** May be some seconds old. */
   space(): [totalBytes: number, freeBytes: number];
 }

@@ -26,8 +26,7 @@ function hash(bytes: Uint8Array): number {
   return bytes.reduce((sum, byte) => Math.imul(sum ^ byte, 0x01000193), 0x811c9dc5) >>> 0;
 }
 
-function readCopy(slot: Slot): string | undefined {
-  const bytes = readAll(slot);
+export function textOf(bytes: Uint8Array): string | undefined {
   if (bytes.length < HEADER_BYTES) return undefined;
   const header = new DataView(bytes.buffer);
   const text = bytes.subarray(HEADER_BYTES, HEADER_BYTES + header.getUint32(0, true));
@@ -52,7 +51,7 @@ export class Table {
 
   constructor(first: Slot, second: Slot) {
     this.#copies = [first, second];
-    const [one, other] = this.#copies.map(readCopy);
+    const [one, other] = this.#copies.map(readAll).map(textOf);
     this.#text = one ?? other;
     if (one !== other) this.#stale = one === undefined ? first : second;
   }

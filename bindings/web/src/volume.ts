@@ -8,8 +8,8 @@
  * Invariant: a slot is durably empty before the table names it, and is emptied only when the table does not.
  */
 import { Errno, Failed, FileError, Status } from './errors.js';
-import type { Folder, Slot } from './storage.js';
-import { readAll, Table, writeAll } from './table.js';
+import type { Folder, Slot, Storage } from './storage.js';
+import { readAll, Table, textOf, writeAll } from './table.js';
 
 const FORMAT = 1;
 const TABLES = ['names-1', 'names-2'];
@@ -35,6 +35,15 @@ function parentOf(path: string): string {
 
 function isWithin(path: string, top: string): boolean {
   return path === top || path.startsWith(`${top}/`);
+}
+
+/** Whether a folder has no files, as after an interrupted import. False if it is damaged, or changes meanwhile. */
+export async function isEmpty(storage: Storage, name: string): Promise<boolean> {
+  const copies = await Promise.all(TABLES.map((table) => storage.peek(name, table))).catch(() => undefined);
+  if (copies === undefined) return false;
+  const text = copies.map(textOf).find((each) => each !== undefined);
+  if (text === undefined) return copies.every((bytes) => bytes.length === 0);
+  return (JSON.parse(text) as { paths?: unknown[] }).paths?.length === 0;
 }
 
 export class Volume {

@@ -1,7 +1,7 @@
 /** The databases of a storage, and those of them that are in use. Calls must not overlap. */
 import { DETAIL_DATABASE, Failed, Status } from './errors.js';
 import type { Storage } from './storage.js';
-import { Volume } from './volume.js';
+import { isEmpty, Volume } from './volume.js';
 
 function isName(name: string): boolean {
   return !['', '.', '..'].includes(name) && !/[/\\\0]|\p{Surrogate}/u.test(name);
@@ -72,6 +72,14 @@ export class Volumes {
     } finally {
       await this.unmount(name);
     }
+  }
+
+  async list(): Promise<string[]> {
+    const names = [];
+    for (const name of await this.storage.names()) {
+      if (this.#mounted.has(name) || !await isEmpty(this.storage, name)) names.push(name);
+    }
+    return names.sort();
   }
 
   export(name: string): Promise<Map<string, Uint8Array<ArrayBuffer>>> {

@@ -3,9 +3,10 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 
 import { Errno } from '../dist/web/src/errors.js';
-import { MemorySlot } from '../dist/web/src/memory.js';
+import { MemorySlot, MemoryStorage } from '../dist/web/src/memory.js';
 import { readAll, writeAll } from '../dist/web/src/table.js';
 import { Volume } from '../dist/web/src/volume.js';
+import { Volumes } from '../dist/web/src/volumes.js';
 
 const bytesOf = (text) => new TextEncoder().encode(text);
 
@@ -121,4 +122,15 @@ test('a removed file keeps its content while it is open', async () => {
   entry.uses--;
   volume.collect(entry);
   assert.equal(volume.content(entry).getSize(), 0);
+});
+
+test('the list has whole and damaged databases, but no interrupted imports', async () => {
+  const storage = new MemoryStorage();
+  const files = new Map([['GRAPE', bytesOf('x')]]);
+  for (const name of ['whole', 'damaged']) await new Volumes(storage).import(name, files);
+  const damaged = await storage.take('damaged');
+  for (const table of ['names-1', 'names-2']) writeAll(await damaged.open(table), bytesOf('nonsense'));
+  await storage.take('begun');
+  (await new Volumes(storage).mount('half')).clear();
+  assert.deepEqual(await new Volumes(storage).list(), ['damaged', 'whole']);
 });
