@@ -6,7 +6,6 @@
 # library:   its name for the linker, unless only headers are used
 # is_static: a static library is preferred, so that libgrape.so needs no other libraries
 # needs:     a library before it that it calls
-# is_packed: its wrap is much smaller than the system's copy, so the profile edge prefers the wrap
 libraries = {
   'snappy': {'header': 'snappy.h', 'package': 'snappy', 'library': 'snappy', 'is_static': true},
   'leveldb': {'header': 'leveldb/db.h', 'package': 'leveldb', 'library': 'leveldb', 'is_static': true,
@@ -14,13 +13,11 @@ libraries = {
   # Older versions compute other checksums.
   'xxhash': {'header': 'xxhash.h', 'package': 'libxxhash', 'condition': 'XXH_VERSION_NUMBER >= 800'},
   'rapidjson': {'header': 'rapidjson/rapidjson.h', 'package': 'RapidJSON'},
-  'utf8proc': {'header': 'utf8proc.h', 'package': 'libutf8proc', 'library': 'utf8proc', 'is_static': true,
-    'is_packed': true},
+  'utf8proc': {'header': 'utf8proc.h', 'package': 'libutf8proc', 'library': 'utf8proc', 'is_static': true},
 }
 if has_stemmers
   libraries += {
-    'snowball': {'header': 'libstemmer.h', 'package': 'libstemmer', 'library': 'stemmer', 'is_static': true,
-      'is_packed': true},
+    'snowball': {'header': 'libstemmer.h', 'package': 'libstemmer', 'library': 'stemmer', 'is_static': true},
   }
 endif
 if has_command or get_option('bench')
@@ -46,6 +43,17 @@ if flatc.found()
 endif
 libraries += {'flatbuffers': {'header': 'flatbuffers/base.h', 'package': 'flatbuffers', 'condition': fits_flatc}}
 
+# Other versions give other tokens, so the wraps come first unless the system has the same ones. They are also smaller.
+prefers_wrap = {'utf8proc': is_edge or not cpp.has_header('utf8proc.h',
+  prefix: '#include <utf8proc.h>\n#if UTF8PROC_VERSION_MAJOR != 2 || UTF8PROC_VERSION_MINOR != 8\n#error\n#endif')}
+if has_stemmers
+  # Snowball has no version in its header. 2.1, whose stems are those of 2.2, added Yiddish, and 3.0 Estonian.
+  stemmer = cpp.find_library('stemmer', static: true, required: false)
+  prefers_wrap += {'snowball': (is_edge or not stemmer.found() or
+    not cpp.has_function('yiddish_UTF_8_stem', dependencies: stemmer) or
+    cpp.has_function('estonian_UTF_8_stem', dependencies: stemmer))}
+endif
+
 # The libraries that must come from their wraps, and those that must not.
 forced = []
 barred = []
@@ -55,7 +63,7 @@ foreach name, library : libraries
     forced += name
   elif get_option('wrap_mode') == 'nofallback'
     barred += name
-  elif is_edge and library.get('is_packed', false) and subproject('grape-' + name, required: false).found()
+  elif prefers_wrap.get(name, false) and subproject('grape-' + name, required: false).found()
     forced += name
   endif
 endforeach
