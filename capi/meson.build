@@ -69,7 +69,8 @@ grape_dep = declare_dependency(link_with: grape_lib, include_directories: grape_
 # For the native code of a binding that has the library inside, and does not export it.
 grape_inside_dep = declare_dependency(link_with: capi_lib, include_directories: grape_inc,
   dependencies: [capi_parts, sleef_dep],
-  link_args: system in ['linux', 'android'] ? ['-Wl,--exclude-libs,ALL', '-Wl,--gc-sections', '-Wl,-z,nodelete'] : [],
+  link_args: [system in ['linux', 'android'] ? ['-Wl,--exclude-libs,ALL', '-Wl,--gc-sections', '-Wl,-z,nodelete'] : [],
+    is_optimised_whole ? ['-flto'] : []],
 )
 if meson.is_subproject()
   subdir('include/grape')
