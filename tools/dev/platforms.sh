@@ -22,8 +22,8 @@ from_conda() {
     [ -f "$KITS/$1/complete" ] && return
     command -v micromamba >/dev/null || fail "micromamba is needed to install ${*:3} from conda-forge"
     rm -rf "${KITS:?}/$1"
-    CONDA_OVERRIDE_WIN=10 micromamba create --quiet --yes --prefix "$KITS/$1" --platform "$2" \
-        --channel conda-forge "${@:3}" >&2 || fail "micromamba could not install ${*:3}"
+    CONDA_OVERRIDE_WIN=10 CONDA_OVERRIDE_GLIBC=2.28 micromamba create --quiet --yes --prefix "$KITS/$1" \
+        --platform "$2" --channel conda-forge "${@:3}" >&2 || fail "micromamba could not install ${*:3}"
     touch "$KITS/$1/complete"
 }
 
@@ -107,6 +107,19 @@ test_wheel() {
     say "the wheel for $tag works"
 }
 
+# test_musl_wheel NAME TAG LOADER...: Debian and conda-forge have no Python for musl. So this runs the wheel's command,
+# and checks that its extension lacks only the functions of Python.
+test_musl_wheel() {
+    local folder=$BUILD/$1/first tag=$2 lacking
+    shift 2
+    rm -rf "$folder"
+    python3 -m zipfile --extract "$BUILD"/wheels/*-"$tag".whl "$folder"
+    "$@" "$folder/grapedb/grape" --version
+    lacking=$("$@" --list "$folder/grapedb/_native.abi3.so" 2>&1 >/dev/null) || true
+    [[ $lacking == *PyModule_* ]] && ! grep -Ev ': _?Py\w+: symbol not found' <<<"$lacking" ||
+        fail "the extension in the wheel for $tag does not load"
+}
+
 # linux_build NAME ARCHITECTURE TAG: builds with zig, and packs a wheel. The headers of Python's stable ABI are the
 # same on all 64-bit Linux systems.
 linux_build() {
@@ -131,26 +144,32 @@ run_on_glibc-x64() {
 }
 
 run_on_glibc-arm64() {
+    local -a qemu=(qemu-aarch64-static -L "$KITS/glibc-arm64/aarch64-conda-linux-gnu/sysroot")
     need_packages qemu-user-static
     from_conda glibc-arm64 linux-64 sysroot_linux-aarch64=2.28
+    from_conda arm64-python linux-aarch64 python=3.11
     linux_build glibc-arm64 arm64 manylinux_2_28_aarch64
-    test_through glibc-arm64 "qemu-aarch64-static -L $KITS/glibc-arm64/aarch64-conda-linux-gnu/sysroot \
-        -E LD_LIBRARY_PATH=$KITS/sleef-arm64/flat"
+    test_through glibc-arm64 "${qemu[*]} -E LD_LIBRARY_PATH=$KITS/sleef-arm64/flat"
+    test_wheel glibc-arm64 manylinux_2_28_aarch64 "${qemu[@]}" -E LD_LIBRARY_PATH="$KITS/arm64-python/lib" \
+        "$KITS/arm64-python/bin/python3.11"
 }
 
 run_on_musl-x64() {
+    local loader=$KITS/musl-x64/lib/x86_64-linux-musl/libc.so
     from_debian musl-x64 amd64 musl
     linux_build musl-x64 amd64 musllinux_1_2_x86_64
-    test_through musl-x64 "$KITS/musl-x64/lib/x86_64-linux-musl/libc.so --library-path $KITS/sleef-amd64/flat"
+    test_through musl-x64 "$loader --library-path $KITS/sleef-amd64/flat"
+    test_musl_wheel musl-x64 musllinux_1_2_x86_64 "$loader"
 }
 
 # Of what can run here, this is nearest to Android and iOS: ARM, LLVM's C++ library, and no glibc.
 run_on_musl-arm64() {
+    local loader=$KITS/musl-arm64/lib/aarch64-linux-musl/libc.so
     need_packages qemu-user-static
     from_debian musl-arm64 arm64 musl
     linux_build musl-arm64 arm64 musllinux_1_2_aarch64
-    test_through musl-arm64 "qemu-aarch64-static $KITS/musl-arm64/lib/aarch64-linux-musl/libc.so \
-        --library-path $KITS/sleef-arm64/flat"
+    test_through musl-arm64 "qemu-aarch64-static $loader --library-path $KITS/sleef-arm64/flat"
+    test_musl_wheel musl-arm64 musllinux_1_2_aarch64 qemu-aarch64-static "$loader"
 }
 
 run_on_armhf() {
@@ -175,7 +194,7 @@ run_on_windows() {
     set_strict_files windows enabled
     cp "$BUILD/windows/capi/grape.dll" "$python/Library/bin/libcrypto-3-x64.dll" "$BUILD/windows/tools/grape"
     cp "$BUILD/windows/capi/grape.dll" "$python/Library/bin/libcrypto-3-x64.dll" "$BUILD/windows/tests/portable"
-    test_through windows "env GRAPE_STRICT_FILES=1 wine" .exe
+    GRAPE_LACKS_SLEEF=1 test_through windows "env GRAPE_STRICT_FILES=1 wine" .exe
     set_strict_files windows auto
     make_wheel windows win_amd64
     test_wheel windows win_amd64 wine "$python/python.exe"
@@ -197,6 +216,7 @@ run_on_edge() {
     build edge
     python3 -B tests/conformance/run.py capi/include/grape/grape.h "$BUILD/edge/tests/portable/conformance_c" \
         tests/conformance/*.json | grep -v '^not called: '
+    python3 -B tests/portable/packed_tables_test.py "$BUILD/edge"
     strip -o "$BUILD/edge/libgrape.stripped" "$BUILD/edge/capi/libgrape.so"
     bytes=$(stat -c %s "$BUILD/edge/libgrape.stripped")
     say "the library of the profile edge has $bytes bytes"

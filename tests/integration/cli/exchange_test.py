@@ -2,7 +2,7 @@
 """Tests that computers with different CPUs can exchange databases: exchange_test.py GRAPE.
 
 GRAPE is built for another CPU and runs in an emulator. The environment variable GRAPE_NATIVE is the path of
-`grape` for this computer. `./dev cross` sets it.
+`grape` for this computer. `./dev cross` sets it. GRAPE_LACKS_SLEEF leaves out the functions in scores.
 """
 
 import os
@@ -20,6 +20,17 @@ def use(program):
     cli_support.GRAPE = program
 
 
+def formulas():
+    """Yields searches whose scores are the rounding errors of functions."""
+    x = {"sum": ["weight", 1.5]}
+    distances = [{"geo_distance": {"origin": {"lon": lon, "lat": 3}, "to": "where"}} for lon in (5, 5 + 1e-12)]
+    root = {"sqrt": {"sum": [{"mult": [x, x]}, -1]}}
+    for one, other in (({"exp": {"ln": x}}, x), ({"pow": {"base": 10, "exponent": {"log10": x}}}, x),
+                       ({"acosh": x}, {"ln": {"sum": [x, root]}}), distances):
+        yield {"query_points": {"collection_name": "all", "prefetch": {"limit": 400}, "limit": 400,
+                                "query": {"formula": {"sum": [one, {"neg": other}]}}}}
+
+
 def contents(directory):
     """Returns everything that must be the same whichever program reads the database."""
     grape(directory, "verify", "db")
@@ -33,6 +44,8 @@ def contents(directory):
             found[name + " points"] = file.read()
         os.remove(path)
     found["searches"] = request(directory, *searches())
+    if "GRAPE_LACKS_SLEEF" not in os.environ:
+        found["formulas"] = request(directory, *formulas())
     return found
 
 
