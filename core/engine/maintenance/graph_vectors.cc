@@ -71,7 +71,7 @@ base::Status GraphVectors::gather(const snapshot::GraphState* old,
                  index::recall::find_originals(distinct_.shape, count, read_all, stop));
     // A graph needs one linked node.
     constexpr uint32_t kZero = index::recall::kZeroVector;
-    if (count != 0 && std::ranges::count(originals, kZero) == count) originals[0] = 0;
+    if (count != 0 && std::cmp_equal(std::ranges::count(originals, kZero), count)) originals[0] = 0;
     std::vector<uint32_t> distinct_of(count);  // by original
     for (uint32_t i = 0; i < count; ++i) {
         if (originals[i] == kZero) {
