@@ -92,7 +92,8 @@ make_wheel() {
     PATH=$KITS/tools/bin:$PATH "$KITS/tools/bin/python" -B tools/dev/make_wheel.py "$BUILD/$1" "$BUILD/wheels" "${@:2}"
 }
 
-# test_wheel NAME TAG PYTHON...: runs the first program of the Python package's page with the wheel.
+# test_wheel NAME TAG PYTHON...: runs the first program of the Python package's page with the wheel. Under Wine, Python
+# cannot start if its output goes to a file.
 test_wheel() {
     local folder=$BUILD/$1/first tag=$2
     shift 2
@@ -102,7 +103,7 @@ test_wheel() {
     "$KITS/tools/bin/pip" install --quiet --disable-pip-version-check --target "$folder" --platform "$tag" \
         --platform "${tag/_2_28_/_2_17_}" --python-version 3.11 --only-binary :all: "$BUILD"/wheels/*-"$tag".whl "numpy<2"
     block bindings/python/README.md python >"$folder/first.py"
-    (cd "$folder" && "$@" first.py </dev/null | tr -d '\r') | diff <(block bindings/python/README.md text) - ||
+    (cd "$folder" && "$@" first.py </dev/null 2>&1 | tr -d '\r') | diff <(block bindings/python/README.md text) - ||
         fail "the wheel for $tag does not work"
     say "the wheel for $tag works"
 }
