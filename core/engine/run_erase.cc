@@ -100,15 +100,15 @@ Status DatabaseImpl::wait_for_readers(const std::function<Result<bool>()>& are_g
     constexpr uint64_t kPauseMs = 50;
     base::Mutex mutex;
     base::Condition never;
-    const auto end =
-        std::chrono::steady_clock::now() + std::chrono::milliseconds(services_.sizes.erase_wait_ms);
+    const base::Clock& clock = base::Clock::system();  // the pauses are real, too
+    const uint64_t end_us = clock.monotonic_us() + services_.sizes.erase_wait_ms * 1000;
     while (true) {
         transactions_->expire(services_.clock->monotonic_us());
         services_.snapshots.reclaim();
         services_.retry_removals();
         GRAPE_ASSIGN(const bool done, are_gone());
         if (done) return {};
-        if (stops_reads_ || std::chrono::steady_clock::now() >= end) break;
+        if (stops_reads_ || clock.monotonic_us() >= end_us) break;
         const base::MutexLock lock(mutex);
         never.wait_for(mutex, std::chrono::milliseconds(kPauseMs));
     }

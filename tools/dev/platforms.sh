@@ -117,8 +117,9 @@ test_musl_wheel() {
     python3 -m zipfile --extract "$BUILD"/wheels/*-"$tag".whl "$folder"
     "$@" "$folder/grapedb/grape" --version
     lacking=$("$@" --list "$folder/grapedb/_native.abi3.so" 2>&1 >/dev/null) || true
-    [[ $lacking == *PyModule_* ]] && ! grep -Ev ': _?Py\w+: symbol not found' <<<"$lacking" ||
+    if [[ $lacking != *PyModule_* ]] || grep -Ev ': _?Py\w+: symbol not found' <<<"$lacking"; then
         fail "the extension in the wheel for $tag does not load"
+    fi
 }
 
 # linux_build NAME ARCHITECTURE TAG: builds with zig, and packs a wheel. The headers of Python's stable ABI are the
@@ -217,7 +218,7 @@ run_on_edge() {
     build edge
     python3 -B tests/conformance/run.py capi/include/grape/grape.h "$BUILD/edge/tests/portable/conformance_c" \
         tests/conformance/*.json | grep -v '^not called: '
-    python3 -B tests/portable/packed_tables_test.py "$BUILD/edge"
+    meson test -C "$BUILD/edge" --no-rebuild --print-errorlogs packed_tables
     strip -o "$BUILD/edge/libgrape.stripped" "$BUILD/edge/capi/libgrape.so"
     bytes=$(stat -c %s "$BUILD/edge/libgrape.stripped")
     say "the library of the profile edge has $bytes bytes"

@@ -2,7 +2,7 @@
 """Packs the tables of a stemmer that Snowball has generated: pack.py INPUT.c OUTPUT.c
 
 An entry of a table has 32 bytes and a pointer, whose relocation takes 24 more. Packed, it has 4 bytes. The stemmer
-unpacks its tables when it is first used; see unpack.h.
+unpacks its tables when it is first used; see unpack.inc.
 """
 
 import re
@@ -33,7 +33,7 @@ def pack(source: str) -> str:
 
     source = TABLE.sub(pack_table, source)
     head, create, tail = re.split(r"(extern struct SN_env \* \w+_create_env\(void\) \{)", source)
-    return (f'{head}#include "unpack.h"\nstatic void unpack_tables(void) {{ {" ".join(calls)} }}\n'
+    return (f'{head}#include "unpack.inc"\nstatic void unpack_tables(void) {{ {" ".join(calls)} }}\n'
             f"{create} ONCE(unpack_tables); {tail}")
 
 

@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """Writes utf8proc as one file with packed tables: pack.py FOLDER_OF_UTF8PROC OUTPUT.c
 
-Each column of a table is packed by itself. column.h has the format; unpack.h restores the tables when needed.
+Each column of a table is packed by itself. column.inc has the format, and unpack.inc restores the tables.
 """
 
 import itertools
@@ -51,11 +51,11 @@ def pack(folder: Path) -> str:
             return table.group()
         rows = [[int(constants.get(word, word)) for word in re.findall(r"\w+", row)]
                 for row in re.findall(r"\{.*?\}|\w+", body)]
-        columns = [pack_column(list(column)) for column in zip(*rows)]
+        columns = [pack_column([row[index] for row in rows]) for index in range(len(rows[0]))]
         return f"static {kind} {name}[{len(rows)}];\nstatic Column {name}_columns[] = {{{', '.join(columns)}}};"
 
     tables = TABLE.sub(pack_table, data)
-    return code.replace('#include "utf8proc_data.c"', f'#include "column.h"\n{tables}\n#include "unpack.h"')
+    return code.replace('#include "utf8proc_data.c"', f'#include "column.inc"\n{tables}\n#include "unpack.inc"')
 
 
 if __name__ == "__main__":

@@ -153,6 +153,7 @@ TEST_F(VectorLogDamage, of_a_file_put_back_from_a_copy_gives_no_frame_of_it) {
     const auto copy = storage::read_file(path_);
     frames_.clear();
     starts_.clear();
+    log_->roll();
     ASSERT_TRUE(log_->remove(1).ok());
     append_frames(2, 6);
     OwnedFrame other = frames_[0];
