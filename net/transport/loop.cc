@@ -4,11 +4,12 @@
 #include <unistd.h>
 #include <uv.h>
 
+#include <algorithm>
 #include <array>
 #include <cerrno>
 #include <list>
+#include <map>
 #include <optional>
-#include <set>
 #include <unordered_map>
 #include <utility>
 #include <vector>
@@ -56,7 +57,7 @@ class UvLoop final : public Loop {
     Status run(std::span<const std::unique_ptr<Listener>> listeners, uint32_t threads) {
         while (others_.size() + 1 < threads) {
             UvLoop& other = *others_.emplace_back(std::make_unique<UvLoop>(nullptr, limits_));
-            other.in_transit_ = in_transit_;
+            other.shared_ = shared_;
             other.next_ = std::exchange(next_, &other);
             GRAPE_TRY(other.run({}, 1));
         }
@@ -70,7 +71,7 @@ class UvLoop final : public Loop {
     }
 
     void adopt(int socket, MakeProtocol make_protocol) override {
-        take({socket, std::move(make_protocol), 0});
+        take({socket, std::move(make_protocol), ++shared_->last_number});
     }
 
     void shut_down(uint64_t grace_ms) override {
@@ -90,7 +91,18 @@ class UvLoop final : public Loop {
     struct Arrival {
         int socket;
         MakeProtocol make_protocol;
-        size_t hops;  // how many further threads may have room for it
+        uint64_t number;  // orders the connections of all threads by their age
+    };
+    struct Place {
+        UvLoop* loop;
+        uint64_t id;
+    };
+    struct Shared {
+        std::atomic<size_t> in_transit = 0;
+        std::atomic<uint64_t> last_number = 0;
+        base::Mutex mutex;
+        // By number. It includes connections that have authenticated since their start.
+        std::map<uint64_t, Place> maybe_anonymous GRAPE_GUARDED_BY(mutex);
     };
 
     template <typename Handle>
@@ -118,17 +130,18 @@ class UvLoop final : public Loop {
         const base::MutexLock lock(mutex_);
         if (is_ending_) return static_cast<void>(::close(arrival.socket));
         arrivals_.push_back(std::move(arrival));
-        ++*in_transit_;
+        ++shared_->in_transit;
         uv_async_send(&async_);
     }
 
     void accept(uv_stream_t* listener) {
         Connection& connection = make_connection();
         connection.accept(listener);
-        if (*in_transit_ >= kInTransitMax) return start(connection, make_protocol_, 0);
-        UvLoop& chosen = *std::exchange(turn_, turn_->next_);
-        if (&chosen == this) return start(connection, make_protocol_, others_.size());
-        chosen.take({connection.release(), make_protocol_, others_.size()});
+        const uint64_t number = ++shared_->last_number;
+        const bool may_move = shared_->in_transit < kInTransitMax;
+        UvLoop& chosen = may_move ? *std::exchange(turn_, turn_->next_) : *this;
+        if (&chosen == this) return start(connection, make_protocol_, number, may_move);
+        chosen.take({connection.release(), make_protocol_, number});
     }
 
     Connection& make_connection() {
@@ -142,33 +155,54 @@ class UvLoop final : public Loop {
     }
 
     // `connection` is the latest result of make_connection().
-    void start(Connection& connection, const MakeProtocol& make_protocol, size_t hops) {
-        if (++limits_.connections > limits_.connections_max && !evict_one()) {
-            --limits_.connections;
-            if (hops == 0) return connection.close();
-            return next_->take({connection.release(), make_protocol, hops - 1});
+    void start(Connection& connection, const MakeProtocol& make_protocol, uint64_t number,
+               bool may_move) {
+        if (++limits_.connections > limits_.connections_max) {
+            if (UvLoop* const owner = make_room(may_move); owner != this) {
+                --limits_.connections;
+                if (owner == nullptr) return connection.close();
+                return owner->take({connection.release(), make_protocol, number});
+            }
         }
-        counted_.insert(last_id_);
+        counted_.emplace(last_id_, number);
         connection.start(make_protocol, [this, id = last_id_] { wake(id); });
-        if (connection.is_anonymous()) maybe_anonymous_.insert(last_id_);
+        if (!connection.is_anonymous()) return;
+        const base::MutexLock lock(shared_->mutex);
+        shared_->maybe_anonymous.emplace(number, Place{this, last_id_});
     }
 
-    // Closes the oldest anonymous connection. Returns false if there is none.
-    bool evict_one() {
-        while (!maybe_anonymous_.empty()) {
-            Connection& oldest = connections_.at(*maybe_anonymous_.begin());
-            maybe_anonymous_.erase(maybe_anonymous_.begin());
-            if (!oldest.is_anonymous()) continue;
-            oldest.close();
-            return true;
+    // Returns the loop of the oldest anonymous connection, or null. If it is this loop, the
+    // connection is closed. A young one may be a client whose key is still on its way.
+    UvLoop* make_room(bool may_move) {
+        while (const std::optional<Place> oldest = next_to_evict(may_move)) {
+            if (oldest->loop != this) return oldest->loop;
+            Connection& connection = connections_.at(oldest->id);
+            if (!connection.is_anonymous()) continue;
+            connection.close();
+            return this;
         }
-        return false;
+        return nullptr;
+    }
+
+    // Removes the result from the candidates if it belongs to this loop.
+    std::optional<Place> next_to_evict(bool may_move) {
+        const base::MutexLock lock(shared_->mutex);
+        auto& candidates = shared_->maybe_anonymous;
+        const auto found = std::ranges::find_if(
+            candidates, [&](const auto& each) { return may_move || each.second.loop == this; });
+        if (found == candidates.end()) return std::nullopt;
+        const Place place = found->second;
+        if (place.loop == this) candidates.erase(found);
+        return place;
     }
 
     void forget(uint64_t id) {
         connections_.erase(id);
-        maybe_anonymous_.erase(id);
-        limits_.connections -= counted_.erase(id);
+        if (const auto counted = counted_.extract(id)) {
+            --limits_.connections;
+            const base::MutexLock lock(shared_->mutex);
+            shared_->maybe_anonymous.erase(counted.mapped());
+        }
         if (!connections_.empty()) return;
         uv_timer_stop(&sweep_);
         if (end_ms_) close_own_handles();
@@ -194,8 +228,8 @@ class UvLoop final : public Loop {
         for (const Arrival& each : arrivals) {
             Connection& connection = make_connection();
             connection.adopt(&loop_, each.socket);
-            --*in_transit_;
-            start(connection, each.make_protocol, each.hops);
+            --shared_->in_transit;
+            start(connection, each.make_protocol, each.number, true);
         }
         for (const uint64_t id : woken) {
             const auto found = connections_.find(id);
@@ -232,14 +266,13 @@ class UvLoop final : public Loop {
     std::vector<std::unique_ptr<UvLoop>> others_;  // only in the first thread
     UvLoop* next_ = this;                          // the threads form a ring
     UvLoop* turn_ = this;                          // gets the next connection
-    std::shared_ptr<std::atomic<size_t>> in_transit_ = std::make_shared<std::atomic<size_t>>();
+    std::shared_ptr<Shared> shared_ = std::make_shared<Shared>();
     uv_loop_t loop_ = {};
     uv_async_t async_ = {};
     uv_timer_t sweep_ = {};
     std::list<uv_tcp_t> listeners_;
     std::unordered_map<uint64_t, Connection> connections_;
-    std::set<uint64_t> counted_;          // in Limits::connections
-    std::set<uint64_t> maybe_anonymous_;  // includes connections that have authenticated since
+    std::map<uint64_t, uint64_t> counted_;  // in Limits::connections; from id to number
     uint64_t last_id_ = 0;
     std::optional<uint64_t> end_ms_;  // when a shutdown closes the remaining connections
     std::array<char, 64u << 10> buffer_;

@@ -2,6 +2,7 @@
 """Tests that strangers and single clients cannot stop other clients: neighbours_test.py GRAPE_SERVER [CASE]."""
 
 import contextlib
+import itertools
 import json
 import resource
 import select
@@ -63,6 +64,18 @@ def strangers_make_room_for_clients_with_a_key(folder):
         for evicted in strangers[:-6]:
             read_to_end(evicted)
         use_both(3)
+
+
+def the_oldest_stranger_makes_room_whichever_thread_serves_it(folder):
+    for oldest, newest in itertools.combinations(range(4), 2):
+        with Server(folder, **KEYS, service__max_connections=4) as server, contextlib.ExitStack() as stack:
+            clients = [stack.enter_context(contextlib.closing(server.client())) for _ in range(5)]
+            for i, client in enumerate(clients):
+                client.request("GET", "/healthz" if i in (oldest, newest) else "/collections", headers=READER)
+                assert client.getresponse().read()
+            clients[newest].request("GET", "/collections", headers=READER)
+            assert clients[newest].getresponse().status == 200
+            assert read_to_end(clients[oldest].sock) == b""
 
 
 def unread_responses_of_strangers_are_limited(folder):
