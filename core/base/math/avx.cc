@@ -31,6 +31,12 @@ size_t compute_avx(Function function, size_t count, double* out, const double* x
             return each_four<Sleef_cinz_acoshd4_u10avx>(count, out, x);
         case Function::pow:
             return each_four<Sleef_cinz_powd4_u10avx>(count, out, x, y);
+        case Function::sin:
+            return each_four<Sleef_cinz_sind4_u10avx>(count, out, x);
+        case Function::cos:
+            return each_four<Sleef_cinz_cosd4_u10avx>(count, out, x);
+        case Function::asin:
+            return each_four<Sleef_cinz_asind4_u10avx>(count, out, x);
     }
     return 0;
 }

@@ -5,7 +5,7 @@
 
 namespace grape::base::math {
 
-enum class Function { exp, log, log10, acosh, pow };
+enum class Function { exp, log, log10, acosh, pow, sin, cos, asin };
 
 // Computes all groups of four among `count` values, and returns the number of values in them. Only
 // pow reads `y`.

@@ -1,12 +1,11 @@
 // The transcendental functions in scores and filters. With SLEEF, their results have the same bits
-// on all CPUs, and for single values, pairs and spans. Without it, they are those of the C library,
+// on all CPUs, and for single values and spans. Without it, they are those of the C library,
 // whose last bit depends on its version and on the CPU.
 //
 // Special cases are as in <cmath>, but the sign of a NaN and errno are unspecified. IEEE 754
 // defines each bit of std::sqrt, so it is not here. Thread-safe: pure functions.
 #pragma once
 
-#include <array>
 #include <span>
 
 namespace grape::base::math {
@@ -23,16 +22,14 @@ double sin(double x);
 double cos(double x);
 double asin(double x);
 
-// Two values, in the time of one.
-using Pair = std::array<double, 2>;
-Pair sin(const Pair& x);
-Pair cos(const Pair& x);
-
 // All spans have the same size, and `out` does not overlap the others.
 void exp(std::span<const double> x, std::span<double> out);
 void log(std::span<const double> x, std::span<double> out);
 void log10(std::span<const double> x, std::span<double> out);
 void acosh(std::span<const double> x, std::span<double> out);
 void pow(std::span<const double> x, std::span<const double> y, std::span<double> out);
+void sin(std::span<const double> x, std::span<double> out);
+void cos(std::span<const double> x, std::span<double> out);
+void asin(std::span<const double> x, std::span<double> out);
 
 }  // namespace grape::base::math

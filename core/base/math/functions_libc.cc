@@ -37,13 +37,6 @@ double asin(double x) {
     return std::asin(x);
 }
 
-Pair sin(const Pair& x) {
-    return {sin(x[0]), sin(x[1])};
-}
-Pair cos(const Pair& x) {
-    return {cos(x[0]), cos(x[1])};
-}
-
 void exp(std::span<const double> x, std::span<double> out) {
     for (size_t i = 0; i < out.size(); ++i) out[i] = exp(x[i]);
 }
@@ -58,6 +51,15 @@ void acosh(std::span<const double> x, std::span<double> out) {
 }
 void pow(std::span<const double> x, std::span<const double> y, std::span<double> out) {
     for (size_t i = 0; i < out.size(); ++i) out[i] = pow(x[i], y[i]);
+}
+void sin(std::span<const double> x, std::span<double> out) {
+    for (size_t i = 0; i < out.size(); ++i) out[i] = sin(x[i]);
+}
+void cos(std::span<const double> x, std::span<double> out) {
+    for (size_t i = 0; i < out.size(); ++i) out[i] = cos(x[i]);
+}
+void asin(std::span<const double> x, std::span<double> out) {
+    for (size_t i = 0; i < out.size(); ++i) out[i] = asin(x[i]);
 }
 
 }  // namespace grape::base::math

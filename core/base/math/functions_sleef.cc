@@ -27,7 +27,7 @@ using Lanes = float64x2_t;
 using Lanes = double;
 #define GRAPE_IN_LANES(name) Sleef_cinz_##name##d1_u10purec
 #endif
-constexpr size_t kLanes = sizeof(Lanes) == sizeof(Pair) ? 2 : 1;
+constexpr size_t kLanes = sizeof(Lanes) == sizeof(double) ? 1 : 2;
 
 // In SLEEF 3.5, exp and pow overflow at 1.79769e308, a millionth too early.
 constexpr double kResultMax = 1.797689e308;
@@ -38,16 +38,6 @@ Lanes load(const double* from) {
     return lanes;
 }
 
-// Computes whole vectors from the value `done` on, and returns where they end.
-template <auto kVector, typename... Inputs>
-size_t each_vector(size_t done, std::span<double> out, const Inputs&... in) {
-    for (; done + kLanes <= out.size(); done += kLanes) {
-        const Lanes lanes = kVector(load(&in[done])...);
-        std::memcpy(&out[done], &lanes, sizeof lanes);
-    }
-    return done;
-}
-
 template <Function kFunction, auto kVector, typename Scalar, typename... Inputs>
 void each(Scalar scalar, std::span<double> out, const Inputs&... in) {
     size_t done = 0;
@@ -56,9 +46,13 @@ void each(Scalar scalar, std::span<double> out, const Inputs&... in) {
         done = compute_avx(kFunction, out.size(), out.data(), in.data()...);
     }
 #endif
-    done = each_vector<kVector>(done, out, in...);
+    for (; done + kLanes <= out.size(); done += kLanes) {
+        const Lanes lanes = kVector(load(&in[done])...);
+        std::memcpy(&out[done], &lanes, sizeof lanes);
+    }
     for (size_t i = done; i < out.size(); ++i) out[i] = scalar(in[i]...);
-    if (kFunction == Function::log || kFunction == Function::log10) return;
+    if (kFunction != Function::exp && kFunction != Function::acosh && kFunction != Function::pow)
+        return;
     // Only the scalar functions correct huge results.
     for (size_t i = 0; i < done; ++i) {
         if (std::abs(out[i]) > kResultMax) out[i] = scalar(in[i]...);
@@ -125,18 +119,6 @@ double asin(double x) {
     return Sleef_cinz_asind1_u10purec(x);
 }
 
-Pair sin(const Pair& x) {
-    Pair out;
-    each_vector<GRAPE_IN_LANES(sin)>(0, out, x);
-    return out;
-}
-
-Pair cos(const Pair& x) {
-    Pair out;
-    each_vector<GRAPE_IN_LANES(cos)>(0, out, x);
-    return out;
-}
-
 void exp(std::span<const double> x, std::span<double> out) {
     each<Function::exp, GRAPE_IN_LANES(exp)>([](double a) { return exp(a); }, out, x);
 }
@@ -156,6 +138,18 @@ void acosh(std::span<const double> x, std::span<double> out) {
 void pow(std::span<const double> x, std::span<const double> y, std::span<double> out) {
     each<Function::pow, GRAPE_IN_LANES(pow)>([](double a, double b) { return pow(a, b); }, out, x,
                                              y);
+}
+
+void sin(std::span<const double> x, std::span<double> out) {
+    each<Function::sin, GRAPE_IN_LANES(sin)>([](double a) { return sin(a); }, out, x);
+}
+
+void cos(std::span<const double> x, std::span<double> out) {
+    each<Function::cos, GRAPE_IN_LANES(cos)>([](double a) { return cos(a); }, out, x);
+}
+
+void asin(std::span<const double> x, std::span<double> out) {
+    each<Function::asin, GRAPE_IN_LANES(asin)>([](double a) { return asin(a); }, out, x);
 }
 
 }  // namespace grape::base::math

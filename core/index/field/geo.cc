@@ -1,6 +1,7 @@
 #include "core/index/field/geo.h"
 
 #include <algorithm>
+#include <array>
 #include <cmath>
 #include <numbers>
 
@@ -99,11 +100,30 @@ std::optional<GeoPoint> geo_point_of(payload::PayloadView value) {
 }
 
 double haversine_m(const GeoPoint& a, const GeoPoint& b) {
-    const auto [lat, lon] =
-        base::math::sin({(b.lat - a.lat) * kRadian / 2, (b.lon - a.lon) * kRadian / 2});
-    const auto [cos_a, cos_b] = base::math::cos({a.lat * kRadian, b.lat * kRadian});
-    const double h = lat * lat + cos_a * cos_b * lon * lon;
-    return 2 * kEarthRadiusM * base::math::asin(std::sqrt(std::min(1.0, h)));
+    double out = 0;
+    haversine_m(a, {&b, 1}, {&out, 1});
+    return out;
+}
+
+void haversine_m(const GeoPoint& a, std::span<const GeoPoint> others, std::span<double> out) {
+    constexpr size_t kBlock = 64;
+    const double cos_a = base::math::cos(a.lat * kRadian);
+    std::array<double, kBlock> in, lat, lon, cos_b;
+    for (size_t first = 0; first < out.size(); first += kBlock) {
+        const size_t count = std::min(kBlock, out.size() - first);
+        const GeoPoint* const b = &others[first];
+        const std::span<const double> x(in.data(), count);
+        for (size_t i = 0; i < count; ++i) in[i] = (b[i].lat - a.lat) * kRadian / 2;
+        base::math::sin(x, {lat.data(), count});
+        for (size_t i = 0; i < count; ++i) in[i] = (b[i].lon - a.lon) * kRadian / 2;
+        base::math::sin(x, {lon.data(), count});
+        for (size_t i = 0; i < count; ++i) in[i] = b[i].lat * kRadian;
+        base::math::cos(x, {cos_b.data(), count});
+        for (size_t i = 0; i < count; ++i)
+            in[i] = std::sqrt(std::min(1.0, lat[i] * lat[i] + cos_a * cos_b[i] * lon[i] * lon[i]));
+        base::math::asin(x, out.subspan(first, count));
+    }
+    for (double& each : out) each *= 2 * kEarthRadiusM;
 }
 
 bool contains(const GeoBox& box, const GeoPoint& point) {

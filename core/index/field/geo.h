@@ -9,6 +9,7 @@
 
 #include <cstdint>
 #include <optional>
+#include <span>
 #include <vector>
 
 #include "core/payload/payload.h"
@@ -39,6 +40,8 @@ struct GeoPolygon {
 // outside -180..180 or a latitude outside -90..90.
 std::optional<GeoPoint> geo_point_of(payload::PayloadView value);
 double haversine_m(const GeoPoint& a, const GeoPoint& b);
+// The same for many points, with vectors. Both spans have the same size.
+void haversine_m(const GeoPoint& a, std::span<const GeoPoint> others, std::span<double> out);
 bool contains(const GeoBox& box, const GeoPoint& point);
 bool contains(const GeoRadius& circle, const GeoPoint& point);
 bool contains(const GeoPolygon& polygon, const GeoPoint& point);

@@ -67,6 +67,10 @@ Status BlockInputs::read(std::span<const uint32_t> rows) {
             input.numbers[lane].value = matches ? 1 : 0;
         }
     }
+    for (Input& input : inputs_) {
+        if (input.number != nullptr)
+            measure_distances(*input.number, std::span(input.numbers).first(rows.size()));
+    }
     return {};
 }
 

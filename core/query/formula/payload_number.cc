@@ -3,6 +3,7 @@
 #include "core/base/cat.h"
 #include "core/base/datetime.h"
 #include "core/payload/payload_values.h"
+#include "core/query/formula/column.h"
 
 namespace grape::query::formula {
 
@@ -13,24 +14,21 @@ using Outcome = NumberRead::Outcome;
 
 namespace {
 
-std::optional<double> convert(const PayloadNumber& from, PayloadView value) {
+NumberRead convert(const PayloadNumber& from, PayloadView value) {
     switch (from.kind) {
         case Kind::number:
-            if (value.kind() < JsonKind::integer || value.kind() > JsonKind::real) return {};
-            return value.as_real();
-        case Kind::datetime: {
-            if (value.kind() != JsonKind::string) return {};
-            const std::optional<int64_t> moment_us = base::parse_datetime_us(value.as_string());
-            if (!moment_us) return {};
-            return static_cast<double>(*moment_us) / 1e6;
-        }
-        case Kind::geo_distance: {
-            const std::optional<index::field::GeoPoint> point = index::field::geo_point_of(value);
-            if (!point) return {};
-            return index::field::haversine_m(from.origin, *point);
-        }
+            if (value.kind() < JsonKind::integer || value.kind() > JsonKind::real) break;
+            return {Outcome::found, value.as_real()};
+        case Kind::datetime:
+            if (value.kind() != JsonKind::string) break;
+            if (const std::optional<int64_t> moment_us = base::parse_datetime_us(value.as_string()))
+                return {Outcome::found, static_cast<double>(*moment_us) / 1e6};
+            break;
+        case Kind::geo_distance:
+            if (const auto place = index::field::geo_point_of(value)) return {.place = place};
+            break;
     }
-    return {};
+    return {Outcome::wrong_type};
 }
 
 std::string_view wanted(Kind kind) {
@@ -60,9 +58,19 @@ NumberRead read_number(const PayloadNumber& from, PayloadView payload) {
         if (from.fallback) return {Outcome::found, *from.fallback};
         return {Outcome::missing};
     }
-    const std::optional<double> value = convert(from, last);
-    if (!value) return {Outcome::wrong_type};
-    return {Outcome::found, *value};
+    return convert(from, last);
+}
+
+void measure_distances(const PayloadNumber& from, std::span<NumberRead> numbers) {
+    if (from.kind != Kind::geo_distance) return;
+    std::array<index::field::GeoPoint, kLaneCount> places;
+    for (size_t i = 0; i < numbers.size(); ++i) places[i] = numbers[i].place.value_or(from.origin);
+    Column distances;
+    index::field::haversine_m(from.origin, std::span(places).first(numbers.size()),
+                              std::span(distances).first(numbers.size()));
+    for (size_t i = 0; i < numbers.size(); ++i) {
+        if (numbers[i].place) numbers[i].value = distances[i];
+    }
 }
 
 std::string describe(const PayloadNumber& from, Outcome outcome) {

@@ -18,7 +18,7 @@ using Limits = std::numeric_limits<double>;
 using Long = long double;
 using Values = std::span<const double>;
 
-// A function of one or two arguments. `many` computes spans or pairs, or is null.
+// A function of one or two arguments. `many` computes spans, or is null.
 struct Tested {
     const char* name;
     double (*one)(double x, double y);
@@ -26,16 +26,6 @@ struct Tested {
     void (*many)(Values x, Values y, std::span<double> out);
     uint64_t checksum;  // of SLEEF's results for arguments()
 };
-
-template <Pair (*kFunction)(const Pair&)>
-void in_pairs(Values x, Values /*y*/, std::span<double> out) {
-    for (size_t i = 0; i < out.size(); ++i) {
-        const size_t lane = i % 2;
-        Pair pair = {x.front(), x.back()};
-        pair[lane] = x[i];
-        out[i] = kFunction(pair)[lane];
-    }
-}
 
 constexpr std::array<Tested, 9> kTested = {{
     {"exp", [](double x, double) { return exp(x); }, [](Long x, Long) { return std::exp(x); },
@@ -50,11 +40,11 @@ constexpr std::array<Tested, 9> kTested = {{
      [](Values x, Values, std::span<double> out) { acosh(x, out); }, 0x8E8D0382FECBECE5},
     {"pow", pow, [](Long x, Long y) { return std::pow(x, y); }, pow, 0xE103CBEAABF891FB},
     {"sin", [](double x, double) { return sin(x); }, [](Long x, Long) { return std::sin(x); },
-     in_pairs<sin>, 0x41063291B2473CF6},
+     [](Values x, Values, std::span<double> out) { sin(x, out); }, 0x41063291B2473CF6},
     {"cos", [](double x, double) { return cos(x); }, [](Long x, Long) { return std::cos(x); },
-     in_pairs<cos>, 0xE8E6C233114EA958},
+     [](Values x, Values, std::span<double> out) { cos(x, out); }, 0xE8E6C233114EA958},
     {"asin", [](double x, double) { return asin(x); }, [](Long x, Long) { return std::asin(x); },
-     nullptr, 0x8C0031BE85CC3D02},
+     [](Values x, Values, std::span<double> out) { asin(x, out); }, 0x8C0031BE85CC3D02},
 }};
 
 struct Arguments {
@@ -170,7 +160,7 @@ TEST(Math, exact_results_are_exact) {
 }
 
 // Short spans reach each width of vectors, also on a CPU that has the widest.
-TEST(Math, spans_and_pairs_give_the_bits_of_single_values) {
+TEST(Math, spans_give_the_bits_of_single_values) {
     const Arguments in = arguments();
     for (const Tested& function : kTested) {
         if (function.many == nullptr) continue;

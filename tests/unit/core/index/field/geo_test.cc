@@ -50,6 +50,17 @@ TEST(Geo, measures_along_great_circles) {
     EXPECT_NEAR(haversine_m({179.5, 0}, {-179.5, 0}), 111'195.08, 0.01);
 }
 
+TEST(Geo, many_distances_have_the_bits_of_single_ones) {
+    std::vector<GeoPoint> points;
+    for (int count = 0; count < 140; ++count) {
+        std::vector<double> out(points.size());
+        haversine_m(kBerlin, points, out);
+        for (size_t i = 0; i < out.size(); ++i)
+            ASSERT_EQ(out[i], haversine_m(kBerlin, points[i])) << i << " of " << count;
+        points.push_back({count * 2.57 - 180, 90 - (count * 37 % 181) * 1.0});
+    }
+}
+
 TEST(Geo, leaves_borders_of_boxes_out) {
     const GeoBox box{{10, 20}, {30, 5}};
     EXPECT_TRUE(contains(box, {20, 10}));

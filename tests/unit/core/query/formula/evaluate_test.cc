@@ -130,6 +130,24 @@ TEST(Formula, computes_distances_in_metres) {
     EXPECT_FLOAT_EQ(score(formula, "{}", R"({"at":{"lon":0,"lat":-90}})"), 10007557.0F);
 }
 
+TEST(Formula, distances_and_their_defaults_stay_with_their_points) {
+    std::vector<std::string> payloads;
+    std::vector<uint32_t> rows;
+    for (uint32_t row = 0; row < 150; ++row) {
+        payloads.push_back(row % 7 == 3 ? "{}" : base::cat(R"({"at":{"lat":0,"lon":)", row, "}}"));
+        rows.push_back(row);
+    }
+    PlainShard shard;
+    fill(shard, payloads);
+    const Expression formula =
+        formula_of(R"({"formula":{"geo_distance":{"origin":{"lon":0,"lat":0},"to":"at"}},)"
+                   R"("defaults":{"at":{"lon":0,"lat":2}}})");
+    const auto scores = evaluate(formula, shard, {rows, {}}, "formula");
+    ASSERT_TRUE(scores.ok());
+    for (const uint32_t row : rows)
+        EXPECT_NEAR(scores->at(row), 111'195.08 * (row % 7 == 3 ? 2 : row), 2) << row;
+}
+
 TEST(Formula, counts_conditions_as_one_or_zero) {
     const std::string_view payload = R"({"color":"red","size":4})";
     EXPECT_EQ(score(R"({"key":"color","match":{"value":"red"}})", payload), 1);
