@@ -225,6 +225,7 @@ class RestCall final : public call::Call {
     void send(rest::HttpReply reply) {
         error_status_ = reply.status;
         error_ = std::move(reply.error);
+        headers_.reserve(http::kUsualHeaders);
         if (reply.retry_after_s != 0)
             headers_.emplace_back("retry-after", base::cat(reply.retry_after_s));
         if (!reply.body.empty()) {

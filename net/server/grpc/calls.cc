@@ -36,8 +36,11 @@ constexpr std::string_view kReflectionPaths[] = {
     "/grpc.reflection.v1alpha.ServerReflection/ServerReflectionInfo"};
 
 http::Headers response_headers() {
-    return {{"content-type", "application/grpc"},
-            {"grpc-accept-encoding", "identity,gzip,deflate"}};
+    http::Headers headers;
+    headers.reserve(http::kUsualHeaders);
+    headers.emplace_back("content-type", "application/grpc");
+    headers.emplace_back("grpc-accept-encoding", "identity,gzip,deflate");
+    return headers;
 }
 
 int status_of(int http_status) {

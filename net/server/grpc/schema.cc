@@ -63,6 +63,7 @@ class Schema {
     FieldForm add(const protobuf::FieldDescriptor* field) {
         FieldForm form;
         form.field = field;
+        form.has_default = field->is_repeated() || !field->has_presence();
         form.name = json_name(field->containing_type()->full_name(), field->name());
         form.is_vector =
             field->is_repeated() && field->type() == protobuf::FieldDescriptor::TYPE_FLOAT &&

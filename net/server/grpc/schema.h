@@ -24,6 +24,7 @@ struct FieldForm {
     std::string_view name;                 // in JSON, or one of the special names in rules.h
     std::map<int, std::string> words;      // of an enum; "" if the value means "not set"
     bool is_vector = false;                // its floats need not become values of the tree
+    bool has_default = true;  // a value if it is missing, as for lists and most numbers
 };
 
 struct MessageForm {

@@ -206,7 +206,7 @@ class MessageReader {
         const Field& field = *form.field;
         if (!slot && field.is_repeated()) slot = JsonValue::make_array();
         if (field.is_map()) slot = object_of_entries(*std::move(slot));
-        if (slot || field.has_presence()) return {};
+        if (slot) return {};
         GRAPE_ASSIGN(slot, read_value(form, {0, wire_type_of(field), 0, {}}));
         return {};
     }
@@ -215,7 +215,7 @@ class MessageReader {
         JsonValue object = JsonValue::make_object();
         for (size_t i = 0; i < slots.size(); ++i) {
             const std::string_view name = form.fields[i].name;
-            GRAPE_TRY(fill_default(form.fields[i], slots[i]));
+            if (form.fields[i].has_default) GRAPE_TRY(fill_default(form.fields[i], slots[i]));
             if (!slots[i] || name == kDropped) continue;
             if (name == kWhole) return *std::move(slots[i]);
             GRAPE_TRY(

@@ -12,6 +12,7 @@ namespace {
 using Input = google::protobuf::io::CodedInputStream;
 using Output = google::protobuf::io::CodedOutputStream;
 
+static_assert(std::endian::native == std::endian::little);  // as protobuf's reals
 constexpr size_t kFrameHeadBytes = 5;  // a flag, and the size in big-endian order
 constexpr size_t kVarintBytesMax = 10;
 
@@ -31,6 +32,11 @@ std::optional<WireField> take_field(std::string_view& rest) {
 }
 
 std::optional<WireField> take_value(WireType type, std::string_view& rest) {
+    if (type == WireType::varint && !rest.empty() && static_cast<uint8_t>(rest[0]) < 0x80) {
+        const WireField small = {0, type, static_cast<uint8_t>(rest[0]), {}};
+        rest.remove_prefix(1);
+        return small;
+    }
     Input in(reinterpret_cast<const uint8_t*>(rest.data()), static_cast<int>(rest.size()));
     WireField field;
     field.type = type;
@@ -53,6 +59,11 @@ std::optional<WireField> take_value(WireType type, std::string_view& rest) {
     return field;
 }
 
+WireWriter::WireWriter() {
+    out_.reserve(256);
+    out_.resize(kFrameHeadBytes);
+}
+
 void WireWriter::varint(int number, uint64_t value) {
     tag(number, WireType::varint);
     raw_varint(value);
@@ -60,14 +71,12 @@ void WireWriter::varint(int number, uint64_t value) {
 
 void WireWriter::real(int number, double value) {
     tag(number, WireType::fixed64);
-    uint8_t bytes[sizeof(value)];
-    out_.append(bytes, Output::WriteLittleEndian64ToArray(std::bit_cast<uint64_t>(value), bytes));
+    out_.append(reinterpret_cast<const char*>(&value), sizeof(value));
 }
 
 void WireWriter::real(int number, float value) {
     tag(number, WireType::fixed32);
-    uint8_t bytes[sizeof(value)];
-    out_.append(bytes, Output::WriteLittleEndian32ToArray(std::bit_cast<uint32_t>(value), bytes));
+    out_.append(reinterpret_cast<const char*>(&value), sizeof(value));
 }
 
 void WireWriter::bytes(int number, std::string_view value) {
@@ -77,8 +86,8 @@ void WireWriter::bytes(int number, std::string_view value) {
 }
 
 void WireWriter::raw_varint(uint64_t value) {
-    if (value < 0x80) return out_.push_back(static_cast<char>(value));
-    out_ += varint_of(value);
+    for (; value >= 0x80; value >>= 7) out_.push_back(static_cast<char>(value | 0x80));
+    out_.push_back(static_cast<char>(value));
 }
 
 void WireWriter::tag(int number, WireType type) {

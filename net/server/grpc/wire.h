@@ -26,6 +26,7 @@ std::optional<WireField> take_value(WireType type, std::string_view& rest);
 
 class WireWriter {
   public:
+    WireWriter();
     void varint(int number, uint64_t value);
     void real(int number, double value);
     void real(int number, float value);
@@ -46,7 +47,7 @@ class WireWriter {
     size_t begin_nested(int number);
     void end_nested(size_t start);
 
-    std::string out_ = std::string(5, '\0');  // starts with room for the head of the frame
+    std::string out_;  // starts with room for the head of the frame
 };
 
 struct Frame {

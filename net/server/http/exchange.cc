@@ -212,9 +212,13 @@ std::optional<ResponseHead> Exchange::take_head() {
 Exchange::Output Exchange::take_output(size_t bytes_max) {
     const MutexLock lock(mutex_);
     Output out;
-    out.bytes = unsent().substr(0, bytes_max);
-    sent_bytes_ += out.bytes.size();
-    if (!unsent().empty()) return out;
+    if (sent_bytes_ == 0 && constant_output_.empty() && output_.size() <= bytes_max) {
+        out.bytes.swap(output_);
+    } else {
+        out.bytes = unsent().substr(0, bytes_max);
+        sent_bytes_ += out.bytes.size();
+        if (!unsent().empty()) return out;
+    }
     release_output();
     sent_bytes_ = 0;
     constant_output_ = {};

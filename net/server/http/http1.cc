@@ -116,8 +116,9 @@ class Http1 final : public transport::Protocol {
             out.append(name).append(": ").append(value).append("\r\n");
         if (is_last_) out += "connection: close\r\n";
         is_chunked_ = !head.body_bytes;
-        out += is_chunked_ ? "transfer-encoding: chunked\r\n\r\n"
-                           : base::cat("content-length: ", *head.body_bytes, "\r\n\r\n");
+        out += is_chunked_ ? "transfer-encoding: chunked" : "content-length: ";
+        if (!is_chunked_) base::cat_append(out, *head.body_bytes);
+        out += "\r\n\r\n";
         has_sent_head_ = true;
     }
 

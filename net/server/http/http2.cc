@@ -181,7 +181,7 @@ class Http2 final : public transport::Protocol {
                                             NGHTTP2_REFUSED_STREAM));
             return NGHTTP2_ERR_TEMPORAL_CALLBACK_FAILURE;
         }
-        streams_.try_emplace(frame->hd.stream_id);
+        streams_[frame->hd.stream_id].head.headers.reserve(kUsualHeaders);
         return 0;
     }
 

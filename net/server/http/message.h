@@ -16,6 +16,7 @@ inline constexpr size_t kHeadBytesMax = 32u << 10;
 
 // Names are in lower case. Values of responses must not contain line breaks.
 using Headers = std::vector<std::pair<std::string, std::string>>;
+inline constexpr size_t kUsualHeaders = 8;
 
 // A request without its body.
 struct Head {

@@ -39,7 +39,7 @@ class BeastParser final : public RequestParser, private beast::http::basic_parse
     BeastParser() {
         header_limit(kHeadBytesMax);
         body_limit(boost::none);
-        head_.headers.reserve(8);
+        head_.headers.reserve(kUsualHeaders);
     }
 
     Result<Step> parse(std::string_view input) override {
