@@ -121,10 +121,14 @@ JsonWriter& JsonWriter::key(std::string_view name) {
         return *this;
     }
     constexpr size_t kShortBytes = 32;
-    const auto is_plain = [](char c) { return static_cast<signed char>(c) > '"' && c != '\\'; };
-    if (name.size() <= kShortBytes && std::ranges::all_of(name, is_plain)) {
-        char text[kShortBytes + 4] = {',', '"'};  // Nearly all keys take one append.
-        char* const end = std::copy_n("\":", 2, std::ranges::copy(name, text + 2).out);
+    char text[kShortBytes + 4] = {',', '"'};  // Nearly all keys take one append.
+    char* end = text + 2;
+    for (const char c : name.substr(0, kShortBytes)) {
+        if (static_cast<signed char>(c) <= '"' || c == '\\') break;
+        *end++ = c;
+    }
+    if (static_cast<size_t>(end - text) == name.size() + 2) {
+        end = std::copy_n("\":", 2, end);
         const char* const begin = needs_comma_ ? text : text + 1;
         out_->append(begin, static_cast<size_t>(end - begin));
     } else {

@@ -6,16 +6,21 @@ namespace grape::index {
 
 void TopK::offer(Candidate candidate) {
     if (k_ == 0 || candidate.key > bound_) return;
-    const auto less = [this](const Candidate& a, const Candidate& b) { return before(a, b); };
-    if (heap_.size() == k_) {
-        if (!before(candidate, heap_.front())) return;
-        std::pop_heap(heap_.begin(), heap_.end(), less);
-        heap_.back() = candidate;
-    } else {
+    if (heap_.size() < k_) {
         if (heap_.empty()) heap_.reserve(std::min<size_t>(k_, 128));
         heap_.push_back(candidate);
+        std::push_heap(heap_.begin(), heap_.end(),
+                       [this](const Candidate& a, const Candidate& b) { return before(a, b); });
+    } else if (before(candidate, heap_.front())) {
+        // It replaces the worst, and sinks to its place.
+        size_t at = 0;
+        for (size_t child = 1; child < k_; at = child, child = 2 * at + 1) {
+            if (child + 1 < k_) child += before(heap_[child], heap_[child + 1]) ? 1U : 0U;
+            if (!before(candidate, heap_[child])) break;
+            heap_[at] = heap_[child];
+        }
+        heap_[at] = candidate;
     }
-    std::push_heap(heap_.begin(), heap_.end(), less);
     if (heap_.size() == k_) limit_bound(heap_.front().key);
 }
 

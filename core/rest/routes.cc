@@ -158,7 +158,7 @@ std::optional<Named> match_pattern(std::string_view pattern, const PathParts& pa
 
 // A quick test before match_pattern().
 bool may_end_with(std::string_view pattern, const PathParts& path) {
-    return path.empty() || pattern.back() == '}' || pattern.ends_with(path.back());
+    return path.empty() || pattern.back() == '}' || pattern.back() == path.back().back();
 }
 
 }  // namespace
@@ -177,7 +177,7 @@ std::span<const Route> all_routes() {
 std::optional<Match> find_route(std::string_view method, std::string_view path) {
     const PathParts parts = split_path(path);
     for (const Route& route : kRoutes) {
-        if (route.method != method || !may_end_with(route.pattern, parts)) continue;
+        if (!may_end_with(route.pattern, parts) || route.method != method) continue;
         if (std::optional<Named> named = match_pattern(route.pattern, parts)) {
             return Match{&route, std::move(*named)};
         }
