@@ -65,6 +65,7 @@ Wrong check_parameter(std::string_view name, std::string_view value) {
 }  // namespace
 
 std::optional<HttpReply> check_parameters(std::string_view query) {
+    if (query.empty()) return std::nullopt;
     for (const auto& [name, value] : split_query(query)) {
         if (Wrong wrong = check_parameter(name, value)) return wrong;
     }

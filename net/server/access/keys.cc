@@ -37,9 +37,9 @@ base::Result<Rights> Keys::authenticate(std::string_view given) const {
     std::shared_ptr<const settings::Settings> keys;
     {
         const base::MutexLock lock(mutex_);
+        if (!settings_->has_key()) return Rights{.everywhere = Level::manage};
         keys = settings_;
     }
-    if (!keys->has_key()) return Rights{.everywhere = Level::manage};
     if (given.empty()) {
         return Status::make_invalid("Must provide an API key or an Authorization bearer token");
     }

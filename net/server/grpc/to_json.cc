@@ -76,6 +76,7 @@ JsonValue object_of_entries(JsonValue entries) {
 
 Status add_member(JsonValue& object, std::string_view name, JsonValue value) {
     if (object.find(name) != nullptr) return Status::make_invalid(name, ": is given twice");
+    if (object.members().empty()) object.members().reserve(4);
     object.members().emplace_back(name, std::move(value));
     return {};
 }

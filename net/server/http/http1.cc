@@ -111,7 +111,8 @@ class Http1 final : public transport::Protocol {
 
     void write_head(const ResponseHead& head, std::string& out) {
         out.reserve(out.size() + 1024);
-        out.append("HTTP/1.1 ").append(base::cat(head.status, " ", reason_of(head.status), "\r\n"));
+        base::cat_append(out.append("HTTP/1.1 "), head.status);
+        out.append(1, ' ').append(reason_of(head.status)).append("\r\n");
         for (const auto& [name, value] : head.headers)
             out.append(name).append(": ").append(value).append("\r\n");
         if (is_last_) out += "connection: close\r\n";

@@ -31,7 +31,11 @@ std::string_view without_host(std::string_view target) {
 }
 
 bool has_folded_line(std::string_view head) {
-    return head.find("\n ") != head.npos || head.find("\n\t") != head.npos;
+    for (size_t end = head.find('\n'); end != head.npos && end + 1 < head.size();
+         end = head.find('\n', end + 1)) {
+        if (head[end + 1] == ' ' || head[end + 1] == '\t') return true;
+    }
+    return false;
 }
 
 class BeastParser final : public RequestParser, private beast::http::basic_parser<true> {

@@ -63,9 +63,10 @@ void Statistics::add(const Endpoint& endpoint, int status, uint64_t duration_us,
     constexpr size_t kCollectionRowsMax = 4096;
     const uint64_t now_ms = base::Clock::system().wall_ms();
     const bool is_for_points = is_success_for_points(endpoint, status);
-    const Key key(endpoint, status, is_for_points ? collection : "");
+    Key key(endpoint, status, std::string());
     const base::MutexLock lock(mutex_);
-    table_[{endpoint, status, ""}].add(duration_us, now_ms);
+    table_[key].add(duration_us, now_ms);
+    if (is_for_points) std::get<std::string>(key) = collection;
     if (is_for_points &&
         (by_collection_.size() < kCollectionRowsMax || by_collection_.contains(key))) {
         by_collection_[key].add(duration_us, now_ms);
