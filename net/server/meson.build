@@ -2,11 +2,24 @@
 embed_file = [find_program('python3'), '-B', files('../../tools/generate/embed_file.py')]
 subdir('http')
 
+# Each file becomes a constant, such as embedded::page_js. own_files.cc gets the table of all of them.
+dashboard_files = [
+  'index.html', 'style.css', 'address.js', 'api.js', 'cluster.js', 'collection.js', 'colours.js', 'columns.js',
+  'console.js', 'dom.js', 'examples.js', 'format.js', 'health.js', 'indexes.js', 'json.js', 'map.js', 'metrics.js',
+  'overview.js', 'page.js', 'point.js', 'points.js', 'projection.js', 'search.js', 'snapshots.js',
+]
 dashboard_sources = []
-foreach name, file : {'kIndex': 'index.html', 'kStyle': 'style.css', 'kPage': 'page.js', 'kMap': 'map.js'}
+dashboard_names = []
+dashboard_entries = []
+foreach file : dashboard_files
+  name = file.underscorify()
+  dashboard_names += name
+  dashboard_entries += '{"@0@", std::string(embedded::@1@)}'.format(file, name)
   dashboard_sources += custom_target(file, input: 'dashboard' / file, output: file + '.cc',
-    command: embed_file + ['grape::net::server::dashboard::' + name, '@INPUT@', '@OUTPUT@'])
+    command: embed_file + ['grape::net::server::dashboard::embedded::' + name, '@INPUT@', '@OUTPUT@'])
 endforeach
+dashboard_sources += configure_file(input: 'dashboard/own_files.cc.in', output: 'own_files.cc',
+  configuration: {'NAMES': ', '.join(dashboard_names), 'ENTRIES': ', '.join(dashboard_entries)})
 
 call_needs = [http_dep, engine_dep, embed_dep, rest_dep, dependency('libarchive'), dependency('libcurl'),
   dependency('yaml-cpp', include_type: 'system')]

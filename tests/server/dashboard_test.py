@@ -1,92 +1,312 @@
 #!/usr/bin/env python3
 """Tests the dashboard in Chromium, through WebDriver: dashboard_test.py GRAPE_SERVER [CASE]."""
 
-import contextlib
-import http.client
+import hashlib
 import json
 import os
-import re
-import subprocess
+import pathlib
+import random
 import sys
+import unittest
 
-from server_support import Server, run_cases, wait_until
+from dashboard_support import open_page, wait_for
+from server_support import ROOT, Server, program, run_cases
 
-FLAGS = ["--headless", "--no-sandbox", "--disable-gpu", "--disable-background-networking", "--no-proxy-server",
-         "--disable-component-update", "--disable-dev-shm-usage", "--window-size=1300,900"]
-ATTACK = "<img src=x onerror=alert(1)>"
+sys.path.append(os.path.join(ROOT, "tests", "cluster"))
+from cluster_support import Cluster
 
-
-class Browser:
-    def __init__(self, port, folder):
-        self.port, self.path = port, "/session"
-        options = {"goog:chromeOptions": {"args": [*FLAGS, f"--user-data-dir={folder}/profile"]}}
-        self.path += "/" + self.send("", {"capabilities": {"alwaysMatch": options}})["sessionId"]
-
-    def send(self, path, body=None, method="POST"):
-        with contextlib.closing(http.client.HTTPConnection("127.0.0.1", self.port, timeout=120)) as connection:
-            connection.request(method, self.path + path, json.dumps(body or {}) if method == "POST" else None)
-            response = connection.getresponse()
-            value = json.load(response)["value"]
-        assert response.status == 200, value
-        return value
-
-    def act(self, selector, action, body=None):
-        [element] = self.send("/element", {"using": "css selector", "value": selector}).values()
-        self.send(f"/element/{element}/{action}", body)
-
-    def enter(self, selector, text):
-        self.act(selector, "clear")
-        self.act(selector, "value", {"text": text + "\n"})
-
-    def texts(self, selector):
-        """Returns the texts of the visible elements."""
-        return self.send("/execute/sync", {"args": [selector], "script": """
-            return [...document.querySelectorAll(arguments[0])]
-                .filter((each) => each.checkVisibility()).map((each) => each.textContent)"""})
-
-    def wait_for_ids(self, *first):
-        wait_until(lambda: self.texts("td:first-child")[:len(first)] == [*map(str, first)], 30)
+MARKUP = "<img src=x onerror=alert(1)>"
+LARGEST = 2**64 - 1
 
 
-@contextlib.contextmanager
-def open_browser(profiles):
-    with subprocess.Popen(["chromedriver", "--port=0"], stdout=subprocess.PIPE, text=True) as driver:
-        try:
-            found = next(filter(None, (re.search(r"successfully on port (\d+)", line) for line in driver.stdout)))
-            browser = Browser(int(found[1]), profiles)
-            try:
-                yield browser
-            finally:
-                browser.send("", method="DELETE")
-        finally:
-            driver.terminate()
+def create(server, name, points, **settings):
+    body = {"vectors": {"size": 2, "distance": "Dot"}, **settings}
+    assert server.send("PUT", f"/collections/{name}", body).result
+    assert server.send("PUT", f"/collections/{name}/points", {"points": points}).result
+
+
+def message_of(reply):
+    return json.loads(reply.body)["status"]["error"]
+
+
+def texts(*values):
+    return [str(each) for each in values]
 
 
 def the_page_shows_and_searches_points(folder):
-    largest = 2**64 - 1
-    with Server(folder, service__api_key="k") as server, open_browser(folder) as browser:
+    with Server(folder, service__api_key="k") as server:
         server.fill("a", 30)
         server.fill("b")
         server.send("PUT", "/collections/a/points", {"points": [
-            {"id": key, "vector": [-1, 9], "payload": {"text": ATTACK}} for key in (0, largest)]})
-        browser.send("/url", {"url": f"http://127.0.0.1:{server.port}/dashboard"})
-        wait_until(lambda: browser.texts("#login"))
-        browser.enter("#key", "k")
-        browser.wait_for_ids(0, 1, 2)
-        assert browser.texts("#collections a") == ["a", "b"] and "32" in browser.texts("#facts dd")
-        assert ATTACK in browser.texts("td")[2] and not browser.texts("td img")
-        wait_until(lambda: len(browser.texts("circle")) == 32 and "35" in browser.texts("#metrics dd"))
-        browser.act("#next", "click")
-        browser.wait_for_ids(20, 21)
-        for kind, text, ids in [("words", "onerror", [0, largest]), ("vector", "[1, 0]", [30, 29]),
-                                ("example", str(largest), [0, 1])]:
-            browser.act(f"#kind [value={kind}]", "click")
-            browser.enter("#query", text)
-            browser.wait_for_ids(*ids)
-        browser.enter("#query", "77")
-        assert "77" in wait_until(lambda: browser.texts("#error"))[0]
-        browser.act("#collections li:last-child a", "click")
-        browser.wait_for_ids(1, 2, 3)
+            {"id": key, "vector": [-1, 9], "payload": {"text": MARKUP}} for key in (0, LARGEST)]})
+        with open_page(server) as page:
+            page.enter("#key", "wrong")
+            assert page.text("#error") and page.texts("#login")
+            page.enter("#key", "k")
+            assert page.ids() == texts(*range(20)) and not page.texts("#login")
+            assert page.texts("#collections a") == ["a", "b"] and "32" in page.texts("#facts dd")
+            assert page.column("#points", "text")[0] == MARKUP and not page.texts("img")
+            assert len(page.texts("circle")) == 32
+            page.follow("#next")
+            assert page.ids() == texts(*range(20, 31), LARGEST) and not page.texts("#next")
+            for kind, query, ids in [("Words", "ONERROR", [0, LARGEST]), ("Similar to id", str(LARGEST), [0, 1]),
+                                     ("Id", str(LARGEST), [LARGEST]), ("Vector", "[1, 0]", [30, 29])]:
+                page.search(kind, query)
+                assert page.ids()[:2] == texts(*ids), kind
+            page.follow("#next")
+            assert page.ids()[:2] == texts(10, 9)
+            page.send("/back")
+            wait_for(lambda: page.ids()[:2], texts(30, 29))
+            page.search("Similar to id", "77")
+            assert "77" in page.text("#error") and not page.rows("#points")
+            page.search("Vector", "1, x")
+            assert page.text("#error") == 'vector: "x" is not a number'
+            page.follow("#collections li:last-child a")
+            assert page.ids() == texts(1, 2, 3)
+            page.wait_for("#metrics dd", lambda values: "35" in values)
+            page.click("#logout")
+            page.wait_for("#login", bool)
+
+
+def payloads_are_columns_and_a_point_is_shown_whole(folder):
+    passage = "word " * 300 + "end"
+    payload = {"content": passage, "meta": {"source": "a.txt", MARKUP: LARGEST - 1}, "tags": ["x", "y"]}
+    with Server(folder) as server:
+        create(server, "c", [{"id": 2**53 + 1, "vector": [1, 2], "payload": payload},
+                             {"id": "17", "vector": [3, 4], "payload": {"tags": None}}])
+        create(server, "wide", [{"id": 1, "vector": [1, 2], "payload": {f"f{i}": i for i in range(30)}}])
+        with open_page(server) as page:
+            assert page.ids() == texts(2**53 + 1, '"17"') and page.column("#points", "tags") == ["x, y", "null"]
+            row = page.rows("#points")[0]
+            assert row["content"] == passage[:160] + "…" and row["meta.source"] == "a.txt"
+            assert row[f'meta."{MARKUP}"'] == str(LARGEST - 1)
+            page.click("#points td.id button")
+            page.wait_for("#point-title", [f"Point {2**53 + 1}"])
+            assert passage in page.texts("#point dd") and not page.texts("img")
+            page.click("#point details:last-child summary")
+            shown = json.loads(page.text("#point pre"))
+            assert (shown["id"], shown["payload"], shown["vector"]) == (2**53 + 1, payload, [1, 2])
+            page.follow("#point-similar")
+            assert page.ids() == ['"17"']
+            page.follow("#points td.actions button")
+            assert page.ids() == texts(2**53 + 1)
+            page.follow("#collections li:last-child a")
+            assert page.column("#points", "…") == ["6 more"]
+            page.click("#points td:last-child button")
+            page.wait_for("#point dt", lambda names: len(names) == 30)
+
+
+def words_are_ranked_by_any_text_index_and_filtered(folder):
+    uses = ["Wood for ships and for houses", "bows", "ships", "wood for barrels"]
+    names = ["oak", "yew", "pine", "ships"]
+    with Server(folder) as server:
+        create(server, "c", [{"id": i, "vector": [i, 1], "payload": {"use": use, "name": names[i], "n": LARGEST - i}}
+                             for i, use in enumerate(uses)])
+        with open_page(server, "#c?query=wood") as page:
+            assert page.ids() == texts(0, 3) and "not ranked" in page.text("#hint")
+            for field in ("use", "name"):
+                assert server.send("PUT", "/collections/c/index", {"field_name": field, "field_schema": "text"}).result
+            page.search("Words", "ships of wood")
+            assert page.ids() == texts(3) and not page.texts("#hint")
+            page.choose("#field", "in use")
+            page.settle()
+            body = {"query": {"text": "ships of wood"}, "using": "use"}
+            ranked = [each["id"] for each in server.send("POST", "/collections/c/points/query", body).result["points"]]
+            assert page.ids() == texts(*ranked) and sorted(ranked) == [0, 2, 3]
+            page.search("Words", "ships of wood", "name != oak")
+            assert page.ids() == texts(*(each for each in ranked if each != 0))
+            page.search("Words", "", "name in (oak, yew)")
+            assert page.ids() == texts(0, 1) and "2 points" in page.text("#caption")
+            page.search("Vector", "1 0", json.dumps({"must": {"key": "n", "match": {"value": LARGEST - 2}}}))
+            assert page.ids() == texts(2)
+            page.follow("#request")
+            page.click("#send")
+            page.wait_for("#response", lambda shown: '"name": "pine"' in shown[0])
+            page.follow("#collections a")
+            page.search("Words", "", "name =")
+            refusal = server.send("POST", "/collections/c/points/scroll", {"filter": "name ="})
+            assert page.text("#error") == message_of(refusal)
+
+
+def the_map_has_colours_and_marks_the_results(folder):
+    points = [{"id": i, "vector": {"v": [i, i % 7]}, "payload": {"n": i, "kind": "tree" if i % 3 else MARKUP}}
+              for i in range(500)]
+    vectors = {"v": {"size": 2, "distance": "Dot"}}
+    with Server(folder) as server:
+        create(server, "c", points, vectors=vectors)
+        create(server, "strict", points[:3], vectors=vectors,
+               strict_mode_config={"enabled": True, "max_query_limit": 50})
+        with open_page(server) as page:
+            assert len(page.texts("circle")) == 400 and not page.texts("circle.result")
+            assert page.texts("#legend li") == ["tree", MARKUP] and not page.texts("img")
+            assert {int(title.split(":")[0]) % 3 for title in page.texts("circle.category1")} == {0}
+            page.search("Vector", "1 0")
+            assert sorted(title.split(":")[0] for title in page.texts("circle.result")) == texts(*range(480, 500))
+            page.choose("#colour", "n")
+            page.wait_for("circle.result.range4", lambda titles: len(titles) == 20)
+            assert page.texts("#legend li")[4].endswith(" to 499")
+            # Circles overlap, so a click at a position could hit another one.
+            title = page.run("const last = document.querySelector('circle:last-child');"
+                             "last.dispatchEvent(new MouseEvent('click')); return last.textContent")
+            page.settle()
+            assert page.text("#caption").startswith(f"Similar to {title.split(':')[0]},")
+            page.click("#with-map")
+            assert not page.texts("#figure")
+            page.click("#with-map")
+            page.follow("#collections li:last-child a")
+            assert page.ids() == texts(0, 1, 2) and "50" in page.text("#map-caption") and not page.texts("circle")
+
+
+def send_in_console(page, request=None):
+    if request:
+        page.fill("#editor", request)
+    page.click("#send")
+    page.wait_for("#send:enabled", bool)
+    return page.text("#outcome")
+
+
+def the_console_sends_requests_as_they_are_typed(folder):
+    with Server(folder) as server, open_page(server) as page:
+        assert "No collections" in page.text("#overview")
+        page.follow("#pages [href='#/console']")
+        for title in page.run("return [...document.querySelector('#examples')].slice(1).map((each) => each.text)"):
+            page.choose("#examples", title)
+            assert send_in_console(page).startswith("Status 200"), title
+        send_in_console(page, 'put collections/c\n{"vectors": {}, "change_feed_commits": 9}')
+        page.wait_for("#collections a", ["c"])
+        payload = {"a": [1.0, {}], "b": MARKUP + '\\", {['}
+        send_in_console(page, "PUT /collections/c/points\n" + json.dumps({"points": [
+            {"id": LARGEST, "vector": {}, "payload": payload}]}))
+        server.send("PUT", "/collections/c/points",
+                    {"points": [{"id": 1, "vector": {}, "payload": {"a": "b" * 600_000}}]})
+        send_in_console(page, f"GET /collections/c/points/{LARGEST}")
+        shown = json.loads(page.text("#response"))["result"]
+        assert (shown["id"], shown["payload"]) == (LARGEST, payload) and not page.texts("img")
+        assert "cut after" in send_in_console(page, "GET /collections/c/points/1")
+        assert page.text("#response").endswith("b…")
+        assert send_in_console(page, "GET /collections/d").startswith("Status 404") and "`d`" in page.text("#response")
+        for request in ("DELETE /collections/c#d", "DELETE /collections/d/%2e./c", "collections"):
+            assert not send_in_console(page, request) and page.text("#error").startswith(("path:", "request:"))
+        assert server.count() == 2
+        page.fill("#editor", "GET /collections/c/changes/stream?from_version=1")
+        page.click("#send")
+        page.wait_for("#response", lambda shown: str(LARGEST) in shown[0])
+        page.click("#stop")
+        page.wait_for("#outcome", ["Status 200 stopped"])
+
+
+def download(page, folder):
+    """Downloads the first snapshot of the list, and checks its checksum."""
+    page.send("/goog/cdp/execute", {"cmd": "Browser.setDownloadBehavior",
+                                    "params": {"behavior": "allow", "downloadPath": folder}})
+    [row] = wait_for(lambda: page.rows("#snapshots"), bool)
+    page.click("#snapshots button:first-child")
+    path = pathlib.Path(folder, row["Name"])
+    wait_for(lambda: hashlib.sha256(path.read_bytes()).hexdigest(), row["SHA-256"])
+    return path
+
+
+def upload(page, path, name):
+    page.act("#upload", "value", {"text": str(path)})
+    page.fill("#target", name)
+    page.click("#restore button")
+
+
+def snapshots_are_created_downloaded_restored_and_deleted(folder):
+    with Server(folder, service__api_key="k", service__read_only_api_key="r") as server:
+        server.fill()
+        with open_page(server, "#c/snapshots") as page:
+            page.enter("#key", "r")
+            page.click("#create-snapshot")
+            refusal = server.send("POST", "/collections/c/snapshots", headers={"api-key": "r"})
+            page.wait_for("#error", [message_of(refusal)])
+            page.enter("#key", "k")
+            page.click("#create-snapshot")
+            path = download(page, folder)
+            assert server.send("POST", "/collections/c/points/delete", {"points": [1]}).result
+            upload(page, path, "c")
+            assert '"c"' in page.answer("dismiss") and server.count() == 2
+            page.click("#restore button")
+            page.answer("accept")
+            wait_for(page.ids, texts(1, 2, 3))
+            page.follow("#tabs li:last-child a")
+            for answer, left in (("dismiss", 1), ("accept", 0)):
+                page.click("#snapshots button:last-child")
+                assert path.name in page.answer(answer)
+                wait_for(lambda: len(page.rows("#snapshots")), left)
+                assert len(server.send("GET", "/collections/c/snapshots").result) == left
+
+
+def a_snapshot_of_all_collections_needs_no_key(folder):
+    with Server(folder) as server:
+        server.fill()
+        with open_page(server, "#/snapshots") as page:
+            page.click("#create-snapshot")
+            path = download(page, folder)
+            pathlib.Path(folder, "wrong").write_bytes(b"not a snapshot")
+            upload(page, pathlib.Path(folder, "wrong"), "copy")
+            page.wait_for("#error", lambda shown: shown and "snapshot" in shown[0])
+            upload(page, path, "copy")
+            page.wait_for("#collections a", ["c", "copy"])
+            wait_for(page.ids, texts(1, 2, 3))
+
+
+def indexes_are_shown_with_their_recall(folder):
+    numbers = random.Random(1)
+    with Server(folder) as server:
+        create(server, "c", [{"id": i, "vector": [numbers.random() for _ in range(8)], "payload": {"n": i}}
+                             for i in range(200)],
+               vectors={"size": 8, "distance": "Euclid"}, optimizers_config={"indexing_threshold": 1})
+        assert server.send("PUT", "/collections/c/index", {"field_name": "n", "field_schema": "integer"}).result
+        server.fill("small")
+        info = wait_for(lambda: server.send("GET", "/collections/c").result,
+                        lambda info: info["status"] == "green" and info["indexed_vectors_count"] == 200)
+        graph = info["grape"]["graphs"][""]
+        with open_page(server, "#c/indexes") as page:
+            [row] = page.rows("#vector-indexes")
+            assert (row["Index"], row["Layout"]) == (graph["method"], graph["layout"])
+            assert abs(float(row["Recall"].removesuffix(" %")) - 100 * graph["recall"]) <= 0.1
+            assert page.rows("#payload-indexes") == [{"Field": "n", "Type": "integer", "Points": "200", "Options": ""}]
+            page.follow("#pages [href='#/overview']")
+            assert page.column("#overview", "Recall") == [row["Recall"], "exact"]
+            assert "store" in page.column("#health", "Check")
+            page.follow("#pages [href='#/cluster']")
+            assert page.texts("#single") and not page.texts("#cluster")
+
+
+def collections_can_have_any_name(folder):
+    with Server(folder) as server:
+        server.fill("..")
+        server.fill("a%20%23%25&b", 1)
+        with open_page(server) as page:
+            assert page.text("#name") == ".." and "needs an alias" in page.text("#error")
+            page.follow("#error a")
+            assert send_in_console(page).startswith("Status 200")
+            page.follow("#collections li:first-child a")
+            assert page.ids() == texts(1, 2, 3)
+            page.follow("#collections li:last-child a")
+            assert page.text("#name") == "a #%&b" and page.ids() == texts(1)
+
+
+def a_cluster_is_shown_even_without_a_majority(folder):
+    if b"built without cluster mode" in pathlib.Path(program()).read_bytes():
+        raise unittest.SkipTest("the server has no cluster mode")
+    with Cluster(folder, size=2) as cluster:
+        cluster.create()
+        cluster.wait_for_replicas([1, 2])
+        with open_page(cluster[1], "#/cluster") as page:
+            wait_for(lambda: page.column("#nodes", "State"), ["up", "up"])
+            wait_for(lambda: sorted(page.column("#replicas", "Role")), ["follower", "leader"])
+            cluster.kill(2)
+            wait_for(lambda: page.column("#nodes", "State"), ["up", "silent"])
+            page.send("/refresh")
+            wait_for(lambda: page.column("#replicas", "State"), ["Active", "Dead"])
+            assert "critical" in page.column("#node-health", "Level") and not page.texts("#error")
+
+
+def the_page_may_load_nothing_from_other_sites(folder):
+    with Server(folder) as server:
+        assert server.send("GET", "/dashboard").headers["content-security-policy"].startswith("default-src 'self';")
 
 
 def a_directory_can_replace_the_page(folder):

@@ -8,8 +8,8 @@
 
 namespace grape::net::server::dashboard {
 
-// The files of this folder, which meson.build embeds.
-extern const std::string_view kIndex, kStyle, kPage, kMap;
+// Returns the files of this folder that meson.build embeds, by name. See own_files.cc.in.
+std::map<std::string, std::string, std::less<>> own_files();
 
 namespace {
 
@@ -37,10 +37,7 @@ std::string_view type_of(std::string_view name) {
 base::Status Files::load(const std::string& directory) {
     is_own_ = directory.empty();
     if (is_own_) {
-        contents_ = {{"index.html", std::string(kIndex)},
-                     {"style.css", std::string(kStyle)},
-                     {"page.js", std::string(kPage)},
-                     {"map.js", std::string(kMap)}};
+        contents_ = own_files();
         return {};
     }
     try {

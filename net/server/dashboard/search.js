@@ -1,0 +1,67 @@
+// Runs the search that the form describes: { kind, query, filter, field, using, offset }, all as text.
+import { request } from "./api.js";
+import { countText, fieldsOf, idOf, idText, isAddressable, pathsOf, shorten } from "./format.js";
+import { parseInput } from "./json.js";
+
+const PAGE_POINTS = 20;
+
+// The server reads a filter in its text form, too.
+function filterOf(text) {
+  if (!text) return undefined;
+  return text.startsWith("{") ? parseInput("filter", text) : text;
+}
+
+const both = (filter, condition) => ({ must: filter ? [filter, condition] : [condition] });
+
+// Reads a list of numbers, or a sparse vector or multivector in JSON.
+function vectorOf(text) {
+  if (/^(\{|\[\s*\[)/.test(text)) return parseInput("vector", text);
+  return text.split(/[\s,[\]]+/).filter(Boolean).map((word) => {
+    if (!Number.isFinite(Number(word))) throw new Error(`vector: "${shorten(word, 40)}" is not a number`);
+    return Number(word);
+  });
+}
+
+async function scroll(collection, caption, filter, search, signal) {
+  const path = `${collection.path}/points/scroll`;
+  const body = { filter, limit: PAGE_POINTS, offset: search.offset ? idOf(search.offset) : undefined };
+  const { points, next_page_offset: next } = await request("POST", path, { body, signal });
+  return { caption, points, path, body, next: next == null ? null : idText(next) };
+}
+
+async function rank(collection, caption, members, search, signal) {
+  const path = `${collection.path}/points/query`, skipped = Number(search.offset ?? 0);
+  const body = { ...members, limit: PAGE_POINTS, offset: skipped || undefined, with_payload: true };
+  const { points } = await request("POST", path, { body, signal });
+  const range = `${countText(skipped + 1)} to ${countText(skipped + points.length)}`;
+  return { caption: `${caption}, ${range}`, points, path, body,
+    next: points.length < PAGE_POINTS ? null : String(skipped + PAGE_POINTS) };
+}
+
+// Without a text index, the server compares bytes. So this asks for the usual spellings, in the text fields of the
+// first points. The result lists these fields in `scanned`.
+async function scanForWords(collection, filter, search, signal) {
+  const first = await scroll(collection, "", filter, {}, signal);
+  const rows = first.points.map((point) => fieldsOf(point.payload));
+  const hasText = (path) => rows.some((row) => [row.get(path)].flat().some((value) => typeof value === "string"));
+  const scanned = pathsOf(rows).filter(isAddressable).filter(hasText);
+  if (!scanned.length) return { ...first, points: [], next: null, scanned };
+  const lower = search.query.toLowerCase(), capitalised = lower.replace(/^./u, (each) => each.toUpperCase());
+  const spellings = new Set([search.query, lower, capitalised, lower.toUpperCase()]);
+  const should = scanned.flatMap((key) => [...spellings].map((text) => ({ key, match: { text } })));
+  const results = await scroll(collection, "Points that contain the text", both(filter, { should }), search, signal);
+  return { ...results, scanned };
+}
+
+// Returns the points, a caption, the request (`path` and `body`), and the `offset` of the next page as `next`.
+export function runSearch(collection, search, signal) {
+  const { kind, query, field } = search, filter = filterOf(search.filter), using = search.using || undefined;
+  const list = (caption, conditions) => scroll(collection, caption, conditions, search, signal);
+  const best = (caption, members) => rank(collection, caption, { ...members, filter }, search, signal);
+  if (!query) return list(filter ? "Points that match the filter" : "Points by id", filter);
+  if (kind === "id") return list("Point with this id", both(filter, { has_id: [idOf(query)] }));
+  if (kind === "vector") return best("Nearest points", { query: vectorOf(query), using });
+  if (kind === "example") return best(`Similar to ${query}`, { query: { nearest: idOf(query) }, using });
+  if (field) return best(`Best matches in ${field}`, { query: { text: query }, using: field });
+  return scanForWords(collection, filter, search, signal);
+}
