@@ -74,7 +74,8 @@ def payloads_are_columns_and_a_point_is_shown_whole(folder):
     with Server(folder) as server:
         create(server, "c", [{"id": 2**53 + 1, "vector": [1, 2], "payload": payload},
                              {"id": "17", "vector": [3, 4], "payload": {"tags": None}}])
-        create(server, "wide", [{"id": 1, "vector": [1, 2], "payload": {f"f{i}": i for i in range(30)}}])
+        create(server, "wide", [{"id": "01234567-89ab-4def-8123-456789abcdef", "vector": [1, 2],
+                                 "payload": {f"f{i}": i for i in range(30)}}])
         with open_page(server) as page:
             assert page.ids() == texts(2**53 + 1, '"17"') and page.column("#points", "tags") == ["x, y", "null"]
             row = page.rows("#points")[0]
@@ -91,7 +92,7 @@ def payloads_are_columns_and_a_point_is_shown_whole(folder):
             page.follow("#points td.actions button")
             assert page.ids() == texts(2**53 + 1)
             page.follow("#collections li:last-child a")
-            assert page.column("#points", "…") == ["6 more"]
+            assert page.column("#points", "…") == ["6 more"] and page.ids() == ["0123…abcdef"]
             page.click("#points td:last-child button")
             page.wait_for("#point dt", lambda names: len(names) == 30)
 

@@ -7,6 +7,8 @@ import { healthTable } from "./health.js";
 
 const INTERVAL_MS = 2000;
 const LEVELS = { up: "good", leaving: "warning", silent: "bad", Active: "good", Partial: "warning", Dead: "bad" };
+// The cells of a silent node, for which the server reports zeros.
+const UNKNOWN = ["–", "–", "–"];
 
 const problemCount = (count) => count ? badge("bad", countText(count)) : "0";
 
@@ -23,7 +25,8 @@ function showNodes({ peer_id: self, peers, raft_info: raft, shards }) {
   });
   const columns = ["Node", "Address", "State", ...["Replicas", "Leaders", "Points", "Size"].map(numeric)];
   const rows = Object.entries(peers).map(([id, node]) => [id, node.uri, badge(LEVELS[node.state], node.state),
-    ...[node.replicas, node.leaders, node.points].map(countText), bytesText(node.bytes)]);
+    countText(node.replicas),
+    ...node.state === "silent" ? UNKNOWN : [countText(node.leaders), countText(node.points), bytesText(node.bytes)]]);
   byId("nodes").replaceChildren(table(columns, rows, "No nodes"));
 }
 
@@ -36,7 +39,8 @@ async function replicaTable(name, options) {
     const transfer = info.shard_transfers.find((move) => move.shard_id === each.shard_id && move.to === each.peer_id);
     const state = each.is_stalled ? badge("bad", "Stalled") : badge(LEVELS[each.state], each.state);
     const role = transfer ? `copying from node ${transfer.from}` : each.is_leader ? "leader" : "follower";
-    return [each.shard_id, each.peer_id, state, role, countText(each.points_count), countText(each.applied_index)];
+    const report = [role, countText(each.points_count), countText(each.applied_index)];
+    return [each.shard_id, each.peer_id, state, ...each.state === "Dead" ? UNKNOWN : report];
   });
   return table(["Shard", "Node", "State", "Role", numeric("Points"), numeric("Applied index")], rows, "No replicas");
 }

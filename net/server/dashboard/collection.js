@@ -46,9 +46,10 @@ export function vectorsText({ dense, sparse }) {
 const recallText = (recall) =>
   recall == null ? "not measured" : `${(Math.floor(recall * 1000 + 1e-4) / 10).toFixed(1)} %`;
 
-// Describes the index of a dense vector. Without one, searches scan all vectors.
-export function indexOf({ info }, name) {
+// Describes the index of a dense vector. Without one, searches scan all vectors, or their quantised codes.
+export function indexOf({ info, dense }, name) {
   const graph = new Map(Object.entries(info.grape.graphs ?? {})).get(name);
-  if (!graph) return { method: "none (scan)", recall: "exact" };
-  return { ...graph, recall: recallText(graph.recall) };
+  if (graph) return { ...graph, recall: recallText(graph.recall) };
+  const isQuantised = dense.get(name).quantization_config ?? info.config.quantization_config;
+  return { method: "none (scan)", recall: isQuantised ? recallText(null) : "exact" };
 }

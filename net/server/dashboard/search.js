@@ -39,12 +39,14 @@ async function rank(collection, caption, members, search, signal) {
 }
 
 // Without a text index, the server compares bytes. So this asks for the usual spellings, in the text fields of the
-// first points. The result lists these fields in `scanned`.
+// first points. The result lists these fields in `scanned`, the longest first.
 async function scanForWords(collection, filter, search, signal) {
   const first = await scroll(collection, "", filter, {}, signal);
   const rows = first.points.map((point) => fieldsOf(point.payload));
-  const hasText = (path) => rows.some((row) => [row.get(path)].flat().some((value) => typeof value === "string"));
-  const scanned = pathsOf(rows).filter(isAddressable).filter(hasText);
+  const lengths = new Map(pathsOf(rows).filter(isAddressable).map((path) => [path,
+    rows.flatMap((row) => row.get(path)).filter((value) => typeof value === "string").join("").length]));
+  const scanned = [...lengths.keys()].filter((path) => lengths.get(path))
+    .sort((a, b) => lengths.get(b) - lengths.get(a));
   if (!scanned.length) return { ...first, points: [], next: null, scanned };
   const lower = search.query.toLowerCase(), capitalised = lower.replace(/^./u, (each) => each.toUpperCase());
   const spellings = new Set([search.query, lower, capitalised, lower.toUpperCase()]);
