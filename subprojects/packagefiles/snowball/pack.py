@@ -2,7 +2,7 @@
 """Packs the tables of a stemmer that Snowball has generated: pack.py INPUT.c OUTPUT.c
 
 An entry of a table has 32 bytes and a pointer, whose relocation takes 24 more. Packed, it has 4 bytes. The stemmer
-unpacks its tables when it is first used; see unpack.inc.
+unpacks its tables when it is first used; see unpack.h.
 """
 
 import re
@@ -11,6 +11,8 @@ from pathlib import Path
 
 TABLE = re.compile(r"static const struct among (a_\d+)\[(\d+)\] =\s*\{\n(.*?)\n\};", re.S)
 ENTRY = re.compile(r"\{ \d+, (\w+), (-?\d+), (-?\d+), 0\}")  # unless it calls a function
+UNPACK = ("static void unpack(struct among* table, int count, const symbol* at) { while (count-- != 0) {"
+          " const Entry e = take_entry(&at); *table++ = (struct among){e.size, e.text, e.shorter, e.result, 0}; } }")
 TEXT = re.compile(r"static const symbol (s_\d+_\d+)\[\d+\] = \{ (.*) \};")
 
 
@@ -33,7 +35,7 @@ def pack(source: str) -> str:
 
     source = TABLE.sub(pack_table, source)
     head, create, tail = re.split(r"(extern struct SN_env \* \w+_create_env\(void\) \{)", source)
-    return (f'{head}#include "unpack.inc"\nstatic void unpack_tables(void) {{ {" ".join(calls)} }}\n'
+    return (f'{head}#include "unpack.h"\n{UNPACK}\nstatic void unpack_tables(void) {{ {" ".join(calls)} }}\n'
             f"{create} ONCE(unpack_tables); {tail}")
 
 

@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """Writes utf8proc as one file with packed tables: pack.py FOLDER_OF_UTF8PROC OUTPUT.c
 
-Each column of a table is packed by itself. column.inc has the format, and unpack.inc restores the tables.
+Each column of a table is packed by itself; unpack.h has the format. The first use of a table restores all.
 """
 
 import itertools
@@ -44,6 +44,7 @@ def pack(folder: Path) -> str:
     header, code, data = ((folder / f"utf8proc{end}").read_text(encoding="utf-8") for end in (".h", ".c", "_data.c"))
     constants = {"false": "0", "true": "1", "UINT16_MAX": str(NONE)}
     constants.update(re.findall(r"(UTF8PROC_\w+) *= *(\d+)", header))
+    loops: list[str] = []
 
     def pack_table(table: re.Match[str]) -> str:
         kind, name, body = table.groups()
@@ -52,10 +53,15 @@ def pack(folder: Path) -> str:
         rows = [[int(constants.get(word, word)) for word in re.findall(r"\w+", row)]
                 for row in re.findall(r"\{.*?\}|\w+", body)]
         columns = [pack_column([row[index] for row in rows]) for index in range(len(rows[0]))]
+        values = ", ".join(f"v[{index}]" for index in range(len(columns)))
+        loops.append(f"for (int i = 0, v[{len(columns)}]; i < {len(rows)}; ++i) {{ "
+                     f"take_row({name}_columns, {len(columns)}, v); {name}[i] = ({kind}){{{values}}}; }}")
         return f"static {kind} {name}[{len(rows)}];\nstatic Column {name}_columns[] = {{{', '.join(columns)}}};"
 
-    tables = TABLE.sub(pack_table, data)
-    return code.replace('#include "utf8proc_data.c"', f'#include "column.inc"\n{tables}\n#include "unpack.inc"')
+    lines = ['#include "unpack.h"', TABLE.sub(pack_table, data), "static void unpack_tables(void) {", *loops, "}",
+             "static pthread_once_t once = PTHREAD_ONCE_INIT;",
+             *(f"#define utf8proc_{name} (pthread_once(&once, unpack_tables), {name})" for name in PACKED)]
+    return code.replace('#include "utf8proc_data.c"', "\n".join(lines))
 
 
 if __name__ == "__main__":
