@@ -74,7 +74,7 @@ const Setting kSettings[] = {
     {"service.max_buffered_mb", Whole{&Settings::buffered_max_mb, 1, 1u << 20},
      "size of all waiting bodies, and of all unsent responses"},
     {"service.max_connections", Whole{&Settings::connections_max, 1, 1'000'000},
-     "a further connection replaces one that has sent no valid key, or is closed"},
+     "a further connection replaces the oldest one that has sent no valid key, or is closed"},
     {"service.max_workers", Whole{&Settings::workers_max, 0, 1024},
      "reads that run at the same time; 0: two per core"},
     {"service.http_keep_alive_timeout_sec", Whole{&Settings::idle_timeout_s, 1, kDayS},
