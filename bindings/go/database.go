@@ -169,6 +169,11 @@ func (db *Database) DeleteCollection(ctx context.Context, name string, options .
 	return result[bool](ctx, db.Collection(name).scope, plain{"delete_collection", first(options)})
 }
 
+// RenameCollection gives a collection another name. Its aliases stay with it.
+func (db *Database) RenameCollection(ctx context.Context, name string, request RenameCollection) error {
+	return do(ctx, db.Collection(name).scope, request)
+}
+
 // first returns the options of a call, or their defaults.
 func first[T any](options []T) (found T) {
 	if len(options) > 0 {

@@ -1099,3 +1099,26 @@ func (r GetChanges) encode(m *message) {
 }
 
 func (GetChanges) operation() string { return "get_changes" }
+
+// RenameCollection is the request rename_collection. Gives a collection another name. Its aliases
+// stay with it.
+type RenameCollection struct {
+	// The name of the collection; an alias is not allowed. Default: the collection whose method is
+	// called.
+	CollectionName string
+	// Must not be the name of an alias. Required.
+	NewName string
+	// If a collection has the new name, delete it and take over its aliases, in the same commit.
+	Replace bool
+	WriteOptions
+}
+
+func (r RenameCollection) encode(m *message) {
+	m.open()
+	m.collectionName(r.CollectionName)
+	m.text("new_name", r.NewName)
+	m.flag("replace", r.Replace)
+	m.close()
+}
+
+func (RenameCollection) operation() string { return "rename_collection" }

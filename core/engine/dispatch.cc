@@ -160,7 +160,8 @@ Result<reply::ReplyBody> DatabaseImpl::dispatch(const request::Request& request,
             return wrap(write_vector_name(request.body, request.write));
         } else if constexpr (kKind == Kind::settings) {
             static_assert(kIsOneOf<Body, request::CreateCollection, request::UpdateCollection,
-                                   request::DeleteCollection, request::UpdateAliases>);
+                                   request::DeleteCollection, request::RenameCollection,
+                                   request::UpdateAliases>);
             return wrap(write_catalogue(request.body, request.write));
         } else {
             static_assert(kIsOneOf<Body, request::BeginTransaction, request::CommitTransaction,

@@ -150,6 +150,7 @@ Result<reply::WriteReply> DatabaseImpl::write_catalogue(const request::RequestBo
     bool existed = true;
     std::vector<uint64_t> old_files;
     const auto* const updated = std::get_if<request::UpdateCollection>(&body);
+    const auto* const renamed = std::get_if<request::RenameCollection>(&body);
     if (updated != nullptr && updated->ttl_field) GRAPE_TRY(load_shard(updated->collection));
     commit::Change change;
     change.apply = [&](commit::StagedCommit& staged) -> Status {
@@ -163,6 +164,7 @@ Result<reply::WriteReply> DatabaseImpl::write_catalogue(const request::RequestBo
         }
         if (const auto* r = std::get_if<request::UpdateAliases>(&body))
             return write::apply_aliases(staged, *r);
+        if (renamed != nullptr) return write::apply_rename(staged, *renamed);
         return write::apply_delete(staged, std::get<request::DeleteCollection>(body), &existed);
     };
     const auto* const created = std::get_if<request::CreateCollection>(&body);
@@ -171,7 +173,8 @@ Result<reply::WriteReply> DatabaseImpl::write_catalogue(const request::RequestBo
     GRAPE_ASSIGN(reply::WriteReply reply,
                  only_checks ? confirm_collection(*created) : commit(change, options));
     for (const uint64_t file : old_files) services_.files->delete_when_unused(file);
-    if (std::holds_alternative<request::DeleteCollection>(body)) destroy_deleted_keys();
+    if (renamed != nullptr || std::holds_alternative<request::DeleteCollection>(body))
+        destroy_deleted_keys();
     finish_committed(services_.logger, [&]() -> Status {
         if (updated == nullptr) return {};
         note_changed_settings(updated->collection);

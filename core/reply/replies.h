@@ -311,7 +311,8 @@ using RepliesOfRequests =
                QueryReply, QueryBatchReply, FacetReply, ExplainReply, WriteReply, WriteReply,
                DatabaseInfoReply, WriteReply, WriteReply, WriteReply, WriteReply, VerifyReply,
                TransactionReply, WriteReply, TransactionReply, TransactionReply, TransactionReply,
-               GroupsReply, MatrixReply, WriteReply, WriteReply, ChangesReply, WriteReply>;
+               GroupsReply, MatrixReply, WriteReply, WriteReply, ChangesReply, WriteReply,
+               WriteReply>;
 
 void write_json(const WriteReply& in, base::JsonWriter& out);
 void write_json(const PointsReply& in, base::JsonWriter& out);

@@ -568,6 +568,16 @@ struct GetChanges {
 // Succeeds only if no file contains payloads or vectors that were deleted or replaced before.
 struct EraseDeleted {};
 
+// Gives a collection another name. Its aliases stay with it.
+struct RenameCollection {
+    // the name of the collection; an alias is not allowed
+    std::string collection;
+    // must not be the name of an alias
+    std::string new_name;
+    // if a collection has the new name, delete it and take over its aliases, in the same commit
+    bool replace = false;
+};
+
 using RequestBody =
     std::variant<CreateCollection, UpdateCollection, DeleteCollection, GetCollection,
                  GetCollections, CollectionExists, UpdateAliases, GetAliases, UpsertPoints,
@@ -577,6 +587,6 @@ using RequestBody =
                  DeleteFieldIndex, DatabaseInfo, Flush, Optimize, PauseBackground, ResumeBackground,
                  VerifyDatabase, BeginTransaction, CommitTransaction, RollbackTransaction,
                  SetSavepoint, RollbackToSavepoint, QueryGroups, SearchMatrix, CreateVectorName,
-                 DeleteVectorName, GetChanges, EraseDeleted>;
+                 DeleteVectorName, GetChanges, EraseDeleted, RenameCollection>;
 
 }  // namespace grape::request

@@ -50,6 +50,7 @@ inline constexpr Operation kOperations[] = {
     {"delete_vector_name", Kind::settings, Permission::write},
     {"get_changes", Kind::read, Permission::read},
     {"erase_deleted", Kind::maintenance, Permission::manage},
+    {"rename_collection", Kind::settings, Permission::manage},
 };
 
 }  // namespace grape::request

@@ -75,6 +75,8 @@ inline constexpr Route kOperationRoutes[] = {
      nullptr, ResultForm::unchanged},
     {"POST", "/erase_deleted", "erase_deleted", request::Permission::manage, "", nullptr,
      ResultForm::unchanged},
+    {"POST", "/collections/{collection_name}/rename", "rename_collection",
+     request::Permission::manage, "", nullptr, ResultForm::unchanged},
 };
 
 }  // namespace grape::rest

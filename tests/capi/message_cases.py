@@ -244,6 +244,8 @@ for as_json, as_flatbuffers in [
         ({"erase_deleted": {}}, body("EraseDeleted", {})),
         ({"verify": {}}, body("VerifyDatabase", {}))]:
     case("runs_" + next(iter(as_json)), as_json, as_flatbuffers)
+case("renames_a_collection", {"rename_collection": {"collection_name": "words", "new_name": "w", "replace": True}},
+     body("RenameCollection", {"collection": "words", "new_name": "w", "replace": True}))
 case("optimizes_one_collection", {"optimize": {"collection_name": "words"}},
      body("Optimize", {"collection": "words"}))
 

@@ -113,6 +113,11 @@ export class Calls {
     return true;
   }
 
+  async rename_collection({ new_name: newName, ...options }, name) {
+    await this.#db.renameCollection(name, newName, options);
+    return true;
+  }
+
   delete_collection(options, name) { return this.#db.deleteCollection(name, options); }
   get_collection(_, name) { return this.#on(name).info(); }
 

@@ -169,6 +169,10 @@ class Calls:
     def delete_collection(self, collection_name, **options):
         return self._wait(self._db.delete_collection(collection_name, **options))
 
+    def rename_collection(self, collection_name, new_name, **options):
+        self._wait(self._db.rename_collection(collection_name, new_name, **options))
+        return True
+
     def get_collection(self, collection_name):
         return self._wait(self._on(collection_name).info())
 

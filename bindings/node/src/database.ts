@@ -197,6 +197,14 @@ export class Database {
     return this.#connection.write('delete_collection', { collection_name: name }, options);
   }
 
+  /**
+   * Gives a collection another name. Its aliases stay with it. With `replace`, a collection that has the new name is
+   * deleted in the same commit, and its aliases are taken over.
+   */
+  async renameCollection(name: string, newName: string, options: WriteOptions & { replace?: boolean } = {}): Promise<void> {
+    await this.#connection.write('rename_collection', { collection_name: name, new_name: newName }, options);
+  }
+
   // --- texts instead of vectors ---
 
   /**

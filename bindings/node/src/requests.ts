@@ -647,3 +647,16 @@ export interface GetChanges {
   /** Maximum number of ids in all commits. Default: `1000`. */
   limit?: number;
 }
+
+/** Gives a collection another name. Its aliases stay with it. */
+export interface RenameCollection {
+  /** The name of the collection; an alias is not allowed. */
+  collection_name: string;
+  /** Must not be the name of an alias. */
+  new_name: string;
+  /**
+   * If a collection has the new name, delete it and take over its aliases, in the same commit.
+   * Default: `false`.
+   */
+  replace?: boolean;
+}

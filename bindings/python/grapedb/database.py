@@ -162,6 +162,13 @@ class Database:
                                    idempotency_key)
         return existed
 
+    def rename_collection(self, name: str, new_name: str, *, replace: bool = False,
+                          durability: Durability | None = None, idempotency_key: str | None = None) -> None:
+        """Gives a collection another name. Its aliases stay with it. With `replace`, a collection that has
+        the new name is deleted in the same commit, and its aliases are taken over."""
+        self._send("rename_collection", {"collection_name": name, "new_name": new_name, "replace": replace},
+                   durability, idempotency_key)
+
     # --- texts instead of vectors ---
 
     def register_embedder(self, model: str, embedder: Embedder) -> None:

@@ -117,8 +117,9 @@ Status check_names(const ReadSet& reads, const snapshot::DatabaseState& now) {
         const auto state = now.find(name);
         const auto found = state.ok() ? (*state)->collection : nullptr;
         if (found == collection) continue;
-        const bool is_other =
-            found == nullptr || collection == nullptr || found->number() != collection->number();
+        const bool is_other = found == nullptr || collection == nullptr ||
+                              found->number() != collection->number() ||
+                              found->name() != collection->name();
         if (is_other) {
             return Status::make_conflict(
                 "transaction: the name '", name,

@@ -3,6 +3,7 @@
 #include "core/base/bytes.h"
 #include "core/engine/commit/change_feed.h"
 #include "core/engine/write/vector_records.h"
+#include "core/request/validate.h"
 
 namespace grape::engine::write {
 
@@ -326,6 +327,20 @@ Status apply_replace(commit::StagedCommit& staged, const std::string& name,
     staged.state().names.put({name, number, false}, staged.writer());
     for (const std::string& alias : aliases) put_alias(staged, alias, number);
     return {};
+}
+
+Status apply_rename(commit::StagedCommit& staged, const request::RenameCollection& request) {
+    GRAPE_TRY(request::check_new_collection_name(request.new_name, "new_name"));
+    GRAPE_ASSIGN(const snapshot::CollectionState* found, staged.find(request.collection));
+    if (found->collection->record().name != request.collection) {
+        return Status::make_invalid("collection_name: '", request.collection,
+                                    "' is an alias; rename the collection by its own name");
+    }
+    if (request.new_name == request.collection) return {};
+    const snapshot::NameTable::Entry* taken = staged.state().names.find(request.new_name);
+    if (taken != nullptr && (taken->alias || !request.replace))
+        return check_free(staged.state(), request.new_name, "new_name");
+    return apply_replace(staged, request.new_name, request.collection);
 }
 
 Status apply_aliases(commit::StagedCommit& staged, const request::UpdateAliases& request) {

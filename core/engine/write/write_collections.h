@@ -14,6 +14,7 @@ base::Status apply_delete(commit::StagedCommit& staged, const request::DeleteCol
 // Deletes the collection `name` if it exists, and gives its name and its aliases to `replacement`.
 base::Status apply_replace(commit::StagedCommit& staged, const std::string& name,
                            const std::string& replacement);
+base::Status apply_rename(commit::StagedCommit& staged, const request::RenameCollection& request);
 base::Status apply_aliases(commit::StagedCommit& staged, const request::UpdateAliases& request);
 
 }  // namespace grape::engine::write

@@ -135,6 +135,9 @@ std::span<const Alternative> alternatives_of<RequestBody>() {
         {.name = "erase_deleted",
          .type = type_of<EraseDeleted>,
          .emplace = emplace<RequestBody, EraseDeleted>},
+        {.name = "rename_collection",
+         .type = type_of<RenameCollection>,
+         .emplace = emplace<RequestBody, RenameCollection>},
     };
     return list;
 }

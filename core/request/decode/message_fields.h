@@ -131,6 +131,8 @@ const MessageType& type_of<GetChanges>();
 template <>
 const MessageType& type_of<EraseDeleted>();
 template <>
+const MessageType& type_of<RenameCollection>();
+template <>
 std::span<const Alternative> alternatives_of<AliasOperation>();
 template <>
 std::span<const Alternative> alternatives_of<PointOperation>();

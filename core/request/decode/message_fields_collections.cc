@@ -133,6 +133,12 @@ constexpr Field kDeleteVectorName[] = {
                                                              {.mandatory = true}),
     field<&DeleteVectorName::name, as::NonemptyVectorName>("vector_name", 1, {.mandatory = true}),
 };
+constexpr Field kRenameCollection[] = {
+    field<&RenameCollection::collection, as::CollectionName>("collection_name", 0,
+                                                             {.mandatory = true}),
+    field<&RenameCollection::new_name, as::CollectionName>("new_name", 1, {.mandatory = true}),
+    field<&RenameCollection::replace>("replace", 2),
+};
 
 }  // namespace
 
@@ -281,6 +287,13 @@ const MessageType& type_of<DeleteVectorName>() {
     static constexpr MessageType type{.fields = kDeleteVectorName,
                                       .ignored = "wait ordering timeout",
                                       .finish = finisher<DeleteVectorName>()};
+    return type;
+}
+
+template <>
+const MessageType& type_of<RenameCollection>() {
+    static constexpr MessageType type{
+        .fields = kRenameCollection, .ignored = "timeout", .finish = finisher<RenameCollection>()};
     return type;
 }
 

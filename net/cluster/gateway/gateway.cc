@@ -129,6 +129,10 @@ struct Dispatch {
     Body operator()(const request::GetChanges& request) const {
         return read_changes(context, request);
     }
+    Body operator()(const request::RenameCollection&) const {
+        return Status::make_unsupported(
+            "rename_collection: not supported in a cluster; use an alias");
+    }
     Body operator()(request::EraseDeleted) const {
         GRAPE_TRY(context.host.erase_deleted());
         reply::WriteReply erased;

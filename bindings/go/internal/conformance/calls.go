@@ -134,6 +134,9 @@ func init() {
 			_, err := c.db().CreateCollection(c.ctx, name, request[grape.CreateCollection](s))
 			return true, err
 		},
+		"rename_collection": func(c *calls, s step) (any, error) {
+			return true, c.db().RenameCollection(c.ctx, c.collection(s).Name(), request[grape.RenameCollection](s))
+		},
 		"delete_collection": func(c *calls, s step) (any, error) {
 			return c.db().DeleteCollection(c.ctx, c.collection(s).Name(), writeOptions(s))
 		},

@@ -19,7 +19,7 @@ use crate::operations::{AliasOperation, Operation, RawRequest};
 use crate::options::Durability;
 use crate::requests::{
     BatchUpdate, BeginTransaction, CreateAlias, CreateCollection, DeleteAlias, DeleteCollection,
-    RenameAlias, UpdateAliases,
+    RenameAlias, RenameCollection, UpdateAliases,
 };
 use crate::results::{Written, written};
 use crate::transaction::Transaction;
@@ -315,6 +315,15 @@ impl Database {
     pub fn delete_collection(&self, name: impl Into<String>) -> Call<'_, DeleteCollection, bool> {
         self.collection(name)
             .send("delete_collection", DeleteCollection {}, |_, result| result == true)
+    }
+
+    /// Gives a collection another name. Its aliases stay with it.
+    pub fn rename_collection(
+        &self,
+        name: impl Into<String>,
+        new_name: impl Into<String>,
+    ) -> Call<'_, RenameCollection, ()> {
+        self.collection(name).send("rename_collection", RenameCollection::new(new_name), |_, _| ())
     }
 
     // --- aliases ---

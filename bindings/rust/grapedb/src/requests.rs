@@ -1972,3 +1972,37 @@ impl<T> Call<'_, GetChanges, T> {
         self
     }
 }
+
+/// Gives a collection another name. Its aliases stay with it.
+#[derive(Clone, Debug)]
+pub struct RenameCollection {
+    pub(crate) new_name: String,
+    pub(crate) replace: Option<bool>,
+}
+
+impl Members for RenameCollection {
+    fn members(&self, out: &mut Message) {
+        out.member("new_name", &self.new_name);
+        out.member("replace", &self.replace);
+    }
+}
+
+impl RenameCollection {
+    pub(crate) fn new(new_name: impl Into<String>) -> Self {
+        Self {
+            new_name: new_name.into(),
+            replace: None,
+        }
+    }
+}
+
+impl<T> Call<'_, RenameCollection, T> {
+    /// If a collection has the new name, delete it and take over its aliases, in the same commit.
+    /// Default: `false`.
+    pub fn replace(mut self, value: bool) -> Self {
+        self.request.replace = Some(value);
+        self
+    }
+}
+
+impl Writes for RenameCollection {}

@@ -1,18 +1,14 @@
 //! Runs the calls of the cases with the methods of the crate.
 
 use std::collections::HashMap;
-use std::future::{Future, IntoFuture};
 use std::ops::ControlFlow;
 use std::path::{Path, PathBuf};
-use std::pin::pin;
-use std::sync::Arc;
-use std::task::{Context, Poll, Wake, Waker};
-use std::thread::{self, Thread};
 
 use grapedb::*;
 use serde_json::{Value, json};
 
 use crate::call;
+use crate::executor::block_on;
 use crate::filters::filter;
 use crate::queries::{lookup_from, prefetches, query, search_params};
 use crate::values::*;
@@ -27,26 +23,6 @@ pub enum Failure {
 impl From<Error> for Failure {
     fn from(error: Error) -> Self {
         Self::Error(error)
-    }
-}
-
-struct Unpark(Thread);
-
-impl Wake for Unpark {
-    fn wake(self: Arc<Self>) {
-        self.0.unpark();
-    }
-}
-
-/// Waits for a future.
-pub fn block_on<F: IntoFuture>(future: F) -> F::Output {
-    let mut future = pin!(future.into_future());
-    let waker = Waker::from(Arc::new(Unpark(thread::current())));
-    loop {
-        if let Poll::Ready(result) = future.as_mut().poll(&mut Context::from_waker(&waker)) {
-            return result;
-        }
-        thread::park();
     }
 }
 
@@ -262,6 +238,13 @@ impl Calls {
             "delete_collection" => {
                 let name = text(&arguments["collection_name"])?;
                 json!(write!(self, step, call!(Database::delete_collection(db, name))))
+            }
+            "rename_collection" => {
+                let name = text(&arguments["collection_name"])?;
+                let call =
+                    call!(Database::rename_collection(db, name, text(&arguments["new_name"])?));
+                write!(self, step, set_options!(call, arguments, replace: boolean));
+                json!(true)
             }
             "get_collections" => {
                 let names = run!(self, call!(Database::collections(db)));

@@ -5,6 +5,7 @@
 
 mod calls;
 mod compare;
+mod executor;
 mod filters;
 mod public;
 mod queries;

@@ -64,6 +64,16 @@ public final class AsyncDatabase {
                 Replies::flag);
     }
 
+    /** Gives a collection another name. Its aliases stay with it. */
+    public CompletableFuture<Void> renameCollection(String name, String newName) {
+        return renameCollection(name, o -> o.newName(newName));
+    }
+
+    /** Gives a collection another name. Its aliases stay with it. */
+    public CompletableFuture<Void> renameCollection(String name, Consumer<Options.RenameCollection> options) {
+        return session.sendAsync(Message.with(new Options.RenameCollection(), options).collectionName(name), Replies::nothing);
+    }
+
     // --- aliases ---
 
     /** Returns the collection of each alias. */

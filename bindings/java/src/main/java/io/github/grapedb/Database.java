@@ -76,6 +76,16 @@ public final class Database implements AutoCloseable {
                 Replies::flag);
     }
 
+    /** Gives a collection another name. Its aliases stay with it. */
+    public void renameCollection(String name, String newName) {
+        renameCollection(name, o -> o.newName(newName));
+    }
+
+    /** Gives a collection another name. Its aliases stay with it. */
+    public void renameCollection(String name, Consumer<Options.RenameCollection> options) {
+        session.send(Message.with(new Options.RenameCollection(), options).collectionName(name), Replies::nothing);
+    }
+
     // --- aliases ---
 
     /** Returns the collection of each alias. */

@@ -2129,4 +2129,43 @@ public final class Options {
             super("erase_deleted");
         }
     }
+
+    /** Gives a collection another name. Its aliases stay with it. */
+    public static final class RenameCollection extends Message {
+        public RenameCollection() {
+            super("rename_collection");
+        }
+
+        /** The name of the collection; an alias is not allowed. */
+        public RenameCollection collectionName(String value) {
+            set("collection_name", value);
+            return this;
+        }
+
+        /** Must not be the name of an alias. */
+        public RenameCollection newName(String value) {
+            set("new_name", value);
+            return this;
+        }
+
+        /** If a collection has the new name, delete it and take over its aliases, in the same
+         *  commit. Default: {@code false}. */
+        public RenameCollection replace(boolean value) {
+            set("replace", value);
+            return this;
+        }
+
+        /** When the write is on disk. Default: as set when the database was opened. */
+        public RenameCollection durability(Durability durability) {
+            setOption("durability", durability);
+            return this;
+        }
+
+        /** Makes it safe to repeat the write: if an earlier one had the same key, this one
+         *  changes nothing. */
+        public RenameCollection idempotencyKey(String key) {
+            setOption("idempotency_key", key);
+            return this;
+        }
+    }
 }

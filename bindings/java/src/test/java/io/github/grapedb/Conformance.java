@@ -111,7 +111,7 @@ final class Conformance {
                 return call(call(owner, "collection", collection), "info");
             case "optimize":
                 return call(collection == null ? owner : call(owner, "collection", collection), "optimize");
-            case "create_collection", "delete_collection":
+            case "create_collection", "delete_collection", "rename_collection":
                 arguments.remove("collection_name");
                 return call(owner, Arguments.camel(name), collection, Arguments.options(arguments));
             case "collection_exists":
