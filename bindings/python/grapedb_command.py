@@ -5,8 +5,24 @@ import signal
 import sys
 
 
+def _local_mode(words: list[str]) -> tuple[str, list[str]] | None:
+    """Returns the directory after --from-qdrant, if it is one, and the words with that option at their end."""
+    for i, word in enumerate(words):
+        option, is_joined, value = word.partition("=")
+        if option != "--from-qdrant":
+            continue
+        directory, end = (value, i + 1) if is_joined else ("".join(words[i + 1:i + 2]), i + 2)
+        if directory and os.path.isfile(os.path.join(directory, "meta.json")):
+            return directory, [*words[:i], *words[end:], option]
+    return None
+
+
 def main() -> None:
     program = os.path.join(os.path.dirname(__file__), "grapedb", "grape")
+    if found := _local_mode(sys.argv[1:]):
+        from grapedb._local_mode import run_import
+
+        sys.exit(run_import(program, *found))
     if sys.platform == "win32":
         import subprocess
 

@@ -2,7 +2,11 @@
 
 import asyncio
 import contextlib
+import os
+import subprocess
+import sys
 import unittest.mock
+import uuid
 
 import grapedb
 from qdrant_client import AsyncQdrantClient, QdrantClient, models
@@ -189,3 +193,33 @@ def test_settings_of_qdrant_in_the_library():
         assert grapedb.qdrant_client(db).get_collection("mapped").config.params.vectors == vectors
         assert [each["memory"] for each in params_of(db, "mapped")["vectors"].values()] == ["cached"] * 2
         assert [params_of(db, "own")[name] for name in ("shard_number", "replication_factor")] == [8, 2]
+
+
+def test_the_command_imports_a_directory_of_the_local_mode():
+    def grape_import(*words):
+        start = ("import sys; sys.path[:0] = sys.argv[1:3]; import grapedb, grapedb_command as command; "
+                 "command.__file__ = grapedb.__path__[0]; del sys.argv[1:3]; command.main()")
+        folder = os.path.join(os.path.dirname(os.path.abspath(__file__)), "..", "..", "bindings", "python")
+        return subprocess.run([sys.executable, "-B", "-c", start, os.path.dirname(grapedb.__path__[0]), folder, "import",
+                               *words], capture_output=True, text=True, check=False)
+
+    ids = [*range(20), *(uuid.UUID(int=(i + 1) * 0xABCDEF << 70).hex for i in range(20))]
+    points = [models.PointStruct(id=each, payload={"n": i, "none": None, "text": "\u00e4\n"},
+                                 vector={"dense": [3, 4], "words": models.SparseVector(indices=[9, i + 10], values=[1, 2])})
+              for i, each in enumerate(ids)]
+    local = QdrantClient(path="old")
+    local.create_collection("my notes", {"dense": models.VectorParams(size=2, distance="Cosine")},
+                            sparse_vectors_config={"words": models.SparseVectorParams()})
+    local.upsert("my notes", points)
+    local.update_collection_aliases([models.CreateAliasOperation(
+        create_alias=models.CreateAlias(collection_name="my notes", alias_name="notes"))])
+    busy = grape_import("new.grape", "--from-qdrant=old")
+    assert busy.returncode == 8 and "cannot open old" in busy.stderr, busy
+    local.close()
+    done = grape_import("--from-qdrant", "old", "new.grape")
+    assert (done.returncode, done.stdout) == (0, "imported 40 points into 'my notes'\n"), done
+    with contextlib.closing(grapedb.qdrant_client("new.grape")) as client:
+        found = client.retrieve("notes", ids, with_vectors=True)
+        assert [(each.payload, each.vector["words"]) for each in found] == [
+            (each.payload, each.vector["words"]) for each in points]
+        assert {tuple(round(x, 6) for x in each.vector["dense"]) for each in found} == {(0.6, 0.8)}

@@ -51,29 +51,34 @@ const Command kCreate = {
                   "grape create my.grape photos --vector image:512:dot:float16 --vector text:384"}},
     .run = commands::run_create};
 
+const std::vector<const char*> kImportText = {
+    "Reads vectors (.npy, .fvecs, .bvecs), JSON lines (.jsonl), CSV (.csv), and files written "
+    "by `grape export`. All of them can be compressed with gzip (.gz). Existing points with "
+    "the same ids are replaced.",
+    "Rows of vector files are numbered 0, 1, 2, ..., unless --id-field names a field with "
+    "their ids. If the collection already has points, --append continues after the largest "
+    "numeric id, and --replace starts from 0 and overwrites existing points.",
+    "--payloads names a file with the payloads of the rows, in the same order: JSON lines, or "
+    "CSV if its name ends with .csv.",
+    "Each line of a JSON lines file is a point, {\"id\": 1, \"vector\": [0.1, 0.2], "
+    "\"payload\": {...}}. With --vector-field a line can be any object: that field is the "
+    "vector, the field named by --id-field is the id, and the other fields are the payload. "
+    "A CSV file is read in the same way; its first line contains the names of the columns.",
+    "Points are written in requests of 1000, each applied completely or not at all. After an "
+    "error or Ctrl-C, the points of completed requests remain in the collection; the message "
+    "says how many points were imported and how to resume.",
+    "With --from-qdrant, there is no FILE. It copies COLLECTION, or all collections, with "
+    "their settings, payload indexes and aliases. This needs the program curl. The variable "
+    "QDRANT_API_KEY contains the key of the server. All settings are checked first. A "
+    "collection gets its name only when its counts and a sample equal those of the server; "
+    "with --replace, it then replaces one of that name. Repeat the command to continue after "
+    "an error. The command of the Python package also takes a directory of Qdrant's local "
+    "mode."};
+
 const Command kImport = {
     .name = "import",
     .summary = "import points from a file or from a Qdrant server",
-    .text =
-        {"Reads vectors (.npy, .fvecs, .bvecs), JSON lines (.jsonl), CSV (.csv), and files written "
-         "by `grape export`. All of them can be compressed with gzip (.gz). Existing points with "
-         "the same ids are replaced.",
-         "Rows of vector files are numbered 0, 1, 2, ..., unless --id-field names a field with "
-         "their ids. If the collection already has points, --append continues after the largest "
-         "numeric id, and --replace starts from 0 and overwrites existing points.",
-         "--payloads names a file with the payloads of the rows, in the same order: JSON lines, or "
-         "CSV if its name ends with .csv.",
-         "Each line of a JSON lines file is a point, {\"id\": 1, \"vector\": [0.1, 0.2], "
-         "\"payload\": {...}}. With --vector-field a line can be any object: that field is the "
-         "vector, the field named by --id-field is the id, and the other fields are the payload. "
-         "A CSV file is read in the same way; its first line contains the names of the columns.",
-         "Points are written in requests of 1000, each applied completely or not at all. After an "
-         "error or Ctrl-C, the points of completed requests remain in the collection; the message "
-         "says how many points were imported and how to resume.",
-         "With --from-qdrant, there is no FILE. It copies COLLECTION, or all collections, with "
-         "their settings, payload indexes and aliases. This needs the program curl. The variable "
-         "QDRANT_API_KEY contains the key of the server. --replace first deletes collections with "
-         "the same names."},
+    .text = kImportText,
     .arguments = {kDatabase,
                   {.name = "COLLECTION", .help = kCollection.help, .required = false},
                   {.name = "FILE",
@@ -82,6 +87,17 @@ const Command kImport = {
                    .required = false}},
     .options =
         {text_option("from-qdrant", "URL", "copy from the REST API of a Qdrant server"),
+         text_option("into", "NAME", "with --from-qdrant: another name for COLLECTION"),
+         text_option("shard-key-field", "NAME",
+                     "with --from-qdrant: keep shard keys in this field of the payloads"),
+         {.name = "split-shard-keys",
+          .help = "with --from-qdrant: create a collection COLLECTION-KEY for each shard key"},
+         {.name = "skip-refused",
+          .help = "with --from-qdrant: leave out and list refused points, indexes and limits"},
+         {.name = "restart", .help = "with --from-qdrant: do not continue an earlier import"},
+         number_option("wait",
+                       "with --from-qdrant: seconds to wait for a server that makes no progress; "
+                       "the default is 300"),
          file_option("payloads", "JSON lines or CSV file with one payload for each row of FILE"),
          number_option("first-id",
                        "number the points from N and overwrite existing ones; the default is 0"),

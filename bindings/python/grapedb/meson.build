@@ -23,8 +23,8 @@ package_module = shared_module('_native', native_sources,
 
 package_files = [custom_target('aio.py', input: ['collection.py', 'database.py'], output: 'aio.py',
   command: [python, make_async, '@INPUT@', '@OUTPUT@'], depend_files: make_async, kwargs: package_file)]
-foreach name : ['__init__.py', '_arguments.py', '_connection.py', '_error.py', '_native.pyi', '_replies.py',
-                '_requests.py', '_searches.py', '_types.py', 'collection.py', 'database.py',
+foreach name : ['__init__.py', '_arguments.py', '_connection.py', '_error.py', '_local_mode.py', '_native.pyi',
+                '_replies.py', '_requests.py', '_searches.py', '_types.py', 'collection.py', 'database.py',
                 'embedders.py', 'errors.py', 'filters.py', 'qdrant.py', 'results.py', 'py.typed']
   package_files += fs.copyfile(name, kwargs: package_file)
 endforeach

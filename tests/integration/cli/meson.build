@@ -10,6 +10,7 @@ cli_tests = {
   'import': files('import_test.py'),
   'old_databases': files('old_databases_test.py'),
   'pages': files('pages_test.py'),
+  'qdrant': files('qdrant_test.py'),
   'recall': files('recall_test.py'),
   'repair': files('repair_test.py'),
   'tables': files('tables_test.py'),

@@ -139,6 +139,7 @@ class Import {
 
 support::Exit run_import(const syntax::Arguments& arguments, support::Output& out) {
     if (arguments.has("from-qdrant")) return run_import_qdrant(arguments, out);
+    refuse_qdrant_options(arguments);
     for (const syntax::Argument& argument : arguments.command().arguments) {
         if (!arguments.has(argument.name))
             throw arguments.wrong(support::cat(argument.name, ": required (", argument.help, ")"));

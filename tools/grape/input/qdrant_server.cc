@@ -1,12 +1,13 @@
 #include "tools/grape/input/qdrant_server.h"
 
+#include <algorithm>
 #include <cctype>
 #include <chrono>
 #include <thread>
 #include <utility>
 
+#include "core/base/limits.h"
 #include "core/base/system/command/environment.h"
-#include "tools/grape/support/failure.h"
 #include "tools/grape/support/interrupts.h"
 #include "tools/grape/support/program.h"
 #include "tools/grape/support/text.h"
@@ -21,9 +22,48 @@ constexpr const char* kCurl =
 #endif
     "--connect-timeout 30 --speed-time 300 --speed-limit 1 --write-out %{http_code} --config -";
 constexpr size_t kStatusDigits = 3;
-constexpr unsigned kRateLimitWaitS = 2, kRateLimitAttempts = 60;
+constexpr uint64_t kFirstPauseMs = 250, kPauseMsMax = 8000;
+
+// Qdrant answers 408 for a timeout, 429 for its rate limits, and 500 or 503 for a shard that is not
+// available. The others come from proxies.
+bool may_pass(std::string_view status) {
+    constexpr std::string_view kStatuses[] = {"", "408", "429", "500", "502", "503", "504"};
+    return std::ranges::count(kStatuses, status) != 0;
+}
+
+// Replaces values that are too deep for the parser by null. What remains of such a payload is still
+// too deep to be stored, so only its point is refused, and not the whole reply.
+std::string without_deep_values(std::string_view json) {
+    constexpr size_t kDepthMax = base::limits::json_depth_max - 2;
+    static_assert(kDepthMax - 4 > base::limits::payload_depth_max);
+    std::string out;
+    size_t depth = 0;
+    bool is_quoted = false, is_escaped = false;
+    for (const char each : json) {
+        if (!is_quoted && (each == '[' || each == '{') && ++depth == kDepthMax + 1) out += "null";
+        if (depth <= kDepthMax) out += each;
+        if (!is_quoted && (each == ']' || each == '}') && depth != 0) --depth;
+        if (each == '"' && !is_escaped) is_quoted = !is_quoted;
+        is_escaped = is_quoted && each == '\\' && !is_escaped;
+    }
+    return out;
+}
+
+// Returns null if there is none.
+support::Json result_in(std::string_view reply) {
+    return support::Json({base::JsonKind::object, reply})["result"];
+}
 
 }  // namespace
+
+void pause_for(uint64_t milliseconds) {
+    constexpr uint64_t kStepMs = 50;
+    for (uint64_t waited = 0; !support::interrupted(); waited += kStepMs) {
+        if (waited >= milliseconds) return;
+        std::this_thread::sleep_for(std::chrono::milliseconds(kStepMs));
+    }
+    throw support::Failure(support::Exit::interrupted, "interrupted");
+}
 
 std::string collection_path(std::string_view name) {
     constexpr std::string_view kDigits = "0123456789ABCDEF";
@@ -43,6 +83,11 @@ QdrantServer::QdrantServer(const char* argument, std::string url)
     : argument_(argument), url_(std::move(url)) {
     api_key_ = base::system::command::variable("QDRANT_API_KEY").value_or("");
     while (url_.ends_with('/')) url_.pop_back();
+}
+
+void QdrantServer::set_patience(uint64_t seconds, std::function<void(std::string_view)> tell) {
+    patience_ms_ = seconds * 1000;
+    tell_ = std::move(tell);
 }
 
 std::string QdrantServer::curl_option(std::string_view name, std::string_view value) const {
@@ -65,11 +110,10 @@ std::string QdrantServer::send(const std::string& path, const std::string& body)
         options +=
             curl_option("header", "content-type: application/json") + curl_option("data-raw", body);
     std::optional<std::string> output = support::run_program(support::split(kCurl, ' '), options);
-    if (support::interrupted()) throw support::Failure(support::Exit::interrupted, "interrupted");
-    if (!output || output->size() < kStatusDigits) {
-        throw support::Failure(support::Exit::io,
-                               support::cat(argument_, ": curl could not read from the server"));
-    }
+    pause_for(0);
+    is_reachable_ = output && output->size() >= kStatusDigits;
+    if (!is_reachable_) return "";
+    has_answered_ = true;
     reply_ = std::move(*output);
     std::string status = reply_.substr(reply_.size() - kStatusDigits);
     reply_.resize(reply_.size() - kStatusDigits);
@@ -77,20 +121,39 @@ std::string QdrantServer::send(const std::string& path, const std::string& body)
 }
 
 support::Json QdrantServer::request(const std::string& path, const std::string& body) {
-    std::string status = send(path, body);
-    for (unsigned attempt = 1; status == "429" && attempt < kRateLimitAttempts; ++attempt) {
-        std::this_thread::sleep_for(std::chrono::seconds(kRateLimitWaitS));
-        status = send(path, body);
+    return request(path, [&body](unsigned) { return body; });
+}
+
+support::Json QdrantServer::request(const std::string& path,
+                                    const std::function<std::string(unsigned)>& body) {
+    std::string status = send(path, body(0));
+    uint64_t waited_ms = 0, pause_ms = kFirstPauseMs;
+    // Without any response so far, the address is probably wrong.
+    for (unsigned failures = 1; may_pass(status) && has_answered_ && waited_ms < patience_ms_;
+         ++failures) {
+        if (failures == 1) tell_(failure(status, path).message() + "; trying again");
+        pause_for(pause_ms);
+        waited_ms += std::exchange(pause_ms, std::min(2 * pause_ms, kPauseMsMax));
+        status = send(path, body(failures));
     }
-    const support::Json reply = support::Json::or_null(reply_);
-    const support::Json result = reply["result"], error = reply["status"]["error"];
-    if (status == "200" && result.is(base::JsonKind::object)) return result;
+    if (status != "200") throw failure(status, path);
+    support::Json result = result_in(reply_);
+    if (result.is(base::JsonKind::null)) result = result_in(reply_ = without_deep_values(reply_));
+    if (result.is(base::JsonKind::object) || result.is(base::JsonKind::array)) return result;
+    throw failure(status, path);
+}
+
+support::Failure QdrantServer::failure(const std::string& status, const std::string& path) const {
+    if (status.empty())
+        return {support::Exit::io,
+                support::cat(argument_, ": curl could not read from the server")};
+    const support::Json error = support::Json::or_null(reply_)["status"]["error"];
     const std::string reason = status == "401" || status == "403"
                                    ? "set QDRANT_API_KEY to a key that may read the collections"
-                               : error.is(base::JsonKind::string)
-                                   ? error.text()
-                                   : "this is not the REST API of Qdrant";
-    throw support::Failure(
+                               : error.is(base::JsonKind::string) ? error.text()
+                               : may_pass(status)                 ? "the server is not available"
+                                                  : "this is not the REST API of Qdrant";
+    return support::Failure(
         status == "404" ? support::Exit::not_found : support::Exit::io,
         support::cat(argument_, ": status ", status, " for ", path, ": ", reason));
 }

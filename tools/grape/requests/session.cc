@@ -38,6 +38,13 @@ Database open(const syntax::Arguments& arguments, Access access) {
     throw failure_of(error);
 }
 
+Database open_in_memory() {
+    OpenOptions options;
+    options.in_memory = true;
+    options.background = false;
+    return must(Database::open("", options));
+}
+
 }  // namespace
 
 support::Failure failure_of(const Error& error) {
@@ -61,6 +68,8 @@ std::string new_key() {
 
 Session::Session(const syntax::Arguments& arguments, Access access)
     : database_(open(arguments, access)), collection_(arguments.text("COLLECTION")) {}
+
+Session::Session() : database_(open_in_memory()) {}
 
 support::Json Session::request(std::string_view json, const std::vector<grape_blob>& blobs) {
     Result<Buffer> reply = database_.request_json(json, blobs);
@@ -100,7 +109,14 @@ support::Failure Session::request_failure(const Error& error, const std::string&
     return support::Failure(support::exit_of(error.status), message, error.status);
 }
 
-void Session::rest(const char* method, const std::string& path, std::string_view body) {
+support::Json Session::rest(const char* method, const std::string& path, std::string_view body) {
+    if (std::optional<std::string> refusal = refusal_of(method, path, body))
+        throw support::Failure(support::Exit::invalid, *std::move(refusal));
+    return support::Json::result_of(reply_.view());
+}
+
+std::optional<std::string> Session::refusal_of(const char* method, const std::string& path,
+                                               std::string_view body) {
     int32_t http_status = 0;
     Buffer reply;
     grape_error error = GRAPE_ERROR_INIT;
@@ -108,11 +124,19 @@ void Session::rest(const char* method, const std::string& path, std::string_view
         grape_rest(database_.handle(), method, path.c_str(), "", body.data(), body.size(),
                    &http_status, reply.out(), &error);
     if (status != GRAPE_OK) throw support::Failure(support::exit_of(status), error.message, status);
-    if (http_status == 200) return;
-    const base::Result<base::JsonParts> read = base::split_json(reply.view());
-    throw support::Failure(
-        http_status == 500 || http_status == 507 ? support::Exit::io : support::Exit::invalid,
-        read.ok() ? support::Json(read->value)["status"]["error"].text() : path + ": not found");
+    reply_ = std::move(reply);
+    if (http_status == 200) return std::nullopt;
+    const support::Json text = support::Json::or_null(reply_.view())["status"]["error"];
+    std::string reason = text.is(base::JsonKind::string) ? text.text() : path + ": not found";
+    if (http_status == 400 || http_status == 422 || http_status == 501) return reason;
+    throw support::Failure(http_status == 409   ? support::Exit::exists
+                           : http_status >= 500 ? support::Exit::io
+                                                : support::Exit::invalid,
+                           std::move(reason));
+}
+
+bool Session::has_collection(std::string_view name_or_alias) {
+    return request(request_text("collection_exists", name_or_alias))["exists"].boolean();
 }
 
 std::vector<std::string> Session::collection_names() {

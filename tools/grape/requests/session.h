@@ -36,6 +36,8 @@ class Session {
     // Opens the database named by the argument DATABASE, with --durability if the command has this
     // option.
     Session(const syntax::Arguments& arguments, Access access);
+    // Opens an empty database in memory.
+    Session();
 
     // Runs a request and returns the "result" of its reply, which is valid until the next request.
     support::Json request(std::string_view json, const std::vector<grape_blob>& blobs = {});
@@ -45,8 +47,12 @@ class Session {
     // Runs a long request on another thread, and calls `meanwhile` every 100 ms until it has
     // finished.
     void run(std::string_view json, const std::function<void()>& meanwhile);
-    // Sends a request of Qdrant's REST API, and ignores its result.
-    void rest(const char* method, const std::string& path, std::string_view body);
+    // Sends a request of Qdrant's REST API, and returns its "result" like request().
+    support::Json rest(const char* method, const std::string& path, std::string_view body);
+    // The same, but returns the reason if the request is refused for its content.
+    std::optional<std::string> refusal_of(const char* method, const std::string& path,
+                                          std::string_view body);
+    bool has_collection(std::string_view name_or_alias);
     std::vector<std::string> collection_names();
     // Copies the open database to a new directory.
     void back_up(const std::string& path, const BackupOptions& options);
