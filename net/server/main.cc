@@ -4,6 +4,7 @@
 #include <sys/un.h>
 #include <unistd.h>
 
+#include <cerrno>
 #include <csignal>
 #include <cstdio>
 #include <cstdlib>
@@ -128,6 +129,20 @@ void announce_to_systemd() {
     ::close(descriptor);
 }
 
+// Returns the next signal. Meanwhile it renews the certificates.
+int wait_for(const sigset_t& signals, const settings::Settings& settings, Server& server,
+             const report::Log& log) {
+    const timespec pause = {static_cast<time_t>(settings.tls_reload_s), 0};
+    const bool renews = settings.enable_tls && settings.tls_reload_s != 0;
+    for (;;) {
+        const int number = ::sigtimedwait(&signals, nullptr, renews ? &pause : nullptr);
+        if (number > 0) return number;
+        if (errno != EAGAIN) continue;
+        if (const Status status = server.renew_certificates(); !status.ok())
+            log.write(LogLevel::error, "certificates not renewed", {{"error", status.message()}});
+    }
+}
+
 Status serve(const settings::Loaded& loaded, const settings::Sources& sources) {
     sigset_t signals;
     sigemptyset(&signals);
@@ -147,7 +162,7 @@ Status serve(const settings::Loaded& loaded, const settings::Sources& sources) {
     Server server(loaded.settings);
     GRAPE_TRY(server.start());
     announce_to_systemd();
-    for (int number = 0; ::sigwait(&signals, &number) == 0 && number == SIGHUP;) {
+    while (wait_for(signals, loaded.settings, server, log) == SIGHUP) {
         const Status status = reload(server, sources);
         log.write(status.ok() ? LogLevel::info : LogLevel::error,
                   status.ok() ? "reloaded" : "not reloaded", {{"error", status.message()}});

@@ -53,7 +53,8 @@ descriptor_source = custom_target('descriptor_source', input: descriptor_set, ou
 grpc_needs = [call_dep, dependency('protobuf', include_type: 'system')]
 grpc_lib = static_library('grape_grpc',
   'grpc/adapters.cc', 'grpc/calls.cc', 'grpc/from_json.cc', 'grpc/methods.cc', 'grpc/points_reply.cc',
-  'grpc/reflection.cc', 'grpc/rules.cc', 'grpc/schema.cc', 'grpc/to_json.cc', 'grpc/wire.cc',
+  'grpc/reflection.cc', 'grpc/route_call.cc', 'grpc/route_streams.cc', 'grpc/rules.cc', 'grpc/schema.cc',
+  'grpc/to_json.cc', 'grpc/wire.cc',
   descriptor_source,
   include_directories: root_inc,
   dependencies: grpc_needs,

@@ -10,6 +10,7 @@
 #include "net/server/call/change_stream.h"
 #include "net/server/call/own_routes.h"
 #include "net/server/call/snapshot_routes.h"
+#include "net/server/http/compression.h"
 #include "net/server/point_lines.h"
 #include "net/server/snapshots/archive.h"
 
@@ -72,7 +73,7 @@ class RestCall final : public call::Call {
                 403,
                 "Forbidden: without a key, the server refuses other web sites and host names"));
         }
-        if (!match_ && head.method == "GET") {
+        if (!match_ && (head.method == "GET" || head.method == "HEAD")) {
             std::optional<http::Response> file = services_.dashboard.find(head.path);
             if (file) return finish(200, *std::move(file));
         }
@@ -82,6 +83,9 @@ class RestCall final : public call::Call {
             return send(match_->route->service(*match_, nullptr));
         }
         if (!authenticate(head)) return;
+        if (permission == nullptr && services_.cluster == nullptr && head.method == "POST" &&
+            head.path == "/cluster/recover")
+            return fail(call::standalone_error());
         if (permission == nullptr) return send(rest::refuse_route(head.method, head.path));
         if (!authorize(*permission, match_->part("collection_name"))) return;
         if (std::optional<rest::HttpReply> wrong = rest::check_parameters(match_->query))
@@ -90,8 +94,11 @@ class RestCall final : public call::Call {
         if (match_->route->operation == "stream_changes")
             last_event_id_ = head.header("last-event-id");
         encoding_ = head.header("content-encoding");
+        if (http::is_token(encoding_, "identity")) encoding_.clear();
+        compresses_ = services_.settings.enable_compression &&
+                      http::accepts_gzip(head.header("accept-encoding"));
         if (!is_upload() && !is_point_stream()) return run_after_body(*permission);
-        if (!encoding_.empty() && encoding_ != "identity") {
+        if (!encoding_.empty()) {
             return fail(rest::error_reply(415, "content-encoding: not supported for streams"));
         }
         content_type_ = head.header("content-type");
@@ -101,7 +108,8 @@ class RestCall final : public call::Call {
   private:
     bool is_download() const {
         const std::string_view operation = match_->route->operation;
-        return operation == "get_snapshot" || operation == "get_full_snapshot";
+        return operation == "get_snapshot" || operation == "get_full_snapshot" ||
+               operation == "stream_snapshot";
     }
 
     bool is_upload() const { return match_->route->operation == "recover_from_uploaded_snapshot"; }
@@ -196,8 +204,7 @@ class RestCall final : public call::Call {
     }
 
     void download() {
-        const base::Result<base::File> file = services_.snapshots.open(
-            call::subject_of(services_, *match_), match_->part("snapshot_name"));
+        const base::Result<base::File> file = call::open_snapshot(services_, *match_);
         const base::Result<uint64_t> size = file.ok() ? file->size() : file.status();
         if (!size.ok()) return fail(rest::operation_error(size.status()));
         headers_.emplace_back("content-type", "application/octet-stream");
@@ -233,11 +240,17 @@ class RestCall final : public call::Call {
                                                       ? "application/json"
                                                       : "text/plain; charset=utf-8");
         }
+        if (std::optional<std::string> packed = compresses_ ? compress(reply.body) : std::nullopt) {
+            reply.body = *std::move(packed);
+            headers_.emplace_back("content-encoding", "gzip");
+            headers_.emplace_back("vary", "accept-encoding");
+        }
         finish(reply.status, {reply.status, std::move(headers_), std::move(reply.body)});
     }
 
     std::optional<rest::Match> match_;
     std::string encoding_, content_type_;
+    bool compresses_ = false;
     std::optional<PointLines> lines_;           // only for a stream of points
     std::optional<std::string> last_event_id_;  // only for a stream of changes
     http::Headers headers_;                     // of the response
@@ -247,8 +260,13 @@ class RestCall final : public call::Call {
 
 void start_rest_call(call::Services& services, const http::Head& head,
                      const std::shared_ptr<http::Exchange>& exchange) {
-    std::make_shared<RestCall>(services, head, exchange, rest::find_route(head.method, head.path))
-        ->start(head);
+    std::optional<rest::Match> match = rest::find_route(head.method, head.path);
+    // Probes use HEAD. Other routes would do their work for nothing.
+    if (head.method == "HEAD") {
+        match = rest::find_route("GET", head.path);
+        if (match && match->route->permission != request::Permission::anyone) match.reset();
+    }
+    std::make_shared<RestCall>(services, head, exchange, std::move(match))->start(head);
 }
 
 }  // namespace grape::net::server

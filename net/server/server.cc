@@ -85,6 +85,10 @@ Status Server::reload(const settings::Settings& settings) {
     return {};
 }
 
+Status Server::renew_certificates() {
+    return load_certificates(loaded_);
+}
+
 Status Server::stop() {
     services_.feeds.close();  // first, because these streams never end by themselves
     if (loop_ != nullptr) loop_->shut_down(services_.settings.shutdown_timeout_s * 1000);
@@ -98,8 +102,10 @@ Status Server::stop() {
 
 Status Server::load_certificates(const settings::Settings& settings) {
     if (!services_.settings.enable_tls) return {};
-    return tls_.load({settings.tls_certificate, settings.tls_key,
-                      settings.verify_client_certificate ? settings.tls_authorities : ""});
+    GRAPE_TRY(tls_.load({settings.tls_certificate, settings.tls_key,
+                         settings.verify_client_certificate ? settings.tls_authorities : ""}));
+    loaded_ = settings;
+    return {};
 }
 
 Status Server::start_loops(const Listeners& listeners) {

@@ -20,6 +20,8 @@ class Server {
     base::Status start();
     // Applies new keys and certificates. After an error, nothing has changed.
     base::Status reload(const settings::Settings& settings);
+    // Reads the files of the certificates again. After an error, the old ones stay in use.
+    base::Status renew_certificates();
     // Finishes the accepted requests, then closes the database.
     base::Status stop();
 
@@ -32,6 +34,7 @@ class Server {
 
     call::Services services_;
     transport::Tls tls_;
+    settings::Settings loaded_;  // by the last successful load_certificates()
     std::unique_ptr<transport::Loop> loop_;
 };
 

@@ -229,6 +229,19 @@ def sighup_reloads_keys_and_certificates(folder):
         assert (status(""), status("two"), status("three")) == (401, 200, 401)
 
 
+def certificates_are_renewed_by_time(folder):
+    first = make_certificate(folder + "/server")
+    with Server(folder, context=first, service__enable_tls=True, tls__cert="server.pem", tls__key="server.key",
+                tls__cert_ttl=1) as server:
+        server.context = make_certificate(folder + "/server")
+        wait_until(lambda: not is_refused(server, server.context))
+        assert is_refused(server, first)
+        errors = len(server.events("certificates not renewed"))
+        os.remove(folder + "/server.key")
+        wait_until(lambda: len(server.events("certificates not renewed")) > errors)
+        assert server.send("GET", "/collections").status == 200
+
+
 def open_requests_end_when_their_key_is_replaced(folder):
     def begin(start, key):
         """Returns a connection whose request was accepted, and lacks its body."""

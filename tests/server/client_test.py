@@ -247,6 +247,33 @@ def a_stream_upserts_until_its_first_error(folder):
         assert server.count() == 101
 
 
+def a_stream_answers_each_search_before_the_next(folder):
+    def search(number, **fields):
+        return request("QueryPoints", query={"nearest": {"dense": {"data": [1, 0]}}}, limit=number, **fields)
+
+    def open_stream(requests, key, **options):
+        return channel.stream_stream("/grape.Streams/Query", messages.QueryPoints.SerializeToString,
+                                     messages.QueryResponse.FromString)(requests, metadata=[("api-key", key)], **options)
+
+    with Server(folder, service__api_key="k", service__read_only_api_key="r") as server, \
+            grpc.insecure_channel(f"127.0.0.1:{server.grpc_port}") as channel:
+        server.fill("c", 500)
+        for options in ({}, {"compression": grpc.Compression.Gzip}):
+            waiting = queue.SimpleQueue()
+            stream = open_stream(iter(waiting.get, None), "r", **options)
+            for limit in (1, 500, 3):
+                waiting.put(search(limit))
+                assert [each.id.num for each in next(stream).result] == list(range(500, 500 - limit, -1))
+            waiting.put(None)
+            assert not list(stream) and stream.code().name == "OK"
+        assert [len(each.result) for each in open_stream(map(search, range(1, 400)), "r")] == list(range(1, 400))
+        assert not list(open_stream(iter([]), "r"))
+        assert code_of(next, open_stream(iter([search(1)]), "wrong")) == "UNAUTHENTICATED"
+        assert code_of(next, open_stream(iter([search(1, collection_name="x")]), "r")) == "NOT_FOUND"
+        stream = open_stream(iter([search(2), search(1, collection_name="x"), search(1)]), "r")
+        assert len(next(stream).result) == 2 and code_of(next, stream) == "NOT_FOUND"
+
+
 def changes_messages():
     """Returns the classes of the request and the response of grape.Streams/Changes, as in docs/changes.md."""
     kinds = descriptor_pb2.FieldDescriptorProto

@@ -32,7 +32,8 @@ def a_connection_serves_many_requests(folder):
         server.fill()
         client = server.client()
         for method, path, status in [("GET", "/collections/c/points/2", 200), ("GET", "/nothing", 404),
-                                     ("HEAD", "/healthz", 404), ("GET", "/collections/d", 404), ("GET", "/", 200)]:
+                                     ("HEAD", "/healthz", 200), ("HEAD", "/collections", 404),
+                                     ("GET", "/collections/d", 404), ("GET", "/", 200)]:
             client.request(method, path)
             response = client.getresponse()
             assert (response.status, response.will_close) == (status, False), path
@@ -176,6 +177,40 @@ def clients_that_do_not_read_are_disconnected(folder):
                 with_body(b"POST /collections/c/points/scroll HTTP/1.1\r\n", b"{}") * 200)
         wait_until(lambda: server.metric("grape_connections") == 1)
         server.check_health()
+
+
+def large_responses_are_compressed_on_request(folder):
+    def scroll(server, limit, accepted):
+        return server.send("POST", "/collections/c/points/scroll", {"limit": limit}, {"accept-encoding": accepted})
+
+    with Server(folder) as server:
+        server.fill("c", 5000)
+        plain = scroll(server, 5000, "identity")
+        for accepted in ("gzip", "br, GZIP;q=0.5", "*", "deflate , gzip"):
+            packed = scroll(server, 5000, accepted)
+            assert (packed.headers["content-encoding"], packed.headers["vary"]) == ("gzip", "accept-encoding")
+            assert len(packed.body) < len(plain.body) / 3
+            assert packed._replace(body=gzip.decompress(packed.body)).result == plain.result
+        for limit, accepted in [(5, "gzip"), (5000, "br"), (5000, "gzip;q=0.0, *"), (5000, "*;q=0"), (5000, "")]:
+            assert len(scroll(server, limit, accepted).result["points"]) == limit
+    with Server(folder, service__enable_compression=False) as server:
+        assert scroll(server, 5000, "gzip").result == plain.result
+
+
+def tokens_of_headers_have_any_case_and_http_1_0_gets_no_chunks(folder):
+    with Server(folder) as server:
+        server.fill()
+        assert server.send("PUT", "/collections/c/points", gzip.compress(POINT), {"content-encoding": "GZIP"}).result
+        with server.connect() as connection:
+            connection.sendall(COUNT + b"expect: 100-Continue\r\ncontent-length: 2\r\n\r\n")
+            assert connection.recv(12) == b"HTTP/1.1 100"
+        assert server.send("PATCH", "/collections/c", {"change_feed_commits": 10}).result
+        with server.connect() as connection:
+            connection.sendall(b"GET /collections/c/changes/stream HTTP/1.0\r\n\r\n")
+            received = connection.recv(1 << 16)
+            assert server.send("DELETE", "/collections/c").result
+            head, _, body = (received + read_to_end(connection)).partition(b"\r\n\r\n")
+        assert head.startswith(b"HTTP/1.1 200") and b"chunked" not in head and b"\r" not in body and b"event: end" in body
 
 
 def connections_are_limited(folder):

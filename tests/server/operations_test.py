@@ -186,6 +186,10 @@ def metrics_count_requests(folder):
         assert values[f'rest_responses_duration_seconds_bucket{{{labels},le="30"}}'] == "3"
         assert values['rest_responses_total{endpoint="other",status="404"}'] == "2"
         assert values['collection_points{id="c"}'] == "3"
+        assert values['collection_vectors{collection="c",vector=""}'] == values["collections_vector_total"] == "3"
+        assert values['collection_update_queue_length{id="c"}'] == values["cluster_enabled"] == "0"
+        assert 3 < int(values["process_open_fds"]) < int(values["process_max_fds"]) and int(values["process_threads"]) > 1
+        assert int(values["process_open_mmaps"]) > 10 and int(values["memory_resident_bytes"]) > 1 << 20
         responses = server.send("GET", "/telemetry").result["requests"]["rest"]["responses"]
         assert responses["PUT /collections/{collection_name}/points"]["200"]["count"] == 1
 

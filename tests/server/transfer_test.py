@@ -57,6 +57,29 @@ def web_site(directory):
         site.shutdown()
 
 
+def the_only_shard_has_snapshots_of_its_own(folder):
+    shard = "/collections/c/shards/0"
+    with Server(folder) as server:
+        server.fill("c", 5)
+        points = all_points(server)
+        created, data = snapshot_of(server, shard)
+        streamed = server.send("GET", shard + "/snapshot").body
+        assert server.send("GET", shard + "/snapshots").result == [created]
+        assert server.send("GET", "/collections/c/snapshots").result == []
+        for restore in (lambda: upload(server, data, "c/shards/0", "?checksum=" + created["checksum"]),
+                        lambda: upload(server, streamed, "c/shards/0"),
+                        lambda: recover(server, "file:///" + created["name"], "c/shards/0")):
+            assert server.send("POST", "/collections/c/points/delete", {"points": [1, 2]}).result
+            assert restore().result and all_points(server) == points
+        for name in ("c/shards/1", "c/shards/x", "none/shards/0"):
+            assert upload(server, data, name).status == server.send("GET", f"/collections/{name}/snapshot").status == 404
+        assert server.send("GET", "/collections/c%2Fshard-0/snapshots/" + created["name"]).status != 200
+    with Server(folder, **KEYS) as server:
+        assert server.send("GET", shard + "/snapshot", None, {"api-key": "reader"}).status == 403
+        assert server.send("DELETE", f"{shard}/snapshots/{created['name']}").result
+        assert server.send("GET", shard + "/snapshots").result == []
+
+
 def a_snapshot_replaces_a_collection_or_creates_one(folder):
     # An upload is not limited by the size of other bodies.
     with Server(folder, service__max_request_size_mb=1) as server:

@@ -7,7 +7,7 @@
 #include "core/base/system/machine.h"
 #include "core/embed/documents.h"
 #include "core/rest/errors.h"
-#include "net/server/http/decompress.h"
+#include "net/server/http/compression.h"
 #include "net/transport/loop.h"
 
 namespace grape::net::server::call {
@@ -236,12 +236,16 @@ rest::HttpReply Call::body_error(const Status& status) const {
 }
 
 std::optional<std::string> Call::decompress(std::string_view encoding, std::string body) {
-    if (encoding.empty() || encoding == "identity") return body;
+    if (encoding.empty() || http::is_token(encoding, "identity")) return body;
     Result<std::string> plain =
         http::decompress(encoding, body, services_.settings.request_bytes_max());
     if (plain.ok()) return std::move(plain).value();
     fail(body_error(plain.status()));
     return std::nullopt;
+}
+
+std::optional<std::string> Call::compress(std::string_view body) {
+    return http::gzip(body);
 }
 
 bool Call::reserve(uint64_t bytes) {

@@ -53,6 +53,8 @@ class Call : public std::enable_shared_from_this<Call> {
 
     // For run(). Returns the body if it was not compressed, and otherwise decompresses it.
     std::optional<std::string> decompress(std::string_view encoding, std::string body);
+    // Returns a body in gzip, unless that does not pay.
+    static std::optional<std::string> compress(std::string_view body);
     // For run(), with a stream. Checks at most once per second that the key is still valid.
     base::Status check_access_if_due();
     // For run(), with a stream. Waits until the exchange can be read. Fails if the key is no longer

@@ -23,6 +23,37 @@ constexpr std::string_view kNoFeatures =
     R"("rocksdb":false,"staging":false})";
 constexpr std::string_view kNoQuota = R"({"config":{"enabled":false},"exceeded":{}})";
 
+std::string gauge(std::string_view name, std::string_view help, uint64_t value) {
+    return base::cat(rest::metric_head(name, "gauge", help), name, ' ', value, '\n');
+}
+
+// Qdrant's further metrics of collections. Writes are never queued, and no point is deferred.
+std::string collection_metrics(const rest::Execute& execute, bool is_node) {
+    const auto collections = rest::describe_collections(execute);
+    std::string out =
+        rest::metric_head("collection_vectors", "gauge", "number of vectors with a name");
+    uint64_t vectors = 0;
+    for (const auto& [name, info] : collections) {
+        vectors += info.vectors;
+        for (const auto& each : info.vector_counts) {
+            out += base::cat("collection_vectors{", rest::metric_label("collection", name), ',',
+                             rest::metric_label("vector", each.name), "} ", each.all, '\n');
+        }
+    }
+    if (!collections.empty())
+        out += gauge("collections_vector_total", "number of vectors in all collections", vectors);
+    if (is_node) return out;
+    for (const auto& [metric, help] : {std::pair{"collection_update_queue_length",
+                                                 "writes that were acknowledged but not applied"},
+                                       std::pair{"collection_update_queue_deferred_points",
+                                                 "points that reads do not see yet"}}) {
+        out += rest::metric_head(metric, "gauge", help);
+        for (const auto& each : collections)
+            out += base::cat(metric, '{', rest::metric_label("id", each.first), "} 0\n");
+    }
+    return out;
+}
+
 rest::HttpReply server_metrics(const Services& services, const rest::Match& match,
                                const rest::Execute& execute) {
     rest::HttpReply reply = rest::database_metrics(execute, services.cluster != nullptr);
@@ -30,6 +61,10 @@ rest::HttpReply server_metrics(const Services& services, const rest::Match& matc
     reply.body +=
         services.statistics.metrics(rest::parameter(match.query, "per_collection") == "true");
     reply.body += report::process_metrics(services.limits.connections);
+    reply.body += collection_metrics(execute, services.cluster != nullptr);
+    reply.body += gauge("app_status_recovery_mode", "always 0: Grape has no such mode", 0);
+    reply.body += gauge("cluster_enabled", "whether this is a node of a cluster",
+                        services.cluster != nullptr ? 1 : 0);
     if (services.cluster != nullptr) reply.body += services.cluster->metrics();
     return reply;
 }
@@ -70,6 +105,10 @@ rest::HttpReply server_health(const Services& services) {
 
 }  // namespace
 
+rest::HttpReply standalone_error() {
+    return rest::error_reply(405, "the server is running in standalone mode");
+}
+
 std::optional<rest::HttpReply> run_own_route(Services& services, const rest::Match& match,
                                              std::string_view body, const rest::Execute& execute) {
     if (services.cluster != nullptr) {
@@ -79,6 +118,7 @@ std::optional<rest::HttpReply> run_own_route(Services& services, const rest::Mat
     if (match.route->service == nullptr) return std::nullopt;
     const std::string_view operation = match.route->operation;
     if (operation == "health") return server_health(services);
+    if (operation == "remove_peer") return standalone_error();
     if (operation == "metrics") return server_metrics(services, match, execute);
     if (operation == "telemetry") return server_telemetry(services, match, execute);
     if (is_snapshot_route(match)) return run_snapshot_route(services, match, "", nullptr);

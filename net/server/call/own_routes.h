@@ -12,5 +12,7 @@ namespace grape::net::server::call {
 // Returns nothing for other routes.
 std::optional<rest::HttpReply> run_own_route(Services& services, const rest::Match& match,
                                              std::string_view body, const rest::Execute& execute);
+// The response of a single server to a route that changes a cluster.
+rest::HttpReply standalone_error();
 
 }  // namespace grape::net::server::call

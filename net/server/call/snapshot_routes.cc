@@ -27,12 +27,26 @@ Result<reply::Reply> read_catalogue(const Services& services, request::RequestBo
     return services.cluster->execute(request, headers);
 }
 
+// Returns whose snapshots a route is about. An alias stands for its collection.
+snapshots::Subject subject_of(const Services& services, const rest::Match& match) {
+    if (!match.route->pattern.starts_with("/collections/")) return std::nullopt;
+    std::string name(match.part("collection_name"));
+    if (const Result<reply::Reply> reply = read_catalogue(services, request::GetAliases{});
+        reply.ok()) {
+        const auto& aliases = std::get<reply::AliasesReply>(reply->body).aliases;
+        const auto found = std::ranges::find(aliases, name, &reply::Alias::first);
+        if (found != aliases.end()) name = found->second;
+    }
+    return match.part("shard_id").empty() ? name : base::cat(name, snapshots::kShardSuffix);
+}
+
 // One call of a route.
 struct SnapshotCall {
     Services& services;
     const rest::Match& match;
     const std::atomic<bool>* const cancelled;  // may be null
     const snapshots::Subject subject = subject_of(services, match);
+    const std::string collection = snapshots::collection_of(subject);
     const uint64_t started_us = base::Clock::system().monotonic_us();
 
     HttpReply reply(const Result<JsonValue>& result) const {
@@ -42,7 +56,16 @@ struct SnapshotCall {
     }
     // Backups accept names that requests cannot contain. To them, "" means all collections.
     Status check_subject() const {
-        return subject ? request::check_new_collection_name(*subject, "collection_name") : Status();
+        if (!subject) return {};
+        GRAPE_TRY(request::check_collection_name(match.part("collection_name"), "collection_name"));
+        GRAPE_TRY(request::check_new_collection_name(collection, "collection_name"));
+        const std::string_view shard = match.part("shard_id");
+        if (shard.empty()) return {};
+        if (services.cluster != nullptr)
+            return Status::make_unsupported("snapshots of shards: not supported in a cluster");
+        GRAPE_TRY(read_catalogue(services, request::GetAliases{collection}).status());
+        if (shard == "0") return {};
+        return Status::make_not_found("shard_id: a single server has only the shard 0");
     }
     HttpReply reply_true(const Status& status) const {
         return status.ok() ? reply(JsonValue::of(true)) : rest::operation_error(status);
@@ -51,11 +74,12 @@ struct SnapshotCall {
         const auto is_digit = [](unsigned char each) { return std::isxdigit(each) != 0; };
         if (!checksum.empty() &&
             (checksum.size() != 64 || !std::ranges::all_of(checksum, is_digit))) {
-            return rest::validation_error("checksum: must be a SHA-256 in 64 hexadecimal digits");
+            return rest::validation_error(
+                "checksum: must be a SHA-256 in 64 hexadecimal digits (invalid_sha256_hash)");
         }
         const auto with_target = [this](const snapshots::UseDatabase& fill) {
             return services.cluster == nullptr ? fill(*services.database)
-                                               : services.cluster->copy_in(*subject, fill);
+                                               : services.cluster->copy_in(collection, fill);
         };
         const auto check = [this] {
             if (cancelled != nullptr && *cancelled)
@@ -63,7 +87,7 @@ struct SnapshotCall {
             return services.cluster == nullptr ? Status() : services.cluster->check_disk();
         };
         return reply_true(
-            services.snapshots.restore(with_target, {*subject, source, checksum, check}));
+            services.snapshots.restore(with_target, {collection, source, checksum, check}));
     }
 };
 
@@ -95,7 +119,7 @@ HttpReply list_snapshots(const SnapshotCall& call, std::string_view) {
     // The snapshots of a deleted collection are still listed.
     if (call.subject && all->empty()) {
         const Status exists =
-            read_catalogue(call.services, request::GetAliases{*call.subject}).status();
+            read_catalogue(call.services, request::GetAliases{call.collection}).status();
         if (!exists.ok()) return call.reply(exists);
     }
     JsonValue list = JsonValue::make_array();
@@ -223,15 +247,19 @@ HttpReply recover_from_upload(Services& services, const rest::Match& match,
                       : call.reply(named);
 }
 
-snapshots::Subject subject_of(const Services& services, const rest::Match& match) {
-    if (!match.route->pattern.starts_with("/collections/")) return std::nullopt;
-    const std::string name(match.part("collection_name"));
-    const Result<reply::Reply> reply = read_catalogue(services, request::GetAliases{});
-    if (!reply.ok()) return name;
-    for (const auto& [alias, collection] : std::get<reply::AliasesReply>(reply->body).aliases) {
-        if (alias == name) return collection;
-    }
-    return name;
+Result<base::File> open_snapshot(Services& services, const rest::Match& match) {
+    const SnapshotCall call{services, match, nullptr};
+    GRAPE_TRY(call.check_subject());
+    if (match.route->operation != "stream_snapshot")
+        return services.snapshots.open(call.subject, match.part("snapshot_name"));
+    const auto with_source = [&](const snapshots::UseDatabase& use) {
+        return use(*services.database);
+    };
+    GRAPE_ASSIGN(const snapshots::Description made,
+                 services.snapshots.create(with_source, call.subject));
+    Result<base::File> file = services.snapshots.open(call.subject, made.name);
+    GRAPE_TRY(services.snapshots.remove(call.subject, made.name));
+    return file;
 }
 
 }  // namespace grape::net::server::call

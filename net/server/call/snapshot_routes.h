@@ -18,7 +18,7 @@ rest::HttpReply run_snapshot_route(Services& services, const rest::Match& match,
 rest::HttpReply recover_from_upload(Services& services, const rest::Match& match,
                                     std::string_view content_type, const snapshots::ReadBody& read,
                                     const std::atomic<bool>* cancelled);
-// Returns whose snapshots a route is about. An alias stands for its collection.
-snapshots::Subject subject_of(const Services& services, const rest::Match& match);
+// Opens the snapshot that a route downloads. It may be made for this call, and is then not kept.
+base::Result<base::File> open_snapshot(Services& services, const rest::Match& match);
 
 }  // namespace grape::net::server::call

@@ -21,6 +21,12 @@ std::string varint_of(uint64_t value) {
     return {bytes, Output::WriteVarint64ToArray(value, bytes)};
 }
 
+std::string with_size(std::string frame) {
+    size_t size = frame.size() - kFrameHeadBytes;
+    for (size_t i = kFrameHeadBytes - 1; i > 0; --i, size >>= 8) frame[i] = static_cast<char>(size);
+    return frame;
+}
+
 }  // namespace
 
 std::optional<WireField> take_field(std::string_view& rest) {
@@ -110,9 +116,13 @@ void WireWriter::end_nested(size_t start) {
 }
 
 std::string WireWriter::take_frame() {
-    size_t size = out_.size() - kFrameHeadBytes;
-    for (size_t i = kFrameHeadBytes - 1; i > 0; --i, size >>= 8) out_[i] = static_cast<char>(size);
-    return std::move(out_);
+    return with_size(std::move(out_));
+}
+
+std::string compressed_frame(std::string_view compressed_message) {
+    std::string frame(kFrameHeadBytes, '\1');
+    frame += compressed_message;
+    return with_size(std::move(frame));
 }
 
 std::optional<Frame> take_frame(std::string_view& rest) {

@@ -56,5 +56,6 @@ struct Frame {
 };
 // Removes the first frame from `rest`. Returns nothing if it is incomplete.
 std::optional<Frame> take_frame(std::string_view& rest);
+std::string compressed_frame(std::string_view compressed_message);
 
 }  // namespace grape::net::server::grpc

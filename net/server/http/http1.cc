@@ -81,10 +81,12 @@ class Http1 final : public transport::Protocol {
         head.peer = peer_.address;
         is_last_ |= !parser_->keeps_connection();
         omits_body_ = head.method == "HEAD";
+        knows_chunks_ = !head.is_http_1_0;
         exchange_ = std::make_shared<Exchange>(site_.buffers, peer_.wake);
         site_.handler(head, exchange_);
         is_anonymous_ &= !exchange_->is_admitted();
-        if (head.header("expect") == "100-continue" && !exchange_->progress().has_output) {
+        if (!head.is_http_1_0 && is_token(head.header("expect"), "100-continue") &&
+            !exchange_->progress().has_output) {
             own_output_ = "HTTP/1.1 100 Continue\r\n\r\n";
         }
     }
@@ -116,10 +118,14 @@ class Http1 final : public transport::Protocol {
         for (const auto& [name, value] : head.headers)
             out.append(name).append(": ").append(value).append("\r\n");
         if (is_last_) out += "connection: close\r\n";
-        is_chunked_ = !head.body_bytes;
-        out += is_chunked_ ? "transfer-encoding: chunked" : "content-length: ";
-        if (!is_chunked_) base::cat_append(out, *head.body_bytes);
-        out += "\r\n\r\n";
+        // Without chunks, the end of the connection is that of the body.
+        is_chunked_ = !head.body_bytes && knows_chunks_;
+        if (is_chunked_) out += "transfer-encoding: chunked\r\n";
+        if (head.body_bytes) {
+            base::cat_append(out.append("content-length: "), *head.body_bytes);
+            out += "\r\n";
+        }
+        out += "\r\n";
         has_sent_head_ = true;
     }
 
@@ -153,7 +159,7 @@ class Http1 final : public transport::Protocol {
     // The current request.
     std::unique_ptr<RequestParser> parser_;  // from its first byte on
     std::shared_ptr<Exchange> exchange_;     // from the end of its head on
-    bool omits_body_ = false, has_sent_head_ = false, is_chunked_ = false;
+    bool omits_body_ = false, has_sent_head_ = false, is_chunked_ = false, knows_chunks_ = true;
 };
 
 }  // namespace

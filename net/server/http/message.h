@@ -1,6 +1,7 @@
 // The parts of HTTP requests and responses. Not thread-safe: plain values.
 #pragma once
 
+#include <algorithm>
 #include <cstddef>
 #include <cstdint>
 #include <optional>
@@ -18,6 +19,15 @@ inline constexpr size_t kHeadBytesMax = 32u << 10;
 using Headers = std::vector<std::pair<std::string, std::string>>;
 inline constexpr size_t kUsualHeaders = 8;
 
+// Compares without regard to case and to spaces around `text`. `token` is in lower case.
+inline bool is_token(std::string_view text, std::string_view token) {
+    while (text.starts_with(' ')) text.remove_prefix(1);
+    while (text.ends_with(' ')) text.remove_suffix(1);
+    return std::ranges::equal(text, token, [](char given, char wanted) {
+        return given == wanted || (given >= 'A' && given <= 'Z' && given - 'A' + 'a' == wanted);
+    });
+}
+
 // A request without its body.
 struct Head {
     std::string method;
@@ -26,6 +36,7 @@ struct Head {
     Headers headers;    // in HTTP/2, `:authority` becomes `host`
     std::string peer;   // address of the client
     bool is_http2 = false;
+    bool is_http_1_0 = false;
 
     // Returns the value of the first header with this name, or "".
     std::string_view header(std::string_view name) const {

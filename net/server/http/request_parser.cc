@@ -74,6 +74,7 @@ class BeastParser final : public RequestParser, private beast::http::basic_parse
     void on_request_impl(beast::http::verb, Text method, Text target, int version,
                          Error& error) override {
         is_version_1_1_ = version == 11;
+        head_.is_http_1_0 = !is_version_1_1_;
         head_.method = std::string_view(method);
         head_.set_target(without_host(target));
         if (!head_.path.starts_with('/') && head_.path != "*")

@@ -4,7 +4,9 @@
 #include <unistd.h>
 
 #include <algorithm>
+#include <filesystem>
 #include <fstream>
+#include <iterator>
 
 #include "core/base/clock.h"
 #include "core/rest/metrics.h"
@@ -38,6 +40,20 @@ uint64_t resident_bytes() {
     uint64_t pages = 0, resident_pages = 0;
     std::ifstream("/proc/self/statm") >> pages >> resident_pages;
     return resident_pages * static_cast<uint64_t>(::getpagesize());
+}
+
+uint64_t entries_in(const char* directory) {
+    std::error_code error;
+    uint64_t count = 0;
+    for (std::filesystem::directory_iterator each(directory, error), end; !error && each != end;
+         each.increment(error))
+        ++count;
+    return count;
+}
+
+uint64_t lines_in(const char* path) {
+    std::ifstream file(path);
+    return static_cast<uint64_t>(std::count(std::istreambuf_iterator<char>(file), {}, '\n'));
 }
 
 // Other routes, such as `exists`, also succeed for names that are not those of collections.
@@ -136,8 +152,29 @@ std::string process_metrics(uint64_t connections) {
                          const auto& value) {
         return cat(metric_head(name, type, help), name, ' ', value, '\n');
     };
+    rlimit files = {};
+    ::getrlimit(RLIMIT_NOFILE, &files);
+    uint64_t maps_max = 0;
+    const bool has_maps_max =
+        static_cast<bool>(std::ifstream("/proc/sys/vm/max_map_count") >> maps_max);
+    const uint64_t resident = resident_bytes();
     return line("process_resident_memory_bytes", "gauge", "memory in use, with mapped files",
-                resident_bytes()) +
+                resident) +
+           line("memory_resident_bytes", "gauge", "the same as process_resident_memory_bytes",
+                resident) +
+           line("process_threads", "gauge", "number of threads", entries_in("/proc/self/task")) +
+           line("process_open_fds", "gauge", "open files and sockets",
+                entries_in("/proc/self/fd")) +
+           line("process_max_fds", "gauge", "limit of open files and sockets",
+                uint64_t{files.rlim_cur}) +
+           line("process_open_mmaps", "gauge", "mapped ranges of memory",
+                lines_in("/proc/self/maps")) +
+           (has_maps_max ? line("system_max_mmaps", "gauge", "limit of mapped ranges", maps_max)
+                         : "") +
+           line("process_minor_page_faults_total", "counter", "page faults without a read",
+                int64_t{usage.ru_minflt}) +
+           line("process_major_page_faults_total", "counter", "page faults with a read",
+                int64_t{usage.ru_majflt}) +
            line("process_cpu_seconds_total", "counter", "processor time", seconds_of(used_us)) +
            line("grape_connections", "gauge", "open connections", connections);
 }

@@ -24,7 +24,7 @@ struct Settings {
     uint64_t connections_max = 4096;
     uint64_t workers_max = 0;
     uint64_t idle_timeout_s = 120, client_timeout_s = 30, shutdown_timeout_s = 30;
-    bool enable_cors = false, enable_dashboard = true;
+    bool enable_cors = false, enable_dashboard = true, enable_compression = true;
     std::string dashboard_path;
     bool recover_from_urls = false;
 
@@ -34,6 +34,7 @@ struct Settings {
     bool enable_tls = false, verify_client_certificate = false;
     std::string tls_certificate = "./tls/cert.pem", tls_key = "./tls/key.pem";
     std::string tls_authorities = "./tls/cacert.pem";
+    uint64_t tls_reload_s = 3600;
 
     std::string bootstrap, join, cluster_token;
     std::string peer_host = "0.0.0.0", peer_address;

@@ -191,6 +191,12 @@ Result<File> Store::open_any(std::string_view name) const {
     return Status::make_not_found("Snapshot ", name, " not found");
 }
 
+std::string collection_of(const Subject& subject) {
+    std::string name = subject.value_or("");
+    if (name.ends_with(kShardSuffix)) name.resize(name.size() - kShardSuffix.size());
+    return name;
+}
+
 Result<Description> Store::create(const WithDatabase& with_database, const Subject& subject) {
     constexpr uint32_t kWaitingMax = 4;  // each occupies a thread for writes
     const Counted turn(creating_);
@@ -234,7 +240,7 @@ Status Store::back_up(const engine::Database& database, const Subject& subject,
         room = check_room(0);
         return room.ok();
     };
-    const Status copied = database.back_up({path, subject.value_or(""), has_room, nullptr});
+    const Status copied = database.back_up({path, collection_of(subject), has_room, nullptr});
     return room.ok() ? copied : room;
 }
 

@@ -27,8 +27,12 @@ struct Description {
     std::string checksum;  // SHA-256 in hexadecimal; empty if it is not known
 };
 
-// The name of a collection, or nothing for the whole database.
+// The name of a collection, or nothing for the whole database. With kShardSuffix, which no name
+// has, it is the only shard of that collection: the same data, but a list of snapshots of its own.
 using Subject = std::optional<std::string>;
+inline constexpr std::string_view kShardSuffix = "/shard-0";
+// Returns "" for the whole database.
+std::string collection_of(const Subject& subject);
 
 using UseDatabase = std::function<base::Status(engine::Database&)>;
 // Calls its argument with the database to read or to fill. In a cluster, that is a temporary one,
