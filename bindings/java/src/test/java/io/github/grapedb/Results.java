@@ -20,8 +20,8 @@ final class Results {
 
     static Object convert(String call, Object result) {
         return switch (call) {
-            case "create_collection", "update_collection", "update_aliases", "create_field_index",
-                 "delete_field_index" -> true;
+            case "create_collection", "update_collection", "rename_collection", "update_aliases",
+                 "create_field_index", "delete_field_index" -> true;
             case "get_collections" -> object("collections",
                     ((List<?>) result).stream().map(each -> object("name", each)).toList());
             case "get_collection_aliases" -> object("aliases", Replies.map(result).entrySet().stream()
