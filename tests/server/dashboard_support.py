@@ -34,7 +34,7 @@ def wait_for(read, wanted):
         except (WebDriverError, FileNotFoundError) as error:
             value = error
         assert time.monotonic() < end, f"expected {wanted!r}, got {value!r:.2000}"
-        time.sleep(0.04)
+        time.sleep(0.02)
 
 
 class Browser:
@@ -64,9 +64,9 @@ class Browser:
         self.act(selector, "click")
 
     def choose(self, selector, label):
-        [option] = self.run(f"return [...{VISIBLE}[0]].find((each) => each.text === arguments[1])",
-                            selector, label).values()
-        self.send(f"/element/{option}/click")
+        self.run(f"""const [select] = {VISIBLE};
+            [...select].find((each) => each.text === arguments[1]).selected = true;
+            select.dispatchEvent(new Event("change"));""", selector, label)
 
     def fill(self, selector, text):
         self.run(f"{VISIBLE}[0].value = arguments[1]", selector, text)
@@ -79,9 +79,10 @@ class Browser:
 
     def follow(self, selector):
         """Clicks a link to another address, and waits for the view."""
-        self.run("window.arrived = false; addEventListener('hashchange', () => { arrived = true; }, { once: true })")
-        self.click(selector)
-        wait_for(lambda: self.run("return arrived"), True)
+        self.wait_for(selector, bool)
+        self.send("/execute/async", {"args": [selector], "script": f"""
+            addEventListener("hashchange", () => arguments[1](), {{ once: true }});
+            {VISIBLE}[0].click();"""})
         self.settle()
 
     def settle(self):

@@ -295,6 +295,7 @@ def a_cluster_is_shown_even_without_a_majority(folder):
     with Cluster(folder, size=2) as cluster:
         cluster.create()
         cluster.wait_for_replicas([1, 2])
+        cluster.leader()
         with open_page(cluster[1], "#/cluster") as page:
             wait_for(lambda: page.column("#nodes", "State"), ["up", "up"])
             wait_for(lambda: sorted(page.column("#replicas", "Role")), ["follower", "leader"])
