@@ -90,6 +90,7 @@ Status Server::renew_certificates() {
 }
 
 Status Server::stop() {
+    services_.is_stopping = true;
     services_.feeds.close();  // first, because these streams never end by themselves
     if (loop_ != nullptr) loop_->shut_down(services_.settings.shutdown_timeout_s * 1000);
     if (loop_ != nullptr) loop_->join();

@@ -272,6 +272,17 @@ def a_stream_answers_each_search_before_the_next(folder):
         assert code_of(next, open_stream(iter([search(1, collection_name="x")]), "r")) == "NOT_FOUND"
         stream = open_stream(iter([search(2), search(1, collection_name="x"), search(1)]), "r")
         assert len(next(stream).result) == 2 and code_of(next, stream) == "NOT_FOUND"
+        # Idle streams delay neither other streams nor the end of the server.
+        queues = [queue.SimpleQueue() for _ in range(20)]
+        idle = [open_stream(iter(each.get, None), "k") for each in queues]
+        for each, stream in zip(queues, idle):
+            each.put(search(1))
+            assert len(next(stream).result) == 1
+        assert server.send("GET", "/collections/c/shards/0/snapshot").status == 200
+        server.stop()
+        assert {each.details() for each in idle} == {"the server is stopping"}
+        for each in queues:
+            each.put(None)
 
 
 def changes_messages():

@@ -135,7 +135,7 @@ def strangers_cannot_use_up_that_budget(folder):
         server.send("POST", "/collections/c/points/payload", {"payload": {"a": "b" * 100_000}, "filter": {}})
         for _ in range(5):
             stack.enter_context(connect(server, struct.pack(">HI", 4, 0))).sendall(
-                b"".join(head(i, "GET", "/dashboard/page.js", END_HEADERS | END_STREAM) for i in range(1, 201, 2)))
+                b"".join(head(i, "GET", "/dashboard/style.css", END_HEADERS | END_STREAM) for i in range(1, 201, 2)))
         wait_until(lambda: server.metric('rest_responses_total{endpoint="other"') == 500)
         assert server.send("POST", "/collections/c/points/scroll", {}).status == 200
 

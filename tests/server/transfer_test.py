@@ -76,8 +76,10 @@ def the_only_shard_has_snapshots_of_its_own(folder):
         assert server.send("GET", "/collections/c%2Fshard-0/snapshots/" + created["name"]).status != 200
     with Server(folder, **KEYS) as server:
         assert server.send("GET", shard + "/snapshot", None, {"api-key": "reader"}).status == 403
+        assert server.send("POST", "/collections/c/rename", {"new_name": "d"}).result
+        assert server.send("GET", shard + "/snapshots").result == [created]
         assert server.send("DELETE", f"{shard}/snapshots/{created['name']}").result
-        assert server.send("GET", shard + "/snapshots").result == []
+        assert server.send("GET", shard + "/snapshots").status == 404
 
 
 def a_snapshot_replaces_a_collection_or_creates_one(folder):

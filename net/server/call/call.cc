@@ -143,13 +143,16 @@ void Call::run_with_stream(const access::Permission& permission) {
     if (!allowed.ok()) return fail(rest::operation_error(allowed));
     permission_ = permission;
     exchange_->stream_body();
-    submit(Workers::Kind::stream);
+    submit(may_write() ? Workers::Kind::stream : Workers::Kind::search_stream);
 }
 
 Status Call::wait_for_input() {
     for (bool is_ready = false; !is_ready;) {
         is_ready = exchange_->wait_for_input(kAccessCheckUs);
         if (!exchange_->cancelled()) GRAPE_TRY(check_access_if_due());
+        // Writes may finish, but a stream of reads has no end that is worth waiting for.
+        if (services_.is_stopping && !may_write())
+            return Status::make_busy("the server is stopping");
     }
     return {};
 }
@@ -164,7 +167,7 @@ std::optional<size_t> Call::read_more(std::string& input) {
         return std::nullopt;
     }
     if (const Status allowed = wait_for_input(); !allowed.ok()) {
-        fail(rest::error_reply(401, allowed.message()));
+        fail(rest::error_reply(allowed.code() == Code::busy ? 503 : 401, allowed.message()));
         return std::nullopt;
     }
     const std::optional<std::string> part = exchange_->read();
@@ -174,7 +177,8 @@ std::optional<size_t> Call::read_more(std::string& input) {
 }
 
 void Call::submit(Workers::Kind kind) {
-    if (kind == Workers::Kind::stream || kind == Workers::Kind::reflection) {
+    if (kind == Workers::Kind::stream || kind == Workers::Kind::reflection ||
+        kind == Workers::Kind::search_stream) {
         const Status taken = take_slot(share_->streams, "streams", stream_slot_);
         if (!taken.ok()) return fail(rest::operation_error(taken));
     }

@@ -58,7 +58,8 @@ class Call : public std::enable_shared_from_this<Call> {
     // For run(), with a stream. Checks at most once per second that the key is still valid.
     base::Status check_access_if_due();
     // For run(), with a stream. Waits until the exchange can be read. Fails if the key is no longer
-    // valid, so that an idle stream cannot keep its thread.
+    // valid, so that an idle stream cannot keep its thread, and for reads if the server is
+    // stopping.
     base::Status wait_for_input();
     // For run(), with a stream. Appends the next part of the body to `input`, which may contain an
     // incomplete message. Returns the size of the part, which is 0 at the end. Returns nothing if

@@ -44,6 +44,7 @@ struct Services {
     transport::Limits limits;
     http::Site site;
     std::atomic<uint64_t> calls = 0;  // numbers the request ids
+    std::atomic<bool> is_stopping = false;
     ShortReads short_reads;
     Feeds feeds;
     Workers workers{static_cast<uint32_t>(settings.workers_max)};

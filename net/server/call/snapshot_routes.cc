@@ -63,7 +63,9 @@ struct SnapshotCall {
         if (shard.empty()) return {};
         if (services.cluster != nullptr)
             return Status::make_unsupported("snapshots of shards: not supported in a cluster");
-        GRAPE_TRY(read_catalogue(services, request::GetAliases{collection}).status());
+        // Unlike a collection, a shard is not created by a restore.
+        if (match.route->operation.starts_with("recover_"))
+            GRAPE_TRY(read_catalogue(services, request::GetAliases{collection}).status());
         if (shard == "0") return {};
         return Status::make_not_found("shard_id: a single server has only the shard 0");
     }

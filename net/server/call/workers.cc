@@ -15,6 +15,7 @@ namespace {
 constexpr uint32_t kWritesMax = 32;
 constexpr uint32_t kStreamsMax = 16;
 constexpr uint32_t kClusterReadsMax = 256;
+constexpr uint32_t kSearchStreamsMax = 256;  // which stay open for long, and mostly wait
 constexpr size_t kWaitingMax = 4096;
 
 uint32_t default_reads() {
@@ -29,7 +30,8 @@ Workers::Workers(uint32_t reads_max)
              base::ThreadPool({"grape-write", kWritesMax, kWaitingMax}),
              base::ThreadPool({"grape-stream", kStreamsMax, kStreamsMax}),
              base::ThreadPool({"grape-reflect", kStreamsMax, kStreamsMax}),
-             base::ThreadPool({"grape-gateway", kClusterReadsMax, kWaitingMax})} {}
+             base::ThreadPool({"grape-gateway", kClusterReadsMax, kWaitingMax}),
+             base::ThreadPool({"grape-searches", kSearchStreamsMax, kSearchStreamsMax})} {}
 
 base::Status Workers::submit(Kind kind, std::function<void()> work) {
     return transport::run_on(pools_[static_cast<size_t>(kind)], std::move(work));

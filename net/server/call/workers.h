@@ -15,7 +15,7 @@ namespace grape::net::server::call {
 class Workers {
   public:
     // A read in a cluster mostly waits for shards, which have their own threads.
-    enum class Kind : uint8_t { read, write, stream, reflection, cluster_read };
+    enum class Kind : uint8_t { read, write, stream, reflection, cluster_read, search_stream };
 
     // With `reads_max` 0, two reads per core run at the same time.
     explicit Workers(uint32_t reads_max);
@@ -42,7 +42,7 @@ class Workers {
     const uint32_t reads_max_;
     base::Mutex mutex_;
     std::map<const void*, ClientReads> clients_ GRAPE_GUARDED_BY(mutex_);  // with submitted reads
-    base::ThreadPool pools_[5];                                            // by kind
+    base::ThreadPool pools_[6];                                            // by kind
 };
 
 }  // namespace grape::net::server::call

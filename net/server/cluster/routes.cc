@@ -263,7 +263,8 @@ void add_replica(Health& sum, const Host& host, ReplicaId replica) {
     std::optional<Health> own = data == nullptr ? std::nullopt : data->health();
     if (!own) return;
     own->store.level = std::min(own->store.level, HealthLevel::warning);
-    for (const auto check : {&Health::store, &Health::background, &Health::memory, &Health::disk})
+    for (const auto check :
+         {&Health::store, &Health::background, &Health::memory, &Health::disk, &Health::search})
         add_check(sum.*check, (*own).*check, replica);
     for (size_t kind = 0; kind < sum.latencies.size(); ++kind) {
         engine::Latencies& all = sum.latencies[kind];
@@ -293,7 +294,7 @@ Health::Check check_cluster(const View& view) {
 rest::HttpReply node_health(const Host& host) {
     const std::shared_ptr<const View> view = host.view();
     Health sum = {};
-    sum.store = sum.background = sum.memory =
+    sum.store = sum.background = sum.memory = sum.search =
         sum.disk = {HealthLevel::healthy, "no replica reports a problem"};
     if (const Status room = host.shards().check_disk(); !room.ok())
         sum.disk = {HealthLevel::critical, base::cat("writes are refused: ", room.message())};

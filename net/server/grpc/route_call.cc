@@ -63,7 +63,7 @@ std::optional<uint64_t> deadline_of(std::string_view timeout) {
     if (timeout.size() < 2 || timeout.size() > 9) return std::nullopt;
     uint32_t count = 0;
     const size_t unit = kUnits.find(timeout.back());
-    if (std::from_chars(timeout.data(), &timeout.back(), count).ptr != &timeout.back() ||
+    if (std::from_chars(&timeout.front(), &timeout.back(), count).ptr != &timeout.back() ||
         unit == kUnits.npos)
         return std::nullopt;
     return base::Clock::system().monotonic_us() + static_cast<uint64_t>(count * kUnitUs[unit]);
