@@ -205,10 +205,11 @@ def test_the_command_imports_a_directory_of_the_local_mode():
 
     ids = [*range(20), *(uuid.UUID(int=(i + 1) * 0xABCDEF << 70).hex for i in range(20))]
     points = [models.PointStruct(id=each, payload={"n": i, "none": None, "text": "\u00e4\n"},
-                                 vector={"dense": [3, 4], "words": models.SparseVector(indices=[9, i + 10], values=[1, 2])})
+                                 vector={"dense": [0.3, 0.4],
+                                         "words": models.SparseVector(indices=[9, i + 10], values=[1, 2])})
               for i, each in enumerate(ids)]
     local = QdrantClient(path="old")
-    local.create_collection("my notes", {"dense": models.VectorParams(size=2, distance="Cosine")},
+    local.create_collection("my notes", {"dense": models.VectorParams(size=2, distance="Cosine", datatype="uint8")},
                             sparse_vectors_config={"words": models.SparseVectorParams()})
     local.upsert("my notes", points)
     local.update_collection_aliases([models.CreateAliasOperation(

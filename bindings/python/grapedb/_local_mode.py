@@ -34,6 +34,15 @@ def _point(record: models.Record) -> dict[str, Any]:
     return {**json.loads(record.model_dump_json()), "id": _canonical(record.id)}
 
 
+def _info(collection: models.CollectionInfo) -> dict[str, Any]:
+    """The local mode reports a datatype, but keeps and searches floats. A copy must not round them."""
+    info: dict[str, Any] = collection.model_dump(mode="json", exclude_none=True)
+    vectors = info["config"]["params"].get("vectors", {})
+    for each in [vectors] if isinstance(vectors.get("size"), int) else vectors.values():
+        each.pop("datatype", None)
+    return info
+
+
 class _Routes:
     def __init__(self, client: QdrantClient) -> None:
         self._client = client
@@ -45,7 +54,7 @@ class _Routes:
         quoted, _, route = path.removeprefix("/collections/").partition("/")
         name = urllib.parse.unquote(quoted)
         if route == "":
-            return self._client.get_collection(name).model_dump(mode="json", exclude_none=True)
+            return _info(self._client.get_collection(name))
         if route == "aliases":
             return self._client.get_collection_aliases(name).model_dump(mode="json")
         if route == "points/count":
@@ -105,7 +114,8 @@ def run_import(program: str, directory: str, words: list[str]) -> int:
     with _server(_Routes(client), key) as server:
         server.timeout = 0.05
         child = subprocess.Popen([program, *words, f"http://127.0.0.1:{server.server_port}"],
-                                 env={**os.environ, "QDRANT_API_KEY": key, "no_proxy": "*"})
+                                 env={**os.environ, "QDRANT_API_KEY": key, "no_proxy": "*",
+                                      "GRAPE_IMPORT_ORIGIN": os.path.abspath(directory)})
         signal.signal(signal.SIGINT, signal.SIG_IGN)  # the child gets it too, and decides when to end
         signal.signal(signal.SIGTERM, lambda *_: child.terminate())
         while child.poll() is None:

@@ -219,7 +219,7 @@ def an_import_that_is_killed_at_any_request_gives_the_same_copy(folder):
             place, counter = f"{folder}/{number}", itertools.count()
             os.mkdir(place)
             assert stopped_at(place, server, words, lambda *_, n=number, c=counter: next(c) == n) == -signal.SIGKILL
-            assert grape(place, *words).json() == expected, number
+            assert {**grape(place, *words).json(), "warnings": []} == expected, number
             assert names(place) == ["a", "b"] and (stored(place, "alias"), stored(place, "b")) == copies, number
 
 
@@ -237,6 +237,28 @@ def a_repeated_import_continues_unless_the_source_has_changed(folder):
             grape(folder, *words, *more, text=text)
             assert server.pages()[0]["offset"] == first
             assert names(folder) == ["c"] and stored(folder, "c") == source.points
+
+
+def a_finished_collection_is_kept_only_if_it_equals_its_source(folder):
+    source, refused = Collection(points_of(range(5))), Collection([{"id": 1, "vector": [1]}])
+    with StandIn(a=source, b=refused) as server, StandIn(a=source, b=Collection([])) as other:
+        grape(folder, *words_of(server), code=4, text="'b' is incomplete")
+        grape(folder, *words_of(other), code=5, text="'a' already exists")
+        for source.points, text in [(points_of(range(50)), "the server now has 50 points"),
+                                    (points_of(range(4, -1, -1)), "has another payload")]:
+            grape(folder, *words_of(server, "--skip-refused"), code=5, text=text)
+        source.points = points_of(range(5))
+        assert "'a' is kept" in grape(folder, *words_of(server, "--skip-refused", "--json")).json()["warnings"][0]
+
+
+def odd_keys_datatypes_and_slow_counts_do_not_stop_an_import(folder):
+    source = keyed(**{"eu/west": [1], "org:1": [1, 2]})
+    source.params["vectors"]["datatype"] = "turbo4"
+    with StandIn(c=source) as server:
+        server.before = lambda _name, route, _body: 408 if route == "points/count" else None
+        warnings = grape(folder, *words_of(server, "--split-shard-keys", "--json")).json()["warnings"]
+        assert len(warnings) == 3 and "float32" in warnings[0] and "becomes 'c-eu_west'" in warnings[1], warnings
+        assert (ids_of(folder, "c-eu_west"), ids_of(folder, "c-org_1")) == ([1], [1, 2])
 
 
 def wrong_options_name_their_cause(folder):

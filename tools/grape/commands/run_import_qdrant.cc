@@ -3,6 +3,7 @@
 // meanwhile.
 #include <algorithm>
 
+#include "core/base/system/command/environment.h"
 #include "core/base/system/files.h"
 #include "tools/grape/commands/optimize.h"
 #include "tools/grape/commands/run.h"
@@ -42,7 +43,10 @@ qdrant::Options read_qdrant_options(const syntax::Arguments& arguments) {
         (field.empty() || support::lowered(field).find_first_not_of(
                               "abcdefghijklmnopqrstuvwxyz0123456789_-") != field.npos))
         throw arguments.wrong("--shard-key-field: must consist of letters, digits, _ and -");
-    return {.into = arguments.text("into"),
+    // The Python package sets this variable, because its server for a directory has a random port.
+    return {.origin = base::system::command::variable("GRAPE_IMPORT_ORIGIN")
+                          .value_or(arguments.text("from-qdrant")),
+            .into = arguments.text("into"),
             .key_field = field,
             .splits_keys = arguments.has("split-shard-keys"),
             .skips_refused = arguments.has("skip-refused"),
@@ -84,8 +88,7 @@ class QdrantImport {
     uint64_t import(const qdrant::Target& target, std::vector<std::string>& skipped) {
         qdrant::Copy copy = copy_of(target);
         if (has_its_name(copy) && !arguments_.has("replace")) {
-            out_.hint(
-                cat("'", target.name, "' is kept from an earlier run; --replace copies it again"));
+            check_kept(copy);
         } else {
             fill(copy);
             session_.rest("PATCH", copy.path(), target.final_settings);
@@ -106,6 +109,8 @@ class QdrantImport {
 
     requests::Session& session() { return session_; }
 
+    std::vector<std::string> kept;  // a warning for each collection that was not copied again
+
   private:
     // Has the position of an earlier run with the same settings, or else an empty one.
     qdrant::Copy copy_of(const qdrant::Target& target) {
@@ -116,8 +121,8 @@ class QdrantImport {
         return copy;
     }
 
-    static std::string settings_of(const qdrant::Target& target) {
-        return qdrant::hash_of(cat(target.source, target.creation,
+    std::string settings_of(const qdrant::Target& target) const {
+        return qdrant::hash_of(cat(options_.origin, target.source, target.creation,
                                    support::join(target.indexes, ""),
                                    support::join(target.shard_keys, ","), target.key_field));
     }
@@ -126,6 +131,27 @@ class QdrantImport {
         return copy.position.is_complete &&
                !session_.has_collection(copy.journal.temporary_name()) &&
                session_.has_collection(copy.target.name);
+    }
+
+    // Compares a collection that an earlier run has finished. Its limits may forbid a sample.
+    void check_kept(qdrant::Copy& copy) {
+        const qdrant::Target& target = copy.target;
+        copy.name = target.name;
+        wait_until_settled(target);
+        const uint64_t count = qdrant::count_source(copy);
+        std::optional<std::string> difference;
+        if (count != copy.position.read) {
+            difference = cat("the server now has ", support::points_text(count));
+        } else if (!Json::of(target.final_settings)["strict_mode_config"]["enabled"].boolean()) {
+            difference = qdrant::compare_sample(copy);
+        }
+        if (difference) {
+            throw Failure(Exit::exists, cat("an earlier run has copied it, but ", *difference,
+                                            " (use --replace)"));
+        }
+        kept.push_back(
+            cat("'", target.name, "' is kept from an earlier run; --replace copies it again"));
+        out_.hint(kept.back());
     }
 
     // Leaves a complete copy under the temporary name.
@@ -283,6 +309,7 @@ support::Exit run_import_qdrant(const syntax::Arguments& arguments, support::Out
     const uint64_t points = import_all(import, server, plan, out);
     for (const qdrant::Target& target : plan.targets)
         qdrant::Journal(import.session(), target.name).erase();
+    plan.warnings.insert(plan.warnings.end(), import.kept.begin(), import.kept.end());
     if (out.json()) {
         out.line(cat("{\"collections\":", plan.targets.size(), ",\"points\":", points,
                      ",\"skipped\":", json_list(plan.refusals),

@@ -143,6 +143,10 @@ support::Json QdrantServer::request(const std::string& path,
     throw failure(status, path);
 }
 
+support::Json QdrantServer::try_once(const std::string& path, const std::string& body) {
+    return send(path, body) == "200" ? result_in(reply_) : support::Json();
+}
+
 support::Failure QdrantServer::failure(const std::string& status, const std::string& path) const {
     if (status.empty())
         return {support::Exit::io,

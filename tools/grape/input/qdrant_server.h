@@ -32,6 +32,8 @@ class QdrantServer {
     // The same for a body that depends on the number of failed attempts.
     support::Json request(const std::string& path,
                           const std::function<std::string(unsigned failures)>& body);
+    // Makes one attempt. Returns null if it fails.
+    support::Json try_once(const std::string& path, const std::string& body);
     // Whether the last attempt got a response.
     bool is_reachable() const { return is_reachable_; }
 

@@ -57,7 +57,7 @@ struct Element {
 // By the name of the vector and the position in it. Sparse vectors have no zeros.
 using Elements = std::map<std::pair<std::string, uint64_t>, Element>;
 
-// Storing may normalise a vector, and round it to 16 or 8 bits.
+// Storing may normalise a vector, and round it to 16 bits.
 void add_row(const std::string& name, const JsonValue& row, uint64_t first, const Json& settings,
              Elements& out) {
     const bool is_bytes = settings["datatype"].text() == "uint8";
@@ -66,7 +66,7 @@ void add_row(const std::string& name, const JsonValue& row, uint64_t first, cons
     const bool is_scaled = settings["distance"].text() == "Cosine" && !is_bytes && squares != 0;
     for (const JsonValue& each : row.items()) {
         const double value = is_scaled ? each.as_real() / std::sqrt(squares) : each.as_real();
-        out[{name, first++}] = {value, is_bytes ? 1 : 2e-3 * std::abs(value) + 1e-6};
+        out[{name, first++}] = {value, is_bytes ? 0 : 2e-3 * std::abs(value) + 1e-6};
     }
 }
 

@@ -172,11 +172,11 @@ uint64_t count_source(Copy& copy) {
     uint64_t count = 0;
     PageReader ids(copy, false);
     for (const std::string& shard_key : copy.target.shard_keys) {
-        if (copy.target.counts_exactly) {
-            count += copy.server
-                         .request(copy.target.source + "/points/count",
-                                  body_for(shard_key) + "\"exact\":true}")["count"]
-                         .number();
+        // Strict mode may forbid an exact count, and that of a large shard may never be in time.
+        const Json exact = copy.server.try_once(copy.target.source + "/points/count",
+                                                body_for(shard_key) + "\"exact\":true}")["count"];
+        if (exact.is(base::JsonKind::integer)) {
+            count += exact.number();
             continue;
         }
         std::string offset = "null";

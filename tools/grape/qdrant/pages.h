@@ -16,8 +16,9 @@ struct Copy {
     const Target& target;
     Journal journal;
     Position position = {};
+    std::string name = journal.temporary_name();  // that the copy has now
 
-    std::string path() const { return input::collection_path(journal.temporary_name()); }
+    std::string path() const { return input::collection_path(name); }
 };
 
 // Continues at `copy.position`, and saves it after each page. `total` is an estimate.

@@ -19,6 +19,18 @@ using Refusal = std::optional<std::string>;
 
 constexpr const char* kProbe = "/collections/.probe";
 
+// Replaces the characters that names of collections cannot have.
+std::string as_name(std::string text) {
+    constexpr std::string_view kForbidden = "<>:\"/\\|?*";
+    std::ranges::replace_if(
+        text,
+        [&](char each) {
+            return kForbidden.find(each) != kForbidden.npos || static_cast<uint8_t>(each) < ' ';
+        },
+        '_');
+    return text;
+}
+
 class Planner {
   public:
     Planner(input::QdrantServer& server, const Options& options)
@@ -36,7 +48,11 @@ class Planner {
         Refusal refusal = scratch_.refusal_of("PUT", kProbe, target.creation);
         if (!refusal) add_indexes(info["payload_schema"], target);
         if (!refusal) refusal = scratch_.refusal_of("PATCH", kProbe, target.final_settings);
-        if (!refusal) add_aliases(target);
+        if (!refusal) {
+            add_aliases(target);
+            for (const Json& each : scratch_.rest("GET", kProbe, "")["warnings"].elements())
+                note(plan.warnings, each["message"].text());
+        }
         scratch_.rest("DELETE", kProbe, "");
         if (refusal) return note(plan.errors, *refusal);
         warn_of_bm25(config["params"]["sparse_vectors"]);
@@ -46,7 +62,6 @@ class Planner {
         if (limits["enabled"].boolean()) {
             if (const uint64_t most = limits["max_query_limit"].number(); most != 0)
                 target.page_max = std::min(target.page_max, most);
-            target.counts_exactly = limits["search_allow_exact"].raw() != "false";
             if (limits["require_tenant_filter"].boolean()) {
                 return note(
                     plan.errors,
@@ -194,7 +209,10 @@ class Planner {
             note(plan.refusals, cat("the alias '", alias, "' cannot name several collections"));
         for (const std::string& key : keys) {
             Target part = target;
-            part.name += "-" + Json::of(key).text();
+            const std::string text = Json::of(key).text();
+            part.name += "-" + as_name(text);
+            if (!part.name.ends_with(text))
+                note(plan.warnings, cat("the shard key ", key, " becomes '", part.name, "'"));
             part.shard_keys = {key};
             add_target(std::move(part));
         }

@@ -11,6 +11,7 @@
 namespace grape::cli::qdrant {
 
 struct Options {
+    std::string origin;     // tells one server from another
     std::string into;       // another name for the only collection
     std::string key_field;  // the field of payloads that gets the shard key
     bool splits_keys = false, skips_refused = false;
@@ -30,7 +31,6 @@ struct Target {
     std::vector<std::string> indexes;
     std::vector<std::string> aliases;
     uint64_t page_max = 0;
-    bool counts_exactly = true;  // strict mode may forbid it
 };
 
 struct Plan {
