@@ -83,10 +83,7 @@ class RestCall final : public call::Call {
             return send(match_->route->service(*match_, nullptr));
         }
         if (!authenticate(head)) return;
-        if (permission == nullptr && services_.cluster == nullptr && head.method == "POST" &&
-            head.path == "/cluster/recover")
-            return fail(call::standalone_error());
-        if (permission == nullptr) return send(rest::refuse_route(head.method, head.path));
+        if (permission == nullptr) return refuse_route(head);
         if (!authorize(*permission, match_->part("collection_name"))) return;
         if (std::optional<rest::HttpReply> wrong = rest::check_parameters(match_->query))
             return fail(*std::move(wrong));
@@ -106,6 +103,14 @@ class RestCall final : public call::Call {
     }
 
   private:
+    void refuse_route(const http::Head& head) {
+        if (services_.cluster != nullptr || head.method != "POST" ||
+            head.path != "/cluster/recover")
+            return send(rest::refuse_route(head.method, head.path));
+        if (authorize(access::permission_of(request::Permission::manage), ""))
+            fail(call::standalone_error());
+    }
+
     bool is_download() const {
         const std::string_view operation = match_->route->operation;
         return operation == "get_snapshot" || operation == "get_full_snapshot" ||

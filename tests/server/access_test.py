@@ -62,10 +62,12 @@ def each_level_allows_its_routes_only(folder):
             return 0
         if rest == path:
             return 4 if method == "GET" else 5
+        if rest == "/shards/c/snapshot":  # it makes one
+            return 3
         if method == "GET" or (method == "POST" and re.match(
                 r"/changes|/facet|/points($|/(scroll|count|query|search|recommend|discover))", rest)):
             return 1
-        if rest in ("", "/cluster", "/snapshots/recover", "/snapshots/upload"):
+        if rest in ("", "/cluster", "/rename") or rest.endswith(("/snapshots/recover", "/snapshots/upload")):
             return 5
         return 2 if rest.startswith("/points") else 3
 
