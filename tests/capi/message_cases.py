@@ -246,6 +246,8 @@ for as_json, as_flatbuffers in [
     case("runs_" + next(iter(as_json)), as_json, as_flatbuffers)
 case("renames_a_collection", {"rename_collection": {"collection_name": "words", "new_name": "w", "replace": True}},
      body("RenameCollection", {"collection": "words", "new_name": "w", "replace": True}))
+case("renames_it_back", {"rename_collection": {"collection_name": "w", "new_name": "words"}},
+     body("RenameCollection", {"collection": "w", "new_name": "words"}))
 case("optimizes_one_collection", {"optimize": {"collection_name": "words"}},
      body("Optimize", {"collection": "words"}))
 
