@@ -38,7 +38,7 @@ export function assignColours(values) {
   return { legend, colours: values.map((value) => value === undefined ? "missing" : colourOf(value)) };
 }
 
-// Returns the fields of some payloads, and the one that gives the clearest picture: with few values, which repeat.
+// Returns the fields of the payloads, and the default for colouring: a common field with few, repeated values.
 export function colourFields(rows) {
   const paths = pathsOf(rows).filter(isAddressable);
   const candidates = paths.map((path) => {
