@@ -1,8 +1,30 @@
 // Native.search(): a search for a dense vector, as FlatBuffers.
+#include <bit>
+#include <vector>
+
 #include "bindings/java/native/callbacks.h"
+#include "schema/reply_generated.h"
 #include "schema/request_generated.h"
 
 namespace grape::java {
+namespace {
+
+// Hits with only numbers become one long[], because each object that JNI creates costs as much as
+// ten that Java does.
+jobject make_hits(JNIEnv* env, const grape_buffer& reply) {
+    const fb::Points& points = *fb::GetReply(reply.data)->body_as_QueryReply()->points();
+    if (points.numbers() == nullptr || points.payloads() != nullptr) return make_points(env, reply);
+    std::vector<uint64_t> table;
+    table.reserve(size_t{3} * points.count());
+    for (uint32_t i = 0; i < points.count(); i++) {
+        table.insert(table.end(), {points.numbers()->Get(i), points.versions()->Get(i),
+                                   std::bit_cast<uint32_t>(points.scores()->Get(i))});
+    }
+    return make_array(env, &JNIEnv::NewLongArray, &JNIEnv::SetLongArrayRegion, table.data(),
+                      table.size());
+}
+
+}  // namespace
 
 // Returns null if the vector is too long to copy.
 extern "C" JNIEXPORT jobject JNICALL Java_io_github_grapedb_Native_search(
@@ -34,7 +56,7 @@ extern "C" JNIEXPORT jobject JNICALL Java_io_github_grapedb_Native_search(
         Reply reply;
         call(env, grape_request, as_db(db), GRAPE_FLATBUFFERS, out.GetBufferPointer(),
              out.GetSize(), nullptr, size_t{0}, &reply);
-        return make_points(env, reply);
+        return make_hits(env, reply);
     });
 }
 

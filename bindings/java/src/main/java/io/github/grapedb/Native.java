@@ -34,7 +34,7 @@ final class Native {
 
     static native Object request(long db, boolean hasPoints, byte[] json, Object[] arrays, long[] shapes);
 
-    /** Returns null if the vector is too long. {@code filter} is JSON or null. */
+    /** Returns null if the vector is too long. {@code filter} is JSON; it and {@code using} can be null. */
     static native Object search(long db, long transaction, byte[] collection, float[] vector, byte[] using,
                                 byte[] filter, long limit, long offset, boolean hasPayload);
 

@@ -27,7 +27,22 @@ final class PlainSearch {
             return null;
         }
         byte[] filter = members.get("filter") instanceof Filter given ? new Json().write(given).bytes() : null;
-        return Native.search(db, transaction, name, rows.vectors()[0], using, filter, limit, offset, payload);
+        Object hits = Native.search(db, transaction, name, rows.vectors()[0], using.length == 0 ? null : using,
+                filter, limit, offset, payload);
+        return hits instanceof long[] table ? new Object[] {columns(table)} : hits;
+    }
+
+    /** The table has the id, the version and the bits of the score of each hit. */
+    private static Columns columns(long[] table) {
+        long[] ids = new long[table.length / 3];
+        long[] versions = new long[ids.length];
+        float[] scores = new float[ids.length];
+        for (int i = 0; i < ids.length; i++) {
+            ids[i] = table[3 * i];
+            versions[i] = table[3 * i + 1];
+            scores[i] = Float.intBitsToFloat((int) table[3 * i + 2]);
+        }
+        return new Columns(ids, null, null, versions, scores, null, null, null, null, null, null);
     }
 
     /** Returns null for null, and if UTF-8 may have changed the text: unpaired surrogates become question marks. */
