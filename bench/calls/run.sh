@@ -3,11 +3,12 @@
 # difference from C is the cost of the binding. Each program prints the microseconds per call in the
 # fastest of 40 rounds. The C program creates the database.
 #
-# usage: run.sh BUILD_FOLDER WHEEL    needs the tools of all languages
+# usage: run.sh BUILD_FOLDER WHEEL DATA_FOLDER    needs the tools of all languages
 set -euo pipefail
 build=$(realpath "$1")
 libraries=$build/capi
 wheel=$(realpath "$2")
+data=$(realpath "$3")
 root=$(realpath "$(dirname "${BASH_SOURCE[0]}")/../..")
 work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
@@ -48,3 +49,6 @@ row Java java -cp "$root/bindings/java/target/classes" Search.java
 row Python python/bin/python search.py
 row Node.js node search.mjs
 row "Node.js, searchSync()" node search.mjs sync
+if [ -f "$data/gloss384-base-i8.npy" ]; then
+    python/bin/python gloss.py "$build/bench/ann/libann_grape.so" "$data"
+fi

@@ -105,7 +105,7 @@ bench_text() {
 # `./dev bench calls`
 bench_calls() {
     verb_wheel >&2
-    bench/calls/run.sh "$BUILD/release" "$BUILD"/wheel/*.whl
+    bench/calls/run.sh "$BUILD/release" "$BUILD"/wheel/*.whl "$BUILD/data"
 }
 
 # `./dev bench server [--server PROGRAM]`. Without PROGRAM, builds the server and the library.
