@@ -25,7 +25,8 @@ Status SendRequest::run(shared::Runner& runner) {
     Decoded decoded;
     decoded.memory = runner.database().hold_memory();
     GRAPE_TRY(decode(message, MessageLife::outlives_request, decoded));
-    GRAPE_ASSIGN(const bool is_ready, texts.fill(decoded.request.body, decoded.memory));
+    GRAPE_ASSIGN(const bool is_ready,
+                 texts.fill(decoded.request.body, runner.database(), decoded.memory));
     if (!is_ready) return {};
     GRAPE_ASSIGN(const reply::Reply result, runner.execute(decoded.request));
     return with_reply ? encode_or_say_done(result, message.encoding, reply.get()) : Status();

@@ -35,7 +35,7 @@ Status CallRest::run(shared::Runner& runner) {
     const Message message{GRAPE_JSON, body, body_bytes, nullptr, 0};
     GRAPE_TRY(memory.grow(decoded_bytes(message, MessageLife::outlives_request), "request"));
     const auto execute = [&](request::Request&& request) -> Result<reply::Reply> {
-        GRAPE_ASSIGN(const bool is_ready, texts.fill(request.body, memory));
+        GRAPE_ASSIGN(const bool is_ready, texts.fill(request.body, runner.database(), memory));
         if (!is_ready) return Status::make_cancelled("not run");
         return runner.execute(request);
     };

@@ -123,7 +123,8 @@ class SubmittedRequest final : public base::ThreadPool::Task {
   private:
     Status run_decoded(grape_buffer* out) {
         TextVectors texts{&models_};
-        GRAPE_TRY(texts.fill(decoded_->request.body, decoded_->memory).status());
+        GRAPE_TRY(
+            texts.fill(decoded_->request.body, *session_.database(), decoded_->memory).status());
         GRAPE_ASSIGN(const reply::Reply reply,
                      session_.database()->execute(decoded_->request, &is_cancelled_));
         return encode_or_say_done(reply, message_.encoding, out);

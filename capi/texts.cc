@@ -23,7 +23,8 @@ Status TextVectors::compute(request::RequestBody& body) {
     return {};
 }
 
-Result<bool> TextVectors::fill(request::RequestBody& body, base::MemoryHold& memory) {
+Result<bool> TextVectors::fill(request::RequestBody& body, const engine::Database& database,
+                               base::MemoryHold& memory) {
     embed::Documents documents(body);
     if (documents.empty()) return true;
     if (vectors.empty()) {
@@ -36,7 +37,9 @@ Result<bool> TextVectors::fill(request::RequestBody& body, base::MemoryHold& mem
         for (const embed::Vector& each : vectors) bytes += bytes_of(each);
         GRAPE_TRY(memory.grow(bytes, "vectors of texts"));
     }
-    GRAPE_TRY(documents.replace(vectors));
+    GRAPE_TRY(documents.replace(vectors, [&](const std::string& collection) {
+        return database.has_first_tokens(collection);
+    }));
     return true;
 }
 

@@ -9,6 +9,7 @@
 #include "capi/shared/session.h"
 #include "core/base/memory_budget.h"
 #include "core/embed/documents.h"
+#include "core/engine/database.h"
 
 namespace grape::capi {
 
@@ -21,7 +22,8 @@ struct TextVectors {
     base::Status compute(request::RequestBody& body);
     // Replaces the texts by their vectors. Returns false and sets `are_missing` if they have to be
     // computed in another process.
-    base::Result<bool> fill(request::RequestBody& body, base::MemoryHold& memory);
+    base::Result<bool> fill(request::RequestBody& body, const engine::Database& database,
+                            base::MemoryHold& memory);
 
     void arguments(shared::Writer& out) const;
     void arguments(shared::Reader& in);

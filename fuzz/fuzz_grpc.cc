@@ -28,7 +28,7 @@ void run(const Method& method, base::JsonValue body, const rest::Execute& execut
     const auto* answer = std::get_if<rest::Answer>(&outcome);
     if (answer == nullptr) return fuzz_check(std::get<rest::HttpReply>(outcome).status != 500);
     WireWriter out;
-    if (write_points_reply(answer->reply, out)) return;
+    if (write_points_reply(*answer, out)) return;
     const base::Result<base::JsonValue> json = base::parse_json(answer->json());
     fuzz_check(json.ok());
     write_response(*method.response, *json, out);

@@ -654,6 +654,9 @@ type SearchParams struct {
 	// The share of the nearest points to find, above 0 and up to 1; not with HnswEf. Default: that
 	// of the collection.
 	Recall float64
+	// Search only with this many values of a sparse vector, those farthest from 0; not with Exact.
+	// Default: all.
+	MaxSparseDims int
 }
 
 func (r SearchParams) encode(m *message) {
@@ -664,6 +667,7 @@ func (r SearchParams) encode(m *message) {
 	m.corpus("idf", r.Idf)
 	optional(m, "quantization", r.Quantization)
 	m.number("recall", r.Recall)
+	m.integer("max_sparse_dims", r.MaxSparseDims)
 	m.close()
 }
 

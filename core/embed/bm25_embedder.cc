@@ -60,8 +60,11 @@ Result<Bm25Options> read_options(const JsonValue& options) {
 
 class Bm25Embedder final : public Embedder {
   public:
+    explicit Bm25Embedder(uint8_t token_version) : token_version_(token_version) {}
+
     Result<std::vector<Vector>> embed(const Texts& texts) const override {
-        GRAPE_ASSIGN(const Bm25Options options, read_options(texts.options));
+        GRAPE_ASSIGN(Bm25Options options, read_options(texts.options));
+        options.text.version = token_version_;
         GRAPE_ASSIGN(const Bm25Encoder encoder, Bm25Encoder::make(options));
         std::vector<Vector> out;
         out.reserve(texts.texts.size());
@@ -72,12 +75,15 @@ class Bm25Embedder final : public Embedder {
         }
         return out;
     }
+
+  private:
+    const uint8_t token_version_;
 };
 
 }  // namespace
 
-std::shared_ptr<const Embedder> make_bm25_embedder() {
-    return std::make_shared<Bm25Embedder>();
+std::shared_ptr<const Embedder> make_bm25_embedder(uint8_t token_version) {
+    return std::make_shared<Bm25Embedder>(token_version);
 }
 
 }  // namespace grape::embed

@@ -4,14 +4,15 @@
 #pragma once
 
 #include <memory>
-#include <string_view>
 
 #include "core/embed/embedder.h"
+#include "core/request/bm25_names.h"
 
 namespace grape::embed {
 
-inline constexpr std::string_view kBm25 = "bm25";
+using request::kBm25;
 
-std::shared_ptr<const Embedder> make_bm25_embedder();
+std::shared_ptr<const Embedder> make_bm25_embedder(
+    uint8_t token_version = index::text::kTokenVersion);
 
 }  // namespace grape::embed

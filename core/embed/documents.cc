@@ -5,6 +5,7 @@
 #include <functional>
 
 #include "core/base/limits.h"
+#include "core/embed/bm25_embedder.h"
 #include "core/request/for_each_example.h"
 #include "core/request/validate.h"
 
@@ -16,7 +17,7 @@ using request::Document;
 
 namespace {
 
-// Calls `visit(place, role)` for each place of a request that can contain a text.
+// Calls `visit(place, role, collection)` for each place of a request that can contain a text.
 template <typename Visit>
 struct PlaceVisitor {
     const Visit& visit;
@@ -25,7 +26,8 @@ struct PlaceVisitor {
     void operator()(Body& body) const {
         if constexpr (requires { body.points.front().vectors; }) {
             for (auto& point : body.points) {
-                for (auto& vector : point.vectors) visit(vector.data, Role::document);
+                for (auto& vector : point.vectors)
+                    visit(vector.data, Role::document, body.collection);
             }
         } else if constexpr (requires { body.operations; }) {
             for (auto& operation : body.operations) std::visit(*this, operation);
@@ -34,7 +36,8 @@ struct PlaceVisitor {
         } else if constexpr (requires { body.search; }) {
             (*this)(body.search);
         } else if constexpr (requires { body.prefetch; }) {
-            request::for_each_example(body, [this](auto& place) { visit(place, Role::query); });
+            request::for_each_example(
+                body, [&](auto& place) { visit(place, Role::query, body.collection); });
         }
     }
 };
@@ -79,31 +82,31 @@ std::string describe(const Document& document) {
 }  // namespace
 
 Documents::Documents(request::RequestBody& body) {
-    const auto visit = [this](auto& place, Role role) {
+    const auto visit = [this](auto& place, Role role, const std::string& collection) {
         const auto* document = std::get_if<Document>(&place);
-        if (document != nullptr) add(&place, *document, role);
+        if (document != nullptr) add(&place, *document, role, collection);
     };
     std::visit(PlaceVisitor<decltype(visit)>{visit}, body);
 }
 
 void Documents::add(std::variant<request::VectorInput*, request::Example*> place,
-                    const Document& document, Role role) {
+                    const Document& document, Role role, const std::string& collection) {
     Batch& batch = batches_[batch_key(document, role)];
     if (batch.model == nullptr) {
         batch.role = role;
-        batch.model = std::make_shared<const std::string>(document.model);
+        batch.model = std::make_shared<const std::string>(
+            document.model == kBm25 ? request::kBm25Version2 : document.model);
     }
     const auto [found, is_new] = batch.vectors.emplace(document.text, vectors_);
     if (is_new) {
         batch.documents.push_back(&document);
         ++vectors_;
     }
-    uses_.push_back({place, &batch, found->second});
+    uses_.push_back({place, &batch, found->second, &collection});
 }
 
-Result<std::vector<Vector>> Documents::embed(const Models& models, const Batch& batch) {
+Result<std::vector<Vector>> Documents::embed(const Embedder* embedder, const Batch& batch) {
     const Document& first = *batch.documents.front();
-    const std::shared_ptr<const Embedder> embedder = models.find(first.model);
     if (embedder == nullptr) {
         return Status::make_invalid(first.field, ".model: no embedder is registered for '",
                                     first.model, "'");
@@ -123,7 +126,8 @@ Result<std::vector<Vector>> Documents::embed(const Models& models, const Batch& 
 Result<std::vector<Vector>> Documents::embed(const Models& models) const {
     std::vector<Vector> out(vectors_);
     for (const auto& [key, batch] : batches_) {
-        GRAPE_ASSIGN(std::vector<Vector> vectors, embed(models, batch));
+        GRAPE_ASSIGN(std::vector<Vector> vectors,
+                     embed(models.find(batch.documents.front()->model).get(), batch));
         for (size_t i = 0; i < vectors.size(); ++i) {
             out[batch.vectors.at(batch.documents[i]->text)] = std::move(vectors[i]);
         }
@@ -131,7 +135,8 @@ Result<std::vector<Vector>> Documents::embed(const Models& models) const {
     return out;
 }
 
-Status Documents::replace(const std::vector<Vector>& vectors) {
+Status Documents::replace(const std::vector<Vector>& vectors,
+                          const HasFirstTokens& has_first_tokens) {
     if (vectors.size() != vectors_) {
         return Status::make_invalid("request: ", vectors.size(), " vectors for ", vectors_,
                                     " texts");
@@ -142,12 +147,28 @@ Status Documents::replace(const std::vector<Vector>& vectors) {
             if (!valid.ok()) return valid.with_context(describe(*each));
         }
     }
+    // All of this comes first, because the batches refer to the texts in the request.
+    std::map<std::string_view, bool> is_old;
+    std::map<size_t, Vector> old_vectors;
     for (const Use& use : uses_) {
-        const auto put = [&use](auto vector) {
-            vector.model = use.batch->model;
+        if (*use.batch->model != request::kBm25Version2) continue;
+        const auto [known, is_new] = is_old.emplace(*use.collection, false);
+        if (is_new) {
+            GRAPE_ASSIGN(known->second, has_first_tokens(*use.collection));
+        }
+        if (!known->second || old_vectors.contains(use.vector)) continue;
+        GRAPE_ASSIGN(std::vector<Vector> old, embed(make_bm25_embedder(1).get(), *use.batch));
+        for (size_t i = 0; i < old.size(); ++i)
+            old_vectors[use.batch->vectors.at(use.batch->documents[i]->text)] = std::move(old[i]);
+    }
+    const auto old_model = std::make_shared<const std::string>(kBm25);
+    for (const Use& use : uses_) {
+        const bool takes_old = old_vectors.contains(use.vector) && is_old[*use.collection];
+        const auto put = [&](auto vector) {
+            vector.model = takes_old ? old_model : use.batch->model;
             std::visit([&vector](auto* place) { *place = std::move(vector); }, use.place);
         };
-        std::visit(put, vectors[use.vector]);
+        std::visit(put, takes_old ? old_vectors[use.vector] : vectors[use.vector]);
     }
     uses_.clear();
     return {};

@@ -3,6 +3,7 @@
 // Not thread-safe: belongs to one request.
 #pragma once
 
+#include <functional>
 #include <map>
 #include <string_view>
 #include <unordered_map>
@@ -24,7 +25,11 @@ class Documents {
     // points and once for the searches, unless they have different options.
     base::Result<std::vector<Vector>> embed(const Models& models) const;
     // Replaces the texts by the vectors that embed() has returned, perhaps in another process.
-    base::Status replace(const std::vector<Vector>& vectors);
+    // Texts for `bm25` are computed again if their collection has version 1 of tokens, which that
+    // process cannot know.
+    using HasFirstTokens = std::function<base::Result<bool>(const std::string& collection)>;
+    base::Status replace(const std::vector<Vector>& vectors,
+                         const HasFirstTokens& has_first_tokens);
 
   private:
     struct Batch {
@@ -37,11 +42,12 @@ class Documents {
         std::variant<request::VectorInput*, request::Example*> place;
         const Batch* batch;
         size_t vector;
+        const std::string* collection;
     };
 
     void add(std::variant<request::VectorInput*, request::Example*> place,
-             const request::Document& document, Role role);
-    static base::Result<std::vector<Vector>> embed(const Models& models, const Batch& batch);
+             const request::Document& document, Role role, const std::string& collection);
+    static base::Result<std::vector<Vector>> embed(const Embedder* embedder, const Batch& batch);
 
     std::map<std::string, Batch> batches_;  // by role, model and options
     std::vector<Use> uses_;

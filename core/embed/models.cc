@@ -7,7 +7,8 @@ namespace grape::embed {
 Models::Models() : embedders_{{std::string(kBm25), make_bm25_embedder()}} {}
 
 base::Status Models::set(const std::string& model, std::shared_ptr<const Embedder> embedder) {
-    if (model == kBm25) return base::Status::make_invalid("model: '", model, "' is built in");
+    if (request::without_version(model) == kBm25)
+        return base::Status::make_invalid("model: '", model, "' is built in");
     const base::MutexLock lock(mutex_);
     // The old embedder is destroyed after the lock is released, because this may call the program.
     embedders_[model].swap(embedder);

@@ -55,6 +55,10 @@ base::Status Database::restore_collection(Database& source, const RestoreOptions
     return impl_->restore_collection(*source.impl_, options);
 }
 
+bool Database::has_first_tokens(std::string_view collection) const {
+    return impl_->has_first_tokens(collection);
+}
+
 base::Result<uint64_t> Database::last_commit() const {
     return impl_->last_commit();
 }

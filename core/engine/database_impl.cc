@@ -5,6 +5,7 @@
 #include "core/base/system/process.h"
 #include "core/engine/memory_plan.h"
 #include "core/engine/run_upgrade.h"
+#include "core/engine/snapshot/vector_model.h"
 #include "core/request/validate.h"
 #include "storage/blobs/blob_store.h"
 #include "storage/directory/directory.h"
@@ -295,6 +296,16 @@ Result<uint64_t> DatabaseImpl::last_commit() {
     const RunningCalls::Call call(calls_, CallKind::other);
     GRAPE_TRY(call.status());
     return services_.snapshots.current()->commit();
+}
+
+// The request that follows reports all errors.
+bool DatabaseImpl::has_first_tokens(std::string_view collection) {
+    if (!check_opener().ok()) return false;
+    const RunningCalls::Call call(calls_, CallKind::other);
+    if (!call.status().ok()) return false;
+    const std::shared_ptr<const snapshot::Snapshot> current = services_.snapshots.current();
+    const auto found = current->find(collection);
+    return found.ok() && snapshot::has_first_tokens(*(*found)->collection);
 }
 
 Status DatabaseImpl::commit_nothing() {

@@ -120,7 +120,8 @@ class Asker {
                       : match.kind == MatchText::Kind::text_any ? Kind::any
                                                                 : Kind::phrase;
         if (wanted.kind == Kind::phrase && !type_.phrase_matching) return no_help();
-        wanted.tokens = type_.tokenizer->query(match.text);
+        wanted.tokens = wanted.kind == Kind::phrase ? type_.tokenizer->phrase(match.text)
+                                                    : type_.tokenizer->query(match.text);
         const bool one_is_enough = wanted.kind == Kind::any || wanted.tokens.size() <= 1;
         Answer out = question(std::move(wanted));
         if (!one_is_enough) out->sure_if = index::field::CountRange{0, 1};

@@ -20,8 +20,7 @@ std::vector<Hit> sorted(const Scores& scores, const index::RowOrder& order) {
     return out;
 }
 
-void add_scaled(const Ranking& ranking, Scores& scores) {
-    const double sign = ranking.lower_is_better ? -1 : 1;
+void add_scaled(const Ranking& ranking, double sign, double weight, Scores& scores) {
     const auto count = static_cast<double>(ranking.hits.size());
     double sum = 0;
     for (const Hit& hit : ranking.hits) sum += sign * double{hit.score};
@@ -34,7 +33,7 @@ void add_scaled(const Ranking& ranking, Scores& scores) {
     const double deviation = ranking.hits.size() < 2 ? 0 : std::sqrt(squares / (count - 1));
     for (const Hit& hit : ranking.hits) {
         const double difference = sign * double{hit.score} - mean;
-        scores[hit.row] += deviation == 0 ? 0.5 : difference / (6 * deviation) + 0.5;
+        scores[hit.row] += weight * (deviation == 0 ? 0.5 : difference / (6 * deviation) + 0.5);
     }
 }
 
@@ -60,10 +59,13 @@ std::vector<Hit> fuse_ranks(std::span<const Ranking> rankings, uint32_t k,
     return sorted(scores, order);
 }
 
-std::vector<Hit> fuse_scores(std::span<const Ranking> rankings, const index::RowOrder& order) {
+std::vector<Hit> fuse_scores(std::span<const Ranking> rankings, const index::RowOrder& order,
+                             std::span<const float> weights, bool prefers_larger) {
     Scores scores;
-    for (const Ranking& ranking : rankings) {
-        if (!ranking.hits.empty()) add_scaled(ranking, scores);
+    for (size_t i = 0; i < rankings.size(); ++i) {
+        if (rankings[i].hits.empty()) continue;
+        add_scaled(rankings[i], rankings[i].lower_is_better && !prefers_larger ? -1 : 1,
+                   weights.empty() ? 1 : double{weights[i]}, scores);
     }
     return sorted(scores, order);
 }

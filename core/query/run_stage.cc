@@ -108,8 +108,8 @@ class Runner {
     Result<StageResult> operator()(const ByRank& order) const {
         return fused(fuse_ranks(inputs_, order.k, order.weights, source_.shard));
     }
-    Result<StageResult> operator()(const ByScaledScore&) const {
-        return fused(fuse_scores(inputs_, source_.shard));
+    Result<StageResult> operator()(const ByScaledScore& order) const {
+        return fused(fuse_scores(inputs_, source_.shard, order.weights, order.prefers_larger));
     }
     Result<StageResult> operator()(const ByFunction& order) const;
 

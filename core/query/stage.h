@@ -54,7 +54,10 @@ struct ByRank {
     uint32_t k = 2;
     std::vector<float> weights;
 };
-struct ByScaledScore {};
+struct ByScaledScore {
+    std::vector<float> weights = {};
+    bool prefers_larger = false;
+};
 // Scores that are computed from the results of the inputs. `rows` are all rows that they found.
 struct ByFunction {
     std::function<base::Result<std::vector<float>>(std::span<const uint32_t> rows,

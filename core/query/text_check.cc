@@ -58,7 +58,7 @@ class Phrase {
   public:
     Phrase(SharedTokenizer tokenizer, std::string_view text)
         : tokenizer_(std::move(tokenizer)),
-          wanted_(tokenizer_->query(text)),
+          wanted_(tokenizer_->phrase(text)),
           fallback_(wanted_.size()) {
         for (size_t i = 1; i < wanted_.size(); ++i) {
             fallback_[i] = advance(fallback_[i - 1], wanted_[i]);

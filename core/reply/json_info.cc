@@ -1,5 +1,6 @@
 // Writes information about collections, the database and query plans as JSON.
 #include "core/reply/json_parts.h"
+#include "core/request/bm25_names.h"
 #include "core/request/field_schema.h"
 
 namespace grape::reply {
@@ -55,7 +56,10 @@ void write_json(const request::CollectionConfig& config, JsonWriter& out) {
         for (const request::SparseVectorParams& params : config.sparse_vectors) {
             out.key(params.name).begin_object();
             if (params.idf) out.key("modifier").value("idf");
-            if (!params.model.empty()) out.key("model").value(params.model);
+            const std::string_view model = request::without_version(params.model);
+            if (!model.empty()) out.key("model").value(model);
+            if (model == request::kBm25)
+                out.key("token_version").value(uint64_t{params.model == model ? 1U : 2U});
             out.end_object();
         }
         out.end_object();
@@ -93,7 +97,7 @@ void write_json(const request::CollectionConfig& config, JsonWriter& out) {
 void write_json(const CollectionInfo::FieldInfo& in, JsonWriter& out) {
     out.begin_object();
     out.key("data_type").value(request::field_kind_name(in.schema.kind));
-    out.key("params").value(request::field_schema_json(in.schema));
+    out.key("params").value(request::reported_schema_json(in.schema));
     out.key("points").value(in.points);
     if (in.schema.automatic) out.key("automatic").value(true);
     out.end_object();

@@ -5,6 +5,7 @@
 
 #include "core/reply/json_parts.h"
 #include "core/reply/replies_flat.h"
+#include "core/request/bm25_names.h"
 #include "core/request/field_schema.h"
 
 namespace grape::reply {
@@ -55,7 +56,7 @@ Offset<fb::CollectionConfig> to_flat(const request::CollectionConfig& config, Fl
     std::vector<Offset<fb::SparseVectorParams>> sparse;
     for (const request::SparseVectorParams& vector : config.sparse_vectors) {
         const auto name = builder.CreateString(vector.name);
-        const auto model = builder.CreateString(vector.model);
+        const auto model = builder.CreateString(request::without_version(vector.model));
         sparse.push_back(fb::CreateSparseVectorParams(builder, name, vector.idf, model));
     }
     std::string metadata;
@@ -85,7 +86,7 @@ Offset<fb::AliasEntry> to_flat(const Alias& alias, FlatWriter& out) {
 
 Offset<fb::FieldInfo> to_flat(const CollectionInfo::FieldInfo& in, FlatWriter& out) {
     const auto path = to_flat(in.path, out);
-    const auto schema = encode_setting(out.builder, request::field_schema_json(in.schema));
+    const auto schema = encode_setting(out.builder, request::reported_schema_json(in.schema));
     return fb::CreateFieldInfo(out.builder, path, schema, in.points, in.schema.automatic);
 }
 

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "core/base/limits.h"
+#include "core/index/text/languages.h"
 #include "core/request/json_object.h"
 #include "core/request/validate.h"
 
@@ -29,8 +30,8 @@ constexpr KindName kKinds[] = {{FieldKind::keyword, "keyword"},   {FieldKind::in
 
 constexpr std::string_view kPlacements[] = {"cached", "pinned", "cold"};
 static_assert(static_cast<size_t>(Placement::cold) == 2);
-constexpr std::string_view kTokenizers[] = {"prefix", "whitespace", "word", "multilingual"};
-static_assert(static_cast<size_t>(TextOptions::Kind::multilingual) == 3);
+constexpr std::string_view kTokenizers[] = {"prefix", "whitespace", "word", "multilingual", "code"};
+static_assert(static_cast<size_t>(TextOptions::Kind::code) == 4);
 
 // Boolean options, in the order in which field_schema_json() writes them.
 struct Flag {
@@ -71,8 +72,31 @@ Result<std::vector<std::string>> read_strings(const JsonValue& value, const Fiel
     return out;
 }
 
+// Replaces a short name such as "en".
+void spell_out(std::string& language) {
+    if (const auto* known = index::text::find_language(language)) language = known->name;
+}
+
+// Sets what the language has, and the tokenizer that finds its words.
+Status read_language(const JsonValue& value, const FieldPath& at, TextOptions& out) {
+    using index::text::Language;
+    GRAPE_ASSIGN(const std::string name, read_string(value, at));
+    const Language* language = index::text::find_language(name);
+    if (language == nullptr) {
+        return Status::make_unsupported(at.say("unknown language '", name.substr(0, 64),
+                                               "' (supported: ", index::text::language_names(false),
+                                               ")"));
+    }
+    if (language->stems != Language::Stems::none) out.stemmer = language->name;
+    if (index::text::has_stopwords(language->name))
+        out.stopword_languages = {std::string(language->name)};
+    if (language->needs_pairs) out.tokenizer = TextOptions::Kind::multilingual;
+    return {};
+}
+
 // "english" or {"languages": [...], "custom": [...]}
 Status read_stopwords(const JsonValue& value, const FieldPath& at, TextOptions& out) {
+    out.stopword_languages.clear();
     if (value.is(JsonKind::string)) {
         out.stopword_languages = {value.as_string()};
         return {};
@@ -87,6 +111,7 @@ Status read_stemmer(const JsonValue& value, const FieldPath& at, TextOptions& ou
     GRAPE_TRY(check_members(value, at, {"type", "language"}));
     GRAPE_ASSIGN(const size_t index,
                  read_required(value, "type", at, read_word, Names{"snowball", "none"}));
+    out.stemmer.clear();
     if (index == 1) return {};
     GRAPE_ASSIGN(out.stemmer, read_required(value, "language", at, read_string));
     if (out.stemmer.empty()) return Status::make_invalid(at.say("language must not be empty"));
@@ -99,10 +124,17 @@ Result<uint32_t> read_length(const JsonValue& value, const FieldPath& at) {
 }
 
 Status read_text_options(const JsonValue& value, const FieldPath& at, TextOptions& out) {
+    if (const JsonValue* language = find_member(value, "language"))
+        GRAPE_TRY(read_language(*language, FieldPath(at, "language"), out));
+    if (const JsonValue* version = find_member(value, "token_version")) {
+        GRAPE_ASSIGN(const uint64_t number,
+                     read_integer(*version, FieldPath(at, "token_version"), 1, UINT8_MAX));
+        if (number > 1) out.version = static_cast<uint8_t>(number);
+    }
     if (const JsonValue* tokenizer = find_member(value, "tokenizer")) {
         GRAPE_ASSIGN(const size_t index,
                      read_word(*tokenizer, FieldPath(at, "tokenizer"),
-                               {"prefix", "whitespace", "word", "multilingual"}));
+                               {"prefix", "whitespace", "word", "multilingual", "code"}));
         out.tokenizer = static_cast<TextOptions::Kind>(index);
     }
     GRAPE_TRY(read_optional(value, "lowercase", at, out.lowercase, read_bool));
@@ -116,6 +148,8 @@ Status read_text_options(const JsonValue& value, const FieldPath& at, TextOption
     if (const JsonValue* stemmer = find_member(value, "stemmer")) {
         GRAPE_TRY(read_stemmer(*stemmer, FieldPath(at, "stemmer"), out));
     }
+    spell_out(out.stemmer);
+    std::ranges::for_each(out.stopword_languages, spell_out);
     return {};
 }
 
@@ -129,13 +163,14 @@ Status check_schema_members(const JsonValue& value, FieldKind kind, const FieldP
     if (kind != FieldKind::text) {
         return check_members(value, at,
                              {"type", "memory", "is_tenant", "is_principal", "on_disk", "lookup",
-                              "range", "prefix", "enable_hnsw"});
+                              "range", "prefix", "enable_hnsw"},
+                             {"nested"});
     }
-    return check_members(
-        value, at,
-        {"type", "memory", "on_disk", "enable_hnsw", "tokenizer", "lowercase", "ascii_folding",
-         "phrase_matching", "min_token_len", "max_token_len", "stopwords", "stemmer", "scoring"},
-        {"nested"});
+    return check_members(value, at,
+                         {"type", "memory", "on_disk", "enable_hnsw", "tokenizer", "lowercase",
+                          "ascii_folding", "phrase_matching", "min_token_len", "max_token_len",
+                          "stopwords", "stemmer", "scoring", "language", "token_version"},
+                         {"nested"});
 }
 
 JsonValue strings_json(const std::vector<std::string>& strings) {
@@ -153,6 +188,7 @@ void add_text_json(const TextOptions& text, JsonValue& out) {
     add("lowercase", JsonValue::of(text.lowercase));
     add("ascii_folding", JsonValue::of(text.ascii_folding));
     add("phrase_matching", JsonValue::of(text.phrase_matching));
+    if (text.version) add("token_version", JsonValue::of_unsigned(*text.version));
     if (text.min_token_len) add("min_token_len", JsonValue::of_unsigned(*text.min_token_len));
     if (text.max_token_len) add("max_token_len", JsonValue::of_unsigned(*text.max_token_len));
     if (!text.stemmer.empty()) {
@@ -217,6 +253,22 @@ Result<FieldSchema> read_field_schema(const JsonValue& value, std::string_view f
     GRAPE_TRY(read_optional(value, "memory", at, out.memory, read_placement));
     if (out.kind == FieldKind::text) GRAPE_TRY(read_text_options(value, at, out.text));
     GRAPE_TRY(check_field_schema(out, field));
+    return out;
+}
+
+Result<FieldSchema> read_new_field_schema(const JsonValue& value, std::string_view field) {
+    GRAPE_ASSIGN(FieldSchema out, read_field_schema(value, field));
+    if (out.kind == FieldKind::text && find_member(value, "token_version") == nullptr) {
+        out.text.version = index::text::kTokenVersion;
+        out.keeps_token_version = true;
+    }
+    return out;
+}
+
+JsonValue reported_schema_json(const FieldSchema& schema) {
+    JsonValue out = field_schema_json(schema);
+    if (schema.kind == FieldKind::text && !schema.text.version)
+        out.members().emplace_back("token_version", JsonValue::of_unsigned(1));
     return out;
 }
 

@@ -12,8 +12,13 @@ namespace grape::request {
 
 // `field` is the path of the value in error messages.
 base::Result<FieldSchema> read_field_schema(const base::JsonValue& value, std::string_view field);
+// Reads the settings in a request. Unlike stored ones, they have the current tokens by default.
+base::Result<FieldSchema> read_new_field_schema(const base::JsonValue& value,
+                                                std::string_view field);
 // Returns an object with the options that were set. For text indexes, it includes the defaults.
 base::JsonValue field_schema_json(const FieldSchema& schema);
+// For replies: read_new_field_schema() reads this as the same settings.
+base::JsonValue reported_schema_json(const FieldSchema& schema);
 std::string_view field_kind_name(index::field::FieldKind kind);
 // The setting `memory`, which vectors have, too.
 base::Result<storage::Placement> read_placement(const base::JsonValue& value, const FieldPath& at);

@@ -65,6 +65,9 @@ Status finish(PointSelection& selection, const FieldPath& at) {
 }
 
 Status finish(SearchParams& params, const FieldPath& at) {
+    if (params.max_sparse_dims && params.exact) {
+        return Status::make_limit(FieldPath(at, "max_sparse_dims").say("not allowed with exact"));
+    }
     if (params.recall && params.hnsw_ef) {
         return Status::make_invalid(FieldPath(at, "recall").say("not allowed with hnsw_ef"));
     }
@@ -122,7 +125,9 @@ Status check_search(const Search& search, const FieldPath& at) {
     }
     const size_t weights = fusion == nullptr ? 0 : fusion->weights.size();
     if (weights == 0 || weights == prefetches) return {};
-    return Status::make_invalid(FieldPath(FieldPath(at, "query"), "rrf.weights")
+    return Status::make_invalid(FieldPath(FieldPath(at, "query"), fusion->kind == Fusion::Kind::rrf
+                                                                      ? "rrf.weights"
+                                                                      : "dbsf.weights")
                                     .say(weights, " weights for ", prefetches, " prefetches"));
 }
 

@@ -330,6 +330,7 @@ struct QuantizationParams {
 };
 
 struct SearchParams {
+    static constexpr size_t first_late = 6;
     // compare all vectors instead of using the graph
     bool exact = false;
     // `ef` of the graph search: higher is slower, with better recall; missing: automatic
@@ -344,6 +345,9 @@ struct SearchParams {
     // the share of the nearest points to find, above 0 and up to 1; not with `hnsw_ef`; missing:
     // that of the collection
     std::optional<float> recall = std::nullopt;
+    // search only with this many values of a sparse vector, those farthest from 0; not with
+    // `exact`; missing: all
+    std::optional<uint32_t> max_sparse_dims = std::nullopt;
 };
 
 // Where the points are whose ids are used as examples.

@@ -91,6 +91,9 @@ class KeyWriter {
         } else if constexpr (kCount == 6) {
             const auto& [a, b, c, d, e, f] = value;
             add_all(a, b, c, d, e, f);
+        } else if constexpr (kCount == 7) {
+            const auto& [a, b, c, d, e, f, g] = value;
+            add_all(a, b, c, d, e, f, g);
         } else if constexpr (kCount == 9) {
             const auto& [a, b, c, d, e, f, g, h, i] = value;
             add_all(a, b, c, d, e, f, g, h, i);

@@ -83,6 +83,9 @@ struct FieldSchema {
     std::optional<bool> is_tenant, is_principal, on_disk, lookup, range, prefix, enable_hnsw;
     std::optional<bool> scoring;  // for the kind `text`; every text index supports ranking
     bool automatic = false;       // created by the database itself (automatic_fields.h)
+    static constexpr size_t first_late = 12;  // see net/cluster/codec.h
+    // The request names no version, so an index with otherwise equal settings stays.
+    std::optional<bool> keeps_token_version;
 };
 
 // The values of a payload field by which points are sorted. Dates are microseconds since 1970.
@@ -132,8 +135,11 @@ struct RelevanceFeedback {
 // Combines the results of the prefetches.
 struct Fusion {
     enum class Kind : uint8_t { rrf, dbsf } kind = Kind::rrf;
-    uint32_t k = 2;              // rrf only
-    std::vector<float> weights;  // rrf only: one for each prefetch, or empty
+    uint32_t k = 2;                          // rrf only
+    std::vector<float> weights;              // one for each prefetch, or empty
+    static constexpr size_t first_late = 3;  // see net/cluster/codec.h
+    // dbsf only: larger distances count more, as in Qdrant. Only its API sets this.
+    std::optional<bool> prefers_larger = std::nullopt;
 };
 struct RandomSample {};
 // Ranks points by the words in the payload field `using`.
@@ -169,6 +175,7 @@ struct NonemptyVectorName : TextTag {};
 struct Using : TextTag {};  // the name of a vector, or a path
 struct SavepointName : TextTag {};
 struct ModelName : TextTag {};
+struct SparseModelName : TextTag {};
 struct Path : TextTag {};         // a JSON path
 struct IndexedPath : TextTag {};  // a JSON path that can have an index
 struct TtlPath : TextTag {};      // the same, or empty

@@ -22,7 +22,8 @@ std::set<std::string> byte_vectors_of(const std::string& collection, const Execu
     return names;
 }
 
-// Returns whether an element has changed.
+}  // namespace
+
 bool clamp_bytes(request::RequestBody& body, const Execute& execute) {
     std::map<std::string, std::set<std::string>> names;  // by collection
     bool has_changed = false;
@@ -44,8 +45,6 @@ bool clamp_bytes(request::RequestBody& body, const Execute& execute) {
     request::for_each_vector(body, clamp);
     return has_changed;
 }
-
-}  // namespace
 
 base::Result<reply::Reply> execute_with_clamping(request::Request request, const Execute& execute) {
     const auto run = [&] { return execute(std::move(request)); };  // does not move; see Execute

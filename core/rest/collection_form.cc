@@ -48,6 +48,7 @@ void convert_dense(const request::VectorParams& vector, JsonValue& out) {
 void convert_sparse(const request::SparseVectorParams& vector, JsonValue& out) {
     const JsonValue given = valid_settings(SettingsOf::sparse_vector, vector.qdrant_settings);
     take(out, "model");
+    take(out, "token_version");
     if (given.find("modifier") != nullptr && !vector.idf)
         set_member(out, "modifier", JsonValue::of_string("none"));
     if (const JsonValue* index = given.find("index")) set_member(out, "index", *index);
@@ -83,9 +84,11 @@ void convert_config(const request::CollectionConfig& config, JsonValue& out) {
 void convert_field(const request::FieldSchema& schema, JsonValue& out) {
     request::FieldSchema plain;
     plain.kind = schema.kind;
+    plain.text.version = schema.text.version;
     const auto text_of = [](const request::FieldSchema& each) {
         return payload::encode_payload_value(request::field_schema_json(each));
     };
+    take(*out.find("params"), "token_version");
     if (!schema.text.ascii_folding) take(*out.find("params"), "ascii_folding");
     if (!schema.text.phrase_matching) take(*out.find("params"), "phrase_matching");
     if (text_of(schema) == text_of(plain)) take(out, "params");

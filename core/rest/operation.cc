@@ -110,7 +110,8 @@ std::string Answer::json() const {
     std::string text;
     text.reserve(1024);
     base::JsonWriter out(text);
-    write_reply(reply, form, operations, out);
+    extras.empty() ? write_reply(reply, form, operations, out)
+                   : static_cast<void>(out.value(tree()));
     return text;
 }
 
@@ -118,6 +119,7 @@ JsonValue Answer::tree() const {
     JsonValue root;
     base::JsonWriter out(root);
     write_reply(reply, form, operations, out);
+    add_extras(extras, *root.find("result"));
     return root;
 }
 
@@ -125,17 +127,23 @@ Outcome run_route(const Match& match, JsonValue body, const Execute& execute) {
     if (match.route->service != nullptr) return match.route->service(match, execute);
     Result<Call> call = make_call(match, std::move(body));
     if (!call.ok()) return decoding_error(call.status());
+    const Result<SearchExtras> wanted = SearchExtras::take_from(*call);
+    if (!wanted.ok()) return decoding_error(wanted.status());
     Result<request::Request> request = decode(*call);
     if (!request.ok()) return decoding_error(request.status());
     if (std::optional<HttpReply> wrong = check_qdrant_rules(request->body))
         return *std::move(wrong);
+    fuse_as_qdrant(request->body);
     attach_settings(*call, request->body);
     const auto* batch = std::get_if<request::BatchUpdate>(&request->body);
     const size_t operations = batch == nullptr ? 0 : batch->operations.size();
     const auto run = std::holds_alternative<request::UpdateAliases>(request->body)
                          ? change_aliases
                          : execute_with_clamping;
-    Result<reply::Reply> reply = run(std::move(request).value(), execute);
+    std::vector<SearchExtra> extras;
+    Result<reply::Reply> reply = wanted->empty()
+                                     ? run(std::move(request).value(), execute)
+                                     : wanted->run(std::move(request).value(), execute, extras);
     if (!reply.ok()) return explain(reply.status(), match, execute);
 
     const auto* points = std::get_if<reply::PointsReply>(&reply->body);
@@ -144,7 +152,7 @@ Outcome run_route(const Match& match, JsonValue body, const Execute& execute) {
                                                       " does not exists!"));
     }
     if (parameter(match.query, "with_version") != "true") remove_versions(reply->body);
-    return Answer{std::move(reply).value(), call->result, operations};
+    return Answer{std::move(reply).value(), call->result, operations, std::move(extras)};
 }
 
 }  // namespace grape::rest

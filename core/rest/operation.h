@@ -8,13 +8,15 @@
 
 #include "core/base/json.h"
 #include "core/rest/routes.h"
+#include "core/rest/search_extras.h"
 
 namespace grape::rest {
 
 struct Answer {
     reply::Reply reply;
     ResultForm form = ResultForm::unchanged;
-    size_t operations = 0;  // of a batch of writes
+    size_t operations = 0;                 // of a batch of writes
+    std::vector<SearchExtra> extras = {};  // one for each search, or none
 
     // These return the body of the route's response.
     std::string json() const;

@@ -73,10 +73,25 @@ struct QdrantRules {
     Refusal operator()(const auto&) const { return std::nullopt; }
 };
 
+void prefer_larger(auto& search) {
+    auto* fusion = std::get_if<request::Fusion>(&search.query);
+    if (fusion != nullptr && fusion->kind == request::Fusion::Kind::dbsf)
+        fusion->prefers_larger = true;
+    for (request::Prefetch& each : search.prefetch) prefer_larger(each);
+}
+
 }  // namespace
 
 std::optional<HttpReply> check_qdrant_rules(const request::RequestBody& body) {
     return std::visit(QdrantRules(), body);
+}
+
+void fuse_as_qdrant(request::RequestBody& body) {
+    if (auto* search = std::get_if<request::QueryPoints>(&body)) prefer_larger(*search);
+    if (auto* groups = std::get_if<request::QueryGroups>(&body)) prefer_larger(groups->search);
+    if (auto* batch = std::get_if<request::QueryBatch>(&body)) {
+        for (request::QueryPoints& each : batch->searches) prefer_larger(each);
+    }
 }
 
 }  // namespace grape::rest

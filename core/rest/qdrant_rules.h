@@ -9,5 +9,7 @@
 namespace grape::rest {
 
 std::optional<HttpReply> check_qdrant_rules(const request::RequestBody& body);
+// In Qdrant, `dbsf` gives larger distances better scores.
+void fuse_as_qdrant(request::RequestBody& body);
 
 }  // namespace grape::rest

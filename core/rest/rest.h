@@ -1,4 +1,4 @@
-// Qdrant's REST API without a socket: answers one HTTP request as a Qdrant 1.19 server does.
+// Qdrant's REST API without a socket: answers one HTTP request as a Qdrant 1.21 server does.
 // docs/rest.md lists the routes. Thread-safe: no shared state.
 #pragma once
 

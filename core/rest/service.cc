@@ -58,6 +58,11 @@ HttpReply no_snapshots(const Match&, const Execute&) {
         base::Status::make_unsupported("snapshots: not supported without a server; use a backup"));
 }
 
+HttpReply no_quotas(const Match&, const Execute&) {
+    return operation_error(
+        base::Status::make_unsupported("quotas: not supported without a server"));
+}
+
 HttpReply no_cluster(const Match&, const Execute&) {
     return operation_error(
         base::Status::make_unsupported("clusters: not supported without cluster mode"));

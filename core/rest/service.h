@@ -17,11 +17,12 @@ HttpReply cluster_status(const Match&, const Execute& execute);
 // Qdrant reports missing payload indexes as issues. Grape creates them instead, so it has none.
 HttpReply get_issues(const Match&, const Execute& execute);
 HttpReply clear_issues(const Match&, const Execute& execute);
+HttpReply no_quotas(const Match& match, const Execute& execute);
 HttpReply no_snapshots(const Match&, const Execute& execute);
 HttpReply no_cluster(const Match& match, const Execute& execute);
 HttpReply no_streams(const Match&, const Execute& execute);
 
 // The version of Qdrant's API that Grape reports. Clients compare it with their own.
-inline constexpr std::string_view kApiVersion = "1.19.0";
+inline constexpr std::string_view kApiVersion = "1.21.0";
 
 }  // namespace grape::rest

@@ -7,6 +7,7 @@ foreach name : ['aio_test.py', 'arguments_test.py', 'batches_test.py', 'paging_t
                 'collection_test.py', 'database_test.py', 'directory_test.py', 'readonly_test.py',
                 'documentation_test.py', 'embedders_test.py', 'pages_test.py', 'process_test.py',
                 'indexes_test.py', 'multi_index_test.py', 'qdrant_test.py', 'recall_test.py',
+                'languages_test.py', 'tokens_test.py',
                 'calls_test.py', 'searches_test.py', 'values_test.py', 'zero_vectors_test.py']
   test('python_' + name.split('_')[0], python,
     args: ['-B', files('run.py'), package_parent, files(name)],

@@ -126,17 +126,10 @@ def call(server, method, message):
 def options_that_change_results_are_refused(folder):
     with Server(folder) as server:
         server.fill()
-        for path, body, status in [("", {"with_prefetch_scores": False}, 200),
-                                   ("", {"with_prefetch_scores": True}, 501),
-                                   ("", {"params": {"max_sparse_dims": 1}}, 501),
-                                   ("/groups", {"group_by": "n", "shard_key": "a"}, 501),
-                                   ("/batch", {"searches": [], "on_error": "fail_batch"}, 200),
-                                   ("/batch", {"searches": [], "on_error": "fail_query"}, 501)]:
-            assert server.send("POST", f"/collections/c/points/query{path}", body).status == status, body
-        # The same three options as fields, which older clients do not know.
-        for method, field in (("Query", b"\x82\x01\x02\x08\x01"), ("Query", b"\x32\x02\x38\x01"),
-                              ("QueryBatch", b"\x28\x01")):
-            assert call(server, f"Points/{method}", b"\x0a\x01c" + field) == grpc.StatusCode.UNIMPLEMENTED
+        assert server.send("POST", "/collections/c/points/query/groups", {"group_by": "n", "shard_key": "a"}).status == 501
+        for kind in ("keyword", "text"):
+            index = {"field_name": "a[].b", "field_schema": {"type": kind, "nested": "a"}}
+            assert server.send("PUT", "/collections/c/index", index).status == 501
 
 
 def bounds_of_dates_begin_with_the_year(folder):

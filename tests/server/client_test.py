@@ -349,9 +349,7 @@ def every_method_needs_a_key(folder):
 
 
 def the_wire_format_is_that_of_the_client(folder):
-    # Only older or newer clients have these. accepted_test.py sends the newer fields as bytes.
-    others = {"max_disk_usage_percent", "require_tenant_filter", "max_sparse_dims", "with_prefetch_scores", "on_error",
-              "WithPrefetchScoresSelector", "BatchErrorMode"}
+    others = {"max_disk_usage_percent"}  # only older clients have it
 
     def shared(items):
         return [each for each in items if each.name not in others]

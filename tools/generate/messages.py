@@ -40,7 +40,7 @@ DEFINITION = re.compile(r"(?:table|union) (\w+)")
 # C++ types of values that are written by hand (core/request/values.h).
 TAGGED = {
     "CollectionName": "std::string", "VectorName": "std::string", "SavepointName": "std::string",
-    "ModelName": "std::string", "NonemptyVectorName": "std::string",
+    "ModelName": "std::string", "SparseModelName": "std::string", "NonemptyVectorName": "std::string",
     "TtlPath": "std::string", "TextTag": "std::string",
     "Path": "payload::JsonPath", "IndexedPath": "payload::JsonPath",
     "Paths": "std::vector<payload::JsonPath>", "VectorNames": "std::vector<std::string>",

@@ -202,11 +202,15 @@ const Command kCreateIndex = {
              "compares whole words and ignores case."},
     .arguments = {kDatabase, kCollection, kFieldPath},
     .options = {choice_option(
-        "type", "NAME", "keyword, integer, float, bool, datetime, uuid, geo or text",
-        {"keyword", "integer", "float", "bool", "datetime", "uuid", "geo", "text"})},
+                    "type", "NAME", "keyword, integer, float, bool, datetime, uuid, geo or text",
+                    {"keyword", "integer", "float", "bool", "datetime", "uuid", "geo", "text"}),
+                text_option("language", "NAME",
+                            "a text index with the stop words and stems of this language")},
     .examples = {{"", "grape create-index my.grape words length"},
                  {"before there are points",
-                  "grape create-index my.grape words length --type integer"}},
+                  "grape create-index my.grape words length --type integer"},
+                 {"for a search by words",
+                  "grape create-index my.grape words word --language english"}},
     .run = commands::run_create_index};
 
 const Command kDeleteIndex = {.name = "delete-index",

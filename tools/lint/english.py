@@ -18,7 +18,7 @@ PHRASES = [
 COMPILED = [(re.compile(pattern, re.I), advice) for pattern, advice in PHRASES]
 CODE = (".h", ".hpp", ".cc", ".c")
 # The rules do not apply to its lists of English words.
-WORD_LISTS = ("core/index/text/stopwords.cc",)
+WORD_LISTS = ("core/index/text/stopwords.cc", "core/index/text/stopword_lists.h")
 
 
 def check(tree):

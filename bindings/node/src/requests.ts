@@ -410,6 +410,11 @@ export interface SearchParams {
    * the collection.
    */
   recall?: number;
+  /**
+   * Search only with this many values of a sparse vector, those farthest from 0; not with `exact`.
+   * Default: all.
+   */
+  max_sparse_dims?: number;
 }
 
 /** Where the points are whose ids are used as examples. */

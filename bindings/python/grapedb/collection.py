@@ -486,7 +486,8 @@ class Collection:
         self._send("delete_vector_name", {"vector_name": name}, durability, idempotency_key)
 
     def create_index(self, key: str, type: FieldType, *, settings: Mapping[str, Any] = {},
-                     durability: Durability | None = None, idempotency_key: str | None = None) -> None:
+                     language: str | None = None, durability: Durability | None = None,
+                     idempotency_key: str | None = None) -> None:
         """Creates an index of a payload field, which makes filters on this field faster. An index of
         the same field with other settings is replaced.
 
@@ -494,7 +495,10 @@ class Collection:
 
         Args:
             settings: Those of a text index, as described in docs/filters.md.
+            language: Such as "english": a text index ignores its stop words and compares stems.
         """
+        if language is not None:
+            settings = {**settings, "language": language}
         self._send("create_field_index", {"field_name": key, "field_schema": {"type": type, **settings}},
                    durability, idempotency_key)
 

@@ -29,6 +29,25 @@ void add_scaled(std::map<uint32_t, float>& sum, std::span<const uint32_t> indice
     for (size_t i = 0; i < indices.size(); ++i) sum[indices[i]] += values[i] * factor;
 }
 
+// Of equal values, those with lower indices stay.
+void keep_largest(query::Example& example, size_t count) {
+    if (example.values.size() <= count) return;
+    std::vector<float> sizes;
+    for (const float value : example.values) sizes.push_back(-std::fabs(value));
+    std::sort(sizes.begin(), sizes.end());
+    const float least = sizes[count - 1];
+    auto ties = std::count(sizes.begin(), sizes.begin() + static_cast<ptrdiff_t>(count), least);
+    size_t kept = 0;
+    for (size_t i = 0; i < example.values.size(); ++i) {
+        const float size = -std::fabs(example.values[i]);
+        if (size > least || (size == least && ties-- <= 0)) continue;
+        example.indices[kept] = example.indices[i];
+        example.values[kept++] = example.values[i];
+    }
+    example.indices.resize(kept);
+    example.values.resize(kept);
+}
+
 }  // namespace
 
 query::VectorField vector_field(const snapshot::Collection& collection, uint32_t number) {
@@ -147,6 +166,7 @@ Result<query::Example> ExampleReader::encode(Plain plain) const {
         if (reader_.collection().vector(field_.number).idf) {
             GRAPE_TRY(weigh_by_idf(reader_.shard(), field_.number, corpus_, out));
         }
+        keep_largest(out, dimensions_max_);
         return out;
     }
     if (field_.shape.datatype == vector::Datatype::u8) {  // an average can be out of range

@@ -27,6 +27,8 @@ class ExampleReader {
     // The points that count for the idf of sparse vectors; null: all points. Must outlive this
     // object.
     void set_corpus(query::RowFilter* corpus) { corpus_ = corpus; }
+    // Sparse examples keep only this many of their values.
+    void set_dimensions_max(size_t count) { dimensions_max_ = count; }
 
     // The size of all examples so far. All stages of a search share one limit.
     uint64_t bytes() const { return bytes_; }
@@ -68,6 +70,7 @@ class ExampleReader {
     std::vector<uint32_t> mentioned_;
     uint64_t bytes_ = 0;  // of all vectors that were read
     query::RowFilter* corpus_ = nullptr;
+    size_t dimensions_max_ = SIZE_MAX;
 };
 
 }  // namespace grape::engine::read

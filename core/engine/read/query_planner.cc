@@ -235,7 +235,7 @@ Status QueryPlanner::plan_order(const Request& request, const FieldPath& at, que
         if (fusion->kind == request::Fusion::Kind::rrf) {
             stage.order = query::ByRank{fusion->k, fusion->weights};
         } else {
-            stage.order = query::ByScaledScore{};
+            stage.order = query::ByScaledScore{fusion->weights, fusion->prefers_larger.has_value()};
         }
         return {};
     }
@@ -255,6 +255,8 @@ Status QueryPlanner::plan_order(const Request& request, const FieldPath& at, que
                                      request.lookup_from, at));
     GRAPE_ASSIGN(query::RowFilter * corpus, prepare_filter(request.params.idf));
     examples.set_corpus(corpus);
+    if (request.params.max_sparse_dims)
+        examples.set_dimensions_max(*request.params.max_sparse_dims);
     examples.set_bytes(example_bytes_);
     GRAPE_TRY(std::visit(VectorPlanner{search, examples}, request.query));
     example_bytes_ = examples.bytes();

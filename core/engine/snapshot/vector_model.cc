@@ -1,5 +1,9 @@
 #include "core/engine/snapshot/vector_model.h"
 
+#include <algorithm>
+
+#include "core/request/bm25_names.h"
+
 namespace grape::engine::snapshot {
 
 using base::Status;
@@ -7,14 +11,24 @@ using base::Status;
 Status check_model(const Collection& collection, uint32_t number, const std::string* model) {
     const storage::VectorRecord& vector = collection.vector(number);
     if (model == nullptr || vector.model.empty() || vector.model == *model) return {};
-    return Status::make_invalid("vector '", vector.name, "' of collection '", collection.name(),
-                                "' has texts of the model '", vector.model, "', not '", *model,
-                                "'");
+    const std::string_view stored = request::without_version(vector.model),
+                           given = request::without_version(*model);
+    const std::string name =
+        base::cat("vector '", vector.name, "' of collection '", collection.name(), "'");
+    if (stored == given)
+        return Status::make_invalid(name, " has another token_version than the other vectors");
+    return Status::make_invalid(name, " has texts of the model '", stored, "', not '", given, "'");
+}
+
+bool has_first_tokens(const Collection& collection) {
+    return std::ranges::count(collection.record().vectors, request::kBm25,
+                              &storage::VectorRecord::model) != 0;
 }
 
 Status name_model(Status error, const std::string* model) {
     if (model == nullptr) return error;
-    return Status(error.code(), base::cat(error.message(), " (from model '", *model, "')"))
+    return Status(error.code(), base::cat(error.message(), " (from model '",
+                                          request::without_version(*model), "')"))
         .with_cause(error.cause());
 }
 

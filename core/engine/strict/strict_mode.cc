@@ -56,6 +56,33 @@ Status require_tenant(const snapshot::Collection& collection, const query::Filte
         .because(base::Reason::strict_tenant);
 }
 
+struct ExampleCost {
+    uint64_t vectors = 0, ids = 0;
+};
+
+// As in Qdrant, but a point counts as one vector.
+ExampleCost cost_of(const request::Query& query) {
+    constexpr uint64_t kSparseValuesPerToken = 64;
+    ExampleCost out;
+    bool has_multi = false;
+    const auto count = [&](const request::Example& example) {
+        const auto* dense = std::get_if<request::VectorData>(&example);
+        const auto* sparse = std::get_if<request::SparseData>(&example);
+        const uint64_t values = sparse != nullptr ? sparse->values.size() : 0;
+        out.vectors +=
+            std::max<uint64_t>({1, dense != nullptr ? dense->vectors : 0,
+                                (values + kSparseValuesPerToken - 1) / kSparseValuesPerToken});
+        out.ids += std::holds_alternative<payload::PointId>(example);
+        has_multi = has_multi || (dense != nullptr && dense->vectors != 0) || sparse != nullptr;
+    };
+    std::visit(request::ExampleVisitor<decltype(count)>{count}, query);
+    const auto* recommend = std::get_if<request::Recommend>(&query);
+    if (recommend != nullptr &&
+        recommend->strategy == request::Recommend::Strategy::average_vector && !has_multi)
+        out.vectors = 1;
+    return out;
+}
+
 // Checks the parts of one request that concern one collection, and counts their tokens.
 class CollectionCheck {
   public:
@@ -140,7 +167,8 @@ class CollectionCheck {
     Status check_read(const request::FilterPtr& filter, uint64_t limit);
     // `has_tenant`: the filter of an enclosing search names a tenant.
     template <typename Search>
-    Status check_search(const Search& search, bool has_tenant);
+    // `conditions` are those of the enclosing searches.
+    Status check_search(const Search& search, bool has_tenant, uint64_t conditions = 0);
     Status check_params(const request::SearchParams& params) const;
     Status check_graph(const std::string& vector, bool has_tenant) const;
     Status check_points(std::string_view operation, const std::vector<request::PointInput>& points,
@@ -176,25 +204,28 @@ Status CollectionCheck::check_read(const request::FilterPtr& filter, uint64_t li
 }
 
 template <typename Search>
-Status CollectionCheck::check_search(const Search& search, bool has_tenant) {
-    GRAPE_TRY(check_read(search.filter, search.limit));
+Status CollectionCheck::check_search(const Search& search, bool has_tenant, uint64_t conditions) {
+    GRAPE_TRY(check_max("max_query_limit", "limit", search.limit, mode_.max_query_limit));
+    GRAPE_TRY(check_filter(search.filter, mode_.unindexed_filtering_retrieve));
     GRAPE_TRY(check_params(search.params));
-    uint64_t vectors = 0;
-    const auto count = [&vectors](const request::Example& example) {
-        const auto* data = std::get_if<request::VectorData>(&example);
-        vectors += data == nullptr ? 1 : std::max(data->vectors, 1u);
-    };
-    std::visit(request::ExampleVisitor<decltype(count)>{count}, search.query);
-    read_tokens_ += std::max<uint64_t>(vectors, 1) - 1;
+    const ExampleCost examples = cost_of(search.query);
+    if (search.filter != nullptr) conditions += size_of(*search.filter).conditions;
+    // Points that are examples are read, and excluded by a condition.
+    conditions += examples.ids != 0 && !search.lookup_from;
+    read_tokens_ += examples.ids;
+    if (search.prefetch.empty())
+        read_tokens_ += std::max<uint64_t>(examples.vectors, 1) + conditions;
     const auto* formula = std::get_if<request::FormulaQuery>(&search.query);
     if (formula != nullptr && !mode_.unindexed_filtering_retrieve) {
         GRAPE_TRY(require_indexes(collection_, *formula->expression));
     }
     has_tenant =
         has_tenant || (search.filter != nullptr && names_tenant(collection_, *search.filter));
-    for (const request::Prefetch& each : search.prefetch) GRAPE_TRY(check_search(each, has_tenant));
-    return vectors != 0 && search.prefetch.empty() ? check_graph(search.using_vector, has_tenant)
-                                                   : Status();
+    for (const request::Prefetch& each : search.prefetch)
+        GRAPE_TRY(check_search(each, has_tenant, conditions));
+    return examples.vectors != 0 && search.prefetch.empty()
+               ? check_graph(search.using_vector, has_tenant)
+               : Status();
 }
 
 Status CollectionCheck::check_params(const request::SearchParams& params) const {

@@ -1,4 +1,5 @@
 #include "core/engine/write/vector_records.h"
+#include "core/request/bm25_names.h"
 
 namespace grape::engine::write {
 
@@ -74,9 +75,10 @@ std::string difference(const storage::VectorRecord& existing, const storage::Vec
     if (existing.idf != wanted.idf) {
         return differs("modifier", existing.idf ? "idf" : "none", wanted.idf ? "idf" : "none");
     }
-    if (!wanted.model.empty() && existing.model != wanted.model) {
-        return differs("model", base::cat("'", existing.model, "'"),
-                       base::cat("'", wanted.model, "'"));
+    const std::string_view model = request::without_version(existing.model),
+                           wanted_model = request::without_version(wanted.model);
+    if (!wanted.model.empty() && model != wanted_model) {
+        return differs("model", base::cat("'", model, "'"), base::cat("'", wanted_model, "'"));
     }
     return {};
 }

@@ -4,6 +4,7 @@
 #include <set>
 
 #include "core/engine/snapshot/payload_index.h"
+#include "core/index/text/stopwords.h"
 #include "core/request/field_schema.h"
 
 namespace grape::engine::write {
@@ -18,6 +19,20 @@ constexpr uint32_t kCoverRowsMax = 4096;
 
 std::string stored_schema(const request::FieldSchema& schema) {
     return payload::encode_payload_value(request::field_schema_json(schema));
+}
+
+bool has_settings(const storage::FieldRecord& field, request::FieldSchema schema) {
+    if (field.schema == stored_schema(schema)) return true;
+    schema.text.version.reset();
+    return schema.keeps_token_version && field.schema == stored_schema(schema);
+}
+
+bool is_unknown_to_version_0_3(const index::text::TextOptions& text) {
+    const auto is_new = [](const std::string& language) {
+        return !index::text::stopwords_of(language);
+    };
+    return text.version || text.tokenizer == index::text::TextOptions::Kind::code ||
+           std::ranges::any_of(text.stopword_languages, is_new);
 }
 
 // Stores a changed collection record and returns the shard of the collection.
@@ -76,7 +91,8 @@ Status apply_create_field(commit::StagedCommit& staged, const request::CreateFie
                                    [&path](const auto& each) { return each.path == path; });
     std::optional<uint32_t> replaced;
     if (same != record.fields.end()) {
-        if (request.schema.automatic || (same->schema == schema && !same->automatic)) return {};
+        if (request.schema.automatic || (has_settings(*same, request.schema) && !same->automatic))
+            return {};
         if (request.schema.kind != index::field::FieldKind::datetime) {
             GRAPE_TRY(check_not_needed(record, path));
         }
@@ -92,6 +108,8 @@ Status apply_create_field(commit::StagedCommit& staged, const request::CreateFie
         return Status::make_limit("field_name: the collection has used up its numbers for ",
                                   "payload indexes (maximum ", base::limits::field_number_max, ")");
     }
+    if (is_unknown_to_version_0_3(request.schema.text))
+        GRAPE_TRY(staged.services().require_version_0_4());
     const uint32_t number = record.next_field++;
     record.fields.push_back({number, path, static_cast<uint8_t>(request.schema.kind), schema,
                              request.schema.automatic});

@@ -5,6 +5,7 @@
 #include <cmath>
 
 #include "core/base/bytes.h"
+#include "core/index/text/languages.h"
 
 namespace grape::index::text {
 
@@ -58,15 +59,20 @@ uint32_t token_dimension(std::string_view token) {
 
 TextOptions Bm25Options::text_of(std::string_view language) {
     TextOptions out;
+    out.version = kTokenVersion;
     if (language == "none") return out;
-    out.stemmer = language;
-    out.stopword_languages.emplace_back(language);
+    const Language* known = find_language(language);
+    if (known != nullptr) language = known->name;
+    // The tokenizer reports an unknown language.
+    if (known == nullptr || known->stems == Language::Stems::of_qdrant) out.stemmer = language;
+    if (known == nullptr || has_stopwords(language)) out.stopword_languages.emplace_back(language);
     return out;
 }
 
 Result<Bm25Encoder> Bm25Encoder::make(const Bm25Options& options) {
     GRAPE_TRY(check(options));
-    GRAPE_ASSIGN(std::shared_ptr<const Tokenizer> tokenizer, Tokenizer::make(options.text));
+    GRAPE_ASSIGN(std::shared_ptr<const Tokenizer> tokenizer,
+                 Tokenizer::make(options.text, Tokenizer::Use::model));
     return Bm25Encoder(options, std::move(tokenizer));
 }
 

@@ -9,7 +9,8 @@ stemmer_lib = static_library('grape_stemmer', has_stemmers ? files('stemmer.cc')
 
 # Tokenisers.
 index_text_lib = static_library('grape_index_text',
-  'bm25_vector.cc', 'stopwords.cc', 'tokenizer.cc', 'unicode.cc',
+  'bm25_vector.cc', 'languages.cc', 'letters.cc', 'multilingual.cc', 'qdrant_stems.cc',
+  'stopwords.cc', 'tokenizer.cc', 'unicode.cc',
   include_directories: root_inc,
   dependencies: [base_dep, utf8proc_dep],
   link_with: stemmer_lib,

@@ -1,8 +1,6 @@
 // Stop words of each language: articles, pronouns, prepositions, conjunctions and auxiliary verbs.
 #include "core/index/text/stopwords.h"
 
-#include "core/base/cat.h"
-
 namespace grape::index::text {
 namespace {
 
@@ -128,14 +126,6 @@ std::optional<std::string_view> stopwords_of(std::string_view language) {
         if (list.language == language) return list.words;
     }
     return std::nullopt;
-}
-
-std::string stopword_languages() {
-    std::string out;
-    for (const List& list : kLists) {
-        base::cat_append(out, base::cat(out.empty() ? "" : " ", list.language));
-    }
-    return out;
 }
 
 }  // namespace grape::index::text

@@ -1,4 +1,4 @@
-// Text becomes tokens in these steps: split into words, convert to lower case, fold to ASCII,
+// Text becomes tokens in these steps: split into words, convert to lower case and fold to ASCII,
 // remove stop words, stem, check the length.
 #include "core/index/text/tokenizer.h"
 
@@ -8,6 +8,10 @@
 
 #include "core/base/limits.h"
 #include "core/base/split.h"
+#include "core/index/text/languages.h"
+#include "core/index/text/letters.h"
+#include "core/index/text/multilingual.h"
+#include "core/index/text/qdrant_stems.h"
 #include "core/index/text/stemmer.h"
 #include "core/index/text/stopwords.h"
 #include "core/index/text/unicode.h"
@@ -60,48 +64,117 @@ void split_unspaced(std::string_view run, Word&& visit) {
     if (from < run.size()) visit(run.substr(from));
 }
 
+// Splits a name before each capital letter that begins a word: get|HTTP|Code, but URLs.
+template <typename Word>
+void split_cases(std::string_view name, Word&& visit) {
+    const auto is_small = [](char32_t c) { return is_alphabetic(c) && !is_upper_case(c); };
+    const auto take = [](std::string_view& text) {
+        return text.empty() ? 0 : take_character(text);
+    };
+    size_t from = 0;
+    std::string_view rest = name;
+    char32_t previous = take(rest);
+    while (!rest.empty()) {
+        const size_t here = name.size() - rest.size();
+        const char32_t character = take(rest);
+        std::string_view ahead = rest;
+        const char32_t next = take(ahead);
+        const bool begins_word = is_small(next) && (next != 's' || is_small(take(ahead)));
+        if (is_upper_case(character) && (!is_upper_case(previous) || begins_word)) {
+            visit(name.substr(from, here - from));
+            from = here;
+        }
+        previous = character;
+    }
+    visit(name.substr(from));
+}
+
+// Numbers such as 0xFF and 1_000 stay whole. A name that was split goes to `visit_joined` too,
+// without its underscores.
+template <typename Word, typename Joined>
+void split_code(std::string_view text, Word&& visit, Joined&& visit_joined) {
+    const auto divides = [](char32_t c) { return c != '_' && !is_alphanumeric(c); };
+    split(text, divides, [&](std::string_view name) {
+        std::string joined(name);
+        std::erase(joined, '_');
+        if (name[0] >= '0' && name[0] <= '9') return visit(joined);
+        split(
+            name, [](char32_t c) { return c == '_'; },
+            [&](std::string_view part) {
+                split_cases(part, [&](std::string_view word) {
+                    visit(word);
+                    if (word.size() != part.size() && word.data() == part.data())
+                        visit_joined(part);
+                });
+                if (part.size() == joined.size()) joined.clear();
+            });
+        if (!joined.empty()) visit_joined(joined);
+    });
+}
+
 class Words : public Tokenizer {
   public:
-    Words(const TextOptions& options, std::shared_ptr<const Stemmer> stemmer)
-        : options_(options), stemmer_(std::move(stemmer)) {}
+    Words(const TextOptions& options, Use use, std::shared_ptr<const Stemmer> stemmer)
+        : options_(options),
+          is_version_1_(options.version.value_or(1) == 1),
+          as_qdrant_(use == Use::model && !is_version_1_),
+          stemmer_(std::move(stemmer)) {}
 
     void document(std::string_view text, const Visit& visit) const override {
-        std::string token;
-        each_word(text, [&](std::string_view word) {
-            if (!make_token(word, true, token)) return;
+        each_word(text, true, [&](std::string& token, Piece piece) {
+            if (!make_token(token, piece, true)) return;
             if (options_.tokenizer == Kind::prefix) {
                 visit_prefixes(token, visit);
-            } else if (has_length(token)) {
+            } else if (has_length(token, piece)) {
                 visit(token);
             }
         });
     }
 
     std::vector<std::string> query(std::string_view text) const override {
+        return tokens_of(text, false);
+    }
+    std::vector<std::string> phrase(std::string_view text) const override {
+        return tokens_of(text, true);
+    }
+
+    // In Qdrant, a stop word with an accent has no effect on tokens without accents.
+    void add_stopword(std::string_view word, bool is_custom) {
+        std::string normal(word);
+        if (is_version_1_) {
+            convert_as_version_1(normal);
+        } else if (options_.lowercase) {
+            to_lower_case(normal, as_qdrant_);
+        }
+        stopwords_.insert(std::move(normal));
+        if (is_version_1_ || as_qdrant_ || (!is_custom && options_.tokenizer != Kind::multilingual))
+            return;
+        std::vector<std::string> words;
+        each_word(word, false, [&](std::string& each, Piece) { words.push_back(each); });
+        if (words.size() == 1) stopwords_.insert(std::move(words[0]));
+    }
+
+  private:
+    using VisitWord = std::function<void(std::string&, Piece)>;
+
+    std::vector<std::string> tokens_of(std::string_view text, bool with_characters) const {
         std::vector<std::string> tokens;
         const bool prefix = options_.tokenizer == Kind::prefix;
-        std::string token;
-        each_word(text, [&](std::string_view word) {
+        each_word(text, as_qdrant_, [&](std::string& token, Piece piece) {
+            if (piece == Piece::character && !with_characters) return;
             // Keep stop words in a prefix query: they may be the beginning of a longer word.
-            if (!make_token(word, !prefix, token)) return;
+            if (!make_token(token, piece, !prefix)) return;
             const std::string_view whole =
                 prefix ? first_characters(token, prefix_max()) : std::string_view(token);
-            if (has_length(whole)) tokens.emplace_back(whole);
+            if (has_length(whole, piece)) tokens.emplace_back(whole);
         });
         return tokens;
     }
 
-    void add_stopword(std::string_view word) {
-        std::string normal;
-        normalize(word, normal);
-        stopwords_.insert(std::move(normal));
-    }
-
-  private:
-    void normalize(std::string_view word, std::string& out) const {
-        out.clear();
-        while (!word.empty()) {
-            char32_t character = take_character(word);
+    void convert_as_version_1(std::string& word) const {
+        std::string out;
+        for (std::string_view rest = word; !rest.empty();) {
+            char32_t character = take_character(rest);
             if (options_.lowercase) character = lower(character);
             if (options_.ascii_folding) {
                 append_folded(out, character);
@@ -109,37 +182,69 @@ class Words : public Tokenizer {
                 append_character(out, character);
             }
         }
+        word.swap(out);
     }
 
-    template <typename Word>
-    void each_word(std::string_view text, Word&& visit) const {
+    void convert(std::string& word) const {
+        if (is_version_1_) return convert_as_version_1(word);
+        if (options_.ascii_folding) fold_to_ascii(word);
+        if (options_.lowercase) to_lower_case(word, as_qdrant_);
+    }
+
+    // Visits the words after convert().
+    void each_word(std::string_view text, bool with_joined, const VisitWord& visit) const {
+        std::string composed, word;
+        if (!is_version_1_ && !as_qdrant_) text = normalize(text, Normal::nfc, composed);
+        const auto whole = [&](std::string_view each) {
+            convert(word.assign(each));
+            visit(word, Piece::word);
+        };
+        const auto divides = [this](char32_t c) {
+            return !(is_version_1_ ? is_word_character(c) : is_alphanumeric(c));
+        };
         if (options_.tokenizer == Kind::whitespace) {
+            split(text, is_white_space, whole);
+        } else if (options_.tokenizer == Kind::code) {
+            std::vector<std::string> joined;  // after all words, so that they interrupt no phrase
+            split_code(text, whole, [&](std::string_view each) {
+                if (options_.lowercase && with_joined) joined.emplace_back(each);
+            });
+            std::ranges::for_each(joined, whole);
+        } else if (options_.tokenizer != Kind::multilingual) {
+            split(text, divides, whole);
+        } else if (is_version_1_) {
             split(
-                text, [](char32_t c) { return is_white_space(c); }, visit);
-            return;
+                text, [](char32_t c) { return !is_word_character(c) && !is_mark(c); },
+                [&whole](std::string_view run) { split_unspaced(run, whole); });
+        } else {
+            split_multilingual(text, as_qdrant_, [&](std::string& each, Piece piece) {
+                convert(each);
+                // In an index, a word in capitals must not end with another sigma.
+                if (!as_qdrant_ && each.ends_with("\u03C2"))
+                    each.replace(each.size() - 2, 2, "\u03C3");
+                visit(each, piece);
+            });
         }
-        const auto divides = [](char32_t c) { return !is_word_character(c); };
-        if (options_.tokenizer != Kind::multilingual) {
-            split(text, divides, visit);
-            return;
-        }
-        split(
-            text, [](char32_t c) { return !is_word_character(c) && !is_mark(c); },
-            [&visit](std::string_view run) { split_unspaced(run, visit); });
     }
 
     // Converts a word to a token. Returns false if the token is empty or, with `stops`, a stop
     // word.
-    bool make_token(std::string_view word, bool stops, std::string& token) const {
-        normalize(word, token);
+    bool make_token(std::string& token, Piece piece, bool stops) const {
         if (stops && stopwords_.count(token) != 0) return false;
-        if (stemmer_ != nullptr) stemmer_->stem(token);
+        const bool stems = stemmer_ != nullptr && piece == Piece::word;
+        if (stems && as_qdrant_) {
+            stem_as_qdrant(*stemmer_, options_.stemmer, token);
+            return true;  // some Greek words have an empty stem
+        }
+        if (stems) stemmer_->stem(token);
         return !token.empty();
     }
 
-    bool has_length(std::string_view token) const {
-        if (!options_.min_token_len && !options_.max_token_len) return true;
-        const size_t length = count_characters(token);
+    // A pair is a part of a word of any length.
+    bool has_length(std::string_view token, Piece piece) const {
+        if (piece == Piece::pair || (!options_.min_token_len && !options_.max_token_len))
+            return true;
+        const size_t length = piece == Piece::word ? count_characters(token) : 1;
         return length >= options_.min_token_len.value_or(0) &&
                length <= options_.max_token_len.value_or(std::numeric_limits<uint32_t>::max());
     }
@@ -160,25 +265,32 @@ class Words : public Tokenizer {
     }
 
     const TextOptions options_;
+    const bool is_version_1_, as_qdrant_;
     std::unordered_set<std::string> stopwords_;
     const std::shared_ptr<const Stemmer> stemmer_;
 };
 
-Status add_language(Words& words, std::string_view language) {
-    std::optional<std::string_view> list = stopwords_of(language);
-    if (!list) {
-        return Status::make_unsupported("stopwords: no list for language '", language.substr(0, 64),
-                                        "' (supported: ", stopword_languages(), ")");
+Status add_language(Words& words, std::string_view language, bool is_version_1) {
+    const auto add = [&words](std::string_view word) { words.add_stopword(word, false); };
+    std::optional<std::string_view> list = is_version_1 ? stopwords_of(language) : std::nullopt;
+    if (list) {
+        while (!list->empty()) add(base::take_until(' ', *list));
+        return {};
     }
-    while (!list->empty()) words.add_stopword(base::take_until(' ', *list));
-    return {};
+    if (for_each_stopword(language, add)) return {};
+    return Status::make_unsupported("stopwords: no list for language '", language.substr(0, 64),
+                                    "' (supported: ", language_names(true), ")");
 }
 
 Status check(const TextOptions& options) {
     namespace limits = base::limits;
-    if (options.tokenizer > Kind::multilingual) {
+    if (options.tokenizer > Kind::code) {
         return Status::make_invalid("tokenizer: ", static_cast<unsigned>(options.tokenizer),
                                     " is not a valid tokenizer");
+    }
+    if (options.version > kTokenVersion) {
+        return Status::make_unsupported("token_version: ", unsigned{*options.version},
+                                        " is not known to this version of Grape");
     }
     if (options.stopwords.size() > limits::stopwords_max) {
         return Status::make_limit("stopwords: ", options.stopwords.size(),
@@ -194,17 +306,17 @@ Status check(const TextOptions& options) {
 
 }  // namespace
 
-Result<std::shared_ptr<const Tokenizer>> Tokenizer::make(const TextOptions& options) {
+Result<std::shared_ptr<const Tokenizer>> Tokenizer::make(const TextOptions& options, Use use) {
     GRAPE_TRY(check(options));
     std::shared_ptr<const Stemmer> stemmer;
     if (!options.stemmer.empty()) {
         GRAPE_ASSIGN(stemmer, Stemmer::make(options.stemmer));
     }
-    auto words = std::make_shared<Words>(options, std::move(stemmer));
+    auto words = std::make_shared<Words>(options, use, std::move(stemmer));
     for (const std::string& language : options.stopword_languages) {
-        GRAPE_TRY(add_language(*words, language));
+        GRAPE_TRY(add_language(*words, language, options.version.value_or(1) == 1));
     }
-    for (const std::string& each : options.stopwords) words->add_stopword(each);
+    for (const std::string& each : options.stopwords) words->add_stopword(each, true);
     return std::shared_ptr<const Tokenizer>(std::move(words));
 }
 

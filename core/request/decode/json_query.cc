@@ -156,7 +156,8 @@ Status read_kind(const Json& value, const Place& place, Fusion& out) {
         return {};
     }
     constexpr uint64_t kRrfKMax = 1'000'000;
-    GRAPE_TRY(check_members(value, place.at, {"k", "weights"}));
+    GRAPE_TRY(out.kind == Fusion::Kind::rrf ? check_members(value, place.at, {"k", "weights"})
+                                            : check_members(value, place.at, {"weights"}));
     if (const Json* k = find_member(value, "k")) {
         GRAPE_ASSIGN(const uint64_t number,
                      read_integer(*k, FieldPath(place.at, "k"), 1, kRrfKMax));
@@ -218,16 +219,29 @@ Status read_as(const Json& value, const Place& place, Query& out) {
     return read_kind(value, place, out.emplace<Kind>());
 }
 
+Status read_dbsf(const Json& value, const Place& place, Query& out) {
+    GRAPE_TRY(expect_kind(value, JsonKind::object, place.at));
+    Fusion& fusion = out.emplace<Fusion>();
+    fusion.kind = Fusion::Kind::dbsf;
+    return read_kind(value, place, fusion);
+}
+
 struct QueryKind {
     std::string_view name;
     Status (*read)(const Json& value, const Place& place, Query& out);
 };
 constexpr QueryKind kQueryKinds[] = {
-    {"nearest", read_as<Nearest>},     {"recommend", read_as<Recommend>},
-    {"discover", read_as<Discover>},   {"context", read_as<ContextSearch>},
-    {"order_by", read_as<OrderBy>},    {"relevance_feedback", read_as<RelevanceFeedback>},
-    {"fusion", read_as<Fusion>},       {"rrf", read_as<Fusion>},
-    {"sample", read_as<RandomSample>}, {"text", read_as<TextRanking>},
+    {"nearest", read_as<Nearest>},
+    {"recommend", read_as<Recommend>},
+    {"discover", read_as<Discover>},
+    {"context", read_as<ContextSearch>},
+    {"order_by", read_as<OrderBy>},
+    {"relevance_feedback", read_as<RelevanceFeedback>},
+    {"fusion", read_as<Fusion>},
+    {"rrf", read_as<Fusion>},
+    {"sample", read_as<RandomSample>},
+    {"text", read_as<TextRanking>},
+    {"dbsf", read_dbsf},
 };
 
 Status unknown_query(const FieldPath& at) {

@@ -25,7 +25,7 @@ constexpr Field kVectorParams[] = {
 constexpr Field kSparseVectorParams[] = {
     field<&SparseVectorParams::name, as::VectorName>("", 0),
     field<&SparseVectorParams::idf, as::Modifier>("modifier", 1),
-    field<&SparseVectorParams::model, as::ModelName>("model", 2),
+    field<&SparseVectorParams::model, as::SparseModelName>("model", 2),
     field<&SparseVectorParams::qdrant_settings, as::Object>("", 3),
 };
 constexpr Field kCollectionConfig[] = {

@@ -41,6 +41,7 @@ constexpr Field kSearchParams[] = {
     field<&SearchParams::idf, as::IdfCorpus>("idf", 3),
     field<&SearchParams::quantization>("quantization", 4),
     field<&SearchParams::recall>("recall", 5),
+    field<&SearchParams::max_sparse_dims>("max_sparse_dims", 6, {.min = 1}),
 };
 constexpr Field kLookupFrom[] = {
     field<&LookupFrom::collection, as::CollectionName>("collection", 0, {.mandatory = true}),
@@ -157,10 +158,8 @@ const MessageType& type_of<QuantizationParams>() {
 
 template <>
 const MessageType& type_of<SearchParams>() {
-    static constexpr MessageType type{.fields = kSearchParams,
-                                      .ignored = "acorn",
-                                      .unsupported = "max_sparse_dims",
-                                      .finish = finisher<SearchParams>()};
+    static constexpr MessageType type{
+        .fields = kSearchParams, .ignored = "acorn", .finish = finisher<SearchParams>()};
     return type;
 }
 

@@ -1,6 +1,7 @@
 #include "core/request/decode/text_values.h"
 
 #include "core/base/utf8.h"
+#include "core/request/bm25_names.h"
 #include "core/request/decode/json_filter.h"
 #include "core/request/field_schema.h"
 #include "core/request/filter_guard.h"
@@ -66,6 +67,13 @@ Status from_text(std::string_view text, const FieldPath& at, std::string& out, a
     return {};
 }
 
+Status from_text(std::string_view text, const FieldPath& at, std::string& out,
+                 as::SparseModelName) {
+    GRAPE_TRY(from_text(text, at, out, as::ModelName{}));
+    if (out == kBm25 || out == kBm25Version1) out = out == kBm25 ? kBm25Version2 : kBm25;
+    return {};
+}
+
 Status from_text(std::string_view text, const FieldPath& at, JsonPath& out, as::Path) {
     GRAPE_ASSIGN(out, JsonPath::parse(text, at.text()));
     return {};
@@ -125,7 +133,7 @@ Status from_tree(const JsonValue& value, const Place& place, JsonValue& out, as:
 }
 
 Status from_tree(const JsonValue& value, const Place& place, FieldSchema& out, as::Schema) {
-    GRAPE_ASSIGN(out, read_field_schema(value, place.at.text()));
+    GRAPE_ASSIGN(out, read_new_field_schema(value, place.at.text()));
     return {};
 }
 

@@ -17,6 +17,8 @@ base::Status from_text(std::string_view text, const FieldPath& at, std::string& 
 base::Status from_text(std::string_view text, const FieldPath& at, std::string& out,
                        as::SavepointName);
 base::Status from_text(std::string_view text, const FieldPath& at, std::string& out, as::ModelName);
+base::Status from_text(std::string_view text, const FieldPath& at, std::string& out,
+                       as::SparseModelName);
 base::Status from_text(std::string_view text, const FieldPath& at, payload::JsonPath& out,
                        as::Path);
 base::Status from_text(std::string_view text, const FieldPath& at, payload::JsonPath& out,

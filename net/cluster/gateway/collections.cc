@@ -50,6 +50,12 @@ void add_counts(reply::CollectionInfo& sum, const reply::CollectionInfo& part) {
                              &Info::version, &Info::history_hash, &Info::building, &Info::built}) {
         sum.*count += part.*count;
     }
+    // Only a shard that has had a text knows its model.
+    for (request::SparseVectorParams& vector : sum.config.sparse_vectors) {
+        for (const request::SparseVectorParams& other : part.config.sparse_vectors) {
+            if (other.name == vector.name && vector.model.empty()) vector.model = other.model;
+        }
+    }
     if (sum.background_error.empty()) sum.background_error = part.background_error;
     if (sum.result_cache && part.result_cache) {
         sum.result_cache->bytes += part.result_cache->bytes;

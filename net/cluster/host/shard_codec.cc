@@ -11,7 +11,7 @@
     }
 
 GRAPE_ENUM_FORM(index::field::FieldKind, keyword, text);
-GRAPE_ENUM_FORM(index::text::TextOptions::Kind, prefix, multilingual);
+GRAPE_ENUM_FORM(index::text::TextOptions::Kind, prefix, code);
 GRAPE_ENUM_FORM(query::MatchText::Kind, text, substring);
 GRAPE_ENUM_FORM(query::formula::Function, sum, gauss_decay);
 GRAPE_ENUM_FORM(query::formula::PayloadNumber::Kind, number, geo_distance);

@@ -269,7 +269,10 @@ Result<reply::Reply> Call::execute(request::Request&& request) {
     if (embed::Documents documents(request.body); !documents.empty()) {
         if (place_ != Place::worker) return defer();  // a model has no deadline
         GRAPE_ASSIGN(const std::vector<embed::Vector> vectors, documents.embed(services_.models));
-        GRAPE_TRY(documents.replace(vectors));
+        GRAPE_TRY(documents.replace(vectors, [this](const std::string& name) -> Result<bool> {
+            if (services_.cluster != nullptr) return services_.cluster->has_first_tokens(name);
+            return services_.database->has_first_tokens(name);
+        }));
     }
     uint64_t& timeout_s = request.server_timeout_s;
     timeout_s = request.timeout_s != 0 ? request.timeout_s : services_.settings.search_timeout_s;

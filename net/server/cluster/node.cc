@@ -5,6 +5,7 @@
 #include <csignal>
 
 #include "core/base/split.h"
+#include "core/request/bm25_names.h"
 #include "net/cluster/gateway/copies.h"
 #include "net/server/cluster/open.h"
 #include "net/server/cluster/routes.h"
@@ -111,6 +112,26 @@ class ClusterNode final : public call::Cluster {
         return reply;
     }
 
+    // Only the shards know the models. The answer never changes for a collection, which the id of
+    // its first shard identifies.
+    Result<bool> has_first_tokens(const std::string& collection) override {
+        const auto catalogue = host_.view()->catalogue;
+        const Result<std::string> name =
+            catalogue != nullptr ? catalogue->resolve(collection) : Status::make_not_found("");
+        const uint64_t id = name.ok() ? catalogue->collections.at(*name).shards.front() : 0;
+        {
+            const base::MutexLock lock(mutex_);
+            if (id != 0 && first_tokens_.contains(id)) return first_tokens_[id];
+        }
+        call::ClusterHeaders headers;
+        GRAPE_ASSIGN(const reply::Reply info,
+                     execute({request::GetCollection{collection}, {}}, headers));
+        const auto& vectors = std::get<reply::CollectionInfo>(info.body).config.sparse_vectors;
+        const base::MutexLock lock(mutex_);
+        return first_tokens_[id] = std::ranges::count(vectors, request::kBm25,
+                                                      &request::SparseVectorParams::model) != 0;
+    }
+
     std::optional<rest::HttpReply> run_route(const rest::Match& match,
                                              std::string_view body) override {
         return run_cluster_route(host_, match, body);
@@ -132,6 +153,8 @@ class ClusterNode final : public call::Cluster {
   private:
     Host host_;
     const net::cluster::gateway::Defaults defaults_;
+    base::Mutex mutex_;
+    std::map<uint64_t, bool> first_tokens_ GRAPE_GUARDED_BY(mutex_);
 };
 
 }  // namespace

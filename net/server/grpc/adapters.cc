@@ -116,7 +116,7 @@ Status shard_keys_to_rest(JsonValue& value) {
     return {};
 }
 
-Status rrf_to_rest(JsonValue& value) {
+Status weights_to_rest(JsonValue& value) {
     if (value.find("weights")->items().empty()) take(value, "weights");
     return {};
 }
@@ -215,7 +215,8 @@ constexpr std::pair<std::string_view, Adapters> kAdapters[] = {
     {"DiscoverBatchPoints", {searches_to_rest}},
     {"VectorsConfigDiff", {vector_changes_to_rest}},
     {"ShardKeySelector", {shard_keys_to_rest}},
-    {"Rrf", {rrf_to_rest}},
+    {"Rrf", {weights_to_rest}},
+    {"Dbsf", {weights_to_rest}},
     {"IdfParams", {idf_to_rest}},
     {"TextQuery", {text_query_to_rest}},
     {"CreateFieldIndexCollection", {index_request_to_rest}},

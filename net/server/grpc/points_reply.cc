@@ -117,15 +117,49 @@ void write_point(int number, const reply::ReplyPoint& point, WireWriter& out) {
     out.nested(number, [&] { write_point_fields(point, 4, 6, out); });
 }
 
-// repeated ScoredPoint
-void write_hits(int number, const std::vector<reply::ScoredPoint>& hits, WireWriter& out) {
-    for (const reply::ScoredPoint& hit : hits) {
+// repeated PrefetchResult
+void write_prefetch(int number, const base::JsonValue& results, WireWriter& out) {
+    for (const base::JsonValue& each : results.items()) {
         out.nested(number, [&] {
-            write_point_fields(hit.point, 6, 8, out);
-            out.real(3, hit.score);
-            out.varint(5, hit.point.version);
+            const base::JsonValue *score = each.find("score"), *inner = each.find("prefetch");
+            if (score == nullptr) return;
+            score->is_number() ? out.real(1, static_cast<float>(score->as_real()))
+                               : out.bytes(3, "");
+            if (inner != nullptr) write_prefetch(2, *inner, out);
         });
     }
+}
+
+// repeated ScoredPoint
+void write_hits(int number, const std::vector<reply::ScoredPoint>& hits, WireWriter& out,
+                const rest::SearchExtra* extra = nullptr) {
+    for (size_t i = 0; i < hits.size(); ++i) {
+        out.nested(number, [&] {
+            write_point_fields(hits[i].point, 6, 8, out);
+            out.real(3, hits[i].score);
+            out.varint(5, hits[i].point.version);
+            if (extra != nullptr && !extra->prefetch.empty())
+                write_prefetch(9, extra->prefetch[i], out);
+        });
+    }
+}
+
+// QueryBatchError
+void write_error(const base::JsonValue& error, WireWriter& out) {
+    const std::string& code = error.find("code")->as_string();
+    out.varint(1, code == "point_not_found" ? 1 : code == "not_found" ? 2 : 3);
+    out.bytes(2, error.find("message")->as_string());
+    if (const base::JsonValue* id = error.find("point_id"))
+        out.nested(3, [&] {
+            id->is_integer() ? out.varint(1, id->as_unsigned()) : out.bytes(2, id->as_string());
+        });
+}
+
+// BatchResult
+void write_result(const reply::QueryReply& found, const rest::SearchExtra* extra, WireWriter& out) {
+    write_hits(1, found.points, out, extra);
+    if (extra != nullptr && extra->error.is(base::JsonKind::object))
+        out.nested(2, [&] { write_error(extra->error, out); });
 }
 
 // PointGroup
@@ -150,16 +184,20 @@ void write_page(const reply::ScrollReply& page, double time_s, WireWriter& out) 
 }  // namespace
 
 // Except for scrolls, all these responses have `result` as field 1 and `time` as field 2.
-bool write_points_reply(const reply::Reply& reply, WireWriter& out) {
+bool write_points_reply(const rest::Answer& answer, WireWriter& out) {
+    const reply::Reply& reply = answer.reply;
+    const auto extra = [&answer](size_t i) {
+        return answer.extras.empty() ? nullptr : &answer.extras[i];
+    };
     if (const auto* page = std::get_if<reply::ScrollReply>(&reply.body)) {
         write_page(*page, reply.time_s, out);
         return true;
     }
     if (const auto* search = std::get_if<reply::QueryReply>(&reply.body)) {
-        write_hits(1, search->points, out);
+        write_hits(1, search->points, out, extra(0));
     } else if (const auto* batch = std::get_if<reply::QueryBatchReply>(&reply.body)) {
-        for (const reply::QueryReply& each : batch->results) {
-            out.nested(1, [&] { write_hits(1, each.points, out); });
+        for (size_t i = 0; i < batch->results.size(); ++i) {
+            out.nested(1, [&] { write_result(batch->results[i], extra(i), out); });
         }
     } else if (const auto* found = std::get_if<reply::PointsReply>(&reply.body)) {
         for (const reply::ReplyPoint& point : found->points) write_point(1, point, out);

@@ -174,7 +174,7 @@ void RouteCall::respond(rest::Outcome outcome) {
     rest::HttpReply* other = std::get_if<rest::HttpReply>(&outcome);
     if (other != nullptr && other->status != 200) return fail(std::move(*other));
     WireWriter out;
-    if (answer == nullptr || !write_points_reply(answer->reply, out)) {
+    if (answer == nullptr || !write_points_reply(*answer, out)) {
         const Result<JsonValue> body =
             answer != nullptr ? answer->tree() : base::parse_json(other->body);
         if (!body.ok()) return fail(rest::error_reply(500, body.status().message()));

@@ -132,7 +132,7 @@ async fn update(client: &Qdrant) -> Result {
 #[tokio::main(flavor = "current_thread")]
 async fn main() -> Result {
     let client = &connect(&var("API_KEY").unwrap())?;
-    assert!(client.health_check().await?.version.starts_with("1.19."));
+    assert!(client.health_check().await?.version.starts_with("1.21."));
     create(client).await?;
     fill(client).await?;
     read(client).await?;

@@ -45,6 +45,19 @@ std::string fitting_type(const std::string& field, Session& session) {
     return dates ? "datetime" : *types.begin();
 }
 
+// Returns the options of a text index that its language does not set, each before a comma.
+std::string other_options(const support::Json& settings) {
+    std::string out;
+    if (settings["type"].text() != "text") return out;
+    for (const auto& [name, value] : settings.members()) {
+        const bool is_set = name == "type" || name == "stemmer" || name == "stopwords" ||
+                            name == "token_version" ||
+                            (name == "tokenizer" && value.text() == "word");
+        if (!is_set) out += cat(support::quote(name), ":", value.raw(), ",");
+    }
+    return out;
+}
+
 }  // namespace
 
 support::Exit run_create_index(const syntax::Arguments& arguments, support::Output& out) {
@@ -56,12 +69,24 @@ support::Exit run_create_index(const syntax::Arguments& arguments, support::Outp
     // Values do not show whether they are meant as text or as UUIDs, so such an index stays.
     std::string type =
         arguments.text_or("type", old_type == "text" || old_type == "uuid" ? old_type : "");
+    const std::string language = arguments.text_or("language", "");
+    if (!language.empty()) {
+        if (arguments.text_or("type", "text") != "text")
+            throw support::Failure(support::Exit::usage, "--language: is only for --type text");
+        type = "text";
+        session.on_collection("create_field_index",
+                              cat("\"field_name\":", support::quote(field), ",\"field_schema\":{",
+                                  other_options(index["params"]), "\"type\":\"text\",\"language\":",
+                                  support::quote(language), "}"));
+    }
     if (type.empty()) type = fitting_type(field, session);
     // An existing index of this type keeps its options.
     if (type != old_type) {
-        session.on_collection("create_field_index",
-                              cat("\"field_name\":", support::quote(field),
-                                  ",\"field_schema\":", support::quote(type)));
+        if (language.empty()) {
+            session.on_collection("create_field_index",
+                                  cat("\"field_name\":", support::quote(field),
+                                      ",\"field_schema\":", support::quote(type)));
+        }
         if (exists) out.hint(cat("replaced the index of type ", old_type));
     }
     session.close();

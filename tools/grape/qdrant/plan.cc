@@ -150,12 +150,11 @@ class Planner {
                 continue;
             }
             target.indexes.push_back(std::move(body));
-            if (schema["tokenizer"].text() != "multilingual" &&
-                schema["stopwords"].is(JsonKind::null))
-                continue;
-            note(plan.warnings, cat("filters on '", field,
-                                    "' may match other points, because Grape's stop words and its "
-                                    "tokenizer multilingual differ from Qdrant's"));
+            if (schema["tokenizer"].text() != "multilingual") continue;
+            note(plan.warnings,
+                 cat("filters on '", field,
+                     "' may match other points, because Grape's tokenizer "
+                     "multilingual keeps numbers, and has no dictionaries of Asian languages"));
         }
     }
 
@@ -178,9 +177,10 @@ class Planner {
     void warn_of_bm25(const Json& sparse_vectors) {
         for (const auto& [name, settings] : sparse_vectors.members()) {
             if (settings["modifier"].text() != "idf") continue;
-            note(plan.warnings, cat("if the server made the vectors '", name,
-                                    "' with qdrant/bm25, write their texts again: Grape's stop "
-                                    "words and its tokenizer multilingual differ from Qdrant's"));
+            note(plan.warnings,
+                 cat("if the server made the vectors '", name,
+                     "' with qdrant/bm25 and the tokenizer multilingual, write their Chinese, "
+                     "Japanese, Thai and Arabic texts again: Grape makes other tokens of them"));
         }
     }
 

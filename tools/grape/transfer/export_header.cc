@@ -29,6 +29,24 @@ std::string optional_members(const support::Json& object) {
     return out;
 }
 
+// An export without `token_version` has version 1.
+std::string sparse_vectors_json(const support::Json& vectors) {
+    if (!vectors.is(base::JsonKind::object)) return std::string(vectors.raw());
+    std::string json;
+    for (const auto& [name, settings] : vectors.members()) {
+        std::string members;
+        for (const auto& [key, value] : settings.members()) {
+            if (key == "token_version") continue;
+            const bool is_old =
+                key == "model" && value.text() == "bm25" && settings["token_version"].number() <= 1;
+            members += support::cat(members.empty() ? "" : ",", support::quote(key), ":",
+                                    is_old ? "\"bm25@1\"" : value.raw());
+        }
+        json += support::cat(json.empty() ? "" : ",", support::quote(name), ":{", members, "}");
+    }
+    return "{" + json + "}";
+}
+
 }  // namespace
 
 std::string export_header(const support::Json& info, uint64_t points) {
@@ -55,8 +73,10 @@ std::optional<ExportHeader> read_export_header(const input::ObjectReader& lines,
     header.collection.exported = true;
     for (const std::string_view name :
          {"vectors", "sparse_vectors", "quantization_config", "metadata", "ttl_field"}) {
-        header.collection.members += support::cat(header.collection.members.empty() ? "" : ",",
-                                                  support::quote(name), ":", object[name].raw());
+        header.collection.members +=
+            support::cat(header.collection.members.empty() ? "" : ",", support::quote(name), ":",
+                         name == "sparse_vectors" ? sparse_vectors_json(object[name])
+                                                  : std::string(object[name].raw()));
     }
     header.collection.members += optional_members(object);
     for (const auto& [field, settings] : object["indexes"].members()) {

@@ -1085,6 +1085,7 @@ pub struct SearchParams {
     pub(crate) idf: Option<IdfCorpus>,
     pub(crate) quantization: Option<QuantizationParams>,
     pub(crate) recall: Option<f64>,
+    pub(crate) max_sparse_dims: Option<u64>,
 }
 
 impl Members for SearchParams {
@@ -1095,6 +1096,7 @@ impl Members for SearchParams {
         out.member("idf", &self.idf);
         out.member("quantization", &self.quantization);
         out.member("recall", &self.recall);
+        out.member("max_sparse_dims", &self.max_sparse_dims);
     }
 }
 
@@ -1134,6 +1136,13 @@ impl SearchParams {
     /// that of the collection.
     pub fn recall(mut self, value: f64) -> Self {
         self.recall = Some(value);
+        self
+    }
+
+    /// Search only with this many values of a sparse vector, those farthest from 0; not with
+    /// `exact`. Default: all.
+    pub fn max_sparse_dims(mut self, value: u64) -> Self {
+        self.max_sparse_dims = Some(value);
         self
     }
 }

@@ -112,7 +112,7 @@ TEST_F(Rest, unknown_routes_have_an_empty_answer) {
 
 TEST_F(Rest, clients_recognise_the_server) {
     EXPECT_EQ(send("GET", "/").body,
-              R"({"title":"qdrant - vector search engine","version":"1.19.0",)"
+              R"({"title":"qdrant - vector search engine","version":"1.21.0",)"
               R"("commit":"0000000000000000000000000000000000000000"})");
     EXPECT_EQ(send("GET", "/healthz").body, "healthz check passed");
     EXPECT_EQ(send("GET", "/livez/").body, "healthz check passed");
@@ -123,7 +123,7 @@ TEST_F(Rest, clients_recognise_the_server) {
         result("GET", "/telemetry"),
         R"({"id":"grape","collections":{"number_of_collections":1},"cluster":{"enabled":false}})");
     const std::string metrics = send("GET", "/metrics").body;
-    EXPECT_NE(metrics.find("\napp_info{name=\"qdrant\",version=\"1.19.0\"} 1\n"), metrics.npos);
+    EXPECT_NE(metrics.find("\napp_info{name=\"qdrant\",version=\"1.21.0\"} 1\n"), metrics.npos);
     EXPECT_NE(metrics.find("\ncollections_total 1\n"), metrics.npos);
     EXPECT_NE(metrics.find("\ngrape_points 3\n"), metrics.npos);
     EXPECT_NE(metrics.find("\ncollection_points{id=\"words\"} 3\n"), metrics.npos);

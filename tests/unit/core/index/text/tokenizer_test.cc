@@ -156,7 +156,7 @@ TEST(Tokenizer, leaves_stop_words_out) {
         options.stopword_languages = {std::string(language)};
         EXPECT_TRUE(Tokenizer::make(options).ok()) << language;
     }
-    options.stopword_languages = {"hinglish"};
+    options.stopword_languages = {"klingon"};
     const base::Status status = Tokenizer::make(options).status();
     EXPECT_EQ(status.code(), base::Code::unsupported);
     EXPECT_NE(status.message().find("hinglish"), std::string::npos);

@@ -1254,6 +1254,13 @@ public final class Options {
             set("recall", value);
             return this;
         }
+
+        /** Search only with this many values of a sparse vector, those farthest from 0; not with
+         *  {@code exact}. Default: all. */
+        public SearchParams maxSparseDims(long value) {
+            set("max_sparse_dims", value);
+            return this;
+        }
     }
 
     /** Where the points are whose ids are used as examples. */
