@@ -53,8 +53,14 @@ else
     library_version = {}
   endif
   if is_optimised_whole
-    # Merges functions with the same code, which GNU's usual linker cannot do.
-    foreach merging : [['-Wl,--icf=all'], ['-fuse-ld=gold', '-Wl,--icf=all'], ['-fuse-ld=lld', '-Wl,--icf=all']]
+    # Merges functions with the same code, which GNU's usual linker cannot do. mold can also pack the relocations,
+    # which glibc reads from version 2.36 on.
+    mergings = [['-Wl,--icf=all'], ['-fuse-ld=gold', '-Wl,--icf=all'], ['-fuse-ld=lld', '-Wl,--icf=all']]
+    glibc = cpp.get_define('__GLIBC_MINOR__', prefix: '#include <cstdlib>')
+    if glibc != '' and glibc.to_int() >= 36 and find_program('mold', version: '>=2', required: false).found()
+      mergings = [['-fuse-ld=mold', '-Wl,--icf=all', '-Wl,-z,pack-relative-relocs']] + mergings
+    endif
+    foreach merging : mergings
       if cpp.has_multi_link_arguments(merging)
         elf_args += merging + ['-ffunction-sections']
         break

@@ -214,6 +214,10 @@ run_on_macos() {
 
 run_on_edge() {
     local bytes
+    from_conda mold linux-64 mold
+    mkdir -p "$KITS/linker"
+    ln -sf "$KITS/mold/bin/mold" "$KITS/mold/bin/ld.mold" "$KITS/linker"
+    PATH=$KITS/linker:$PATH
     configure edge gcc "${RELEASE[@]}" -Dprofile=edge -Dportable_tests=true -Dcommand=disabled
     build edge
     python3 -B tests/conformance/run.py capi/include/grape/grape.h "$BUILD/edge/tests/portable/conformance_c" \
