@@ -21,17 +21,22 @@ endforeach
 dashboard_sources += configure_file(input: 'dashboard/own_files.cc.in', output: 'own_files.cc',
   configuration: {'NAMES': ', '.join(dashboard_names), 'ENTRIES': ', '.join(dashboard_entries)})
 
+openapi_json = custom_target('openapi_json', output: 'openapi.json', depfile: 'openapi.d',
+  command: [find_program('python3'), '-B', files('../../tools/generate/openapi.py'), flatc, '@OUTPUT@', '@DEPFILE@'])
+openapi_source = custom_target('openapi_source', input: openapi_json, output: 'openapi.cc',
+  command: embed_file + ['grape::net::server::kOpenApi', '@INPUT@', '@OUTPUT@'])
+
 call_needs = [http_dep, engine_dep, embed_dep, rest_dep, dependency('libarchive'), dependency('libcurl'),
   dependency('yaml-cpp', include_type: 'system')]
 call_lib = static_library('grape_call',
   'access/keys.cc', 'access/rights.cc', 'access/token.cc',
   'call/call.cc', 'call/change_stream.cc', 'call/feeds.cc',
-  'call/own_routes.cc', 'call/shares.cc', 'call/snapshot_routes.cc', 'call/workers.cc',
+  'call/own_routes.cc', 'call/quotas.cc', 'call/shares.cc', 'call/snapshot_routes.cc', 'call/workers.cc',
   'dashboard/files.cc', dashboard_sources,
   'report/audit_log.cc', 'report/log.cc', 'report/statistics.cc',
   'settings/placeholder.cc', 'settings/settings.cc',
-  'snapshots/archive.cc', 'snapshots/download.cc', 'snapshots/form.cc',
-  'snapshots/store.cc',
+  'snapshots/archive.cc', 'snapshots/bucket.cc', 'snapshots/bucket_shelf.cc', 'snapshots/directory_shelf.cc',
+  'snapshots/download.cc', 'snapshots/form.cc', 'snapshots/store.cc',
   include_directories: root_inc,
   dependencies: call_needs,
   implicit_include_directories: false,
@@ -62,8 +67,10 @@ grpc_lib = static_library('grape_grpc',
 )
 grpc_dep = declare_dependency(link_with: grpc_lib, dependencies: grpc_needs)
 
-server_needs = libraft.found() ? [grpc_dep, gateway_dep] : [grpc_dep]
+# The C ABI brings the calls that other processes send to a shared database.
+server_needs = [grpc_dep, declare_dependency(link_with: capi_lib)] + (libraft.found() ? [gateway_dep] : [])
 server_lib = static_library('grape_server', 'browsers.cc', 'point_lines.cc', 'rest_call.cc', 'server.cc',
+  openapi_source,
   libraft.found() ? ['cluster/node.cc', 'cluster/routes.cc'] : ['cluster/without_raft.cc'],
   include_directories: root_inc,
   dependencies: server_needs,

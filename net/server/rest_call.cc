@@ -16,6 +16,8 @@
 
 namespace grape::net::server {
 
+extern const std::string_view kOpenApi;  // from tools/generate/openapi.py
+
 namespace {
 
 constexpr int kClientLeft = 499;  // as in the logs of nginx
@@ -74,6 +76,7 @@ class RestCall final : public call::Call {
                 "Forbidden: without a key, the server refuses other web sites and host names"));
         }
         if (!match_ && (head.method == "GET" || head.method == "HEAD")) {
+            if (head.path == "/openapi.json") return send({200, std::string(kOpenApi)});
             std::optional<http::Response> file = services_.dashboard.find(head.path);
             if (file) return finish(200, *std::move(file));
         }

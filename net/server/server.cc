@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "capi/operation_of.h"
 #include "core/base/system/machine.h"
 #include "net/server/cluster/open.h"
 #include "net/server/grpc/calls.h"
@@ -30,16 +31,8 @@ uint64_t possible_connections() {
 
 Status open_services(call::Services& services) {
     const settings::Settings& settings = services.settings;
-    GRAPE_ASSIGN(services.cluster, cluster::open(settings, services.log));
-    engine::OpenOptions options;
-    if (services.cluster == nullptr) options.path = settings.storage_path;
-    options.key = settings.encryption_key;
-    options.memory_bytes_max = settings.memory_max_mb << 20;
-    options.logger = [&log = services.log](LogLevel level, std::string_view message) {
-        log.write(level, "database", {{"message", message}});
-    };
-    GRAPE_ASSIGN(services.database, engine::Database::open(options));
     services.snapshots.delete_leftovers();  // now that no other server has the database open
+    GRAPE_TRY(services.quotas.load());
     services.site.buffers.received.set_bytes_max(settings.buffered_max_mb << 20);
     services.site.handler = [&services](const http::Head& head, const auto& exchange) {
         const bool is_grpc = services.settings.enable_grpc && grpc::is_grpc(head);
@@ -69,9 +62,35 @@ Status Server::start() {
         const auto port = static_cast<uint16_t>(i == 0 ? settings.http_port : settings.grpc_port);
         GRAPE_ASSIGN(listeners[i], Listener::open(settings.host, port));
     }
+    GRAPE_ASSIGN(services_.cluster, cluster::open(settings, services_.log));
+    GRAPE_TRY(open_database());
     GRAPE_TRY(open_services(services_));
     GRAPE_TRY(start_loops(listeners));
     announce(listeners);
+    return {};
+}
+
+Status Server::open_database() {
+    const settings::Settings& settings = services_.settings;
+    engine::OpenOptions options;
+    if (services_.cluster == nullptr) options.path = settings.storage_path;
+    options.shared = services_.cluster == nullptr && settings.shares;
+    options.key = settings.encryption_key;
+    options.memory_bytes_max = settings.memory_max_mb << 20;
+    options.logger = [&log = services_.log](LogLevel level, std::string_view message) {
+        log.write(level, "database", {{"message", message}});
+    };
+    GRAPE_ASSIGN(services_.database, engine::Database::open(options));
+    if (!options.shared) return {};
+    sharing_ = std::make_unique<capi::shared::Server>(*services_.database, capi::make_operation);
+    const Status started = sharing_->start(options.path);
+    if (started.code() != base::Code::unsupported) return started;
+    services_.log.write(LogLevel::warning, "the database is not shared",
+                        {{"error", started.message()}});
+    sharing_.reset();
+    services_.database.reset();
+    options.shared = false;  // the lock tells other processes
+    GRAPE_ASSIGN(services_.database, engine::Database::open(options));
     return {};
 }
 
@@ -98,6 +117,11 @@ Status Server::stop() {
     const Status left = services_.cluster != nullptr ? services_.cluster->stop() : Status();
     services_.workers.close();
     GRAPE_TRY(left);
+    if (sharing_ != nullptr) {
+        sharing_->refuse_clients();
+        services_.database->stop_reads();
+        sharing_->stop();
+    }
     return services_.database->close();
 }
 

@@ -5,6 +5,7 @@
 #include <memory>
 #include <vector>
 
+#include "capi/shared/server.h"
 #include "net/server/call/services.h"
 #include "net/transport/loop.h"
 #include "net/transport/tls.h"
@@ -28,11 +29,13 @@ class Server {
   private:
     using Listeners = std::vector<std::unique_ptr<transport::Listener>>;
 
+    base::Status open_database();
     base::Status load_certificates(const settings::Settings& settings);
     base::Status start_loops(const Listeners& listeners);
     void announce(const Listeners& listeners) const;
 
     call::Services services_;
+    std::unique_ptr<capi::shared::Server> sharing_;  // runs the calls of local processes
     transport::Tls tls_;
     settings::Settings loaded_;  // by the last successful load_certificates()
     std::unique_ptr<transport::Loop> loop_;

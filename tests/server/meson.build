@@ -10,8 +10,10 @@ server_tests = {
   'http2': files('http2_test.py'),
   'neighbours': files('neighbours_test.py'),
   'operations': files('operations_test.py'),
+  'queries': files('queries_test.py'),
   'reads': files('reads_test.py'),
   'secrets': files('secrets_test.py'),
+  'storage': files('storage_test.py'),
   'transfer': files('transfer_test.py'),
 }
 foreach name, script : server_tests

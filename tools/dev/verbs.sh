@@ -18,6 +18,9 @@ usage: ./dev COMMAND [OPTION...]
     --jobs N             run N test programs in parallel (default: number of cores)
   clients [NAME...]    test the server with Qdrant's clients for other languages, with LangChain,
                        Haystack and vectordb-bench; tests/clients/README.md lists the names
+  openapi [--cluster] [--max-examples N] [--seed N]
+                       send the server requests that schemathesis generates from /openapi.json, and
+                       check its replies against that document
   cross arm64|armhf    build for 64-bit or 32-bit ARM and run the tests in an emulator; same
                        options as `test`
   platforms [NAME...]  build for other systems and test there; docs/platforms.md lists the names
@@ -111,9 +114,19 @@ verb_test() {
     need_python_and_eslint
     # Qdrant's client behaves differently if it finds fastembed.
     need_python tests/examples/requirements.txt python-model
+    need_texts
+    need_minio
     configure_test
     build test
     run_tests test 4 "$@"
+}
+
+verb_openapi() {
+    need_packages "${TEST_PACKAGES[@]}"
+    need_python tests/server/openapi_fuzz/requirements.txt python-openapi
+    configure_test
+    build test net/server/grape-server
+    "$BUILD/python-openapi/bin/python3" -B tests/server/openapi_fuzz/run.py "$BUILD/test/net/server/grape-server" "$@"
 }
 
 verb_clients() {

@@ -74,7 +74,7 @@ QUERIES: dict[str, Json] = {
                             closed(positive=EXAMPLES, negative=EXAMPLES, strategy=STRATEGY)),
             discover=about("points near the target, on the positive side of the pairs",
                            closed("target", target=EXAMPLE, context=PAIRS)),
-            context=about("points on the positive side of the pairs", PAIRS),
+            context=about("points on the positive side of the pairs", PAIRS | {"minItems": 1}),
             relevance_feedback=about("points near the target, adjusted by scores of earlier results", closed(
                 "target feedback strategy", target=EXAMPLE,
                 feedback=array(closed("example score", example=EXAMPLE, score=NUMBER), "1000") | {"minItems": 1},

@@ -31,6 +31,10 @@ class Route:
         return self.table is not None and self.table.attributes.get("route") == self.key
 
 
+# net/server/rest_call.cc answers this route without the table, like the files of the dashboard.
+OWN_ROUTE = Route("GET", "/openapi.json", "openapi", "anyone", None)
+
+
 def schema_routes(operations: dict[str, Message]) -> list[Route]:
     routes = []
     for name, table in operations.items():
@@ -56,4 +60,4 @@ def more_routes(operations: dict[str, Message]) -> list[Route]:
 
 
 def all_routes(operations: dict[str, Message]) -> list[Route]:
-    return schema_routes(operations) + more_routes(operations)
+    return [*schema_routes(operations), *more_routes(operations), OWN_ROUTE]

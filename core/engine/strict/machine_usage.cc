@@ -10,8 +10,6 @@ namespace grape::engine::strict {
 using base::Result;
 using base::Status;
 
-namespace {
-
 // Mapped files do not count, because the system can drop their pages. In a container, the limit of
 // its control group replaces the memory of the machine.
 Result<uint64_t> used_memory_percent() {
@@ -29,6 +27,8 @@ Result<uint64_t> used_disk_percent(const base::Path& directory) {
         return base::errno_status(error, "stat", "the directory of the database");
     return (disk.total_bytes - disk.free_bytes) * 100 / std::max<uint64_t>(disk.total_bytes, 1);
 }
+
+namespace {
 
 Status check_percent(std::string_view setting, const Result<uint64_t>& used, uint64_t max) {
     if (!used.ok() || *used < max) return used.status();

@@ -266,6 +266,7 @@ rest::Execute Call::executor() {
 
 Result<reply::Reply> Call::execute(request::Request&& request) {
     GRAPE_TRY(access::check_request(rights_, permission_, request.body));
+    GRAPE_TRY(services_.quotas.admit(request.body));
     if (embed::Documents documents(request.body); !documents.empty()) {
         if (place_ != Place::worker) return defer();  // a model has no deadline
         GRAPE_ASSIGN(const std::vector<embed::Vector> vectors, documents.embed(services_.models));

@@ -21,7 +21,6 @@ namespace {
 constexpr std::string_view kNoFeatures =
     R"({"debug":false,"service_debug_feature":false,"recovery_mode":false,"gpu":false,)"
     R"("rocksdb":false,"staging":false})";
-constexpr std::string_view kNoQuota = R"({"config":{"enabled":false},"exceeded":{}})";
 
 std::string gauge(std::string_view name, std::string_view help, uint64_t value) {
     return base::cat(rest::metric_head(name, "gauge", help), name, ' ', value, '\n');
@@ -42,7 +41,18 @@ std::string collection_metrics(const rest::Execute& execute, bool is_node) {
     }
     if (!collections.empty())
         out += gauge("collections_vector_total", "number of vectors in all collections", vectors);
+    out += rest::metric_head("collection_running_optimizations", "gauge",
+                             "1 while an index is being built");
+    for (const auto& [name, info] : collections) {
+        out += base::cat("collection_running_optimizations{", rest::metric_label("id", name), "} ",
+                         info.building != 0 ? 1 : 0, '\n');
+    }
     if (is_node) return out;
+    if (!collections.empty()) {
+        out += gauge("collection_active_replicas_min", "always 1 without a cluster", 1) +
+               gauge("collection_active_replicas_max", "always 1 without a cluster", 1) +
+               gauge("collection_dead_replicas", "always 0 without a cluster", 0);
+    }
     for (const auto& [metric, help] : {std::pair{"collection_update_queue_length",
                                                  "writes that were acknowledged but not applied"},
                                        std::pair{"collection_update_queue_deferred_points",
@@ -54,7 +64,21 @@ std::string collection_metrics(const rest::Execute& execute, bool is_node) {
     return out;
 }
 
-rest::HttpReply server_metrics(const Services& services, const rest::Match& match,
+std::string quota_metrics(Quotas& quotas) {
+    const JsonValue state = quotas.describe(false);
+    std::string out;
+    for (const auto& [resource, is_exceeded] : state.find("exceeded")->members()) {
+        const std::string_view label = resource == "disk_usage" ? "disk" : "memory";
+        out += base::cat("quota_exceeded{", rest::metric_label("resource", label), "} ",
+                         is_exceeded.as_bool() ? 1 : 0, '\n');
+    }
+    return out.empty()
+               ? out
+               : rest::metric_head("quota_exceeded", "gauge", "whether a quota refuses writes") +
+                     out;
+}
+
+rest::HttpReply server_metrics(Services& services, const rest::Match& match,
                                const rest::Execute& execute) {
     rest::HttpReply reply = rest::database_metrics(execute, services.cluster != nullptr);
     if (reply.status != 200) return reply;
@@ -62,6 +86,7 @@ rest::HttpReply server_metrics(const Services& services, const rest::Match& matc
         services.statistics.metrics(rest::parameter(match.query, "per_collection") == "true");
     reply.body += report::process_metrics(services.limits.connections);
     reply.body += collection_metrics(execute, services.cluster != nullptr);
+    reply.body += quota_metrics(services.quotas);
     reply.body += gauge("app_status_recovery_mode", "always 0: Grape has no such mode", 0);
     reply.body += gauge("cluster_enabled", "whether this is a node of a cluster",
                         services.cluster != nullptr ? 1 : 0);
@@ -69,7 +94,7 @@ rest::HttpReply server_metrics(const Services& services, const rest::Match& matc
     return reply;
 }
 
-rest::HttpReply server_telemetry(const Services& services, const rest::Match& match,
+rest::HttpReply server_telemetry(Services& services, const rest::Match& match,
                                  const rest::Execute& execute) {
     // Higher levels describe a collection as one local shard. /collections/{name}/cluster has the
     // real ones.
@@ -92,7 +117,7 @@ rest::HttpReply server_telemetry(const Services& services, const rest::Match& ma
     set_member(*result->find("cluster"), "enabled", JsonValue::of(is_node));
     set_member(*result, "app", std::move(app));
     set_member(*result, "requests", services.statistics.telemetry());
-    set_member(*result, "quota", rest::tree_of(kNoQuota));
+    set_member(*result, "quota", services.quotas.describe(false));
     return {200, rest::success_body(*result, 0)};
 }
 
@@ -101,6 +126,16 @@ rest::HttpReply server_health(const Services& services) {
     if (!health.ok()) return rest::operation_error(health.status());
     return {health->level() == engine::HealthLevel::critical ? 503 : 200,
             rest::success_body(rest::tree_of(health->to_json()), 0)};
+}
+
+rest::HttpReply update_quotas(Services& services, std::string_view body) {
+    if (services.cluster != nullptr) {
+        return rest::operation_error(base::Status::make_unsupported(
+            "quotas: in a cluster, set storage.quotas on each node"));
+    }
+    const base::Status changed = services.quotas.change(body);
+    return changed.ok() ? rest::HttpReply{200, rest::success_body(JsonValue::of(true), 0)}
+                        : rest::decoding_error(changed);
 }
 
 }  // namespace
@@ -119,6 +154,9 @@ std::optional<rest::HttpReply> run_own_route(Services& services, const rest::Mat
     const std::string_view operation = match.route->operation;
     if (operation == "health") return server_health(services);
     if (operation == "remove_peer") return standalone_error();
+    if (operation == "get_quotas")
+        return rest::HttpReply{200, rest::success_body(services.quotas.describe(true), 0)};
+    if (operation == "update_quotas") return update_quotas(services, body);
     if (operation == "metrics") return server_metrics(services, match, execute);
     if (operation == "telemetry") return server_telemetry(services, match, execute);
     if (is_snapshot_route(match)) return run_snapshot_route(services, match, "", nullptr);

@@ -10,6 +10,7 @@
 #include "net/server/access/keys.h"
 #include "net/server/call/cluster.h"
 #include "net/server/call/feeds.h"
+#include "net/server/call/quotas.h"
 #include "net/server/call/shares.h"
 #include "net/server/call/short_reads.h"
 #include "net/server/call/workers.h"
@@ -37,9 +38,10 @@ struct Services {
     std::unique_ptr<Cluster> cluster;  // null without cluster mode
     const embed::Models models;
     // A node of a cluster ends if snapshots leave no room for its log.
-    snapshots::Store snapshots{settings.snapshots_path, settings.memory_max_mb << 20,
-                               settings.encryption_key,
+    snapshots::Store snapshots{settings.snapshots_path, snapshots::make_shelf(settings),
+                               settings.memory_max_mb << 20, settings.encryption_key,
                                settings.cluster_token.empty() ? 0 : 512u << 20};
+    Quotas quotas{settings};
     dashboard::Files dashboard;
     transport::Limits limits;
     http::Site site;

@@ -2,6 +2,7 @@
 #include <charconv>
 #include <utility>
 
+#include "net/server/http/date.h"
 #include "net/server/http/protocols.h"
 #include "net/server/http/request_parser.h"
 
@@ -117,6 +118,7 @@ class Http1 final : public transport::Protocol {
         out.append(1, ' ').append(reason_of(head.status)).append("\r\n");
         for (const auto& [name, value] : head.headers)
             out.append(name).append(": ").append(value).append("\r\n");
+        out.append("date: ").append(current_date()).append("\r\n");
         if (is_last_) out += "connection: close\r\n";
         // Without chunks, the end of the connection is that of the body.
         is_chunked_ = !head.body_bytes && knows_chunks_;

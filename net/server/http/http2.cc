@@ -6,6 +6,7 @@
 #include <new>
 #include <utility>
 
+#include "net/server/http/date.h"
 #include "net/server/http/protocols.h"
 
 namespace grape::net::server::http {
@@ -266,6 +267,7 @@ class Http2 final : public transport::Protocol {
 
     void submit_response(int32_t id, Stream& stream, ResponseHead& head) {
         head.headers.emplace(head.headers.begin(), ":status", base::cat(head.status));
+        head.headers.emplace_back("date", current_date());
         if (head.body_bytes) {
             head.headers.emplace_back("content-length", base::cat(*head.body_bytes));
         }

@@ -104,6 +104,13 @@ std::string Statistics::metrics_of(std::string_view api, const Table& table) {
     const std::string duration = cat(api, "_responses_duration_seconds");
     std::string totals = metric_head(total, "counter", "number of responses");
     std::string durations = metric_head(duration, "histogram", "time from request to response");
+    constexpr std::string_view kSummaries[] = {"avg", "min", "max"};
+    std::string summaries[std::size(kSummaries)];
+    const auto summary_name = [&](size_t i) {
+        return cat(api, "_responses_", kSummaries[i], "_duration_seconds");
+    };
+    for (size_t i = 0; i < std::size(kSummaries); ++i)
+        summaries[i] = metric_head(summary_name(i), "gauge", "of all responses since the start");
     for (const auto& [key, row] : table) {
         const auto& [endpoint, status, collection] = key;
         if (endpoint.api != api) continue;
@@ -112,6 +119,9 @@ std::string Statistics::metrics_of(std::string_view api, const Table& table) {
                 metric_label("endpoint", endpoint.path), ',', metric_label("status", cat(status)),
                 collection.empty() ? "" : ',' + metric_label("collection", collection));
         totals += cat(total, labels, "} ", row.count, '\n');
+        const uint64_t summary_us[] = {row.total_us / row.count, row.min_us, row.max_us};
+        for (size_t i = 0; i < std::size(kSummaries); ++i)
+            summaries[i] += cat(summary_name(i), labels, "} ", seconds_of(summary_us[i]), '\n');
         for (size_t i = 0; i < kBoundsUs.size(); ++i) {
             durations += cat(duration, "_bucket", labels, ",le=\"", seconds_of(kBoundsUs[i]),
                              "\"} ", row.at_most[i], '\n');
@@ -120,7 +130,7 @@ std::string Statistics::metrics_of(std::string_view api, const Table& table) {
         durations += cat(duration, "_sum", labels, "} ", seconds_of(row.total_us), '\n');
         durations += cat(duration, "_count", labels, "} ", row.count, '\n');
     }
-    return totals + durations;
+    return cat(totals, durations, summaries[0], summaries[1], summaries[2]);
 }
 
 JsonValue Statistics::telemetry() const {

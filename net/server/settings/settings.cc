@@ -60,6 +60,26 @@ const Setting kSettings[] = {
      "encrypts the database and its snapshots: passphrase:TEXT, file:PATH or pkcs11:..."},
     {"storage.max_memory_mb", Whole{&Settings::memory_max_mb, 0, 1u << 30},
      "memory of the database and of running requests, at least 16; 0: no limit"},
+    {"storage.share", Switch{&Settings::shares},
+     "whether the command grape and other local programs can use the directory meanwhile"},
+    {"storage.snapshots_config.snapshots_storage", Choice{&Settings::snapshots_storage, "local s3"},
+     "local or s3; with s3, snapshots_path has only temporary files"},
+    {"storage.snapshots_config.s3_config.bucket", Text{&Settings::s3_bucket}, "an existing bucket"},
+    {"storage.snapshots_config.s3_config.region", Text{&Settings::s3_region}, "its region"},
+    {"storage.snapshots_config.s3_config.endpoint_url", Text{&Settings::s3_endpoint},
+     "the address of the store; default: that of Amazon S3 in the region"},
+    {"storage.snapshots_config.s3_config.access_key", Text{&Settings::s3_access_key, true},
+     "default: AWS_ACCESS_KEY_ID"},
+    {"storage.snapshots_config.s3_config.secret_key", Text{&Settings::s3_secret_key, true},
+     "default: AWS_SECRET_ACCESS_KEY"},
+    {"storage.quotas.enabled", Switch{&Settings::has_quotas},
+     "whether the next two apply; PUT /quotas replaces all four settings"},
+    {"storage.quotas.max_resident_memory_percent", Whole{&Settings::quota_memory_percent, 0, 100},
+     "from this share of the memory on, only deletions of points are written; 0: no limit"},
+    {"storage.quotas.max_disk_usage_percent", Whole{&Settings::quota_disk_percent, 0, 100},
+     "the same for the disk of the database"},
+    {"storage.quotas.release_margin_percent", Whole{&Settings::quota_margin_percent, 0, 100},
+     "how far below a limit the use must fall before writes resume"},
     {"storage.performance.search_timeout_sec", Whole{&Settings::search_timeout_s, 0, kDayS},
      "time for a read that does not set `timeout`; 0: no limit"},
     {"service.host", Text{&Settings::host},
@@ -351,6 +371,16 @@ Status check_secrets(Loaded& out) {
     return {};
 }
 
+void read_aws_keys(const std::vector<std::string>& environment, Settings& out) {
+    if (out.snapshots_storage != "s3" || !out.s3_access_key.empty() || !out.s3_secret_key.empty())
+        return;
+    for (std::string_view value : environment) {
+        const std::string_view name = base::take_until('=', value);
+        if (name == "AWS_ACCESS_KEY_ID") out.s3_access_key = value;
+        if (name == "AWS_SECRET_ACCESS_KEY") out.s3_secret_key = value;
+    }
+}
+
 Status complete(Settings& out) {
     if (out.accept_tokens && out.api_key.empty() && out.alternative_key.empty()) {
         return Status::make_invalid("service.jwt_rbac: requires service.api_key");
@@ -363,6 +393,11 @@ Status complete(Settings& out) {
         return Status::make_invalid("cluster.join: not allowed with cluster.bootstrap");
     if (out.memory_max_mb != 0 && out.memory_max_mb < 16) {
         return Status::make_invalid("storage.max_memory_mb: must be 0 or at least 16");
+    }
+    if (out.snapshots_storage == "s3" &&
+        (out.s3_bucket.empty() || out.s3_access_key.empty() || out.s3_secret_key.empty())) {
+        return Status::make_invalid(
+            "storage.snapshots_config.s3_config: needs bucket, access_key and secret_key");
     }
     out.buffered_max_mb = std::max(out.buffered_max_mb, 2 * out.request_max_mb);
     if (out.host.empty()) out.host = out.has_key() ? "0.0.0.0" : "127.0.0.1";
@@ -391,6 +426,7 @@ Result<Loaded> load(const Sources& sources) {
     GRAPE_TRY(read_database_key(sources.environment, out.settings));
     GRAPE_TRY(read_environment(sources.environment, "GRAPE__", out));
     for (const auto& [key, value] : sources.command_line) GRAPE_TRY(set(key, value, out.settings));
+    read_aws_keys(sources.environment, out.settings);
     GRAPE_TRY(check_secrets(out));
     GRAPE_TRY(complete(out.settings));
     return out;

@@ -16,6 +16,11 @@ struct Settings {
     std::string storage_path, snapshots_path;
     uint64_t memory_max_mb = 0;
     uint64_t search_timeout_s = 60;
+    bool shares = true;
+    std::string snapshots_storage = "local";
+    std::string s3_bucket, s3_region = "us-east-1", s3_endpoint, s3_access_key, s3_secret_key;
+    bool has_quotas = false;
+    uint64_t quota_memory_percent = 0, quota_disk_percent = 0, quota_margin_percent = 5;
 
     std::string host;
     uint64_t http_port = 6333, grpc_port = 6334;

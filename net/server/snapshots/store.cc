@@ -1,11 +1,10 @@
 #include "net/server/snapshots/store.h"
 
-#include <sys/stat.h>
+#include <unistd.h>
 
 #include <algorithm>
 #include <cctype>
 #include <filesystem>
-#include <fstream>
 #include <utility>
 
 #include "core/base/clock.h"
@@ -20,7 +19,6 @@ using base::Status;
 
 namespace {
 
-constexpr std::string_view kSnapshotSuffix = ".snapshot", kChecksumSuffix = ".checksum";
 constexpr std::string_view kCollectionPrefix = "collection-";
 constexpr std::string_view kRestoreScratch = "/incomplete-restore",
                            kCreateScratch = "/incomplete-snapshot";
@@ -38,29 +36,8 @@ std::string new_name(const Subject& subject) {
     return cat(name, kSnapshotSuffix);
 }
 
-// Returns nothing if the file has been deleted.
-std::optional<Description> describe(const std::string& directory, const std::string& name) {
-    const std::string path = cat(directory, "/", name);
-    struct stat about = {};
-    if (::stat(path.c_str(), &about) != 0) return std::nullopt;
-    Description out = {name, static_cast<uint64_t>(about.st_mtime) * 1000,
-                       static_cast<uint64_t>(about.st_size), ""};
-    std::ifstream(cat(path, kChecksumSuffix)) >> out.checksum;
-    return out;
-}
-
-Status write_text(const std::string& path, std::string_view text) {
-    GRAPE_ASSIGN(File file, File::open(path, File::Mode::create, nullptr));
-    GRAPE_TRY(file.write_at(0, base::as_bytes(text)));
-    return file.sync();
-}
-
-Result<std::string> find_in(const std::string& directory, std::string_view name) {
-    GRAPE_ASSIGN(const std::vector<std::string> names, base::list_directory(directory, nullptr));
-    for (const std::string& each : names) {
-        if (each == name && each.ends_with(kSnapshotSuffix)) return cat(directory, "/", each);
-    }
-    return Status::make_not_found("Snapshot ", name, " not found");
+std::string folder_of(const Subject& subject) {
+    return subject ? cat(kCollectionPrefix, sha256_of(*subject), "/") : "";
 }
 
 // Counts a call while it runs.
@@ -179,14 +156,22 @@ Status Store::restore_in(engine::Database& database, const Restore& restore) con
     return status;
 }
 
+Result<Description> Store::find(const std::string& folder, std::string_view name) const {
+    GRAPE_ASSIGN(const std::vector<Description> all, shelf_->list(folder));
+    const auto found = std::ranges::find(all, name, &Description::name);
+    if (found == all.end()) return Status::make_not_found("Snapshot ", name, " not found");
+    return *found;
+}
+
 Result<File> Store::open_any(std::string_view name) const {
-    GRAPE_ASSIGN(std::vector<std::string> folders, base::list_directory(directory_, nullptr));
+    GRAPE_ASSIGN(std::vector<std::string> folders, shelf_->folders());
     std::erase_if(folders,
                   [](const std::string& each) { return !each.starts_with(kCollectionPrefix); });
-    folders.emplace_back(".");
+    for (std::string& each : folders) each += '/';
+    folders.emplace_back();
     for (const std::string& folder : folders) {
-        const Result<std::string> path = find_in(cat(directory_, "/", folder), name);
-        if (path.ok()) return File::open(*path, File::Mode::read, nullptr);
+        const Result<Description> found = find(folder, name);
+        if (found.ok()) return shelf_->open(folder, found->name);
     }
     return Status::make_not_found("Snapshot ", name, " not found");
 }
@@ -224,13 +209,11 @@ Result<Description> Store::create_in(const std::string& scratch, const engine::D
     GRAPE_TRY(check_room(size_of_files(copy)));
     GRAPE_ASSIGN(const std::string checksum, write_archive(copy, archive));
 
-    const std::string directory = directory_of(subject), name = new_name(subject);
-    GRAPE_TRY(base::make_directory(directory, nullptr));
-    GRAPE_TRY(write_text(cat(directory, "/", name, kChecksumSuffix), checksum));
-    GRAPE_TRY(base::rename_to_new(archive, cat(directory, "/", name)));
-    GRAPE_TRY(base::sync_directory(directory, nullptr));
-    if (std::optional<Description> description = describe(directory, name)) return *description;
-    return Status::make_not_found("snapshot ", name, ": was deleted");
+    const std::string folder = folder_of(subject), name = new_name(subject);
+    GRAPE_TRY(shelf_->add(folder, name, archive, checksum));
+    GRAPE_ASSIGN(Description description, find(folder, name));
+    description.checksum = checksum;
+    return description;
 }
 
 Status Store::back_up(const engine::Database& database, const Subject& subject,
@@ -254,30 +237,23 @@ Status Store::check_room(uint64_t bytes) const {
 }
 
 Result<std::vector<Description>> Store::list(const Subject& subject) const {
-    const std::string directory = directory_of(subject);
-    GRAPE_ASSIGN(std::vector<std::string> names, base::list_directory(directory, nullptr));
-    std::sort(names.begin(), names.end());
-    std::vector<Description> all;
-    for (const std::string& name : names) {
-        if (!name.ends_with(kSnapshotSuffix)) continue;
-        if (std::optional<Description> each = describe(directory, name)) all.push_back(*each);
+    const std::string folder = folder_of(subject);
+    GRAPE_ASSIGN(std::vector<Description> all, shelf_->list(folder));
+    std::ranges::sort(all, {}, &Description::name);
+    for (Description& each : all) {
+        GRAPE_ASSIGN(each.checksum, shelf_->checksum(folder, each.name));
     }
     return all;
 }
 
 Result<File> Store::open(const Subject& subject, std::string_view name) const {
-    GRAPE_ASSIGN(const std::string path, find_in(directory_of(subject), name));
-    return File::open(path, File::Mode::read, nullptr);
+    GRAPE_ASSIGN(const Description found, find(folder_of(subject), name));
+    return shelf_->open(folder_of(subject), found.name);
 }
 
 Status Store::remove(const Subject& subject, std::string_view name) const {
-    GRAPE_ASSIGN(const std::string path, find_in(directory_of(subject), name));
-    GRAPE_TRY(base::remove_file(path, nullptr));
-    return base::remove_file(cat(path, kChecksumSuffix), nullptr);
-}
-
-std::string Store::directory_of(const Subject& subject) const {
-    return subject ? cat(directory_, "/", kCollectionPrefix, sha256_of(*subject)) : directory_;
+    GRAPE_ASSIGN(const Description found, find(folder_of(subject), name));
+    return shelf_->remove(folder_of(subject), found.name);
 }
 
 }  // namespace grape::net::server::snapshots

@@ -17,15 +17,9 @@
 #include "core/base/mutex.h"
 #include "core/engine/database.h"
 #include "net/server/snapshots/archive.h"
+#include "net/server/snapshots/shelf.h"
 
 namespace grape::net::server::snapshots {
-
-struct Description {
-    std::string name;
-    uint64_t created_wall_ms = 0;
-    uint64_t size_bytes = 0;
-    std::string checksum;  // SHA-256 in hexadecimal; empty if it is not known
-};
 
 // The name of a collection, or nothing for the whole database. With kShardSuffix, which no name
 // has, it is the only shard of that collection: the same data, but a list of snapshots of its own.
@@ -41,11 +35,13 @@ using WithDatabase = std::function<base::Status(const UseDatabase&)>;
 
 class Store {
   public:
-    // `memory_bytes_max` limits the database of a snapshot while it is read; 0: no limit. `key`
-    // opens encrypted snapshots. Calls return Code::full instead of leaving less than
-    // `reserve_bytes` free on the disk; 0: no check.
-    Store(std::string directory, uint64_t memory_bytes_max, std::string key, uint64_t reserve_bytes)
+    // `directory` is for temporary files. `memory_bytes_max` limits the database of a snapshot
+    // while it is read; 0: no limit. `key` opens encrypted snapshots. Calls return Code::full
+    // instead of leaving less than `reserve_bytes` free on the disk; 0: no check.
+    Store(std::string directory, std::unique_ptr<Shelf> shelf, uint64_t memory_bytes_max,
+          std::string key, uint64_t reserve_bytes)
         : directory_(std::move(directory)),
+          shelf_(std::move(shelf)),
           memory_bytes_max_(memory_bytes_max),
           key_(std::move(key)),
           reserve_bytes_(reserve_bytes) {}
@@ -81,13 +77,14 @@ class Store {
     base::Status check_room(uint64_t bytes) const;
     base::Status back_up(const engine::Database& database, const Subject& subject,
                          const std::string& path) const;
-    std::string directory_of(const Subject& subject) const;
+    base::Result<Description> find(const std::string& folder, std::string_view name) const;
     base::Result<Description> create_in(const std::string& scratch,
                                         const engine::Database& database,
                                         const Subject& subject) const;
     base::Status restore_in(engine::Database& database, const Restore& restore) const;
 
     const std::string directory_;
+    const std::unique_ptr<Shelf> shelf_;
     const uint64_t memory_bytes_max_;
     const std::string key_;
     const uint64_t reserve_bytes_;

@@ -1,0 +1,136 @@
+#!/usr/bin/env python3
+"""Tests sharing, quotas and snapshots in S3: storage_test.py GRAPE_SERVER [CASE].
+
+The variable GRAPE_PROGRAM names the program `grape`.
+"""
+
+import contextlib
+import email.utils
+import hashlib
+import http.client
+import json
+import os
+import random
+import socket
+import subprocess
+import sys
+import time
+import unittest
+
+from server_support import ROOT, Server, run_cases, wait_until
+
+MINIO = os.path.join(os.environ.get("GRAPE_BUILD", os.path.join(ROOT, "build")), "minio", "bin", "minio")
+POINT = {"points": [{"id": 9, "vector": [1, 1]}]}
+
+
+def grape(folder, verb, *words, **variables):
+    return subprocess.run([os.environ["GRAPE_PROGRAM"], verb, folder + "/db", *words], capture_output=True, text=True,
+                          env={**os.environ, **variables}, check=False)
+
+
+def the_command_works_while_the_server_runs(folder):
+    upsert = json.dumps({"upsert_points": {"collection_name": "c", **POINT}})
+    with Server(folder) as server:
+        server.fill()
+        assert grape(folder, "count", "c").stdout.split()[0] in ("3", '{"count":3}')
+        assert grape(folder, "request", upsert).returncode == 0 and server.count() == 4
+    assert "4" in grape(folder, "count", "c").stdout
+    with Server(folder, storage__share="false"):
+        assert grape(folder, "count", "c").returncode == 6
+
+
+def a_local_process_needs_the_key_of_the_database(folder):
+    with Server(folder, storage__encryption_key="passphrase:right words") as server:
+        server.fill()
+        assert "3" in grape(folder, "count", "c", GRAPE_KEY="passphrase:right words").stdout
+        assert grape(folder, "count", "c", GRAPE_KEY="passphrase:wrong words").returncode != 0
+        assert grape(folder, "count", "c").returncode != 0
+
+
+def responses_have_a_date(folder):
+    with Server(folder) as server:
+        before = int(time.time())
+        date = email.utils.parsedate_to_datetime(server.send("GET", "/healthz").headers["date"])
+        assert before - 1 <= date.timestamp() <= time.time()
+
+
+def a_quota_allows_only_deletions(folder):
+    with Server(folder) as server:
+        server.fill()
+        state = server.send("GET", "/quotas").result
+        used = state["usage"]["disk_usage_percent"]
+        if not 2 <= used <= 97:
+            raise unittest.SkipTest("the disk is nearly empty or full")
+        assert state["config"] == {"enabled": False}
+        for wrong in ({"max_disk_usage_percent": 0}, {"enabled": 1}, [], b"{"):
+            assert server.send("PUT", "/quotas", wrong).status in (400, 422)
+        limits = {"enabled": True, "max_disk_usage_percent": 1, "release_margin_percent": 0}
+        assert server.send("PUT", "/quotas", limits).result is True
+    with Server(folder) as server:
+        assert server.send("GET", "/quotas").result["config"] == limits
+        refused = server.send("PUT", "/collections/c/points", POINT)
+        assert refused.status == 507 and b"max_disk_usage_percent" in refused.body
+        assert server.send("POST", "/collections/c/points/batch", {"operations": [{"upsert": POINT}]}).status == 507
+        assert server.send("POST", "/collections/c/points/batch", {"operations": [{"delete": {"points": [1]}}]}).result
+        assert server.metric('quota_exceeded{resource="disk"}') == 1 and server.count() == 2
+        assert server.send("PUT", "/quotas", {**limits, "max_disk_usage_percent": 100}).result
+        assert server.send("PUT", "/collections/c/points", POINT).result and server.count() == 3
+        assert server.send("GET", "/telemetry").result["quota"]["exceeded"] == {"disk_usage": False}
+
+
+@contextlib.contextmanager
+def minio(folder):
+    """Starts a store with the bucket `backups`, and yields the settings of a server for it."""
+    if not os.path.exists(MINIO):
+        raise unittest.SkipTest("MinIO is installed only with micromamba")
+    with socket.create_server(("127.0.0.1", 0)) as probe:
+        port = probe.getsockname()[1]
+    os.makedirs(folder + "/minio/backups")
+    variables = {"MINIO_ROOT_USER": "grape", "MINIO_ROOT_PASSWORD": "a secret/+key", "MINIO_UPDATE": "off",
+                 "MINIO_BROWSER": "off", "MINIO_CI_CD": "1", "HOME": folder}
+
+    def is_ready():
+        assert process.poll() is None
+        with contextlib.suppress(OSError), contextlib.closing(http.client.HTTPConnection("127.0.0.1", port)) as client:
+            client.request("GET", "/minio/health/cluster")
+            return client.getresponse().status == 200
+
+    with subprocess.Popen([MINIO, "server", "--quiet", "--address", f"127.0.0.1:{port}", folder + "/minio"],
+                          env=variables) as process:
+        try:
+            wait_until(is_ready)
+            values = {"bucket": "backups", "endpoint_url": f"http://127.0.0.1:{port}", "access_key": "grape",
+                      "secret_key": variables["MINIO_ROOT_PASSWORD"]}
+            yield {"storage__snapshots_config__snapshots_storage": "s3",
+                   **{f"storage__snapshots_config__s3_config__{name}": value for name, value in values.items()}}
+        finally:
+            process.kill()
+
+
+def snapshots_go_to_a_bucket(folder):
+    text = random.Random(44).randbytes(1 << 20).hex()
+    os.mkdir(folder + "/other")
+    with minio(folder) as settings:
+        with Server(folder, **settings) as server:
+            server.fill()
+            for i in range(10, 22):  # several parts of 16 MiB
+                point = {"id": i, "vector": [1, 1], "payload": {"text": text}}
+                assert server.send("PUT", "/collections/c/points", {"points": [point]}).result
+            made, full = (server.send("POST", path).result for path in ("/collections/c/snapshots", "/snapshots"))
+            assert made["size"] > 16 << 20 and os.listdir(folder + "/db-snapshots") == []
+        path = "/collections/c/snapshots/" + made["name"]
+        with Server(folder + "/other", **settings) as server:
+            assert server.send("GET", "/collections/c/snapshots").result == [made]
+            assert server.send("GET", "/snapshots").result == [full]
+            assert hashlib.sha256(server.send("GET", path).body).hexdigest() == made["checksum"]
+            recovery = {"location": "file:///" + made["name"], "checksum": made["checksum"]}
+            assert server.send("PUT", "/collections/c/snapshots/recover", recovery).result and server.count() == 15
+            assert server.send("DELETE", path).result and server.send("GET", path).status == 404
+            assert server.send("GET", "/collections/c/snapshots").result == []
+        for name, cause in (("secret_key", b"SignatureDoesNotMatch"), ("bucket", b"NoSuchBucket")):
+            with Server(folder, **{**settings, f"storage__snapshots_config__s3_config__{name}": "wrong"}) as server:
+                assert cause in server.send("POST", "/snapshots").body
+
+
+if __name__ == "__main__":
+    run_cases(sys.modules[__name__])
