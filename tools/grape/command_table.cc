@@ -337,8 +337,13 @@ const Command kServe = {
     .summary = "serve a database with Qdrant's REST and gRPC APIs",
     .text = {"Starts the program grape-server, which creates the database if necessary. Other "
              "programs cannot open the directory meanwhile. Ctrl-C stops the server.",
-             "grape-server --print-config lists all settings."},
-    .arguments = {kDatabase},
+             "Variables such as GRAPE__SERVICE__API_KEY also change settings. SIGHUP reloads keys "
+             "and certificates. The exit codes are those of the server: 1 after a failure, 2 for "
+             "invalid settings."},
+    .arguments = {{.name = "DATABASE",
+                   .help = "directory of the database (default: storage.storage_path)",
+                   .value = Value::directory,
+                   .required = false}},
     .options = {text_option(
                     "host", "ADDRESS",
                     "address to listen on (default: 127.0.0.1, or 0.0.0.0 if there is a key)"),
@@ -350,11 +355,14 @@ const Command kServe = {
                 text_option("join", "ADDRESS", "join the cluster of the node at this address"),
                 number_option("peer-port", "port for other nodes (default: 6335)"),
                 file_option("config", "read settings from this YAML file"),
+                file_option("config-path", "Qdrant's name for --config"),
                 {.name = "set",
                  .help = "change a setting; may be repeated",
                  .value = Value::text,
                  .shown = "KEY=VALUE",
-                 .repeated = true}},
+                 .repeated = true},
+                {.name = "print-config", .help = "print and explain all settings, then exit"},
+                {.name = "version", .help = "print the version of the server"}},
     .examples = {{"", "grape serve my.grape"}},
     .run = commands::run_serve};
 

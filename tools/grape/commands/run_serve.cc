@@ -12,16 +12,23 @@ support::Exit run_serve(const syntax::Arguments& arguments, support::Output&) {
     std::vector<std::string> words = {"grape-server"};
     for (const syntax::Option& option : arguments.command().options) {
         for (const std::string& value : arguments.list(option.name)) {
-            words.push_back(std::string("--") + option.name + "=" + value);
+            const bool is_flag = option.value == syntax::Value::none;
+            words.push_back(std::string("--") + option.name + (is_flag ? "" : "=" + value));
         }
     }
-    words.insert(words.end(), {"--", arguments.text("DATABASE")});
+    if (arguments.has("DATABASE")) words.insert(words.end(), {"--", arguments.text("DATABASE")});
     if (base::system::command::replace_process(words) == ENOSYS) {
         throw support::Failure(support::Exit::invalid,
-                               "cannot start grape-server: it runs only on Linux");
+                               "cannot start grape-server: it runs only on Linux; use a virtual "
+                               "machine, a container or WSL");
     }
-    throw support::Failure(support::Exit::not_found,
-                           "cannot start grape-server: it must be next to grape or in PATH");
+    throw support::Failure(
+        support::Exit::not_found,
+        "cannot start grape-server: it must be next to grape or in PATH; install the Debian "
+        "package grape-server, or install its libraries and then run pip install --force-reinstall "
+        "--no-deps --no-cache-dir on Grape's sources; on Debian 12: apt-get install pkg-config "
+        "protobuf-compiler libprotobuf-dev libuv1-dev libssl-dev libnghttp2-dev libboost1.81-dev "
+        "libyaml-cpp-dev libarchive-dev libcurl4-openssl-dev zlib1g-dev");
 }
 
 }  // namespace grape::cli::commands
