@@ -116,7 +116,11 @@ if has_command
   subdir('core/base/system/command')
   subdir('tools/grape')
 endif
-if get_option('server')
+has_server = get_option('server') or get_option('python_server') == 'static'
+if has_server or get_option('python_server') == 'auto'
+  subdir('packaging/server')
+endif
+if has_server
   subdir('net/transport')
   # Older versions of libraft can lose committed entries, and newer ones free memory differently.
   libraft = dependency('raft', version: ['>=0.22.1', '<0.23'], required: get_option('cluster'),

@@ -34,6 +34,8 @@ python_program() {
     block /test/bindings/python/README.md python >first.py
     prints bindings/python/README.md 1 venv/bin/python first.py
     venv/bin/grape count words.grape words | diff <(echo 3) -
+    # This system lacks the libraries of the server.
+    [[ $(venv/bin/grape serve words.grape 2>&1) == *"apt-get install"* ]]
 }
 
 pip_from_git() {

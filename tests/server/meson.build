@@ -21,6 +21,11 @@ foreach name, script : server_tests
     env: {'GRAPE_PROGRAM': grape_program.full_path()}, depends: grape_program,
     suite: name in ['dashboard', 'transfer'] ? ['server', 'slow'] : 'server', timeout: 120)
 endforeach
+if get_option('python')
+  test('server_package', python, args: ['-B', files('package_test.py'), grape_server],
+    env: {'GRAPE_PACKAGE': package_parent / 'grapedb', 'GRAPE_SYSTEM_CURL': system_curl_lib.full_path()},
+    depends: [package_program, package_files, system_curl_lib], suite: 'server', timeout: 120)
+endif
 foreach api : ['rest', 'grpc']
   test('conformance ' + api, python,
     args: ['-B', files('../conformance/server_runner.py'), grape_server, api, conformance_cases],

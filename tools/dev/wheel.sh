@@ -13,11 +13,12 @@ need_wheel_tools() {
 # must therefore be 3.11.
 verb_wheel() {
     need_wheel_tools
+    need_packages "${WHEEL_PACKAGES[@]}"
     need_wraps leveldb
     local tools=$WHEEL_TOOLS out="$BUILD/wheel" built
     rm -rf "$out"
-    # With the options of `configure_demo`, ccache compiles nothing again for the wheel.
-    local -a options=(-Dwerror=true "${RELEASE[@]}")
+    # With the options of `configure_demo`, ccache compiles only the server for the wheel.
+    local -a options=(-Dwerror=true "${RELEASE[@]}" -Dpython_server=static)
     CCACHE_NOHASHDIR=1 CC="ccache gcc" CXX="ccache g++" PATH="$tools/bin:$PATH" \
         "$tools/bin/pip" wheel --quiet --disable-pip-version-check --no-deps --no-build-isolation \
         --wheel-dir "$out/unstripped" --config-settings=build-dir="$BUILD/wheel-objects" \
@@ -29,5 +30,8 @@ verb_wheel() {
     PATH="$tools/bin:$PATH" "$tools/bin/auditwheel" repair --strip --wheel-dir "$out" "$built" ||
         fail "auditwheel failed"
     rm -r "$out/unstripped"
+    if "$tools/bin/python" -m zipfile --list "$out"/*.whl | grep '^grapedb.libs/lib' | grep -v libsleef >&2; then
+        fail "NOTICE does not cover these libraries in the wheel; link them in packaging/server/meson.build"
+    fi
     ls -l "$out"
 }
