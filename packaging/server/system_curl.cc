@@ -83,6 +83,13 @@ CURLcode curl_easy_perform(CURL* curl) {
     return function != nullptr ? function(curl) : kNoCurl;
 }
 
+CURLHcode curl_easy_header(CURL* easy, const char* name, size_t index, unsigned int origin,
+                           int request, curl_header** hout) {
+    const auto function = GRAPE_SYSTEM_CURL(curl_easy_header);
+    return function != nullptr ? function(easy, name, index, origin, request, hout)
+                               : CURLHE_NOT_BUILT_IN;
+}
+
 const char* curl_easy_strerror(CURLcode code) {
     const auto function = GRAPE_SYSTEM_CURL(curl_easy_strerror);
     return function != nullptr ? function(code)
