@@ -15,8 +15,8 @@ TAGS = {
     "Changes": "/changes", "Search": "/query /search /recommend /discover /facet", "Points": "/points",
     "Collections": "/collections", "Server": "/",
 }
-ERRORS = [400, 401, 403, 404, 408, 422, 429, 500, 501, 503, 507]
-ERRORS_OF_WRITES = [409, 412]
+ERRORS = [400, 401, 403, 404, 408, 412, 422, 429, 500, 501, 503, 507]
+ERRORS_OF_WRITES = [409]
 ERRORS_OF_BODIES = [415]
 READS = ("read", "search", "check")
 
