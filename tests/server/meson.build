@@ -9,6 +9,7 @@ server_tests = {
   'http1': files('http1_test.py'),
   'http2': files('http2_test.py'),
   'neighbours': files('neighbours_test.py'),
+  'openapi': files('openapi_test.py'),
   'operations': files('operations_test.py'),
   'queries': files('queries_test.py'),
   'reads': files('reads_test.py'),
