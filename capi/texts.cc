@@ -37,9 +37,10 @@ Result<bool> TextVectors::fill(request::RequestBody& body, const engine::Databas
         for (const embed::Vector& each : vectors) bytes += bytes_of(each);
         GRAPE_TRY(memory.grow(bytes, "vectors of texts"));
     }
-    GRAPE_TRY(documents.replace(vectors, [&](const std::string& collection) {
-        return database.has_first_tokens(collection);
-    }));
+    GRAPE_TRY(
+        documents.replace(vectors, [&](const std::string& collection, const std::string& vector) {
+            return database.has_first_tokens(collection, vector);
+        }));
     return true;
 }
 

@@ -85,12 +85,15 @@ type SparseVectorParams struct {
 	Modifier string
 	// The model that computes these vectors from texts. Default: that of the first text.
 	Model string
+	// With the model bm25: 1 for the tokens of version 0.3. Default: 2.
+	TokenVersion int
 }
 
 func (r SparseVectorParams) encode(m *message) {
 	m.open()
 	m.text("modifier", r.Modifier)
 	m.text("model", r.Model)
+	m.integer("token_version", r.TokenVersion)
 	m.close()
 }
 
@@ -108,7 +111,7 @@ type CreateCollection struct {
 	// strict mode and for multi-vectors.
 	HnswConfig any
 	// Only indexing_threshold has an effect: a graph is built when the vectors reach this size in
-	// KiB (at least 64 vectors) or number 10,000. With 0, only optimize builds graphs.
+	// KiB (at least 48 vectors) or number 10,000. With 0, only optimize builds graphs.
 	OptimizersConfig any
 	// Stored and returned for programs that expect it, without effect.
 	WalConfig any

@@ -10,7 +10,7 @@ namespace {
 using base::Status;
 
 constexpr char kMagic[8] = {'G', 'R', 'A', 'P', 'E', '-', 'I', 'P'};
-constexpr uint32_t kProtocol = 5;  // increase it with every change of a message
+constexpr uint32_t kProtocol = 6;  // increase it with every change of a message
 
 }  // namespace
 

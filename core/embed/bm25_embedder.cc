@@ -37,7 +37,7 @@ Result<TextOptions> read_text_options(const JsonValue& options, TextOptions defa
     return std::move(read.text);
 }
 
-Result<Bm25Options> read_options(const JsonValue& options) {
+Result<Bm25Options> read_options(const JsonValue& options, uint8_t token_version) {
     const FieldPath root;
     const FieldPath at(root, "options");
     GRAPE_TRY(request::check_members(
@@ -52,7 +52,7 @@ Result<Bm25Options> read_options(const JsonValue& options) {
     if (const JsonValue* language = request::find_member(options, "language")) {
         GRAPE_ASSIGN(const std::string name,
                      request::read_string(*language, FieldPath(at, "language")));
-        out.text = Bm25Options::text_of(name);
+        out.text = Bm25Options::text_of(name, token_version);
     }
     GRAPE_ASSIGN(out.text, read_text_options(options, std::move(out.text)));
     return out;
@@ -63,7 +63,7 @@ class Bm25Embedder final : public Embedder {
     explicit Bm25Embedder(uint8_t token_version) : token_version_(token_version) {}
 
     Result<std::vector<Vector>> embed(const Texts& texts) const override {
-        GRAPE_ASSIGN(Bm25Options options, read_options(texts.options));
+        GRAPE_ASSIGN(Bm25Options options, read_options(texts.options, token_version_));
         options.text.version = token_version_;
         GRAPE_ASSIGN(const Bm25Encoder encoder, Bm25Encoder::make(options));
         std::vector<Vector> out;

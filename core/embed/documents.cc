@@ -17,7 +17,8 @@ using request::Document;
 
 namespace {
 
-// Calls `visit(place, role, collection)` for each place of a request that can contain a text.
+// Calls `visit(place, role, collection, vector)` for each place of a request that can contain a
+// text.
 template <typename Visit>
 struct PlaceVisitor {
     const Visit& visit;
@@ -27,7 +28,7 @@ struct PlaceVisitor {
         if constexpr (requires { body.points.front().vectors; }) {
             for (auto& point : body.points) {
                 for (auto& vector : point.vectors)
-                    visit(vector.data, Role::document, body.collection);
+                    visit(vector.data, Role::document, body.collection, vector.name);
             }
         } else if constexpr (requires { body.operations; }) {
             for (auto& operation : body.operations) std::visit(*this, operation);
@@ -36,9 +37,16 @@ struct PlaceVisitor {
         } else if constexpr (requires { body.search; }) {
             (*this)(body.search);
         } else if constexpr (requires { body.prefetch; }) {
-            request::for_each_example(
-                body, [&](auto& place) { visit(place, Role::query, body.collection); });
+            in_search(body, body.collection);
         }
+    }
+
+    void in_search(auto& search, const std::string& collection) const {
+        const auto each = [&](auto& place) {
+            visit(place, Role::query, collection, search.using_vector);
+        };
+        std::visit(request::ExampleVisitor<decltype(each)>{each}, search.query);
+        for (request::Prefetch& prefetch : search.prefetch) in_search(prefetch, collection);
     }
 };
 
@@ -82,15 +90,16 @@ std::string describe(const Document& document) {
 }  // namespace
 
 Documents::Documents(request::RequestBody& body) {
-    const auto visit = [this](auto& place, Role role, const std::string& collection) {
+    const auto visit = [this](auto& place, Role role, const std::string& collection,
+                              const std::string& vector) {
         const auto* document = std::get_if<Document>(&place);
-        if (document != nullptr) add(&place, *document, role, collection);
+        if (document != nullptr) add(&place, *document, role, {collection, vector});
     };
     std::visit(PlaceVisitor<decltype(visit)>{visit}, body);
 }
 
 void Documents::add(std::variant<request::VectorInput*, request::Example*> place,
-                    const Document& document, Role role, const std::string& collection) {
+                    const Document& document, Role role, Target target) {
     Batch& batch = batches_[batch_key(document, role)];
     if (batch.model == nullptr) {
         batch.role = role;
@@ -102,7 +111,7 @@ void Documents::add(std::variant<request::VectorInput*, request::Example*> place
         batch.documents.push_back(&document);
         ++vectors_;
     }
-    uses_.push_back({place, &batch, found->second, &collection});
+    uses_.push_back({place, &batch, found->second, target});
 }
 
 Result<std::vector<Vector>> Documents::embed(const Embedder* embedder, const Batch& batch) {
@@ -148,13 +157,13 @@ Status Documents::replace(const std::vector<Vector>& vectors,
         }
     }
     // All of this comes first, because the batches refer to the texts in the request.
-    std::map<std::string_view, bool> is_old;
+    std::map<std::pair<std::string_view, std::string_view>, bool> is_old;
     std::map<size_t, Vector> old_vectors;
     for (const Use& use : uses_) {
         if (*use.batch->model != request::kBm25Version2) continue;
-        const auto [known, is_new] = is_old.emplace(*use.collection, false);
+        const auto [known, is_new] = is_old.emplace(use.target, false);
         if (is_new) {
-            GRAPE_ASSIGN(known->second, has_first_tokens(*use.collection));
+            GRAPE_ASSIGN(known->second, has_first_tokens(use.target.first, use.target.second));
         }
         if (!known->second || old_vectors.contains(use.vector)) continue;
         GRAPE_ASSIGN(std::vector<Vector> old, embed(make_bm25_embedder(1).get(), *use.batch));
@@ -163,7 +172,7 @@ Status Documents::replace(const std::vector<Vector>& vectors,
     }
     const auto old_model = std::make_shared<const std::string>(kBm25);
     for (const Use& use : uses_) {
-        const bool takes_old = old_vectors.contains(use.vector) && is_old[*use.collection];
+        const bool takes_old = old_vectors.contains(use.vector) && is_old[use.target];
         const auto put = [&](auto vector) {
             vector.model = takes_old ? old_model : use.batch->model;
             std::visit([&vector](auto* place) { *place = std::move(vector); }, use.place);

@@ -25,9 +25,10 @@ class Documents {
     // points and once for the searches, unless they have different options.
     base::Result<std::vector<Vector>> embed(const Models& models) const;
     // Replaces the texts by the vectors that embed() has returned, perhaps in another process.
-    // Texts for `bm25` are computed again if their collection has version 1 of tokens, which that
+    // Texts for `bm25` are computed again if their vector has version 1 of tokens, which that
     // process cannot know.
-    using HasFirstTokens = std::function<base::Result<bool>(const std::string& collection)>;
+    using HasFirstTokens =
+        std::function<base::Result<bool>(const std::string& collection, const std::string& vector)>;
     base::Status replace(const std::vector<Vector>& vectors,
                          const HasFirstTokens& has_first_tokens);
 
@@ -38,15 +39,17 @@ class Documents {
         std::unordered_map<std::string_view, size_t> vectors;  // the index of each text's vector
         std::vector<const request::Document*> documents;       // the first one with each text
     };
+    using Target =
+        std::pair<const std::string&, const std::string&>;  // the collection and the vector
     struct Use {
         std::variant<request::VectorInput*, request::Example*> place;
         const Batch* batch;
         size_t vector;
-        const std::string* collection;
+        Target target;
     };
 
     void add(std::variant<request::VectorInput*, request::Example*> place,
-             const request::Document& document, Role role, const std::string& collection);
+             const request::Document& document, Role role, Target target);
     static base::Result<std::vector<Vector>> embed(const Embedder* embedder, const Batch& batch);
 
     std::map<std::string, Batch> batches_;  // by role, model and options

@@ -55,8 +55,8 @@ base::Status Database::restore_collection(Database& source, const RestoreOptions
     return impl_->restore_collection(*source.impl_, options);
 }
 
-bool Database::has_first_tokens(std::string_view collection) const {
-    return impl_->has_first_tokens(collection);
+bool Database::has_first_tokens(std::string_view collection, const std::string& vector) const {
+    return impl_->has_first_tokens(collection, vector);
 }
 
 base::Result<uint64_t> Database::last_commit() const {

@@ -97,8 +97,8 @@ class Database {
     base::Status restore_collection(Database& source, const RestoreOptions& options);
     // These four are for replicas (docs/design/0016), and are thread-safe.
     base::Result<uint64_t> last_commit() const;
-    // Returns whether the model `bm25` must use version 1 of tokens for this collection.
-    bool has_first_tokens(std::string_view collection) const;
+    // Returns whether the model `bm25` must use version 1 of tokens for this vector.
+    bool has_first_tokens(std::string_view collection, const std::string& vector) const;
     // Uses up the number of one commit, and changes nothing else.
     base::Status commit_nothing();
     // Makes all commits durable.

@@ -5,7 +5,7 @@
 #include "core/base/system/process.h"
 #include "core/engine/memory_plan.h"
 #include "core/engine/run_upgrade.h"
-#include "core/engine/snapshot/vector_model.h"
+#include "core/request/bm25_names.h"
 #include "core/request/validate.h"
 #include "storage/blobs/blob_store.h"
 #include "storage/directory/directory.h"
@@ -299,13 +299,14 @@ Result<uint64_t> DatabaseImpl::last_commit() {
 }
 
 // The request that follows reports all errors.
-bool DatabaseImpl::has_first_tokens(std::string_view collection) {
+bool DatabaseImpl::has_first_tokens(std::string_view collection, const std::string& vector) {
     if (!check_opener().ok()) return false;
     const RunningCalls::Call call(calls_, CallKind::other);
     if (!call.status().ok()) return false;
     const std::shared_ptr<const snapshot::Snapshot> current = services_.snapshots.current();
     const auto found = current->find(collection);
-    return found.ok() && snapshot::has_first_tokens(*(*found)->collection);
+    const auto number = found.ok() ? (*found)->collection->find_vector(vector) : std::nullopt;
+    return number && (*found)->collection->vector(*number).model == request::kBm25;
 }
 
 Status DatabaseImpl::commit_nothing() {

@@ -49,7 +49,7 @@ class DatabaseImpl {
     base::Status back_up(const backup::BackupOptions& options);
     base::Status restore_collection(DatabaseImpl& source, const RestoreOptions& options);
     base::Result<uint64_t> last_commit();
-    bool has_first_tokens(std::string_view collection);
+    bool has_first_tokens(std::string_view collection, const std::string& vector);
     base::Status commit_nothing();
     base::Status sync();
     base::Status check_allowed(const request::Request& request);

@@ -65,15 +65,11 @@ struct FieldCondition {
 };
 struct IsEmpty {
     payload::JsonPath key;
-    bool wanted = true;                            // false: the field must not be empty
-    static constexpr size_t first_late = 2;        // see net/cluster/codec.h
-    std::optional<bool> per_value = std::nullopt;  // true if any value of the path is as wanted
+    bool wanted = true;  // false: the field must not be empty
 };
 struct IsNull {
     payload::JsonPath key;
     bool wanted = true;
-    static constexpr size_t first_late = 2;
-    std::optional<bool> per_value = std::nullopt;  // as in IsEmpty
 };
 struct HasId {
     std::vector<payload::PointId> ids;  // sorted, without duplicates

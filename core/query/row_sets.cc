@@ -46,9 +46,6 @@ class Finder {
     // FieldCondition, IsEmpty and IsNull.
     template <typename OnField>
     Result<RowSets> operator()(const OnField& condition) const {
-        if constexpr (requires { condition.per_value; }) {
-            if (condition.per_value) return unknown();
-        }
         const std::optional<IndexQuestion> asked = ask(condition, rows_);
         return asked ? answer(*asked->field, asked->question) : unknown();
     }

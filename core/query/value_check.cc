@@ -133,45 +133,19 @@ FieldCheck compile(const FieldCondition& condition, const std::optional<TextFiel
     return std::visit(CheckCompiler{condition.key, text}, condition.check);
 }
 
-namespace {
-
-bool is_filled(PayloadView value) {
-    return value.kind() == JsonKind::array ? value.size() > 0 : value.kind() != JsonKind::null;
-}
-
-bool has_null(PayloadView value) {
-    if (value.kind() != JsonKind::array) return value.kind() == JsonKind::null;
-    for (size_t i = 0; i < value.size(); ++i) {
-        if (value.item(i).kind() == JsonKind::null) return true;
-    }
-    return false;
-}
-
-// Matches if the path has no values, or one for which `test` is false.
-FieldCheck lacks_somewhere(const payload::JsonPath& key, bool (*test)(PayloadView)) {
-    return [key, test](PayloadView object) {
-        bool has_values = false;
-        const bool lacks = payload::any_value_at(object, key, [&](PayloadView value) {
-            has_values = true;
-            return !test(value);
-        });
-        return lacks || !has_values;
-    };
-}
-
-}  // namespace
-
 // A field is empty if it is missing or has no values except null and empty arrays.
 FieldCheck compile(const IsEmpty& condition) {
-    if (condition.per_value) return lacks_somewhere(condition.key, is_filled);
     return [condition](PayloadView object) {
-        return payload::any_value_at(object, condition.key, is_filled) != condition.wanted;
+        const bool filled = payload::any_value_at(object, condition.key, [](PayloadView value) {
+            if (value.kind() == JsonKind::array) return value.size() > 0;
+            return value.kind() != JsonKind::null;
+        });
+        return filled != condition.wanted;
     };
 }
 
 // A field is null if its value is null or an array that contains null. A missing field is not null.
 FieldCheck compile(const IsNull& condition) {
-    if (condition.per_value) return lacks_somewhere(condition.key, has_null);
     return [condition](PayloadView object) {
         const bool null = payload::any_element_at(object, condition.key, [](PayloadView value) {
             return value.kind() == JsonKind::null;

@@ -57,7 +57,11 @@ Offset<fb::CollectionConfig> to_flat(const request::CollectionConfig& config, Fl
     for (const request::SparseVectorParams& vector : config.sparse_vectors) {
         const auto name = builder.CreateString(vector.name);
         const auto model = builder.CreateString(request::without_version(vector.model));
-        sparse.push_back(fb::CreateSparseVectorParams(builder, name, vector.idf, model));
+        flatbuffers::Optional<uint32_t> version;
+        if (request::without_version(vector.model) == request::kBm25)
+            version = vector.model == request::kBm25 ? 1U : 2U;
+        sparse.push_back(
+            fb::CreateSparseVectorParams(builder, name, vector.idf, model, 0, version));
     }
     std::string metadata;
     base::JsonWriter(metadata).value(config.metadata);

@@ -8,8 +8,6 @@ namespace grape::request {
 
 inline constexpr std::string_view kBm25 = "bm25";  // as a stored name: version 1
 inline constexpr std::string_view kBm25Version2 = "bm25@2";
-// In the settings of a new vector, this asks for version 1.
-inline constexpr std::string_view kBm25Version1 = "bm25@1";
 
 constexpr std::string_view without_version(std::string_view model) {
     return model == kBm25Version2 ? kBm25 : model;

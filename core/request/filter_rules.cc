@@ -106,16 +106,8 @@ Result<query::Condition> join_checks(FieldChecks checks, std::string_view field)
     if (checks.values_count) {
         return Condition(query::FieldCondition{std::move(checks.key), *checks.values_count});
     }
-    // Qdrant tests each value of a path such as a[].b. Only these two checks then differ from those
-    // of the whole field.
-    const auto per_value = [&checks](bool differs) {
-        const bool has_several = differs && checks.key.to_string().find("[]") != std::string::npos;
-        return has_several ? std::optional(true) : std::nullopt;
-    };
-    if (checks.is_empty)
-        return Condition(query::IsEmpty{checks.key, *checks.is_empty, per_value(*checks.is_empty)});
-    if (checks.is_null)
-        return Condition(query::IsNull{checks.key, *checks.is_null, per_value(!*checks.is_null)});
+    if (checks.is_empty) return Condition(query::IsEmpty{std::move(checks.key), *checks.is_empty});
+    if (checks.is_null) return Condition(query::IsNull{std::move(checks.key), *checks.is_null});
     if (checks.others.empty()) {
         return Status::make_invalid(field,
                                     ": a condition on a field needs match, range, "

@@ -3,6 +3,9 @@
 #include <algorithm>
 
 #include "core/base/limits.h"
+#include "core/request/bm25_names.h"
+#include "core/request/filter_rules.h"
+#include "core/request/for_each_example.h"
 #include "core/request/strict_mode.h"
 #include "core/request/validate.h"
 
@@ -64,6 +67,16 @@ Status finish(PointSelection& selection, const FieldPath& at) {
     return Status::make_invalid(FieldPath(at, "if_version").say("not allowed with filter"));
 }
 
+// The name of the model stores the version.
+Status finish(SparseVectorParams& params, const FieldPath& at) {
+    if (params.token_version && params.model != kBm25Version2) {
+        return Status::make_invalid(FieldPath(at, "token_version").say("needs the model bm25"));
+    }
+    if (params.token_version == 1U) params.model = kBm25;
+    params.token_version.reset();
+    return {};
+}
+
 Status finish(SearchParams& params, const FieldPath& at) {
     if (params.max_sparse_dims && params.exact) {
         return Status::make_limit(FieldPath(at, "max_sparse_dims").say("not allowed with exact"));
@@ -108,6 +121,34 @@ bool has_expand(const Prefetch& prefetch) {
     return prefetch.expand || std::ranges::any_of(prefetch.prefetch, has_expand);
 }
 
+// Collects the points of the collection that prefetches use as examples. Returns whether a search
+// has several prefetches.
+bool find_examples(const std::vector<Prefetch>& prefetches, const std::string& collection,
+                   std::vector<payload::PointId>& ids) {
+    const auto note = [&ids](const Example& example) {
+        if (const auto* id = std::get_if<payload::PointId>(&example)) ids.push_back(*id);
+    };
+    bool has_several = prefetches.size() > 1;
+    for (const Prefetch& each : prefetches) {
+        if (!each.lookup_from || each.lookup_from->collection == collection)
+            std::visit(ExampleVisitor<decltype(note)>{note}, each.query);
+        has_several |= find_examples(each.prefetch, collection, ids);
+    }
+    return has_several;
+}
+
+// A search leaves out its own examples, but a prefetch could find those of another.
+void exclude_examples(QueryPoints& search) {
+    query::HasId examples;
+    if (!find_examples(search.prefetch, search.collection, examples.ids) || examples.ids.empty())
+        return;
+    finish_ids(examples);
+    auto filter = std::make_shared<query::Filter>(search.filter != nullptr ? *search.filter
+                                                                           : query::Filter());
+    filter->must_not.emplace_back(std::move(examples));
+    search.filter = std::move(filter);
+}
+
 // The rules that queries and prefetches share.
 template <typename Search>
 Status check_search(const Search& search, const FieldPath& at) {
@@ -150,6 +191,7 @@ Status finish(QueryGroups& request, const FieldPath& at) {
 }
 
 Status finish(QueryPoints& request, const FieldPath& at) {
+    exclude_examples(request);
     saturate(request.limit, request.offset);
     return check_search(request, at);
 }

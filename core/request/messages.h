@@ -32,6 +32,7 @@ struct VectorParams {
 };
 
 struct SparseVectorParams {
+    static constexpr size_t first_late = 4;
     // its name
     std::string name;
     // `"idf"`: values count more if few points have the index; missing: `"none"`
@@ -40,6 +41,8 @@ struct SparseVectorParams {
     std::string model;
     // settings that only Qdrant's REST API reads and writes, such as `on_disk`
     std::optional<base::JsonValue> qdrant_settings = std::nullopt;
+    // with the model `bm25`: 1 for the tokens of version 0.3; missing: 2
+    std::optional<uint32_t> token_version = std::nullopt;
 };
 
 struct CollectionConfig {
@@ -54,7 +57,7 @@ struct CollectionConfig {
     // strict mode and for multi-vectors
     std::optional<base::JsonValue> hnsw_config = std::nullopt;
     // only `indexing_threshold` has an effect: a graph is built when the vectors reach this size in
-    // KiB (at least 64 vectors) or number 10,000. With 0, only `optimize` builds graphs
+    // KiB (at least 48 vectors) or number 10,000. With 0, only `optimize` builds graphs
     std::optional<base::JsonValue> optimizers_config = std::nullopt;
     // stored and returned for programs that expect it, without effect
     std::optional<base::JsonValue> wal_config = std::nullopt;
@@ -153,6 +156,7 @@ struct GetCollection {
 // Lists the collections.
 struct GetCollections {};
 
+// Returns whether a collection or an alias has this name.
 struct CollectionExists {
     // the name of a collection or an alias
     std::string collection;

@@ -127,6 +127,7 @@ Outcome run_route(const Match& match, JsonValue body, const Execute& execute) {
     if (match.route->service != nullptr) return match.route->service(match, execute);
     Result<Call> call = make_call(match, std::move(body));
     if (!call.ok()) return decoding_error(call.status());
+    if (std::optional<HttpReply> wrong = check_lone_fusion(call->body)) return *std::move(wrong);
     const Result<SearchExtras> wanted = SearchExtras::take_from(*call);
     if (!wanted.ok()) return decoding_error(wanted.status());
     Result<request::Request> request = decode(*call);

@@ -1,8 +1,8 @@
 #include "core/rest/prefetch_scores.h"
 
-#include <algorithm>
 #include <map>
 
+#include "core/request/filter_rules.h"
 #include "core/request/for_each_example.h"
 #include "core/rest/json_tree.h"
 
@@ -20,29 +20,38 @@ struct PrefetchHits {
     std::vector<PrefetchHits> inner;
 };
 
-query::HasId sorted_ids(std::vector<payload::PointId> ids) {
-    std::sort(ids.begin(), ids.end());
-    ids.erase(std::unique(ids.begin(), ids.end()), ids.end());
-    return {std::move(ids)};
+bool are_one_collection(std::string a, std::string b, const Execute& execute) {
+    if (a == b) return true;
+    const Result<reply::Reply> reply = execute({request::GetAliases{}, {}});
+    if (!reply.ok()) return false;
+    for (const auto& [alias, collection] : std::get<reply::AliasesReply>(reply->body).aliases) {
+        if (a == alias) a = collection;
+        if (b == alias) b = collection;
+    }
+    return a == b;
 }
 
 // Returns the filter that the prefetches of a search inherit. It excludes the examples.
-FilterPtr inherited_filter(const request::QueryPoints& search) {
+FilterPtr inherited_filter(const request::QueryPoints& search, const Execute& execute) {
     std::vector<payload::PointId> ids;
     const auto note = [&ids](const request::Example& example) {
         if (const auto* id = std::get_if<payload::PointId>(&example)) ids.push_back(*id);
     };
-    if (!search.lookup_from || search.lookup_from->collection == search.collection)
+    if (!search.lookup_from ||
+        are_one_collection(search.lookup_from->collection, search.collection, execute))
         std::visit(request::ExampleVisitor<decltype(note)>{note}, search.query);
     auto out = std::make_shared<query::Filter>();
     if (search.filter != nullptr) out->must.emplace_back(query::SubFilter{search.filter});
-    if (!ids.empty()) out->must_not.emplace_back(sorted_ids(std::move(ids)));
+    query::HasId examples = {std::move(ids)};
+    request::finish_ids(examples);
+    if (!examples.ids.empty()) out->must_not.emplace_back(std::move(examples));
     return out;
 }
 
 class Repetition {
   public:
-    explicit Repetition(const Execute& execute) : execute_(execute) {}
+    Repetition(const Execute& execute, uint64_t timeout_s)
+        : execute_(execute), timeout_s_(timeout_s) {}
 
     bool has_sample = false;
 
@@ -50,6 +59,7 @@ class Repetition {
     Result<reply::QueryReply> run(const request::QueryPoints& search) const {
         request::Request request = {search, {}};
         request.is_internal = true;
+        request.timeout_s = timeout_s_;
         GRAPE_ASSIGN(reply::Reply reply, execute_(std::move(request)));
         return std::get<reply::QueryReply>(std::move(reply.body));
     }
@@ -57,7 +67,7 @@ class Repetition {
     // Replaces each random sample in `search` by the points that it has chosen.
     Result<std::vector<PrefetchHits>> run_prefetches(request::QueryPoints& search) {
         std::vector<PrefetchHits> all;
-        const FilterPtr outer = inherited_filter(search);
+        const FilterPtr outer = inherited_filter(search, execute_);
         for (request::Prefetch& each : search.prefetch) {
             auto filter = std::make_shared<query::Filter>(*outer);
             if (each.filter != nullptr) filter->must.emplace_back(query::SubFilter{each.filter});
@@ -99,6 +109,7 @@ class Repetition {
     }
 
     const Execute& execute_;
+    const uint64_t timeout_s_;
 };
 
 JsonValue scores_of(const payload::PointId& id, const std::vector<PrefetchHits>& all) {
@@ -119,11 +130,11 @@ JsonValue scores_of(const payload::PointId& id, const std::vector<PrefetchHits>&
 }  // namespace
 
 Result<std::vector<JsonValue>> find_prefetch_scores(request::QueryPoints search,
-                                                    reply::QueryReply& found,
+                                                    reply::QueryReply& found, uint64_t timeout_s,
                                                     const Execute& execute) {
     std::vector<JsonValue> out;
     if (search.prefetch.empty()) return out;
-    Repetition repetition(execute);
+    Repetition repetition(execute, timeout_s);
     GRAPE_ASSIGN(const std::vector<PrefetchHits> all, repetition.run_prefetches(search));
     if (repetition.has_sample) {
         GRAPE_ASSIGN(found, repetition.run(search));

@@ -13,6 +13,7 @@ namespace grape::rest {
 // random sample cannot be repeated, so a search with one runs again, and replaces `found`.
 base::Result<std::vector<base::JsonValue>> find_prefetch_scores(request::QueryPoints search,
                                                                 reply::QueryReply& found,
+                                                                uint64_t timeout_s,
                                                                 const Execute& execute);
 
 }  // namespace grape::rest

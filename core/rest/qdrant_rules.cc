@@ -86,6 +86,15 @@ std::optional<HttpReply> check_qdrant_rules(const request::RequestBody& body) {
     return std::visit(QdrantRules(), body);
 }
 
+std::optional<HttpReply> check_lone_fusion(const base::JsonValue& body) {
+    const base::JsonValue* query = body.find("query");
+    if (query == nullptr || query->find("fusion") == nullptr || body.find("using") == nullptr ||
+        body.find("prefetch") != nullptr)
+        return std::nullopt;
+    return error_reply(400,
+                       "Bad request: Fusion queries cannot be combined with the 'using' field.");
+}
+
 void fuse_as_qdrant(request::RequestBody& body) {
     if (auto* search = std::get_if<request::QueryPoints>(&body)) prefer_larger(*search);
     if (auto* groups = std::get_if<request::QueryGroups>(&body)) prefer_larger(groups->search);

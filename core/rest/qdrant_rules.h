@@ -9,6 +9,8 @@
 namespace grape::rest {
 
 std::optional<HttpReply> check_qdrant_rules(const request::RequestBody& body);
+// A fusion without prefetches is an error. With `using`, Qdrant names that as the cause.
+std::optional<HttpReply> check_lone_fusion(const base::JsonValue& body);
 // In Qdrant, `dbsf` gives larger distances better scores.
 void fuse_as_qdrant(request::RequestBody& body);
 

@@ -109,7 +109,8 @@ Result<reply::Reply> SearchExtras::run(request::Request request, const Execute& 
         reply::QueryReply& found = batch != nullptr
                                        ? std::get<reply::QueryBatchReply>(reply->body).results[i]
                                        : std::get<reply::QueryReply>(reply->body);
-        GRAPE_ASSIGN(extras[i].prefetch, find_prefetch_scores(searches[i], found, execute));
+        GRAPE_ASSIGN(extras[i].prefetch,
+                     find_prefetch_scores(searches[i], found, request.timeout_s, execute));
     }
     return reply;
 }

@@ -50,7 +50,9 @@ JsonValue shard_telemetry(const CollectionInfo& info) {
                           {"payloads_size_bytes", number_json(info.payload_bytes)},
                           {"num_points", number_json(info.points_count)},
                           {"num_vectors", number_json(info.vectors)},
-                          {"num_vectors_by_name", counts}}));
+                          {"num_vectors_by_name", counts},
+                          {"update_queue", object_of({{"length", number_json(0)},
+                                                      {"op_num", number_json(info.version)}})}}));
     return shard;
 }
 
@@ -113,7 +115,7 @@ HttpReply telemetry(const Match& match, const Execute& execute) {
                        : operation_error(result.status());
 }
 
-// Finished work is not recorded, so `completed` is left out.
+// Finished work is not recorded, so `completed` is left out once a collection has an index.
 HttpReply optimizations(const Match& match, const Execute& execute) {
     const std::string name(match.part("collection_name"));
     const base::Status named = request::check_collection_name(name, "collection_name");
@@ -150,6 +152,8 @@ HttpReply optimizations(const Match& match, const Execute& execute) {
     for (const auto& [list, items] : lists.members()) {
         if (request::decode::has_word(wanted, list)) set_member(result, list, items);
     }
+    if (info.indexed_vectors == 0 && request::decode::has_word(wanted, "completed"))
+        set_member(result, "completed", none);
     return {200, success_body(result, reply->time_s)};
 }
 

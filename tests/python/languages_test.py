@@ -69,7 +69,8 @@ def test_multilingual_ignores_accents_and_widths_but_keeps_numbers():
 
 def test_folding_leaves_other_scripts_alone():
     # Each pair differs only in a mark: in Hindi, Thai and Russian.
-    texts = ["\u0915\u093e\u092e", "\u0915\u092e", "\u0e14\u0e35", "\u0e14\u0e39", "\u043c\u043e\u0439", "\u043c\u043e\u0438"]
+    texts = ["\u0915\u093e\u092e", "\u0915\u092e", "\u0e14\u0e35", "\u0e14\u0e39",
+             "\u043c\u043e\u0439", "\u043c\u043e\u0438"]
     for tokenizer in ("word", "whitespace", "multilingual"):
         for i, text in enumerate(texts):
             assert found(texts, text, tokenizer=tokenizer, ascii_folding=True) == [i], (tokenizer, text)
@@ -123,19 +124,32 @@ def test_vectors_keep_their_version():
     text = {"text": "don", "model": "bm25"}  # a stop word only in version 2
     # The second handle sends its requests to the first, as another process would.
     with grapedb.open("db") as owner, grapedb.open("db") as guest:
-        for name, model in (("old", "bm25@1"), ("new", "bm25"), ("unnamed", None)):
-            ask(owner, "create_collection", name, sparse_vectors={"s": {"model": model}})
+        for name, settings in (("old", {"model": "bm25", "token_version": 1}), ("new", {"model": "bm25"}), ("unnamed", {})):
+            ask(owner, "create_collection", name, sparse_vectors={"s": settings})
             ask(owner, "create_vector_name", name, vector_name="t", sparse={"model": "bm25"})
         ask(owner, "create_collection", "old", sparse_vectors={"s": {"model": "bm25"}, "t": {}}, if_not_exists=True)
-        owner.request({"update_aliases": {"actions": [{"create_alias": {"collection_name": "old", "alias_name": "a"}}]}})
+        alias = {"create_alias": {"collection_name": "old", "alias_name": "a"}}
+        owner.request({"update_aliases": {"actions": [alias]}})
         names = ("a", "new", "unnamed")
         for db in (owner, guest):
             db.request({"batch_update": {"operations": [
                 {"upsert": {"collection_name": name, "points": [{"id": 1, "vector": {"s": text, "t": text}}]}}
                 for name in names]}})
             results = db.request({"query_batch_points": {"searches": [
-                {"collection_name": name, "query": text, "using": "t"} for name in names]}})
-            assert [len(each["points"]) for each in results] == [1, 0, 0]
+                {"collection_name": name, "query": text, "using": vector} for name in names for vector in "st"]}})
+            assert [len(each["points"]) for each in results] == [1, 0, 0, 0, 0, 0]
         for name, version in zip(names, (1, 2, 2), strict=True):
             vectors = ask(owner, "get_collection", name)["config"]["params"]["sparse_vectors"]
-            assert list(vectors.values()) == [{"model": "bm25", "token_version": version}] * 2
+            assert list(vectors.values()) == [{"model": "bm25", "token_version": each} for each in (version, 2)]
+            ask(owner, "create_collection", name + "-copy", sparse_vectors=vectors)
+            assert ask(owner, "get_collection", name + "-copy")["config"]["params"]["sparse_vectors"] == vectors
+
+
+def test_version_1_stems_more_languages():
+    options = {"language": "catalan", "stopwords": {}}
+    with grapedb.open(":memory:") as db:
+        ask(db, "create_collection", sparse_vectors={"old": {"model": "bm25", "token_version": 1}, "new": {}})
+        text = {"text": "municipals municipal", "model": "bm25", "options": options}
+        ask(db, "upsert_points", points=[{"id": 1, "vector": {"old": text, "new": text}}])
+        vectors = ask(db, "get_points", ids=[1], with_vector=True)[0]["vector"]
+        assert (len(vectors["old"]["indices"]), len(vectors["new"]["indices"])) == (1, 2)

@@ -23,7 +23,8 @@ PARAGRAPHS = 1000
 def paragraphs(code):
     if not TEXTS.exists():
         raise unittest.SkipTest("packages: installation-guide-amd64 could not be downloaded")
-    text = gzip.decompress((TEXTS / f"install.{code}.txt.gz").read_bytes()).decode("koi8-r" if code == "ru" else "utf-8")
+    packed = (TEXTS / f"install.{code}.txt.gz").read_bytes()
+    text = gzip.decompress(packed).decode("koi8-r" if code == "ru" else "utf-8")
     found = [" ".join(each.split()) for each in text.split("\n\n") if len(each.split()) >= 5]
     assert len(found) >= PARAGRAPHS
     return found[:PARAGRAPHS]

@@ -126,7 +126,8 @@ def call(server, method, message):
 def options_that_change_results_are_refused(folder):
     with Server(folder) as server:
         server.fill()
-        assert server.send("POST", "/collections/c/points/query/groups", {"group_by": "n", "shard_key": "a"}).status == 501
+        groups = {"group_by": "n", "shard_key": "a"}
+        assert server.send("POST", "/collections/c/points/query/groups", groups).status == 501
         for kind in ("keyword", "text"):
             index = {"field_name": "a[].b", "field_schema": {"type": kind, "nested": "a"}}
             assert server.send("PUT", "/collections/c/index", index).status == 501

@@ -352,7 +352,7 @@ def the_wire_format_is_that_of_the_client(folder):
     others = {"max_disk_usage_percent"}  # only older clients have it
 
     def shared(items):
-        return [each for each in items if each.name not in others]
+        return sorted((each for each in items if each.name not in others), key=lambda each: each.name)
 
     def outline(message):
         return ([(field.name, field.number, field.type, field.label, field.type_name, field.proto3_optional,

@@ -68,7 +68,8 @@ def a_failed_search_leaves_the_others(folder):
         fill(client)
         uuid = "123e4567-e89b-12d3-a456-426614174000"
         searches = [m.QueryRequest(query=99), m.QueryRequest(query=[1, 0], limit=3), m.QueryRequest(query=[1]),
-                    m.QueryRequest(query=1, lookup_from=m.LookupLocation(collection="other")), m.QueryRequest(query=uuid)]
+                    m.QueryRequest(query=1, lookup_from=m.LookupLocation(collection="other")),
+                    m.QueryRequest(query=uuid)]
         results = client.query_batch_points("c", searches, on_error=m.BatchErrorMode.QUERY)
         assert [len(each.points) for each in results] == [0, 3, 0, 0, 0]
         assert [each.error and (each.error.code.value, each.error.point_id) for each in results] == \
@@ -78,7 +79,8 @@ def a_failed_search_leaves_the_others(folder):
         server.fill()
         batch = {"searches": [{"query": [1, 0], "limit": 5}], "on_error": "fail_query"}
         assert server.send("POST", "/collections/missing/points/query/batch", batch).status == 404
-        assert server.send("PATCH", "/collections/c", {"strict_mode_config": {"enabled": True, "max_query_limit": 2}}).result
+        mode = {"enabled": True, "max_query_limit": 2}
+        assert server.send("PATCH", "/collections/c", {"strict_mode_config": mode}).result
         assert server.send("POST", "/collections/c/points/query/batch", batch).status == 400
         assert server.send("POST", "/collections/c/points/query/batch", {**batch, "on_error": "x"}).status == 400
 
@@ -102,21 +104,35 @@ def points_have_the_scores_of_their_prefetches(folder):
             assert (one and one.score, two and two.score) == (first.get(point.id), second.get(point.id))
             assert two is None or two.prefetch[0].score == within[point.id]
             assert sample is None or sample.score is None
-        batch = client.query_batch_points("c", [m.QueryRequest(query=[1, 0], prefetch=inner, with_prefetch_scores=wanted)
-                                                for wanted in (False, True)])
+        batch = client.query_batch_points("c", [
+            m.QueryRequest(query=[1, 0], prefetch=inner, with_prefetch_scores=wanted) for wanted in (False, True)])
         assert [bool(each.points[0].prefetch) for each in batch] == [False, True]
     with_both_apis(folder, check)
 
 
-def each_value_of_a_path_is_tested(folder):
+def examples_are_left_out_everywhere(folder):
+    with Server(folder) as server:
+        server.fill()
+        alias = {"create_alias": {"collection_name": "c", "alias_name": "a"}}
+        assert server.send("POST", "/collections/aliases", {"actions": [alias]}).result
+        fusion = {"prefetch": [{"query": 3}, {"query": [1, 0]}], "query": {"fusion": "rrf"}}
+        points = server.send("POST", "/collections/c/points/query", fusion).result["points"]
+        assert [each["id"] for each in points] == [2, 1]
+        search = {"prefetch": {"query": [1, 0], "limit": 2}, "query": 3, "lookup_from": {"collection": "c"},
+                  "with_prefetch_scores": True}
+        points = server.send("POST", "/collections/a/points/query", search).result["points"]
+        assert [each["prefetch"] for each in points] == [[{"score": 2}], [{"score": 1}]]
+
+
+def an_index_changes_no_check_of_several_values(folder):
     payloads = [{}, {"a": [{"b": None}, {"b": 1}]}, {"a": [{"b": None}]}, {"a": [{"b": 1}, {"b": [1, 2]}]}]
     with Server(folder) as server:
         client = connect(server)
         client.create_collection("c", {})
         client.upsert("c", [m.PointStruct(id=i, vector={}, payload=each) for i, each in enumerate(payloads)])
         for _ in range(2):
-            for check, right in (({"is_empty": True}, [0, 1, 2]), ({"is_empty": False}, [1, 3]),
-                                 ({"is_null": True}, [1, 2]), ({"is_null": False}, [0, 1, 3]),
+            for check, right in (({"is_empty": True}, [0, 2]), ({"is_empty": False}, [1, 3]),
+                                 ({"is_null": True}, [1, 2]), ({"is_null": False}, [0, 3]),
                                  ({"values_count": m.ValuesCount(gte=2)}, [3])):
                 found, _ = client.scroll("c", m.Filter(must=[m.FieldCondition(key="a[].b", **check)]))
                 assert [each.id for each in found] == right, check
@@ -131,9 +147,9 @@ def only_searches_without_prefetches_cost_credits(folder):
         client = connect(server)
         fill(client)
         client.close()
-        for search, cost in (({"prefetch": [{"query": [1, 0]}] * 2, "query": {"fusion": "rrf"}, "filter": condition}, 4),
-                                ({"query": 1}, 3), ({**sparse, "filter": {"must": condition["must"] * 2}}, 5),
-                                ({"query": {"recommend": {"positive": [[1, 0], [0, 1]]}}}, 1)):
+        fusion = {"prefetch": [{"query": [1, 0]}] * 2, "query": {"fusion": "rrf"}, "filter": condition}
+        for search, cost in ((fusion, 4), ({"query": 1}, 3), ({**sparse, "filter": {"must": condition["must"] * 2}}, 5),
+                             ({"query": {"recommend": {"positive": [[1, 0], [0, 1]]}}}, 1)):
             mode = {"enabled": True, "read_rate_limit": 2 * cost}
             assert server.send("PATCH", "/collections/c", {"strict_mode_config": mode}).result
             first, second = (server.send("POST", "/collections/c/points/query/batch", {"searches": [search] * 2})

@@ -61,7 +61,7 @@ def telemetry_has_only_measurements(folder):
         telemetry = server.send("GET", "/telemetry?details_level=10").result
         local = telemetry["collections"]["collections"][0]["shards"][0]["local"]
         assert local["num_points"] == 3 and local["status"] == "green"
-        assert not {"segments", "optimizations", "update_queue"} & set(local)
+        assert not {"segments", "optimizations"} & set(local) and local["update_queue"] == {"length": 0, "op_num": 1}
         assert not {"memory", "hardware"} & set(telemetry)
 
 

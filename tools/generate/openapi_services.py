@@ -63,11 +63,12 @@ COMPONENTS: dict[str, Json] = {
         consensus_thread_status=record(consensus_thread_status=TEXT, last_update=TEXT), message_send_failures=OBJECT,
         shards=record(**counts("all moving without_leader degraded diverged stalled")))),
     "Optimizations": record(
-        "queued idle_segments",
+        "queued idle_segments completed",
         summary=record(**counts("queued_optimizations queued_segments queued_points idle_segments")),
         running=array(record(uuid=TEXT, optimizer=TEXT, status=TEXT, segments=SEGMENTS,
                              progress=record(name=TEXT, **counts("done total")))),
-        queued=array(record(optimizer=TEXT, segments=SEGMENTS)), idle_segments=SEGMENTS),
+        queued=array(record(optimizer=TEXT, segments=SEGMENTS)), idle_segments=SEGMENTS,
+        completed=about("always empty; missing once the collection has an index", array(OBJECT))),
     "Quotas": about("Limits at which the server refuses writes that add data.", options(
         enabled=FLAG, max_resident_memory_percent=PERCENT, max_disk_usage_percent=PERCENT,
         release_margin_percent=about("how far the usage must then fall; missing: 5", COUNT | {"maximum": 100}))),

@@ -7,7 +7,6 @@ The lists are part of version 2 of tokens, so the words of a language must not c
 """
 
 import json
-import os
 import re
 import sys
 from pathlib import Path
@@ -53,8 +52,8 @@ def read_words(package: Path, language: str) -> list[str]:
 def encode(words: list[str]) -> list[str]:
     lines, last = [""], ""
     for word in words:
-        shared = os.path.commonprefix([last, word])
-        while len(shared.encode()) > 25:
+        shared = last
+        while not word.startswith(shared) or len(shared.encode()) > 25:
             shared = shared[:-1]
         if len(lines[-1]) > 80:
             lines.append("")

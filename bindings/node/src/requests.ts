@@ -29,6 +29,8 @@ export interface SparseVectorParams {
   modifier?: 'none' | 'idf';
   /** The model that computes these vectors from texts. Default: that of the first text. */
   model?: string;
+  /** With the model `bm25`: 1 for the tokens of version 0.3. Default: 2. */
+  token_version?: number;
 }
 
 export interface CollectionConfig {
@@ -45,7 +47,7 @@ export interface CollectionConfig {
   hnsw_config?: Record<string, unknown>;
   /**
    * Only `indexing_threshold` has an effect: a graph is built when the vectors reach this size in KiB
-   * (at least 64 vectors) or number 10,000. With 0, only `optimize` builds graphs. Default: none.
+   * (at least 48 vectors) or number 10,000. With 0, only `optimize` builds graphs. Default: none.
    */
   optimizers_config?: Record<string, unknown>;
   /** Stored and returned for programs that expect it, without effect. Default: none. */
@@ -88,7 +90,7 @@ export interface CreateCollection {
   hnsw_config?: Record<string, unknown>;
   /**
    * Only `indexing_threshold` has an effect: a graph is built when the vectors reach this size in KiB
-   * (at least 64 vectors) or number 10,000. With 0, only `optimize` builds graphs. Default: none.
+   * (at least 48 vectors) or number 10,000. With 0, only `optimize` builds graphs. Default: none.
    */
   optimizers_config?: Record<string, unknown>;
   /** Stored and returned for programs that expect it, without effect. Default: none. */
@@ -172,6 +174,7 @@ export interface GetCollection {
   collection_name: string;
 }
 
+/** Returns whether a collection or an alias has this name. */
 export interface CollectionExists {
   /** The name of a collection or an alias. */
   collection_name: string;

@@ -13,7 +13,7 @@ namespace {
 // Returns the number of vectors from which a graph is built.
 uint64_t graph_vectors_min(const snapshot::Sizes& sizes, const snapshot::Collection& collection,
                            uint32_t vector, bool is_optimize) {
-    constexpr uint64_t kFewest = 64;  // twice the neighbours of a node
+    constexpr uint64_t kFewest = 48;  // more than the neighbours of a node
     const std::optional<uint64_t> threshold_kib = collection.indexing_threshold_kib();
     if (!threshold_kib) return sizes.graph_vectors_min;
     if (*threshold_kib == 0) return is_optimize ? sizes.graph_vectors_min : UINT64_MAX;

@@ -69,9 +69,14 @@ Result<ExampleReader> ExampleReader::open(const snapshot::Services& services, co
     GRAPE_ASSIGN(std::unique_ptr<ShardReader> other,
                  ShardReader::open(services, view, lookup->collection));
     const std::string& vector = lookup->vector.value_or(name);
-    GRAPE_ASSIGN(const uint32_t found,
-                 other->collection().require_vector(vector, FieldPath(here, "vector").text()));
-    out.other_field_ = vector_field(other->collection(), found);
+    const Result<uint32_t> found =
+        other->collection().require_vector(vector, FieldPath(here, "vector").text());
+    if (!found.ok()) {
+        out.lookup_status_ = found.status();
+        out.other_ = std::move(other);
+        return out;
+    }
+    out.other_field_ = vector_field(other->collection(), *found);
     const index::VectorShape &mine = out.field_.shape, &theirs = out.other_field_.shape;
     if (mine.kind != theirs.kind || mine.dim != theirs.dim) {
         return Status::make_invalid(here.say("vector '", vector, "' of collection '",
@@ -100,6 +105,7 @@ Result<ExampleReader::Plain> ExampleReader::read_point(const payload::PointId& i
             .because(base::Reason::no_point, id.to_string())
             .with_detail(base::Detail::point);
     }
+    GRAPE_TRY(lookup_status_);
     const index::VectorShape& shape = other_field_.shape;
     GRAPE_ASSIGN(const index::VectorBlock block, source.shard().vector(other_field_.number, *row));
     if (block.vectors == nullptr) {

@@ -27,6 +27,8 @@ class ExampleReader {
     // The points that count for the idf of sparse vectors; null: all points. Must outlive this
     // object.
     void set_corpus(query::RowFilter* corpus) { corpus_ = corpus; }
+    // Fails if `lookup_from` names no vector. As in Qdrant, a missing point is reported first.
+    const base::Status& lookup_status() const { return lookup_status_; }
     // Sparse examples keep only this many of their values.
     void set_dimensions_max(size_t count) { dimensions_max_ = count; }
 
@@ -67,6 +69,7 @@ class ExampleReader {
     query::VectorField field_;
     std::shared_ptr<const ShardReader> other_;  // the other collection; may be null
     query::VectorField other_field_;
+    base::Status lookup_status_;
     std::vector<uint32_t> mentioned_;
     uint64_t bytes_ = 0;  // of all vectors that were read
     query::RowFilter* corpus_ = nullptr;

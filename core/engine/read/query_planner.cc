@@ -259,6 +259,7 @@ Status QueryPlanner::plan_order(const Request& request, const FieldPath& at, que
         examples.set_dimensions_max(*request.params.max_sparse_dims);
     examples.set_bytes(example_bytes_);
     GRAPE_TRY(std::visit(VectorPlanner{search, examples}, request.query));
+    GRAPE_TRY(examples.lookup_status());
     example_bytes_ = examples.bytes();
     stage.excluded = examples.mentioned();
     return {};

@@ -1,7 +1,5 @@
 #include "core/engine/snapshot/vector_model.h"
 
-#include <algorithm>
-
 #include "core/request/bm25_names.h"
 
 namespace grape::engine::snapshot {
@@ -16,13 +14,8 @@ Status check_model(const Collection& collection, uint32_t number, const std::str
     const std::string name =
         base::cat("vector '", vector.name, "' of collection '", collection.name(), "'");
     if (stored == given)
-        return Status::make_invalid(name, " has another token_version than the other vectors");
+        return Status::make_invalid(name, " was replaced during the request; try again");
     return Status::make_invalid(name, " has texts of the model '", stored, "', not '", given, "'");
-}
-
-bool has_first_tokens(const Collection& collection) {
-    return std::ranges::count(collection.record().vectors, request::kBm25,
-                              &storage::VectorRecord::model) != 0;
 }
 
 Status name_model(Status error, const std::string* model) {

@@ -21,9 +21,6 @@ const std::string* model_of(const Input& input) {
 // null.
 base::Status check_model(const Collection& collection, uint32_t number, const std::string* model);
 
-// Returns whether the texts of the model `bm25` need version 1 of tokens.
-bool has_first_tokens(const Collection& collection);
-
 // Adds the name of the model, which may be null, to the error about a vector that it has computed.
 base::Status name_model(base::Status error, const std::string* model);
 

@@ -4,9 +4,7 @@
 #include <set>
 
 #include "core/engine/commit/segment_records.h"
-#include "core/engine/snapshot/vector_model.h"
 #include "core/engine/write/vector_records.h"
-#include "core/request/bm25_names.h"
 
 namespace grape::engine::write {
 
@@ -33,13 +31,10 @@ Result<commit::StagedShard*> change_vectors(commit::StagedCommit& staged,
     return shard;
 }
 
-storage::VectorRecord wanted_vector(const request::CreateVectorName& request,
-                                    const snapshot::Collection& collection) {
+storage::VectorRecord wanted_vector(const request::CreateVectorName& request) {
     storage::VectorRecord out =
         request.dense ? vector_record(*request.dense) : vector_record(*request.sparse);
     out.name = request.name;
-    if (out.model == request::kBm25Version2 && snapshot::has_first_tokens(collection))
-        out.model = request::kBm25;
     return out;
 }
 
@@ -76,7 +71,7 @@ Result<std::set<uint64_t>> remove_records(commit::StagedCommit& staged, storage:
 
 Status apply_create_vector(commit::StagedCommit& staged, const request::CreateVectorName& request) {
     GRAPE_ASSIGN(const snapshot::CollectionState* old, staged.find(request.collection));
-    storage::VectorRecord wanted = wanted_vector(request, *old->collection);
+    storage::VectorRecord wanted = wanted_vector(request);
     if (const auto existing = old->collection->find_vector(request.name)) {
         const std::string found = difference(old->collection->vector(*existing), wanted);
         if (found.empty()) return {};

@@ -57,14 +57,15 @@ uint32_t token_dimension(std::string_view token) {
     return hash >> 31 != 0 ? 0 - hash : hash;
 }
 
-TextOptions Bm25Options::text_of(std::string_view language) {
+TextOptions Bm25Options::text_of(std::string_view language, uint8_t version) {
     TextOptions out;
-    out.version = kTokenVersion;
+    out.version = version;
     if (language == "none") return out;
     const Language* known = find_language(language);
     if (known != nullptr) language = known->name;
     // The tokenizer reports an unknown language.
-    if (known == nullptr || known->stems == Language::Stems::of_qdrant) out.stemmer = language;
+    const auto least = version == 1 ? Language::Stems::own : Language::Stems::of_qdrant;
+    if (known == nullptr || known->stems >= least) out.stemmer = language;
     if (known == nullptr || has_stopwords(language)) out.stopword_languages.emplace_back(language);
     return out;
 }

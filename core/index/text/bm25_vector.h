@@ -25,7 +25,7 @@ struct Bm25Options {
     TextOptions text = text_of("english");
 
     // The stop words and the stemmer of a language; `none` has neither.
-    static TextOptions text_of(std::string_view language);
+    static TextOptions text_of(std::string_view language, uint8_t version = kTokenVersion);
 };
 
 class Bm25Encoder {

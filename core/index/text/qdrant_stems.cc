@@ -55,7 +55,9 @@ void stem_as_qdrant(const Stemmer& stemmer, std::string_view language, std::stri
     } else if (language == "finnish") {
         stem_with(stemmer, word, U"qwx", [](char32_t c) { return is_foreign(c, U"äö"); });
     } else if (language == "french") {
+        exchange(word, U"HĦ", U"ĦH");  // the current algorithm uses H as a mark
         stem_with(stemmer, word, U"ùô", [](char32_t c) { return c == U'ë' || c == U'ï'; });
+        exchange(word, U"HĦ", U"ĦH");
         if (word.ends_with("guë") && word != "aiguë") word.resize(word.size() - 2);
     } else if (language == "arabic") {
         std::string plain;

@@ -313,7 +313,9 @@ Result<std::shared_ptr<const Tokenizer>> Tokenizer::make(const TextOptions& opti
         GRAPE_ASSIGN(stemmer, Stemmer::make(options.stemmer));
     }
     auto words = std::make_shared<Words>(options, use, std::move(stemmer));
+    std::unordered_set<std::string> added;
     for (const std::string& language : options.stopword_languages) {
+        if (!added.insert(language).second) continue;
         GRAPE_TRY(add_language(*words, language, options.version.value_or(1) == 1));
     }
     for (const std::string& each : options.stopwords) words->add_stopword(each, true);

@@ -27,6 +27,7 @@ constexpr Field kSparseVectorParams[] = {
     field<&SparseVectorParams::idf, as::Modifier>("modifier", 1),
     field<&SparseVectorParams::model, as::SparseModelName>("model", 2),
     field<&SparseVectorParams::qdrant_settings, as::Object>("", 3),
+    field<&SparseVectorParams::token_version>("token_version", 4, {.min = 1, .max = 2}),
 };
 constexpr Field kCollectionConfig[] = {
     field<&CollectionConfig::vectors>("vectors", 0),

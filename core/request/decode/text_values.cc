@@ -70,7 +70,7 @@ Status from_text(std::string_view text, const FieldPath& at, std::string& out, a
 Status from_text(std::string_view text, const FieldPath& at, std::string& out,
                  as::SparseModelName) {
     GRAPE_TRY(from_text(text, at, out, as::ModelName{}));
-    if (out == kBm25 || out == kBm25Version1) out = out == kBm25 ? kBm25Version2 : kBm25;
+    if (out == kBm25) out = kBm25Version2;
     return {};
 }
 

@@ -270,10 +270,12 @@ Result<reply::Reply> Call::execute(request::Request&& request) {
     if (embed::Documents documents(request.body); !documents.empty()) {
         if (place_ != Place::worker) return defer();  // a model has no deadline
         GRAPE_ASSIGN(const std::vector<embed::Vector> vectors, documents.embed(services_.models));
-        GRAPE_TRY(documents.replace(vectors, [this](const std::string& name) -> Result<bool> {
-            if (services_.cluster != nullptr) return services_.cluster->has_first_tokens(name);
-            return services_.database->has_first_tokens(name);
-        }));
+        GRAPE_TRY(documents.replace(
+            vectors, [this](const std::string& name, const std::string& vector) -> Result<bool> {
+                if (services_.cluster != nullptr)
+                    return services_.cluster->has_first_tokens(name, vector);
+                return services_.database->has_first_tokens(name, vector);
+            }));
     }
     uint64_t& timeout_s = request.server_timeout_s;
     timeout_s = request.timeout_s != 0 ? request.timeout_s : services_.settings.search_timeout_s;

@@ -25,7 +25,8 @@ class Cluster {
     virtual base::Result<reply::Reply> execute(const request::Request& request,
                                                ClusterHeaders& headers) = 0;
     // As in engine::Database.
-    virtual base::Result<bool> has_first_tokens(const std::string& collection) = 0;
+    virtual base::Result<bool> has_first_tokens(const std::string& collection,
+                                                const std::string& vector) = 0;
     // Returns nothing if this is not a route about the cluster.
     virtual std::optional<rest::HttpReply> run_route(const rest::Match& match,
                                                      std::string_view body) = 0;

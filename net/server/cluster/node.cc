@@ -103,6 +103,10 @@ class ClusterNode final : public call::Cluster {
         GRAPE_ASSIGN(Consistency consistency, consistency_of(headers));
         Result<reply::Reply> reply =
             net::cluster::gateway::execute(host_, defaults_, request, consistency);
+        if (reply.status().code() == base::Code::invalid) {  // a name may mean another vector now
+            const base::MutexLock lock(mutex_);
+            current_tokens_.clear();
+        }
         // Only clients that use sessions get the header, because it grows with the number of
         // shards.
         if (consistency.read != Level::session) return reply;
@@ -112,24 +116,24 @@ class ClusterNode final : public call::Cluster {
         return reply;
     }
 
-    // Only the shards know the models. The answer never changes for a collection, which the id of
-    // its first shard identifies.
-    Result<bool> has_first_tokens(const std::string& collection) override {
-        const auto catalogue = host_.view()->catalogue;
-        const Result<std::string> name =
-            catalogue != nullptr ? catalogue->resolve(collection) : Status::make_not_found("");
-        const uint64_t id = name.ok() ? catalogue->collections.at(*name).shards.front() : 0;
+    // Only the shards know the models, so vectors with the current tokens are remembered.
+    Result<bool> has_first_tokens(const std::string& collection,
+                                  const std::string& vector) override {
+        const std::string key = base::cat(collection, '/', vector);
         {
             const base::MutexLock lock(mutex_);
-            if (id != 0 && first_tokens_.contains(id)) return first_tokens_[id];
+            if (current_tokens_.contains(key)) return false;
         }
         call::ClusterHeaders headers;
         GRAPE_ASSIGN(const reply::Reply info,
                      execute({request::GetCollection{collection}, {}}, headers));
         const auto& vectors = std::get<reply::CollectionInfo>(info.body).config.sparse_vectors;
+        const auto found = std::ranges::find(vectors, vector, &request::SparseVectorParams::name);
+        if (found == vectors.end() || found->model != request::kBm25Version2)
+            return found != vectors.end() && found->model == request::kBm25;
         const base::MutexLock lock(mutex_);
-        return first_tokens_[id] = std::ranges::count(vectors, request::kBm25,
-                                                      &request::SparseVectorParams::model) != 0;
+        current_tokens_.insert(key);
+        return false;
     }
 
     std::optional<rest::HttpReply> run_route(const rest::Match& match,
@@ -154,7 +158,7 @@ class ClusterNode final : public call::Cluster {
     Host host_;
     const net::cluster::gateway::Defaults defaults_;
     base::Mutex mutex_;
-    std::map<uint64_t, bool> first_tokens_ GRAPE_GUARDED_BY(mutex_);
+    std::set<std::string> current_tokens_ GRAPE_GUARDED_BY(mutex_);
 };
 
 }  // namespace

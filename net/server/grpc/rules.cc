@@ -64,6 +64,9 @@ constexpr Renamed kRenamed[] = {
     {"CreateVectorNameRequest", "sparse_config", "sparse"},
     {"CreateSnapshotResponse", "snapshot_description", "result"},
     {"ListSnapshotsResponse", "snapshot_descriptions", "result"},
+    {"", "indexing_algorithm", kDropped},
+    {"", "indexing_effort", kDropped},
+    {"", "rescoring_strategy", kDropped},
     {"", "vectors_config", "vectors"},
     {"", "sparse_vectors_config", "sparse_vectors"},
 

@@ -59,7 +59,7 @@ std::string_view element(std::string_view xml, std::string_view name) {
 struct BodyReceiver {
     CURL* handle;
     const Sink& sink;
-    std::string& body;
+    std::string body = {};
     Status status = {};
 
     static size_t receive(char* data, size_t, size_t size, void* receiver) {
@@ -94,8 +94,7 @@ Result<Bucket::Response> Bucket::send_once(const char* method, const std::string
     if (handle == nullptr || headers == nullptr ||
         curl_slist_append(headers.get(), "content-type: application/octet-stream") == nullptr)
         return Status::make_nomem("S3: not enough memory");
-    Response response;
-    BodyReceiver receiver{handle.get(), sink, response.body};
+    BodyReceiver receiver{handle.get(), sink};
     CURLcode result = CURLE_OK;
     const auto set = [&](CURLoption option, auto value) {
         if (result == CURLE_OK) result = curl_easy_setopt(handle.get(), option, value);
@@ -118,8 +117,9 @@ Result<Bucket::Response> Bucket::send_once(const char* method, const std::string
     set(CURLOPT_WRITEFUNCTION, &BodyReceiver::receive);
     set(CURLOPT_WRITEDATA, &receiver);
     if (result == CURLE_OK) result = curl_easy_perform(handle.get());
-    GRAPE_TRY(receiver.status);
+    if (!receiver.status.ok()) return std::move(receiver.status);
     if (result != CURLE_OK) return Status::make_io("S3: ", curl_easy_strerror(result));
+    Response response = {0, std::move(receiver.body), ""};
     curl_easy_getinfo(handle.get(), CURLINFO_RESPONSE_CODE, &response.status);
     curl_header* etag = nullptr;
     if (curl_easy_header(handle.get(), "etag", 0, CURLH_HEADER, -1, &etag) == CURLHE_OK)

@@ -172,6 +172,7 @@ Result<File> Store::open_any(std::string_view name) const {
     for (const std::string& folder : folders) {
         const Result<Description> found = find(folder, name);
         if (found.ok()) return shelf_->open(folder, found->name);
+        if (found.status().code() != base::Code::not_found) return found.status();
     }
     return Status::make_not_found("Snapshot ", name, " not found");
 }

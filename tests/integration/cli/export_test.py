@@ -66,6 +66,19 @@ def settings(folder, collection):
                             for field, index in info["payload_schema"].items()}
 
 
+def an_export_without_token_versions_has_version_1(folder):
+    header = {"grape_export": 1, "points": 0, "vectors": {}, "sparse_vectors": {"s": {"model": "bm25"}},
+              "indexes": {"t": {"type": "text"}}}
+    grape(folder, "import", "db", "old", write_lines(folder, [header]), "--create")
+    grape(folder, "create-index", "db", "old", "new", "--language", "de")
+    grape(folder, "export", "db", "old", "again.jsonl")
+    grape(folder, "import", "db", "copy", "again.jsonl", "--create")
+    config, indexes = settings(folder, "copy")
+    assert config["params"]["sparse_vectors"]["s"] == {"model": "bm25", "token_version": 1}
+    assert [indexes[name]["params"]["token_version"] for name in ("t", "new")] == [1, 2]
+    assert indexes["new"]["params"]["stemmer"]["language"] == "german"
+
+
 def a_filter_selects_the_points_of_an_export(folder):
     make(folder)
     points = [{"id": n, "vector": [1, 2, 3], "payload": {"n": n % 3}} for n in range(900)]

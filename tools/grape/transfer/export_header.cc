@@ -30,20 +30,19 @@ std::string optional_members(const support::Json& object) {
 }
 
 // An export without `token_version` has version 1.
+std::string with_token_version(const support::Json& settings) {
+    std::string json(settings.raw());
+    const bool has_tokens = settings["type"].text() == "text" || settings["model"].text() == "bm25";
+    if (has_tokens && !settings.find("token_version")) json.insert(1, "\"token_version\":1,");
+    return json;
+}
+
 std::string sparse_vectors_json(const support::Json& vectors) {
     if (!vectors.is(base::JsonKind::object)) return std::string(vectors.raw());
     std::string json;
-    for (const auto& [name, settings] : vectors.members()) {
-        std::string members;
-        for (const auto& [key, value] : settings.members()) {
-            if (key == "token_version") continue;
-            const bool is_old =
-                key == "model" && value.text() == "bm25" && settings["token_version"].number() <= 1;
-            members += support::cat(members.empty() ? "" : ",", support::quote(key), ":",
-                                    is_old ? "\"bm25@1\"" : value.raw());
-        }
-        json += support::cat(json.empty() ? "" : ",", support::quote(name), ":{", members, "}");
-    }
+    for (const auto& [name, settings] : vectors.members())
+        json += support::cat(json.empty() ? "" : ",", support::quote(name), ":",
+                             with_token_version(settings));
     return "{" + json + "}";
 }
 
@@ -80,7 +79,7 @@ std::optional<ExportHeader> read_export_header(const input::ObjectReader& lines,
     }
     header.collection.members += optional_members(object);
     for (const auto& [field, settings] : object["indexes"].members()) {
-        header.collection.indexes.emplace_back(field, settings.raw());
+        header.collection.indexes.emplace_back(field, with_token_version(settings));
     }
     if (const std::optional<support::Json> points = object.find("points")) {
         header.points = points->number();

@@ -196,12 +196,14 @@ impl VectorParams {
 pub struct SparseVectorParams {
     pub(crate) modifier: Option<Modifier>,
     pub(crate) model: Option<String>,
+    pub(crate) token_version: Option<u64>,
 }
 
 impl Members for SparseVectorParams {
     fn members(&self, out: &mut Message) {
         out.member("modifier", &self.modifier);
         out.member("model", &self.model);
+        out.member("token_version", &self.token_version);
     }
 }
 
@@ -215,6 +217,12 @@ impl SparseVectorParams {
     /// The model that computes these vectors from texts. Default: that of the first text.
     pub fn model(mut self, value: impl Into<String>) -> Self {
         self.model = Some(value.into());
+        self
+    }
+
+    /// With the model `bm25`: 1 for the tokens of version 0.3. Default: 2.
+    pub fn token_version(mut self, value: u64) -> Self {
+        self.token_version = Some(value);
         self
     }
 }
@@ -284,7 +292,7 @@ impl<T> Call<'_, CreateCollection, T> {
     }
 
     /// Only `indexing_threshold` has an effect: a graph is built when the vectors reach this size
-    /// in KiB (at least 64 vectors) or number 10,000. With 0, only `optimize` builds graphs.
+    /// in KiB (at least 48 vectors) or number 10,000. With 0, only `optimize` builds graphs.
     pub fn optimizers_config(mut self, value: impl Into<Json>) -> Self {
         self.request.optimizers_config = Some(value.into());
         self

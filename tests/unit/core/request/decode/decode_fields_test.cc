@@ -76,7 +76,7 @@ TEST(DecodeFields, writes_schemas_that_read_back) {
          R"({"type":"integer","is_principal":true,"lookup":false,"range":true})",
          R"({"type":"keyword","is_tenant":true,"on_disk":false,"prefix":true,"memory":"pinned"})",
          R"({"type":"text","scoring":true,"tokenizer":"word","lowercase":true,"ascii_folding":false,)"
-         R"("phrase_matching":true,"min_token_len":1,"stemmer":{"type":"snowball",)"
+         R"("phrase_matching":true,"token_version":2,"min_token_len":1,"stemmer":{"type":"snowball",)"
          R"("language":"english"},"stopwords":{"languages":["german"],"custom":["a","b"]}})"}) {
         std::string written;
         base::JsonWriter(written).value(field_schema_json(schema(json)));

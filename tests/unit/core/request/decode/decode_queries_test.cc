@@ -91,7 +91,7 @@ TEST(DecodeQueries, refuses_wrong_members) {
               "GRAPE_E_INVALID: params.hnsw_ef:");
     EXPECT_EQ(query_error(R"("query":[1],"params":{"ef":1})"),
               "GRAPE_E_INVALID: params: unknown member \"ef\"; allowed: exact, hnsw_ef, "
-              "indexed_only, idf, quantization, recall, acorn");
+              "indexed_only, idf, quantization, recall, max_sparse_dims, acorn");
     EXPECT_EQ(query_error(R"("query":[1],"using":"a/b")"), "ok");
     EXPECT_EQ(query_error(R"("query":[1],"top":3)").substr(0, 38),
               "GRAPE_E_INVALID: unknown member \"top\";");

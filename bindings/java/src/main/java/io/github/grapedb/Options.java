@@ -78,6 +78,12 @@ public final class Options {
             set("model", value);
             return this;
         }
+
+        /** With the model {@code bm25}: 1 for the tokens of version 0.3. Default: 2. */
+        public SparseVectorParams tokenVersion(long value) {
+            set("token_version", value);
+            return this;
+        }
     }
 
     /** Creates a collection. */
@@ -137,7 +143,7 @@ public final class Options {
         }
 
         /** Only {@code indexing_threshold} has an effect: a graph is built when the vectors
-         *  reach this size in KiB (at least 64 vectors) or number 10,000. With 0, only {@code
+         *  reach this size in KiB (at least 48 vectors) or number 10,000. With 0, only {@code
          *  optimize} builds graphs. Default: none. */
         public CreateCollection optimizersConfig(Map<String, ?> value) {
             set("optimizers_config", value);
@@ -145,7 +151,7 @@ public final class Options {
         }
 
         /** Only {@code indexing_threshold} has an effect: a graph is built when the vectors
-         *  reach this size in KiB (at least 64 vectors) or number 10,000. With 0, only {@code
+         *  reach this size in KiB (at least 48 vectors) or number 10,000. With 0, only {@code
          *  optimize} builds graphs. Default: none. */
         public CreateCollection optimizersConfig(String json) {
             set("optimizers_config", Json.parse(json));
@@ -459,7 +465,7 @@ public final class Options {
         }
     }
 
-    /** Options of {@code collection_exists}. */
+    /** Returns whether a collection or an alias has this name. */
     public static final class CollectionExists extends Message {
         public CollectionExists() {
             super("collection_exists");
