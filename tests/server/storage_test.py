@@ -79,15 +79,15 @@ def a_quota_allows_only_deletions(folder):
 
 
 @contextlib.contextmanager
-def minio(folder):
+def minio(parent):
     """Starts a store with the bucket `backups`, and yields the settings of a server for it."""
     if not os.path.exists(MINIO):
         raise unittest.SkipTest("MinIO is installed only with micromamba")
     with socket.create_server(("127.0.0.1", 0)) as probe:
         port = probe.getsockname()[1]
-    os.makedirs(folder + "/minio/backups")
+    os.makedirs(parent + "/minio/backups")
     variables = {"MINIO_ROOT_USER": "grape", "MINIO_ROOT_PASSWORD": "a secret/+key", "MINIO_UPDATE": "off",
-                 "MINIO_BROWSER": "off", "MINIO_CI_CD": "1", "HOME": folder}
+                 "MINIO_BROWSER": "off", "MINIO_CI_CD": "1", "HOME": parent}
 
     def is_ready():
         assert process.poll() is None
@@ -95,7 +95,7 @@ def minio(folder):
             client.request("GET", "/minio/health/cluster")
             return client.getresponse().status == 200
 
-    with subprocess.Popen([MINIO, "server", "--quiet", "--address", f"127.0.0.1:{port}", folder + "/minio"],
+    with subprocess.Popen([MINIO, "server", "--quiet", "--address", f"127.0.0.1:{port}", parent + "/minio"],
                           env=variables) as process:
         try:
             wait_until(is_ready)
