@@ -180,3 +180,17 @@ bench_cluster() {
     build server net/server/grape-server
     /usr/bin/env python3 -B bench/cluster.py "$BUILD/server/net/server/grape-server" "$@"
 }
+
+install_streaming_peers() {
+    "$1/bin/pip" install --quiet -r bench/streaming/requirements.txt &&
+        micromamba create --quiet --yes --prefix "$1/postgres" --channel conda-forge postgresql=18 pgvector=0.8.1
+}
+
+# `./dev bench streaming [--data FOLDER]`
+bench_streaming() {
+    local python
+    python=$(peer_folder streaming-peers install_streaming_peers)
+    configure_server
+    build server net/server/grape-server
+    "$python" -B bench/streaming/run.py "$BUILD/server/net/server/grape-server" "$BUILD/streaming-peers/postgres/bin" "$@"
+}

@@ -51,6 +51,7 @@ usage: ./dev COMMAND [OPTION...]
   bench scaling        measure how the cost of batches, transactions and lists of keys grows
   bench server [--server PROGRAM]
                        measure what the server adds to a search, its memory, and uploads
+  bench streaming      compare the server with pgvector in vectordb-bench; needs micromamba
   wheel                build the Python package for distribution, in build/wheel
   packages [NAME...]   build all packages for distribution, in build/packages, and test them, or
                        only some of: tarball, debian, python, node, java, rust, go, source
@@ -152,7 +153,7 @@ verb_bench() {
         shift
     fi
     [ "${1:-}" = -- ] && shift
-    if [[ $name =~ ^(cluster|data|deleting|encryption|large|live|multi|python|relevance|scaling|server|tenants)$ ]]; then
+    if [[ $name =~ ^(cluster|data|deleting|encryption|large|live|multi|python|relevance|scaling|server|streaming|tenants)$ ]]; then
         "bench_$name" "$@"
         return
     fi
