@@ -19,8 +19,11 @@ using base::Status;
 using Ulong = unsigned long;
 constexpr Ulong kAlreadyLoggedIn = 0x100, kAlreadyInitialised = 0x191, kWrongPin = 0xa0;
 constexpr Ulong kSystemLocking = 2, kSerialSession = 4, kUser = 1;
-constexpr Ulong kClassAttribute = 0, kLabelAttribute = 3, kSecretKeyClass = 4, kAesCbc = 0x1082;
-constexpr size_t kTokenLabelBytes = 32;
+constexpr Ulong kClassAttribute = 0, kLabelAttribute = 3, kIdAttribute = 0x102, kSecretKeyClass = 4,
+                kAesCbc = 0x1082;
+// The texts at the beginning of CK_TOKEN_INFO, which are padded with spaces.
+constexpr std::pair<std::string_view, size_t> kTokenTexts[] = {
+    {"token", 32}, {"manufacturer", 32}, {"model", 16}, {"serial", 16}};
 
 struct Typed {  // CK_ATTRIBUTE or CK_MECHANISM
     Ulong type;
@@ -69,8 +72,9 @@ Result<std::string> decode_percent(std::string_view text) {
 using Attributes = std::map<std::string_view, std::string>;
 
 Result<Attributes> parse_uri(std::string_view uri) {
-    constexpr std::string_view kKnown[] = {"token", "object", "module-path", "pin-value",
-                                           "pin-source"};
+    constexpr std::string_view kKnown[] = {"token",     "manufacturer", "model", "serial",
+                                           "object",    "id",           "type",  "module-path",
+                                           "pin-value", "pin-source"};
     Attributes attributes;
     while (!uri.empty()) {
         const std::string_view part = uri.substr(0, uri.find_first_of(";?&"));
@@ -78,14 +82,19 @@ Result<Attributes> parse_uri(std::string_view uri) {
         const std::string_view name = part.substr(0, part.find('='));
         if (name == part || std::ranges::count(kKnown, name) == 0) {
             return Status::make_invalid(
-                "key: the attributes of pkcs11 are token, object, module-path, pin-value and "
-                "pin-source");
+                "key: the attributes of pkcs11 are token, manufacturer, model, serial, object, id, "
+                "type, module-path, pin-value and pin-source");
         }
         GRAPE_ASSIGN(attributes[name], decode_percent(part.substr(name.size() + 1)));
     }
-    for (const std::string_view name : std::span(kKnown).first(3)) {
-        if (attributes[name].empty()) return Status::make_invalid("key: pkcs11 needs ", name);
-    }
+    const auto lacks = [&attributes](std::string_view name) { return attributes[name].empty(); };
+    if (lacks("token") && lacks("serial"))
+        return Status::make_invalid("key: pkcs11 needs token or serial");
+    if (lacks("object") && lacks("id"))
+        return Status::make_invalid("key: pkcs11 needs object or id");
+    if (lacks("module-path")) return Status::make_invalid("key: pkcs11 needs module-path");
+    if (!lacks("type") && attributes["type"] != "secret-key")
+        return Status::make_invalid("key: the type of pkcs11 must be secret-key");
     return attributes;
 }
 
@@ -128,8 +137,9 @@ class Token {
         return result == kAlreadyInitialised ? Status() : status_of(kInitialise, result);
     }
 
-    Status log_in(const std::string& label, const std::string& pin) {
-        GRAPE_ASSIGN(const Ulong slot, find_slot(label));
+    Status log_in(Attributes& attributes, const std::string& pin) {
+        const std::string& label = attributes[attributes["token"].empty() ? "serial" : "token"];
+        GRAPE_ASSIGN(const Ulong slot, find_slot(attributes, label));
         GRAPE_TRY(run(kOpenSession, slot, kSerialSession, kNull, kNull, &session_));
         if (pin.empty()) return {};
         const Ulong result =
@@ -138,8 +148,8 @@ class Token {
         return result == kAlreadyLoggedIn ? Status() : status_of(kLogIn, result);
     }
 
-    Result<Key> encrypt(const std::string& label, std::span<const uint8_t, kKeyBytes> salt) const {
-        GRAPE_ASSIGN(const Ulong object, find_object(label));
+    Result<Key> encrypt(Attributes& attributes, std::span<const uint8_t, kKeyBytes> salt) const {
+        GRAPE_ASSIGN(const Ulong object, find_object(attributes["object"], attributes["id"]));
         const uint8_t initial_vector[16] = {};
         const Typed mechanism{kAesCbc, initial_vector, sizeof(initial_vector)};
         GRAPE_TRY(run(kBeginEncryption, session_, &mechanism, object));
@@ -170,34 +180,41 @@ class Token {
                                 result);
     }
 
-    Result<Ulong> find_slot(const std::string& label) const {
+    Result<Ulong> find_slot(Attributes& attributes, const std::string& label) const {
         constexpr uint8_t kWithToken = 1;
         Ulong count = 0;
         GRAPE_TRY(run(kListSlots, kWithToken, kNull, &count));
         std::vector<Ulong> slots(count + 1);
         GRAPE_TRY(run(kListSlots, kWithToken, slots.data(), &count));
         slots.resize(count);
-        std::string padded = label;
-        padded.resize(std::max(label.size(), kTokenLabelBytes), ' ');
         for (const Ulong slot : slots) {
-            alignas(
-                Ulong) char description[256] = {};  // CK_TOKEN_INFO, which starts with the label
-            const bool is_known = call(kDescribeToken, slot, &description[0]) == 0;
-            if (is_known && std::string_view(description, kTokenLabelBytes) == padded) return slot;
+            alignas(Ulong) char description[256] = {};  // CK_TOKEN_INFO
+            bool fits = call(kDescribeToken, slot, &description[0]) == 0;
+            const char* text = description;
+            for (const auto& [name, size] : kTokenTexts) {
+                std::string padded = attributes[name];
+                padded.resize(std::max(padded.size(), size), ' ');
+                fits = fits && (attributes[name].empty() || std::string_view(text, size) == padded);
+                text += size;
+            }
+            if (fits) return slot;
         }
         return Status::make_key("key: token '", label, "' not found");
     }
 
-    Result<Ulong> find_object(const std::string& label) const {
-        const Typed wanted[] = {{kClassAttribute, &kSecretKeyClass, sizeof(Ulong)},
-                                {kLabelAttribute, label.data(), static_cast<Ulong>(label.size())}};
+    // One of `label` and `id` may be empty.
+    Result<Ulong> find_object(const std::string& label, const std::string& id) const {
+        std::vector<Typed> wanted = {{kClassAttribute, &kSecretKeyClass, sizeof(Ulong)}};
+        if (!label.empty())
+            wanted.push_back({kLabelAttribute, label.data(), static_cast<Ulong>(label.size())});
+        if (!id.empty()) wanted.push_back({kIdAttribute, id.data(), static_cast<Ulong>(id.size())});
         Ulong objects[2] = {}, count = 0;
-        GRAPE_TRY(run(kBeginSearch, session_, &wanted[0], Ulong{2}));
+        GRAPE_TRY(run(kBeginSearch, session_, wanted.data(), static_cast<Ulong>(wanted.size())));
         GRAPE_TRY(run(kSearch, session_, &objects[0], Ulong{2}, &count));
         GRAPE_TRY(run(kEndSearch, session_));
         if (count == 1) return objects[0];
         return Status::make_key("key: the token has ", count == 0 ? "no" : "more than one",
-                                " secret key '", label, "'");
+                                " secret key '", label, id.empty() ? "'" : "' with this id");
     }
 
     FunctionList* list_ = nullptr;
@@ -213,8 +230,8 @@ Result<Key> key_of_token(std::string_view uri, std::span<const uint8_t, kKeyByte
     const base::MutexLock lock(token_mutex);
     Token token;
     GRAPE_TRY(token.load(attributes["module-path"]));
-    GRAPE_TRY(token.log_in(attributes["token"], pin));
-    return token.encrypt(attributes["object"], salt);
+    GRAPE_TRY(token.log_in(attributes, pin));
+    return token.encrypt(attributes, salt);
 }
 
 }  // namespace grape::storage::crypto

@@ -291,6 +291,11 @@ def a_token_keeps_the_key(folder):
     for wrong in (uri(token="x"), uri(label="x"), uri(label="other"), uri(pin="pin-value=0000"),
                   uri(pin=""), uri(module="/missing.so"), uri(module="libm.so.6")):
         expect(wrong, "KEY", lambda: Database(path, key=wrong))
+    standard = f"pkcs11:model=SoftHSM%20v2;token=my%20token;id=%00;type=secret-key?module-path={SOFTHSM}".encode()
+    standard += b"&pin-value=12%2034"
+    Database(path, key=standard).close()
+    for other in (standard.replace(b"%00", b"%01"), standard.replace(b"model", b"serial")):
+        expect(other, "KEY", lambda other=other: Database(path, key=other))
     # The application uses the module too, so Grape must leave it initialised.
     module = c.CDLL(SOFTHSM)
     assert module.C_Initialize(None) == 0
