@@ -22,6 +22,9 @@ using base::Result;
 using base::Status;
 
 constexpr int kExitFailure = 1, kExitUsage = 2;
+// systemd does not restart after this, because each attempt with a wrong PIN can help to lock a
+// token.
+constexpr int kExitWrongKey = 78;
 
 constexpr const char* kHelp = R"(usage: grape-server [OPTION...] [DIRECTORY]
 
@@ -193,6 +196,8 @@ int run_program(int count, char** words) {
                             kExitUsage);
     }
     const Status status = serve(*loaded, line->sources);
+    if (status.code() == base::Code::key && std::getenv("NOTIFY_SOCKET") != nullptr)
+        return report_error(status, kExitWrongKey);
     return status.ok() ? 0 : report_error(status, kExitFailure);
 }
 

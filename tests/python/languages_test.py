@@ -124,7 +124,8 @@ def test_vectors_keep_their_version():
     text = {"text": "don", "model": "bm25"}  # a stop word only in version 2
     # The second handle sends its requests to the first, as another process would.
     with grapedb.open("db") as owner, grapedb.open("db") as guest:
-        for name, settings in (("old", {"model": "bm25", "token_version": 1}), ("new", {"model": "bm25"}), ("unnamed", {})):
+        for name, settings in (("old", {"model": "bm25", "token_version": 1}), ("new", {"model": "bm25"}),
+                               ("unnamed", {})):
             ask(owner, "create_collection", name, sparse_vectors={"s": settings})
             ask(owner, "create_vector_name", name, vector_name="t", sparse={"model": "bm25"})
         ask(owner, "create_collection", "old", sparse_vectors={"s": {"model": "bm25"}, "t": {}}, if_not_exists=True)

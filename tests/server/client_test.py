@@ -345,7 +345,9 @@ def every_method_needs_a_key(folder):
                 assert code_of(call, b"") == ("OK" if service.name == "Qdrant" else "UNAUTHENTICATED"), method.name
                 if method.name.startswith(("Create", "Delete", "Up", "Set", "Overwrite", "Clear")):
                     assert code_of(call, b"", metadata=[("api-key", "r")]) in ("PERMISSION_DENIED", "UNIMPLEMENTED")
-        assert channel.unary_unary("/grpc.health.v1.Health/Check")(b"") == b"\x08\x01"
+        health = channel.unary_unary("/grpc.health.v1.Health/Check")
+        assert health(b"") == health(b"\x0a\x0dqdrant.Points") == b"\x08\x01"
+        assert code_of(health, b"\x0a\x05other") == "NOT_FOUND" and code_of(health, b"x" * 300) == "INVALID_ARGUMENT"
 
 
 def the_wire_format_is_that_of_the_client(folder):

@@ -138,6 +138,9 @@ def systemd_learns_when_the_server_is_ready(folder):
         systemd.settimeout(60)
         with Server(folder, command=["env", f"NOTIFY_SOCKET={folder}/notify", program()]):
             assert systemd.recv(100) == b"READY=1"
+        words = [program(), folder + "/db", "--port", "0", "--grpc-port", "0"]
+        variables = {**os.environ, "NOTIFY_SOCKET": folder + "/notify", "GRAPE_KEY": "passphrase:not its key"}
+        assert subprocess.run(words, env=variables, capture_output=True, timeout=60, check=False).returncode == 78
 
 
 def grape_serve_starts_the_server(folder):

@@ -64,15 +64,25 @@ class ChangesCall final : public GrpcCall {
     const std::string encoding_;
 };
 
+// Qdrant accepts every name, so the usual ones of probes count too.
+bool is_own_service(std::string_view name) {
+    for (const std::string_view known : {"qdrant", "grape", "grpc.", "live", "read", "startup"}) {
+        if (name.starts_with(known)) return true;
+    }
+    return name.empty();
+}
+
 // Health checks, reflection, and methods that the server does not have.
 class OtherCall final : public GrpcCall {
   public:
     using GrpcCall::GrpcCall;
 
-    void answer_health() {
-        WireWriter out;
-        out.varint(1, 1);  // status: SERVING
-        succeed(out.take_frame());
+    void start_health() {
+        constexpr uint64_t kBytesMax = 256;  // the client needs no key
+        exchange_->collect_body(kBytesMax, [this,
+                                            self = shared_from_this()](const base::Status& status) {
+            status.ok() ? answer_health() : static_cast<void>(refuse("the message is too large"));
+        });
     }
     void start_reflection(const http::Head& head) {
         if (!authenticate(head)) return;
@@ -84,6 +94,19 @@ class OtherCall final : public GrpcCall {
     }
 
   private:
+    void answer_health() {
+        const std::string bytes = exchange_->take_body();
+        std::string_view rest = bytes;
+        const std::optional<Frame> frame = take_frame(rest);
+        rest = frame && !frame->is_compressed ? frame->message : "";
+        const std::optional<WireField> field = rest.empty() ? std::nullopt : take_field(rest);
+        if (field && field->number == 1 && !is_own_service(field->bytes))
+            return fail(rest::error_reply(404, "unknown service"));
+        WireWriter out;
+        out.varint(1, 1);  // status: SERVING
+        succeed(out.take_frame());
+    }
+
     void run() override {
         exchange_->begin_response({200, response_headers(), std::nullopt});
         std::string input;
@@ -140,7 +163,7 @@ void start_call(call::Services& services, const http::Head& head,
     const auto other = [&](std::string_view path) {
         return std::make_shared<OtherCall>(services, head, exchange, path);
     };
-    if (head.path == kHealthPath) return other(kHealthPath)->answer_health();
+    if (head.path == kHealthPath) return other(kHealthPath)->start_health();
     for (const std::string_view path : kReflectionPaths) {
         if (head.path == path) return other(path)->start_reflection(head);
     }
