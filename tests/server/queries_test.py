@@ -34,6 +34,13 @@ def the_current_client_does_not_warn(folder):
         client.close()
 
 
+def older_clients_get_their_version(folder):
+    with Server(folder) as server:
+        for agent, version in (("go-client/v1.19.0 go/1.26", "1.19.0"), ("qdrant-js/1.18.2", "1.19.0"),
+                               ("python-client/1.20.1", "1.21.0"), ("curl/1.2", "1.21.0"), ("x-client/1.", "1.21.0")):
+            assert f'"version":"{version}"'.encode() in server.send("GET", "/", headers={"user-agent": agent}).body
+
+
 def dbsf_has_weights_and_prefers_larger_scores(folder):
     def check(client):
         fill(client, "Euclid")

@@ -1,6 +1,7 @@
 #include "net/server/call/own_routes.h"
 
 #include <algorithm>
+#include <charconv>
 #include <utility>
 
 #include "core/rest/errors.h"
@@ -138,7 +139,27 @@ rest::HttpReply update_quotas(Services& services, std::string_view body) {
                         : rest::decoding_error(changed);
 }
 
+// Qdrant's clients call themselves "go-client/v1.19.0" or "qdrant-js/1.19.0", for example.
+bool is_client_before_1_20(std::string_view agent) {
+    for (const std::string_view start : {"-client/1.", "-client/v1.", "qdrant-js/1."}) {
+        const size_t found = agent.find(start);
+        if (found == agent.npos) continue;
+        unsigned minor = 20;
+        std::from_chars(agent.data() + found + start.size(), agent.data() + agent.size(), minor);
+        return minor < 20;
+    }
+    return false;
+}
+
 }  // namespace
+
+// A client warns if the server is more than one version ahead. The older API is part of the newer.
+rest::HttpReply run_open_route(const rest::Match& match, const http::Head& head) {
+    rest::HttpReply reply = match.route->service(match, nullptr);
+    if (match.route->operation == "root" && is_client_before_1_20(head.header("user-agent")))
+        reply.body.replace(reply.body.find(rest::kApiVersion), rest::kApiVersion.size(), "1.19.0");
+    return reply;
+}
 
 rest::HttpReply standalone_error() {
     return rest::error_reply(405, "the server is running in standalone mode");

@@ -14,5 +14,7 @@ std::optional<rest::HttpReply> run_own_route(Services& services, const rest::Mat
                                              std::string_view body, const rest::Execute& execute);
 // The response of a single server to a route that changes a cluster.
 rest::HttpReply standalone_error();
+// Answers a route that needs no key.
+rest::HttpReply run_open_route(const rest::Match& match, const http::Head& head);
 
 }  // namespace grape::net::server::call

@@ -125,7 +125,7 @@ RouteCall::RouteCall(call::Services& services, const http::Head& head,
 
 void RouteCall::start(const http::Head& head) {
     if (permission_.scope == access::Permission::Scope::anyone) {
-        return respond(rest::run_route(method_.match, JsonValue::make_object(), nullptr));
+        return respond(call::run_open_route(method_.match, head));
     }
     if (authenticate(head)) run_after_body(permission_);
 }

@@ -59,7 +59,7 @@ func main() {
 	count := func(collection string, conditions ...*q.Condition) uint64 {
 		return must(client.Count(ctx, &q.CountPoints{CollectionName: collection, Filter: &q.Filter{Must: conditions}}))
 	}
-	expect("1.21.", must(client.HealthCheck(ctx)).Version[:5])
+	expect("1.19.", must(client.HealthCheck(ctx)).Version[:5])
 
 	// Collection and points
 	create := &q.CreateCollection{CollectionName: name,

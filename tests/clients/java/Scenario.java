@@ -132,7 +132,7 @@ public class Scenario {
 
   public static void main(String[] arguments) throws Exception {
     try (var client = connect(System.getenv("API_KEY")); var stranger = connect("wrong")) {
-      expect("1.21.", client.healthCheckAsync().get().getVersion().substring(0, 5));
+      expect("1.19.", client.healthCheckAsync().get().getVersion().substring(0, 5));
       fill(client);
       read(client);
       update(client);

@@ -12,7 +12,7 @@ const ids = (points) => points.map((point) => point.id);
 const scores = (reply) => reply.points.map((point) => [point.id, point.score]);
 const count = async (collection, ...must) => (await client.count(collection, { filter: { must } })).count;
 
-match((await client.versionInfo()).version, /^1\.19\./);
+match((await client.versionInfo()).version, /^1\.21\./);
 
 // Collection and points
 ok(await client.createCollection(name, {
