@@ -4,6 +4,7 @@
 // Not thread-safe: callers must synchronise all functions.
 #pragma once
 
+#include <chrono>
 #include <functional>
 #include <string>
 
@@ -11,6 +12,9 @@
 #include "core/base/system/process.h"
 
 namespace grape::base {
+
+// A thread that is started on demand ends after this time without work.
+inline constexpr std::chrono::seconds kIdleThreadTime{5};
 
 class Thread {
   public:

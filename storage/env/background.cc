@@ -18,6 +18,8 @@ constexpr std::chrono::milliseconds kRetryPause{10};
 
 bool Background::start() {
     if (!base::system::kHasThreads) return true;
+    if (std::exchange(has_ended_, false)) thread_.join();
+    is_wanted_ = true;
     return thread_.running() || thread_.start("grape-store", [this] { work(); }).ok();
 }
 
@@ -72,8 +74,11 @@ bool Background::run(const Job& job) {
 void Background::work() {
     MutexLock lock(mutex_);
     while (true) {
-        while (job_.function == nullptr && !stopping_) changed_.wait(mutex_);
-        if (stopping_) break;
+        while (job_.function == nullptr && !stopping_ && std::exchange(is_wanted_, false))
+            changed_.wait_for(mutex_, base::kIdleThreadTime);
+        has_ended_ = job_.function == nullptr;
+        if (stopping_ || has_ended_) break;
+        is_wanted_ = true;
         const Job job = std::exchange(job_, {});
         mutex_.unlock();
         const bool done = run(job);

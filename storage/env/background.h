@@ -1,5 +1,5 @@
-// Background: the thread that runs LevelDB's compactions. It starts with the first job and is
-// joined when the store closes, so that no thread outlives the database.
+// Background: the thread that runs LevelDB's compactions. It starts with a job, ends when it is
+// idle, and is joined when the store closes, so that no thread outlives the database.
 //
 // Thread-safe, except that only one thread may call stop().
 #pragma once
@@ -44,6 +44,8 @@ class Background {
     base::Condition changed_;
     Job job_ GRAPE_GUARDED_BY(mutex_);  // the waiting job, if any
     bool stopping_ GRAPE_GUARDED_BY(mutex_) = false;
+    bool is_wanted_ GRAPE_GUARDED_BY(mutex_) = false;  // the thread was needed since its last wait
+    bool has_ended_ GRAPE_GUARDED_BY(mutex_) = false;  // but is not joined yet
     base::Thread thread_ GRAPE_GUARDED_BY(mutex_);
 };
 

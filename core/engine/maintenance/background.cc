@@ -33,13 +33,28 @@ void encode_new_vectors(const snapshot::ShardState& shard) {
     }
 }
 
-Status Background::start() {
+Status Background::start(bool ends_when_idle) {
     {
         const base::MutexLock lock(mutex_);
         threaded_ = true;
+        ends_when_idle_ = has_ended_ = ends_when_idle;
+        if (ends_when_idle) {
+            wake();
+            return {};
+        }
     }
     return thread_.start(
         "grape-work", [this] { loop(); }, [this] { return step(); });
+}
+
+// If the thread does not start, the next call tries again.
+void Background::wake() {
+    woken_ = true;
+    wake_.notify_one();
+    if (!has_ended_ || stopping_) return;
+    thread_.join();
+    has_ended_ =
+        !base::catch_nomem([this] { return thread_.start("grape-work", [this] { loop(); }); }).ok();
 }
 
 void Background::stop() {
@@ -60,21 +75,19 @@ void Background::on_published(const commit::StagedCommit& staged) noexcept {
     } catch (const std::bad_alloc&) {
         all_dirty_ = true;
     }
-    woken_ = true;
-    wake_.notify_one();
+    wake();
 }
 
 void Background::note(uint32_t collection) {
     const base::MutexLock lock(mutex_);
     dirty_.insert(collection);
-    woken_ = true;
-    wake_.notify_one();
+    wake();
 }
 
 void Background::note_all() {
     const base::MutexLock lock(mutex_);
-    all_dirty_ = woken_ = true;
-    wake_.notify_one();
+    all_dirty_ = true;
+    wake();
 }
 
 void Background::pause() {
@@ -86,8 +99,7 @@ void Background::pause() {
 void Background::resume() {
     const base::MutexLock lock(mutex_);
     paused_ = false;
-    woken_ = true;
-    wake_.notify_one();
+    wake();
 }
 
 bool Background::paused() const {
@@ -152,8 +164,12 @@ void Background::loop() {
     bool rest = false;
     while (true) {
         const base::MutexLock lock(mutex_);
-        if (!stopping_ && (paused_ || rest || !woken_)) wake_.wait_for(mutex_, sleep_time(rest));
-        if (stopping_) return;
+        const std::chrono::seconds time = sleep_time(rest);
+        const bool may_end = ends_when_idle_ && time == kLongestSleep && set_aside_.empty();
+        if (!stopping_ && (paused_ || rest || !woken_))
+            wake_.wait_for(mutex_, may_end ? base::kIdleThreadTime : time);
+        has_ended_ = may_end && !woken_;
+        if (stopping_ || has_ended_) return;
         if (!paused_) rest = !work();
     }
 }

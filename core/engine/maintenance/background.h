@@ -34,7 +34,8 @@ class Background final : public commit::CommitObserver {
                GarbageCollector& garbage_collector)
         : services_(services), commit_queue_(commit_queue), garbage_collector_(garbage_collector) {}
 
-    base::Status start();
+    // With `ends_when_idle`, the thread exists only while there is work, and a moment longer.
+    base::Status start(bool ends_when_idle = false);
     void stop();
     void on_published(const commit::StagedCommit& staged) noexcept override GRAPE_EXCLUDES(mutex_);
     // Schedules a check of whether the collection needs a flush or a compaction.
@@ -79,6 +80,7 @@ class Background final : public commit::CommitObserver {
 
   private:
     void loop();
+    void wake() GRAPE_REQUIRES(mutex_);
     std::chrono::milliseconds step() GRAPE_EXCLUDES(mutex_);
     bool work() GRAPE_REQUIRES(mutex_);
     std::chrono::seconds sleep_time(bool rest) const GRAPE_REQUIRES(mutex_);
@@ -134,6 +136,8 @@ class Background final : public commit::CommitObserver {
     std::set<uint32_t> dirty_ GRAPE_GUARDED_BY(mutex_);  // collections to check
     bool all_dirty_ GRAPE_GUARDED_BY(mutex_) = false;    // check all: dirty_ is incomplete
     bool threaded_ GRAPE_GUARDED_BY(mutex_) = false;
+    bool ends_when_idle_ GRAPE_GUARDED_BY(mutex_) = false;
+    bool has_ended_ GRAPE_GUARDED_BY(mutex_) = false;
     bool stopping_ GRAPE_GUARDED_BY(mutex_) = false;
     bool running_ GRAPE_GUARDED_BY(mutex_) = false;  // the thread is in a unit of work
     bool paused_ GRAPE_GUARDED_BY(mutex_) = false;

@@ -59,8 +59,7 @@ Status Background::admit(uint64_t bytes) {
             if (work() && woken_) continue;
             break;  // no other thread could make room
         }
-        woken_ = true;
-        wake_.notify_one();
+        wake();
         changed_.wait_for(mutex_, std::chrono::milliseconds(100));
     }
     wanted_bytes_ = 0;

@@ -89,6 +89,7 @@ void GraphWorker::schedule(uint32_t collection) {
     // If the thread does not start, the next commit tries again.
     const auto next_step = [this, last = uint32_t{0}]() mutable { return step(last); };
     const auto body = [this] { loop(); };
+    thread_.join();
     threaded_ = thread_.start("grape-graph", body, next_step).ok();
 }
 
@@ -133,12 +134,16 @@ void GraphWorker::run_task(const Task& task) {
 
 // Returns the next collection that may need a graph, in the order of collection numbers after
 // `last`. After the last collection, sleeps and starts again with the first. Returns nothing when
-// the worker stops.
+// the worker stops, or has had no work for a while.
 std::optional<GraphWorker::Task> GraphWorker::next_task(uint32_t last) {
     const base::MutexLock lock(mutex_);
     while (!stopping_) {
         if (const std::optional<Task> task = take_task(last)) return task;
-        if (paused_ || waiting_.empty()) {
+        if (waiting_.empty()) {
+            wake_.wait_for(mutex_, base::kIdleThreadTime);
+            threaded_ = !waiting_.empty();
+            if (!threaded_) break;
+        } else if (paused_) {
             wake_.wait(mutex_);
         } else if (!woken_) {
             wake_.wait_for(mutex_, kRoundTime);
