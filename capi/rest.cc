@@ -39,7 +39,8 @@ Status CallRest::run(shared::Runner& runner) {
         if (!is_ready) return Status::make_cancelled("not run");
         return runner.execute(request);
     };
-    rest::HttpReply answer = rest::respond(http_request(*this), execute);
+    const auto keys = [&](const std::string& name) { return runner.database().shard_keys(name); };
+    rest::HttpReply answer = rest::respond(http_request(*this), {execute, keys});
     if (texts.are_missing) return {};
     give_buffer(reply.get(), std::move(answer.body));
     status = answer.status;
@@ -53,7 +54,7 @@ Result<bool> CallRest::compute_vectors() {
         computed = texts.compute(request.body);
         return computed.ok() ? Status::make_cancelled("not run") : computed;
     };
-    rest::HttpReply answer = rest::respond(http_request(*this), compute);
+    rest::HttpReply answer = rest::respond(http_request(*this), {compute, nullptr});
     if (computed.ok()) return true;
     give_buffer(reply.get(), std::move(answer.body));
     status = answer.status;
@@ -66,7 +67,7 @@ bool CallRest::may_write() const {
         found |= writes(request);
         return Status::make_cancelled("not run");
     };
-    rest::respond(http_request(*this), note);
+    rest::respond(http_request(*this), {note, nullptr});
     return found;
 }
 

@@ -43,7 +43,9 @@ void send(std::string_view input) {
     options.background = false;
     const auto database = engine::Database::open(options);
     fuzz_check(database.ok());
-    const auto execute = [&](const request::Request& each) { return (*database)->execute(each); };
+    const rest::Execute execute = {
+        [&](const request::Request& each) { return (*database)->execute(each); },
+        [&](const std::string& name) { return (*database)->shard_keys(name); }};
     fuzz_check(rest::respond({"PUT", "/collections/c", "", kCollection}, execute).status == 200);
     fuzz_check(rest::respond({"PUT", "/collections/c/points", "", kPoints}, execute).status == 200);
     run(*method, std::move(body).value(), execute);

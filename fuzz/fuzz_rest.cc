@@ -22,7 +22,8 @@ void send(std::string_view line, grape::engine::Database& database) {
     http.path = take_until('?', http.query);
     http.body = line;
     const grape::rest::HttpReply reply = grape::rest::respond(
-        http, [&](const grape::request::Request& request) { return database.execute(request); });
+        http, {[&](const grape::request::Request& request) { return database.execute(request); },
+               [&](const std::string& name) { return database.shard_keys(name); }});
     fuzz_check(reply.status >= 200 && reply.status < 600 && reply.status != 500);
     const bool is_json = reply.body.starts_with('{');
     fuzz_check(!is_json || grape::base::parse_json(reply.body).ok());

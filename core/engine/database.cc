@@ -59,6 +59,10 @@ bool Database::has_first_tokens(std::string_view collection, const std::string& 
     return impl_->has_first_tokens(collection, vector);
 }
 
+request::ShardKeysPtr Database::shard_keys(std::string_view collection) const {
+    return impl_->shard_keys(collection);
+}
+
 base::Result<uint64_t> Database::last_commit() const {
     return impl_->last_commit();
 }

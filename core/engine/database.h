@@ -22,6 +22,7 @@
 #include "core/engine/snapshot/sizes.h"
 #include "core/reply/reply.h"
 #include "core/request/request.h"
+#include "core/request/shard_keys.h"
 
 namespace grape::engine {
 
@@ -37,6 +38,8 @@ struct OpenOptions {
     // The database makes no commits of its own: it neither deletes expired points nor creates
     // payload indexes. Replicas that run the same requests then have the same commits.
     bool is_replica = false;
+    // For a replica: gets the automatic payload indexes that it needs, on the background thread.
+    std::function<void(const request::CreateFieldIndex&)> propose_index;
     request::Durability durability = request::Durability::full;
     uint32_t group_delay_ms = 10;         // maximum time until a sync, with Durability::group
     uint64_t memory_bytes_max = 0;        // maximum memory of this database; 0: no limit
@@ -95,10 +98,12 @@ class Database {
     // existing one atomically and keeps its aliases. After an error or a crash, it is unchanged.
     // Returns Code::busy while another collection is being restored.
     base::Status restore_collection(Database& source, const RestoreOptions& options);
-    // These four are for replicas (docs/design/0016), and are thread-safe.
+    // These are for servers and replicas (docs/design/0016), and are thread-safe.
     base::Result<uint64_t> last_commit() const;
     // Returns whether the model `bm25` must use version 1 of tokens for this vector.
     bool has_first_tokens(std::string_view collection, const std::string& vector) const;
+    // Returns null unless the collection exists and has `sharding_method: custom`.
+    request::ShardKeysPtr shard_keys(std::string_view collection) const;
     // Uses up the number of one commit, and changes nothing else.
     base::Status commit_nothing();
     // Makes all commits durable.

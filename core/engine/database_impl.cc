@@ -209,18 +209,19 @@ Status DatabaseImpl::start() {
         background_->note(collection);
         note_graphs(collection, shard);
     };
-    if (options_.is_replica) return background_->start();
-    if (options_.automatic_fields) {
+    if (options_.is_replica ? options_.propose_index != nullptr : options_.automatic_fields) {
         automatic_fields_ = std::make_unique<maintenance::AutomaticFields>(
             services_, *background_, [this](const request::CreateFieldIndex& index) {
-                return execute({index, {}}).status();
+                if (!options_.is_replica) return execute({index, {}}).status();
+                options_.propose_index(index);
+                return Status();
             });
     }
     background_->set_extra_work([this] {
-        const bool deleted = expiry_->delete_some();
+        const bool deleted = !options_.is_replica && expiry_->delete_some();
         return (automatic_fields_ != nullptr && automatic_fields_->create_next()) || deleted;
     });
-    return background_->start();
+    return background_->start(options_.is_replica);
 }
 
 // Schedules new graphs for a collection if its shard needs them.
@@ -307,6 +308,15 @@ bool DatabaseImpl::has_first_tokens(std::string_view collection, const std::stri
     const auto found = current->find(collection);
     const auto number = found.ok() ? (*found)->collection->find_vector(vector) : std::nullopt;
     return number && (*found)->collection->vector(*number).model == request::kBm25;
+}
+
+request::ShardKeysPtr DatabaseImpl::shard_keys(std::string_view collection) {
+    if (!check_opener().ok()) return nullptr;
+    const RunningCalls::Call call(calls_, CallKind::other);
+    if (!call.status().ok()) return nullptr;
+    const std::shared_ptr<const snapshot::Snapshot> current = services_.snapshots.current();
+    const auto found = current->find(collection);
+    return found.ok() ? (*found)->collection->shard_keys() : nullptr;
 }
 
 Status DatabaseImpl::commit_nothing() {

@@ -50,6 +50,7 @@ class DatabaseImpl {
     base::Status restore_collection(DatabaseImpl& source, const RestoreOptions& options);
     base::Result<uint64_t> last_commit();
     bool has_first_tokens(std::string_view collection, const std::string& vector);
+    request::ShardKeysPtr shard_keys(std::string_view collection);
     base::Status commit_nothing();
     base::Status sync();
     base::Status check_allowed(const request::Request& request);
@@ -75,8 +76,9 @@ class DatabaseImpl {
     // `stop` ends reads early. Writes ignore it.
     base::Result<reply::ReplyBody> dispatch(const request::Request& request, index::StopToken stop);
     base::Result<reply::ReplyBody> read(const snapshot::Snapshot& snapshot,
-                                        const request::RequestBody& body, index::StopToken stop);
-    base::Result<reply::ReplyBody> read_current(const request::RequestBody& body,
+                                        const request::RequestBody& body, index::StopToken stop,
+                                        request::SearchPart* part = nullptr);
+    base::Result<reply::ReplyBody> read_current(const request::Request& request,
                                                 index::StopToken stop);
     base::Result<reply::ReplyBody> transact(const request::Request& request, index::StopToken stop);
     base::Result<reply::ReplyBody> read_in(transaction::Transaction& transaction,

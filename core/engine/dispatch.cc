@@ -147,7 +147,7 @@ Result<reply::ReplyBody> DatabaseImpl::dispatch(const request::Request& request,
         constexpr Kind kKind = request::kKindOf<Body>;
         constexpr bool kIsBatch = std::is_same_v<Body, request::BatchUpdate>;
         if constexpr (is_read(kKind)) {
-            return read_current(request.body, stop);
+            return read_current(request, stop);
         } else if constexpr (kKind == Kind::points) {
             return wrap(write_points(point_operations(request.body), kIsBatch, request.write));
         } else if constexpr (kKind == Kind::maintenance) {
@@ -173,14 +173,17 @@ Result<reply::ReplyBody> DatabaseImpl::dispatch(const request::Request& request,
     return std::visit(run, request.body);
 }
 
-Result<reply::ReplyBody> DatabaseImpl::read_current(const request::RequestBody& body,
+Result<reply::ReplyBody> DatabaseImpl::read_current(const request::Request& request,
                                                     index::StopToken stop) {
+    const request::RequestBody& body = request.body;
     const std::shared_ptr<const snapshot::Snapshot> snapshot = services_.snapshots.current();
-    read::CachedSearches cached(*snapshot, body);
+    // The result of a part also depends on other shards.
+    read::CachedSearches cached =
+        request.part == nullptr ? read::CachedSearches(*snapshot, body) : read::CachedSearches();
     const uint64_t bytes_max =
         std::min(services_.sizes.reply_bytes_max, services_.request_bytes_max);
     if (std::optional<reply::ReplyBody> found = cached.find(bytes_max)) return *std::move(found);
-    Result<reply::ReplyBody> reply = read(*snapshot, body, stop);
+    Result<reply::ReplyBody> reply = read(*snapshot, body, stop, request.part.get());
     if (reply.ok()) cached.insert(*reply);
     if (automatic_fields_ != nullptr && reply.ok()) note_reads(*snapshot, body, *reply);
     return reply;
@@ -189,10 +192,10 @@ Result<reply::ReplyBody> DatabaseImpl::read_current(const request::RequestBody& 
 // A read that finds damage in an index marks it, and later reads do not use it. So the read is
 // repeated until it succeeds or finds the same damage again.
 Result<reply::ReplyBody> DatabaseImpl::read(const snapshot::Snapshot& snapshot,
-                                            const request::RequestBody& body,
-                                            index::StopToken stop) {
+                                            const request::RequestBody& body, index::StopToken stop,
+                                            request::SearchPart* part) {
     constexpr int kAttemptsMax = 16;
-    const Reader reader{services_,     snapshot,          read::ReadView(snapshot, stop),
+    const Reader reader{services_,     snapshot,          read::ReadView(snapshot, stop, part),
                         *background_,  graphs_->counts(), *garbage_collector_,
                         *commit_queue_};
     std::string damage;

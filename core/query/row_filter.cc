@@ -20,6 +20,22 @@ void sort_few(RowSets& sets) {
     }
 }
 
+// With an index that is `nested`, `is_empty` asks whether one element of the array lacks the field.
+std::optional<Condition> ask_elements(const Condition& condition, const ShardSource& rows) {
+    const auto* empty = std::get_if<IsEmpty>(&condition);
+    const FieldIndex* field = empty == nullptr ? nullptr : rows.field(empty->key);
+    if (field == nullptr || field->type.nested_bytes == 0) return std::nullopt;
+    const std::string path = empty->key.to_string();
+    const size_t size = field->type.nested_bytes;
+    if (size + 3 > path.size()) return std::nullopt;
+    const auto array = payload::JsonPath::parse(path.substr(0, size), "");
+    const auto inside = payload::JsonPath::parse(path.substr(size + 3), "");
+    if (!array.ok() || !inside.ok()) return std::nullopt;
+    const auto element = std::make_shared<Filter>();
+    element->must.emplace_back(IsEmpty{*inside, empty->wanted});
+    return Nested{*array, element};
+}
+
 }  // namespace
 
 TextFields text_fields(const ShardSource& rows) {
@@ -30,8 +46,11 @@ TextFields text_fields(const ShardSource& rows) {
     };
 }
 
-Result<std::unique_ptr<RowFilter>> RowFilter::make(const Filter& filter, const ShardSource& rows) {
+Result<std::unique_ptr<RowFilter>> RowFilter::make(const Filter& given, const ShardSource& rows) {
     std::unique_ptr<RowFilter> out(new RowFilter(rows));
+    out->replaced_ = replace_conditions(
+        given, [&rows](const Condition& each) { return ask_elements(each, rows); });
+    const Filter& filter = out->replaced_ == nullptr ? given : *out->replaced_;
     GRAPE_ASSIGN(out->sets_, find_rows(filter, rows));
     out->count_ = out->sets_.few ? out->sets_.few->size() : out->sets_.possible.count();
     GRAPE_DCHECK(out->count_ == out->sets_.possible.count());

@@ -39,8 +39,8 @@ class RowFacts final : public PointFacts {
 
 class RowFilter final : public index::RowTest {
   public:
-    // `filter` and `rows` must outlive the result.
-    static base::Result<std::unique_ptr<RowFilter>> make(const Filter& filter,
+    // `given` and `rows` must outlive the result.
+    static base::Result<std::unique_ptr<RowFilter>> make(const Filter& given,
                                                          const ShardSource& rows);
 
     bool may_match(uint32_t row) const override { return sets_.possible.test(row); }
@@ -65,7 +65,8 @@ class RowFilter final : public index::RowTest {
 
     const ShardSource& rows_;
     RowSets sets_;
-    uint64_t count_ = 0;  // number of possible rows
+    std::shared_ptr<const Filter> replaced_;  // what `check_` refers to, if not the given filter
+    uint64_t count_ = 0;                      // number of possible rows
     std::shared_ptr<const PayloadCheck> check_;
     uint64_t payload_reads_ = 0;
 };

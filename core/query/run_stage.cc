@@ -290,6 +290,7 @@ Result<StageResult> Runner::operator()(const ByText& order) const {
     text.limit = stage_.limit + stage_.excluded.size();
     text.filter = candidates_ == nullptr ? stage_.filter : nullptr;
     text.rows = candidates_;
+    text.words = order.words;
     GRAPE_ASSIGN(std::vector<Hit> hits, rank_text(source_.shard, text));
     const float bound = stage_.score_threshold.value_or(-kInfinity);
     std::erase_if(hits, [bound](const Hit& hit) { return hit.score <= bound; });

@@ -8,6 +8,7 @@
 #include <variant>
 #include <vector>
 
+#include "core/index/text/word_counts.h"
 #include "core/payload/payload.h"
 #include "core/query/example_scores.h"
 #include "core/query/examples.h"
@@ -49,6 +50,7 @@ struct ByText {
     payload::JsonPath field;
     std::string text;
     double k = 1.2, b = 0.75;
+    const index::text::WordCounts* words = nullptr;
 };
 struct ByRank {
     uint32_t k = 2;

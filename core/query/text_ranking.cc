@@ -24,6 +24,7 @@ using index::field::PartSpan;
 using index::field::RowBitset;
 using index::field::TokenWeight;
 using index::field::VersionInterval;
+using index::text::WordCounts;
 
 // Looking up a posting takes about as long as reading this many postings in sequence.
 constexpr uint64_t kPostingsPerLookup = 32;
@@ -34,6 +35,7 @@ class TextRanking {
         : shard_(shard), query_(query), field_(field) {}
 
     Result<std::vector<Hit>> run();
+    Result<WordCounts> count();
 
   private:
     struct Term {
@@ -65,7 +67,7 @@ class TextRanking {
     void count_token(std::string_view token);
     // Ends the current document, which is not in a file.
     void add_document(uint32_t row, uint64_t tokens);
-    void set_weights();
+    void set_weights(const WordCounts& words);
     Status rank_documents(const Bm25& formula, TextHits& hits);
     Status rank_segment(const Segment& segment, const Bm25& formula, TextHits& hits) const;
 
@@ -172,12 +174,12 @@ void TextRanking::add_document(uint32_t row, uint64_t tokens) {
     documents_.push_back({row, matches_.size()});
 }
 
-void TextRanking::set_weights() {
-    const auto all = static_cast<double>(totals_.documents);
-    for (Term& term : terms_) {
-        const auto with = static_cast<double>(term.documents);
+void TextRanking::set_weights(const WordCounts& words) {
+    const auto all = static_cast<double>(words.documents);
+    for (size_t i = 0; i < terms_.size(); ++i) {
+        const auto with = static_cast<double>(words.by_term[i]);
         const double rarity = base::math::log1p((all - with + 0.5) / (with + 0.5));
-        term.weight = static_cast<float>(rarity * (query_.k + 1));
+        terms_[i].weight = static_cast<float>(rarity * (query_.k + 1));
     }
     order_.resize(terms_.size());
     std::iota(order_.begin(), order_.end(), size_t{0});
@@ -219,9 +221,9 @@ Status TextRanking::rank_segment(const Segment& segment, const Bm25& formula,
     return lookups * kPostingsPerLookup < postings ? ranking.rank_selected() : ranking.rank_all();
 }
 
-Result<std::vector<Hit>> TextRanking::run() {
+Result<WordCounts> TextRanking::count() {
     read_terms();
-    if (terms_.empty() || query_.limit == 0) return std::vector<Hit>();
+    if (terms_.empty()) return WordCounts();
     for (const auto& source : field_.sources) {
         if (const FieldSegment* segment = source->as_segment()) {
             GRAPE_TRY(read_segment(*segment));
@@ -230,11 +232,23 @@ Result<std::vector<Hit>> TextRanking::run() {
         }
     }
     for (const VersionInterval each : field_.uncovered()) GRAPE_TRY(read_payloads(each));
-    if (totals_.documents == 0) return std::vector<Hit>();
-    set_weights();
+    WordCounts out{totals_.documents, totals_.length};
+    for (const Term& term : terms_) out.by_term.push_back(term.documents);
+    return out;
+}
 
-    const double average =
-        static_cast<double>(totals_.length) / static_cast<double>(totals_.documents);
+Result<std::vector<Hit>> TextRanking::run() {
+    if (query_.limit == 0) return std::vector<Hit>();
+    GRAPE_ASSIGN(const WordCounts own, count());
+    if (own.documents == 0) return std::vector<Hit>();
+    // The given counts may be older than the index, or than the first document.
+    const WordCounts* given = query_.words;
+    const bool fits =
+        given != nullptr && given->documents != 0 && given->by_term.size() == own.by_term.size();
+    const WordCounts& words = fits ? *given : own;
+    set_weights(words);
+
+    const double average = static_cast<double>(words.length) / static_cast<double>(words.documents);
     const Bm25 formula(query_.k, query_.b, average);
     TextHits hits(shard_, query_.limit, query_.rows, query_.filter);
     GRAPE_TRY(rank_documents(formula, hits));
@@ -242,14 +256,22 @@ Result<std::vector<Hit>> TextRanking::run() {
     return hits.take();
 }
 
+Result<const FieldIndex*> text_index_of(const ShardSource& shard, const TextQuery& query) {
+    const FieldIndex* field = shard.field(query.field);
+    if (field != nullptr && field->type.kind == index::field::FieldKind::text) return field;
+    return Status::make_internal("field '", query.field.to_string(), "' has no text index");
+}
+
 }  // namespace
 
 Result<std::vector<Hit>> rank_text(const ShardSource& shard, const TextQuery& query) {
-    const FieldIndex* field = shard.field(query.field);
-    if (field == nullptr || field->type.kind != index::field::FieldKind::text) {
-        return Status::make_internal("field '", query.field.to_string(), "' has no text index");
-    }
+    GRAPE_ASSIGN(const FieldIndex* field, text_index_of(shard, query));
     return TextRanking(shard, query, *field).run();
+}
+
+Result<index::text::WordCounts> count_words(const ShardSource& shard, const TextQuery& query) {
+    GRAPE_ASSIGN(const FieldIndex* field, text_index_of(shard, query));
+    return TextRanking(shard, query, *field).count();
 }
 
 }  // namespace grape::query

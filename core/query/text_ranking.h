@@ -17,6 +17,7 @@
 #include <string>
 #include <vector>
 
+#include "core/index/text/word_counts.h"
 #include "core/query/nearest.h"
 #include "core/query/row_filter.h"
 
@@ -31,10 +32,12 @@ struct TextQuery {
     RowFilter* filter = nullptr;  // owned by the caller; null: all points
     // If not null, only these rows are ranked, such as the results of a prefetch.
     const std::vector<uint32_t>* rows = nullptr;
+    const index::text::WordCounts* words = nullptr;  // null: those of the shard
 };
 
 // Returns the points that contain at least one term of the query, best first and then by id. The
 // field must have a text index.
 base::Result<std::vector<Hit>> rank_text(const ShardSource& shard, const TextQuery& query);
+base::Result<index::text::WordCounts> count_words(const ShardSource& shard, const TextQuery& query);
 
 }  // namespace grape::query

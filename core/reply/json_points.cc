@@ -70,6 +70,7 @@ void write_point(const ReplyPoint& point, const float* score, JsonWriter& out) {
         out.key("vector");
         write_vectors(*point.vectors, out);
     }
+    if (point.shard_key != nullptr) out.key("shard_key").value(*point.shard_key);
     if (point.order_value) {
         out.key("order_value");
         std::visit([&out](const auto value) { out.value(value); }, *point.order_value);

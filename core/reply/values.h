@@ -32,6 +32,8 @@ struct ReplyPoint {
     std::optional<std::vector<ReplyVector>> vectors;
     // Only for scrolls with `order_by`: the value of the field.
     std::optional<request::OrderValue> order_value = std::nullopt;
+    static constexpr size_t first_late = 5;                      // see net/cluster/codec.h
+    std::shared_ptr<const base::JsonValue> shard_key = nullptr;  // only in Qdrant's API
 };
 struct ScoredPoint {
     ReplyPoint point;

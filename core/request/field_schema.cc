@@ -163,14 +163,13 @@ Status check_schema_members(const JsonValue& value, FieldKind kind, const FieldP
     if (kind != FieldKind::text) {
         return check_members(value, at,
                              {"type", "memory", "is_tenant", "is_principal", "on_disk", "lookup",
-                              "range", "prefix", "enable_hnsw"},
-                             {"nested"});
+                              "range", "prefix", "enable_hnsw", "nested"});
     }
-    return check_members(value, at,
-                         {"type", "memory", "on_disk", "enable_hnsw", "tokenizer", "lowercase",
-                          "ascii_folding", "phrase_matching", "min_token_len", "max_token_len",
-                          "stopwords", "stemmer", "scoring", "language", "token_version"},
-                         {"nested"});
+    return check_members(
+        value, at,
+        {"type", "memory", "on_disk", "enable_hnsw", "tokenizer", "lowercase", "ascii_folding",
+         "phrase_matching", "min_token_len", "max_token_len", "stopwords", "stemmer", "scoring",
+         "language", "token_version", "nested"});
 }
 
 JsonValue strings_json(const std::vector<std::string>& strings) {
@@ -251,6 +250,12 @@ Result<FieldSchema> read_field_schema(const JsonValue& value, std::string_view f
         GRAPE_ASSIGN(out.*flag.member, read_bool(*given, FieldPath(at, flag.name)));
     }
     GRAPE_TRY(read_optional(value, "memory", at, out.memory, read_placement));
+    if (const JsonValue* nested = find_member(value, "nested")) {
+        const FieldPath here(at, "nested");
+        GRAPE_ASSIGN(const std::string text, read_string(*nested, here));
+        GRAPE_ASSIGN(const payload::JsonPath path, payload::JsonPath::parse(text, here.text()));
+        out.nested = path.array().value_or(path).to_string();
+    }
     if (out.kind == FieldKind::text) GRAPE_TRY(read_text_options(value, at, out.text));
     GRAPE_TRY(check_field_schema(out, field));
     return out;
@@ -285,6 +290,7 @@ JsonValue field_schema_json(const FieldSchema& schema) {
     if (schema.memory) {
         add("memory", JsonValue::of_string(std::string(placement_name(*schema.memory))));
     }
+    if (schema.nested) add("nested", JsonValue::of_string(*schema.nested));
     if (schema.kind == FieldKind::text) add_text_json(schema.text, out);
     return out;
 }

@@ -7,6 +7,7 @@
 #include <optional>
 #include <string>
 
+#include "core/index/text/word_counts.h"
 #include "core/request/messages.h"
 #include "core/request/operations.h"
 
@@ -33,6 +34,16 @@ struct WriteOptions {
     std::string idempotency_key;           // empty: none
 };
 
+// What a shard needs to know about the others, for its part of one stage of a search.
+struct SearchPart {
+    // If this is set and the scores depend on `words`, the search only fills these in, and ends
+    // with Code::cancelled.
+    bool counts_words = false;
+    std::optional<index::text::WordCounts> words = std::nullopt;  // missing: those of this shard
+    // For a formula: the results of its prefetches, instead of those that this shard finds.
+    std::vector<std::vector<std::pair<payload::PointId, float>>> prefetched = {};
+};
+
 struct Request {
     RequestBody body;
     WriteOptions write;
@@ -41,6 +52,11 @@ struct Request {
     // Only a server sets these two. Strict mode does not limit what it chooses itself.
     uint64_t server_timeout_s = 0;  // if not 0, it is used instead of `timeout_s`
     bool is_internal = false;       // the request is not that of a client
+    // Only the nodes of a cluster set the rest (net/cluster/host/shard_codec.h).
+    static constexpr size_t first_late = 6;
+    uint64_t splits = 0;      // that the shard has had, as far as the sender knows
+    uint64_t room_bytes = 0;  // for the payloads that a write sets or writes again; 0: any
+    std::shared_ptr<SearchPart> part = nullptr;
 };
 
 }  // namespace grape::request

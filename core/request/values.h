@@ -75,8 +75,8 @@ enum class VectorIndex : uint8_t { automatic, graph, partitions };
 inline constexpr std::string_view kVectorIndexNames[] = {"automatic", "graph", "partitions"};
 enum class Durability : uint8_t { full = 1, group = 2, none = 3 };  // as in common.fbs and grape.h
 
-// The settings of a payload index. Only `kind` and `text` have an effect; the others are stored and
-// returned for compatibility with Qdrant.
+// The settings of a payload index. Only `kind`, `text` and `nested` have an effect; the others are
+// stored and returned for compatibility with Qdrant.
 struct FieldSchema {
     index::field::FieldKind kind = index::field::FieldKind::keyword;
     index::text::TextOptions text;  // for the kind `text`
@@ -87,6 +87,8 @@ struct FieldSchema {
     static constexpr size_t first_late = 12;  // see net/cluster/codec.h
     // The request names no version, so an index with otherwise equal settings stays.
     std::optional<bool> keeps_token_version;
+    std::optional<std::string>
+        nested;  // the path of an array that contains the field, without `[]`
 };
 
 // The values of a payload field by which points are sorted. Dates are microseconds since 1970.

@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "core/request/field_schema.h"
+#include "core/request/shard_keys.h"
 #include "core/rest/qdrant_settings.h"
 
 namespace grape::rest {
@@ -32,7 +33,7 @@ void convert_dense(const request::VectorParams& vector, JsonValue& out) {
     take(out, "model");
     if (given.find("datatype") == nullptr && vector.datatype == vector::Datatype::f32)
         take(out, "datatype");
-    if (has_turbo_datatype(given) && vector.datatype == vector::Datatype::f32)
+    if (has_turbo_datatype(given) && vector.datatype != vector::Datatype::u8)
         set_member(out, "datatype", *given.find("datatype"));
     const JsonValue* memory = given.find("memory");
     const JsonValue* on_disk = given.find("on_disk");
@@ -103,8 +104,8 @@ JsonValue warnings_of(const request::CollectionConfig& config) {
             const std::string text = base::cat("vector '", each.name, "': ", what);
             warnings.items().push_back(object_of({{"message", JsonValue::of_string(text)}}));
         };
-        if (has_turbo_datatype(own))
-            warn("is stored as float32; use quantization_config to save memory");
+        if (has_turbo_datatype(own) && each.datatype == vector::Datatype::f32)
+            warn("is stored as float32 on disk; its datatype only chooses the codes of the index");
         JsonValue hnsw =
             overlay(valid_settings(SettingsOf::hnsw, config.hnsw_config), take(own, "hnsw_config"));
         const bool is_possible =
@@ -127,6 +128,9 @@ JsonValue collection_result(const reply::CollectionInfo& info) {
     if (JsonValue* fields = out.find("payload_schema")) {
         for (const reply::CollectionInfo::FieldInfo& each : info.fields)
             convert_field(each.schema, *fields->find(each.path));
+        const std::optional<JsonValue>& settings = info.config.qdrant_settings;
+        if (settings && request::shard_keys_in(*settings) != nullptr)
+            take(*fields, request::kShardKeyField);
     }
     JsonValue warnings = warnings_of(info.config);
     if (!warnings.items().empty()) set_member(out, "warnings", std::move(warnings));

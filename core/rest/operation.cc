@@ -8,6 +8,8 @@
 #include "core/request/decode/request_json.h"
 #include "core/rest/byte_vectors.h"
 #include "core/rest/errors.h"
+#include "core/rest/key_routes.h"
+#include "core/rest/keyed_request.h"
 #include "core/rest/parameters.h"
 #include "core/rest/qdrant_rules.h"
 #include "core/rest/qdrant_settings.h"
@@ -130,6 +132,7 @@ Outcome run_route(const Match& match, JsonValue body, const Execute& execute) {
     if (std::optional<HttpReply> wrong = check_lone_fusion(call->body)) return *std::move(wrong);
     const Result<SearchExtras> wanted = SearchExtras::take_from(*call);
     if (!wanted.ok()) return decoding_error(wanted.status());
+    const KeySelectors selectors = KeySelectors::take_from(*call);
     Result<request::Request> request = decode(*call);
     if (!request.ok()) return decoding_error(request.status());
     if (std::optional<HttpReply> wrong = check_qdrant_rules(request->body))
@@ -138,15 +141,21 @@ Outcome run_route(const Match& match, JsonValue body, const Execute& execute) {
     attach_settings(*call, request->body);
     const auto* batch = std::get_if<request::BatchUpdate>(&request->body);
     const size_t operations = batch == nullptr ? 0 : batch->operations.size();
-    const auto run = std::holds_alternative<request::UpdateAliases>(request->body)
-                         ? change_aliases
-                         : execute_with_clamping;
     std::vector<SearchExtra> extras;
-    Result<reply::Reply> reply = wanted->empty()
-                                     ? run(std::move(request).value(), execute)
-                                     : wanted->run(std::move(request).value(), execute, extras);
+    const auto run = [&](request::Request&& each) {
+        if (std::holds_alternative<request::UpdateAliases>(each.body))
+            return change_aliases(std::move(each), execute);
+        return wanted->empty() ? execute_with_clamping(std::move(each), execute)
+                               : wanted->run(std::move(each), execute, extras);
+    };
+    Result<reply::Reply> reply =
+        run_with_keys(std::move(request).value(), selectors, execute, std::cref(run), extras);
     if (!reply.ok()) return explain(reply.status(), match, execute);
 
+    if (call->result == ResultForm::shards) {
+        if (std::optional<HttpReply> shards = describe_keyed_shards(match, execute))
+            return *std::move(shards);
+    }
     const auto* points = std::get_if<reply::PointsReply>(&reply->body);
     if (call->result == ResultForm::first && points != nullptr && points->points.empty()) {
         return operation_error(Status::make_not_found("Point with id ", match.parts.back().second,

@@ -5,6 +5,7 @@
 
 #include "core/request/json_object.h"
 #include "core/request/validate.h"
+#include "core/rest/key_routes.h"
 
 namespace grape::rest {
 
@@ -67,6 +68,7 @@ constexpr SettingRule kCollectionRules[] = {
     {"read_fan_out_factor"},
     {"read_fan_out_delay_ms"},
     {"shard_number", Is::count32, 1},
+    {"sharding_method", Is::word},
     {"replication_factor", Is::count32, 1},
     {"write_consistency_factor", Is::count32, 1},
 };
@@ -155,14 +157,18 @@ void rename_quantization(JsonValue& settings) {
 }
 
 // In Qdrant, `on_disk` and `cold` mean mapped files, which Grape calls `cached`. The datatypes of
-// TurboQuant only save space, so such vectors are stored exactly.
+// TurboQuant take numbers of any size, which fit into 16 bits only after they are normalised.
 void convert_storage(JsonValue& vector) {
     if (JsonValue* on_disk = find_value(vector, "on_disk")) *on_disk = JsonValue::of(false);
     if (JsonValue* memory = find_value(vector, "memory")) {
         if (is_word(*memory, "cold")) *memory = JsonValue::of_string("cached");
         take(vector, "on_disk");  // `memory` overrides it
     }
-    if (has_turbo_datatype(vector)) take(vector, "datatype");
+    if (!has_turbo_datatype(vector)) return;
+    take(vector, "datatype");
+    const JsonValue* distance = vector.find("distance");
+    if (distance != nullptr && is_word(*distance, "Cosine"))
+        set_member(vector, "datatype", JsonValue::of_string("float16"));
 }
 
 Status convert_vector(Call& call, std::string_view name, JsonValue& vector, SettingRules rules,
@@ -222,6 +228,10 @@ Status convert_new_collection(Call& call) {
     const FieldPath root;
     GRAPE_TRY(convert_common_settings(call));
     GRAPE_ASSIGN(call.collection_settings, known_settings(call.body, kCollectionRules, root));
+    // The decoder refuses all methods but `auto`.
+    const JsonValue* method = call.body.find("sharding_method");
+    if (has_shard_keys() && method != nullptr && is_word(*method, "custom"))
+        take(call.body, "sharding_method");
     JsonValue* vectors = call.body.find("vectors");
     if (vectors != nullptr && request::is_unnamed_vector(*vectors)) {
         return convert_vector(call, "", *vectors, kVectorRules, FieldPath(root, "vectors"));
@@ -235,7 +245,8 @@ Status convert_collection_update(Call& call) {
     JsonValue params = take(call.body, "params");
     if (params.is(JsonKind::null)) return {};
     const FieldPath root, at(root, "params");
-    take(params, "shard_number");  // Qdrant ignores it here
+    take(params, "shard_number");  // Qdrant ignores these here
+    take(params, "sharding_method");
     GRAPE_ASSIGN(call.collection_settings, known_settings(params, kCollectionRules, at));
     return {};
 }

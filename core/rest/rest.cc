@@ -20,9 +20,7 @@ using base::Status;
 namespace {
 
 Result<JsonValue> read_body(std::string_view text, const Route& route) {
-    if (route.method == "GET" || route.method == "DELETE" || route.service != nullptr) {
-        return JsonValue::make_object();
-    }
+    if (route.method == "GET" || route.method == "DELETE") return JsonValue::make_object();
     // The routes that Qdrant has require a body, even if all its members are optional.
     const bool is_own = route.operation == "get_changes" || route.operation == "erase_deleted";
     if (text.empty() && is_own) return JsonValue::make_object();
@@ -47,6 +45,8 @@ HttpReply respond(const Match& match, std::string_view text, const Execute& exec
             400, base::cat("JSON payload (", text.size(), " bytes) is larger than allowed (limit: ",
                            base::limits::json_request_bytes_max, " bytes)."));
     }
+    if (const Service service = match.route->service)
+        return service({match.route, match.parts, match.query, text}, execute);
     Result<JsonValue> body = read_body(text, *match.route);
     if (!body.ok()) return decoding_error(body.status());
     if (const std::optional<uint64_t> timeout_s = number_parameter(match.query, "timeout")) {

@@ -9,6 +9,7 @@
 #include "core/base/result.h"
 #include "core/reply/reply.h"
 #include "core/request/request.h"
+#include "core/request/shard_keys.h"
 
 namespace grape::rest {
 
@@ -26,8 +27,18 @@ struct HttpReply {
     uint64_t retry_after_s = 0;  // with status 429; 0: waiting does not help
 };
 
-// Runs a request on a database. It may change the request, but must leave it ready to run again.
-using Execute = std::function<base::Result<reply::Reply>(request::Request&& request)>;
+// The database behind the API.
+struct Execute {
+    // Runs a request. It may change the request, but must leave it ready to run again.
+    std::function<base::Result<reply::Reply>(request::Request&& request)> run;
+    // As Database::shard_keys(). Empty for a trial that only looks at the request: then shard keys
+    // are ignored.
+    std::function<request::ShardKeysPtr(const std::string& collection)> shard_keys;
+
+    base::Result<reply::Reply> operator()(request::Request&& request) const {
+        return run(std::move(request));
+    }
+};
 
 // Invalid requests and failed operations are HTTP errors, with Qdrant's status codes and texts.
 HttpReply respond(const HttpRequest& request, const Execute& execute);

@@ -6,6 +6,7 @@
 #include "core/reply/json_parts.h"
 #include "core/reply/reply_json.h"
 #include "core/rest/collection_form.h"
+#include "core/rest/key_routes.h"
 
 namespace grape::rest {
 
@@ -59,8 +60,7 @@ void write_in_form(const reply::ReplyBody& body, ResultForm form, size_t operati
             out.value(collection_result(std::get<reply::CollectionInfo>(body)));
             return;
         case ResultForm::shard_keys:
-            out.begin_object().end_object();
-            return;
+            return write_shard_keys(std::get<reply::CollectionInfo>(body), out);
         case ResultForm::points_of_each:
             out.begin_array();
             for (const auto& each : std::get<reply::QueryBatchReply>(body).results)

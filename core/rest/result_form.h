@@ -17,7 +17,7 @@ enum class ResultForm : uint8_t {
     offsets,         // a distance matrix as a list of ids and their places in pairs
     repeated,    // an array with the result of each operation, which are equal: batches of writes
     collection,  // with the settings of Qdrant that its clients require
-    shard_keys,  // the shard keys of a collection, which has none
+    shard_keys,  // the shard keys of a collection
     shards,      // where the points of a collection are: all in one local shard
 };
 

@@ -6,6 +6,7 @@
 #include "core/base/split.h"
 #include "core/request/decode/field_rules.h"
 #include "core/rest/errors.h"
+#include "core/rest/key_routes.h"
 #include "core/rest/operation_routes.h"
 #include "core/rest/service.h"
 #include "core/rest/telemetry.h"
@@ -44,7 +45,12 @@ constexpr Route kMoreRoutes[] = {
     service_route("GET", "/cluster", "cluster_status", Needs::read_all, cluster_status),
     service_route("DELETE", "/cluster/peer/{peer_id}", "remove_peer", Needs::manage, no_cluster),
     service_route("POST", "/collections/{collection_name}/cluster", "update_collection_cluster",
-                  Needs::manage, no_cluster),
+                  Needs::manage, update_collection_cluster,
+                  "Collections/UpdateCollectionClusterSetup"),
+    service_route("PUT", "/collections/{collection_name}/shards", "create_shard_key", Needs::manage,
+                  create_shard_key, "Collections/CreateShardKey"),
+    service_route("POST", "/collections/{collection_name}/shards/delete", "delete_shard_key",
+                  Needs::manage, delete_shard_key, "Collections/DeleteShardKey"),
     service_route("GET", "/quotas", "get_quotas", Needs::read_all, no_quotas),
     service_route("PUT", "/quotas", "update_quotas", Needs::manage, no_quotas),
     service_route("GET", "/issues", "get_issues", Needs::read_all, get_issues),
@@ -138,8 +144,6 @@ struct MissingRoute {
 constexpr MissingRoute kMissingRoutes[] = {
     {"GET", "/collections/{}/memory", "memory reports"},
     {"GET POST", "/collections/{}/shards/{}/snapshot/partial/{}", "partial snapshots"},
-    {"PUT", "/collections/{}/shards", "shard keys"},
-    {"POST", "/collections/{}/shards/delete", "shard keys"},
     {"GET", "/cluster/telemetry", "telemetry of clusters"},
     {"POST", "/cluster/recover", "the recovery of a peer"},
     {"GET POST", "/logger", "the logger of a server"},

@@ -37,7 +37,8 @@ struct Route {
 struct Match {
     const Route* route;
     std::vector<std::pair<std::string_view, std::string>> parts;  // name in the pattern, value
-    std::string query = {};  // of the URL; the caller of find_route() sets it
+    std::string query = {};      // of the URL; the caller of find_route() sets it
+    std::string_view body = {};  // for a `service`
 
     // Returns the part of the path in the place of {name}, or "".
     std::string_view part(std::string_view name) const;

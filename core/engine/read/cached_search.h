@@ -8,6 +8,7 @@ namespace grape::engine::read {
 
 class CachedSearches {
   public:
+    CachedSearches() = default;  // finds and inserts nothing
     // The snapshot must be committed: that of a transaction has versions that others will reuse.
     CachedSearches(const snapshot::Snapshot& snapshot, const request::RequestBody& body);
 

@@ -64,6 +64,7 @@ Result<ExampleReader> ExampleReader::open(const snapshot::Services& services, co
                  reader.collection().require_vector(name, FieldPath(at, "using").text()));
     ExampleReader out(reader, vector_field(reader.collection(), number));
     out.other_field_ = out.field_;
+    out.part_ = view.part;
     if (!lookup) return out;
     const FieldPath here(at, "lookup_from");
     GRAPE_ASSIGN(std::unique_ptr<ShardReader> other,
@@ -170,7 +171,7 @@ Result<query::Example> ExampleReader::encode(Plain plain) const {
         out.indices = std::move(plain.indices);
         out.values = std::move(plain.values);
         if (reader_.collection().vector(field_.number).idf) {
-            GRAPE_TRY(weigh_by_idf(reader_.shard(), field_.number, corpus_, out));
+            GRAPE_TRY(weigh_by_idf(reader_.shard(), field_.number, corpus_, out, part_, term_));
         }
         keep_largest(out, dimensions_max_);
         return out;

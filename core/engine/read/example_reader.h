@@ -73,6 +73,8 @@ class ExampleReader {
     std::vector<uint32_t> mentioned_;
     uint64_t bytes_ = 0;  // of all vectors that were read
     query::RowFilter* corpus_ = nullptr;
+    request::SearchPart* part_ = nullptr;
+    mutable size_t term_ = 0;  // counts the indices of the sparse examples so far
     size_t dimensions_max_ = SIZE_MAX;
 };
 

@@ -1,6 +1,7 @@
 #include "core/engine/read/idf_weights.h"
 
 #include <algorithm>
+#include <utility>
 
 #include "core/index/sparse/segment_indexes.h"
 
@@ -46,11 +47,24 @@ Status count_matching(const snapshot::ShardSnapshot& shard, uint32_t number,
 }  // namespace
 
 Status weigh_by_idf(const snapshot::ShardSnapshot& shard, uint32_t number, query::RowFilter* corpus,
-                    query::Example& example) {
+                    query::Example& example, request::SearchPart* part, size_t& term) {
     Counts counts;
-    counts.by_index.resize(example.indices.size());
-    GRAPE_TRY(corpus == nullptr ? count_all(shard, number, example.indices, counts)
-                                : count_matching(shard, number, *corpus, example.indices, counts));
+    const size_t size = example.indices.size(), first = std::exchange(term, term + size);
+    counts.by_index.resize(size);
+    const bool counts_words = part != nullptr && part->counts_words;
+    if (part != nullptr && !counts_words && part->words && term <= part->words->by_term.size()) {
+        counts.vectors = part->words->documents;
+        std::copy_n(part->words->by_term.data() + first, size, counts.by_index.data());
+    } else {
+        GRAPE_TRY(corpus == nullptr
+                      ? count_all(shard, number, example.indices, counts)
+                      : count_matching(shard, number, *corpus, example.indices, counts));
+    }
+    if (counts_words) {
+        index::text::WordCounts& words = first == 0 ? part->words.emplace() : *part->words;
+        words.documents = counts.vectors;
+        words.by_term.insert(words.by_term.end(), counts.by_index.begin(), counts.by_index.end());
+    }
     for (size_t i = 0; i < example.values.size(); ++i) {
         example.values[i] *= index::sparse::idf(counts.vectors, counts.by_index[i]);
     }

@@ -7,6 +7,7 @@
 #include "core/engine/read/example_reader.h"
 #include "core/engine/read/order_field.h"
 #include "core/query/formula/evaluate.h"
+#include "core/query/text_ranking.h"
 
 namespace grape::engine::read {
 
@@ -121,7 +122,8 @@ Status plan_field(const Search& search, const request::OrderBy& order) {
     return {};
 }
 
-Status plan_text(const Search& search, const request::TextRanking& query, const FieldPath& at) {
+Status plan_text(const Search& search, const request::TextRanking& query, const FieldPath& at,
+                 request::SearchPart* part) {
     if (search.params.idf != nullptr) {
         return Status::make_unsupported(FieldPath(at, "params.idf").say("only for sparse vectors"));
     }
@@ -137,16 +139,41 @@ Status plan_text(const Search& search, const request::TextRanking& query, const 
         return Status::make_invalid(here.say("field '", field.to_string(),
                                              "' has no text index; create an index of type text"));
     }
-    search.stage.order = query::ByText{std::move(field), query.text, query.k, query.b};
+    if (part != nullptr && part->counts_words) {
+        GRAPE_ASSIGN(part->words, query::count_words(search.reader.shard(), {field, query.text}));
+    }
+    search.stage.order = query::ByText{std::move(field), query.text, query.k, query.b,
+                                       part != nullptr && part->words ? &*part->words : nullptr};
     return {};
+}
+
+// Returns the results of the prefetches of all shards that are among `rows`, which are sorted.
+Result<std::vector<query::Ranking>> own_hits(const ShardReader& reader,
+                                             const request::SearchPart& part,
+                                             std::span<const uint32_t> rows) {
+    std::vector<query::Ranking> out;
+    for (const auto& hits : part.prefetched) {
+        query::Ranking& ranking = out.emplace_back();
+        for (const auto& [id, score] : hits) {
+            GRAPE_ASSIGN(const std::optional<uint32_t> row, reader.shard().find_row(id));
+            if (row && std::ranges::binary_search(rows, *row))
+                ranking.hits.push_back({*row, score});
+        }
+    }
+    return out;
 }
 
 // Returns a function that computes the scores of the formula. `reader` must outlive it.
 query::ByFunction plan_formula(const ShardReader& reader, const request::FormulaQuery& query,
-                               const FieldPath& at) {
+                               const FieldPath& at, const request::SearchPart* part) {
     using Rankings = std::span<const query::Ranking>;
-    return {[&reader, expression = query.expression, path = FieldPath(at, "formula").text()](
+    return {[&reader, part, expression = query.expression, path = FieldPath(at, "formula").text()](
                 std::span<const uint32_t> rows, Rankings inputs) -> Result<std::vector<float>> {
+        std::vector<query::Ranking> given;
+        if (part != nullptr && !part->prefetched.empty()) {
+            GRAPE_ASSIGN(given, own_hits(reader, *part, rows));
+            inputs = given;
+        }
         GRAPE_TRY(reader.take_memory(inputs.size() * rows.size() * sizeof(float)));
         std::vector<std::vector<float>> scores(
             inputs.size(),
@@ -240,7 +267,7 @@ Status QueryPlanner::plan_order(const Request& request, const FieldPath& at, que
         return {};
     }
     if (const auto* formula = std::get_if<request::FormulaQuery>(&request.query)) {
-        stage.order = plan_formula(reader_, *formula, query_at);
+        stage.order = plan_formula(reader_, *formula, query_at, view_.part);
         return {};
     }
     if (std::holds_alternative<request::RandomSample>(request.query)) {
@@ -248,7 +275,7 @@ Status QueryPlanner::plan_order(const Request& request, const FieldPath& at, que
         return {};
     }
     if (const auto* text = std::get_if<request::TextRanking>(&request.query)) {
-        return plan_text(search, *text, at);
+        return plan_text(search, *text, at, view_.part);
     }
     GRAPE_ASSIGN(ExampleReader examples,
                  ExampleReader::open(services_, view_, reader_, request.using_vector,
@@ -272,6 +299,8 @@ Result<query::Stage> QueryPlanner::plan_search(const Request& request, uint64_t 
     stage.limit = limit;
     stage.score_threshold = request.score_threshold;
     GRAPE_TRY(plan_order(request, at, stage));
+    if (view_.part != nullptr && view_.part->counts_words && view_.part->words)
+        return Status::make_cancelled();
     prepared_bytes_ += example_bytes(stage);
     const uint64_t found = std::min<uint64_t>(limit, reader_.shard().live());
     GRAPE_TRY(reader_.take_memory(found * 4 * sizeof(query::Hit)));

@@ -4,16 +4,19 @@
 
 #include "core/engine/snapshot/snapshot.h"
 #include "core/index/stop_token.h"
+#include "core/request/request.h"
 
 namespace grape::engine::read {
 
 struct ReadView {
     // Implicit, because background work reads snapshots without being stopped.
-    ReadView(const snapshot::Snapshot& from, index::StopToken token = {})
-        : pinned(from), stop(token) {}
+    ReadView(const snapshot::Snapshot& from, index::StopToken token = {},
+             request::SearchPart* search_part = nullptr)
+        : pinned(from), stop(token), part(search_part) {}
 
     const snapshot::Snapshot& pinned;
     const index::StopToken stop;
+    request::SearchPart* const part;  // may be null
 };
 
 }  // namespace grape::engine::read

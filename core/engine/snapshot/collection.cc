@@ -11,6 +11,7 @@ namespace {
 
 base::Result<index::field::FieldType> type_of(const request::FieldSchema& schema) {
     index::field::FieldType type;
+    type.nested_bytes = schema.nested ? schema.nested->size() : 0;
     type.kind = schema.kind;
     if (schema.kind == index::field::FieldKind::text) {
         type.phrase_matching = schema.text.phrase_matching;
@@ -79,7 +80,12 @@ vector::codes::Packing packing_of(const request::VectorParams& vector,
                                   const request::CollectionConfig& config) {
     const std::optional<base::JsonValue>& given =
         vector.quantization_config ? vector.quantization_config : config.quantization_config;
-    if (!given) return vector::codes::Packing::none;
+    if (!given) {
+        const base::JsonValue* type =
+            vector.qdrant_settings ? vector.qdrant_settings->find("datatype") : nullptr;
+        return type != nullptr && type->as_string() == "turbo4" ? vector::codes::Packing::bits4
+                                                                : vector::codes::Packing::none;
+    }
     const base::Result<vector::codes::Packing> read = request::read_quantization(*given, {});
     return read.ok() ? *read : vector::codes::Packing::none;
 }
@@ -158,6 +164,7 @@ base::Status Collection::read_settings() {
         graphs_[*find_vector(each.name)] = {packing_of(each, given), graph_scope_of(each, given)};
     }
     recall_ = given.recall.value_or(0);
+    if (given.qdrant_settings) shard_keys_ = request::shard_keys_in(*given.qdrant_settings);
     vector_index_ = given.vector_index.value_or(request::VectorIndex::automatic);
     if (given.result_cache_bytes)
         result_cache_ = std::make_unique<ResultCache>(*given.result_cache_bytes);

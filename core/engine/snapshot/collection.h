@@ -13,6 +13,7 @@
 #include "core/index/graph/graph_code.h"
 #include "core/index/vector_file.h"
 #include "core/request/request.h"
+#include "core/request/shard_keys.h"
 #include "core/request/strict_mode.h"
 #include "core/vector/codes/packing.h"
 #include "storage/record_codec.h"
@@ -73,6 +74,7 @@ class Collection {
     // Returns null unless strict mode is enabled.
     const request::StrictMode* strict_mode() const { return strict_mode_.get(); }
     ResultCache* result_cache() const { return result_cache_.get(); }  // may be null
+    const request::ShardKeysPtr& shard_keys() const { return shard_keys_; }
     request::CollectionConfig config() const;
     // Ordered by field number.
     const std::vector<Field>& fields() const { return fields_; }
@@ -103,6 +105,7 @@ class Collection {
     std::optional<uint64_t> indexing_threshold_kib_;
     std::unique_ptr<const request::StrictMode> strict_mode_;
     std::unique_ptr<ResultCache> result_cache_;
+    request::ShardKeysPtr shard_keys_;
 };
 
 }  // namespace grape::engine::snapshot

@@ -86,6 +86,11 @@ Status apply_create_field(commit::StagedCommit& staged, const request::CreateFie
     GRAPE_ASSIGN(const snapshot::CollectionState* old, staged.find(request.collection));
     storage::CollectionRecord record = old->collection->record();
     const std::string path = request.field.to_string();
+    const std::optional<std::string>& nested = request.schema.nested;
+    if (nested && !path.starts_with(*nested + "[].")) {
+        return Status::make_invalid("field_schema.nested: the field must begin with '", *nested,
+                                    "[].'");
+    }
     const std::string schema = stored_schema(request.schema);
     const auto same = std::find_if(record.fields.begin(), record.fields.end(),
                                    [&path](const auto& each) { return each.path == path; });
@@ -108,7 +113,7 @@ Status apply_create_field(commit::StagedCommit& staged, const request::CreateFie
         return Status::make_limit("field_name: the collection has used up its numbers for ",
                                   "payload indexes (maximum ", base::limits::field_number_max, ")");
     }
-    if (is_unknown_to_version_0_3(request.schema.text))
+    if (nested || is_unknown_to_version_0_3(request.schema.text))
         GRAPE_TRY(staged.services().require_version_0_4());
     const uint32_t number = record.next_field++;
     record.fields.push_back({number, path, static_cast<uint8_t>(request.schema.kind), schema,

@@ -46,6 +46,8 @@ struct FieldType {
     FieldKind kind = FieldKind::keyword;
     bool phrase_matching = false;  // for text: whether phrases are compared by tokens
     std::shared_ptr<const text::Tokenizer> tokenizer = nullptr;  // for text
+    size_t nested_bytes =
+        0;  // with `nested`: the path begins with an array of this size, and `[].`
 };
 
 // Facts about the JSON value at the indexed path. They answer conditions on null, on empty values

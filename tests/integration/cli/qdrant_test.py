@@ -48,8 +48,9 @@ def keyed(**ids_by_key):
 
 def shard_keys_lose_no_point(folder):
     with StandIn(c=keyed(a=range(1, 10), b=range(8, 20))) as server:
-        grape(folder, *words_of(server), code=4, text="it has shard keys")
-        assert not os.listdir(folder)
+        grape(folder, *words_of(server, "--into", "kept"), "c")
+        assert ids_of(folder, "kept") == sorted([*(f"{i:020}@a" for i in range(1, 10)),
+                                                 *(f"{i:020}@b" for i in range(8, 20))])
         grape(folder, *words_of(server, "--split-shard-keys"))
         assert (ids_of(folder, "c-a"), ids_of(folder, "c-b")) == ([*range(1, 10)], [*range(8, 20)])
         merging = words_of(server, "--shard-key-field", "tenant")
@@ -61,7 +62,7 @@ def shard_keys_lose_no_point(folder):
         assert [each.split()[3] for each in skipped] == ["8", "9", "19"] and "another value at 'tenant'" in skipped[2]
         assert [(each["id"], each["payload"]["tenant"]) for each in stored(folder, "c")] == [
             (i, "a" if i < 10 else "b") for i in range(1, 19)]
-        assert names(folder) == ["c", "c-a", "c-b"]
+        assert names(folder) == ["c", "c-a", "c-b", "kept"]
 
 
 def hidden_points_are_waited_for(folder):

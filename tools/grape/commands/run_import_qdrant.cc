@@ -192,6 +192,10 @@ class QdrantImport {
         session_.rest("PUT", copy.path(), copy.target.creation);
         for (const std::string& index : copy.target.indexes)
             session_.rest("PUT", copy.path() + "/index", index);
+        for (const std::string& key : copy.target.shard_keys) {
+            if (copy.target.keeps_keys)
+                session_.rest("PUT", copy.path() + "/shards", cat("{\"shard_key\":", key, "}"));
+        }
         copy.position = {.settings = settings_of(copy.target)};
     }
 

@@ -112,8 +112,10 @@ std::optional<std::string> compare_points(Copy& copy, const std::string& shard_k
          copy.server.request(copy.target.source + "/points", body_for(shard_key) + members)
              .elements())
         originals[id_of(each)] = each;
-    for (const Json& point :
-         copy.session.rest("POST", copy.path() + "/points", "{" + members).elements()) {
+    for (const Json& point : copy.session
+                                 .rest("POST", copy.path() + "/points",
+                                       body_for(copy.target.keeps_keys ? shard_key : "") + members)
+                                 .elements()) {
         const std::string name = cat("point ", point["id"].raw());
         const auto found = originals.find(id_of(point));
         if (found == originals.end()) return cat("the server no longer has ", name);
@@ -147,7 +149,9 @@ std::optional<std::string> compare_sample(Copy& copy) {
     std::map<std::string, std::vector<std::string>> ids_by_key;
     for (const Json& point :
          copy.session.rest("POST", copy.path() + "/points/query", body)["points"].elements()) {
-        const std::string key(field.empty() ? target.shard_keys[0] : point["payload"][field].raw());
+        const std::string key(target.keeps_keys ? point["shard_key"].raw()
+                              : field.empty()   ? target.shard_keys[0]
+                                                : point["payload"][field].raw());
         ids_by_key[key].emplace_back(point["id"].raw());
     }
     const auto most = static_cast<size_t>(std::min<uint64_t>(kRequestPoints, target.page_max));

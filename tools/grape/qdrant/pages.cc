@@ -94,7 +94,8 @@ class PageWriter {
         if (points.size() == 1 || bytes <= 2 * kPageBytes) {
             const std::optional<std::string> refusal = copy_.session.refusal_of(
                 "PUT", copy_.path() + "/points",
-                cat("{\"points\":[", support::join(points, ",", &Json::raw), "]}"));
+                cat(body_for(copy_.target.keeps_keys ? shard_key_ : ""), "\"points\":[",
+                    support::join(points, ",", &Json::raw), "]}"));
             if (!refusal) return;
             if (points.size() == 1) return refuse(points[0], *refusal);
         }

@@ -195,16 +195,14 @@ class Planner {
             }
         }
         keys.erase("null");
-        if (keys.empty() || !options_.key_field.empty()) {
+        if (!options_.splits_keys) {
             target.shard_keys.assign(keys.begin(), keys.end());
             target.key_field = options_.key_field;
+            target.keeps_keys = target.key_field.empty();
+            if (target.keeps_keys) target.creation.insert(1, R"("sharding_method":"custom",)");
             return add_target(std::move(target));
         }
-        if (!options_.splits_keys) {
-            return note(plan.errors,
-                        "it has shard keys; use --shard-key-field to keep them in the payloads, or "
-                        "--split-shard-keys to get a collection for each");
-        }
+        if (keys.empty()) return add_target(std::move(target));
         for (const std::string& alias : std::exchange(target.aliases, {}))
             note(plan.refusals, cat("the alias '", alias, "' cannot name several collections"));
         for (const std::string& key : keys) {

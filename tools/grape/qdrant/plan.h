@@ -25,7 +25,8 @@ struct Target {
     std::string source;  // the path of the collection on the server
     // As JSON. Without shard keys, there is one empty text.
     std::vector<std::string> shard_keys;
-    std::string key_field;  // empty: the keys are not stored
+    bool keeps_keys = false;  // as shard keys
+    std::string key_field;    // empty: the keys are not stored in payloads
     // Bodies for the REST API. The final settings, such as limits, would disturb the copy.
     std::string creation, final_settings;
     std::vector<std::string> indexes;

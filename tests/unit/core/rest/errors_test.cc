@@ -84,12 +84,7 @@ TEST_F(Rest, unknown_members_are_ignored_but_not_in_filters) {
 
 TEST_F(Rest, features_that_grape_lacks_are_refused) {
     create_words();
-    EXPECT_EQ(
-        error("POST", "/collections/words/points/query", R"({"query":[1,0],"shard_key":"a"})"),
-        "501 shard_key: not supported");
-    EXPECT_EQ(error("PUT", "/collections/strict", R"({"sharding_method":"custom"})"),
-              "501 sharding_method: custom: not supported");
-    EXPECT_EQ(result("GET", "/collections/strict/exists"), R"({"exists":false})");
+    EXPECT_EQ(error("GET", "/collections/words/memory", ""), "501 memory reports: not supported");
 }
 
 TEST_F(Rest, a_timeout_limits_reads) {
@@ -100,7 +95,7 @@ TEST_F(Rest, a_timeout_limits_reads) {
     };
     const HttpReply reply = respond(
         {"POST", "/collections/words/points/query/groups", "timeout=7", R"({"group_by":"n"})"},
-        stop);
+        {stop, nullptr});
     EXPECT_EQ(timeout_s, 7u);
     EXPECT_EQ(reply.status, 408);
     EXPECT_NE(reply.body.find("Timeout: too late"), std::string::npos) << reply.body;

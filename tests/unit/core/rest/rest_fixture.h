@@ -25,9 +25,10 @@ class Rest : public testing::Test {
 
     HttpReply send(std::string_view method, std::string_view path, std::string_view body = "",
                    std::string_view query = "") {
-        return respond({method, path, query, body}, [this](const request::Request& request) {
-            return database_->execute(request);
-        });
+        return respond(
+            {method, path, query, body},
+            {[this](const request::Request& request) { return database_->execute(request); },
+             [this](const std::string& name) { return database_->shard_keys(name); }});
     }
 
     // Returns the JSON of `result`. The request must succeed.
