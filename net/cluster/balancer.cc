@@ -1,6 +1,8 @@
 #include "net/cluster/balancer.h"
+#include "net/cluster/placement.h"
 
 #include <algorithm>
+#include <functional>
 
 namespace grape::net::cluster {
 
@@ -11,6 +13,9 @@ constexpr size_t kMovesPerNodeMax = 2;              // to or from it
 constexpr size_t kMetadataVotersMin = 3;
 // Nodes whose loads differ by less than this part are even.
 constexpr uint64_t kToleranceDivisor = 20;
+// A node is relieved after it has been hot for this long, and then gets nothing back for a while.
+constexpr uint64_t kHotMs = 60'000, kStillHotMs = 3000, kRestMs = 3'600'000;
+constexpr uint64_t kTargetPercentMax = 50;
 
 class Balancer {
   public:
@@ -20,19 +25,30 @@ class Balancer {
     std::optional<Command> replace() const;
     std::optional<Command> resize_metadata() const;
     std::optional<Command> remove_node() const;
+    std::optional<Command> resize() const;
+    std::optional<Command> spread() const;
+    std::optional<Command> relieve() const;
     std::optional<Command> even_out() const;
 
   private:
     struct Load {
         uint64_t bytes = 0;  // of the planned replicas
         size_t moves = 0;
+        bool takes_replicas = false, is_avoided = false;
     };
 
     uint64_t weight_of(GroupId group) const;
     bool is_dead(NodeId node) const { return view_.silence_ms(node) >= options_.repair_after_ms; }
     bool is_leaving(NodeId node) const { return catalogue_.nodes.at(node).is_leaving; }
     bool can_move(GroupId group, const Shard& shard) const;
-    NodeId best_target(const Shard& shard) const;
+    bool can_balance(GroupId group, const Shard& shard) const;
+    // Returns 0 if no node can take a replica of the shard now. `from` gives its own up, or is 0.
+    NodeId best_target(const Shard& shard, NodeId from,
+                       const std::function<bool(NodeId)>& suits = {}) const;
+    // Returns with how many of the shard's nodes, except `from`, this one shares its zone.
+    size_t crowding(const Shard& shard, NodeId from, NodeId node) const;
+    std::optional<Command> relieve_node(NodeId from) const;
+    bool has_rested(NodeId node) const;
 
     const View& view_;
     const Catalogue& catalogue_;
@@ -59,6 +75,11 @@ Balancer::Balancer(const View& view, const BalanceOptions& options)
             if (!is_wanted || replica_on(shard.settled, node) == 0) ++loads_[node].moves;
         }
     }
+    for (auto& [node, load] : loads_) {
+        load.takes_replicas = !is_leaving(node) && !catalogue_.nodes.at(node).is_gateway &&
+                              view_.is_alive(node) && load.moves < kMovesPerNodeMax;
+        load.is_avoided = view_.report_from(node).is_avoided();
+    }
 }
 
 uint64_t Balancer::weight_of(GroupId group) const {
@@ -71,18 +92,33 @@ uint64_t Balancer::weight_of(GroupId group) const {
 }
 
 bool Balancer::can_move(GroupId group, const Shard& shard) const {
-    return !shard.is_moving && view_.leader_of(group) != nullptr;
+    return !shard.is_moving && !shard.is_splitting() && view_.leader_of(group) != nullptr;
 }
 
-// Returns 0 if no node can take a replica of the shard now.
-NodeId Balancer::best_target(const Shard& shard) const {
-    NodeId best = 0;
+// An older node may be unable to read the files of a newer one.
+bool Balancer::can_balance(GroupId group, const Shard& shard) const {
+    return options_.balances && group != kMetadataGroup && catalogue_.format == kFormat &&
+           can_move(group, shard) && std::ranges::all_of(shard.wanted, [this](ReplicaId each) {
+               return view_.is_alive(node_of(each));
+           });
+}
+
+size_t Balancer::crowding(const Shard& shard, NodeId from, NodeId node) const {
+    if (catalogue_.nodes.at(node).zone.empty()) return 0;
+    std::vector<NodeId> others = nodes_of(shard.wanted);
+    std::erase(others, from);
+    return count_in_zone(catalogue_, node, others);
+}
+
+NodeId Balancer::best_target(const Shard& shard, NodeId from,
+                             const std::function<bool(NodeId)>& suits) const {
+    std::tuple<size_t, bool, uint64_t, NodeId> best = {SIZE_MAX, true, 0, 0};
     for (const auto& [node, load] : loads_) {
-        if (is_leaving(node) || !view_.is_alive(node) || load.moves >= kMovesPerNodeMax) continue;
-        if (replica_on(shard.wanted, node) != 0) continue;
-        if (best == 0 || load.bytes < loads_.at(best).bytes) best = node;
+        if (!load.takes_replicas || replica_on(shard.wanted, node) != 0) continue;
+        if (suits && !suits(node)) continue;
+        best = std::min(best, {crowding(shard, from, node), load.is_avoided, load.bytes, node});
     }
-    return best;
+    return std::get<3>(best);
 }
 
 std::optional<Command> Balancer::take_back() const {
@@ -98,11 +134,13 @@ std::optional<Command> Balancer::take_back() const {
 std::optional<Command> Balancer::replace() const {
     for (const auto& [group, shard] : catalogue_.shards) {
         // A plan with a dead voter may never settle, so it is changed too.
-        if (view_.leader_of(group) == nullptr) continue;
+        if (view_.leader_of(group) == nullptr || shard.is_splitting()) continue;
         for (const NodeId node : nodes_of(shard.wanted)) {
-            if (!is_dead(node) && (!is_leaving(node) || shard.is_moving)) continue;
+            const bool must_go = is_leaving(node) || catalogue_.nodes.at(node).is_gateway;
+            if (!is_dead(node) && (!must_go || shard.is_moving)) continue;
             if (view_.is_alive(node) && loads_.at(node).moves >= kMovesPerNodeMax) continue;
-            if (const NodeId to = best_target(shard); to != 0) return moved(group, shard, node, to);
+            if (const NodeId to = best_target(shard, node); to != 0)
+                return moved(group, shard, node, to);
         }
     }
     return std::nullopt;
@@ -112,10 +150,12 @@ std::optional<Command> Balancer::replace() const {
 std::optional<Command> Balancer::resize_metadata() const {
     const Shard& shard = catalogue_.shards.at(kMetadataGroup);
     if (!can_move(kMetadataGroup, shard)) return std::nullopt;
-    const auto staying = static_cast<size_t>(std::ranges::count_if(
-        catalogue_.nodes, [](const auto& each) { return !each.second.is_leaving; }));
+    const auto staying =
+        static_cast<size_t>(std::ranges::count_if(catalogue_.nodes, [](const auto& each) {
+            return !each.second.is_leaving && !each.second.is_gateway;
+        }));
     if (shard.wanted.size() < kMetadataVotersMin && staying >= kMetadataVotersMin) {
-        if (const NodeId to = best_target(shard); to != 0)
+        if (const NodeId to = best_target(shard, 0); to != 0)
             return moved(kMetadataGroup, shard, 0, to);
     }
     for (const NodeId node : nodes_of(shard.wanted)) {
@@ -132,26 +172,100 @@ std::optional<Command> Balancer::remove_node() const {
     return std::nullopt;
 }
 
+std::optional<Command> Balancer::resize() const {
+    for (const auto& [group, shard] : catalogue_.shards) {
+        if (shard.replicas == 0 || !can_move(group, shard)) continue;
+        if (shard.replicas > shard.wanted.size()) {
+            if (const NodeId to = best_target(shard, 0); to != 0) return moved(group, shard, 0, to);
+            continue;
+        }
+        const auto unfitness = [&, &own = shard](NodeId node) {
+            return std::tuple(!view_.is_alive(node), crowding(own, node, node),
+                              loads_.at(node).bytes);
+        };
+        return moved(group, shard, std::ranges::max(nodes_of(shard.wanted), {}, unfitness), 0);
+    }
+    return std::nullopt;
+}
+
+std::optional<Command> Balancer::spread() const {
+    for (const auto& [group, shard] : catalogue_.shards) {
+        for (const NodeId from : nodes_of(shard.wanted)) {
+            const size_t now = crowding(shard, from, from);
+            if (now == 0 || !can_balance(group, shard) || loads_.at(from).moves >= kMovesPerNodeMax)
+                continue;
+            const NodeId to = best_target(shard, from);
+            if (to != 0 && crowding(shard, from, to) < now) return moved(group, shard, from, to);
+        }
+    }
+    return std::nullopt;
+}
+
+bool Balancer::has_rested(NodeId node) const {
+    const uint64_t hot_until_ms = view_.peers.at(node).hot_until_ms;
+    const bool was_hot = hot_until_ms >= view_.peers.at(node).hot_since_ms + kHotMs;
+    return !loads_.at(node).is_avoided && (!was_hot || view_.now_ms >= hot_until_ms + kRestMs);
+}
+
+// One move at a time, so that its effect is known before the next.
+std::optional<Command> Balancer::relieve() const {
+    for (const auto& [node, peer] : view_.peers) {
+        const bool is_hot =
+            peer.hot_until_ms + kStillHotMs > view_.now_ms &&
+            view_.now_ms >= std::max(peer.hot_since_ms, view_.last_move_ms) + kHotMs;
+        if (!is_hot || peer.report == nullptr || loads_.at(node).moves != 0) continue;
+        if (std::optional<Command> move = relieve_node(node)) return move;
+    }
+    return std::nullopt;
+}
+
+// A replica that causes most of the load would only make its target hot.
+std::optional<Command> Balancer::relieve_node(NodeId from) const {
+    const Report& report = view_.report_from(from);
+    const bool lacks_cpu = report.usage.cpu_percent > report.usage.memory_percent;
+    const auto share_of = [lacks_cpu](const ReplicaReport& each) {
+        return lacks_cpu ? each.busy_us : each.measured.bytes;
+    };
+    uint64_t sum = 0, best_share = 0;
+    for (const ReplicaReport& each : report.replicas) sum += share_of(each);
+    const auto is_cool = [this](NodeId node) {
+        return has_rested(node) && view_.report_from(node).usage.pressure() < kTargetPercentMax;
+    };
+    std::optional<Command> best;
+    for (const ReplicaReport& each : report.replicas) {
+        const Shard* shard = catalogue_.find_shard(each.group);
+        if (share_of(each) <= best_share || share_of(each) > sum / 2 || shard == nullptr ||
+            replica_on(shard->wanted, from) == 0 || !can_balance(each.group, *shard))
+            continue;
+        const NodeId to = best_target(*shard, from, is_cool);
+        if (to == 0 || crowding(*shard, from, to) > crowding(*shard, from, from)) continue;
+        best = moved(each.group, *shard, from, to);
+        best_share = share_of(each);
+    }
+    return best;
+}
+
 // A move must leave its target clearly less full than its source was. So it is never reversed while
 // the sizes stay about the same.
 std::optional<Command> Balancer::even_out() const {
-    if (!options_.balances) return std::nullopt;
     std::optional<Command> best;
-    uint64_t best_source_bytes = 0;
+    uint64_t best_source_bytes = 0, least_bytes = UINT64_MAX;
+    for (const auto& [node, load] : loads_) {
+        if (load.takes_replicas) least_bytes = std::min(least_bytes, load.bytes);
+    }
     for (const auto& [group, shard] : catalogue_.shards) {
-        if (group == kMetadataGroup || !can_move(group, shard)) continue;
-        const NodeId to = best_target(shard);
-        const std::vector<NodeId> nodes = nodes_of(shard.wanted);
-        const auto is_alive = [this](NodeId node) { return view_.is_alive(node); };
-        if (to == 0 || !std::ranges::all_of(nodes, is_alive)) continue;
+        if (!can_balance(group, shard)) continue;
         const uint64_t weight = weight_of(group);
-        for (const NodeId from : nodes) {
+        for (const NodeId from : nodes_of(shard.wanted)) {
             const Load& source = loads_.at(from);
             const uint64_t gap = std::max(weight + weight / 2, source.bytes / kToleranceDivisor);
             if (source.moves >= kMovesPerNodeMax || source.bytes <= best_source_bytes ||
-                loads_.at(to).bytes + gap > source.bytes) {
+                source.bytes < gap || least_bytes > source.bytes - gap)
                 continue;
-            }
+            const NodeId to = best_target(shard, from, [&](NodeId node) {
+                return loads_.at(node).bytes + gap <= source.bytes && has_rested(node);
+            });
+            if (to == 0 || crowding(shard, from, to) > crowding(shard, from, from)) continue;
             best = moved(group, shard, from, to);
             best_source_bytes = source.bytes;
         }
@@ -164,7 +278,8 @@ std::optional<Command> Balancer::even_out() const {
 std::optional<Command> next_move(const View& view, const BalanceOptions& options) {
     const Balancer balancer(view, options);
     for (const auto step : {&Balancer::take_back, &Balancer::replace, &Balancer::resize_metadata,
-                            &Balancer::remove_node, &Balancer::even_out}) {
+                            &Balancer::remove_node, &Balancer::resize, &Balancer::spread,
+                            &Balancer::relieve, &Balancer::even_out}) {
         if (std::optional<Command> command = (balancer.*step)()) return command;
     }
     return std::nullopt;

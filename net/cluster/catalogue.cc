@@ -30,6 +30,19 @@ bool has_valid_replicas(const Catalogue& catalogue, const Shard& shard) {
         shard.hosts, [&](ReplicaId each) { return catalogue.nodes.contains(node_of(each)); });
 }
 
+// Each slot of each key belongs to exactly one shard.
+bool has_all_slots(const Catalogue& catalogue, const Collection& collection) {
+    std::set<std::pair<std::string_view, uint32_t>> starts;
+    for (const GroupId each : collection.shards) {
+        const Shard& shard = catalogue.shards.at(each);
+        if (shard.first_slot >= kSlots || !starts.emplace(shard.key, shard.first_slot).second)
+            return false;
+    }
+    return std::ranges::all_of(starts, [&](const auto& each) {
+        return starts.contains({each.first, 0});
+    });
+}
+
 }  // namespace
 
 ReplicaId replica_on(const Replicas& replicas, NodeId node) {
@@ -37,12 +50,13 @@ ReplicaId replica_on(const Replicas& replicas, NodeId node) {
     return found == replicas.end() ? 0 : *found;
 }
 
-Catalogue Catalogue::found(const std::vector<NodeRecord>& founders) {
+Catalogue Catalogue::found(const std::vector<NodeRecord>& founders, uint64_t format) {
     Catalogue out;
+    out.format = format;
     Shard& metadata = out.shards[kMetadataGroup];
     for (const NodeRecord& each : founders) {
         out.cluster_id = base::checksum(base::cat(each.key), out.cluster_id);
-        out.nodes[++out.last_node] = each;
+        out.nodes[++out.last_node] = format == 0 ? NodeRecord{each.key, each.address} : each;
         metadata.founders.push_back(out.new_replica(out.last_node));
     }
     metadata.wanted = metadata.hosts = metadata.settled = metadata.founders;
@@ -62,7 +76,14 @@ bool Catalogue::is_consistent() const {
             const Shard* shard = find_shard(each);
             if (shard == nullptr || shard->collection != name || !used.insert(each).second)
                 return false;
+            if (shard->parent != 0) return false;
+            if (shard->child == 0) continue;
+            const Shard* child = find_shard(shard->child);
+            if (child == nullptr || child->parent != each || child->collection != name)
+                return false;
+            used.insert(shard->child);
         }
+        if (!has_all_slots(*this, collection)) return false;
     }
     const auto is_valid = [this](const auto& each) {
         return has_valid_replicas(*this, each.second);
@@ -83,6 +104,16 @@ base::Result<std::string> Catalogue::resolve(const std::string& name) const {
 const Shard* Catalogue::find_shard(GroupId group) const {
     const auto found = shards.find(group);
     return found == shards.end() ? nullptr : &found->second;
+}
+
+uint32_t Catalogue::end_slot(const Shard& shard) const {
+    uint32_t end = kSlots;
+    for (const GroupId each : collections.at(shard.collection).shards) {
+        const Shard& other = shards.at(each);
+        if (other.key == shard.key && other.first_slot > shard.first_slot)
+            end = std::min(end, other.first_slot);
+    }
+    return end;
 }
 
 NodeId Catalogue::node_with_key(uint64_t key) const {

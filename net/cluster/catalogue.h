@@ -17,6 +17,8 @@ using GroupId = uint64_t;
 using raft::ReplicaId;
 using Replicas = std::vector<ReplicaId>;
 
+// What nodes may store and send (docs/formats/cluster.md#versions). Version 0.3 has the format 0.
+inline constexpr uint64_t kFormat = 1;
 inline constexpr GroupId kMetadataGroup = 0;
 inline constexpr uint32_t kSlots = 65536;
 // The id of a replica is a serial number times this, plus the id of its node.
@@ -32,6 +34,9 @@ struct NodeRecord {
     uint64_t key = 0;  // random; made when the directory of the node was created
     std::string address;
     bool is_leaving = false;  // it is removed when its replicas have moved away
+    static constexpr size_t first_late = 3;
+    std::string zone = {};    // the replicas of a shard avoid sharing one
+    bool is_gateway = false;  // it gets no replicas of shards
 };
 
 // The plan for the replicas of a group. The leader of the group changes its configuration until it
@@ -47,12 +52,30 @@ struct Shard {
     bool is_moving = false;
     std::string collection;
     uint32_t first_slot = 0;  // its slots end where those of the next shard begin
+    static constexpr size_t first_late = 9;
+    uint64_t number = 0;                  // its `shard_id`; 0: its position in the collection
+    std::string key = {};                 // the tag of its shard key. Each key has all slots
+    std::vector<std::string> seeds = {};  // its first commands, if not that of the collection
+    uint32_t replicas = 0;                // the number of voters to reach; 0: as it is
+    // splitter.h explains the rest.
+    uint64_t splits = 0;       // that its data has had
+    GroupId child = 0;         // the shard that is being split off
+    GroupId parent = 0;        // unless 0, it is being split off, and not in its collection yet
+    uint64_t fork_index = 0;   // its log begins after this entry of its parent
+    bool is_unwanted = false;  // the split should be taken back
+
+    bool is_splitting() const { return child != 0 || parent != 0; }
+    // Returns whether its nodes should have replicas by now.
+    bool has_begun() const { return parent == 0 || fork_index != 0; }
 };
 
 struct Collection {
     std::string seed;             // the first command of each shard, which creates the collection
-    std::vector<GroupId> shards;  // in the order of their slots
+    std::vector<GroupId> shards;  // in the order of their creation
     bool is_strict = false;       // strict mode has been set, so writes must be checked first
+    static constexpr size_t first_late = 3;
+    bool has_keys = false;     // then the first shard has no key, and keeps only the settings
+    uint64_t last_number = 0;  // of its shards; 0: that of the last position
 };
 
 struct Catalogue {
@@ -64,9 +87,11 @@ struct Catalogue {
     std::map<GroupId, Shard> shards;  // with the metadata group
     std::map<std::string, Collection> collections;
     std::map<std::string, std::string> aliases;
+    static constexpr size_t first_late = 8;
+    uint64_t format = 0;  // all nodes can read it
 
     // Returns the first state of a cluster. Its nodes are numbered in this order.
-    static Catalogue found(const std::vector<NodeRecord>& founders);
+    static Catalogue found(const std::vector<NodeRecord>& founders, uint64_t format = kFormat);
 
     // Returns whether the ids and names refer to each other as the commands leave them.
     bool is_consistent() const;
@@ -74,6 +99,8 @@ struct Catalogue {
     base::Result<std::string> resolve(const std::string& name) const;
     // Returns null if there is no such group.
     const Shard* find_shard(GroupId group) const;
+    // Returns the slot after the last one of a shard, while it is not split further.
+    uint32_t end_slot(const Shard& shard) const;
     // Returns 0 if no node has this key.
     NodeId node_with_key(uint64_t key) const;
     ReplicaId new_replica(NodeId node) { return ++last_serial * kNodeIdEnd + node; }

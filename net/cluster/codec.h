@@ -15,84 +15,9 @@
 
 #include "core/base/bytes.h"
 #include "core/base/result.h"
+#include "net/cluster/writer.h"
 
 namespace grape::net::cluster {
-
-// Specialise this for classes, with the static functions write(Writer&, const T&) and
-// read(Reader&, T&). For enums, it has the constants `first` and `last`.
-template <typename T>
-struct Form;
-
-class Writer {
-  public:
-    std::string bytes;
-
-    template <typename T>
-    void put(const T& value) {
-        if constexpr (requires { Form<T>::write(*this, value); }) {
-            Form<T>::write(*this, value);
-        } else if constexpr (std::is_floating_point_v<T>) {
-            base::append_le(bytes, std::bit_cast<uint64_t>(static_cast<double>(value)));
-        } else if constexpr (std::is_scalar_v<T>) {
-            base::append_varint(bytes, static_cast<uint64_t>(value));
-        } else {
-            const size_t count = count_of(value);
-            put(count);
-            boost::pfr::for_each_field(value, [&](const auto& each, size_t number) {
-                if (number < count) this->put(each);
-            });
-        }
-    }
-    void put(std::string_view text) {
-        put(text.size());
-        bytes += text;
-    }
-    void put(const std::string& text) { put(std::string_view(text)); }
-    void put(std::monostate) {}
-    template <typename T>
-    void put(const std::vector<T>& items) {
-        put(items.size());
-        for (const T& each : items) put(each);
-    }
-    template <typename Key, typename Value>
-    void put(const std::map<Key, Value>& items) {
-        put(items.size());
-        for (const auto& [key, value] : items) put_all(key, value);
-    }
-    template <typename A, typename B>
-    void put(const std::pair<A, B>& pair) {
-        put_all(pair.first, pair.second);
-    }
-    template <typename T>
-    void put(const std::optional<T>& value) {
-        value ? put_all(true, *value) : put(false);
-    }
-    template <typename T>
-    void put(const std::shared_ptr<const T>& value) {
-        value ? put_all(true, *value) : put(false);
-    }
-    template <typename... T>
-    void put(const std::variant<T...>& value) {
-        std::visit([&](const auto& each) { put_all(value.index(), each); }, value);
-    }
-    void put_all(const auto&... values) { (put(values), ...); }
-
-  private:
-    // Late members count only up to the last one that is set, so that logs and catalogues
-    // without them keep their bytes.
-    template <typename T>
-    static size_t count_of(const T& value) {
-        size_t count = boost::pfr::tuple_size_v<T>;
-        if constexpr (requires { T::first_late; }) {
-            count = T::first_late;
-            boost::pfr::for_each_field(value, [&count](const auto& each, size_t number) {
-                if constexpr (requires { each.has_value(); })
-                    count = std::max(count, each.has_value() ? number + 1 : 0);
-            });
-        }
-        return count;
-    }
-};
 
 class Reader {
   public:
@@ -137,8 +62,8 @@ class Reader {
         value = take<bool>() ? std::optional(take<T>()) : std::nullopt;
     }
     template <typename T>
-    void get(std::shared_ptr<const T>& value) {
-        value = take<bool>() ? std::make_shared<const T>(take<T>()) : nullptr;
+    requires(!HasForm<std::shared_ptr<T>>) void get(std::shared_ptr<T>& value) {
+        value = take<bool>() ? std::make_shared<T>(take<std::remove_const_t<T>>()) : nullptr;
     }
     template <typename... T>
     void get(std::variant<T...>& value) {
@@ -181,8 +106,8 @@ struct Form<base::Status> {
 };
 
 template <typename T>
-std::string encode(const T& value) {
-    Writer out;
+std::string encode(const T& value, uint64_t format = kFormat) {
+    Writer out(format);
     out.put(value);
     return std::move(out.bytes);
 }

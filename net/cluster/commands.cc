@@ -4,6 +4,7 @@
 #include <set>
 
 #include "net/cluster/codec.h"
+#include "net/cluster/placement.h"
 
 namespace grape::net::cluster {
 
@@ -13,7 +14,6 @@ using base::Status;
 
 namespace {
 
-constexpr uint32_t kShardsMax = 1024;            // of one collection
 constexpr size_t kCatalogueBytesMax = 8u << 20;  // it is stored and sent as a whole
 
 Status check_node(const Catalogue& catalogue, NodeId node) {
@@ -66,7 +66,7 @@ Status run(Catalogue& catalogue, const AddNode& command) {
 Status run(Catalogue& catalogue, const DrainNode& command) {
     GRAPE_TRY(check_node(catalogue, command.node));
     const auto stays = [&](const auto& each) {
-        return each.first != command.node && !each.second.is_leaving;
+        return each.first != command.node && !each.second.is_leaving && !each.second.is_gateway;
     };
     const auto staying = static_cast<size_t>(std::ranges::count_if(catalogue.nodes, stays));
     for (const auto& [group, shard] : catalogue.shards) {
@@ -91,67 +91,12 @@ Status run(Catalogue& catalogue, const RemoveNode& command) {
     return {};
 }
 
-// Orders the nodes by how much a new replica should go there.
-struct Preference {
-    bool is_avoided = false;
-    size_t replicas = 0, leaders = 0;
-    NodeId node = 0;
-
-    friend auto operator<=>(const Preference&, const Preference&) = default;
-};
-
-std::vector<Preference> preferences(const Catalogue& catalogue,
-                                    const std::vector<NodeId>& avoided) {
-    std::map<NodeId, Preference> all;
-    for (const auto& [group, shard] : catalogue.shards) {
-        if (group == kMetadataGroup) continue;
-        for (const ReplicaId each : shard.wanted) ++all[node_of(each)].replicas;
-        ++all[node_of(shard.wanted.front())].leaders;
-    }
-    std::vector<Preference> out;
-    for (const auto& [id, node] : catalogue.nodes) {
-        if (node.is_leaving) continue;
-        out.push_back(
-            {std::ranges::count(avoided, id) != 0, all[id].replicas, all[id].leaders, id});
-    }
-    return out;
-}
-
-Status too_many_replicas(const AddCollection& command) {
-    return Status::make_limit("shard_number: a node would have too many replicas (maximum ",
-                              command.node_replicas_max,
-                              "); use fewer shards or collections, or add nodes");
-}
-
 Status run(Catalogue& catalogue, const AddCollection& command) {
     GRAPE_TRY(check_free(catalogue, command.name, "collection_name"));
-    if (command.shards == 0 || command.shards > kShardsMax) {
-        return Status::make_limit("shard_number: ", command.shards, " is not between 1 and ",
-                                  kShardsMax);
-    }
-    std::vector<Preference> nodes = preferences(catalogue, command.avoided);
-    const size_t count = std::min<size_t>(command.replicas, nodes.size());
-    if (count == 0) return Status::make_invalid("replication_factor: must be at least 1");
-    Collection& collection = catalogue.collections[command.name];
-    collection = {command.seed, {}, command.is_strict};
-    for (uint32_t number = 0; number < command.shards; ++number) {
-        Shard& shard = catalogue.shards[collection.shards.emplace_back(++catalogue.last_serial)];
-        shard.collection = command.name;
-        shard.first_slot = number * kSlots / command.shards;
-        std::ranges::sort(nodes);
-        const std::span chosen(nodes.data(), count);
-        // The first founder starts the first election.
-        std::ranges::stable_sort(chosen, {}, [](const Preference& each) {
-            return std::pair(each.is_avoided, each.leaders);
-        });
-        ++chosen.front().leaders;
-        for (Preference& each : chosen) {
-            if (++each.replicas > command.node_replicas_max) return too_many_replicas(command);
-            shard.founders.push_back(catalogue.new_replica(each.node));
-        }
-        shard.wanted = shard.hosts = shard.settled = shard.founders;
-    }
-    return {};
+    catalogue.collections[command.name] = {command.seed, {}, command.is_strict, command.has_keys};
+    Shard pattern;
+    pattern.collection = command.name;
+    return add_shards(catalogue, command, pattern, {});
 }
 
 Status run(Catalogue& catalogue, const RemoveCollection& command) {
@@ -161,8 +106,8 @@ Status run(Catalogue& catalogue, const RemoveCollection& command) {
         return Status::make_invalid("collection_name: '", command.name,
                                     "' is an alias; delete the collection by its own name");
     }
-    for (const GroupId each : catalogue.collections[command.name].shards)
-        catalogue.shards.erase(each);
+    std::erase_if(catalogue.shards,
+                  [&](const auto& each) { return each.second.collection == command.name; });
     catalogue.collections.erase(command.name);
     std::erase_if(catalogue.aliases, [&](const auto& each) { return each.second == command.name; });
     return {};
@@ -217,6 +162,10 @@ Status run(Catalogue& catalogue, const PlaceShard& command) {
     if (command.nodes.empty()) return Status::make_invalid("peer_id: has the last replica");
     if (std::set(command.nodes.begin(), command.nodes.end()).size() != command.nodes.size())
         return Status::make_invalid("to_peer_id: has a replica of this shard already");
+    Shard& shard = catalogue.shards[command.group];
+    if (shard.is_splitting())
+        return Status::make_conflict("shard_id: the shard is splitting; wait or abort that");
+    if (command.nodes.size() == shard.replicas) shard.replicas = 0;
     plan(catalogue, command.group, command.nodes);
     return {};
 }
@@ -230,12 +179,35 @@ Status run(Catalogue& catalogue, const SettleShard& command) {
     return {};
 }
 
+Status run(Catalogue& catalogue, const RaiseFormat& command) {
+    if (catalogue.last_node == command.last_node)
+        catalogue.format = std::max(catalogue.format, command.format);
+    return {};
+}
+
+Status run(Catalogue& catalogue, const DescribeNode& command) {
+    GRAPE_TRY(check_node(catalogue, command.node));
+    catalogue.nodes[command.node].zone = command.zone;
+    catalogue.nodes[command.node].is_gateway = command.is_gateway;
+    return {};
+}
+
+Status run(Catalogue& catalogue, const SetReplicas& command) {
+    GRAPE_ASSIGN(const std::string name, catalogue.resolve(command.name));
+    for (auto& [group, shard] : catalogue.shards) {
+        if (shard.collection == name)
+            shard.replicas = shard.wanted.size() == command.replicas ? 0 : command.replicas;
+    }
+    return {};
+}
+
 }  // namespace
 
 Status apply(Catalogue& catalogue, const Command& command) {
     Catalogue next = catalogue;
     GRAPE_TRY(std::visit([&next](const auto& each) { return run(next, each); }, command));
     const bool grows = std::holds_alternative<AddCollection>(command) ||
+                       std::holds_alternative<AddShardKey>(command) ||
                        std::holds_alternative<ChangeAliases>(command);
     if (grows && encode(next).size() > kCatalogueBytesMax) {
         return Status::make_limit("the cluster has too many collections and aliases (maximum ",
@@ -243,6 +215,17 @@ Status apply(Catalogue& catalogue, const Command& command) {
     }
     catalogue = std::move(next);
     return {};
+}
+
+uint64_t format_of(const Command& command) {
+    Writer out(0);
+    out.put(command);
+    return out.has_dropped || out.is_unreadable ? 1 : 0;
+}
+
+Status needs_upgrade() {
+    return Status::make_unsupported(
+        "request: needs a newer version on all nodes; finish the upgrade of the cluster");
 }
 
 Status check_identity(const Catalogue& catalogue, const std::string& name, GroupId first_shard) {
@@ -286,8 +269,8 @@ Result<Catalogue> decode_catalogue(std::string_view bytes) {
     return catalogue;
 }
 
-std::string encode_status(const Status& status) {
-    return encode(status);
+std::string encode_status(const Status& status, uint64_t format) {
+    return encode(status, format);
 }
 
 Status decode_status(std::string_view bytes) {

@@ -5,6 +5,7 @@
 #include <variant>
 
 #include "net/cluster/catalogue.h"
+#include "net/cluster/codec.h"
 
 namespace grape::net::cluster {
 
@@ -30,6 +31,8 @@ struct AddCollection {
     bool is_strict = false;
     std::vector<NodeId> avoided = {};         // used only if there are not enough others
     uint64_t node_replicas_max = UINT64_MAX;  // Code::limit if a node would get more
+    static constexpr size_t first_late = 7;
+    bool has_keys = false;  // `shards` must be 1
 };
 
 // Returns Code::not_found if there is no such collection.
@@ -64,8 +67,73 @@ struct SettleShard {
     uint64_t epoch = 0;
 };
 
-using Command = std::variant<AddNode, DrainNode, RemoveNode, AddCollection, RemoveCollection,
-                             MarkStrict, ChangeAliases, PlaceShard, SettleShard>;
+// Does nothing if a node has joined after `last_node`, because its format is not known.
+struct RaiseFormat {
+    uint64_t format = 0;
+    NodeId last_node = 0;
+};
+
+struct DescribeNode {
+    NodeId node = 0;
+    std::string zone;
+    bool is_gateway = false;
+};
+
+// The balancer then adds or removes replicas of each shard.
+struct SetReplicas {
+    std::string name;
+    uint32_t replicas = 1;
+};
+
+struct AddShardKey {
+    AddCollection placement;  // names the collection; its seed is not used
+    std::string key;
+    std::vector<std::string> seeds;
+    std::vector<NodeId> nodes = {};  // to choose from; empty: all
+    GroupId first_shard = 0;         // of the collection that the seeds are from
+};
+
+struct RemoveShardKey {
+    std::string name, key;
+};
+
+// Plans a shard for the upper half of the slots, on the same nodes (splitter.h).
+struct SplitShard {
+    GroupId group = 0;
+    uint64_t node_replicas_max = UINT64_MAX;
+};
+
+// Records a step of the split that makes the shard `child`.
+struct AdvanceSplit {
+    // The values are part of the format.
+    enum class Step : uint8_t { forked, unwanted, taken_back, finished };
+
+    GroupId child = 0;
+    Step step = Step::forked;
+    uint64_t fork_index = 0;
+};
+
+using Command =
+    std::variant<AddNode, DrainNode, RemoveNode, AddCollection, RemoveCollection, MarkStrict,
+                 ChangeAliases, PlaceShard, SettleShard, RaiseFormat, DescribeNode, SetReplicas,
+                 AddShardKey, RemoveShardKey, SplitShard, AdvanceSplit>;
+
+template <>
+inline constexpr size_t kSizeInFormat0<Command> = 9;
+template <>
+inline constexpr size_t kSizeInFormat0<NodeRecord> = NodeRecord::first_late;
+template <>
+inline constexpr size_t kSizeInFormat0<AddCollection> = AddCollection::first_late;
+
+template <>
+struct Form<AdvanceSplit::Step> {
+    static constexpr auto first = AdvanceSplit::Step::forked, last = AdvanceSplit::Step::finished;
+};
+
+// Returns the format that a node needs to read the command.
+uint64_t format_of(const Command& command);
+// Returns the error for what only a newer format can say.
+base::Status needs_upgrade();
 
 // Changes nothing if it returns an error.
 base::Status apply(Catalogue& catalogue, const Command& command);
@@ -82,7 +150,7 @@ base::Result<Command> decode_command(std::string_view bytes);
 std::string encode_catalogue(const Catalogue& catalogue);
 base::Result<Catalogue> decode_catalogue(std::string_view bytes);
 // These two are for the result of a command.
-std::string encode_status(const base::Status& status);
+std::string encode_status(const base::Status& status, uint64_t format = kFormat);
 base::Status decode_status(std::string_view bytes);
 
 }  // namespace grape::net::cluster

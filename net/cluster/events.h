@@ -60,9 +60,11 @@ struct Job {
         // Applies `entries`, except those that the data includes already. The jobs of this kind
         // run in their order. Ends with Applied.
         apply,
-        sync,   // makes the applied entries durable; ends with Synced
-        fetch,  // replaces the data by that on `node` if it is newer; ends with Synced in any case
-        read,   // runs `request`; ends with Answered
+        sync,  // makes the applied entries durable; ends with Synced
+        // Replaces the data by the copy that a split has left on this node, or else by that on
+        // `node` unless it is this one, if that is newer. Ends with Synced in any case.
+        fetch,
+        read,  // runs `request`; ends with Answered
     };
 
     Kind kind = Kind::apply;
@@ -134,7 +136,16 @@ struct Forget {
     uint64_t index = 0;
 };
 
+// The host sends this once per second.
+struct Used {
+    Usage usage;
+    std::map<GroupId, uint64_t> busy_us = {};
+};
+
+// The process will end when View::has_stopped is set.
+struct Stop {};
+
 using Event = std::variant<Tick, Received, Call, Stored, Applied, Synced, Answered, Measured,
-                           Stalled, Forget>;
+                           Stalled, Forget, Used, Stop>;
 
 }  // namespace grape::net::cluster

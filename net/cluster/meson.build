@@ -1,7 +1,7 @@
 # The part of a cluster that decides. It has no threads, clocks or I/O.
 cluster_lib = static_library('grape_cluster',
-  'balancer.cc', 'catalogue.cc', 'codec.cc', 'commands.cc', 'membership.cc', 'node.cc', 'recent_calls.cc',
-  'replica.cc', 'router.cc', 'view.cc',
+  'balancer.cc', 'catalogue.cc', 'codec.cc', 'commands.cc', 'membership.cc', 'node.cc', 'ownership.cc',
+  'placement.cc', 'recent_calls.cc', 'replica.cc', 'router.cc', 'sleep.cc', 'splitter.cc', 'view.cc',
   include_directories: root_inc,
   dependencies: [raft_dep, base_dep],
   implicit_include_directories: false,

@@ -2,6 +2,7 @@
 // Not thread-safe: plain values.
 #pragma once
 
+#include <algorithm>
 #include <variant>
 
 #include "net/cluster/catalogue.h"
@@ -70,11 +71,30 @@ struct ReplicaReport {
     bool is_leader = false, is_voter = false;
     Measurement measured;
     bool is_stalled = false;  // see Stalled in events.h
+    bool is_quiet = false;    // see sleep.h
+    uint64_t busy_us = 0;     // the time of its reads and writes in a second
+};
+
+// What the machine of a node has left.
+struct Usage {
+    uint64_t cpu_percent = 0, memory_percent = 0;
+    uint64_t room_bytes = 0;  // for the payloads of one write; 0: not known
+    bool is_short = false;    // of memory or disk space
+
+    uint64_t pressure() const { return std::max(cpu_percent, memory_percent); }
 };
 
 // Each node sends this to all others once per second.
 struct Report {
     std::vector<ReplicaReport> replicas;  // sorted by group
+    uint64_t format = 0;                  // the newest that the node can read
+    Usage usage = {};
+    bool is_unheard = false;   // the receiver's messages do not arrive at the sender
+    bool is_stopping = false;  // it hands its leaderships over
+    bool has_stopped = false;  // this is its last report
+
+    // Returns whether other nodes should lead and read instead.
+    bool is_avoided() const { return is_stopping || usage.is_short; }
 
     // Returns null if the node has no replica of this group.
     const ReplicaReport* find(GroupId group) const;

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "net/cluster/membership.h"
+#include "net/cluster/sleep.h"
 
 namespace grape::net::cluster {
 
@@ -10,24 +11,33 @@ namespace {
 
 constexpr uint64_t kReportEveryMs = 1000;
 constexpr uint64_t kProposalTimeoutMs = 1000;  // what is still needed then is proposed again
+constexpr uint64_t kNewsEveryMs = 150, kStepTimeoutMs = 10'000, kStopMsMax = 3000;
+constexpr uint64_t kSleeperTicks = 5;  // a sleeping replica gets one of this many
+constexpr uint64_t kHotPercent = 80, kCoolPercent = 70;
 
 // All founders of a group begin with the same log.
 raft::StoredLog first_log(const Shard& shard, const Catalogue& catalogue) {
     auto configuration = std::make_shared<raft::Configuration>();
     for (const ReplicaId each : shard.founders) configuration->members.push_back({each, true});
+    if (const uint64_t index = shard.fork_index; index != 0)
+        return {{.term = 1, .snapshot = {index, 1, index, *configuration}}, {}};
     raft::StoredLog log = {{.term = 1, .snapshot = {}},
                            {{.term = 1, .configuration = configuration}}};
-    if (!shard.collection.empty()) {
-        const std::string& seed = catalogue.collections.at(shard.collection).seed;
+    if (shard.collection.empty()) return log;
+    const std::vector<std::string> own = {catalogue.collections.at(shard.collection).seed};
+    for (const std::string& seed : shard.seeds.empty() ? own : shard.seeds)
         log.entries.push_back({.term = 1, .command = std::make_shared<const std::string>(seed)});
-    }
     return log;
 }
 
 }  // namespace
 
 Node::Node(StoredNode stored, const NodeOptions& options, uint64_t seed, uint64_t now_ms)
-    : options_(options), random_(seed) {
+    : options_(options),
+      random_(seed),
+      splitter_(view_, [this](GroupId group, raft::Data command, Router::Done done) {
+          send_write(group, std::move(command), kStepTimeoutMs, std::move(done));
+      }) {
     view_.self = stored.id;
     view_.now_ms = now_ms;
     view_.catalogue = std::make_shared<const Catalogue>(std::move(stored.catalogue));
@@ -61,9 +71,11 @@ void Node::with_replica(ReplicaKey key, const Action& action) {
     const auto found = replicas_.find(key.group);
     if (found == replicas_.end() || found->second.group().id() != key.id) return;
     Replica& replica = found->second;
+    const bool was_leader = replica.group().is_leader(), was_quiet = replica.is_quiet();
     replica.begin(view_.now_ms);
     action(replica);
     replica.finish();
+    has_news_ |= was_leader != replica.group().is_leader() || (was_quiet && !replica.is_quiet());
     router_.note(key.group, node_of(replica.group().leader()), replica.group().commit());
 }
 
@@ -107,11 +119,12 @@ void Node::apply_to_catalogue(const Job& job) {
         ++next.index;
         if (entry.command == nullptr) continue;
         const base::Result<Command> command = decode_command(*entry.command);
-        if (!command.ok()) {
-            out_.failure = command.status();
+        if (!command.ok() || format_of(*command) > options_.format) {
+            out_.failure = command.ok() ? needs_upgrade() : command.status();
             return;
         }
-        result = std::make_shared<const std::string>(encode_status(apply(next, *command)));
+        const base::Status applied = apply(next, *command);
+        result = std::make_shared<const std::string>(encode_status(applied, next.format));
     }
     adopt(std::move(next));
     handle(Applied{job.replica, job.first_index, std::move(results)});
@@ -140,7 +153,8 @@ void Node::follow_catalogue(StoredNode& stored) {
         return true;
     });
     for (const auto& [group, shard] : catalogue.shards) {
-        if (replica_on(shard.hosts, view_.self) != 0 && !replicas_.contains(group))
+        if (replica_on(shard.hosts, view_.self) != 0 && shard.has_begun() &&
+            !replicas_.contains(group))
             add_replica(group, shard, stored);
     }
 }
@@ -157,6 +171,7 @@ void Node::add_replica(GroupId group, const Shard& shard, StoredNode& stored) {
                           options_.log, out_);
     with_replica({group, id}, [&](Replica& replica) {
         if (is_new && shard.founders.front() == id) replica.group().campaign();
+        if (is_new && shard.parent != 0) replica.expect_fork();
     });
 }
 
@@ -177,6 +192,7 @@ void Node::limit_logs() {
     for (auto& [group, each] : replicas_) {
         log_bytes += each.log_bytes() - std::min(each.log_bytes(), 2 * options_.log.kept_bytes);
         if (largest == nullptr || each.log_bytes() > largest->log_bytes()) largest = &each;
+        if (each.is_asleep()) continue;
         waits_for_copy(group, each.group()) ? waiting.push_back(&each) : each.pace_writes(0);
     }
     for (Replica* each : waiting) each->pace_writes(options_.log.total_bytes / waiting.size());
@@ -185,49 +201,129 @@ void Node::limit_logs() {
     with_replica({report.group, report.id}, [](Replica& replica) { replica.shrink_log(); });
 }
 
-void Node::handle(Tick) {
-    for (const auto& [id, each] : replicas_) {
-        const GroupId group = id;  // clang 14 cannot capture a structured binding
-        const Shard& shard = view_.catalogue->shards.at(group);
-        bool is_settled = false;
-        with_replica({group, each.group().id()}, [&](Replica& replica) {
-            replica.tick();
-            if (replica.is_stalled()) replica.group().hand_over(view_.writable_replicas(group));
-            is_settled = shard.is_moving && follow_plan(replica.group(), shard);
-        });
-        if (is_settled && view_.now_ms >= settle_proposed_ms_[group] + kProposalTimeoutMs) {
-            settle_proposed_ms_[group] = view_.now_ms;
-            propose(SettleShard{group, shard.epoch});
+void Node::tick_replica(GroupId group, const Replica& ticked) {
+    const Shard& shard = view_.catalogue->shards.at(group);
+    bool is_settled = false;
+    with_replica({group, ticked.group().id()}, [&](Replica& replica) {
+        replica.set_rest(options_.format == 0 ? Rest::awake : rest_of(view_, group, replica));
+        replica.tick();
+        if (replica.group().is_leader() &&
+            (replica.is_stalled() || stop_ms_ != 0 || usage_.is_short)) {
+            const Replicas successors = view_.successors(group);
+            is_handing_over_ |= !successors.empty();
+            replica.group().hand_over(successors);
         }
+        is_settled = shard.is_moving && follow_plan(replica.group(), shard);
+    });
+    has_news_ |= shard.parent != 0;
+    if (is_settled && view_.now_ms >= settle_proposed_ms_[group] + kProposalTimeoutMs) {
+        settle_proposed_ms_[group] = view_.now_ms;
+        propose(SettleShard{group, shard.epoch});
+    }
+}
+
+void Node::handle(Tick) {
+    const bool ticks_all = ++ticks_ % kSleeperTicks == 0 || stop_ms_ != 0;
+    is_handing_over_ = false;
+    for (const auto& [group, each] : replicas_) {
+        if (ticks_all || !each.is_asleep() || each.is_disturbed(view_.now_ms))
+            tick_replica(group, each);
     }
     limit_logs();
     router_.tick();
-    if (view_.now_ms < next_report_ms_) return;
-    next_report_ms_ = view_.now_ms + kReportEveryMs;
-    send_reports();
     const Replica* metadata = find_replica(kMetadataGroup);
-    if (metadata == nullptr || !metadata->group().can_change()) return;
-    if (const std::optional<Command> move = next_move(view_, options_.balance)) propose(*move);
+    splitter_.tick(metadata != nullptr && metadata->group().is_leader() && options_.format != 0);
+    const bool stops = stop_ms_ != 0 && (!is_handing_over_ || view_.now_ms >= stop_ms_);
+    if (stops && !std::exchange(view_.has_stopped, true)) return send_reports();
+    if (view_.now_ms >= reported_ms_ + (has_news_ ? kNewsEveryMs : kReportEveryMs)) send_reports();
+    if (!view_.has_caught_up) view_.has_caught_up = is_up_to_date();
+    if (view_.now_ms < next_governing_ms_ || metadata == nullptr) return;
+    next_governing_ms_ = view_.now_ms + kReportEveryMs;
+    govern();
+}
+
+void Node::handle(Stop) {
+    stop_ms_ = view_.now_ms + kStopMsMax;
+    send_reports();
+}
+
+void Node::handle(const Used& used) {
+    has_news_ |= used.usage.is_short != usage_.is_short;
+    usage_ = used.usage;
+    for (auto& [group, replica] : replicas_) {
+        const auto found = used.busy_us.find(group);
+        replica.set_busy(found == used.busy_us.end() ? 0 : found->second);
+    }
+}
+
+void Node::handle(Call call) {
+    router_.start(std::move(call),
+                  [this](const Outcome& outcome) { out_.outcomes.push_back(outcome); });
+}
+
+// A replica that is new, stalled, or without a majority may never catch up, and does not count.
+bool Node::is_up_to_date() const {
+    return view_.reaches_majority(kMetadataGroup) &&
+           std::ranges::all_of(replicas_, [this](const auto& each) {
+               const auto& [group, replica] = each;
+               const ReplicaReport own = replica.report();
+               const bool counts =
+                   group == kMetadataGroup ||
+                   replica_on(view_.catalogue->shards.at(group).settled, view_.self) != 0;
+               if (!counts || own.is_stalled || !view_.reaches_majority(group)) return true;
+               const ReplicaReport* leader = view_.leader_of(group);
+               return leader != nullptr && own.applied >= leader->commit;
+           });
+}
+
+void Node::govern() {
+    const Catalogue& catalogue = *view_.catalogue;
+    const auto own = catalogue.nodes.find(view_.self);
+    if (catalogue.format != 0 && own != catalogue.nodes.end() &&
+        (own->second.zone != options_.zone || own->second.is_gateway != options_.is_gateway))
+        propose(DescribeNode{view_.self, options_.zone, options_.is_gateway});
+    if (!find_replica(kMetadataGroup)->group().can_change()) return;
+    uint64_t format = options_.format;
+    for (const auto& [id, peer] : view_.peers)
+        format = std::min(format, view_.report_from(id).format);
+    if (format > catalogue.format) return propose(RaiseFormat{format, catalogue.last_node});
+    if (const std::optional<Command> move = next_move(view_, options_.balance)) {
+        view_.last_move_ms = view_.now_ms;
+        propose(*move);
+    }
 }
 
 void Node::send_reports() {
-    Report report;
+    reported_ms_ = view_.now_ms;
+    has_news_ = false;
+    Report report = {{}, options_.format, usage_, false, stop_ms_ != 0, view_.has_stopped};
+    report.replicas.reserve(replicas_.size());
     for (const auto& [group, replica] : replicas_) report.replicas.push_back(replica.report());
     for (const auto& [id, peer] : view_.peers) {
-        if (id != view_.self) out_.messages.emplace_back(id, report);
+        if (id == view_.self) continue;
+        Message& sent = out_.messages.emplace_back(id, report).second;
+        std::get<Report>(sent).is_unheard = !view_.is_heard(id);
     }
     if (view_.peers.contains(view_.self)) receive(view_.self, std::move(report));
 }
 
 void Node::propose(const Command& command) {
-    router_.start(
-        {random_() | 1, kMetadataGroup, Level::quorum, encode_command(command), kProposalTimeoutMs},
-        false);
+    send_write(kMetadataGroup, encode_command(command), kProposalTimeoutMs, nullptr);
+}
+
+void Node::send_write(GroupId group, raft::Data command, uint64_t timeout_ms, Router::Done done) {
+    router_.start({random_() | 1, group, Level::quorum, std::move(command), timeout_ms},
+                  std::move(done));
 }
 
 void Node::handle(Received received) {
-    const auto peer = view_.peers.find(received.from);
-    if (peer != view_.peers.end()) peer->second.heard_ms = view_.now_ms;
+    if (const auto peer = view_.peers.find(received.from); peer != view_.peers.end()) {
+        has_news_ |= !view_.is_heard(received.from);
+        const Report* report = std::get_if<Report>(&received.message);
+        if (report == nullptr) report = &view_.report_from(received.from);
+        peer->second.heard_ms = view_.now_ms;
+        if (!report->is_unheard) peer->second.reached_ms = view_.now_ms;
+    }
     std::visit([&](auto& each) { receive(received.from, std::move(each)); }, received.message);
 }
 
@@ -242,14 +338,21 @@ void Node::receive(NodeId from, GroupMessage message) {
     with_replica(key, [&](Replica& replica) { replica.receive(std::move(message.message)); });
 }
 
-void Node::receive(NodeId from, const Attempt& attempt) {
+void Node::receive(NodeId from, Attempt attempt) {
     // A command that no node can read would stop all of them.
     const bool is_command = attempt.group == kMetadataGroup && attempt.request != nullptr;
+    const auto is_readable = [this](const base::Result<Command>& command) {
+        return command.ok() && (format_of(*command) <= view_.catalogue->format ||
+                                std::holds_alternative<RaiseFormat>(*command));
+    };
     if (find_replica(attempt.group) == nullptr || attempt.call == 0 ||
-        (is_command && !decode_command(*attempt.request).ok())) {
+        (is_command && !is_readable(decode_command(*attempt.request)))) {
         out_.messages.emplace_back(from, Answer{attempt.group, attempt.call});
         return;
     }
+    // The client must learn if a split refuses its write.
+    if (attempt.level == Level::async && view_.catalogue->shards.at(attempt.group).is_splitting())
+        attempt.level = Level::quorum;
     with_replica(key_of(attempt.group), [&](Replica& replica) { replica.attempt(from, attempt); });
 }
 
@@ -261,7 +364,14 @@ void Node::receive(NodeId from, Report report) {
         const bool names_leader = each.is_leader && !replicas_.contains(each.group);
         router_.note(each.group, names_leader ? from : 0, each.commit);
     }
-    peer->second.report = std::make_shared<const Report>(std::move(report));
+    View::Peer& known = peer->second;
+    const bool was_hot =
+        known.hot_until_ms != 0 && known.hot_until_ms + 3 * kReportEveryMs > view_.now_ms;
+    if (report.usage.pressure() >= (was_hot ? kCoolPercent : kHotPercent)) {
+        if (!was_hot) known.hot_since_ms = view_.now_ms;
+        known.hot_until_ms = view_.now_ms;
+    }
+    known.report = std::make_shared<const Report>(std::move(report));
 }
 
 void Node::handle(Stored stored) {

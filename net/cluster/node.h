@@ -13,12 +13,16 @@
 #include "net/cluster/balancer.h"
 #include "net/cluster/replica.h"
 #include "net/cluster/router.h"
+#include "net/cluster/splitter.h"
 
 namespace grape::net::cluster {
 
 struct NodeOptions {
     LogLimits log;
     BalanceOptions balance;
+    std::string zone = {};
+    bool is_gateway = false;
+    uint64_t format = kFormat;  // the simulator lowers it for nodes of older versions
 };
 
 class Node {
@@ -40,13 +44,15 @@ class Node {
   private:
     void handle(Tick);
     void handle(Received received);
-    void handle(Call call) { router_.start(std::move(call), true); }
+    void handle(Call call);
+    void handle(const Used& used);
+    void handle(Stop);
     void handle(Stored stored);
     // All other events are for one replica.
     template <typename ForReplica>
     void handle(ForReplica event);
     void receive(NodeId from, GroupMessage message);
-    void receive(NodeId from, const Attempt& attempt);
+    void receive(NodeId from, Attempt attempt);
     void receive(NodeId from, const Answer& answer) { router_.receive(from, answer); }
     void receive(NodeId from, Report report);
 
@@ -61,8 +67,12 @@ class Node {
     void add_replica(GroupId group, const Shard& shard, StoredNode& stored);
     bool waits_for_copy(GroupId group, const raft::Group& leader) const;
     void limit_logs();
+    void tick_replica(GroupId group, const Replica& replica);
     void send_reports();
+    bool is_up_to_date() const;
+    void govern();
     void propose(const Command& command);
+    void send_write(GroupId group, raft::Data command, uint64_t timeout_ms, Router::Done done);
 
     const NodeOptions options_;
     std::mt19937_64 random_;
@@ -71,7 +81,12 @@ class Node {
     Router router_{view_, out_};
     std::map<GroupId, Replica> replicas_;
     size_t seen_messages_ = 0, seen_jobs_ = 0;  // the effects that run_own_effects() has left
-    uint64_t next_report_ms_ = 0;
+    Splitter splitter_;
+    Usage usage_;
+    uint64_t ticks_ = 0, reported_ms_ = 0, next_governing_ms_ = 0;
+    uint64_t stop_ms_ = 0;          // when the node stops at the latest; 0: it is not stopping
+    bool has_news_ = true;          // other nodes should not wait for the next regular report
+    bool is_handing_over_ = false;  // as of the last tick
     std::map<GroupId, uint64_t> settle_proposed_ms_;
 };
 

@@ -15,6 +15,8 @@ constexpr uint64_t kSeedIndex = 2;  // the entry that creates the collection of 
 constexpr uint64_t kCopyMsMin = 8000;
 constexpr uint32_t kPacingsMax = 4;
 constexpr uint64_t kBurstMs = 1000;
+constexpr uint64_t kIdleMs = 2000;
+constexpr uint64_t kForkWaitMs = 5000;
 
 }  // namespace
 
@@ -24,6 +26,8 @@ Replica::Replica(GroupId id, raft::Group group, uint64_t applied, const LogLimit
       group_(std::move(group)),
       limits_(limits),
       out_(out),
+      now_ms_(group_.now_ms()),
+      changed_ms_(now_ms_),
       calls_(group_.log().snapshot().index),
       dispatched_(applied),
       applied_(applied),
@@ -32,6 +36,34 @@ Replica::Replica(GroupId id, raft::Group group, uint64_t applied, const LogLimit
     for (uint64_t index = log.snapshot().index + 1; index <= log.last_index(); ++index) {
         calls_.write(index, std::span(&log.at(index), 1), now_ms());
     }
+}
+
+void Replica::begin(uint64_t now_ms) {
+    if (is_asleep()) slept_ms_ += now_ms - now_ms_;
+    now_ms_ = now_ms;
+    group_.set_time(now_ms - slept_ms_);
+}
+
+// A leader that has been silent for a while gets less than a whole election timeout.
+void Replica::set_rest(Rest rest) {
+    if (is_asleep() && rest == Rest::orphaned) slept_ms_ -= std::min(slept_ms_, raft::kElectionMs);
+    if (is_disturbed(now_ms_)) changed_ms_ = now_ms_;
+    rest_ = rest;
+}
+
+bool Replica::is_disturbed(uint64_t now_ms) const {
+    const bool has_slow_read =
+        !reads_.empty() && reads_.front().end_ms + kTickMs <= now_ms + kReadWaitMs;
+    return has_slow_read || !writes_.empty() || is_stalled_ || is_fetching_ || is_syncing_ ||
+           applied_ != group_.log().last_index() || group_.stored_index() != applied_;
+}
+
+bool Replica::is_idle() const {
+    return now_ms_ >= changed_ms_ + kIdleMs && !is_disturbed(now_ms_);
+}
+
+void Replica::expect_fork() {
+    fork_expected_until_ms_ = now_ms_ + kForkWaitMs;
 }
 
 void Replica::finish() {
@@ -53,7 +85,7 @@ void Replica::finish() {
 }
 
 void Replica::tick() {
-    group_.tick();
+    if (!is_asleep()) group_.tick();
     calls_.forget(std::min(applied_, group_.commit()), now_ms());
     if (dispatched_ < group_.log().snapshot().index) fetch(0);  // the data was lost
     if (log_bytes() <= 2 * limits_.kept_bytes) return;
@@ -135,13 +167,15 @@ void Replica::fetch(NodeId preferred) {
     if (!members.empty() && (preferred == 0 || fetches_ % 2 == 1))
         node = node_of(members[fetches_ / 2 % members.size()].id);
     ++fetches_;
-    if (node == node_of(group_.id())) return;
+    if (now_ms() < fork_expected_until_ms_) node = node_of(group_.id());
     is_fetching_ = true;
     out_.jobs.push_back({.kind = Job::Kind::fetch, .replica = key(), .node = node});
 }
 
 void Replica::take_changes() {
     for (raft::LogChange& each : group_.take_changes()) {
+        changed_ms_ = now_ms_;
+        rest_ = Rest::awake;
         if (!each.entries.empty()) calls_.write(each.first_index, each.entries, now_ms());
         out_.batch.changes.emplace_back(key(), std::move(each));
     }
@@ -170,7 +204,8 @@ void Replica::handle(const Synced& event) {
     applied_ = std::max(applied_, index);
     dispatched_ = std::max(dispatched_, index);
     (ends_fetch ? is_fetching_ : is_syncing_) = false;
-    if (ends_fetch) next_fetch_ms_ = now_ms() + kFetchPauseMs;
+    if (ends_fetch && now_ms() >= fork_expected_until_ms_)
+        next_fetch_ms_ = now_ms() + kFetchPauseMs;
 }
 
 void Replica::attempt(NodeId from, const Attempt& attempt) {
@@ -274,7 +309,9 @@ ReplicaReport Replica::report() const {
             .is_leader = group_.is_leader(),
             .is_voter = group_.log().configuration().is_voter(group_.id()),
             .measured = measured_,
-            .is_stalled = is_stalled_};
+            .is_stalled = is_stalled_,
+            .is_quiet = is_quiet(),
+            .busy_us = busy_us_};
 }
 
 }  // namespace grape::net::cluster

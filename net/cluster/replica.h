@@ -25,13 +25,21 @@ struct LogLimits {
     uint64_t copied_bytes_per_s = 100u << 20;  // the expected speed of a fetch
 };
 
+// See sleep.h.
+enum class Rest : uint8_t {
+    awake,
+    orphaned,  // awake, because its leader may be gone
+    drowsy,    // a quiet leader whose followers do not all sleep yet
+    asleep,
+};
+
 class Replica {
   public:
     // `applied` is the last index that the data durably includes. `out` must outlive this object.
     Replica(GroupId id, raft::Group group, uint64_t applied, const LogLimits& limits, Effects& out);
 
     // An event consists of begin(), calls of other functions, and finish().
-    void begin(uint64_t now_ms) { group_.set_time(now_ms); }
+    void begin(uint64_t now_ms);
     void finish();
 
     void tick();
@@ -49,11 +57,21 @@ class Replica {
     void pace_writes(uint64_t log_bytes_max);
     // Compacts the log even if other members still need its entries.
     void shrink_log();
+    void set_rest(Rest rest);
+    // For the child of a split: its data will soon be on this node.
+    void expect_fork();
+    void set_busy(uint64_t busy_us) { busy_us_ = busy_us; }
 
     raft::Group& group() { return group_; }
     const raft::Group& group() const { return group_; }
     uint64_t log_bytes() const { return group_.log().bytes_after(0); }
     bool is_stalled() const { return is_stalled_; }
+    // Returns whether the log has not changed for a while, and nothing waits for a tick.
+    bool is_idle() const;
+    bool is_asleep() const { return rest_ == Rest::asleep; }
+    bool is_quiet() const { return rest_ >= Rest::drowsy; }
+    // Returns whether it must be woken at once, whatever other nodes have reported.
+    bool is_disturbed(uint64_t now_ms) const;
     ReplicaReport report() const;
 
   private:
@@ -65,7 +83,7 @@ class Replica {
         uint64_t end_ms = 0;
     };
 
-    uint64_t now_ms() const { return group_.now_ms(); }
+    uint64_t now_ms() const { return now_ms_; }
     ReplicaKey key() const { return {id_, group_.id()}; }
     bool is_pacing() const;
     bool has_room_for_write() const;
@@ -87,11 +105,15 @@ class Replica {
     raft::Group group_;
     const LogLimits limits_;
     Effects& out_;
+    uint64_t now_ms_, changed_ms_;
+    uint64_t slept_ms_ = 0;  // the clock of the group is behind by this much
+    Rest rest_ = Rest::awake;
     RecentCalls calls_;
     // Indexes: the last one that was passed to a job, that was applied, and that is durably so.
     uint64_t dispatched_, applied_, synced_;
     bool is_syncing_ = false, is_fetching_ = false, is_stalled_ = false;
     uint64_t fetches_ = 0, next_fetch_ms_ = 0;
+    uint64_t fork_expected_until_ms_ = 0, busy_us_ = 0;
     uint64_t announced_ = 0;  // the last commit index that the members were told at once
     uint64_t paced_bytes_ = 0, next_write_us_ = 0;
     uint32_t failed_pacings_ = 0;  // after which the log had to be compacted all the same

@@ -15,13 +15,14 @@ constexpr uint64_t kBytesPerMs = 10'000;  // large requests get more time
 constexpr uint64_t kUnacceptedReadMs = 15'000;
 constexpr size_t kReadTargetsMax = 2;
 constexpr uint64_t kRedirectsMax = 4;  // further ones wait for the next tick
+constexpr uint64_t kBusyPercent = 70, kSparePercentMin = 20;
 
 }  // namespace
 
-void Router::start(Call call, bool has_caller) {
+void Router::start(Call call, Done done) {
     const CallId id = call.id;
     Running running;
-    running.has_caller = has_caller;
+    running.done = std::move(done);
     running.started_ms = view_.now_ms;
     // The reads of a node prefer one replica, because replicas have different graphs, and the pages
     // of a search fit together only if they use the same one.
@@ -53,8 +54,7 @@ void Router::receive(NodeId from, const Answer& answer) {
     if (answer.kind == Answer::Kind::done) {
         uint64_t& read_ms = hints_[answer.group].read_ms;
         if (!is_write(level)) read_ms = (7 * read_ms + view_.now_ms - running.started_ms) / 8;
-        if (running.has_caller)
-            out_.outcomes.push_back({answer.call, {}, answer.index, answer.result});
+        if (running.done) running.done({answer.call, {}, answer.index, answer.result});
         running_.erase(found);
         return;
     }
@@ -168,10 +168,26 @@ NodeId Router::next_node(Running& running, const Shard& shard) const {
         const bool is_taken = is_read && std::ranges::count(running.targets, node) != 0;
         const bool is_voter =
             replica_on(shard.settled, node) != 0 || (report != nullptr && report->is_voter);
-        if (view_.is_alive(node) && is_voter && !is_taken && node != running.refused_by)
+        if (view_.is_alive(node) && is_voter && !is_taken && node != running.refused_by &&
+            !(is_read && should_spare(running, shard, node)))
             return node;
     }
     return node_of(shard.hosts[++running.turn % shard.hosts.size()]);
+}
+
+// A busy node is spared only a part of its reads, or all senders would overload the next one.
+bool Router::should_spare(const Running& running, const Shard& shard, NodeId node) const {
+    if (!running.targets.empty() || running.refused_by != 0) return false;
+    const Report& own = view_.report_from(node);
+    if (!own.is_avoided() && own.usage.cpu_percent < kBusyPercent) return false;
+    return std::ranges::any_of(shard.settled, [&](ReplicaId each) {
+        const Report& other = view_.report_from(node_of(each));
+        if (!view_.is_alive(node_of(each)) || other.is_avoided()) return false;
+        const uint64_t cpu = own.usage.cpu_percent,
+                       gap = cpu - std::min(cpu, other.usage.cpu_percent);
+        return own.is_avoided() ||
+               (gap >= kSparePercentMin && running.call.id * 61 % 100 < gap / 2);
+    });
 }
 
 void Router::send(const Running& running, NodeId to) {
@@ -181,7 +197,7 @@ void Router::send(const Running& running, NodeId to) {
 }
 
 void Router::fail(const Running& running, Status status) {
-    if (running.has_caller) out_.outcomes.push_back({running.call.id, std::move(status)});
+    if (running.done) running.done({running.call.id, std::move(status)});
 }
 
 }  // namespace grape::net::cluster

@@ -4,6 +4,7 @@
 // Not thread-safe: belongs to its node.
 #pragma once
 
+#include <functional>
 #include "net/cluster/events.h"
 #include "net/cluster/view.h"
 
@@ -14,8 +15,9 @@ class Router {
     // Both must outlive the router.
     Router(const View& view, Effects& out) : view_(view), out_(out) {}
 
-    // Without `has_caller`, the call has no Outcome.
-    void start(Call call, bool has_caller);
+    // Gets the outcome, and must not use the router. May be empty.
+    using Done = std::function<void(const Outcome&)>;
+    void start(Call call, Done done);
     void receive(NodeId from, const Answer& answer);
     // Records what a replica has said about its group.
     void note(GroupId group, NodeId leader, uint64_t commit);
@@ -29,7 +31,7 @@ class Router {
     };
     struct Running {
         Call call;
-        bool has_caller = true;
+        Done done;
         uint64_t started_ms = 0, next_attempt_ms = 0, delay_ms = 0;
         uint64_t turn = 0;            // counts through the replicas
         std::vector<NodeId> targets;  // that have not answered yet
@@ -44,7 +46,8 @@ class Router {
     void send_read(Running& running, const Shard& shard);
     NodeId next_node(Running& running, const Shard& shard) const;
     void send(const Running& running, NodeId to);
-    void fail(const Running& running, base::Status status);
+    bool should_spare(const Running& running, const Shard& shard, NodeId node) const;
+    static void fail(const Running& running, base::Status status);
 
     const View& view_;
     Effects& out_;

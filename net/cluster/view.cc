@@ -18,11 +18,32 @@ const ReplicaReport* Report::find(GroupId group) const {
 uint64_t View::silence_ms(NodeId node) const {
     if (node == self) return 0;
     const auto found = peers.find(node);
-    return found == peers.end() ? UINT64_MAX : now_ms - found->second.heard_ms;
+    return found == peers.end() ? UINT64_MAX : now_ms - found->second.reached_ms;
 }
 
 bool View::is_alive(NodeId node) const {
-    return silence_ms(node) < kSilenceMsMax;
+    return node == self || (silence_ms(node) < kSilenceMsMax && !report_from(node).has_stopped);
+}
+
+bool View::is_heard(NodeId node) const {
+    const auto found = peers.find(node);
+    return node == self || (found != peers.end() && found->second.heard_ms != 0 &&
+                            now_ms - found->second.heard_ms < kSilenceMsMax);
+}
+
+const Report& View::report_from(NodeId node) const {
+    static const Report kNone;
+    const auto found = peers.find(node);
+    return found == peers.end() || found->second.report == nullptr ? kNone : *found->second.report;
+}
+
+bool View::reaches_majority(GroupId group) const {
+    const Replicas& voters = catalogue->shards.at(group).settled;
+    const auto count = std::ranges::count_if(voters, [this](ReplicaId each) {
+        const NodeId node = node_of(each);
+        return is_alive(node) && is_heard(node) && !report_from(node).is_unheard;
+    });
+    return static_cast<size_t>(count) > voters.size() / 2;
 }
 
 const ReplicaReport* View::report_of(GroupId group, ReplicaId replica) const {
@@ -47,10 +68,24 @@ bool View::takes_writes(GroupId group, ReplicaId replica) const {
     return report != nullptr && !report->is_stalled && is_alive(node_of(replica));
 }
 
-Replicas View::writable_replicas(GroupId group) const {
+Replicas View::successors(GroupId group) const {
     Replicas out = catalogue->shards.at(group).wanted;
-    std::erase_if(out, [&](ReplicaId each) { return !takes_writes(group, each); });
+    std::erase_if(out, [&](ReplicaId each) {
+        return node_of(each) == self || !takes_writes(group, each) ||
+               report_from(node_of(each)).is_avoided();
+    });
     return out;
+}
+
+uint64_t View::room_bytes(GroupId group) const {
+    const Replicas& voters = catalogue->shards.at(group).settled;
+    std::vector<uint64_t> rooms;
+    for (const ReplicaId each : voters) {
+        const uint64_t room = report_from(node_of(each)).usage.room_bytes;
+        if (room != 0 && is_alive(node_of(each))) rooms.push_back(room);
+    }
+    std::ranges::sort(rooms, std::greater());
+    return rooms.empty() ? 0 : rooms[std::min(voters.size() / 2, rooms.size() - 1)];
 }
 
 bool View::has_stalled(GroupId group) const {

@@ -8,26 +8,41 @@ namespace grape::net::cluster {
 
 struct View {
     struct Peer {
-        uint64_t heard_ms = 0;  // when the node was last heard from, or became known
+        // When messages last passed in both directions, or the node became known.
+        uint64_t reached_ms = 0;
         std::shared_ptr<const Report> report;
+        uint64_t heard_ms = 0;  // when its last message arrived; 0: never
+        // The first and last moment of the latest time with little CPU time or memory left.
+        uint64_t hot_since_ms = 0, hot_until_ms = 0;
     };
 
     NodeId self = 0;
     uint64_t now_ms = 0;
     std::shared_ptr<const Catalogue> catalogue;
     std::map<NodeId, Peer> peers;  // all nodes of the catalogue
+    uint64_t last_move_ms = 0;     // when this node last proposed one
+    bool has_caught_up = false;    // at some time after the start, its replicas were up to date
+    bool has_stopped = false;      // after the event Stop, it has handed over what it could
 
     uint64_t silence_ms(NodeId node) const;
-    // Returns whether the node has sent something recently.
+    // Returns whether messages have passed in both directions recently.
     bool is_alive(NodeId node) const;
+    // Returns whether they have arrived from the node, at least.
+    bool is_heard(NodeId node) const;
+    // Returns an empty report if the node has sent none.
+    const Report& report_from(NodeId node) const;
+    // Returns whether a majority of the group's voters is alive, and has said so.
+    bool reaches_majority(GroupId group) const;
     // Returns null if the replica has not been reported.
     const ReplicaReport* report_of(GroupId group, ReplicaId replica) const;
     // Returns the living replica that leads in the highest term, or null.
     const ReplicaReport* leader_of(GroupId group) const;
     // Returns whether the replica is alive, and has reported that it is not stalled.
     bool takes_writes(GroupId group, ReplicaId replica) const;
-    // Returns the wanted voters that take writes.
-    Replicas writable_replicas(GroupId group) const;
+    // Returns the wanted voters of other nodes that should lead rather than this one.
+    Replicas successors(GroupId group) const;
+    // Returns the room for a write that a majority of the voters has; 0: not known.
+    uint64_t room_bytes(GroupId group) const;
     // Returns whether a living replica is stalled.
     bool has_stalled(GroupId group) const;
     // Returns whether that is so, and no other voter may take writes.

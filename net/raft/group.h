@@ -105,6 +105,8 @@ class Group {
     // group_reads.cc
     void receive_for_reads(const Message& message);
     void advance_reads();
+    void confirm_to(ReplicaId follower, uint64_t round);
+    void probe(bool asks_all);
     uint64_t round_of_majority() const;
 
     bool is_ready() const { return is_leader() && log_.term_at(commit_) == state_.term; }

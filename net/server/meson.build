@@ -71,7 +71,7 @@ grpc_dep = declare_dependency(link_with: grpc_lib, dependencies: grpc_needs)
 server_needs = [grpc_dep, declare_dependency(link_with: capi_lib)] + (libraft.found() ? [gateway_dep] : [])
 server_lib = static_library('grape_server', 'browsers.cc', 'point_lines.cc', 'rest_call.cc', 'server.cc',
   openapi_source,
-  libraft.found() ? ['cluster/node.cc', 'cluster/routes.cc'] : ['cluster/without_raft.cc'],
+  libraft.found() ? ['cluster/node.cc', 'cluster/routes.cc', 'cluster/shard_routes.cc'] : ['cluster/without_raft.cc'],
   include_directories: root_inc,
   dependencies: server_needs,
   implicit_include_directories: false,

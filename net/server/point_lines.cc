@@ -17,6 +17,9 @@ PointLines::PointLines(const rest::Match& stream, rest::Execute execute)
       batch_points_max_(rest::number_parameter(stream.query, "batch").value_or(UINT64_MAX)),
       execute_(std::move(execute)) {
     route_.parts = stream.parts;
+    const std::string key = rest::parameter(stream.query, "shard_key");
+    const base::Result<JsonValue> json = base::parse_json(key);
+    if (!key.empty()) shard_key_ = json.ok() ? *json : JsonValue::of_string(key);
 }
 
 // An empty stream is also upserted, to find out whether the collection exists.
@@ -42,6 +45,7 @@ std::optional<rest::HttpReply> PointLines::upsert_batch(std::string_view& lines)
     const size_t count = points.items().size();
     JsonValue body = JsonValue::make_object();
     rest::set_member(body, "points", std::move(points));
+    rest::set_member(body, "shard_key", shard_key_);
     rest::Outcome outcome = rest::run_route(route_, std::move(body), execute_);
     if (auto* error = std::get_if<rest::HttpReply>(&outcome)) return std::move(*error);
     const reply::Reply& reply = std::get<rest::Answer>(outcome).reply;

@@ -29,6 +29,7 @@ class PointLines {
     rest::Match route_;
     const uint64_t batch_points_max_;
     const rest::Execute execute_;
+    base::JsonValue shard_key_;
     uint64_t lines_ = 0, points_ = 0, version_ = 0;  // of the written batches
     double time_s_ = 0;
 };

@@ -83,7 +83,7 @@ class RestCall final : public call::Call {
         const access::Permission* permission =
             match_ ? &access::permission_of(match_->route->permission) : nullptr;
         if (permission != nullptr && permission->scope == access::Permission::Scope::anyone) {
-            return send(call::run_open_route(*match_, head));
+            return send(call::run_open_route(services_, *match_, head));
         }
         if (!authenticate(head)) return;
         if (permission == nullptr) return refuse_route(head);

@@ -75,7 +75,7 @@ Status Server::open_database() {
     engine::OpenOptions options;
     if (services_.cluster == nullptr) options.path = settings.storage_path;
     options.shared = services_.cluster == nullptr && settings.shares;
-    options.key = settings.encryption_key;
+    if (services_.cluster == nullptr) options.key = settings.encryption_key;
     options.memory_bytes_max = settings.memory_max_mb << 20;
     options.logger = [&log = services_.log](LogLevel level, std::string_view message) {
         log.write(level, "database", {{"message", message}});

@@ -3,12 +3,15 @@ cluster_tests = {
   'accepted': files('accepted_in_shards_test.py'),
   'erasure': files('erasure_test.py'),
   'faults': files('faults_test.py'),
+  'growing': files('growing_test.py'),
   'nodes': files('nodes_test.py'),
+  'operators': files('operators_test.py'),
   'paging': files('paging_test.py'),
   'peers': files('peers_test.py'),
   'resources': files('resources_test.py'),
   'shards': files('shards_test.py'),
   'snapshots': files('snapshots_test.py'),
+  'upgrade': files('upgrade_test.py'),
 }
 # These send very large writes. With ThreadSanitizer, the requests time out if other tests share the cores.
 runs_alone = get_option('b_sanitize') == 'thread' ? ['nodes', 'resources'] : []

@@ -12,7 +12,7 @@ from server_support import ROOT, Server, program, run_cases, wait_until
 with open(os.path.join(ROOT, "docs", "cluster.md"), encoding="utf-8") as page:
     BLOCKS = re.findall(r"^```\w*\n(.*?)^```", page.read(), re.M | re.S)
 # example_test.py runs the first one.
-_, MAKE_KEYS, BOOTSTRAP, STATUS, JOIN, REMOVE, MOVE, BACK_UP, RESTORE = BLOCKS
+_, MAKE_KEYS, BOOTSTRAP, STATUS, SPLIT, JOIN, REMOVE, MOVE, BACK_UP, RESTORE = BLOCKS
 
 
 class PageCluster(Cluster):
@@ -63,6 +63,10 @@ def the_commands_of_the_page_work(folder):
         assert '"result":true' in cluster.run(REMOVE)
         wait_until(lambda: "2" not in cluster[1].send("GET", "/cluster").result["peers"])
         cluster.nodes.pop(2).stop()
+
+        wait_until(lambda: cluster[1].send("GET", "/cluster").result["shards"]["moving"] == 0)
+        assert '"result":true' in cluster.run(SPLIT)
+        wait_until(lambda: cluster[1].send("GET", "/collections/words/cluster").result["shard_count"] == 4)
 
         delete = 'curl -s -H "$key" -X DELETE db1:6333/collections/words\n'
         assert cluster.run(BACK_UP + delete + RESTORE).count('"result":true') == 3

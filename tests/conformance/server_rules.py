@@ -53,6 +53,8 @@ GAPS = [
     Gap("maintenance", BOTH, "Qdrant has no calls that control or check the storage",
         lambda step: step["call"] in ("flush", "optimize", "pause_background", "resume_background", "verify",
                                       "database_info", "erase_deleted")),
+    Gap("shard_keys", BOTH, "only Qdrant's API has shard keys",
+        lambda step: step.get("error", {}).get("message") == "shard_key"),
     Gap("rename", BOTH, "Qdrant cannot rename a collection", lambda step: step["call"] == "rename_collection"),
     Gap("explain", BOTH, "Qdrant has no explain", lambda step: step["call"] == "explain"),
     Gap("unknown_operation", BOTH, "an unknown operation has no route or method",

@@ -1,12 +1,13 @@
 #!/usr/bin/env python3
 """Sends unusual requests that a single Qdrant accepts, over REST and gRPC: accepted_test.py GRAPE_SERVER [CASE]."""
 
+import math
 import pathlib
 import shutil
 import sys
 
 from client_test import QdrantClient, grpc, m, messages
-from server_support import Server, run_cases
+from server_support import Server, run_cases, wait_until
 
 VECTORS = m.VectorParams(size=2, distance="Cosine")
 
@@ -123,14 +124,39 @@ def call(server, method, message):
         return channel.unary_unary(f"/qdrant.{method}").future(message).code()
 
 
-def options_that_change_results_are_refused(folder):
+def a_nested_index_changes_is_empty(folder):
+    payloads = [{"a": [{"b": "x"}, {}]}, {"a": [{"b": "x"}]}, {"a": []}, {}]
+    empty = {"filter": {"must": [{"is_empty": {"key": "a[].b"}}]}}
     with Server(folder) as server:
-        server.fill()
-        groups = {"group_by": "n", "shard_key": "a"}
-        assert server.send("POST", "/collections/c/points/query/groups", groups).status == 501
-        for kind in ("keyword", "text"):
-            index = {"field_name": "a[].b", "field_schema": {"type": kind, "nested": "a"}}
-            assert server.send("PUT", "/collections/c/index", index).status == 501
+        server.fill(count=0)
+        points = [{"id": i, "vector": {}, "payload": each} for i, each in enumerate(payloads)]
+        assert server.send("PUT", "/collections/c/points", {"points": points}).result
+        for schema, ids in [({"type": "keyword"}, [2, 3]), ({"type": "keyword", "nested": "a"}, [0]),
+                            ({"type": "text", "nested": "a[]"}, [0])]:
+            assert server.send("PUT", "/collections/c/index", {"field_name": "a[].b", "field_schema": schema}).result
+            found = server.send("POST", "/collections/c/points/scroll", empty).result["points"]
+            assert [each["id"] for each in found] == ids, schema
+        assert server.send("GET", "/collections/c").result["payload_schema"]["a[].b"]["params"]["nested"] == "a"
+        outside = {"field_name": "c[].b", "field_schema": {"type": "keyword", "nested": "a"}}
+        assert b"must begin with 'a[].'" in server.send("PUT", "/collections/c/index", outside).body
+
+
+def turbo_datatypes_save_space(folder):
+    sizes = {}
+    with Server(folder) as server:
+        for name in ("float32", "turbo8", "turbo4"):
+            config = {"vectors": {"size": 64, "distance": "Cosine", "datatype": name},
+                      "optimizers_config": {"indexing_threshold": 1}}
+            assert server.send("PUT", f"/collections/{name}", config).result
+            points = [{"id": i, "vector": [math.sin(i * (k + 1)) * 1e6 for k in range(64)]} for i in range(1, 500)]
+            assert server.send("PUT", f"/collections/{name}/points", {"points": points}).result
+            found = server.send("POST", f"/collections/{name}/points/query", {"query": points[6]["vector"]}).result
+            assert found["points"][0]["id"] == 7
+            wait_until(lambda name=name: server.send("GET", f"/collections/{name}").result["indexed_vectors_count"])
+            info = server.send("GET", f"/collections/{name}").result
+            sizes[name] = info["grape"]["vector_bytes"], info["grape"]["graphs"][""]["codes"]
+            assert info["config"]["params"]["vectors"]["datatype"] == name and "warnings" not in info
+    assert sizes["turbo8"][0] == sizes["turbo4"][0] == sizes["float32"][0] // 2 and sizes["turbo4"][1] == "quantized"
 
 
 def bounds_of_dates_begin_with_the_year(folder):

@@ -67,7 +67,8 @@ def each_level_allows_its_routes_only(folder):
         if method == "GET" or (method == "POST" and re.match(
                 r"/changes|/facet|/points($|/(scroll|count|query|search|recommend|discover))", rest)):
             return 1
-        if rest in ("", "/cluster", "/rename") or rest.endswith(("/snapshots/recover", "/snapshots/upload")):
+        if rest in ("", "/cluster", "/rename", "/shards", "/shards/delete") or rest.endswith(
+                ("/snapshots/recover", "/snapshots/upload")):
             return 5
         return 2 if rest.startswith("/points") else 3
 

@@ -180,7 +180,7 @@ def invalid_requests_change_nothing(folder):
         assert code_of(client.count, "ä%") == "NOT_FOUND"
         assert code_of(client.create_collection, "c", {}) == "ALREADY_EXISTS"
         assert code_of(client.create_snapshot, "") == "INVALID_ARGUMENT"
-        assert code_of(client.create_shard_key, "c", "a") == "UNIMPLEMENTED"
+        assert code_of(client.create_shard_key, "c", "a") == "INVALID_ARGUMENT"
         assert [point.payload for point in client.scroll("c")[0]] == [{"n": 1}, {"n": 2}, {"n": 3}]
 
 

@@ -5,6 +5,7 @@ server_tests = {
   'access': files('access_test.py'),
   'changes': files('changes_test.py'),
   'client': files('client_test.py'),
+  'shard_keys': files('shard_keys_test.py'),
   'dashboard': files('dashboard_test.py'),
   'http1': files('http1_test.py'),
   'http2': files('http2_test.py'),

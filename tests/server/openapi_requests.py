@@ -115,6 +115,12 @@ WRITES = [
 ]
 
 ONLY_ON_ONE_SERVER = [
+    ("PUT", "/collections/keyed", {"vectors": DENSE, "sharding_method": "custom"}),
+    ("PUT", "/collections/keyed/shards", {"shard_key": 7, "shards_number": 2}),
+    ("PUT", "/collections/keyed/points", {"points": [{"id": 1, "vector": [1, 2]}], "shard_key": 7}),
+    ("POST", "/collections/keyed/points/scroll", {"shard_key": {"target": "a", "fallback": 7}}),
+    ("GET", "/collections/keyed/cluster", None),
+    ("POST", "/collections/keyed/shards/delete", {"shard_key": 7}),
     ("POST", f"{PLAIN}/changes", {"from_version": 1}),
     ("POST", f"{NAMED}/rename", {"new_name": "other"}),
     ("POST", "/erase_deleted", None),

@@ -96,7 +96,7 @@ def a_cluster_agrees_with_the_document(folder):
                      {"x-grape-acknowledge": "async"})
         checked.send("POST", f"{PLAIN}/cluster", {"drop_replica": {"shard_id": 0, "peer_id": 3}})
         checked.send("GET", f"{PLAIN}/cluster")
-        checked.send("POST", f"{PLAIN}/changes", {}, status=412)
+        checked.send("POST", f"{PLAIN}/changes", {"from_version": 2}, status=412)
         checked.send("DELETE", "/cluster/peer/9", status=404)
 
 

@@ -1,5 +1,5 @@
 # The simulator of clusters. Each run of the test uses new seeds, and prints them.
-world_lib = static_library('grape_world', 'oracle.cc', 'scenario.cc', 'world.cc',
+world_lib = static_library('grape_world', 'oracle.cc', 'scale.cc', 'scenario.cc', 'world.cc',
   include_directories: root_inc,
   dependencies: cluster_dep,
   implicit_include_directories: false,
@@ -10,4 +10,5 @@ simulate = executable('simulate', 'simulate.cc',
   implicit_include_directories: false,
 )
 test('simulation', simulate, args: ['0', '20', '5'], suite: ['server', 'slow'], timeout: 300)
+test('simulation_at_scale', simulate, args: ['scale', '12', '96'], suite: ['server', 'slow'], timeout: 120)
 test('planted_faults', find_program('python3'), args: [files('planted_faults.py'), '--check'], suite: 'tree')

@@ -28,19 +28,40 @@ void check_promise(const raft::Message& message, const cluster::StoredNode& disk
             is_vote ? "a vote" : "an entry", " that is not durable");
 }
 
+uint64_t splits_in(const std::string& request) {
+    return request.starts_with("request ") ? std::stoull(request.substr(8)) : 0;
+}
+
 }  // namespace
 
-void ShardData::apply(const raft::Entry& entry) {
+raft::Data client_request(uint64_t splits) {
+    return std::make_shared<const std::string>(base::cat("request ", splits));
+}
+
+raft::Data ShardData::apply(const raft::Entry& entry) {
     const uint64_t words[] = {entry.term, entry.call};
     hash = base::checksum({reinterpret_cast<const char*>(words), sizeof(words)}, hash);
     ++index;
+    if (entry.command == nullptr) return nullptr;
+    const std::optional<cluster::SplitStep> step = cluster::decode_step(*entry.command);
+    if (!step) return answer(*entry.command, true);
+    const bool finds_points = ownership.trims(*step) && hash % 2 == 0;
+    if (!finds_points) ownership = ownership.after(*step, index);
+    return std::make_shared<const std::string>(cluster::encode_ownership(ownership));
 }
 
-raft::Data ShardData::encode() const {
+raft::Data ShardData::answer(const std::string& request, bool is_write) const {
     std::string out;
     base::append_le(out, index);
     base::append_le(out, hash);
+    out += ownership.accepts(splits_in(request), is_write) ? 'y' : 'n';
     return std::make_shared<const std::string>(std::move(out));
+}
+
+void Oracle::note_fork(cluster::GroupId child, const ShardData& data) {
+    std::vector<uint64_t>& hashes = groups_[child].hashes;
+    if (hashes.size() == 1) hashes.resize(data.index + 1, data.hash);
+    require(hashes.at(data.index) == data.hash, "replicas made different copies for ", child);
 }
 
 void Oracle::note_sent(const cluster::GroupMessage& sent, const cluster::StoredNode& disk) {
@@ -67,6 +88,12 @@ void Oracle::note_applied(cluster::GroupId group, const raft::Entry& entry,
                        " applied different entries at index ", after.index);
     }
     hashes.push_back(after.hash);
+    if (entry.command != nullptr && entry.command->starts_with("request ") &&
+        after.answer(*entry.command, true)->ends_with('y')) {
+        require(splits_in(*entry.command) >= groups_[group].splits, "group ", group,
+                " took a write for slots that it has given away");
+        groups_[group].written_index = after.index;
+    }
     if (entry.configuration != nullptr) {
         // The replicas of an older plan may have been deleted.
         const uint64_t epoch = entry.configuration->epoch;
@@ -83,19 +110,32 @@ void Oracle::note_catalogue(const cluster::Catalogue& catalogue) {
     const uint64_t hash = base::checksum(cluster::encode_catalogue(catalogue));
     require(catalogues_.try_emplace(catalogue.index, hash).first->second == hash,
             "different catalogues at index ", catalogue.index);
+    if (catalogue.index != catalogues_.rbegin()->first) return;
+    for (const auto& [group, shard] : catalogue.shards) {
+        if (shard.parent != 0) parents_.try_emplace(group, shard.parent);
+        History& history = groups_[group];
+        if (shard.splits <= history.splits) continue;
+        history.splits = shard.splits;
+        const auto parent = parents_.extract(group);
+        if (parent.empty()) continue;
+        ++counts_.splits;
+        require(groups_[parent.mapped()].written_index < shard.fork_index, "group ", group,
+                " lacks a write of its parent");
+    }
 }
 
 void Oracle::note_call(const cluster::Call& call, uint64_t now_ms) {
     const uint64_t index_min = call.level == Level::eventual  ? 0
                                : call.level == Level::session ? call.index
                                                               : acknowledged(call.group);
-    calls_[call.id] = {call, now_ms, index_min};
+    calls_[call.id] = {call, now_ms, index_min,
+                       call.level == Level::linearizable ? groups_[call.group].splits : 0};
 }
 
 void Oracle::note_outcome(const cluster::Outcome& outcome, uint64_t now_ms) {
     const auto node = calls_.extract(outcome.call);
     require(!node.empty(), "a call ended twice");
-    const auto& [call, started_ms, index_min] = node.mapped();
+    const auto& [call, started_ms, index_min, splits_min] = node.mapped();
     const bool is_write = cluster::is_write(call.level);
     if (!outcome.status.ok()) {
         ++counts_.failed_calls;
@@ -112,8 +152,10 @@ void Oracle::note_outcome(const cluster::Outcome& outcome, uint64_t now_ms) {
     uint64_t index = outcome.index;
     if (call.group != cluster::kMetadataGroup) {
         index = base::load_le<uint64_t>(outcome.result->data());
-        require(*outcome.result == *ShardData{index, history.hashes.at(index)}.encode(),
+        require(base::load_le<uint64_t>(outcome.result->data() + 8) == history.hashes.at(index),
                 "a result matches no state of group ", call.group);
+        require(outcome.result->ends_with('n') || splits_in(*call.request) >= splits_min, "group ",
+                call.group, " answered a read for slots that it has given away");
         require(!is_write || (applied_[call.id] == index && outcome.index == index),
                 "an acknowledged write is not in the log of group ", call.group);
     }

@@ -9,6 +9,7 @@
 #include <unordered_map>
 
 #include "net/cluster/events.h"
+#include "net/cluster/ownership.h"
 
 namespace grape::simulation {
 
@@ -23,17 +24,22 @@ void require(bool holds, const auto&... reason) {
     if (!holds) throw Violation(base::cat(reason...));
 }
 
+// The request of a client. It has the splits that its node knows of.
+raft::Data client_request(uint64_t splits);
+
 struct ShardData {
     uint64_t index = 0, hash = 0;
+    cluster::Ownership ownership = {};
 
-    void apply(const raft::Entry& entry);
-    // The result of a write or a read.
-    raft::Data encode() const;
+    // Returns the result of the command, or null.
+    raft::Data apply(const raft::Entry& entry);
+    // The result of a write or a read: the index, the hash, and whether a split has refused it.
+    raft::Data answer(const std::string& request, bool is_write) const;
 };
 
 struct Counts {
     uint64_t events = 0, writes = 0, reads = 0, failed_calls = 0, elections = 0, crashes = 0;
-    uint64_t fetches = 0, moves = 0;
+    uint64_t fetches = 0, moves = 0, splits = 0, upgrades = 0;
 };
 
 class Oracle {
@@ -43,6 +49,7 @@ class Oracle {
     // `disk` is that of the sender.
     void note_sent(const cluster::GroupMessage& sent, const cluster::StoredNode& disk);
     void note_applied(cluster::GroupId group, const raft::Entry& entry, const ShardData& after);
+    void note_fork(cluster::GroupId child, const ShardData& data);
     void note_catalogue(const cluster::Catalogue& catalogue);
     void note_call(const cluster::Call& call, uint64_t now_ms);
     void note_outcome(const cluster::Outcome& outcome, uint64_t now_ms);
@@ -57,19 +64,23 @@ class Oracle {
     struct History {
         std::vector<uint64_t> hashes = {0};  // by index
         uint64_t acknowledged = 0;
-        uint64_t epoch = 0;                              // of the last applied configuration
-        std::map<uint64_t, cluster::ReplicaId> leaders;  // by term
+        uint64_t epoch = 0;          // of the last applied configuration
+        uint64_t written_index = 0;  // of the last write that a client got through
+        uint64_t splits = 0;         // in the newest catalogue
+        std::map<uint64_t, cluster::ReplicaId> leaders;                               // by term
         std::map<std::pair<uint64_t, cluster::ReplicaId>, cluster::ReplicaId> votes;  // term, voter
     };
     struct Running {
         cluster::Call call;
         uint64_t started_ms = 0;
-        uint64_t index_min = 0;  // that the result must include
+        uint64_t index_min = 0;   // that the result must include
+        uint64_t splits_min = 0;  // with fewer, it would miss what another shard has acknowledged
     };
 
     Counts& counts_;
     std::map<cluster::GroupId, History> groups_;
-    std::map<uint64_t, uint64_t> catalogues_;  // their checksums, by index
+    std::map<uint64_t, uint64_t> catalogues_;               // their checksums, by index
+    std::map<cluster::GroupId, cluster::GroupId> parents_;  // of running splits, by child
     std::unordered_map<cluster::CallId, Running> calls_;
     std::unordered_map<cluster::CallId, uint64_t> applied_;  // the index
     std::set<cluster::CallId> refused_;

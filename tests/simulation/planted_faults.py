@@ -37,6 +37,15 @@ FAULTS = [
      "if (each.configuration && !message.entries.empty()) {", "if (false) {"),
     ("stale_plan", "net/cluster/membership.cc",
      "if (plan.epoch < next.epoch) return false;", ""),
+    ("question_is_no_majority", "net/raft/group_reads.cc", "members.voters() <= 3 &&", ""),
+    ("frozen_shard_writes", "net/cluster/ownership.cc",
+     "Ownership{Phase::frozen, splits, step.child, index}", "Ownership{Phase::open, splits, step.child, index}"),
+    ("split_without_copies", "net/cluster/splitter.cc", "if (has_data(group, child)) tell", "tell"),
+    ("child_before_parent_ends", "net/cluster/splitter.cc",
+     "if (has_data(group, child)) tell_parent(Kind::finish);", "record(Step::finished, 0);"),
+    ("format_before_upgrade", "net/cluster/node.cc", "std::min(format, view_.report_from(id).format)", "format"),
+    ("sleep_without_leader", "net/cluster/sleep.cc", "return Rest::orphaned;",
+     "return replica.is_asleep() ? Rest::asleep : Rest::awake;"),
 ]
 
 

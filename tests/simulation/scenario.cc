@@ -65,6 +65,12 @@ class Scenario {
     void add_node();
     void drain_node();
     void change_collections();
+    void split();
+    void change_replication();
+    void upgrade();
+    void rest() { world_.run_for(world_.between(2000, 8000)); }
+    // Returns the request of a client of this node, which may have an old catalogue.
+    raft::Data request_for(NodeId id, GroupId group);
 
     void start_joined_machines();
     std::string unfinished();
@@ -85,9 +91,12 @@ Scenario::Scenario(uint64_t seed, Counts& counts)
     std::vector<cluster::NodeRecord> founders;
     for (uint64_t left = is_redundant_ ? world_.between(3, 5) : world_.between(1, 3); left != 0;
          --left)
-        founders.push_back({++last_key_, base::cat("node", left)});
-    const Catalogue catalogue = Catalogue::found(founders);
-    for (const auto& [id, node] : catalogue.nodes) world_.add_machine(id, catalogue);
+        founders.push_back({++last_key_, base::cat("node", left), false,
+                            seed % 3 == 0 ? base::cat(left % 3) : ""});
+    const uint64_t format = world_.chance(300) ? 0 : cluster::kFormat;
+    const Catalogue catalogue = Catalogue::found(founders, format);
+    for (const auto& [id, node] : catalogue.nodes) world_.add_machine(id, catalogue, format);
+    actions_.push_back(&Scenario::upgrade);
     command(cluster::AddCollection{"first", "seed", 2, 3});
     for (const Action each : {&Scenario::crash,
                               &Scenario::crash,
@@ -109,7 +118,11 @@ Scenario::Scenario(uint64_t seed, Counts& counts)
                               &Scenario::long_partition,
                               &Scenario::hide_plan,
                               &Scenario::stall_replica,
-                              &Scenario::forget_entries}) {
+                              &Scenario::forget_entries,
+                              &Scenario::split,
+                              &Scenario::split,
+                              &Scenario::change_replication,
+                              &Scenario::rest}) {
         if (world_.chance(700)) actions_.push_back(each);
     }
 }
@@ -136,16 +149,22 @@ void Scenario::command(const cluster::Command& command) {
         });
 }
 
+raft::Data Scenario::request_for(NodeId id, GroupId group) {
+    const cluster::Node* node = world_.node(id);
+    const cluster::Shard* shard = node ? node->view().catalogue->find_shard(group) : nullptr;
+    return group == kMetadataGroup ? nullptr : client_request(shard ? shard->splits : 0);
+}
+
 void Scenario::call_any_group() {
     static constexpr Level kLevels[] = {Level::quorum,   Level::quorum,       Level::quorum,
                                         Level::async,    Level::all,          Level::session,
                                         Level::eventual, Level::linearizable, Level::linearizable};
-    static const raft::Data kRequest = std::make_shared<const std::string>("request");
     const GroupId group = any_of(world_.catalogue()->shards).first;
     const Level level = group == kMetadataGroup ? Level::linearizable : any_of(std::span(kLevels));
-    world_.call(any_machine(),
-                {0, group, level, group == kMetadataGroup ? nullptr : kRequest,
-                 world_.between(500, kCallTimeoutMs), world_.oracle.acknowledged(group)});
+    const NodeId id = any_machine();
+    if (world_.catalogue()->shards.at(group).parent != 0) return;
+    world_.call(id, {0, group, level, request_for(id, group), world_.between(500, kCallTimeoutMs),
+                     world_.oracle.acknowledged(group)});
 }
 
 void Scenario::run_calls(uint64_t duration_ms) {
@@ -190,9 +209,9 @@ void Scenario::partition() {
 void Scenario::long_partition() {
     if (!world_.chance(200) || std::exchange(has_had_long_partition_, true)) return;
     const NodeId id = any_machine();
-    const raft::Data request = std::make_shared<const std::string>("patient");
     for (const auto& [group, shard] : world_.catalogue()->shards) {
-        if (group != kMetadataGroup) world_.call(id, {0, group, Level::quorum, request, 80'000});
+        if (group != kMetadataGroup && shard.parent == 0)
+            world_.call(id, {0, group, Level::quorum, request_for(id, group), 80'000});
     }
     world_.run_for(world_.between(0, 10));
     for (const NodeId other : world_.machines()) {
@@ -229,7 +248,9 @@ void Scenario::forget_entries() {
 // Once in a run, while two other replicas have the data.
 void Scenario::damage_data() {
     const auto [group, shard] = any_of(world_.catalogue()->shards);
-    if (has_damaged_ || group == kMetadataGroup || shard.is_moving || !is_redundant_) return;
+    if (has_damaged_ || group == kMetadataGroup || shard.is_moving || shard.parent != 0 ||
+        !is_redundant_)
+        return;
     const cluster::ReplicaId victim = any_of(shard.wanted);
     const cluster::Node* node = world_.node(cluster::node_of(victim));
     if (node == nullptr || node->find_replica(group) == nullptr) return;
@@ -301,6 +322,27 @@ void Scenario::change_collections() {
     command(cluster::AddCollection{"second", "seed", 1, is_redundant_ ? 3u : 2u});
 }
 
+void Scenario::split() {
+    const auto [group, shard] = any_of(world_.catalogue()->shards);
+    if (shard.child != 0)
+        return command(cluster::AdvanceSplit{shard.child, cluster::AdvanceSplit::Step::unwanted});
+    if (world_.catalogue()->shards.size() < 7) command(cluster::SplitShard{group});
+    if (world_.chance(500)) run_calls(world_.between(0, 1000));
+    if (world_.chance(300)) (this->*any_of(actions_))();
+}
+
+void Scenario::change_replication() {
+    const auto count = static_cast<uint32_t>(world_.between(is_redundant_ ? 3 : 1, 4));
+    command(cluster::SetReplicas{"first", count});
+}
+
+void Scenario::upgrade() {
+    const NodeId id = any_victim();
+    if (id == lost_) return;
+    world_.stop_for_upgrade(id);
+    world_.start(id);
+}
+
 // A joining node gets a catalogue that contains it.
 void Scenario::start_joined_machines() {
     const std::shared_ptr<const Catalogue> catalogue = world_.catalogue();
@@ -330,6 +372,7 @@ std::string Scenario::unfinished() {
     }
     for (const auto& [group, shard] : catalogue->shards) {
         if (shard.is_moving) return base::cat("group ", group, " is still moving");
+        if (shard.is_splitting()) return base::cat("group ", group, " is still splitting");
         if (cluster::replica_on(shard.wanted, lost_) != 0)
             return base::cat("group ", group, " was not repaired");
         for (const cluster::ReplicaId each : shard.wanted) {
@@ -360,18 +403,16 @@ void Scenario::recover() {
         world_.run_for(1000);
     }
 
-    const raft::Data request = std::make_shared<const std::string>("last");
     const auto check = [](const Outcome& outcome) {
         require(outcome.status.ok(), "after the recovery: ", outcome.status.message());
+        require(!outcome.result || outcome.result->ends_with('y'), "a shard has stayed frozen");
     };
     const std::shared_ptr<const Catalogue> catalogue = world_.catalogue();
     for (const auto& [id, node] : catalogue->nodes) {
         for (const auto& [group, shard] : catalogue->shards) {
             if (node.is_leaving) continue;
-            world_.call(
-                id,
-                {0, group, Level::linearizable, group == kMetadataGroup ? nullptr : request, 5000},
-                check);
+            const raft::Data request = request_for(id, group);
+            world_.call(id, {0, group, Level::linearizable, request, 5000}, check);
             if (group != kMetadataGroup)
                 world_.call(id, {0, group, Level::all, request, 5000}, check);
         }

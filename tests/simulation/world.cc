@@ -55,8 +55,9 @@ void World::on(Machine& machine, uint64_t time_ms, std::function<void()> action)
     });
 }
 
-void World::add_machine(NodeId id, const cluster::Catalogue& catalogue) {
+void World::add_machine(NodeId id, const cluster::Catalogue& catalogue, uint64_t format) {
     machines_[id].disk = {id, catalogue, {}, {}};
+    machines_[id].format = format;
     if (catalogue_ == nullptr) catalogue_ = std::make_shared<const cluster::Catalogue>(catalogue);
     start(id);
 }
@@ -68,9 +69,21 @@ void World::start(NodeId id) {
     std::erase_if(machine.data,
                   [&](const auto& each) { return !stored.logs.contains(each.first); });
     for (const auto& [replica, data] : machine.data) stored.applied[replica] = data.durable.index;
-    machine.node = std::make_unique<cluster::Node>(std::move(stored), options_, random_(), now_ms_);
+    cluster::NodeOptions options = options_;
+    options.format = machine.format;
+    options.zone = stored.catalogue.nodes.contains(id) ? stored.catalogue.nodes[id].zone : "";
+    machine.node = std::make_unique<cluster::Node>(std::move(stored), options, random_(), now_ms_);
     carry_out(machine);
     on(machine, now_ms_ + between(1, cluster::kTickMs), [this, &machine] { tick(machine); });
+}
+
+void World::stop_for_upgrade(NodeId id) {
+    Machine& machine = machines_.at(id);
+    if (machine.node != nullptr && machine.format != 0) step(machine, cluster::Stop{});
+    while (machine.node != nullptr && machine.format != 0 && !machine.node->view().has_stopped)
+        run_for(10);
+    crash(id);
+    counts_.upgrades += std::exchange(machine.format, cluster::kFormat) == 0 ? 1 : 0;
 }
 
 void World::crash(NodeId id) {
@@ -83,6 +96,7 @@ void World::crash(NodeId id) {
     for (const cluster::Batch& each : machine.unstored) store(machine, each);
     machine.unstored.clear();
     machine.unapplied.clear();
+    machine.forks.clear();
     for (auto& [replica, data] : machine.data) {
         data.current = data.durable = chance(500) ? data.current : data.durable;
     }
@@ -219,7 +233,7 @@ void World::store(Machine& machine, const cluster::Batch& batch) {
 
 void World::start_job(Machine& machine, Job job) {
     uint64_t time_ms = now_ms_ + disk_ms(machine);
-    if (job.kind == Job::Kind::fetch) time_ms += between(10, 2000);
+    if (job.kind == Job::Kind::fetch && job.node != machine.disk.id) time_ms += between(10, 2000);
     if (job.kind != Job::Kind::apply)
         return on(machine, time_ms,
                   [this, &machine, job = std::move(job)] { run_job(machine, job); });
@@ -239,7 +253,8 @@ void World::run_job(Machine& machine, const Job& job) {
     if (job.kind == Job::Kind::apply) return apply(machine, job);
     if (job.kind == Job::Kind::fetch) return fetch(machine, job);
     if (job.kind == Job::Kind::read)
-        return step(machine, cluster::Answered{job.replica, job.call, data.current.encode()});
+        return step(machine, cluster::Answered{job.replica, job.call,
+                                               data.current.answer(*job.request, false)});
     data.durable = data.current;
     step(machine, cluster::Synced{job.replica, data.durable.index});
 }
@@ -251,15 +266,34 @@ void World::apply(Machine& machine, const Job& job) {
     for (const raft::Entry& entry : job.entries) {
         raft::Data& result = results.emplace_back();
         if (job.first_index + results.size() - 1 <= data.index) continue;
-        data.apply(entry);
+        const uint64_t splits = data.ownership.splits;
+        result = data.apply(entry);
         oracle.note_applied(job.replica.group, entry, data);
-        if (entry.command != nullptr) result = data.encode();
+        const cluster::Ownership& state = data.ownership;
+        if (state.fork_index == data.index) {
+            oracle.note_fork(state.child, data);
+            if (!chance(100)) machine.forks[state.child] = data;  // or the disk is too full
+        }
+        if (state.splits != splits) check_child(state.child, state.fork_index);
     }
     step(machine, cluster::Applied{job.replica, job.first_index, std::move(results)});
 }
 
+// When the parent first deletes points, they must be as safe as an acknowledged write.
+void World::check_child(cluster::GroupId child, uint64_t fork_index) {
+    const cluster::Shard* shard = catalogue_->find_shard(child);
+    if (shard == nullptr || !checked_children_.insert(child).second) return;
+    const auto count = std::ranges::count_if(shard->founders, [&](cluster::ReplicaId each) {
+        return data_of(each, true).index >= fork_index;
+    });
+    require(static_cast<size_t>(count) > shard->founders.size() / 2, "group ", child,
+            " has too few copies of the points that its parent deletes");
+}
+
 void World::fetch(Machine& machine, const Job& job) {
-    const cluster::Node* source = node(job.node);
+    if (const auto fork = machine.forks.extract(job.replica.group); !fork.empty())
+        return receive_copy(machine, job.replica, fork.mapped());
+    const cluster::Node* source = job.node == machine.disk.id ? nullptr : node(job.node);
     const cluster::Replica* replica = source ? source->find_replica(job.replica.group) : nullptr;
     if (replica == nullptr || weather.cut_links.contains({job.node, machine.disk.id})) {
         const uint64_t index = machine.data[job.replica.id].durable.index;

@@ -36,7 +36,11 @@ class World {
     void run_for(uint64_t duration_ms);
 
     // Creates the directory of a node, and starts it.
-    void add_machine(NodeId id, const cluster::Catalogue& catalogue);
+    void add_machine(NodeId id, const cluster::Catalogue& catalogue,
+                     uint64_t format = cluster::kFormat);
+    // Like SIGTERM, but the next start has the newest version.
+    void stop_for_upgrade(NodeId id);
+    void use(NodeId id, const cluster::Used& used) { step(machines_.at(id), used); }
     void start(NodeId id);
     // Simulates a power failure: unsynced writes may be lost.
     void crash(NodeId id);
@@ -71,6 +75,8 @@ class World {
         std::map<cluster::ReplicaId, Data> data;
         std::unique_ptr<cluster::Node> node;
         uint64_t start = 0;  // counts crashes
+        uint64_t format = cluster::kFormat;
+        std::map<cluster::GroupId, ShardData> forks;  // by child
         std::deque<cluster::Batch> unstored;
         std::deque<cluster::Job> unapplied;
         uint64_t disk_free_ms = 0, applier_free_ms = 0, paused_until_ms = 0;
@@ -99,6 +105,7 @@ class World {
     void run_job(Machine& machine, const cluster::Job& job);
     void apply(Machine& machine, const cluster::Job& job);
     void fetch(Machine& machine, const cluster::Job& job);
+    void check_child(cluster::GroupId child, uint64_t fork_index);
     void receive_copy(Machine& machine, cluster::ReplicaKey key, const ShardData& copy);
 
     std::mt19937_64 random_;
@@ -109,6 +116,7 @@ class World {
     std::vector<std::function<void()>> actions_;
     std::vector<size_t> free_actions_;
     std::map<NodeId, Machine> machines_;
+    std::set<cluster::GroupId> checked_children_;
     std::map<std::pair<NodeId, NodeId>, uint64_t> link_free_ms_;
     std::shared_ptr<const cluster::Catalogue> catalogue_;
 };

@@ -178,6 +178,11 @@ bench_scaling() {
 bench_cluster() {
     configure_server
     build server net/server/grape-server
+    if [ "${1:-}" = cost ]; then
+        need_python tests/python/requirements.txt
+        "$BUILD/python/bin/python3" -B bench/cluster_cost.py "$BUILD/server/net/server/grape-server" "${@:2}"
+        return
+    fi
     /usr/bin/env python3 -B bench/cluster.py "$BUILD/server/net/server/grape-server" "$@"
 }
 

@@ -11,6 +11,7 @@ usage: ./dev COMMAND [OPTION...]
   serve [OPTION...]    build and start the server, with the data of the demo
   cluster              start three nodes with the data of the demo, kill one, and show that
                        searches and writes go on
+  upgrade-cluster      upgrade a cluster of version 0.3 node by node; needs the git history
   test                 build and run all tests; the last line is `N passed, N failed, N skipped`
     --filter TEXT        only tests or cases whose name contains TEXT
     --quick              leave out slow tests (suite `slow`)
@@ -45,7 +46,8 @@ usage: ./dev COMMAND [OPTION...]
   bench calls          measure the time of a search call in each language
   bench python         compare the Python package with those of other embedded databases
   bench relevance      measure how well searches by text and by vectors find relevant texts
-  bench cluster        measure requests, failover and idle shards in a cluster of three processes
+  bench cluster [cost] measure requests, failover and idle shards in a cluster of three processes, or
+                       its CPU time next to that of a single server
   bench deleting       measure the disk space of a queue
   bench encryption     measure imports, searches and the size of payloads with and without a key
   bench scaling        measure how the cost of batches, transactions and lists of keys grows
@@ -108,6 +110,21 @@ verb_cluster() {
     build server net/server/grape-server tools/grape/grape
     /usr/bin/env python3 examples/cluster/three_nodes.py "$BUILD/server/net/server/grape-server" \
         "$BUILD/server/tools/grape/grape"
+}
+
+verb_upgrade-cluster() {
+    local old=$BUILD/version-0.3
+    need_packages libleveldb-dev
+    configure_server
+    build server net/server/grape-server
+    if [ ! -d "$old/build" ]; then
+        mkdir -p "$old"
+        git archive 2b664a7b14 | tar -x -C "$old"
+        meson setup "$old/build" "$old" -Dserver=true -Dtests=false -Doptimization=1 -Ddebug_checks=false
+    fi
+    ninja -C "$old/build" net/server/grape-server
+    GRAPE_OLD_SERVER=$(realpath "$old/build/net/server/grape-server") \
+        /usr/bin/env python3 -B tests/cluster/upgrade_test.py "$BUILD/server/net/server/grape-server"
 }
 
 verb_test() {

@@ -26,6 +26,7 @@ PLACES: dict[str, dict[str, tuple[str, Json]]] = {
         "per_collection": ("report the durations of requests by collection", FLAG),
         "with": ("further lists, with commas between them: `queued`, `idle_segments`", TEXT),
         "batch": ("maximum number of points that are written atomically", POSITIVE),
+        "shard_key": ("the shard key of the points, as JSON or as plain text", TEXT),
         "from_version": ("the version of the first commit; missing: that of the next commit", POSITIVE),
         "position": ("`position` of an earlier reply, to continue after it", TEXT),
         "checksum": ("the SHA-256 of the file", TEXT | {"pattern": "^[0-9a-fA-F]{64}$"}),

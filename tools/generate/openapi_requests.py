@@ -68,6 +68,8 @@ class Requests:
             if name not in IGNORED and name not in IN_URL:
                 raise SystemExit(f"{table.name}.{name}: add its type to IGNORED in tools/generate/openapi_settings.py")
             members |= {name: IGNORED[name]} if name in IGNORED else {}
+        if "shard_key" in table.attributes.get("unsupported", "").split() and "FieldIndex" not in table.name:
+            members["shard_key"] = ref("ShardKeySelector")  # only Qdrant's API has it
         return members, required
 
     def component(self, table: Message) -> Json:

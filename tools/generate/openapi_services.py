@@ -33,6 +33,9 @@ def counts(names: str) -> dict[str, Json]:
 TRUE = success(FLAG)
 LEVEL = words("healthy warning critical")
 MOVE = options("shard_id from_peer_id to_peer_id", **counts("shard_id from_peer_id to_peer_id"))
+OLD_KEY = options("shard_key", shard_key=ref("ShardKey"))
+NEW_KEY = options("shard_key", shard_key=ref("ShardKey"), shards_number=POSITIVE, replication_factor=POSITIVE,
+                  placement=about("the nodes to choose from", array(COUNT)))
 SEGMENTS = array(record(uuid=TEXT, points_count=COUNT))
 SNAPSHOT = ref("Snapshot")
 ACCEPTED = {202: response("With `wait=false`: the work has begun. A failure is only logged.",
@@ -56,7 +59,9 @@ COMPONENTS: dict[str, Json] = {
     "Cluster": either(record(status=words("disabled")), record(
         status=words("enabled"), peer_id=about("the id of this node", COUNT),
         peers=about("the nodes by their ids", by_name(record(
-            uri=TEXT, state=words("up silent leaving"), **counts("replicas leaders points bytes")))),
+            uri=TEXT, state=words("up silent unreachable leaving"), zone=TEXT, is_gateway=FLAG,
+            **counts("replicas leaders points bytes format cpu_percent memory_percent")))),
+        format=about("what all nodes can read", COUNT),
         raft_info=about("of the metadata group", record(
             **counts("term commit pending_operations"), leader=nullable(COUNT), role=words("Leader Follower"),
             is_voter=FLAG)),
@@ -80,7 +85,8 @@ SERVICES = {
     "openapi": Service("Returns this document.", OBJECT),
     "healthz": Service("Succeeds while the server runs.", TEXT, "text/plain"),
     "livez": Service("Succeeds while the server runs.", TEXT, "text/plain"),
-    "readyz": Service("Succeeds if the server accepts requests.", TEXT, "text/plain"),
+    "readyz": Service("Succeeds if the server can answer requests.", TEXT, "text/plain",
+                      others={503: response("The node is cut off, or is catching up.", TEXT, "text/plain")}),
     "health": Service("Returns the health report.", success(ref("Health")), others={503: response(
         "A check is critical, or the server is busy.", either(success(ref("Health")), ref("Error")))}),
     "telemetry": Service("Returns statistics of the server and its collections.", success(ref("Telemetry")),
@@ -98,18 +104,19 @@ SERVICES = {
     "cluster_status": Service("Returns the nodes of the cluster and the state of its shards.", success(ref("Cluster"))),
     "remove_peer": Service("Moves all replicas away from a node, and then removes it.", TRUE,
                            others={405: {"$ref": "#/components/responses/405"}}),
-    "update_collection_cluster": Service("Moves, adds or deletes a replica of a shard.", TRUE, body=choice(
+    "update_collection_cluster": Service("Changes the replicas, shards or shard keys.", TRUE, body=choice(
+        create_sharding_key=NEW_KEY, drop_sharding_key=OLD_KEY, abort_resharding=OBJECT,
+        start_resharding=options("direction", direction=words("up"), shard_key=ref("ShardKey")),
         move_shard=MOVE, replicate_shard=MOVE, drop_replica=options("shard_id peer_id", **counts("shard_id peer_id")),
         abort_transfer=options("shard_id", shard_id=COUNT))),
-    "create_shard_key": Service("Creates a shard key.", TRUE, body=options(
-        "shard_key", shard_key=ref("ShardKey"), shards_number=POSITIVE, replication_factor=POSITIVE)),
-    "delete_shard_key": Service("Deletes a shard key with its points.", TRUE,
-                                body=options("shard_key", shard_key=ref("ShardKey"))),
+    "create_shard_key": Service("Creates a shard key.", TRUE, body=NEW_KEY),
+    "delete_shard_key": Service("Deletes a shard key with its points.", TRUE, body=OLD_KEY),
 
     "stream_points": Service(
         "Upserts any number of points, in batches.",
         success(record(operation_id=COUNT, status=words("completed"), points=COUNT)),
-        body=about("Each line is a point.", ref("PointInput")), body_type="application/x-ndjson", parameters="batch"),
+        body=about("Each line is a point.", ref("PointInput")), body_type="application/x-ndjson",
+        parameters="batch shard_key"),
     "stream_changes": Service(
         "Sends the change feed of a collection until the client leaves.",
         about("The data of an event is a reply of `get_changes`. The event `end` has an `Error`.", TEXT),

@@ -53,6 +53,7 @@ COMPONENTS: dict[str, Json] = {
         "type", type=words("keyword integer float bool datetime uuid geo"),
         is_tenant=about("for `keyword` and `uuid`: the field identifies a tenant", FLAG),
         is_principal=about("for `integer`, `float` and `datetime`", FLAG),
+        nested=about("an array that contains the field; `is_empty` then looks at each element", TEXT),
         lookup=about("for `integer`: supports `match`", FLAG), range=about("for `integer`: supports `range`", FLAG),
         prefix=about("for `keyword`: supports matches of prefixes", either(FLAG, OBJECT)), **INDEX_OPTIONS)),
     "TextIndex": about("A payload index of the words in texts.", closed(

@@ -4,7 +4,8 @@
 
 #include <algorithm>
 
-#include "net/cluster/gateway/sharded.h"
+#include "core/request/message_rules.h"
+#include "net/cluster/gateway/writes.h"
 
 namespace grape::net::cluster::gateway {
 
@@ -23,15 +24,6 @@ uint32_t setting(const std::optional<JsonValue>& settings, std::string_view name
     const JsonValue* given = settings ? settings->find(name) : nullptr;
     if (given == nullptr) return otherwise;
     return static_cast<uint32_t>(std::min<uint64_t>(given->as_unsigned(), UINT32_MAX));
-}
-
-// Each replica has threads and open files. A node with too many could not even start again. This
-// assumes that all nodes have the same limit.
-uint64_t node_replicas_max() {
-    constexpr uint64_t kFilesPerReplica = 16, kReplicasMax = 4096;
-    rlimit files = {};
-    ::getrlimit(RLIMIT_NOFILE, &files);
-    return std::min<uint64_t>(files.rlim_cur / kFilesPerReplica, kReplicasMax);
 }
 
 // Every write is stored by a majority.
@@ -98,7 +90,109 @@ struct AliasChange {
     }
 };
 
+std::vector<NodeId> silent_nodes(const Context& context) {
+    const std::shared_ptr<const View> view = context.host.view();
+    std::vector<NodeId> out;
+    for (const auto& [id, node] : view->catalogue->nodes) {
+        if (!view->is_alive(id)) out.push_back(id);
+    }
+    return out;
+}
+
+uint32_t replicas_of(const Shard& shard) {
+    return shard.replicas != 0 ? shard.replicas : static_cast<uint32_t>(shard.wanted.size());
+}
+
+// The shards of a new key get the settings and payload indexes of the first shard.
+Status add_key(const Context& context, const std::string& name, std::string tag,
+               const JsonValue& options) {
+    GRAPE_ASSIGN(const Sharded shards, Sharded::open(context, name));
+    GRAPE_ASSIGN(Sharded::Replies replies,
+                 shards.read<reply::CollectionInfo>({{0, request::GetCollection{shards.name()}}}));
+    const reply::CollectionInfo& info = body_of<reply::CollectionInfo>(replies[0]);
+    const std::optional<JsonValue>& settings = info.config.qdrant_settings;
+    AddShardKey add = {
+        {shards.name(), "", setting(options, "shards_number", setting(settings, "shard_number", 1)),
+         setting(options, "replication_factor",
+                 setting(settings, "replication_factor", replicas_of(shards.shard(0)))),
+         false, silent_nodes(context), node_replicas_max()},
+        std::move(tag),
+        {},
+        {},
+        shards.group(0)};
+    GRAPE_ASSIGN(const request::CreateCollection create, creation_like(info, shards.name()));
+    add.seeds.push_back(*host::encode_request({create, {}}));
+    for (const reply::CollectionInfo::FieldInfo& each : info.fields) {
+        GRAPE_ASSIGN(const payload::JsonPath path, payload::JsonPath::parse(each.path, "field"));
+        add.seeds.push_back(*host::encode_request(
+            {request::CreateFieldIndex{shards.name(), path, each.schema}, {}}));
+    }
+    for (const std::string& each : add.seeds) GRAPE_TRY(host::check_command(each));
+    if (const JsonValue* placement = options.find("placement")) {
+        for (const JsonValue& each : placement->items()) add.nodes.push_back(each.as_unsigned());
+    }
+    return context.change_catalogue(add);
+}
+
+// Creates and deletes the shard keys that `qdrant_settings` names. Returns false if there are none.
+Result<bool> change_keys(const Context& context, const std::string& name,
+                         const std::optional<JsonValue>& settings) {
+    bool has_changed = false;
+    if (!settings) return false;
+    for (const auto& [member, options] : settings->members()) {
+        if (!member.starts_with(request::kShardKeySetting)) continue;
+        const std::string tag = member.substr(request::kShardKeySetting.size());
+        GRAPE_TRY(options.is(base::JsonKind::null)
+                      ? context.change_catalogue(RemoveShardKey{name, tag})
+                      : add_key(context, name, tag, options));
+        has_changed = true;
+    }
+    return has_changed;
+}
+
+// Replaces what the first shard has stored by what the catalogue says.
+void describe_layout(const Sharded& shards, JsonValue& settings) {
+    std::erase_if(settings.members(), [](const JsonValue::Member& each) {
+        return each.first == host::kOwnershipSetting ||
+               each.first.starts_with(request::kShardKeySetting);
+    });
+    JsonValue layout = JsonValue::make_object();
+    const auto add = [](JsonValue& to, std::string_view name, uint64_t number) {
+        to.members().emplace_back(name, JsonValue::of_unsigned(number));
+    };
+    if (!shards.collection().has_keys) add(layout, "shard_number", shards.count());
+    add(layout, "replication_factor", replicas_of(shards.shard(0)));
+    for (size_t first = 0, end = 0; first < shards.count(); first = end) {
+        const Shard& shard = shards.shard(first);
+        while (end < shards.count() && shards.shard(end).key == shard.key) ++end;
+        if (shard.key.empty()) continue;
+        JsonValue& options = layout.members()
+                                 .emplace_back(base::cat(request::kShardKeySetting, shard.key),
+                                               JsonValue::make_object())
+                                 .second;
+        add(options, "shards_number", end - first);
+        add(options, "replication_factor", replicas_of(shard));
+    }
+    payload::merge_payload(settings, layout);
+}
+
 }  // namespace
+
+// Each replica has open files. A node with too many could not even start again. This
+// assumes that all nodes have the same limit.
+uint64_t node_replicas_max() {
+    constexpr uint64_t kFilesPerReplica = 16, kReplicasMax = 4096;
+    rlimit files = {};
+    ::getrlimit(RLIMIT_NOFILE, &files);
+    return std::min<uint64_t>(files.rlim_cur / kFilesPerReplica, kReplicasMax);
+}
+
+Result<request::CreateCollection> creation_like(const reply::CollectionInfo& info,
+                                                const std::string& name) {
+    request::CreateCollection create = {name, info.config};
+    GRAPE_TRY(request::finish(create.config, {}));
+    return create;
+}
 
 Body create_collection(const Context& context, const request::CreateCollection& request,
                        const Defaults& defaults) {
@@ -106,41 +200,44 @@ Body create_collection(const Context& context, const request::CreateCollection& 
     GRAPE_ASSIGN(const Scratch scratch, open_scratch());
     GRAPE_TRY(host::run_internal(*scratch, request).status());
     const std::optional<JsonValue>& settings = request.config.qdrant_settings;
-    AddCollection add = {request.collection, *host::encode_request({request, {}}),
+    GRAPE_ASSIGN(const raft::Data seed, context.encode({request, {}}));
+    AddCollection add = {request.collection, *seed,
                          setting(settings, "shard_number", defaults.shards),
                          setting(settings, "replication_factor", defaults.replicas),
                          request.config.strict_mode_config.has_value()};
     add.node_replicas_max = node_replicas_max();
     GRAPE_TRY(host::check_command(add.seed));
     GRAPE_TRY(check_factor(settings, add.replicas));
-    const std::shared_ptr<const View> view = context.host.view();
-    for (const auto& [id, node] : view->catalogue->nodes) {
-        if (!view->is_alive(id)) add.avoided.push_back(id);
-    }
+    add.avoided = silent_nodes(context);
+    add.has_keys = settings && request::shard_keys_in(*settings) != nullptr;
+    if (add.has_keys) add.shards = 1;
     const Status added = context.change_catalogue(add);
-    if (added.ok()) return boolean_reply(true);
+    if (added.ok()) {
+        GRAPE_TRY(change_keys(context, request.collection, settings).status());
+        return boolean_reply(true);
+    }
     if (added.code() != base::Code::exists || !request.if_not_exists) return added;
     // The shard compares the vectors.
     GRAPE_ASSIGN(const Sharded shards, Sharded::open(context, request.collection));
     const request::CreateCollection same = {shards.name(), request.config, true};
-    GRAPE_TRY(shards.write({{0, same}}, same).status());
+    GRAPE_TRY(write_to(shards, same).status());
     return boolean_reply(true);
 }
 
 Body run(const Context& context, const request::UpdateCollection& request) {
     GRAPE_ASSIGN(const Sharded shards, Sharded::open(context, request.collection));
-    const size_t replicas = shards.shard(0).wanted.size();
+    GRAPE_ASSIGN(const bool has_keys, change_keys(context, shards.name(), request.qdrant_settings));
+    if (has_keys) return boolean_reply(true);
+    const uint32_t before = replicas_of(shards.shard(0));
+    const uint32_t replicas = setting(request.qdrant_settings, "replication_factor", before);
     GRAPE_TRY(check_factor(request.qdrant_settings, replicas));
-    if (setting(request.qdrant_settings, "replication_factor", static_cast<uint32_t>(replicas)) !=
-        replicas) {
-        return Status::make_unsupported("params.replication_factor: cannot be changed; use ",
-                                        "replicate_shard or drop_replica for each shard");
-    }
+    if (replicas != before)
+        GRAPE_TRY(context.change_catalogue(SetReplicas{shards.name(), replicas}));
     if (request.strict_mode_config && !shards.collection().is_strict)
         GRAPE_TRY(context.change_catalogue(MarkStrict{shards.name()}));
     request::UpdateCollection named = request;
     named.collection = shards.name();
-    GRAPE_TRY(shards.write(shards.to_all(named), named).status());
+    GRAPE_TRY(write_to(shards, named).status());
     return boolean_reply(true);
 }
 
@@ -159,12 +256,8 @@ Body run(const Context& context, const request::GetCollection& request) {
     reply::CollectionInfo sum = std::move(body_of<reply::CollectionInfo>(replies[0]));
     for (size_t i = 1; i < replies.size(); ++i)
         add_counts(sum, body_of<reply::CollectionInfo>(replies[i]));
-    JsonValue layout = JsonValue::make_object();
-    layout.members().emplace_back("shard_number", JsonValue::of_unsigned(shards.count()));
-    layout.members().emplace_back("replication_factor",
-                                  JsonValue::of_unsigned(shards.shard(0).wanted.size()));
     if (!sum.config.qdrant_settings) sum.config.qdrant_settings = JsonValue::make_object();
-    payload::merge_payload(*sum.config.qdrant_settings, layout);
+    describe_layout(shards, *sum.config.qdrant_settings);
     return reply::ReplyBody(std::move(sum));
 }
 
@@ -208,7 +301,7 @@ Body run(const Context& context, const request::DatabaseInfo& request) {
     const std::shared_ptr<const View> view = context.host.view();
     info.collections = view->catalogue->collections.size();
     for (const auto& [group, shard] : view->catalogue->shards) {
-        if (const ReplicaReport* leader = view->leader_of(group))
+        if (const ReplicaReport* leader = shard.parent == 0 ? view->leader_of(group) : nullptr)
             info.points += leader->measured.points;
     }
     return reply::ReplyBody(std::move(info));

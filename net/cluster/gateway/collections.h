@@ -13,6 +13,12 @@ struct Defaults {
 
 using Body = base::Result<reply::ReplyBody>;
 
+// Returns how many replicas a node may have.
+uint64_t node_replicas_max();
+// Returns a request for a new collection with these settings.
+base::Result<request::CreateCollection> creation_like(const reply::CollectionInfo& info,
+                                                      const std::string& name);
+
 Body create_collection(const Context& context, const request::CreateCollection& request,
                        const Defaults& defaults);
 Body run(const Context& context, const request::UpdateCollection& request);

@@ -1,4 +1,5 @@
 #include "net/cluster/gateway/context.h"
+#include <thread>
 
 namespace grape::net::cluster::gateway {
 
@@ -21,6 +22,22 @@ uint64_t Context::timeout_ms(bool is_read) const {
 
 Status Context::change_catalogue(const Command& command) const {
     return host.change_catalogue(command, timeout_ms(false)).status;
+}
+
+Status Context::wait_for_split() const {
+    constexpr uint64_t kPauseMs = 50;
+    if (++split_waits * kPauseMs > timeout_ms(false))
+        return Status::make_busy("a shard is being split; try again");
+    if (split_waits != 1) std::this_thread::sleep_for(std::chrono::milliseconds(kPauseMs));
+    return host.latest_catalogue(kUnavailableMs).status();
+}
+
+Result<raft::Data> Context::encode(const request::Request& part) const {
+    raft::Data bytes = host::encode_request(part, host.view()->catalogue->format);
+    if (bytes == nullptr) return needs_upgrade();
+    if (bytes->size() <= host::kCommandBytesMax) return bytes;
+    return Status::make_limit("the request is too large for a cluster (maximum ",
+                              host::kCommandBytesMax, " bytes for each shard)");
 }
 
 Result<Scratch> open_scratch() {

@@ -2,6 +2,7 @@
 // Not thread-safe: belongs to the thread of the request.
 #pragma once
 
+#include <set>
 #include "core/engine/database.h"
 #include "net/cluster/host/host.h"
 #include "net/cluster/host/shard_codec.h"
@@ -25,6 +26,8 @@ struct Context {
     host::Host& host;
     Consistency& consistency;
     const request::Request& request;  // its options also apply to the requests for shards
+    // The groups whose index in the session includes all writes from before this request.
+    mutable std::set<GroupId> confirmed = {};
 
     // Returns the catalogue of this node. With `is_current`, first waits for all earlier changes,
     // unless the client accepts old data.
@@ -32,6 +35,12 @@ struct Context {
     // Returns how long to try, including elections.
     uint64_t timeout_ms(bool is_read) const;
     base::Status change_catalogue(const Command& command) const;
+    // Pauses for a split, and updates the catalogue. Returns Code::busy when the time is over.
+    base::Status wait_for_split() const;
+    // Returns the request in the format of the cluster.
+    base::Result<raft::Data> encode(const request::Request& part) const;
+
+    mutable uint64_t split_waits = 0;
 };
 
 // A database in memory, for work that does not belong to one shard.

@@ -3,7 +3,6 @@
 #include <algorithm>
 
 #include "core/engine/read/stored_vector.h"
-#include "core/request/message_rules.h"
 
 namespace grape::net::cluster::gateway {
 
@@ -31,7 +30,7 @@ Place place_of(host::Host& host, const Defaults& defaults, GroupId first_shard =
 // A database that is deleted with this object.
 class Temporary {
   public:
-    explicit Temporary(host::Host& host) : path(host.scratch_path()) {}
+    explicit Temporary(host::Host& host) : path(host.scratch_path()), key(host.key()) {}
     ~Temporary() {
         database.reset();
         base::remove_tree(path);
@@ -42,6 +41,7 @@ class Temporary {
     Status open() {
         engine::OpenOptions options;
         options.path = path;
+        options.key = key;
         options.background = false;
         options.durability = request::Durability::none;
         options.sizes.reply_bytes_max = kCopyReplyBytesMax;
@@ -55,6 +55,7 @@ class Temporary {
     }
 
     const base::Path path;
+    const std::string key;
     std::unique_ptr<engine::Database> database;
 };
 
@@ -62,13 +63,6 @@ template <typename Read>
 Result<reply::ReplyTo<Read>> get_from(const Place& place, Read body) {
     GRAPE_ASSIGN(reply::Reply reply, place(std::move(body)));
     return std::get<reply::ReplyTo<Read>>(std::move(reply.body));
-}
-
-Result<request::CreateCollection> creation_like(const reply::CollectionInfo& info,
-                                                const std::string& name) {
-    request::CreateCollection create = {name, info.config};
-    GRAPE_TRY(request::finish(create.config, {}));
-    return create;
 }
 
 // Creates a collection in the cluster. The result reaches only that collection, also if a client
@@ -81,8 +75,11 @@ Result<Place> create_in_cluster(host::Host& host, const Defaults& defaults,
         return catalogue.status().with_context(
             base::cat("'", create.collection, "' is incomplete; delete it"));
     const auto found = (*catalogue)->collections.find(create.collection);
-    if (found == (*catalogue)->collections.end() ||
-        found->second.seed != *host::encode_request({create, {}}))
+    const auto is_seed = [&](uint64_t format) {
+        const raft::Data seed = host::encode_request({create, {}}, format);
+        return seed != nullptr && *seed == found->second.seed;
+    };
+    if (found == (*catalogue)->collections.end() || !(is_seed(kFormat) || is_seed(0)))
         return Status::make_not_found("collection_name: '", create.collection,
                                       "' was deleted during the request");
     return place_of(host, defaults, found->second.shards.front());
@@ -140,14 +137,18 @@ Status copy_points(const host::Host& host, const Place& source, const std::strin
 }
 
 // The settings are those of the first shard.
-Status copy_shards(host::Host& host, const std::string& name, const Collection& collection,
+Status copy_shards(host::Host& host, const std::string& name, const Catalogue& catalogue,
                    const Place& target) {
+    const Collection& collection = catalogue.collections.at(name);
     for (const GroupId group : collection.shards) {
         Temporary shard(host);
         GRAPE_TRY(host.copy_shard(group, shard.path));
         GRAPE_TRY(shard.open());
+        GRAPE_ASSIGN(auto info, get_from(shard.place(), request::GetCollection{name}));
+        GRAPE_ASSIGN(const Ownership ownership, host::ownership_in(info.config));
+        if (!ownership.accepts(catalogue.shards.at(group).splits, false))
+            return Status::make_busy("a shard of '", name, "' was split meanwhile; try again");
         if (group == collection.shards.front()) {
-            GRAPE_ASSIGN(auto info, get_from(shard.place(), request::GetCollection{name}));
             // Without this, a restore would use the defaults of the cluster.
             GRAPE_ASSIGN(const auto whole,
                          get_from(place_of(host, {}, group), request::GetCollection{name}));
@@ -171,7 +172,7 @@ Status copy_out(host::Host& host, const std::optional<std::string>& collection,
     GRAPE_TRY(copy.open());
     for (const auto& [name, each] : catalogue->collections) {
         if (collection.value_or(name) == name)
-            GRAPE_TRY(copy_shards(host, name, each, copy.place()));
+            GRAPE_TRY(copy_shards(host, name, *catalogue, copy.place()));
     }
     for (const auto& [alias, name] : catalogue->aliases) {
         if (collection.value_or(name) != name) continue;

@@ -1,6 +1,7 @@
 #include "net/cluster/gateway/gateway.h"
 
 #include "core/engine/read/reply_size.h"
+#include "net/cluster/gateway/changes.h"
 #include "net/cluster/gateway/examples.h"
 #include "net/cluster/gateway/groups.h"
 #include "net/cluster/gateway/reads.h"
@@ -22,10 +23,11 @@ Body as_body(Result<Reply> reply) {
 
 Result<reply::QueryReply> query_points(const Context& context, request::QueryPoints request,
                                        bool is_checked) {
-    GRAPE_ASSIGN(const Sharded shards, Sharded::open(context, request.collection));
-    request.collection = shards.name();
-    if (!is_checked) GRAPE_TRY(shards.check_read(request));
-    GRAPE_TRY(resolve_examples(context, shards, request));
+    GRAPE_ASSIGN(const Sharded all, Sharded::open(context, request.collection));
+    request.collection = all.name();
+    if (!is_checked) GRAPE_TRY(all.check_read(request));
+    const Sharded shards = all.matching(request.filter);
+    GRAPE_TRY(resolve_examples(context, all, request));
     if (shards.count() == 1) {
         GRAPE_ASSIGN(Sharded::Replies replies,
                      shards.read<reply::QueryReply>({{0, std::move(request)}}));
@@ -76,31 +78,16 @@ Body query_batch(const Context& context, request::QueryBatch batch) {
     return reply::ReplyBody(std::move(out));
 }
 
-// The positions of all shards look alike, so they get the id of the group as a prefix.
-Body read_changes(const Context& context, request::GetChanges request) {
-    GRAPE_ASSIGN(const Sharded shards, Sharded::open(context, request.collection));
-    if (shards.count() != 1) return cross_shard_error("a change feed");
-    context.consistency.read = Level::linearizable;  // a replica that lags would lack the position
-    const std::string prefix = base::cat(shards.collection().shards[0], '.');
-    if (std::optional<std::string>& position = request.position;
-        position && position->find('.') != position->npos) {
-        if (!position->starts_with(prefix))
-            return Status::make_not_found("position: belongs to another collection");
-        position->erase(0, prefix.size());
-    }
-    request.collection = shards.name();
-    GRAPE_ASSIGN(Sharded::Replies replies, shards.read<reply::ChangesReply>({{0, request}}));
-    body_of<reply::ChangesReply>(replies[0]).position.insert(0, prefix);
-    return *std::move(replies[0].body);
-}
-
 // For the reads that name one collection.
 template <typename Read>
 Body read_collection(const Context& context, Read request) {
-    GRAPE_ASSIGN(const Sharded shards, Sharded::open(context, request.collection));
-    request.collection = shards.name();
+    GRAPE_ASSIGN(const Sharded all, Sharded::open(context, request.collection));
+    request.collection = all.name();
+    GRAPE_TRY(all.check_read(request));
+    request::FilterPtr none, *filter = &none;
+    if constexpr (requires { request.filter; }) filter = &request.filter;
+    const Sharded shards = all.matching(*filter);
     if (shards.count() == 1) return shards.pass_on(std::move(request));
-    GRAPE_TRY(shards.check_read(request));
     if constexpr (requires { read(shards, request); }) {
         return as_body(read(shards, std::move(request)));
     } else if constexpr (std::is_same_v<Read, request::SearchMatrix>) {
@@ -127,7 +114,7 @@ struct Dispatch {
         return as_body(search_groups(context, request));
     }
     Body operator()(const request::GetChanges& request) const {
-        return read_changes(context, request);
+        return as_body(read_changes(context, request));
     }
     Body operator()(const request::RenameCollection&) const {
         return Status::make_unsupported(
@@ -161,9 +148,14 @@ Result<reply::Reply> execute(host::Host& host, const Defaults& defaults,
                              const request::Request& request, Consistency& consistency) {
     const uint64_t begin_us = base::Clock::system().monotonic_us();
     const Context context = {host, consistency, request};
-    GRAPE_ASSIGN(reply::ReplyBody body, std::visit(Dispatch{context, defaults}, request.body));
+    Body body = std::visit(Dispatch{context, defaults}, request.body);
+    while (body.status().code() == base::Code::retry) {  // a read has met a split
+        GRAPE_TRY(context.wait_for_split());
+        body = std::visit(Dispatch{context, defaults}, request.body);
+    }
+    GRAPE_TRY(body.status());
     const uint64_t end_us = base::Clock::system().monotonic_us();
-    return reply::Reply{std::move(body), static_cast<double>(end_us - begin_us) / 1e6};
+    return reply::Reply{std::move(body).value(), static_cast<double>(end_us - begin_us) / 1e6};
 }
 
 }  // namespace grape::net::cluster::gateway

@@ -72,10 +72,11 @@ Status look_up_groups(const Context& context, const request::WithLookup& with, G
 }  // namespace
 
 Result<reply::GroupsReply> search_groups(const Context& context, request::QueryGroups request) {
-    GRAPE_ASSIGN(const Sharded shards, Sharded::open(context, request.search.collection));
-    request.search.collection = shards.name();
-    GRAPE_TRY(shards.check_read(request));
-    GRAPE_TRY(resolve_examples(context, shards, request.search));
+    GRAPE_ASSIGN(const Sharded all, Sharded::open(context, request.search.collection));
+    request.search.collection = all.name();
+    GRAPE_TRY(all.check_read(request));
+    const Sharded shards = all.matching(request.search.filter);
+    GRAPE_TRY(resolve_examples(context, all, request.search));
     const std::optional<request::WithLookup> lookup =
         std::exchange(request.with_lookup, std::nullopt);
     reply::GroupsReply out;

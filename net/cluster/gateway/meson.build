@@ -1,5 +1,5 @@
 gateway_lib = static_library('grape_gateway',
-  'collections.cc', 'context.cc', 'examples.cc', 'gateway.cc', 'groups.cc', 'reads.cc', 'searches.cc',
+  'changes.cc', 'collections.cc', 'context.cc', 'examples.cc', 'gateway.cc', 'groups.cc', 'reads.cc', 'searches.cc',
   'sharded.cc', 'writes.cc', 'copies.cc',
   include_directories: root_inc,
   dependencies: host_dep,

@@ -23,7 +23,9 @@ Result<reply::PointsReply> read(const Sharded& shards, request::GetPoints reques
     const std::vector<payload::PointId> ids = std::exchange(request.ids, {});
     Sharded::Parts parts;
     for (const payload::PointId& id : ids) {
-        request::RequestBody& part = parts.try_emplace(shards.shard_of(id), request).first->second;
+        const std::optional<size_t> number = shards.shard_of(id);
+        if (!number) continue;
+        request::RequestBody& part = parts.try_emplace(*number, request).first->second;
         std::get<request::GetPoints>(part).ids.push_back(id);
     }
     if (parts.empty()) parts.emplace(0, request);
@@ -35,7 +37,7 @@ Result<reply::PointsReply> read(const Sharded& shards, request::GetPoints reques
     }
     reply::PointsReply out;
     for (const payload::PointId& id : ids) {
-        std::span<reply::ReplyPoint>& points = unused[shards.shard_of(id)];
+        std::span<reply::ReplyPoint>& points = unused[shards.shard_of(id).value_or(SIZE_MAX)];
         if (points.empty() || points.front().id != id) continue;
         out.points.push_back(std::move(points.front()));
         points = points.subspan(1);

@@ -6,6 +6,7 @@
 #include "core/engine/read/pages.h"
 #include "core/engine/read/stored_vector.h"
 #include "core/query/fusion.h"
+#include "core/request/for_each_example.h"
 #include "net/cluster/gateway/examples.h"
 #include "net/cluster/gateway/reads.h"
 
@@ -48,11 +49,35 @@ bool has_plain_scores(const request::Query& query) {
             recommend->strategy == request::Recommend::Strategy::average_vector);
 }
 
+// If the scores depend on how rare words are, the shards first count them.
+Result<Sharded::Replies> ask_shards(const Sharded& shards, const QueryPoints& request,
+                                    request::SearchPart part) {
+    part.counts_words = std::holds_alternative<request::TextRanking>(request.query);
+    const auto note = [&part](const request::Example& each) {
+        part.counts_words |= std::holds_alternative<request::SparseData>(each);
+    };
+    std::visit(request::ExampleVisitor<decltype(note)>{note}, request.query);
+    const Sharded::Parts parts = shards.to_all(request);
+    if (!part.counts_words && part.prefetched.empty()) return shards.read<reply::QueryReply>(parts);
+    GRAPE_ASSIGN(Sharded::Replies replies, shards.read<reply::QueryReply>(parts, &part));
+    for (const host::ShardReply& each : replies) {
+        if (!each.words) continue;
+        index::text::WordCounts& sum = part.words ? *part.words : part.words.emplace();
+        sum.documents += each.words->documents;
+        sum.length += each.words->length;
+        sum.by_term.resize(std::max(sum.by_term.size(), each.words->by_term.size()));
+        std::ranges::transform(each.words->by_term, sum.by_term, sum.by_term.begin(), std::plus());
+    }
+    part.counts_words = false;
+    return part.words ? shards.read<reply::QueryReply>(parts, &part) : std::move(replies);
+}
+
 // Runs the whole search in each shard.
-Result<Found> scatter(const Sharded& shards, QueryPoints request) {
+Result<Found> merge_shards(const Sharded& shards, QueryPoints request,
+                           const request::SearchPart& part) {
     const uint64_t offset = std::exchange(request.offset, 0), limit = request.limit;
     request.limit += offset;
-    GRAPE_ASSIGN(Sharded::Replies replies, shards.read<reply::QueryReply>(shards.to_all(request)));
+    GRAPE_ASSIGN(Sharded::Replies replies, ask_shards(shards, request, part));
     Found out;
     out.lower_is_better =
         has_plain_scores(request.query) &&
@@ -69,6 +94,32 @@ Result<Found> scatter(const Sharded& shards, QueryPoints request) {
         std::ranges::shuffle(out.points, std::mt19937_64(base::Clock::system().monotonic_us()));
     cut(out.points, offset, limit);
     return out;
+}
+
+// Reads payloads and vectors only for the final points. If one of them changes in between, it may
+// no longer match, so the shards then send all at once.
+Result<Found> scatter(const Sharded& shards, QueryPoints request,
+                      const request::SearchPart& part = {}) {
+    request::GetPoints get = {"", {}, request.with_payload, request.with_vectors};
+    if (get.with_payload.kind == request::WithPayload::Kind::none &&
+        get.with_vectors.kind == request::WithVectors::Kind::none)
+        return merge_shards(shards, std::move(request), part);
+    QueryPoints bare = request;
+    bare.with_payload = {};
+    bare.with_vectors = {};
+    GRAPE_ASSIGN(Found found, merge_shards(shards, std::move(bare), part));
+    for (const ScoredPoint& each : found.points) get.ids.push_back(each.point.id);
+    GRAPE_ASSIGN(reply::PointsReply whole, read(shards, std::move(get)));
+    const auto is_same = [](const ScoredPoint& hit, const reply::ReplyPoint& point) {
+        return hit.point.id == point.id && hit.point.version == point.version;
+    };
+    if (!std::ranges::equal(found.points, whole.points, is_same))
+        return merge_shards(shards, std::move(request), part);
+    for (size_t i = 0; i < whole.points.size(); ++i) {
+        found.points[i].point.payload = std::move(whole.points[i].payload);
+        found.points[i].point.vectors = std::move(whole.points[i].vectors);
+    }
+    return found;
 }
 
 // The results of the prefetches. A row is a position in `ids`, which are sorted.
@@ -125,6 +176,22 @@ Result<Found> fuse(const Sharded& shards, const QueryPoints& request,
     cut(out.points, request.offset, request.limit);
     GRAPE_TRY(fill_in(shards, request, out.points));
     return out;
+}
+
+// A formula needs the payloads, so the shards compute it. They get the scores of its prefetches.
+Result<Found> apply_formula(const Sharded& shards, QueryPoints request) {
+    if (shards.catalogue().format == 0) return scatter(shards, std::move(request));
+    GRAPE_ASSIGN(const Inputs inputs, run_prefetches(shards, request));
+    request::SearchPart part;
+    for (const query::Ranking& ranking : inputs.rankings) {
+        auto& hits = part.prefetched.emplace_back();
+        for (const query::Hit& hit : ranking.hits)
+            hits.emplace_back(inputs.ids[hit.row], hit.score);
+    }
+    request.prefetch.assign(1, {});
+    request.prefetch[0].limit = std::max<uint64_t>(inputs.ids.size(), 1);
+    request.filter = filter_of_ids(inputs.ids, false);
+    return scatter(shards, std::move(request), part);
 }
 
 // Copies one vector of the results of a search to a collection in memory, for the stages that
@@ -212,12 +279,11 @@ Result<Found> search_once(const Sharded& shards, QueryPoints request) {
     engine::read::fix_limits(request.prefetch);
     const auto* nearest = std::get_if<request::Nearest>(&request.query);
     if (nearest != nullptr && nearest->mmr) return diversify(shards, request, *nearest);
-    // A formula needs the scores of its prefetches and the payloads together. Without a query, the
-    // shards report the error.
-    if (request.prefetch.empty() || request.query.index() == 0 ||
-        std::holds_alternative<request::FormulaQuery>(request.query)) {
+    // Without a query, the shards report the error.
+    if (request.prefetch.empty() || request.query.index() == 0)
         return scatter(shards, std::move(request));
-    }
+    if (std::holds_alternative<request::FormulaQuery>(request.query))
+        return apply_formula(shards, std::move(request));
     if (const auto* fusion = std::get_if<request::Fusion>(&request.query))
         return fuse(shards, request, *fusion);
     GRAPE_ASSIGN(Inputs inputs, run_prefetches(shards, request));

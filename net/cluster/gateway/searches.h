@@ -1,6 +1,6 @@
 // Runs searches over the shards of a collection. Each stage of a search is ranked over all shards
-// before the next one uses it, so the results are those of a single database. The exceptions are in
-// docs/cluster.md#shards. Not thread-safe: uses the context.
+// before the next one uses it, so the results are those of a single database.
+// Not thread-safe: uses the context.
 #pragma once
 
 #include "core/engine/read/rounds.h"

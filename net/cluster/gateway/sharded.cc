@@ -2,12 +2,51 @@
 
 #include <algorithm>
 
-#include "core/base/checksum.h"
-
 namespace grape::net::cluster::gateway {
 
 using base::Result;
 using base::Status;
+
+namespace {
+
+constexpr uint64_t kOwnReplicaMs = 100;  // after this, other replicas are asked too
+
+// Returns nothing unless the condition selects shard keys.
+std::optional<std::set<std::string>> tags_in(const query::Condition& condition) {
+    const auto* field = std::get_if<query::FieldCondition>(&condition);
+    if (field == nullptr || field->key.to_string() != request::kShardKeyField) return std::nullopt;
+    const auto* one = std::get_if<query::MatchValue>(&field->check);
+    const auto* any = std::get_if<query::MatchAny>(&field->check);
+    if (one == nullptr && any == nullptr) return std::nullopt;
+    std::set<std::string> out;
+    for (const query::MatchScalar& each : any ? any->values : std::vector{one->value}) {
+        if (const auto* tag = std::get_if<std::string>(&each)) out.insert(*tag);
+    }
+    return out;
+}
+
+std::pair<std::string_view, uint32_t> start_of(const Shard& shard) {
+    return {shard.key, shard.first_slot};
+}
+
+}  // namespace
+
+// The request for one shard.
+struct Sharded::Errand {
+    GroupId group = 0;
+    request::Request request;
+    std::optional<host::ShardReply> reply;
+};
+
+Sharded::Sharded(const Context& context, std::shared_ptr<const Catalogue> catalogue,
+                 std::string name)
+    : context_(context),
+      catalogue_(std::move(catalogue)),
+      name_(std::move(name)),
+      groups_(collection().shards) {
+    std::ranges::sort(groups_, {},
+                      [this](GroupId each) { return start_of(catalogue_->shards.at(each)); });
+}
 
 Result<Sharded> Sharded::open(const Context& context, const std::string& name) {
     GRAPE_ASSIGN(std::shared_ptr<const Catalogue> catalogue, context.catalogue(false));
@@ -19,16 +58,50 @@ Result<Sharded> Sharded::open(const Context& context, const std::string& name) {
     return Sharded(context, std::move(catalogue), std::move(resolved));
 }
 
-// This is part of the format: stored points stay in the shard that it has chosen.
-size_t Sharded::shard_of(const payload::PointId& id) const {
-    if (count() == 1) return 0;
-    std::string key;
-    id.append_key(key);
-    const auto slot = static_cast<uint32_t>(base::checksum(key) % kSlots);
-    const std::vector<GroupId>& groups = collection().shards;
-    const auto first_slot = [this](GroupId each) { return catalogue_->shards.at(each).first_slot; };
-    return static_cast<size_t>(std::ranges::upper_bound(groups, slot, {}, first_slot) -
-                               groups.begin() - 1);
+// Without other shards, the first one of the collection remains, which has no points then.
+void Sharded::keep_only(const std::function<bool(const Shard&)>& is_kept) {
+    std::erase_if(groups_, [&](GroupId each) { return !is_kept(catalogue_->shards.at(each)); });
+    if (groups_.empty()) groups_ = {collection().shards.front()};
+}
+
+Sharded Sharded::matching(request::FilterPtr& filter) const {
+    Sharded out = *this;
+    if (!collection().has_keys) return out;
+    out.keep_only([](const Shard& each) { return !each.key.empty(); });
+    if (filter == nullptr) return out;
+    const auto rest = std::make_shared<query::Filter>(*filter);
+    std::erase_if(rest->must, [&out](const query::Condition& condition) {
+        const std::optional<std::set<std::string>> tags = tags_in(condition);
+        if (tags) out.keep_only([&tags](const Shard& each) { return tags->contains(each.key); });
+        return tags.has_value();
+    });
+    filter = rest;
+    return out;
+}
+
+Result<Sharded> Sharded::successors(size_t number) const {
+    GRAPE_ASSIGN(Sharded out, open(context_, name_));
+    if (out.catalogue_->find_shard(groups_[number]) == nullptr)
+        return Catalogue().resolve(name_).status();
+    const Shard& old = shard(number);
+    const uint32_t end = catalogue_->end_slot(old);
+    out.keep_only([&](const Shard& each) {
+        return each.key == old.key && each.first_slot >= old.first_slot && each.first_slot < end;
+    });
+    return out;
+}
+
+std::optional<size_t> Sharded::shard_of(const payload::PointId& id) const {
+    const bool has_keys = collection().has_keys;
+    if (!has_keys && count() == 1) return 0;
+    const std::string_view key = has_keys ? request::tag_in(id) : "";
+    const auto after = std::ranges::upper_bound(
+        groups_, std::pair(key, host::slot_of(id)), {},
+        [this](GroupId each) { return start_of(catalogue_->shards.at(each)); });
+    const auto number = static_cast<size_t>(after - groups_.begin());
+    if (number == 0 || shard(number - 1).key != key || (has_keys && key.empty()))
+        return std::nullopt;
+    return number - 1;
 }
 
 Sharded::Parts Sharded::to_all(const request::RequestBody& body) const {
@@ -37,69 +110,119 @@ Sharded::Parts Sharded::to_all(const request::RequestBody& body) const {
     return parts;
 }
 
-Result<Sharded::Replies> Sharded::send(const Parts& parts, Level level, bool is_check) const {
-    const request::Request& client = context_.request;
-    std::map<GroupId, uint64_t>& session = context_.consistency.session;
-    const bool is_internal = client.is_internal || (!is_check && checks_whole_reads());
+bool Sharded::checks_whole_reads() const {
+    return collection().is_strict && collection().shards.size() > 1;
+}
+
+// One confirmation serves all reads of a request.
+Level Sharded::level_for(GroupId group, Level level) const {
+    return level == Level::linearizable && context_.confirmed.contains(group) ? Level::session
+                                                                              : level;
+}
+
+void Sharded::note_seen(GroupId group, Level level, uint64_t index) const {
+    uint64_t& seen = context_.consistency.session[group];
+    if (level != Level::async) seen = std::max(seen, index);
+    if (level == Level::linearizable) context_.confirmed.insert(group);
+}
+
+// Short reads of this node's replicas run on this thread, which saves encoding and other threads.
+void Sharded::run_here(std::vector<Errand>& errands, Level level, bool is_check) const {
+    const NodeId self = context_.host.view()->self;
+    std::vector<std::pair<Errand*, std::shared_ptr<const host::ShardData>>> own;
+    std::vector<Call> barriers;
+    for (Errand& each : errands) {
+        const auto data = context_.host.shards().find(
+            replica_on(catalogue_->shards.at(each.group).settled, self));
+        if (data == nullptr || (errands.size() > 1 && !data->reads_quickly())) return;
+        own.emplace_back(&each, data);
+        const Level needed = level_for(each.group, level);
+        const uint64_t seen = context_.consistency.session[each.group];
+        if (needed == Level::linearizable ||
+            (needed == Level::session && data->visible_index() < seen))
+            barriers.push_back({0, each.group, needed, nullptr, kOwnReplicaMs, seen, self});
+    }
+    if (!barriers.empty()) {
+        const std::vector<Outcome> outcomes = context_.host.run(std::move(barriers));
+        if (!std::ranges::all_of(outcomes, [](const Outcome& each) { return each.status.ok(); }))
+            return;
+    }
+    for (const auto& [errand, data] : own) {
+        errand->reply = data->read(errand->request, is_check);
+        const std::optional<uint64_t> index = data->visible_index();
+        index && errand->reply ? note_seen(errand->group, level, *index) : errand->reply.reset();
+    }
+}
+
+void Sharded::run_anywhere(std::vector<Errand>& errands, Level level, bool is_check) const {
     std::vector<Call> calls;
-    for (const auto& [number, body] : parts) {
-        raft::Data bytes = host::encode_request(
-            {body, {}, 0, client.timeout_s, client.server_timeout_s, is_internal});
-        if (bytes->size() > host::kCommandBytesMax) {
-            return Status::make_limit("the request is too large for a cluster (maximum ",
-                                      host::kCommandBytesMax, " bytes for each shard)");
+    for (Errand& each : errands) {
+        if (each.reply) continue;
+        Result<raft::Data> bytes = context_.encode(each.request);
+        const Status valid =
+            bytes.ok() && is_write(level) ? host::check_command(**bytes) : bytes.status();
+        if (!valid.ok()) {
+            for (Errand& other : errands) other.reply = {valid};
+            return;
         }
-        if (is_write(level)) GRAPE_TRY(host::check_command(*bytes));
-        if (is_check) bytes = std::make_shared<const std::string>(host::kCheckMark + *bytes);
-        const GroupId group = collection().shards[number];
-        calls.push_back({0, group, level, std::move(bytes),
-                         context_.timeout_ms(engine::is_read(client)), session[group]});
+        if (is_check) *bytes = std::make_shared<const std::string>(host::kCheckMark + **bytes);
+        calls.push_back({0, each.group, level_for(each.group, level), *std::move(bytes),
+                         context_.timeout_ms(engine::is_read(context_.request)),
+                         context_.consistency.session[each.group]});
     }
+    if (calls.empty()) return;
+    const std::vector<Outcome> outcomes = context_.host.run(std::move(calls));
+    auto outcome = outcomes.begin();
+    for (Errand& each : errands) {
+        if (each.reply) continue;
+        const auto& [call, status, index, result] = *outcome++;
+        if (status.ok()) note_seen(each.group, level, index);
+        each.reply = {status, reply::WriteReply{.pending = true}};
+        if (status.ok() && result != nullptr) each.reply = host::decode_reply(*result);
+        if (status.code() == base::Code::not_found)
+            each.reply->status = Catalogue().resolve(name_).status();
+        if (each.reply->status.ok() && !each.reply->body)
+            each.reply->status = Status::make_internal("a shard has sent no reply");
+    }
+}
+
+Sharded::Replies Sharded::send(const Parts& parts, Level level, bool is_check,
+                               const request::SearchPart* part) const {
+    const request::Request& client = context_.request;
+    const bool is_internal = client.is_internal || (!is_check && checks_whole_reads());
+    const bool is_new = catalogue_->format != 0;
+    std::vector<Errand> errands;
+    for (const auto& [number, body] : parts) {
+        errands.push_back({groups_[number],
+                           {body,
+                            {},
+                            0,
+                            client.timeout_s,
+                            client.server_timeout_s,
+                            is_internal,
+                            shard(number).splits},
+                           {}});
+        request::Request& own = errands.back().request;
+        if (is_new && part != nullptr) own.part = std::make_shared<request::SearchPart>(*part);
+        if (is_new && is_write(level) && !std::holds_alternative<request::UpsertPoints>(body))
+            own.room_bytes = context_.host.view()->room_bytes(groups_[number]);
+    }
+    if (!is_write(level)) run_here(errands, level, is_check);
+    run_anywhere(errands, level, is_check);
     Replies replies;
-    Status failure;
-    auto part = parts.begin();
-    for (const Outcome& each : context_.host.run(std::move(calls))) {
-        uint64_t& seen = session[collection().shards[(part++)->first]];
-        if (level != Level::async) seen = std::max(seen, each.index);
-        host::ShardReply reply = {each.status, reply::WriteReply{.pending = true}};
-        if (each.status.ok() && each.result != nullptr) reply = host::decode_reply(*each.result);
-        if (each.status.code() == base::Code::not_found)
-            reply.status = Catalogue().resolve(name_).status();
-        if (reply.status.ok() && !reply.body)
-            reply.status = Status::make_internal("a shard has sent no reply");
-        if (failure.ok() || reply.status.code() == base::Code::unknown_outcome)
-            failure = reply.status;
-        replies.push_back(std::move(reply));
-    }
-    GRAPE_TRY(failure);
+    for (Errand& each : errands) replies.push_back(*std::move(each.reply));
     return replies;
 }
 
 Status Sharded::check_read(const request::RequestBody& whole) const {
     if (!checks_whole_reads() || context_.request.is_internal) return {};
-    return send({{0, whole}}, context_.consistency.read, true).status();
+    return send({{0, whole}}, context_.consistency.read, true)[0].status;
 }
 
 Result<reply::ReplyBody> Sharded::pass_on(const request::RequestBody& body) const {
-    GRAPE_ASSIGN(Replies replies, send({{0, body}}, context_.consistency.read));
+    Replies replies = send({{0, body}}, context_.consistency.read);
+    GRAPE_TRY(replies[0].status);
     return *std::move(replies[0].body);
-}
-
-Result<reply::WriteReply> Sharded::write(const Parts& parts,
-                                         const request::RequestBody& whole) const {
-    const Level level = context_.consistency.write;
-    // Otherwise, a wrong vector would fail in one shard only, or after the reply.
-    if (parts.size() > 1 || collection().is_strict || level == Level::async)
-        GRAPE_TRY(send({{parts.begin()->first, whole}}, Level::linearizable, true).status());
-    GRAPE_ASSIGN(Replies replies, send_for<reply::WriteReply>(parts, level));
-    reply::WriteReply sum = body_of<reply::WriteReply>(replies[0]);
-    for (size_t i = 1; i < replies.size(); ++i) {
-        const reply::WriteReply& part = body_of<reply::WriteReply>(replies[i]);
-        sum.version = std::max(sum.version, part.version);
-        if (sum.points) *sum.points += part.points.value_or(0);
-    }
-    sum.durability = request::Durability::full;  // in the log
-    return sum;
 }
 
 }  // namespace grape::net::cluster::gateway

@@ -1,5 +1,5 @@
-// Sharded: the shards of one collection, for one request. It sends parts of the request to them at
-// the same time, and waits for all replies. Not thread-safe.
+// Sharded: the shards of one collection, or some of them, for one request. It sends parts of the
+// request to them at the same time, and waits for all replies. Not thread-safe.
 #pragma once
 
 #include "net/cluster/gateway/context.h"
@@ -14,49 +14,59 @@ class Sharded {
 
     // `name` may be an alias.
     static base::Result<Sharded> open(const Context& context, const std::string& name);
+    // Returns the shards of the keys that the filter demands, and removes that condition.
+    Sharded matching(request::FilterPtr& filter) const;
+    // Returns the shards that now have the slots of this one.
+    base::Result<Sharded> successors(size_t number) const;
 
+    const Context& context() const { return context_; }
     const std::string& name() const { return name_; }
+    const Catalogue& catalogue() const { return *catalogue_; }
     const Collection& collection() const { return catalogue_->collections.at(name_); }
-    size_t count() const { return collection().shards.size(); }
-    const Shard& shard(size_t number) const {
-        return catalogue_->shards.at(collection().shards[number]);
-    }
-    size_t shard_of(const payload::PointId& id) const;
+    size_t count() const { return groups_.size(); }
+    GroupId group(size_t number) const { return groups_[number]; }
+    const Shard& shard(size_t number) const { return catalogue_->shards.at(groups_[number]); }
+    // Returns nothing if the id has no shard key of these shards.
+    std::optional<size_t> shard_of(const payload::PointId& id) const;
     Parts to_all(const request::RequestBody& body) const;
 
-    // These return the first error of any shard. The replies are in the order of the parts, and
-    // have a body of the type `Reply`.
+    // Returns the first error of any shard. The replies are in the order of the parts, and have a
+    // body of the type `Reply`.
     template <typename Reply>
-    base::Result<Replies> read(const Parts& parts) const {
-        return send_for<Reply>(parts, context_.consistency.read);
-    }
-    // Applies strict mode to the read of a client, which must use name(). With several shards,
-    // the parts have other limits and filters than the client has sent, so they are not checked.
-    base::Status check_read(const request::RequestBody& whole) const;
-    // For a collection with one shard.
-    base::Result<reply::ReplyBody> pass_on(const request::RequestBody& body) const;
-    // Each part is atomic. `whole` is what they were made from; it is checked first if necessary.
-    base::Result<reply::WriteReply> write(const Parts& parts,
-                                          const request::RequestBody& whole) const;
-
-  private:
-    Sharded(const Context& context, std::shared_ptr<const Catalogue> catalogue, std::string name)
-        : context_(context), catalogue_(std::move(catalogue)), name_(std::move(name)) {}
-    bool checks_whole_reads() const { return collection().is_strict && count() > 1; }
-    base::Result<Replies> send(const Parts& parts, Level level, bool is_check = false) const;
-    template <typename Reply>
-    base::Result<Replies> send_for(const Parts& parts, Level level) const {
-        GRAPE_ASSIGN(Replies replies, send(parts, level));
+    base::Result<Replies> read(const Parts& parts,
+                               const request::SearchPart* part = nullptr) const {
+        Replies replies = send(parts, context_.consistency.read, false, part);
         for (const host::ShardReply& each : replies) {
+            GRAPE_TRY(each.status);
             if (!std::holds_alternative<Reply>(*each.body))
                 return base::Status::make_internal("a shard has sent the wrong kind of reply");
         }
         return replies;
     }
+    // Applies strict mode to the read of a client, which must use name(). With several shards,
+    // the parts have other limits and filters than the client has sent, so they are not checked.
+    base::Status check_read(const request::RequestBody& whole) const;
+    // For one shard.
+    base::Result<reply::ReplyBody> pass_on(const request::RequestBody& body) const;
+    // Each reply has an error or a body. With `is_check`, the requests are only checked.
+    Replies send(const Parts& parts, Level level, bool is_check = false,
+                 const request::SearchPart* part = nullptr) const;
+
+  private:
+    struct Errand;
+
+    Sharded(const Context& context, std::shared_ptr<const Catalogue> catalogue, std::string name);
+    void keep_only(const std::function<bool(const Shard&)>& is_kept);
+    bool checks_whole_reads() const;
+    Level level_for(GroupId group, Level level) const;
+    void run_here(std::vector<Errand>& errands, Level level, bool is_check) const;
+    void run_anywhere(std::vector<Errand>& errands, Level level, bool is_check) const;
+    void note_seen(GroupId group, Level level, uint64_t index) const;
 
     const Context& context_;
     std::shared_ptr<const Catalogue> catalogue_;
     std::string name_;
+    std::vector<GroupId> groups_;  // sorted by key and first slot; never empty
 };
 
 // Returns the body of a reply of read<Reply>().

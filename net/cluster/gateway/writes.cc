@@ -1,23 +1,25 @@
 #include "net/cluster/gateway/writes.h"
 
-#include "net/cluster/gateway/sharded.h"
+#include <algorithm>
 
 namespace grape::net::cluster::gateway {
 
 using base::Result;
 using base::Status;
+using Parts = Sharded::Parts;
 
 namespace {
 
 // Gives each shard a copy of the write with its own items. `items_of` selects them in a write.
 template <typename Write>
-Sharded::Parts split_items(const Sharded& shards, Write write, const auto& items_of,
-                           const auto& id_of) {
+Result<Parts> split_items(const Sharded& shards, Write write, const auto& items_of,
+                          const auto& id_of) {
     auto items = std::exchange(items_of(write), {});
-    Sharded::Parts parts;
+    Parts parts;
     for (auto& each : items) {
-        request::RequestBody& part =
-            parts.try_emplace(shards.shard_of(id_of(each)), write).first->second;
+        const std::optional<size_t> number = shards.shard_of(id_of(each));
+        if (!number) return Status::make_invalid("shard_key: is missing, or does not exist");
+        request::RequestBody& part = parts.try_emplace(*number, write).first->second;
         items_of(std::get<Write>(part)).push_back(std::move(each));
     }
     if (parts.empty()) parts.emplace(0, std::move(write));
@@ -25,41 +27,84 @@ Sharded::Parts split_items(const Sharded& shards, Write write, const auto& items
 }
 
 template <typename Write>
-Sharded::Parts split(const Sharded& shards, const Write& write) {
+Result<Parts> split(const Sharded& shards, const Write& write) {
     if constexpr (requires { write.points; }) {
         return split_items(
             shards, write, [](Write & each) -> auto& { return each.points; },
             [](const request::PointInput& point) { return point.id; });
     } else if constexpr (requires { write.selection; }) {
-        if (write.selection.filter != nullptr) return shards.to_all(write);
-        return split_items(
-            shards, write, [](Write & each) -> auto& { return each.selection.ids; },
-            std::identity());
+        if (write.selection.filter == nullptr) {
+            return split_items(
+                shards, write, [](Write & each) -> auto& { return each.selection.ids; },
+                std::identity());
+        }
+        request::FilterPtr rest = write.selection.filter;
+        const Sharded some = shards.matching(rest);
+        Parts parts;
+        for (size_t number = 0; number < shards.count() && parts.size() < some.count(); ++number) {
+            if (shards.group(number) == some.group(parts.size())) parts.emplace(number, write);
+        }
+        if (parts.empty()) parts.emplace(0, write);
+        return parts;
     } else {
         return shards.to_all(write);
     }
 }
 
+Result<Parts> split(const Sharded& shards, const request::BatchUpdate& batch) {
+    std::set<size_t> numbers;
+    for (const request::PointOperation& operation : batch.operations) {
+        GRAPE_ASSIGN(const Parts parts,
+                     std::visit([&](const auto& each) { return split(shards, each); }, operation));
+        for (const auto& [number, part] : parts) numbers.insert(number);
+    }
+    if (numbers.size() != 1) return cross_shard_error("a batch is atomic, so it");
+    return Parts{{*numbers.begin(), batch}};
+}
+
+// A part that a split has refused is sent again, to the shards that have its slots then.
+Status send_parts(const Sharded& shards, const request::RequestBody& body, bool is_whole,
+                  std::optional<reply::WriteReply>& sum) {
+    const Context& context = shards.context();
+    GRAPE_ASSIGN(const Parts parts,
+                 std::visit([&](const auto& each) { return split(shards, each); }, body));
+    const Level level = context.consistency.write;
+    // Otherwise, a wrong vector would fail in one shard only, or after the reply.
+    if (is_whole && (parts.size() > 1 || shards.collection().is_strict || level == Level::async))
+        GRAPE_TRY(shards.send({{parts.begin()->first, body}}, Level::linearizable, true)[0].status);
+    Status failure;
+    auto part = parts.begin();
+    for (host::ShardReply& each : shards.send(parts, level)) {
+        const auto& [number, own] = *part++;
+        Status status = each.status;
+        if (status.code() == base::Code::retry) {
+            status = context.wait_for_split();
+            const Result<Sharded> now = status.ok() ? shards.successors(number) : status;
+            status = now.ok() ? send_parts(*now, own, false, sum) : now.status();
+        } else if (const auto* done =
+                       status.ok() ? std::get_if<reply::WriteReply>(&*each.body) : nullptr) {
+            if (sum && sum->points) *sum->points += done->points.value_or(0);
+            if (!sum) sum = *done;
+            sum->version = std::max(sum->version, done->version);
+        }
+        if (failure.ok() || status.code() == base::Code::unknown_outcome) failure = status;
+    }
+    return failure;
+}
+
 Result<reply::WriteReply> write_batch(const Context& context, request::BatchUpdate& batch) {
     std::optional<Sharded> shards;
-    std::optional<size_t> shard;
     for (request::PointOperation& operation : batch.operations) {
-        GRAPE_TRY(std::visit(
-            [&](auto& each) -> Status {
-                GRAPE_ASSIGN(const Sharded own, Sharded::open(context, each.collection));
-                each.collection = own.name();
-                if (!shards) shards.emplace(own);
-                const Sharded::Parts parts = split(own, each);
-                if (!shard) shard = parts.begin()->first;
-                if (own.name() == shards->name() && parts.size() == 1 && parts.contains(*shard))
-                    return {};
-                return cross_shard_error("a batch is atomic, so it");
-            },
-            operation));
+        std::string& name = std::visit(
+            [](auto& each) -> auto& { return each.collection; }, operation);
+        GRAPE_ASSIGN(const Sharded own, Sharded::open(context, name));
+        name = own.name();
+        if (!shards) shards.emplace(own);
+        if (name != shards->name()) return cross_shard_error("a batch is atomic, so it");
     }
     if (!shards) return reply::WriteReply{.points = 0};
     batch.collection = shards->name();
-    return shards->write({{*shard, batch}}, batch);
+    return write_to(*shards, batch);
 }
 
 template <typename Write>
@@ -69,13 +114,21 @@ Result<reply::WriteReply> write_one(const Context& context, Write& write) {
     } else if constexpr (requires { write.collection.size(); }) {
         GRAPE_ASSIGN(const Sharded shards, Sharded::open(context, write.collection));
         write.collection = shards.name();
-        return shards.write(split(shards, write), write);
+        return write_to(shards, std::move(write));
     } else {
         return Status::make_unsupported("request: not supported in a cluster");
     }
 }
 
 }  // namespace
+
+Result<reply::WriteReply> write_to(const Sharded& shards, const request::RequestBody& body) {
+    std::optional<reply::WriteReply> sum;
+    GRAPE_TRY(send_parts(shards, body, true, sum));
+    if (!sum) return Status::make_internal("a shard has sent the wrong kind of reply");
+    sum->durability = request::Durability::full;  // in the log
+    return *sum;
+}
 
 Result<reply::ReplyBody> write(const Context& context, request::RequestBody body) {
     GRAPE_ASSIGN(const reply::WriteReply reply,

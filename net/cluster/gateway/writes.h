@@ -2,11 +2,13 @@
 // Not thread-safe: uses the context.
 #pragma once
 
-#include "net/cluster/gateway/context.h"
+#include "net/cluster/gateway/sharded.h"
 
 namespace grape::net::cluster::gateway {
 
 // Runs a write of points, a batch of them, or a change of payload indexes or named vectors.
 base::Result<reply::ReplyBody> write(const Context& context, request::RequestBody body);
+// The part for each shard is atomic. The body must use the name() of the shards.
+base::Result<reply::WriteReply> write_to(const Sharded& shards, const request::RequestBody& body);
 
 }  // namespace grape::net::cluster::gateway

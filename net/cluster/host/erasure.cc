@@ -83,7 +83,8 @@ Result<AskToErase> Host::catch_up_everywhere() {
     const std::shared_ptr<const View> current = view();
     std::vector<Call> latest, everywhere;
     for (const auto& [group, shard] : current->catalogue->shards) {
-        if (group != kMetadataGroup && shard.is_moving) return moved_meanwhile();
+        if (group != kMetadataGroup && (shard.is_moving || shard.is_splitting()))
+            return moved_meanwhile();
         latest.push_back({0, group, Level::linearizable, nullptr, kWaitMs});
     }
     AskToErase out = {current->catalogue->cluster_id, {}};

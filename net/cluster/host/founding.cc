@@ -15,6 +15,7 @@ using base::Status;
 namespace {
 
 constexpr uint64_t kIdentityTimeoutMs = 2000, kJoinTimeoutMs = 15'000;
+constexpr uint64_t kUnreachedMsMax = 10'000;  // a new host name may need a moment
 
 template <typename Reply>
 Result<Reply> ask_once(link::Network& network, const std::string& address, const Question& question,
@@ -35,14 +36,16 @@ Result<Catalogue> found(link::Network& network, const std::vector<std::string>& 
     std::vector<NodeRecord> founders;
     std::string member;  // of a cluster that exists already
     Status missing;
+    uint64_t format = kFormat;
     for (const std::string& address : addresses) {
-        const auto identity =
-            ask_once<Identity>(network, address, AskIdentity(), kIdentityTimeoutMs);
-        if (!identity.ok()) missing = identity.status();
-        if (!identity.ok()) continue;
-        founders.push_back({identity->key, address});
-        if (identity->catalogue.empty()) continue;
-        GRAPE_ASSIGN(Catalogue catalogue, decode_catalogue(identity->catalogue));
+        const Result<Contact> other = contact(network, address);
+        if (!other.ok()) missing = other.status();
+        if (!other.ok()) continue;
+        const auto& [identity, traits] = *other;
+        founders.push_back({identity.key, address, false, traits.zone, traits.is_gateway});
+        format = std::min(format, traits.format);
+        if (identity.catalogue.empty()) continue;
+        GRAPE_ASSIGN(Catalogue catalogue, decode_catalogue(identity.catalogue));
         if (catalogue.node_with_key(key) != 0) return catalogue;
         member = address;
     }
@@ -57,20 +60,54 @@ Result<Catalogue> found(link::Network& network, const std::vector<std::string>& 
         if (keys.insert(each.key).second) continue;
         return Status::make_invalid("cluster.bootstrap: ", each.address, " names a node twice");
     }
-    return Catalogue::found(founders);
+    return Catalogue::found(founders, format);
 }
 
 }  // namespace
+
+Result<Contact> contact(link::Network& network, const std::string& address) {
+    GRAPE_ASSIGN(const std::unique_ptr<link::Conversation> conversation, network.converse(address));
+    GRAPE_ASSIGN(Identity identity,
+                 ask<Identity>(*conversation, AskIdentity(), kIdentityTimeoutMs));
+    const Result<Traits> traits = ask<Traits>(*conversation, AskTraits(), kIdentityTimeoutMs);
+    if (traits.status().code() != base::Code::corrupt) GRAPE_TRY(traits.status());
+    return Contact{std::move(identity), traits.ok() ? *traits : Traits()};
+}
+
+Result<NodeRecord> check_joiner(link::Network& network, const Catalogue& catalogue, uint64_t key,
+                                const std::string& address) {
+    const Result<Contact> found = contact(network, address);
+    if (!found.ok()) {
+        return Status::make_not_found("cluster.p2p.address: the cluster cannot reach this node at ",
+                                      address, " (", found.status().message(), ")");
+    }
+    const auto& [identity, traits] = *found;
+    if (identity.key != key) {
+        const NodeId other = catalogue.node_with_key(identity.key);
+        return Status::make_invalid("cluster.p2p.address: ", address, " is the address of ",
+                                    other == 0 ? "another node" : base::cat("node ", other),
+                                    ", which is running");
+    }
+    if (traits.format < catalogue.format)
+        return Status::make_invalid("cluster.join: the cluster needs a newer version of Grape");
+    if (catalogue.format == 0) return NodeRecord{key, address};  // it describes itself later
+    return NodeRecord{key, address, false, traits.zone, traits.is_gateway};
+}
 
 Result<Catalogue> become_member(link::Network& network, const Options& options, uint64_t key) {
     std::vector<std::string> founders = options.founders;
     std::ranges::sort(founders);  // so that the order of the list does not matter
     std::string last_reason;
+    uint64_t end_ms = UINT64_MAX;
     while (!options.is_stopping()) {
         Result<Catalogue> catalogue =
             founders.empty() ? join(network, options.join, {key, options.address, network.port()})
                              : found(network, founders, key);
         if (catalogue.ok() || catalogue.status().code() == base::Code::invalid) return catalogue;
+        const bool is_unreached = catalogue.status().code() == base::Code::not_found;
+        end_ms =
+            is_unreached ? std::min(end_ms, link::monotonic_ms() + kUnreachedMsMax) : UINT64_MAX;
+        if (link::monotonic_ms() >= end_ms) return catalogue;
         if (const std::string& reason = catalogue.status().message(); reason != last_reason) {
             base::log(options.logger, base::LogLevel::info, "waiting for other nodes: " + reason);
             last_reason = reason;

@@ -16,7 +16,7 @@ inline constexpr uint64_t kGrowthBytesMax = 1u << 30;
 base::Result<uint64_t> check_growth(engine::Database& database, const request::RequestBody& body);
 
 // Estimates the size of the old payloads that the request writes again. Reads them only if they
-// might exceed `room_bytes`. So the result differs between replicas, and must not refuse an entry.
+// might exceed `room_bytes`. So it may refuse an entry only if that room is part of the entry.
 base::Result<uint64_t> rewritten_bytes(engine::Database& database, const request::RequestBody& body,
                                        uint64_t room_bytes);
 

@@ -3,6 +3,7 @@
 #include <fcntl.h>
 
 #include <algorithm>
+#include <thread>
 
 #include "core/base/nomem.h"
 #include "core/base/random.h"
@@ -91,10 +92,17 @@ class Host::Answerer {
                         view == nullptr ? "" : encode_catalogue(*view->catalogue)};
     }
 
+    Result<Traits> answer(AskTraits) const {
+        return Traits{kFormat, host_.options_.node.zone, host_.options_.node.is_gateway};
+    }
+
     Result<std::string> answer(const AskToJoin& join) const {
         if (host_.view() == nullptr) return Status::make_busy("that node is not in a cluster yet");
         const std::string seen = base::cat(address_.substr(0, address_.rfind(':') + 1), join.port);
-        const AddNode add = {{join.key, join.address.empty() ? seen : join.address}};
+        GRAPE_ASSIGN(const NodeRecord node,
+                     check_joiner(host_.network_, *host_.view()->catalogue, join.key,
+                                  join.address.empty() ? seen : join.address));
+        const AddNode add = {node};
         GRAPE_TRY(host_.change_catalogue(add, kAddNodeTimeoutMs).status);
         return encode_catalogue(*host_.view()->catalogue);
     }
@@ -156,7 +164,7 @@ Status Host::open_directory() {
     GRAPE_TRY(base::make_directory(options_.directory, nullptr));
     if (!check_room(options_.directory, 0).ok())
         GRAPE_TRY(base::remove_file(ballast_path(options_), nullptr));
-    GRAPE_ASSIGN(log_, LogStore::open(options_.directory / "log", options_.logger));
+    GRAPE_ASSIGN(log_, LogStore::open(options_.directory / "log", options_.logger, options_.key));
     GRAPE_ASSIGN(options_.directory, options_.directory.bind("log/GRAPE"));
     return {};
 }
@@ -184,10 +192,22 @@ Status Host::start() {
     // cluster yet.
     if (network_.port() == 0) GRAPE_TRY(network_.start());
     GRAPE_TRY(log_thread_.start("grape-log", [this] { run_log(); }));
+    journal_.check_address(node_->view());
     return node_thread_.start("grape-node", [this] { run_node(); });
 }
 
+// The last pause lets the last messages leave.
+void Host::hand_over() {
+    constexpr uint64_t kWaitMsMax = 5000;
+    events_.put(Stop{});
+    const uint64_t end_ms = monotonic_ms() + kWaitMsMax;
+    while (!view()->has_stopped && monotonic_ms() < end_ms)
+        std::this_thread::sleep_for(std::chrono::milliseconds(10));
+    std::this_thread::sleep_for(std::chrono::milliseconds(kTickMs));
+}
+
 Status Host::stop() {
+    if (node_thread_.running()) hand_over();
     events_.close();
     if (node_thread_.running()) node_thread_.join();
     batches_.close();
@@ -200,6 +220,7 @@ Status Host::stop() {
                 {callers_.begin()->first, Status::make_unknown_outcome("the node is stopping")});
     }
     shards_.interrupt();
+    journal_.close();
     network_.stop();
     return shards_.stop();
 }
@@ -229,6 +250,7 @@ void Host::end_call(Outcome outcome) {
 }
 
 Outcome Host::change_catalogue(const Command& command, uint64_t timeout_ms) {
+    if (format_of(command) > view()->catalogue->format) return {0, needs_upgrade()};
     const raft::Data bytes = encode_command(command);
     if (bytes->size() > kCommandBytesMax) {
         return {0, Status::make_limit("the request is too large for a cluster (maximum ",
@@ -306,6 +328,7 @@ void Host::run_node() {
             next_tick_ms = now_ms + kTickMs;
             node_->step(now_ms, Tick{});
             publish_view();
+            journal_.note(node_->view());
             if (now_ms >= next_inspection_ms_) inspect_shards(now_ms);
         }
         carry_out(node_->take_effects());
@@ -318,6 +341,7 @@ void Host::carry_out(Effects effects) {
     if (effects.batch.catalogue != nullptr) {
         publish_view();  // before any node is told that this one has the catalogue
         network_.forget_removed(catalogue);
+        shards_.follow(node_->view().catalogue);
     }
     // Jobs come first: a replica must get none after its deletion is stored.
     for (Job& each : effects.jobs) shards_.start(std::move(each), catalogue);
@@ -338,10 +362,16 @@ void Host::inspect_shards(uint64_t now_ms) {
     const bool has_room = shards_.check_disk().ok();
     if (has_room && inspections_ % kInspectionsPerExpiry == 1) make_ballast(options_);
     shards_.resume();
+    shards_.delete_old_forks(view);
+    Used used = {meter_.measure(options_.directory, now_ms)};
+    used.usage.is_short |= !has_room;
     for (const auto& [group, shard] : view.catalogue->shards) {
         const Replica* replica = node_->find_replica(group);
         if (replica == nullptr || group == kMetadataGroup) continue;
         const ReplicaReport report = replica->report();
+        const std::shared_ptr<const ShardData> data = shards_.find(report.id);
+        if (const uint64_t busy_us = data == nullptr ? 0 : data->take_busy_us(); busy_us != 0)
+            used.busy_us[group] = busy_us;
         const bool is_stalled = !has_room || !shards_.failure_of(report.id).ok();
         if (is_stalled != report.is_stalled) events_.put(Stalled{{group, report.id}, is_stalled});
         const bool looks_for_expired = is_time_for_expiry && report.is_leader;
@@ -352,6 +382,7 @@ void Host::inspect_shards(uint64_t now_ms) {
                       base::cat("the replicas of a shard of '", shard.collection, "' differ"));
         }
     }
+    events_.put(std::move(used));
 }
 
 void Host::run_log() {

@@ -7,8 +7,10 @@
 
 #include "core/base/path.h"
 #include "core/base/thread.h"
+#include "net/cluster/host/journal.h"
 #include "net/cluster/host/log_store.h"
 #include "net/cluster/host/mailbox.h"
+#include "net/cluster/host/meter.h"
 #include "net/cluster/host/shards.h"
 
 namespace grape::net::cluster::host {
@@ -22,6 +24,7 @@ class Host {
     static bool is_node_directory(const base::Path& directory);
     // At the first start, waits until the node is a member of a cluster.
     base::Status start();
+    // First hands the leaderships over, for at most a few seconds.
     base::Status stop();
 
     // Runs the calls at the same time, and returns their outcomes in the same order. Sets their
@@ -44,6 +47,7 @@ class Host {
     // Returns a new path for temporary files. They are deleted at the next start.
     base::Path scratch_path() { return shards_.scratch_path(); }
     uint16_t port() const { return network_.port(); }
+    const std::string& key() const { return options_.key; }
 
   private:
     struct Caller;
@@ -51,6 +55,7 @@ class Host {
 
     base::Status open_directory();
     void run_node();
+    void hand_over();
     void carry_out(Effects effects);
     void publish_view();
     void inspect_shards(uint64_t now_ms);
@@ -66,9 +71,11 @@ class Host {
     Mailbox<Batch> batches_;
     link::Network network_;
     Shards shards_;
-    std::unique_ptr<Node> node_;  // belongs to its thread, like the next three members
+    std::unique_ptr<Node> node_;  // belongs to its thread, like the next five members
     uint64_t next_inspection_ms_ = 0, inspections_ = 0;
     std::set<GroupId> diverged_;
+    Journal journal_{options_, network_};
+    Meter meter_;
     std::atomic<CallId> last_call_ = 0;
     std::atomic_flag is_erasing_;
     base::Thread node_thread_, log_thread_;

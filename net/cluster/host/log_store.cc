@@ -6,6 +6,7 @@
 #include "net/cluster/codec.h"
 #include "net/cluster/commands.h"
 #include "storage/directory/directory.h"
+#include "storage/directory/directory_keys.h"
 #include "storage/directory/directory_lock.h"
 #include "storage/stores/leveldb_store.h"
 
@@ -40,14 +41,15 @@ ReplicaId replica_of_key(std::string_view key) {
 
 }  // namespace
 
-Result<std::unique_ptr<LogStore>> LogStore::open(const base::Path& path,
-                                                 const base::Logger& logger) {
+Result<std::unique_ptr<LogStore>> LogStore::open(const base::Path& path, const base::Logger& logger,
+                                                 std::string_view key) {
     auto out = std::make_unique<LogStore>();
     GRAPE_ASSIGN(const base::Path directory, storage::directory::bind_directory(path, true));
     GRAPE_ASSIGN(out->lock_, storage::directory::lock_directory(directory));
-    GRAPE_ASSIGN(const storage::directory::Identity identity,
+    GRAPE_ASSIGN(storage::directory::Identity identity,
                  storage::directory::read_identity(directory));
     storage::stores::StoreOptions options;
+    GRAPE_ASSIGN(options.keys, storage::directory::open_keys(directory, identity, key));
     GRAPE_ASSIGN(options.directory, storage::directory::bind_folder(directory / "store"));
     options.database_id = out->key_ = identity.database_id;
     options.must_exist = identity.has_store;
@@ -55,8 +57,8 @@ Result<std::unique_ptr<LogStore>> LogStore::open(const base::Path& path,
     options.block_cache_bytes = 1u << 20;
     options.logger = logger;
     GRAPE_ASSIGN(storage::stores::OpenedStore opened, storage::stores::open_leveldb_store(options));
-    if (!identity.has_store)
-        GRAPE_TRY(storage::directory::write_identity(directory, {out->key_, true}));
+    if (!std::exchange(identity.has_store, true))
+        GRAPE_TRY(storage::directory::write_identity(directory, identity));
     out->store_ = std::move(opened.store);
     return out;
 }

@@ -17,7 +17,8 @@ class LogStore {
   public:
     // Creates the directory if necessary, and locks it.
     static base::Result<std::unique_ptr<LogStore>> open(const base::Path& directory,
-                                                        const base::Logger& logger);
+                                                        const base::Logger& logger,
+                                                        std::string_view key);
 
     // Returns a random number that was made with the directory.
     uint64_t key() const { return key_; }

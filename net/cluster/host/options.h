@@ -12,6 +12,7 @@ namespace grape::net::cluster::host {
 struct Options {
     base::Path directory;
     std::string token;  // the secret of the cluster
+    std::string key;    // encrypts the directory; the same on all nodes. May be empty
     std::string host;   // to listen on
     uint16_t port = 0;
     // For the first start: the addresses of all founders, or that of a member to join.

@@ -49,12 +49,21 @@ struct AskToErase {
 // Waits until the node has no temporary copies. Reply: Shards::fetch_mark() after that.
 struct AskIfErased {};
 
-using Question =
-    std::variant<AskIdentity, AskToJoin, AskForCopy, AskForPart, AskToErase, AskIfErased>;
+// Reply: Traits. Version 0.3 does not know this question.
+struct AskTraits {};
+
+struct Traits {
+    uint64_t format = 0;
+    std::string zone;
+    bool is_gateway = false;
+};
+
+using Question = std::variant<AskIdentity, AskToJoin, AskForCopy, AskForPart, AskToErase,
+                              AskIfErased, AskTraits>;
 
 template <typename Reply>
 std::string encode_answer(const base::Result<Reply>& reply) {
-    return encode(std::pair(reply.status(), reply.ok() ? *reply : Reply()));
+    return encode(std::pair(reply.status(), reply.ok() ? *reply : Reply()), 0);
 }
 
 template <typename Reply>

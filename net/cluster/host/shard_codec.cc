@@ -1,7 +1,9 @@
 #include "net/cluster/host/shard_codec.h"
 
 #include "net/cluster/codec.h"
+#include "net/cluster/commands.h"
 #include "net/cluster/host/zero_vectors.h"
+#include "net/cluster/ownership.h"
 
 // The forms specialise a template of the enclosing namespace, so they cannot be in this one.
 #define GRAPE_ENUM_FORM(Type, lowest, highest)                            \
@@ -29,6 +31,30 @@ GRAPE_ENUM_FORM(vector::VectorKind, dense, sparse);
 
 #undef GRAPE_ENUM_FORM
 
+#define GRAPE_SIZE_IN_FORMAT_0(Type, size) \
+    template <>                            \
+    inline constexpr size_t grape::net::cluster::kSizeInFormat0<grape::Type> = size
+
+GRAPE_SIZE_IN_FORMAT_0(index::text::TextOptions, 9);
+GRAPE_SIZE_IN_FORMAT_0(index::text::TextOptions::Kind, 4);
+GRAPE_SIZE_IN_FORMAT_0(payload::Number, 2);
+GRAPE_SIZE_IN_FORMAT_0(query::MatchScalar, 3);
+GRAPE_SIZE_IN_FORMAT_0(reply::CollectionInfo, 16);
+GRAPE_SIZE_IN_FORMAT_0(reply::CollectionInfo::GraphInfo, 4);
+GRAPE_SIZE_IN_FORMAT_0(reply::DatabaseInfoReply, 26);
+GRAPE_SIZE_IN_FORMAT_0(reply::ExplainReply, 6);
+GRAPE_SIZE_IN_FORMAT_0(request::CollectionConfig, 11);
+GRAPE_SIZE_IN_FORMAT_0(request::FieldSchema, 12);
+GRAPE_SIZE_IN_FORMAT_0(request::Fusion, 3);
+GRAPE_SIZE_IN_FORMAT_0(request::Prefetch, 8);
+GRAPE_SIZE_IN_FORMAT_0(request::Request, 6);
+GRAPE_SIZE_IN_FORMAT_0(request::RequestBody, 42);
+GRAPE_SIZE_IN_FORMAT_0(request::SearchParams, 5);
+GRAPE_SIZE_IN_FORMAT_0(request::SparseVectorParams, 4);
+GRAPE_SIZE_IN_FORMAT_0(request::UpdateCollection, 11);
+
+#undef GRAPE_SIZE_IN_FORMAT_0
+
 template <>
 struct grape::net::cluster::Form<float> {
     static void write(Writer& out, float value) {
@@ -50,7 +76,7 @@ struct grape::net::cluster::Form<grape::query::Range> {
         for (const auto& bound : {range.lt, range.gt, range.lte, range.gte}) {
             if (!bound) {
                 out.put(kNone);
-            } else if (payload::exact(*bound).rest == 0) {
+            } else if (payload::exact(*bound).rest == 0 || out.format == 0) {
                 out.put_all(kReal, payload::rounded(*bound));
             } else {
                 out.put_all(kNumber, *bound);
@@ -139,10 +165,39 @@ struct grape::net::cluster::Form<grape::reply::ReplyMemory> {
 
 namespace grape::net::cluster::host {
 
-raft::Data encode_request(const request::Request& request) {
-    std::string bytes = encode(request);
-    if (needs_zero_vector_mark(request)) bytes.insert(bytes.begin(), kZeroVectorMark);
-    return std::make_shared<const std::string>(std::move(bytes));
+namespace {
+
+// Restores the defaults of version 0.3, which apply until the upgrade is finished.
+void use_old_defaults(request::RequestBody& body) {
+    const auto restore = [](auto& search, const auto& again) -> void {
+        if (auto* fusion = std::get_if<request::Fusion>(&search.query))
+            fusion->prefers_larger.reset();
+        for (request::Prefetch& each : search.prefetch) again(each, again);
+    };
+    if (auto* search = std::get_if<request::QueryPoints>(&body)) restore(*search, restore);
+    if (auto* groups = std::get_if<request::QueryGroups>(&body)) restore(groups->search, restore);
+    if (auto* batch = std::get_if<request::QueryBatch>(&body)) {
+        for (request::QueryPoints& each : batch->searches) restore(each, restore);
+    }
+    auto* index = std::get_if<request::CreateFieldIndex>(&body);
+    if (index != nullptr && std::exchange(index->schema.keeps_token_version, std::nullopt))
+        index->schema.text.version.reset();
+}
+
+}  // namespace
+
+raft::Data encode_request(const request::Request& request, uint64_t format) {
+    Writer out(format);
+    if (format == 0) {
+        request::Request old = request;
+        use_old_defaults(old.body);
+        out.put(old);
+    } else {
+        if (needs_zero_vector_mark(request)) out.bytes += kZeroVectorMark;
+        out.put(request);
+    }
+    if (out.has_dropped || out.is_unreadable) return nullptr;
+    return std::make_shared<const std::string>(std::move(out.bytes));
 }
 
 base::Result<request::Request> decode_request(std::string_view bytes) {
@@ -151,12 +206,16 @@ base::Result<request::Request> decode_request(std::string_view bytes) {
 }
 
 base::Status check_command(std::string_view bytes) {
-    if (bytes.size() <= kCommandBytesMax && decode_request(bytes).ok()) return {};
+    if (bytes.size() <= kCommandBytesMax && (decode_step(bytes) || decode_request(bytes).ok()))
+        return {};
     return base::Status::make_invalid("request: cannot be stored in the log of a shard");
 }
 
-raft::Data encode_reply(const ShardReply& reply) {
-    return std::make_shared<const std::string>(encode(reply));
+raft::Data encode_reply(const ShardReply& reply, uint64_t format) {
+    Writer out(format);
+    out.put(reply);
+    if (out.is_unreadable) return encode_reply({needs_upgrade()}, format);
+    return std::make_shared<const std::string>(std::move(out.bytes));
 }
 
 ShardReply decode_reply(std::string_view bytes) {

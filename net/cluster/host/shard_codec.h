@@ -5,7 +5,7 @@
 
 #include "core/base/result.h"
 #include "core/reply/reply.h"
-#include "net/raft/types.h"
+#include "net/cluster/catalogue.h"
 
 namespace grape::net::cluster::host {
 
@@ -17,18 +17,23 @@ struct ShardReply {
     std::optional<reply::ReplyBody> body = std::nullopt;  // if it succeeded
     // With the results of a search: the vectors for which a lower score is better.
     std::vector<std::string> distance_vectors = {};
+    static constexpr size_t first_late = 3;
+    std::optional<index::text::WordCounts> words =
+        std::nullopt;  // instead of a body; see SearchPart
 };
 
 // Precedes a request that the shard only checks, against strict mode and its vectors. No request
 // begins with it.
 inline constexpr char kCheckMark = '\0';
 
-raft::Data encode_request(const request::Request& request);
+// Returns null if the format lacks something that the request needs.
+raft::Data encode_request(const request::Request& request, uint64_t format = kFormat);
 base::Result<request::Request> decode_request(std::string_view bytes);
 // Must succeed before a write is appended to a log: an entry that the replicas cannot store or
 // decode would stop all of them, also after a restart.
 base::Status check_command(std::string_view bytes);
-raft::Data encode_reply(const ShardReply& reply);
+// Leaves out the members that the format lacks.
+raft::Data encode_reply(const ShardReply& reply, uint64_t format);
 ShardReply decode_reply(std::string_view bytes);
 
 }  // namespace grape::net::cluster::host

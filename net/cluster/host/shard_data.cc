@@ -18,9 +18,10 @@ using base::Status;
 
 namespace {
 
-engine::OpenOptions replica_options(const base::Path& directory) {
+engine::OpenOptions replica_options(const base::Path& directory, const std::string& key) {
     engine::OpenOptions options;
     options.path = directory;
+    options.key = key;
     options.is_replica = true;
     options.durability = request::Durability::none;  // the log has made the entries durable
     // A larger reply could not be sent. ReplySize counts up to four bytes for each that is sent.
@@ -31,7 +32,16 @@ engine::OpenOptions replica_options(const base::Path& directory) {
 // Returns whether every replica refuses the command in the same way.
 bool is_refusal(Code code) {
     return code == Code::invalid || code == Code::not_found || code == Code::exists ||
-           code == Code::unsupported || code == Code::limit || code == Code::conflict;
+           code == Code::unsupported || code == Code::limit || code == Code::conflict ||
+           code == Code::retry;
+}
+
+Status is_splitting() {
+    return Status::make_retry("the shard is being split");
+}
+
+uint64_t now_us() {
+    return base::Clock::system().monotonic_us();
 }
 
 bool changes_settings(const request::RequestBody& body) {
@@ -66,6 +76,19 @@ Status check_room_for(engine::Database& database, const base::Path& directory,
                                                  : rewritten.status();
 }
 
+// The limit is in the entry, so all replicas agree.
+Status check_cost(engine::Database& database, const request::Request& request, uint64_t growth) {
+    if (request.room_bytes == 0) return {};
+    if (growth <= request.room_bytes) {
+        const Result<uint64_t> rewritten =
+            rewritten_bytes(database, request.body, request.room_bytes - growth);
+        if (!rewritten.ok() || *rewritten <= request.room_bytes - growth) return rewritten.status();
+    }
+    return Status::make_limit("request: the old and new payloads of its points are too large for ",
+                              "the free memory or disk space of the nodes (maximum ",
+                              request.room_bytes, " bytes for each shard); select fewer points");
+}
+
 }  // namespace
 
 Status check_room(const base::Path& directory, uint64_t bytes) {
@@ -82,8 +105,17 @@ std::shared_ptr<const ShardData::Open> ShardData::current() const {
 
 Status ShardData::open() {
     if (current() != nullptr) return {};
-    engine::OpenOptions options = replica_options(directory_);
-    options.logger = logger_;
+    engine::OpenOptions options = replica_options(directory_, node_.key);
+    options.logger = node_.logger;
+    constexpr uint64_t kDivisorMax = 10;
+    options.sizes.graph_vectors_min /= std::min(node_.shards, kDivisorMax);
+    options.sizes.automatic_reads_min /= std::min(node_.shards, kDivisorMax);
+    options.propose_index = [this](const request::CreateFieldIndex& index) {
+        if (const std::shared_ptr<const Open> open = current())
+            node_.propose(
+                encode_request({.body = index, .write = {}, .splits = open->ownership.splits}));
+    };
+    trimmed_.reset();
     GRAPE_ASSIGN(std::shared_ptr<engine::Database> database, engine::Database::open(options));
     GRAPE_TRY(database->sync());
     GRAPE_ASSIGN(applied_, database->last_commit());
@@ -98,6 +130,7 @@ Status ShardData::publish(std::shared_ptr<engine::Database> database) {
         GRAPE_ASSIGN(const auto info, run_internal(*database, request::GetCollection{name}));
         next->collection = name;
         next->ttl_field = info.config.ttl_field;
+        GRAPE_ASSIGN(next->ownership, ownership_in(info.config));
         for (const request::VectorParams& each : info.config.vectors) {
             if (!vector::higher_is_better(each.distance))
                 next->distance_vectors.push_back(each.name);
@@ -130,7 +163,9 @@ Result<std::vector<raft::Data>> ShardData::apply(const Job& job) {
     for (size_t i = 0; i < results.size(); ++i) {
         const uint64_t index = job.first_index + i;
         if (index <= applied_) continue;
+        const uint64_t begin_us = now_us();
         GRAPE_ASSIGN(results[i], run(job.entries[i]));
+        busy_us_ += now_us() - begin_us;
         GRAPE_ASSIGN(applied_, current()->database->last_commit());
         if (applied_ != index)
             return Status::make_internal("entry ", index, " made commit ", applied_);
@@ -144,21 +179,32 @@ Result<raft::Data> ShardData::run(const raft::Entry& entry) {
         GRAPE_TRY(database->commit_nothing());
         return raft::Data();
     }
+    if (const std::optional<SplitStep> step = decode_step(*entry.command)) return run(*step);
     GRAPE_ASSIGN(request::Request request, decode_request(*entry.command));
     // Strict mode has been checked, because its rates and estimates differ between replicas.
-    request = {.body = std::move(request.body), .write = {}, .is_internal = true};
-    const Status allowed = check_zero_vectors(*database, *entry.command, request.body);
-    const Result<uint64_t> growth = allowed.ok() ? check_growth(*database, request.body) : allowed;
-    if (growth.ok())
-        GRAPE_TRY(
-            check_room_for(*database, directory_, request.body, *growth + entry.command->size()));
-    Result<reply::Reply> reply = growth.ok() ? database->execute(request) : growth.status();
+    request = {.body = std::move(request.body),
+               .write = {},
+               .is_internal = true,
+               .splits = request.splits,
+               .room_bytes = request.room_bytes};
+    Result<reply::Reply> reply = write(*entry.command, request);
     if (!reply.ok() && !is_refusal(reply.status().code())) return reply.status();
     GRAPE_ASSIGN(const uint64_t commit, database->last_commit());
     if (commit == applied_) GRAPE_TRY(database->commit_nothing());
-    if (!reply.ok()) return encode_reply({reply.status()});
+    if (!reply.ok()) return encode_reply({reply.status()}, node_.format());
     if (changes_settings(request.body)) GRAPE_TRY(publish(database));
-    return encode_reply({{}, std::move(reply->body)});
+    return encode_reply({{}, std::move(reply->body)}, node_.format());
+}
+
+Result<reply::Reply> ShardData::write(std::string_view command, const request::Request& request) {
+    const std::shared_ptr<const Open> open = current();
+    engine::Database& database = *open->database;
+    if (!open->ownership.accepts(request.splits, true)) return is_splitting();
+    GRAPE_TRY(check_zero_vectors(database, command, request.body));
+    GRAPE_ASSIGN(const uint64_t growth, check_growth(database, request.body));
+    GRAPE_TRY(check_cost(database, request, growth));
+    GRAPE_TRY(check_room_for(database, directory_, request.body, growth + command.size()));
+    return database.execute(request);
 }
 
 Status ShardData::sync() {
@@ -166,8 +212,8 @@ Status ShardData::sync() {
     return current()->database->sync();
 }
 
-Result<uint64_t> ShardData::check_copy(const base::Path& directory) {
-    engine::OpenOptions options = replica_options(directory);
+Result<uint64_t> ShardData::check_copy(const base::Path& directory) const {
+    engine::OpenOptions options = replica_options(directory, node_.key);
     options.create_if_missing = options.background = false;
     GRAPE_ASSIGN(const std::unique_ptr<engine::Database> copy, engine::Database::open(options));
     GRAPE_ASSIGN(const auto found, run_internal(*copy, request::VerifyDatabase{}));
@@ -210,30 +256,55 @@ raft::Data ShardData::find_expired() {
     const auto found =
         run_internal(*open->database, request::CountPoints{open->collection, filter});
     if (!found.ok() || found->count == 0) return nullptr;
-    return encode_request({request::DeletePoints{open->collection, {{}, filter}}, {}});
+    return encode_request({request::DeletePoints{open->collection, {{}, filter}},
+                           {},
+                           0,
+                           0,
+                           0,
+                           false,
+                           open->ownership.splits});
 }
 
 raft::Data ShardData::read(std::string_view bytes) const {
-    const std::shared_ptr<const Open> open = current();
-    if (open == nullptr) return nullptr;
     const bool is_check = bytes.starts_with(kCheckMark);
     const Result<request::Request> request = decode_request(bytes.substr(is_check ? 1 : 0));
-    if (!request.ok()) return encode_reply({request.status()});
-    if (is_check || !engine::is_read(*request)) {
-        const Status allowed = open->database->check_allowed(*request);
-        return allowed.code() == Code::closed ? nullptr
-                                              : encode_reply({allowed, reply::WriteReply()});
-    }
-    Result<reply::Reply> reply = open->database->execute(*request);
-    const Code code = reply.status().code();
-    if (code == Code::corrupt || code == Code::io)
-        base::log(logger_, base::LogLevel::error, reply.status().message());
-    if (code == Code::closed || code == Code::corrupt || code == Code::io) return nullptr;
-    if (!reply.ok()) return encode_reply({reply.status()});
-    const raft::Data result = encode_reply({{}, std::move(reply->body), open->distance_vectors});
+    const std::optional<ShardReply> reply =
+        request.ok() ? read(*request, is_check) : ShardReply{request.status()};
+    if (!reply) return nullptr;
+    const raft::Data result = encode_reply(*reply, node_.format());
     if (result->size() <= link::kDataBytesMax) return result;
     return encode_reply({Status::make_limit("the reply of a shard is too large (maximum ",
-                                            link::kDataBytesMax, " bytes)")});
+                                            link::kDataBytesMax, " bytes)")},
+                        node_.format());
+}
+
+std::optional<ShardReply> ShardData::read(const request::Request& request, bool is_check) const {
+    const std::shared_ptr<const Open> open = current();
+    if (open == nullptr || open->collection.empty()) return std::nullopt;
+    const Ownership& before = open->ownership;
+    if (before.splits < request.splits) return std::nullopt;  // this replica lags
+    if (!before.accepts(request.splits, !engine::is_read(request)))
+        return ShardReply{is_splitting()};
+    if (is_check || !engine::is_read(request)) {
+        const Status allowed = open->database->check_allowed(request);
+        if (allowed.code() == Code::closed) return std::nullopt;
+        return ShardReply{allowed, reply::WriteReply()};
+    }
+    const uint64_t begin_us = now_us();
+    Result<reply::Reply> reply = open->database->execute(request);
+    busy_us_ += read_us_ = now_us() - begin_us;
+    // Points are deleted only after the new state is published.
+    const std::shared_ptr<const Open> after = current();
+    if (after == nullptr || after->ownership.splits != before.splits) return std::nullopt;
+    const Code code = reply.status().code();
+    if (code == Code::corrupt || code == Code::io)
+        base::log(node_.logger, base::LogLevel::error, reply.status().message());
+    if (code == Code::closed || code == Code::corrupt || code == Code::io) return std::nullopt;
+    const request::SearchPart* part = request.part.get();
+    if (code == Code::cancelled && part != nullptr && part->counts_words && part->words)
+        return ShardReply{{}, reply::QueryReply(), {}, part->words};
+    if (!reply.ok()) return ShardReply{reply.status()};
+    return ShardReply{{}, std::move(reply->body), open->distance_vectors};
 }
 
 std::optional<uint64_t> ShardData::visible_index() const {

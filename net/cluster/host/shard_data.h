@@ -9,6 +9,8 @@
 #include "core/base/path.h"
 #include "core/engine/database.h"
 #include "net/cluster/events.h"
+#include "net/cluster/host/shard_codec.h"
+#include "net/cluster/ownership.h"
 
 namespace grape::net::cluster::host {
 
@@ -24,10 +26,27 @@ base::Result<reply::ReplyTo<Body>> run_internal(engine::Database& database, Body
     return std::get<reply::ReplyTo<Body>>(std::move(reply.body));
 }
 
+// This is part of the format: stored points stay in the shard that it has chosen.
+uint32_t slot_of(const payload::PointId& id);
+
+// The member of `qdrant_settings` in which a replica keeps its Ownership.
+inline constexpr std::string_view kOwnershipSetting = "ownership";
+base::Result<Ownership> ownership_in(const request::CollectionConfig& config);
+
+// What a replica needs of its node. The functions are thread-safe.
+struct Surroundings {
+    base::Logger logger;
+    std::string key;
+    uint64_t shards = 1;  // of the collection or shard key; indexes begin at a part of their size
+    std::function<uint64_t()> format;
+    std::function<void(raft::Data)> propose;  // a write for the log of this shard
+    std::function<void(GroupId child)> fork;  // must copy the data as it is now
+};
+
 class ShardData {
   public:
-    ShardData(base::Path directory, base::Logger logger)
-        : directory_(std::move(directory)), logger_(std::move(logger)) {}
+    ShardData(base::Path directory, Surroundings node)
+        : directory_(std::move(directory)), node_(std::move(node)) {}
 
     // Opens the database, or creates an empty one, unless it is open.
     base::Status open();
@@ -40,7 +59,7 @@ class ShardData {
     base::Result<std::vector<raft::Data>> apply(const Job& job);
     base::Status sync();
     // Checks a copy of another replica, which nothing else uses. Returns its last applied index.
-    static base::Result<uint64_t> check_copy(const base::Path& directory);
+    base::Result<uint64_t> check_copy(const base::Path& directory) const;
     // Moves such a copy into the place of the database.
     base::Status replace(const base::Path& copy, const base::Path& trash);
 
@@ -49,8 +68,14 @@ class ShardData {
     // Returns a command that deletes expired points, or null if there are none.
     raft::Data find_expired();
 
-    // Runs a read or a check. Returns null if this replica cannot answer, but another one may.
+    // These run a read or a check. They return nothing if this replica cannot answer, but another
+    // one may. The status is Code::retry if a split has made the sender's catalogue out of date.
     raft::Data read(std::string_view request) const;
+    std::optional<ShardReply> read(const request::Request& request, bool is_check) const;
+    // Returns the time of its reads and writes since the last call.
+    uint64_t take_busy_us() const { return busy_us_.exchange(0); }
+    // Returns whether the last read was short.
+    bool reads_quickly() const { return read_us_ < 1000; }
     // Returns the last entry that reads can see, or nothing if the database is closed.
     std::optional<uint64_t> visible_index() const;
     // Returns Code::full instead of using the reserve of the disk.
@@ -66,15 +91,22 @@ class ShardData {
         std::shared_ptr<engine::Database> database;
         std::string collection, ttl_field;
         std::vector<std::string> distance_vectors;
+        Ownership ownership;
     };
 
     std::shared_ptr<const Open> current() const;
     base::Status publish(std::shared_ptr<engine::Database> database);
     base::Result<raft::Data> run(const raft::Entry& entry);
+    base::Result<reply::Reply> write(std::string_view command, const request::Request& request);
+    // shard_split.cc
+    base::Result<raft::Data> run(const SplitStep& step);
+    base::Result<bool> trim(const SplitStep& step);
 
     const base::Path directory_;
-    const base::Logger logger_;
+    const Surroundings node_;
     uint64_t applied_ = 0;
+    std::optional<payload::PointId> trimmed_;  // all points before it belong to this shard
+    mutable std::atomic<uint64_t> busy_us_ = 0, read_us_ = 0;
     mutable std::atomic<bool> is_erasing_ = false;
     mutable base::Mutex mutex_;
     std::shared_ptr<const Open> open_ GRAPE_GUARDED_BY(mutex_);  // null: closed

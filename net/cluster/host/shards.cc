@@ -44,12 +44,13 @@ uint32_t cores() {
 }
 
 // Entries are applied during the read, so the index is taken afterwards.
-Answered run_read(const ShardData& data, const Job& job) {
+Answered run_read(const ShardData& data, const Job& job, uint64_t format) {
     const Result<raft::Data> result =
         base::catch_nomem([&]() -> Result<raft::Data> { return data.read(*job.request); });
     const std::optional<uint64_t> index = data.visible_index();
     if (!index) return {job.replica, job.call};
-    return {job.replica, job.call, result.ok() ? *result : encode_reply({result.status()}), *index};
+    return {job.replica, job.call, result.ok() ? *result : encode_reply({result.status()}, format),
+            *index};
 }
 
 }  // namespace
@@ -65,6 +66,7 @@ Shards::Shards(const Options& options, link::Network& network, std::function<voi
 
 Status Shards::open(StoredNode& stored) {
     GRAPE_ASSIGN(fetch_mark_, base::random_id());
+    follow(std::make_shared<const Catalogue>(stored.catalogue));
     const base::Path folder = options_.directory / "shards";
     base::remove_tree(options_.directory / "scratch");
     GRAPE_TRY(base::make_directory(options_.directory / "scratch", nullptr));
@@ -105,12 +107,72 @@ Status Shards::stop() {
     return first;
 }
 
+void Shards::follow(std::shared_ptr<const Catalogue> catalogue) {
+    format_ = catalogue->format;
+    const base::MutexLock lock(mutex_);
+    catalogue_.swap(catalogue);
+}
+
+Surroundings Shards::surroundings_of(ReplicaId replica) {
+    Surroundings out = {options_.logger,
+                        options_.key,
+                        1,
+                        [this] { return format_.load(); },
+                        [](const raft::Data&) {},
+                        [this, replica](GroupId child) { fork(replica, child); }};
+    for (const auto& [group, shard] : catalogue_->shards) {
+        if (group == kMetadataGroup || std::ranges::count(shard.hosts, replica) == 0) continue;
+        out.shards = kSlots / (catalogue_->end_slot(shard) - shard.first_slot);
+        out.propose = [this, id = group](raft::Data command) {
+            report_(Call{0, id, Level::quorum, std::move(command), kExpiryTimeoutMs});
+        };
+    }
+    return out;
+}
+
+// Without a copy, the child fetches one from another node, or the split is taken back.
+void Shards::fork(ReplicaId parent, GroupId child) {
+    const std::shared_ptr<const ShardData> data = find(parent);
+    const base::Path copy = scratch_path();
+    if (const Status made = data->back_up(copy); !made.ok()) {
+        return base::log(options_.logger, base::LogLevel::warning,
+                         cat("replica ", parent, ": cannot copy it for a split: ", made.message()));
+    }
+    const base::MutexLock lock(mutex_);
+    forks_.try_emplace(child, copy, data->applied() + 1);
+}
+
+bool Shards::take_fork(const LanePointer& lane, ReplicaKey key) {
+    {
+        const base::MutexLock lock(mutex_);
+        const auto found = forks_.extract(key.group);
+        if (found.empty()) return false;
+        std::tie(lane->copy, lane->copy_index) = found.mapped();
+    }
+    enqueue(lane, [this, &lane = *lane, key] { return install_copy(lane, key); });
+    return true;
+}
+
+void Shards::delete_old_forks(const View& view) {
+    const base::MutexLock lock(mutex_);
+    std::erase_if(forks_, [&](const auto& each) {
+        const Shard* child = view.catalogue->find_shard(each.first);
+        const ReplicaId own = child == nullptr ? 0 : replica_on(child->hosts, view.self);
+        const ReplicaReport* report = view.report_of(each.first, own);
+        const bool is_needed = own == 0 ? each.first > view.catalogue->last_serial
+                                        : report == nullptr || report->applied == 0;
+        return !is_needed && transport::run_on(fetching_, [path = each.second.first] {
+                                 base::remove_tree(path);
+                             }).ok();
+    });
+}
+
 Shards::LanePointer Shards::lane_of(ReplicaId replica) {
     const base::MutexLock lock(mutex_);
     LanePointer& lane = lanes_[replica];
     if (lane == nullptr)
-        lane =
-            std::make_shared<Lane>(options_.directory / cat("shards/", replica), options_.logger);
+        lane = std::make_shared<Lane>(options_.directory / cat("shards/", replica),
+                                      surroundings_of(replica));
     return lane;
 }
 
@@ -260,11 +322,13 @@ void Shards::start(Job job, const Catalogue& catalogue) {
             return {};
         });
     } else if (job.kind == Job::Kind::read) {
-        const Status runs =
-            transport::run_on(reading_, [this, lane, job] { report_(run_read(lane->data, job)); });
+        const Status runs = transport::run_on(
+            reading_, [this, lane, job] { report_(run_read(lane->data, job, format_)); });
         if (!runs.ok()) report_(Answered{key, job.call});
+    } else if (take_fork(lane, key)) {
+        return;
     } else if (const auto source = catalogue.nodes.find(job.node);
-               source != catalogue.nodes.end()) {
+               source != catalogue.nodes.end() && job.node != node_of(key.id)) {
         static_cast<void>(transport::run_on(
             fetching_, [this, lane, key, id = catalogue.cluster_id,
                         address = source->second.address] { fetch(lane, key, id, address); }));
@@ -289,7 +353,7 @@ void Shards::fetch(const LanePointer& lane, ReplicaKey key, uint64_t cluster_id,
     const base::Path copy = scratch_path();
     const Result<uint64_t> index = base::catch_nomem([&]() -> Result<uint64_t> {
         GRAPE_TRY(download({cluster_id, key.group}, address, copy, lane->is_dropped));
-        return ShardData::check_copy(copy);
+        return lane->data.check_copy(copy);
     });
     {
         const base::MutexLock lock(mutex_);

@@ -26,7 +26,11 @@ class Shards {
     // Waits for the running jobs, and closes the databases.
     base::Status stop();
 
+    // Must be called with each new catalogue, before the jobs that follow from it.
+    void follow(std::shared_ptr<const Catalogue> catalogue);
     void start(Job job, const Catalogue& catalogue);
+    // Deletes the copies for splits that no replica of this node needs any more.
+    void delete_old_forks(const View& view);
     // Deletes the data. No further jobs may follow for this replica.
     void drop(ReplicaId replica);
     // Reports the measurement if it may have changed, and the command for expired points.
@@ -52,8 +56,8 @@ class Shards {
   private:
     // Runs the work for one replica in order, and on one thread at a time.
     struct Lane {
-        Lane(base::Path directory, base::Logger logger)
-            : data(std::move(directory), std::move(logger)) {}
+        Lane(base::Path directory, Surroundings node)
+            : data(std::move(directory), std::move(node)) {}
 
         ShardData data;
         uint64_t measured_index = 0;
@@ -72,6 +76,10 @@ class Shards {
     using LanePointer = std::shared_ptr<Lane>;
 
     LanePointer lane_of(ReplicaId replica);
+    Surroundings surroundings_of(ReplicaId replica) GRAPE_REQUIRES(mutex_);
+    void fork(ReplicaId parent, GroupId child);
+    // Returns false if this node has no copy for the group.
+    bool take_fork(const LanePointer& lane, ReplicaKey key);
     void enqueue(const LanePointer& lane, std::function<base::Status()> work);
     void run_next(const LanePointer& lane);
     void schedule(const LanePointer& lane) GRAPE_REQUIRES(mutex_);
@@ -88,9 +96,12 @@ class Shards {
     link::Network& network_;
     const std::function<void(Event)> report_;
     std::atomic<bool> is_stopping_ = false;
-    std::atomic<uint64_t> scratches_ = 0, fetch_mark_ = 0;
+    std::atomic<uint64_t> scratches_ = 0, fetch_mark_ = 0, format_ = 0;
     mutable base::Mutex mutex_;
     std::map<ReplicaId, LanePointer> lanes_ GRAPE_GUARDED_BY(mutex_);
+    std::shared_ptr<const Catalogue> catalogue_ GRAPE_GUARDED_BY(mutex_);
+    // By child: the copy of its parent, and the last entry in it.
+    std::map<GroupId, std::pair<base::Path, uint64_t>> forks_ GRAPE_GUARDED_BY(mutex_);
     uint64_t paced_until_us_ GRAPE_GUARDED_BY(mutex_) = 0;
     base::ThreadPool applying_, reading_, fetching_;
 };

@@ -15,14 +15,15 @@ namespace {
 constexpr uint64_t kCopyPartBytes = 1u << 20;
 constexpr uint64_t kBackupTimeoutMs = 3'600'000, kPartTimeoutMs = 30'000;
 constexpr std::string_view kFolders[] = {"store/", "files/"};
-constexpr std::string_view kIdentityFile = "GRAPE";
+constexpr std::string_view kIdentityFile = "GRAPE", kKeysFile = "KEYS";
 
 // The name comes from another node, and becomes a path.
 bool is_database_file(std::string_view name) {
     const auto is_plain = [](unsigned char each) {
         return std::isalnum(each) != 0 || each == '.' || each == '-';
     };
-    return name == kIdentityFile || std::ranges::any_of(kFolders, [&](std::string_view folder) {
+    return name == kIdentityFile || name == kKeysFile ||
+           std::ranges::any_of(kFolders, [&](std::string_view folder) {
                return name.starts_with(folder) &&
                       std::ranges::all_of(name.substr(folder.size()), is_plain);
            });
@@ -33,6 +34,7 @@ bool is_database_file(std::string_view name) {
 Result<std::vector<CopiedFile>> OfferedCopy::make(const ShardData& data) {
     GRAPE_TRY(data.back_up(directory_));
     std::vector<std::string> paths = {std::string(kIdentityFile)};
+    if (base::exists(directory_ / kKeysFile)) paths.emplace_back(kKeysFile);
     for (const std::string_view folder : kFolders) {
         GRAPE_ASSIGN(const auto names, base::list_directory(directory_ / folder, nullptr));
         for (const std::string& each : names) paths.push_back(cat(folder, each));

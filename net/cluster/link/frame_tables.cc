@@ -43,9 +43,9 @@ class TableWriter {
 
     Offset<peer::ReplicaReport> write(const ReplicaReport& in) {
         const Measurement& data = in.measured;
-        return peer::CreateReplicaReport(out_, in.group, in.id, in.term, in.commit, in.applied,
-                                         in.is_leader, in.is_voter, data.index, data.hash,
-                                         data.points, data.bytes, in.is_stalled);
+        return peer::CreateReplicaReport(
+            out_, in.group, in.id, in.term, in.commit, in.applied, in.is_leader, in.is_voter,
+            data.index, data.hash, data.points, data.bytes, in.is_stalled, in.is_quiet, in.busy_us);
     }
 
     Offset<peer::Message> write(const Message& message) {
@@ -92,7 +92,11 @@ class TableWriter {
     }
 
     Offset<peer::Message> wrap(const Report& in) {
-        return peer::CreateMessage(out_, 0, 0, 0, peer::CreateReport(out_, write_all(in.replicas)));
+        const Usage& usage = in.usage;
+        const auto report = peer::CreateReport(
+            out_, write_all(in.replicas), in.format, usage.cpu_percent, usage.memory_percent,
+            usage.room_bytes, usage.is_short, in.is_unheard, in.is_stopping, in.has_stopped);
+        return peer::CreateMessage(out_, 0, 0, 0, report);
     }
 
     flatbuffers::FlatBufferBuilder out_;
@@ -173,7 +177,12 @@ class TableReader {
     }
 
     Report read(const peer::Report& in) {
-        Report out;
+        Report out = {{},
+                      in.format(),
+                      {in.cpu_percent(), in.memory_percent(), in.room_bytes(), in.is_short()},
+                      in.is_unheard(),
+                      in.is_stopping(),
+                      in.has_stopped()};
         for (const peer::ReplicaReport* each : *in.replicas()) {
             out.replicas.push_back(
                 {each->group(),
@@ -184,7 +193,9 @@ class TableReader {
                  each->is_leader(),
                  each->is_voter(),
                  {each->measured_index(), each->hash(), each->points(), each->bytes()},
-                 each->is_stalled()});
+                 each->is_stalled(),
+                 each->is_quiet(),
+                 each->busy_us()});
         }
         is_valid_ &= std::ranges::is_sorted(out.replicas, {}, &ReplicaReport::group);
         return out;

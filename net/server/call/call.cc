@@ -261,7 +261,12 @@ bool Call::reserve(uint64_t bytes) {
 }
 
 rest::Execute Call::executor() {
-    return [this](request::Request&& request) { return execute(std::move(request)); };
+    const auto keys = [this](const std::string& name) -> request::ShardKeysPtr {
+        if (rights_.on(name) == access::Level::none) return nullptr;  // the request is refused
+        return services_.cluster != nullptr ? services_.cluster->shard_keys(name)
+                                            : services_.database->shard_keys(name);
+    };
+    return {[this](request::Request&& request) { return execute(std::move(request)); }, keys};
 }
 
 Result<reply::Reply> Call::execute(request::Request&& request) {

@@ -27,6 +27,7 @@ class Cluster {
     // As in engine::Database.
     virtual base::Result<bool> has_first_tokens(const std::string& collection,
                                                 const std::string& vector) = 0;
+    virtual request::ShardKeysPtr shard_keys(const std::string& collection) = 0;
     // Returns nothing if this is not a route about the cluster.
     virtual std::optional<rest::HttpReply> run_route(const rest::Match& match,
                                                      std::string_view body) = 0;
@@ -37,6 +38,8 @@ class Cluster {
     virtual base::Status copy_in(const std::string& collection, const UseDatabase& fill) = 0;
     // Returns Code::full if the disk of the node, which has that database, is nearly full.
     virtual base::Status check_disk() = 0;
+    // Returns why this node cannot answer requests yet, or cannot any more.
+    virtual base::Status check_ready() const = 0;
     // Returns the metrics in the format of Prometheus.
     virtual std::string metrics() const = 0;
     // Ends the running requests.

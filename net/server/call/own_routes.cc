@@ -28,7 +28,7 @@ std::string gauge(std::string_view name, std::string_view help, uint64_t value) 
 }
 
 // Qdrant's further metrics of collections. Writes are never queued, and no point is deferred.
-std::string collection_metrics(const rest::Execute& execute, bool is_node) {
+std::string collection_metrics(const Services& services, const rest::Execute& execute) {
     const auto collections = rest::describe_collections(execute);
     std::string out =
         rest::metric_head("collection_vectors", "gauge", "number of vectors with a name");
@@ -48,7 +48,20 @@ std::string collection_metrics(const rest::Execute& execute, bool is_node) {
         out += base::cat("collection_running_optimizations{", rest::metric_label("id", name), "} ",
                          info.building != 0 ? 1 : 0, '\n');
     }
-    if (is_node) return out;
+    using Counts = snapshots::Store::Counts;
+    for (const auto& [metric, type, help, count] :
+         {std::tuple{"snapshot_creation_running", "gauge", "snapshots being created",
+                     &Counts::creating},
+          {"snapshot_recovery_running", "gauge", "snapshots being restored", &Counts::restoring},
+          {"snapshot_created_total", "counter", "snapshots created since the start",
+           &Counts::created}}) {
+        out += rest::metric_head(metric, type, help);
+        for (const auto& each : collections) {
+            out += base::cat(metric, '{', rest::metric_label("id", each.first), "} ",
+                             services.snapshots.counts_of(each.first).*count, '\n');
+        }
+    }
+    if (services.cluster != nullptr) return out;
     if (!collections.empty()) {
         out += gauge("collection_active_replicas_min", "always 1 without a cluster", 1) +
                gauge("collection_active_replicas_max", "always 1 without a cluster", 1) +
@@ -86,7 +99,7 @@ rest::HttpReply server_metrics(Services& services, const rest::Match& match,
     reply.body +=
         services.statistics.metrics(rest::parameter(match.query, "per_collection") == "true");
     reply.body += report::process_metrics(services.limits.connections);
-    reply.body += collection_metrics(execute, services.cluster != nullptr);
+    reply.body += collection_metrics(services, execute);
     reply.body += quota_metrics(services.quotas);
     reply.body += gauge("app_status_recovery_mode", "always 0: Grape has no such mode", 0);
     reply.body += gauge("cluster_enabled", "whether this is a node of a cluster",
@@ -154,8 +167,13 @@ bool is_client_before_1_20(std::string_view agent) {
 }  // namespace
 
 // A client warns if the server is more than one version ahead. The older API is part of the newer.
-rest::HttpReply run_open_route(const rest::Match& match, const http::Head& head) {
-    rest::HttpReply reply = match.route->service(match, nullptr);
+rest::HttpReply run_open_route(const Services& services, const rest::Match& match,
+                               const http::Head& head) {
+    if (match.route->operation == "readyz" && services.cluster != nullptr) {
+        if (const base::Status ready = services.cluster->check_ready(); !ready.ok())
+            return {503, ready.message(), ready.message()};
+    }
+    rest::HttpReply reply = match.route->service(match, {});
     if (match.route->operation == "root" && is_client_before_1_20(head.header("user-agent")))
         reply.body.replace(reply.body.find(rest::kApiVersion), rest::kApiVersion.size(), "1.19.0");
     return reply;

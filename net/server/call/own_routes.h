@@ -15,6 +15,7 @@ std::optional<rest::HttpReply> run_own_route(Services& services, const rest::Mat
 // The response of a single server to a route that changes a cluster.
 rest::HttpReply standalone_error();
 // Answers a route that needs no key.
-rest::HttpReply run_open_route(const rest::Match& match, const http::Head& head);
+rest::HttpReply run_open_route(const Services& services, const rest::Match& match,
+                               const http::Head& head);
 
 }  // namespace grape::net::server::call

@@ -3,6 +3,8 @@
 
 #include <charconv>
 #include <csignal>
+#include <exception>
+#include <new>
 
 #include "core/base/split.h"
 #include "core/request/bm25_names.h"
@@ -38,6 +40,7 @@ net::cluster::host::Options options_of(const settings::Settings& settings, const
     net::cluster::host::Options out;
     out.directory = settings.storage_path;
     out.token = settings.cluster_token;
+    out.key = settings.encryption_key;
     out.host = settings.peer_host;
     out.port = static_cast<uint16_t>(settings.peer_port);
     for (std::string_view rest = settings.bootstrap; !rest.empty();)
@@ -50,6 +53,8 @@ net::cluster::host::Options options_of(const settings::Settings& settings, const
     out.node.log.copied_bytes_per_s =
         std::min(out.node.log.copied_bytes_per_s, out.transfer_bytes_per_s);
     out.node.balance = {settings.repair_after_s * 1000, settings.balances};
+    out.node.zone = settings.zone;
+    out.node.is_gateway = settings.is_gateway;
     out.logger = [&log](base::LogLevel level, std::string_view message) {
         log.write(level, "cluster", {{"message", message}});
     };
@@ -59,6 +64,27 @@ net::cluster::host::Options options_of(const settings::Settings& settings, const
         ::_exit(1);
     };
     return out;
+}
+
+// A failed allocation makes the node give up its leaderships. Where it cannot be survived, the
+// process ends with a line in its log, which needs no memory.
+void watch_allocations() {
+    std::set_new_handler([] {
+        net::cluster::host::note_failed_allocation();
+        throw std::bad_alloc();
+    });
+    static const std::terminate_handler kUsual = std::set_terminate([] {
+        try {
+            if (const std::exception_ptr thrown = std::current_exception())
+                std::rethrow_exception(thrown);
+        } catch (const std::bad_alloc&) {
+            std::fputs("the node cannot go on: out of memory\n", stderr);
+            ::_exit(1);
+        } catch (...) {
+            kUsual();
+        }
+        kUsual();
+    });
 }
 
 bool read_number(std::string_view text, uint64_t& number) {
@@ -129,11 +155,39 @@ class ClusterNode final : public call::Cluster {
                      execute({request::GetCollection{collection}, {}}, headers));
         const auto& vectors = std::get<reply::CollectionInfo>(info.body).config.sparse_vectors;
         const auto found = std::ranges::find(vectors, vector, &request::SparseVectorParams::name);
-        if (found == vectors.end() || found->model != request::kBm25Version2)
-            return found != vectors.end() && found->model == request::kBm25;
+        if (found == vectors.end()) return false;
+        if (found->model != request::kBm25Version2)
+            return found->model == request::kBm25 || host_.view()->catalogue->format == 0;
         const base::MutexLock lock(mutex_);
         current_tokens_.insert(key);
         return false;
+    }
+
+    request::ShardKeysPtr shard_keys(const std::string& collection) override {
+        std::shared_ptr<const net::cluster::Catalogue> catalogue = host_.view()->catalogue;
+        if (!catalogue->resolve(collection).ok()) {
+            // The request that follows waits longer, and reports the error.
+            constexpr uint64_t kWaitMs = 500;
+            static_cast<void>(host_.latest_catalogue(kWaitMs));
+            catalogue = host_.view()->catalogue;
+        }
+        const Result<std::string> name = catalogue->resolve(collection);
+        if (!name.ok() || !catalogue->collections.at(*name).has_keys) return nullptr;
+        std::set<std::string> tags;
+        for (const net::cluster::GroupId each : catalogue->collections.at(*name).shards)
+            tags.insert(catalogue->shards.at(each).key);
+        tags.erase("");
+        return std::make_shared<const request::ShardKeys>(
+            request::ShardKeys{{tags.begin(), tags.end()}, true});
+    }
+
+    Status check_ready() const override {
+        const std::shared_ptr<const net::cluster::View> view = host_.view();
+        if (!view->catalogue->nodes.contains(view->self))
+            return Status::make_busy("this node was removed from its cluster");
+        if (!view->reaches_majority(net::cluster::kMetadataGroup))
+            return Status::make_busy("this node does not reach a majority of the voters");
+        return view->has_caught_up ? Status() : Status::make_busy("some shards are not ready");
     }
 
     std::optional<rest::HttpReply> run_route(const rest::Match& match,
@@ -173,15 +227,12 @@ Result<std::unique_ptr<call::Cluster>> open(const settings::Settings& settings,
             "cluster.token: is set, but this is not the directory of a node; use --join or "
             "--bootstrap");
     }
-    if (!settings.encryption_key.empty()) {
-        return Status::make_unsupported(
-            "storage.encryption_key: not supported in a cluster; use an encrypted file system");
-    }
     if (settings.cluster_token.size() < kTokenBytesMin) {
         return Status::make_invalid(
             "cluster.token: a node needs the secret of its cluster, with at least ", kTokenBytesMin,
             " characters; set GRAPE__CLUSTER__TOKEN");
     }
+    watch_allocations();
     auto node = std::make_unique<ClusterNode>(settings, log);
     GRAPE_TRY(node->host().start());
     log.write(base::LogLevel::info, "node started",

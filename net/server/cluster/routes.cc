@@ -1,10 +1,12 @@
 #include "net/server/cluster/routes.h"
 
 #include <algorithm>
+#include <array>
 #include <charconv>
 
 #include "core/rest/errors.h"
 #include "core/rest/metrics.h"
+#include "net/server/cluster/shard_routes.h"
 #include "net/server/report/log.h"
 
 namespace grape::net::server::cluster {
@@ -14,7 +16,6 @@ using base::Result;
 using base::Status;
 using engine::Health;
 using engine::HealthLevel;
-using net::cluster::Catalogue;
 using net::cluster::GroupId;
 using net::cluster::kMetadataGroup;
 using net::cluster::node_of;
@@ -40,15 +41,6 @@ JsonValue text(std::string value) {
     return JsonValue::of_string(std::move(value));
 }
 
-// Qdrant's names for the states of a replica.
-std::string state_of(const View& view, GroupId group, ReplicaId replica) {
-    if (!view.is_alive(node_of(replica))) return "Dead";
-    const ReplicaReport* report = view.report_of(group, replica);
-    const Shard& shard = view.catalogue->shards.at(group);
-    const bool is_settled = std::ranges::count(shard.settled, replica) != 0;
-    return is_settled || (report != nullptr && report->is_voter) ? "Active" : "Partial";
-}
-
 JsonValue describe_node(const View& view, NodeId id, const net::cluster::NodeRecord& node) {
     uint64_t replicas = 0, leaders = 0, points = 0, bytes = 0;
     for (const auto& [group, shard] : view.catalogue->shards) {
@@ -61,13 +53,21 @@ JsonValue describe_node(const View& view, NodeId id, const net::cluster::NodeRec
         points += report->measured.points;
         bytes += report->measured.bytes;
     }
-    const char* state = !view.is_alive(id) ? "silent" : node.is_leaving ? "leaving" : "up";
+    const net::cluster::Report& report = view.report_from(id);
+    const char* state = view.is_alive(id) ? (node.is_leaving ? "leaving" : "up")
+                        : view.is_heard(id) && !report.has_stopped ? "unreachable"
+                                                                   : "silent";
     return object_of({{"uri", text(node.address)},
                       {"state", text(state)},
                       {"replicas", number(replicas)},
                       {"leaders", number(leaders)},
                       {"points", number(points)},
-                      {"bytes", number(bytes)}});
+                      {"bytes", number(bytes)},
+                      {"format", number(report.format)},
+                      {"zone", text(node.zone)},
+                      {"is_gateway", JsonValue::of(node.is_gateway)},
+                      {"cpu_percent", number(report.usage.cpu_percent)},
+                      {"memory_percent", number(report.usage.memory_percent)}});
 }
 
 // Counts the shards of collections in each condition.
@@ -77,9 +77,9 @@ struct ShardCounts {
     explicit ShardCounts(const View& view) {
         const auto is_silent = [&view](ReplicaId each) { return !view.is_alive(node_of(each)); };
         for (const auto& [group, shard] : view.catalogue->shards) {
-            if (group == kMetadataGroup) continue;
+            if (group == kMetadataGroup || shard.parent != 0) continue;
             ++all;
-            moving += shard.is_moving ? 1 : 0;
+            moving += shard.is_moving || shard.is_splitting() ? 1 : 0;
             without_leader += view.leader_of(group) == nullptr ? 1 : 0;
             degraded += std::ranges::any_of(shard.settled, is_silent) ? 1 : 0;
             diverged += view.has_diverged(group) ? 1 : 0;
@@ -111,6 +111,7 @@ JsonValue describe_cluster(const View& view) {
         {{"status", text("enabled")},
          {"peer_id", number(view.self)},
          {"peers", std::move(peers)},
+         {"format", number(view.catalogue->format)},
          {"raft_info",
           object_of({{"term", number(own.term)},
                      {"commit", number(own.commit)},
@@ -128,103 +129,6 @@ JsonValue describe_cluster(const View& view) {
                                {"degraded", number(counts.degraded)},
                                {"diverged", number(counts.diverged)},
                                {"stalled", number(counts.stalled)}})}});
-}
-
-void add_transfers(const Shard& shard, uint64_t shard_id, JsonValue& out) {
-    const auto is_unwanted = [&shard](ReplicaId each) {
-        return std::ranges::count(shard.wanted, each) == 0;
-    };
-    const auto leaving = std::ranges::find_if(shard.settled, is_unwanted);
-    const bool is_copy = leaving == shard.settled.end();
-    for (const ReplicaId each : shard.wanted) {
-        if (std::ranges::count(shard.settled, each) != 0) continue;
-        out.items().push_back(
-            object_of({{"shard_id", number(shard_id)},
-                       {"from", number(node_of(is_copy ? shard.settled.front() : *leaving))},
-                       {"to", number(node_of(each))},
-                       {"sync", JsonValue::of(is_copy)}}));
-    }
-}
-
-Result<JsonValue> describe_shards(const View& view, const std::string& name) {
-    GRAPE_ASSIGN(const std::string resolved, view.catalogue->resolve(name));
-    const std::vector<GroupId>& groups = view.catalogue->collections.at(resolved).shards;
-    JsonValue local = JsonValue::make_array(), remote = local, transfers = local;
-    for (uint64_t id = 0; id < groups.size(); ++id) {
-        const Shard& shard = view.catalogue->shards.at(groups[id]);
-        add_transfers(shard, id, transfers);
-        for (const ReplicaId each : shard.hosts) {
-            const ReplicaReport* report = view.report_of(groups[id], each);
-            const bool leads = report != nullptr && report == view.leader_of(groups[id]);
-            const bool is_local = node_of(each) == view.self;
-            (is_local ? local : remote)
-                .items()
-                .push_back(
-                    object_of({{"shard_id", number(id)},
-                               {"peer_id", number(node_of(each))},
-                               {"state", text(state_of(view, groups[id], each))},
-                               {"replica_id", number(each)},
-                               {"is_leader", JsonValue::of(leads)},
-                               {"is_stalled", JsonValue::of(report && report->is_stalled)},
-                               {"points_count", number(report ? report->measured.points : 0)},
-                               {"applied_index", number(report ? report->applied : 0)}}));
-        }
-    }
-    return object_of({{"peer_id", number(view.self)},
-                      {"shard_count", number(groups.size())},
-                      {"local_shards", std::move(local)},
-                      {"remote_shards", std::move(remote)},
-                      {"shard_transfers", std::move(transfers)}});
-}
-
-Result<uint64_t> number_in(const JsonValue& object, std::string_view name) {
-    const JsonValue* value = object.find(name);
-    if (value != nullptr && value->is_integer() && value->as_real() >= 0)
-        return value->as_unsigned();
-    return Status::make_invalid(name, ": must be a whole number");
-}
-
-// Returns the nodes that the shard should have after an operation of Qdrant.
-Result<std::vector<NodeId>> planned_nodes(const Shard& shard, const JsonValue::Member& operation) {
-    const auto& [name, arguments] = operation;
-    if (name == "abort_transfer") {
-        if (shard.is_moving) return net::cluster::nodes_of(shard.settled);
-        return Status::make_not_found("shard_id: the shard is not moving");
-    }
-    if (shard.is_moving)
-        return Status::make_conflict("shard_id: the shard is moving; wait or abort that");
-    const char* source = name == "drop_replica" ? "peer_id" : "from_peer_id";
-    GRAPE_ASSIGN(const NodeId from, number_in(arguments, source));
-    if (replica_on(shard.wanted, from) == 0)
-        return Status::make_invalid(source, ": has no replica of this shard");
-    std::vector<NodeId> nodes = net::cluster::nodes_of(shard.wanted);
-    if (name != "replicate_shard") std::erase(nodes, from);
-    if (name != "drop_replica") {
-        GRAPE_ASSIGN(nodes.emplace_back(), number_in(arguments, "to_peer_id"));
-    }
-    return nodes;
-}
-
-Status change_shard(Host& host, const std::string& name, std::string_view text_of_body) {
-    GRAPE_ASSIGN(const JsonValue body, base::parse_json(text_of_body));
-    if (body.members().size() != 1)
-        return Status::make_invalid("expected an object with one operation");
-    const JsonValue::Member& operation = body.members().front();
-    constexpr std::string_view kKnown[] = {"move_shard", "replicate_shard", "drop_replica",
-                                           "abort_transfer"};
-    if (std::ranges::count(kKnown, operation.first) == 0)
-        return Status::make_unsupported(operation.first, ": not supported");
-    const std::shared_ptr<const Catalogue> catalogue = host.view()->catalogue;
-    GRAPE_ASSIGN(const std::string resolved, catalogue->resolve(name));
-    const std::vector<GroupId>& groups = catalogue->collections.at(resolved).shards;
-    GRAPE_ASSIGN(const uint64_t id, number_in(operation.second, "shard_id"));
-    if (id >= groups.size()) return Status::make_not_found("shard_id: there is no shard ", id);
-    const Shard& shard = catalogue->shards.at(groups[id]);
-    GRAPE_ASSIGN(std::vector<NodeId> nodes, planned_nodes(shard, operation));
-    return host
-        .change_catalogue(net::cluster::PlaceShard{groups[id], shard.epoch, std::move(nodes)},
-                          kChangeTimeoutMs)
-        .status;
 }
 
 Status drain(Host& host, std::string_view id) {
@@ -311,6 +215,39 @@ rest::HttpReply node_health(const Host& host) {
     return {level == HealthLevel::critical ? 503 : 200, rest::success_body(report, 0)};
 }
 
+// Qdrant's metrics of replicas. Transfers are those of this node.
+std::string replica_metrics(const View& view) {
+    uint64_t fewest = UINT64_MAX, most = 0, dead = 0;
+    std::map<std::string, std::array<uint64_t, 2>> transfers;  // incoming, outgoing
+    for (const auto& [group, shard] : view.catalogue->shards) {
+        if (group == kMetadataGroup || shard.parent != 0) continue;
+        const auto active = static_cast<uint64_t>(std::ranges::count_if(
+            shard.settled, [&view](ReplicaId each) { return view.is_alive(node_of(each)); }));
+        fewest = std::min(fewest, active);
+        most = std::max(most, active);
+        dead += shard.settled.size() - active;
+        const bool has = replica_on(shard.settled, view.self) != 0;
+        if (has != (replica_on(shard.wanted, view.self) != 0))
+            ++transfers[shard.collection][has ? 1 : 0];
+    }
+    std::string out;
+    if (fewest == UINT64_MAX) return out;
+    for (const auto& [name, help, value] :
+         {std::tuple{"collection_active_replicas_min", "fewest living replicas of a shard", fewest},
+          {"collection_active_replicas_max", "most living replicas of a shard", most},
+          {"collection_dead_replicas", "replicas on silent nodes", dead}})
+        out += base::cat(rest::metric_head(name, "gauge", help), name, ' ', value, '\n');
+    for (const size_t way : {0U, 1U}) {
+        const char* name =
+            way == 0 ? "collection_shard_transfer_incoming" : "collection_shard_transfer_outgoing";
+        out += rest::metric_head(name, "gauge", "replicas that are moving to or from this node");
+        for (const auto& [collection, counts] : transfers)
+            out +=
+                base::cat(name, '{', rest::metric_label("id", collection), "} ", counts[way], '\n');
+    }
+    return out;
+}
+
 }  // namespace
 
 std::optional<rest::HttpReply> run_cluster_route(Host& host, const rest::Match& match,
@@ -319,8 +256,11 @@ std::optional<rest::HttpReply> run_cluster_route(Host& host, const rest::Match& 
     if (operation == "cluster_status") return reply_with(describe_cluster(*host.view()));
     if (operation == "health") return node_health(host);
     if (operation == "remove_peer") return reply_true(drain(host, match.part("peer_id")));
-    if (operation == "update_collection_cluster")
-        return reply_true(change_shard(host, std::string(match.part("collection_name")), body));
+    if (operation == "update_collection_cluster") {
+        const std::optional<Status> changed =
+            change_shard(host, std::string(match.part("collection_name")), body);
+        return changed ? std::optional(reply_true(*changed)) : std::nullopt;
+    }
     if (match.route->result != rest::ResultForm::shards) return std::nullopt;
     return reply_with(describe_shards(*host.view(), std::string(match.part("collection_name"))));
 }
@@ -337,6 +277,9 @@ std::string cluster_metrics(const View& view) {
         {"cluster_term", "term of the metadata group", own.term},
         {"cluster_commit", "commit index of the metadata group", own.commit},
         {"cluster_voter", "whether this node votes in the metadata group", own.is_voter},
+        {"cluster_pending_operations_total",
+         "committed changes of the catalogue that this node has not applied",
+         own.commit - std::min(own.commit, own.applied)},
         {"cluster_shards_total", "shards of all collections", counts.all},
         {"cluster_shards_moving", "shards whose replicas are being changed", counts.moving},
         {"cluster_shards_without_leader", "shards without a known leader", counts.without_leader},
@@ -344,7 +287,7 @@ std::string cluster_metrics(const View& view) {
         {"cluster_shards_diverged", "shards whose replicas differ", counts.diverged},
         {"cluster_shards_stalled", "shards with a replica that takes no writes", counts.stalled},
     };
-    std::string out;
+    std::string out = replica_metrics(view);
     for (const auto& [name, help, value] : gauges)
         out += base::cat(rest::metric_head(name, "gauge", help), name, ' ', value, '\n');
     return out;

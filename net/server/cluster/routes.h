@@ -1,5 +1,4 @@
-// Qdrant's routes about a cluster, and its metrics. A `shard_id` is the position of a shard in its
-// collection. Thread-safe: no shared state.
+// Qdrant's routes about a cluster, and its metrics. Thread-safe: no shared state.
 #pragma once
 
 #include "core/rest/routes.h"

@@ -110,9 +110,19 @@ Status vector_changes_to_rest(JsonValue& value) {
     return {};
 }
 
-// Without keys, the selector asks for nothing.
 Status shard_keys_to_rest(JsonValue& value) {
-    if (value.find("shard_keys")->items().empty()) take(value, "shard_keys");
+    JsonValue keys = take(value, "shard_keys");
+    if (value.find("fallback") == nullptr) {
+        value = std::move(keys);
+        return {};
+    }
+    if (keys.items().size() != 1) return Status::make_invalid("fallback: needs exactly one key");
+    set_member(value, "target", std::move(keys.items()[0]));
+    return {};
+}
+
+Status placement_to_rest(JsonValue& value) {
+    if (value.find("placement")->items().empty()) take(value, "placement");
     return {};
 }
 
@@ -215,6 +225,7 @@ constexpr std::pair<std::string_view, Adapters> kAdapters[] = {
     {"DiscoverBatchPoints", {searches_to_rest}},
     {"VectorsConfigDiff", {vector_changes_to_rest}},
     {"ShardKeySelector", {shard_keys_to_rest}},
+    {"CreateShardKey", {placement_to_rest}},
     {"Rrf", {weights_to_rest}},
     {"Dbsf", {weights_to_rest}},
     {"IdfParams", {idf_to_rest}},

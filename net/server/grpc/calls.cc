@@ -103,7 +103,9 @@ class OtherCall final : public GrpcCall {
         if (field && field->number == 1 && !is_own_service(field->bytes))
             return fail(rest::error_reply(404, "unknown service"));
         WireWriter out;
-        out.varint(1, 1);  // status: SERVING
+        const bool is_alive = field && field->number == 1 && field->bytes.starts_with("live");
+        const bool serves = is_alive || !services_.cluster || services_.cluster->check_ready().ok();
+        out.varint(1, serves ? 1 : 2);  // status: SERVING or NOT_SERVING
         succeed(out.take_frame());
     }
 

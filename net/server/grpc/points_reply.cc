@@ -97,13 +97,18 @@ void write_vectors(const std::vector<reply::ReplyVector>& vectors, WireWriter& o
     });
 }
 
-// RetrievedPoint and ScoredPoint, in which two fields have different numbers
+// RetrievedPoint and ScoredPoint, in which the last fields have different numbers
 void write_point_fields(const reply::ReplyPoint& point, int vectors_number, int order_number,
                         WireWriter& out) {
     out.nested(1, [&] { write_id(point.id, out); });
     if (point.payload && !point.payload->empty())
         write_members(2, PayloadView(*point.payload), out);
     if (point.vectors) out.nested(vectors_number, [&] { write_vectors(*point.vectors, out); });
+    if (const base::JsonValue* key = point.shard_key.get()) {
+        out.nested(order_number - 1, [&] {
+            key->is_integer() ? out.varint(2, key->as_unsigned()) : out.bytes(1, key->as_string());
+        });
+    }
     if (!point.order_value) return;
     out.nested(order_number, [&] {
         const auto* integer = std::get_if<int64_t>(&*point.order_value);

@@ -125,7 +125,7 @@ RouteCall::RouteCall(call::Services& services, const http::Head& head,
 
 void RouteCall::start(const http::Head& head) {
     if (permission_.scope == access::Permission::Scope::anyone) {
-        return respond(call::run_open_route(method_.match, head));
+        return respond(call::run_open_route(services_, method_.match, head));
     }
     if (authenticate(head)) run_after_body(permission_);
 }
@@ -149,7 +149,10 @@ std::optional<rest::Outcome> RouteCall::run_body(JsonValue body) {
     rest::Match match = method_.match;
     for (auto& [name, value] : match.parts) value = body.find(name)->as_string();
     if (!authorize(permission_, match.part("collection_name"))) return std::nullopt;
-    std::optional<rest::HttpReply> own = call::run_own_route(services_, match, "", executor());
+    std::string text;
+    if (match.route->service != nullptr) base::JsonWriter(text).value(body);
+    match.body = text;
+    std::optional<rest::HttpReply> own = call::run_own_route(services_, match, text, executor());
     return own ? *std::move(own) : rest::run_route(match, std::move(body), executor());
 }
 

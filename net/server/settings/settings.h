@@ -41,7 +41,8 @@ struct Settings {
     std::string tls_authorities = "./tls/cacert.pem";
     uint64_t tls_reload_s = 3600;
 
-    std::string bootstrap, join, cluster_token;
+    std::string bootstrap, join, cluster_token, zone;
+    bool is_gateway = false;
     std::string peer_host = "0.0.0.0", peer_address;
     uint64_t peer_port = 6335;
     uint64_t default_shards = 1, default_replicas = 3;

@@ -130,6 +130,7 @@ void Store::delete_leftovers() const {
 }
 
 Status Store::restore(const WithDatabase& with_database, const Restore& restore) {
+    const std::shared_ptr<void> running = count_running(restore.collection, &Counts::restoring);
     const Counted turn(restoring_);
     if (turn.earlier() != 0)
         return Status::make_busy("another snapshot is being restored; try again");
@@ -183,7 +184,35 @@ std::string collection_of(const Subject& subject) {
     return name;
 }
 
+Store::Counts Store::counts_of(const std::string& collection) const {
+    const base::MutexLock lock(counts_mutex_);
+    const auto found = counts_.find(collection);
+    return found == counts_.end() ? Counts() : found->second;
+}
+
+std::shared_ptr<void> Store::count_running(const std::string& collection, uint64_t Counts::*count) {
+    {
+        const base::MutexLock lock(counts_mutex_);
+        ++(counts_[collection].*count);
+    }
+    return {nullptr, [this, collection, count](void*) {
+                const base::MutexLock lock(counts_mutex_);
+                Counts& own = counts_[collection];
+                --(own.*count);
+                if (own.creating + own.restoring + own.created == 0) counts_.erase(collection);
+            }};
+}
+
 Result<Description> Store::create(const WithDatabase& with_database, const Subject& subject) {
+    const std::shared_ptr<void> running = count_running(collection_of(subject), &Counts::creating);
+    GRAPE_ASSIGN(Description made, create_in_turn(with_database, subject));
+    const base::MutexLock lock(counts_mutex_);
+    ++counts_[collection_of(subject)].created;
+    return made;
+}
+
+Result<Description> Store::create_in_turn(const WithDatabase& with_database,
+                                          const Subject& subject) {
     constexpr uint32_t kWaitingMax = 4;  // each occupies a thread for writes
     const Counted turn(creating_);
     if (turn.earlier() > kWaitingMax)

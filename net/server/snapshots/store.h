@@ -9,6 +9,7 @@
 
 #include <atomic>
 #include <cstdint>
+#include <map>
 #include <optional>
 #include <string>
 #include <vector>
@@ -73,7 +74,17 @@ class Store {
     // Cancels the running restore and all later ones.
     void stop() { is_stopped_ = true; }
 
+    // Since the start. The running ones include those that wait.
+    struct Counts {
+        uint64_t creating = 0, restoring = 0, created = 0;
+    };
+    Counts counts_of(const std::string& collection) const;
+
   private:
+    // Counts a call as running until the result is destroyed.
+    std::shared_ptr<void> count_running(const std::string& collection, uint64_t Counts::*count);
+    base::Result<Description> create_in_turn(const WithDatabase& with_database,
+                                             const Subject& subject);
     base::Status check_room(uint64_t bytes) const;
     base::Status back_up(const engine::Database& database, const Subject& subject,
                          const std::string& path) const;
@@ -91,6 +102,8 @@ class Store {
     std::atomic<bool> is_stopped_ = false;
     std::atomic<uint32_t> creating_ = 0, restoring_ = 0;  // with the calls that wait
     base::Mutex create_mutex_;
+    mutable base::Mutex counts_mutex_;
+    std::map<std::string, Counts> counts_ GRAPE_GUARDED_BY(counts_mutex_);
 };
 
 }  // namespace grape::net::server::snapshots

@@ -1,0 +1,40 @@
+// Journal: logs each change of the cluster once, as this node sees it, and why a node is silent.
+// Not thread-safe: belongs to the thread of the node. Another thread looks for the causes.
+#pragma once
+
+#include <set>
+
+#include "net/cluster/host/options.h"
+#include "net/cluster/link/network.h"
+
+namespace grape::net::cluster::host {
+
+class Journal {
+  public:
+    // Both must outlive this object.
+    Journal(const Options& options, link::Network& network)
+        : options_(options), network_(network) {}
+
+    // Warns if the settings of this node contradict its record.
+    void check_address(const View& view) const;
+    void note(const View& view);
+    // Must be called before the network stops.
+    void close() { asking_.close(); }
+
+  private:
+    void write(base::LogLevel level, const auto&... parts) const {
+        base::log(options_.logger, level, base::cat(parts...));
+    }
+    void note_catalogue(const Catalogue& before, const Catalogue& now) const;
+    void note_silence(const View& view, NodeId id, const NodeRecord& node);
+    void note_own_replicas(const View& view);
+
+    const Options& options_;
+    link::Network& network_;
+    std::shared_ptr<const Catalogue> catalogue_;
+    std::shared_ptr<const Report> report_;  // of this node
+    std::set<NodeId> silent_;
+    base::ThreadPool asking_{{"grape-journal", 1, 1024}};
+};
+
+}  // namespace grape::net::cluster::host

@@ -1,0 +1,230 @@
+#include "net/server/cluster/shard_routes.h"
+
+#include <algorithm>
+
+#include "core/rest/json_tree.h"
+#include "net/cluster/gateway/collections.h"
+
+namespace grape::net::server::cluster {
+
+using base::JsonValue;
+using base::Result;
+using base::Status;
+using net::cluster::Catalogue;
+using net::cluster::Command;
+using net::cluster::GroupId;
+using net::cluster::node_of;
+using net::cluster::NodeId;
+using net::cluster::replica_on;
+using net::cluster::ReplicaId;
+using net::cluster::ReplicaReport;
+using net::cluster::Shard;
+using net::cluster::View;
+using rest::object_of;
+
+namespace {
+
+// The shards that clients see, by `shard_id`.
+using Numbered = std::map<uint64_t, GroupId>;
+
+Result<Numbered> shards_of(const Catalogue& catalogue, const std::string& name) {
+    GRAPE_ASSIGN(const std::string resolved, catalogue.resolve(name));
+    const net::cluster::Collection& collection = catalogue.collections.at(resolved);
+    Numbered out;
+    for (size_t position = collection.has_keys ? 1 : 0; position < collection.shards.size();
+         ++position) {
+        const uint64_t id = catalogue.shards.at(collection.shards[position]).number;
+        out[id != 0 ? id : position] = collection.shards[position];
+    }
+    return out;
+}
+
+JsonValue with_key(JsonValue object, const Shard& shard) {
+    if (!shard.key.empty()) rest::set_member(object, "shard_key", request::key_of(shard.key));
+    return object;
+}
+
+// Qdrant's names for the states of a replica.
+std::string state_of(const View& view, GroupId group, ReplicaId replica) {
+    if (!view.is_alive(node_of(replica))) return "Dead";
+    const ReplicaReport* report = view.report_of(group, replica);
+    const Shard& shard = view.catalogue->shards.at(group);
+    const bool is_settled = std::ranges::count(shard.settled, replica) != 0;
+    return is_settled || (report != nullptr && report->is_voter) ? "Active" : "Partial";
+}
+
+void add_transfers(const Shard& shard, uint64_t shard_id, JsonValue& out) {
+    const auto is_unwanted = [&shard](ReplicaId each) {
+        return std::ranges::count(shard.wanted, each) == 0;
+    };
+    const auto leaving = std::ranges::find_if(shard.settled, is_unwanted);
+    const bool is_copy = leaving == shard.settled.end();
+    for (const ReplicaId each : shard.wanted) {
+        if (std::ranges::count(shard.settled, each) != 0) continue;
+        out.items().push_back(object_of(
+            {{"shard_id", JsonValue::of_unsigned(shard_id)},
+             {"from", JsonValue::of_unsigned(node_of(is_copy ? shard.settled.front() : *leaving))},
+             {"to", JsonValue::of_unsigned(node_of(each))},
+             {"sync", JsonValue::of(is_copy)}}));
+    }
+}
+
+Result<uint64_t> number_in(const JsonValue& object, std::string_view name) {
+    const JsonValue* value = object.find(name);
+    if (value != nullptr && value->is_integer() && value->as_real() >= 0)
+        return value->as_unsigned();
+    return Status::make_invalid(name, ": must be a whole number");
+}
+
+// Returns the nodes that the shard should have after an operation of Qdrant.
+Result<std::vector<NodeId>> planned_nodes(const Shard& shard, const JsonValue::Member& operation) {
+    const auto& [name, arguments] = operation;
+    if (name == "abort_transfer") {
+        if (shard.is_moving) return net::cluster::nodes_of(shard.settled);
+        return Status::make_not_found("shard_id: the shard is not moving");
+    }
+    if (shard.is_moving)
+        return Status::make_conflict("shard_id: the shard is moving; wait or abort that");
+    const char* source = name == "drop_replica" ? "peer_id" : "from_peer_id";
+    GRAPE_ASSIGN(const NodeId from, number_in(arguments, source));
+    if (replica_on(shard.wanted, from) == 0)
+        return Status::make_invalid(source, ": has no replica of this shard");
+    std::vector<NodeId> nodes = net::cluster::nodes_of(shard.wanted);
+    if (name != "replicate_shard") std::erase(nodes, from);
+    if (name != "drop_replica") {
+        GRAPE_ASSIGN(nodes.emplace_back(), number_in(arguments, "to_peer_id"));
+    }
+    return nodes;
+}
+
+// Splits the shard of the key that has the most slots, or takes that back.
+Result<Command> plan_resharding(const View& view, const Numbered& shards,
+                                const JsonValue::Member& operation) {
+    const Catalogue& catalogue = *view.catalogue;
+    const auto& [name, arguments] = operation;
+    const JsonValue* key = arguments.find("shard_key");
+    GRAPE_ASSIGN(const std::string tag, key == nullptr || key->is(base::JsonKind::null)
+                                            ? std::string()
+                                            : request::tag_of(*key, "shard_key"));
+    std::pair<uint32_t, GroupId> widest;
+    for (const auto& [id, group] : shards) {
+        const Shard& shard = catalogue.shards.at(group);
+        if (shard.child != 0 && name == "abort_resharding")
+            return Command(net::cluster::AdvanceSplit{shard.child,
+                                                      net::cluster::AdvanceSplit::Step::unwanted});
+        if (shard.child != 0)
+            return Status::make_invalid(name, ": another resharding is in progress");
+        const uint32_t slots = catalogue.end_slot(shard) - shard.first_slot;
+        if (shard.key == tag && slots > widest.first) widest = {slots, group};
+    }
+    if (name == "abort_resharding") return Status::make_not_found(name, ": none is in progress");
+    const JsonValue* direction = arguments.find("direction");
+    if (direction == nullptr || direction->as_string() != "up") {
+        return direction != nullptr && direction->as_string() == "down"
+                   ? Status::make_unsupported("direction: shards cannot be merged")
+                   : Status::make_invalid("direction: must be up");
+    }
+    if (widest.first == 0) return Status::make_invalid("shard_key: is missing, or does not exist");
+    return Command(
+        net::cluster::SplitShard{widest.second, net::cluster::gateway::node_replicas_max()});
+}
+
+Result<Command> plan_change(const View& view, const std::string& name,
+                            const JsonValue::Member& operation) {
+    constexpr std::string_view kMoves[] = {"move_shard", "replicate_shard", "drop_replica",
+                                           "abort_transfer"};
+    const bool reshards =
+        operation.first == "start_resharding" || operation.first == "abort_resharding";
+    if (!reshards && std::ranges::count(kMoves, operation.first) == 0)
+        return Status::make_unsupported(operation.first, ": not supported");
+    GRAPE_ASSIGN(const Numbered shards, shards_of(*view.catalogue, name));
+    if (reshards) return plan_resharding(view, shards, operation);
+    GRAPE_ASSIGN(const uint64_t id, number_in(operation.second, "shard_id"));
+    if (!shards.contains(id)) return Status::make_not_found("shard_id: there is no shard ", id);
+    const Shard& shard = view.catalogue->shards.at(shards.at(id));
+    GRAPE_ASSIGN(std::vector<NodeId> nodes, planned_nodes(shard, operation));
+    const auto target = view.catalogue->nodes.find(nodes.empty() ? 0 : nodes.back());
+    if (target != view.catalogue->nodes.end() && target->second.is_gateway &&
+        replica_on(shard.hosts, target->first) == 0)
+        return Status::make_invalid("to_peer_id: is a gateway, which stores no shards");
+    return Command(net::cluster::PlaceShard{shards.at(id), shard.epoch, std::move(nodes)});
+}
+
+// The feed would show the points that move to the new shard as deleted.
+Status check_no_feed(net::cluster::host::Host& host, const std::string& name) {
+    net::cluster::gateway::Consistency consistency;
+    const request::Request request = {
+        .body = request::GetCollection{name}, .write = {}, .is_internal = true};
+    GRAPE_ASSIGN(
+        const reply::ReplyBody info,
+        net::cluster::gateway::run({host, consistency, request}, request::GetCollection{name}));
+    if (std::get<reply::CollectionInfo>(info).config.change_feed_commits == 0) return {};
+    return Status::make_invalid("start_resharding: the collection must not have a change feed");
+}
+
+}  // namespace
+
+Result<JsonValue> describe_shards(const View& view, const std::string& name) {
+    GRAPE_ASSIGN(const Numbered shards, shards_of(*view.catalogue, name));
+    const auto number = JsonValue::of_unsigned;
+    JsonValue local = JsonValue::make_array(), remote = local, transfers = local, splits = local;
+    for (const auto& [id, group] : shards) {
+        const Shard& shard = view.catalogue->shards.at(group);
+        add_transfers(shard, id, transfers);
+        if (const Shard* child =
+                shard.child == 0 ? nullptr : view.catalogue->find_shard(shard.child)) {
+            const std::string digits = base::cat(shard.child % 1'000'000'000'000);
+            splits.items().push_back(
+                with_key(object_of({{"uuid", JsonValue::of_string(base::cat(
+                                                 "00000000-0000-0000-0000-",
+                                                 std::string(12 - digits.size(), '0'), digits))},
+                                    {"direction", JsonValue::of_string("up")},
+                                    {"shard_id", number(child->number)},
+                                    {"peer_id", number(node_of(child->founders.front()))}}),
+                         shard));
+        }
+        for (const ReplicaId each : shard.hosts) {
+            const ReplicaReport* report = view.report_of(group, each);
+            const bool leads = report != nullptr && report == view.leader_of(group);
+            (node_of(each) == view.self ? local : remote)
+                .items()
+                .push_back(with_key(
+                    object_of({{"shard_id", number(id)},
+                               {"peer_id", number(node_of(each))},
+                               {"state", JsonValue::of_string(state_of(view, group, each))},
+                               {"replica_id", number(each)},
+                               {"is_leader", JsonValue::of(leads)},
+                               {"is_stalled", JsonValue::of(report && report->is_stalled)},
+                               {"points_count", number(report ? report->measured.points : 0)},
+                               {"applied_index", number(report ? report->applied : 0)}}),
+                    shard));
+        }
+    }
+    JsonValue out = object_of({{"peer_id", number(view.self)},
+                               {"shard_count", number(shards.size())},
+                               {"local_shards", std::move(local)},
+                               {"remote_shards", std::move(remote)},
+                               {"shard_transfers", std::move(transfers)}});
+    if (!splits.items().empty()) rest::set_member(out, "resharding_operations", std::move(splits));
+    return out;
+}
+
+std::optional<Status> change_shard(net::cluster::host::Host& host, const std::string& name,
+                                   std::string_view body) {
+    const Result<JsonValue> tree = base::parse_json(body);
+    if (!tree.ok()) return tree.status();
+    std::vector<JsonValue::Member> operations = tree->members();
+    std::erase_if(operations, [](const JsonValue::Member& each) {  // gRPC has these in the body
+        return each.first == "collection_name" || each.first == "timeout";
+    });
+    if (operations.size() != 1)
+        return Status::make_invalid("expected an object with one operation");
+    if (operations[0].first.ends_with("_sharding_key")) return std::nullopt;
+    const Result<Command> command = plan_change(*host.view(), name, operations[0]);
+    if (!command.ok()) return command.status();
+    if (std::holds_alternative<net::cluster::SplitShard>(*command))
+        GRAPE_TRY(check_no_feed(host, name));
+    return host.change_catalogue(*command, net::cluster::gateway::kUnavailableMs).status;
+}
+
+}  // namespace grape::net::server::cluster

@@ -1,0 +1,64 @@
+#!/usr/bin/env python3
+"""Upgrades a cluster node by node under load. GRAPE_OLD_SERVER is the grape-server of an earlier version."""
+
+import os
+import sys
+import unittest
+
+from cluster_support import Cluster, Load
+from server_support import Server, run_cases, wait_until
+
+SEARCHES = [{"query": [1, 2], "with_payload": True}, {"query": {"text": "word"}, "using": "text"},
+            {"prefetch": [{"query": [1, 2]}, {"query": [2, 1]}], "query": {"fusion": "dbsf"}}]
+
+
+class Mixed(Cluster):
+    old = frozenset({1, 2, 3})
+
+    def launch(self, number, folder, options, settings):
+        return Server(folder, *options, command=[os.environ["GRAPE_OLD_SERVER"]] if number in self.old else None,
+                      **settings)
+
+
+def use_everywhere(cluster, name):
+    for number, node in cluster.nodes.items():
+        own = f"/collections/{name}{number}"
+        assert node.send("PUT", own, {"vectors": {"size": 2, "distance": "Dot"}, "shard_number": 1 + number % 2}).result
+        assert node.send("PUT", f"{own}/index", {"field_name": "text", "field_schema": "text"}).result
+        points = [{"id": i, "vector": [i, 0], "payload": {"text": "a word"}} for i in range(9)]
+        assert node.send("PUT", f"{own}/points", {"points": points}).result
+        for other in cluster.nodes.values():
+            assert other.send("GET", own).result["points_count"] == 9
+            assert all(len(other.send("POST", f"{own}/points/query", each).result["points"]) == 9 for each in SEARCHES)
+            assert other.send("POST", f"{own}/points/payload", {"points": [99], "payload": {"n": 1}}).status == 404
+            assert other.send("PUT", own, {"vectors": {}}).status == 409
+
+
+def a_cluster_upgrades_node_by_node(folder):
+    if "GRAPE_OLD_SERVER" not in os.environ:
+        raise unittest.SkipTest("run ./dev upgrade-cluster")
+    split, stored = {"start_resharding": {"direction": "up"}}, set()
+    with Mixed(folder) as cluster:
+        cluster.create(shard_number=3)
+        for number in (1, 2, 3):
+            with Load(cluster, [each for each in (1, 2, 3) if each != number], first_id=number * 1000000) as load:
+                load.wait_for_progress()
+                cluster.nodes.pop(number).stop()
+                cluster.old -= {number}
+                cluster.start(number)
+                wait_until(lambda number=number: cluster[number].send("GET", "/readyz").status == 200)
+                use_everywhere(cluster, f"during{number}_")
+                if number != 3:
+                    assert b"finish the upgrade" in cluster[1].send("POST", "/collections/c/cluster", split).body
+                    assert b"finish the upgrade" in cluster[1].send("PATCH", "/collections/c", {"recall": 0.9}).body
+            stored |= load.acknowledged
+            cluster.check_agreement()
+        wait_until(lambda: cluster[1].send("GET", "/cluster").result["format"] == 1)
+        assert cluster[1].send("POST", "/collections/c/cluster", split).result
+        wait_until(lambda: cluster[1].send("GET", "/collections/c/cluster").result["shard_count"] == 4)
+        cluster.check_agreement()
+        assert cluster.ids() == stored
+
+
+if __name__ == "__main__":
+    run_cases(sys.modules[__name__])
