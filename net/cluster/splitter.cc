@@ -38,7 +38,8 @@ void Splitter::advance(GroupId group, const Shard& child, const std::shared_ptr<
              encode_step({kind, group, parent.first_slot, child.first_slot}));
     };
     const auto record = [&](Step step, uint64_t fork_index) {
-        send({split, &split->catalogue}, kMetadataGroup, group,
+        const GroupId child_id = group;
+        send({split, &split->catalogue}, kMetadataGroup, child_id,
              encode_command(AdvanceSplit{group, step, fork_index}));
     };
     const auto is_open = [](const Side& side) {

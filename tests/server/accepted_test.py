@@ -4,6 +4,7 @@
 import math
 import pathlib
 import shutil
+import struct
 import sys
 
 from client_test import QdrantClient, grpc, m, messages
@@ -154,9 +155,11 @@ def turbo_datatypes_save_space(folder):
             assert found["points"][0]["id"] == 7
             wait_until(lambda name=name: server.send("GET", f"/collections/{name}").result["indexed_vectors_count"])
             info = server.send("GET", f"/collections/{name}").result
-            sizes[name] = info["grape"]["vector_bytes"], info["grape"]["graphs"][""]["codes"]
+            stored = server.send("GET", f"/collections/{name}/points/7").result["vector"]
+            has_16_bits = all(abs(struct.unpack("e", struct.pack("e", each))[0] - each) < 1e-7 for each in stored)
+            sizes[name] = has_16_bits, info["grape"]["graphs"][""]["codes"] == "quantized"
             assert info["config"]["params"]["vectors"]["datatype"] == name and "warnings" not in info
-    assert sizes["turbo8"][0] == sizes["turbo4"][0] == sizes["float32"][0] // 2 and sizes["turbo4"][1] == "quantized"
+    assert sizes == {"float32": (False, False), "turbo8": (True, False), "turbo4": (True, True)}, sizes
 
 
 def bounds_of_dates_begin_with_the_year(folder):

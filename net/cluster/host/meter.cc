@@ -57,8 +57,8 @@ Usage Meter::measure(const base::Path& directory, uint64_t now_ms) {
     ::clock_gettime(CLOCK_PROCESS_CPUTIME_ID, &cpu);
     const auto cpu_us = static_cast<uint64_t>(cpu.tv_sec * 1'000'000 + cpu.tv_nsec / 1000);
     Usage out;
-    out.cpu_percent =
-        (cpu_us - last_cpu_us_) / (10 * machine.cores * std::max<uint64_t>(now_ms - last_ms_, 1));
+    out.cpu_percent = (cpu_us - last_cpu_us_) /
+                      (uint64_t{10} * machine.cores * std::max<uint64_t>(now_ms - last_ms_, 1));
     last_cpu_us_ = cpu_us;
     last_ms_ = now_ms;
     const uint64_t used =

@@ -13,6 +13,8 @@ struct Line {
 // The operations in the OpenAPI description of Qdrant 1.19.
 constexpr Line kSupported[] = {
     {"GET", "/collections/c/shards"},
+    {"PUT", "/collections/c/shards"},
+    {"POST", "/collections/c/shards/delete"},
     {"POST", "/collections/c/points/query/groups"},
     {"POST", "/collections/c/points/search/matrix/pairs"},
     {"POST", "/collections/c/points/search/matrix/offsets"},
@@ -58,8 +60,6 @@ constexpr Line kSupported[] = {
     {"POST", "/collections/c/points/query/batch"},
 };
 constexpr Line kMissing[] = {
-    {"PUT", "/collections/c/shards"},
-    {"POST", "/collections/c/shards/delete"},
     {"GET", "/cluster/telemetry"},
     {"POST", "/cluster/recover"},
     {"DELETE", "/cluster/peer/x"},

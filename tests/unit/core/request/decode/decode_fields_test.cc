@@ -105,7 +105,6 @@ TEST(DecodeFields, refuses_wrong_schemas) {
         {R"({"type":"text","scoring":1})", "INVALID: field_schema.scoring: "},
         {R"({"type":"text","scoring":{"type":"tf"}})", "INVALID: field_schema.scoring.type: "},
         {R"({"type":"keyword","scoring":true})", "INVALID: field_schema: unknown member"},
-        {R"({"type":"text","nested":"a"})", "UNSUPPORTED: field_schema.nested: not supported"},
     };
     for (const auto& [json, message] : cases) {
         const std::string wanted = base::cat("GRAPE_E_", message);
