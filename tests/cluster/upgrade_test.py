@@ -36,7 +36,7 @@ def use_everywhere(cluster, name):
 
 def a_cluster_upgrades_node_by_node(folder):
     if "GRAPE_OLD_SERVER" not in os.environ:
-        raise unittest.SkipTest("run ./dev upgrade-cluster")
+        raise unittest.SkipTest("needs the server of version 0.3; ./dev upgrade-cluster builds it")
     split, stored = {"start_resharding": {"direction": "up"}}, set()
     with Mixed(folder) as cluster:
         cluster.create(shard_number=3)

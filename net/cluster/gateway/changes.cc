@@ -13,7 +13,7 @@ using base::Status;
 namespace {
 
 // A position has a part GROUP.POSITION for each shard, with `_` between them. The shards are read
-// in that order, and the one that has filled a reply goes to the end, so that each gets its turn.
+// in that order. Those that were read move to the end, so that a busy shard cannot block others.
 struct FeedCursor {
     size_t shard = 0;
     std::string position;  // empty: its first version
