@@ -94,6 +94,7 @@ static struct shim_update step(struct shim* shim, struct raft_event event) {
 struct shim* shim_create(uint64_t id, unsigned seed, unsigned election_ms, unsigned heartbeat_ms) {
     struct shim* shim = allocate(0, sizeof(*shim));
     require(raft_init(&shim->raft, NULL, NULL, id, "self"));
+    shim->raft.tracer = NULL;  // the default one formats a text for each step, and discards it
     shim->election_ms = election_ms;
     raft_seed(&shim->raft, seed);
     raft_set_pre_vote(&shim->raft, true);
