@@ -48,10 +48,14 @@ void choose_nodes(const Catalogue& catalogue, std::vector<Preference>& nodes, si
     std::ranges::sort(nodes);
     std::vector<NodeId> chosen;
     for (auto next = nodes.begin(); chosen.size() < count; ++next) {
-        const auto best =
-            std::ranges::min_element(next, nodes.end(), {}, [&](const Preference& each) {
-                return std::pair(each.is_avoided, count_in_zone(catalogue, each.node, chosen));
-            });
+        auto best = next;
+        size_t fewest = SIZE_MAX;
+        for (auto each = next;
+             each != nodes.end() && each->is_avoided == next->is_avoided && fewest != 0; ++each) {
+            const size_t neighbours = count_in_zone(catalogue, each->node, chosen);
+            if (neighbours < fewest) best = each;
+            fewest = std::min(fewest, neighbours);
+        }
         std::rotate(next, best, best + 1);
         chosen.push_back(next->node);
     }
