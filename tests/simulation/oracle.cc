@@ -1,5 +1,6 @@
 #include "tests/simulation/oracle.h"
 
+#include <algorithm>
 #include <utility>
 
 #include "core/base/checksum.h"
@@ -26,6 +27,27 @@ void check_promise(const raft::Message& message, const cluster::StoredNode& disk
                                     : header.snapshot.index + entries.size() >= message.index;
     require(header.term == message.term && is_durable, "replica ", message.from, " reported ",
             is_vote ? "a vote" : "an entry", " that is not durable");
+}
+
+void check_change(cluster::GroupId group, const raft::Configuration& before,
+                  const raft::Configuration& after) {
+    // The replicas of an older plan may have been deleted.
+    require(before.epoch <= after.epoch, "group ", group, " returned to an older plan");
+    const auto kept = static_cast<size_t>(std::ranges::count_if(
+        before.members,
+        [&after](const raft::Member& each) { return each.is_voter && after.is_voter(each.id); }));
+    // Otherwise the old and the new voters could have majorities without a common member.
+    require(before.voters() + after.voters() <= 2 * kept + 1, "group ", group,
+            " changed several voters at once");
+}
+
+bool fits_format_0(const cluster::Catalogue& catalogue) {
+    const auto has_zone = [](const auto& each) { return !each.second.zone.empty(); };
+    const auto is_changing = [](const auto& each) {
+        return each.second.is_splitting() || each.second.replicas != 0;
+    };
+    return std::ranges::none_of(catalogue.nodes, has_zone) &&
+           std::ranges::none_of(catalogue.shards, is_changing);
 }
 
 uint64_t splits_in(const std::string& request) {
@@ -95,10 +117,8 @@ void Oracle::note_applied(cluster::GroupId group, const raft::Entry& entry,
         groups_[group].written_index = after.index;
     }
     if (entry.configuration != nullptr) {
-        // The replicas of an older plan may have been deleted.
-        const uint64_t epoch = entry.configuration->epoch;
-        require(std::exchange(groups_[group].epoch, epoch) <= epoch, "group ", group,
-                " returned to an older plan");
+        const auto before = std::exchange(groups_[group].configuration, entry.configuration);
+        if (before != nullptr) check_change(group, *before, *entry.configuration);
     }
     if (entry.call == 0) return;
     require(applied_.emplace(entry.call, after.index).second, "a write was applied twice");
@@ -106,10 +126,13 @@ void Oracle::note_applied(cluster::GroupId group, const raft::Entry& entry,
 }
 
 void Oracle::note_catalogue(const cluster::Catalogue& catalogue) {
-    require(catalogue.is_consistent(), "inconsistent catalogue at index ", catalogue.index);
     const uint64_t hash = base::checksum(cluster::encode_catalogue(catalogue));
-    require(catalogues_.try_emplace(catalogue.index, hash).first->second == hash,
-            "different catalogues at index ", catalogue.index);
+    const auto [known, is_new] = catalogues_.try_emplace(catalogue.index, hash);
+    require(known->second == hash, "different catalogues at index ", catalogue.index);
+    if (!is_new) return;
+    require(catalogue.is_consistent(), "inconsistent catalogue at index ", catalogue.index);
+    require(catalogue.format != 0 || fits_format_0(catalogue), "the catalogue at index ",
+            catalogue.index, " has values that its format lacks");
     if (catalogue.index != catalogues_.rbegin()->first) return;
     for (const auto& [group, shard] : catalogue.shards) {
         if (shard.parent != 0) parents_.try_emplace(group, shard.parent);

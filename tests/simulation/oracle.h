@@ -39,7 +39,7 @@ struct ShardData {
 
 struct Counts {
     uint64_t events = 0, writes = 0, reads = 0, failed_calls = 0, elections = 0, crashes = 0;
-    uint64_t fetches = 0, moves = 0, splits = 0, upgrades = 0;
+    uint64_t fetches = 0, moves = 0, splits = 0, upgrades = 0, resizes = 0, sleeps = 0;
 };
 
 class Oracle {
@@ -64,7 +64,7 @@ class Oracle {
     struct History {
         std::vector<uint64_t> hashes = {0};  // by index
         uint64_t acknowledged = 0;
-        uint64_t epoch = 0;          // of the last applied configuration
+        std::shared_ptr<const raft::Configuration> configuration;  // the last applied one
         uint64_t written_index = 0;  // of the last write that a client got through
         uint64_t splits = 0;         // in the newest catalogue
         std::map<uint64_t, cluster::ReplicaId> leaders;                               // by term

@@ -16,6 +16,8 @@ from pathlib import Path
 
 ROOT = Path(__file__).resolve().parents[2]
 COPIED = ["net/raft", "net/cluster", "tests/simulation"]
+OTHER_PROGRAM = "tests/simulation/simulate_at_scale.cc"
+BASE = ["bytes.cc", "check.cc", "checksum.cc", "status.cc", "system/cpu.cc"]
 
 # The name, the file, the correct text, and the faulty one.
 FAULTS = [
@@ -46,6 +48,16 @@ FAULTS = [
     ("format_before_upgrade", "net/cluster/node.cc", "std::min(format, view_.report_from(id).format)", "format"),
     ("sleep_without_leader", "net/cluster/sleep.cc", "return Rest::orphaned;",
      "return replica.is_asleep() ? Rest::asleep : Rest::awake;"),
+    ("leader_never_sleeps", "net/cluster/sleep.cc", "? Rest::asleep : Rest::drowsy;", "? Rest::awake : Rest::drowsy;"),
+    ("command_before_format", "net/cluster/node.cc",
+     "format_of(*command) <= view_.catalogue->format", "format_of(*command) <= options_.format"),
+    ("stop_before_hand_over", "net/cluster/node.cc", "is_handing_over_ |= !successors.empty();", ""),
+    ("shrink_in_one_step", "net/cluster/membership.cc", "Configuration smaller = without(next, each.id);",
+     "Configuration smaller = next; std::erase_if(smaller.members, [&](const Member& other) {"
+     " return other.is_voter && other.id != group.id() && !has(plan.wanted, other.id); });"),
+    ("replication_only_grows", "net/cluster/balancer.cc",
+     "if (shard.replicas == 0 || !can_move", "if (shard.replicas < shard.wanted.size() || !can_move"),
+    ("zones_not_spread", "net/cluster/balancer.cc", "if (now == 0 || !can_balance", "if (now < 2 || !can_balance"),
 ]
 
 
@@ -78,16 +90,16 @@ def compile_together(folder, name, sources):
     return compile_source(folder, unity)
 
 
-def compile_unchanged(folder):
+def compile_unchanged(folder, faults):
     """Returns the object files by the path of their source, or by their folder."""
-    changed = {folder / path for _, path, _, _ in FAULTS}
+    changed = {folder / path for _, path, _, _ in faults}
     objects = {str(each.relative_to(folder)): compile_source(folder, each) for each in changed}
     for name in COPIED:
-        others = sorted(set((folder / name).glob("*.cc")) - changed)
+        others = sorted(set((folder / name).glob("*.cc")) - changed - {folder / OTHER_PROGRAM})
         objects[name] = compile_together(folder, name.replace("/", "_"), others)
     objects["shim"] = compile_source(folder, folder / "net/raft/shim.c")
-    objects["base"] = compile_together(folder, "base", [
-        ROOT / "core/base" / each for each in ["bytes.cc", "check.cc", "checksum.cc", "checksum_avx2.cc", "status.cc"]])
+    objects["base"] = compile_together(folder, "base", [ROOT / "core/base" / each for each in BASE])
+    objects["avx2"] = compile_source(folder, ROOT / "core/base/checksum_avx2.cc")
     return objects
 
 
@@ -102,7 +114,7 @@ def first_failure(program, seeds):
 def find_faults(folder, faults, seeds):
     for name in COPIED:
         shutil.copytree(ROOT / name, folder / name)
-    objects = compile_unchanged(folder)
+    objects = compile_unchanged(folder, faults)
     has_found_all = True
     for name, path, correct, faulty in faults:
         source = folder / f"{name}.cc"

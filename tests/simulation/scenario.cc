@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "tests/simulation/recovery.h"
 #include "tests/simulation/world.h"
 
 namespace grape::simulation {
@@ -14,7 +15,7 @@ using cluster::Outcome;
 
 namespace {
 
-constexpr uint64_t kCallTimeoutMs = 10'000, kRepairAfterMs = 20'000, kRecoveryMs = 180'000;
+constexpr uint64_t kCallTimeoutMs = 10'000, kRepairAfterMs = 20'000;
 constexpr size_t kMachinesMax = 7;
 
 cluster::NodeOptions options_for(uint64_t seed) {
@@ -68,18 +69,18 @@ class Scenario {
     void split();
     void change_replication();
     void upgrade();
-    void rest() { world_.run_for(world_.between(2000, 8000)); }
-    // Returns the request of a client of this node, which may have an old catalogue.
-    raft::Data request_for(NodeId id, GroupId group);
+    void strain();
+    void rest();
 
     void start_joined_machines();
-    std::string unfinished();
+    std::string zone_of(NodeId id) const { return has_zones_ ? base::cat(id % 3) : ""; }
 
     World world_;
     Counts& counts_;
     std::vector<Action> actions_ = {&Scenario::heal};
     // With this, every group has at least three voters, and one machine may be lost permanently.
     const bool is_redundant_;
+    const bool has_zones_;
     NodeId lost_ = 0;
     std::vector<cluster::ReplicaKey> stalled_;
     bool has_damaged_ = false, has_had_long_partition_ = false;
@@ -87,15 +88,21 @@ class Scenario {
 };
 
 Scenario::Scenario(uint64_t seed, Counts& counts)
-    : world_(seed, options_for(seed), counts), counts_(counts), is_redundant_(seed % 4 != 0) {
+    : world_(seed, options_for(seed), counts),
+      counts_(counts),
+      is_redundant_(seed % 4 != 0),
+      has_zones_(seed % 3 == 0) {
     std::vector<cluster::NodeRecord> founders;
     for (uint64_t left = is_redundant_ ? world_.between(3, 5) : world_.between(1, 3); left != 0;
-         --left)
-        founders.push_back({++last_key_, base::cat("node", left), false,
-                            seed % 3 == 0 ? base::cat(left % 3) : ""});
-    const uint64_t format = world_.chance(300) ? 0 : cluster::kFormat;
+         --left) {
+        ++last_key_;
+        founders.push_back({last_key_, base::cat("node", left), false, zone_of(last_key_)});
+    }
+    const uint64_t format =
+        world_.chance(300) ? world_.between(0, cluster::kFormat - 1) : cluster::kFormat;
     const Catalogue catalogue = Catalogue::found(founders, format);
-    for (const auto& [id, node] : catalogue.nodes) world_.add_machine(id, catalogue, format);
+    for (const auto& [id, node] : catalogue.nodes)
+        world_.add_machine(id, catalogue, format, zone_of(id));
     actions_.push_back(&Scenario::upgrade);
     command(cluster::AddCollection{"first", "seed", 2, 3});
     for (const Action each : {&Scenario::crash,
@@ -122,6 +129,7 @@ Scenario::Scenario(uint64_t seed, Counts& counts)
                               &Scenario::split,
                               &Scenario::split,
                               &Scenario::change_replication,
+                              &Scenario::strain,
                               &Scenario::rest}) {
         if (world_.chance(700)) actions_.push_back(each);
     }
@@ -139,20 +147,16 @@ NodeId Scenario::any_victim() {
 }
 
 void Scenario::command(const cluster::Command& command) {
-    const bool moves = std::holds_alternative<cluster::PlaceShard>(command);
+    uint64_t* count = std::holds_alternative<cluster::PlaceShard>(command)    ? &counts_.moves
+                      : std::holds_alternative<cluster::SetReplicas>(command) ? &counts_.resizes
+                                                                              : nullptr;
     world_.call(
         any_machine(),
         {0, kMetadataGroup, Level::quorum, cluster::encode_command(command), kCallTimeoutMs},
-        [this, moves](const Outcome& outcome) {
-            if (moves && outcome.status.ok() && cluster::decode_status(*outcome.result).ok())
-                ++counts_.moves;
+        [count](const Outcome& outcome) {
+            if (count && outcome.status.ok() && cluster::decode_status(*outcome.result).ok())
+                ++*count;
         });
-}
-
-raft::Data Scenario::request_for(NodeId id, GroupId group) {
-    const cluster::Node* node = world_.node(id);
-    const cluster::Shard* shard = node ? node->view().catalogue->find_shard(group) : nullptr;
-    return group == kMetadataGroup ? nullptr : client_request(shard ? shard->splits : 0);
 }
 
 void Scenario::call_any_group() {
@@ -163,8 +167,8 @@ void Scenario::call_any_group() {
     const Level level = group == kMetadataGroup ? Level::linearizable : any_of(std::span(kLevels));
     const NodeId id = any_machine();
     if (world_.catalogue()->shards.at(group).parent != 0) return;
-    world_.call(id, {0, group, level, request_for(id, group), world_.between(500, kCallTimeoutMs),
-                     world_.oracle.acknowledged(group)});
+    world_.call(id, {0, group, level, world_.request_for(id, group),
+                     world_.between(500, kCallTimeoutMs), world_.oracle.acknowledged(group)});
 }
 
 void Scenario::run_calls(uint64_t duration_ms) {
@@ -211,7 +215,7 @@ void Scenario::long_partition() {
     const NodeId id = any_machine();
     for (const auto& [group, shard] : world_.catalogue()->shards) {
         if (group != kMetadataGroup && shard.parent == 0)
-            world_.call(id, {0, group, Level::quorum, request_for(id, group), 80'000});
+            world_.call(id, {0, group, Level::quorum, world_.request_for(id, group), 80'000});
     }
     world_.run_for(world_.between(0, 10));
     for (const NodeId other : world_.machines()) {
@@ -275,6 +279,7 @@ void Scenario::heal() {
     for (const cluster::ReplicaKey each : std::exchange(stalled_, {})) world_.stall(each, false);
     for (const NodeId id : world_.machines()) {
         if (id != lost_) world_.start(id);
+        world_.tell(id, cluster::Used{});
     }
 }
 
@@ -339,8 +344,27 @@ void Scenario::change_replication() {
 void Scenario::upgrade() {
     const NodeId id = any_victim();
     if (id == lost_) return;
-    world_.stop_for_upgrade(id);
+    world_.stop(id);
+    world_.crash(id);
+    world_.upgrade(id);
     world_.start(id);
+}
+
+// A node reports that it is busy, or short of memory or disk space.
+void Scenario::strain() {
+    cluster::Used used = {{.cpu_percent = world_.between(60, 100), .is_short = world_.chance(500)}};
+    for (const auto& [group, shard] : world_.catalogue()->shards)
+        used.busy_us[group] = world_.between(1, 1000);
+    world_.tell(any_victim(), used);
+}
+
+// Without calls, groups fall asleep. The next fault then hits them before any call does.
+void Scenario::rest() {
+    world_.run_for(world_.between(2000, 8000));
+    counts_.sleeps += count_sleeping_groups(world_);
+    if (world_.chance(500)) return;
+    (this->*any_of(actions_))();
+    world_.run_for(world_.between(0, 3000));
 }
 
 // A joining node gets a catalogue that contains it.
@@ -348,7 +372,8 @@ void Scenario::start_joined_machines() {
     const std::shared_ptr<const Catalogue> catalogue = world_.catalogue();
     const std::vector<NodeId> machines = world_.machines();
     for (const auto& [id, node] : catalogue->nodes) {
-        if (std::ranges::count(machines, id) == 0) world_.add_machine(id, *catalogue);
+        if (std::ranges::count(machines, id) == 0)
+            world_.add_machine(id, *catalogue, cluster::kFormat, zone_of(id));
     }
 }
 
@@ -363,28 +388,6 @@ void Scenario::run_with_faults(uint64_t duration_ms) {
     }
 }
 
-// Returns the reason why the cluster has not recovered yet, or an empty string.
-std::string Scenario::unfinished() {
-    const std::shared_ptr<const Catalogue> catalogue = world_.catalogue();
-    for (const auto& [id, node] : catalogue->nodes) {
-        if (id != lost_ && world_.node(id)->view().catalogue->index != catalogue->index)
-            return base::cat("node ", id, " has an old catalogue");
-    }
-    for (const auto& [group, shard] : catalogue->shards) {
-        if (shard.is_moving) return base::cat("group ", group, " is still moving");
-        if (shard.is_splitting()) return base::cat("group ", group, " is still splitting");
-        if (cluster::replica_on(shard.wanted, lost_) != 0)
-            return base::cat("group ", group, " was not repaired");
-        for (const cluster::ReplicaId each : shard.wanted) {
-            if (group != kMetadataGroup &&
-                world_.data_of(each, false).index < world_.oracle.acknowledged(group)) {
-                return base::cat("replica ", each, " lacks acknowledged writes");
-            }
-        }
-    }
-    return world_.oracle.running_calls() == 0 ? "" : "a call has not ended";
-}
-
 void Scenario::recover() {
     heal();
     world_.run_for(2 * kCallTimeoutMs);
@@ -397,28 +400,7 @@ void Scenario::recover() {
             world_.run_for(1000);
         }
     }
-    const uint64_t end_ms = world_.now_ms() + kRecoveryMs;
-    for (start_joined_machines(); !unfinished().empty(); start_joined_machines()) {
-        require(world_.now_ms() < end_ms, "no recovery: ", unfinished());
-        world_.run_for(1000);
-    }
-
-    const auto check = [](const Outcome& outcome) {
-        require(outcome.status.ok(), "after the recovery: ", outcome.status.message());
-        require(!outcome.result || outcome.result->ends_with('y'), "a shard has stayed frozen");
-    };
-    const std::shared_ptr<const Catalogue> catalogue = world_.catalogue();
-    for (const auto& [id, node] : catalogue->nodes) {
-        for (const auto& [group, shard] : catalogue->shards) {
-            if (node.is_leaving) continue;
-            const raft::Data request = request_for(id, group);
-            world_.call(id, {0, group, Level::linearizable, request, 5000}, check);
-            if (group != kMetadataGroup)
-                world_.call(id, {0, group, Level::all, request, 5000}, check);
-        }
-    }
-    world_.run_for(5100);
-    require(world_.oracle.running_calls() == 0, "a call has not ended");
+    check_recovery(world_, counts_, lost_, [this] { start_joined_machines(); });
 }
 
 }  // namespace

@@ -1,16 +1,13 @@
 // Runs simulated clusters (docs/testing.md#the-simulator):
 //
 //   simulate FIRST_SEED SEEDS [MINUTES]
-//   simulate scale NODES SHARDS
 //
 // Prints each seed that fails, and the totals. With FIRST_SEED 0, a random one is chosen.
 #include <csignal>
 #include <cstdio>
 #include <cstdlib>
 #include <random>
-#include <string_view>
 
-#include "tests/simulation/scale.h"
 #include "tests/simulation/scenario.h"
 
 namespace {
@@ -30,12 +27,6 @@ int main(int count, char** words) {
     if (count < 3) {
         std::fputs("usage: simulate FIRST_SEED SEEDS [MINUTES]\n", stderr);
         return 2;
-    }
-    if (count == 4 && std::string_view(words[1]) == "scale") {
-        return grape::simulation::run_at_scale(std::strtoull(words[2], nullptr, 10),
-                                               std::strtoull(words[3], nullptr, 10))
-                   ? 0
-                   : 1;
     }
     uint64_t first = std::strtoull(words[1], nullptr, 10);
     if (first == 0) first = std::random_device()();
@@ -60,8 +51,10 @@ int main(int count, char** words) {
                   " events, ", counts.writes, " acknowledged writes, ", counts.reads, " reads, ",
                   counts.failed_calls, " failed calls, ", counts.elections, " elections, ",
                   counts.crashes, " crashes, ", counts.fetches, " fetches, ", counts.moves,
-                  " requested moves, ", counts.splits, " splits, ", counts.upgrades, " upgrades\n",
-                  seeds - failures, " passed, ", failures, " failed, 0 skipped")
+                  " requested moves, ", counts.splits, " splits, ", counts.resizes,
+                  " changes of replication, ", counts.upgrades, " upgrades, ", counts.sleeps,
+                  " sleeping groups\n", seeds - failures, " passed, ", failures,
+                  " failed, 0 skipped")
                   .c_str());
     return failures == 0 ? 0 : 1;
 }

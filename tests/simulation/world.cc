@@ -23,15 +23,39 @@ void change_log(raft::StoredLog& log, const raft::LogChange& change) {
 World::World(uint64_t seed, const cluster::NodeOptions& options, Counts& counts)
     : oracle(counts), random_(seed), options_(options), counts_(counts) {}
 
-void World::at(uint64_t time_ms, std::function<void()> action) {
+void World::add_timer(uint64_t time_ms, size_t action) {
+    timers_.push_back({time_ms, ++last_order_, action});
+    std::push_heap(timers_.begin(), timers_.end());
+}
+
+World::Action& World::schedule(Machine* machine, uint64_t time_ms) {
     if (free_actions_.empty()) {
         free_actions_.push_back(actions_.size());
         actions_.emplace_back();
     }
-    actions_[free_actions_.back()] = std::move(action);
-    timers_.push_back({time_ms, ++last_order_, free_actions_.back()});
+    add_timer(time_ms, free_actions_.back());
+    Action& action = actions_[free_actions_.back()];
     free_actions_.pop_back();
-    std::push_heap(timers_.begin(), timers_.end());
+    action.machine = machine;
+    action.start = machine == nullptr ? 0 : machine->start;
+    return action;
+}
+
+void World::on(Machine& machine, uint64_t time_ms, std::function<void()> action) {
+    schedule(&machine, time_ms).function = std::move(action);
+}
+
+void World::run_action(size_t number) {
+    Action& action = actions_[number];
+    Machine* machine = action.machine;
+    const bool has_crashed = machine != nullptr && machine->start != action.start;
+    if (machine != nullptr && !has_crashed && now_ms_ <= machine->paused_until_ms)
+        return add_timer(machine->paused_until_ms + 1, number);
+    free_actions_.push_back(number);
+    const std::function<void()> function = std::exchange(action.function, nullptr);
+    if (has_crashed) return;
+    if (function) return function();
+    if (machine != nullptr) step(*machine, std::move(action.received));
 }
 
 void World::run_for(uint64_t duration_ms) {
@@ -41,24 +65,19 @@ void World::run_for(uint64_t duration_ms) {
         const Timer timer = timers_.back();
         timers_.pop_back();
         now_ms_ = timer.time_ms;
-        free_actions_.push_back(timer.action);
-        std::exchange(actions_[timer.action], nullptr)();
+        run_action(timer.action);
     }
     now_ms_ = end_ms;
 }
 
-void World::on(Machine& machine, uint64_t time_ms, std::function<void()> action) {
-    at(time_ms, [this, &machine, start = machine.start, action = std::move(action)]() mutable {
-        if (machine.start != start) return;
-        if (now_ms_ > machine.paused_until_ms) return action();
-        on(machine, machine.paused_until_ms + 1, std::move(action));
-    });
-}
-
-void World::add_machine(NodeId id, const cluster::Catalogue& catalogue, uint64_t format) {
-    machines_[id].disk = {id, catalogue, {}, {}};
-    machines_[id].format = format;
-    if (catalogue_ == nullptr) catalogue_ = std::make_shared<const cluster::Catalogue>(catalogue);
+void World::add_machine(NodeId id, const cluster::Catalogue& catalogue, uint64_t format,
+                        std::string zone) {
+    Machine& machine = machines_[id];
+    machine.disk.id = id;
+    machine.stored_catalogue = std::make_shared<const cluster::Catalogue>(catalogue);
+    machine.format = format;
+    machine.zone = std::move(zone);
+    if (catalogue_ == nullptr) catalogue_ = machine.stored_catalogue;
     start(id);
 }
 
@@ -66,24 +85,28 @@ void World::start(NodeId id) {
     Machine& machine = machines_.at(id);
     if (machine.node != nullptr) return;
     cluster::StoredNode stored = machine.disk;
+    stored.catalogue = *machine.stored_catalogue;
     std::erase_if(machine.data,
                   [&](const auto& each) { return !stored.logs.contains(each.first); });
     for (const auto& [replica, data] : machine.data) stored.applied[replica] = data.durable.index;
     cluster::NodeOptions options = options_;
     options.format = machine.format;
-    options.zone = stored.catalogue.nodes.contains(id) ? stored.catalogue.nodes[id].zone : "";
+    options.zone = machine.format == 0 ? "" : machine.zone;
     machine.node = std::make_unique<cluster::Node>(std::move(stored), options, random_(), now_ms_);
     carry_out(machine);
     on(machine, now_ms_ + between(1, cluster::kTickMs), [this, &machine] { tick(machine); });
 }
 
-void World::stop_for_upgrade(NodeId id) {
-    Machine& machine = machines_.at(id);
-    if (machine.node != nullptr && machine.format != 0) step(machine, cluster::Stop{});
-    while (machine.node != nullptr && machine.format != 0 && !machine.node->view().has_stopped)
-        run_for(10);
-    crash(id);
-    counts_.upgrades += std::exchange(machine.format, cluster::kFormat) == 0 ? 1 : 0;
+void World::stop(NodeId id) {
+    const Machine& machine = machines_.at(id);
+    if (machine.node == nullptr || machine.format == 0) return;  // that version ends at once
+    tell(id, cluster::Stop{});
+    while (!machine.node->view().has_stopped) run_for(10);
+}
+
+void World::upgrade(NodeId id) {
+    const uint64_t format = std::exchange(machines_.at(id).format, cluster::kFormat);
+    counts_.upgrades += format == cluster::kFormat ? 0 : 1;
 }
 
 void World::crash(NodeId id) {
@@ -114,16 +137,16 @@ void World::damage(cluster::ReplicaId replica) {
     machines_.at(cluster::node_of(replica)).data.erase(replica);
 }
 
+void World::tell(NodeId id, cluster::Event event) {
+    if (node(id) != nullptr) step(machines_.at(id), std::move(event));
+}
+
 void World::stall(cluster::ReplicaKey replica, bool is_stalled) {
-    const auto found = machines_.find(cluster::node_of(replica.id));
-    if (found != machines_.end() && found->second.node != nullptr)
-        step(found->second, cluster::Stalled{replica, is_stalled});
+    tell(cluster::node_of(replica.id), cluster::Stalled{replica, is_stalled});
 }
 
 void World::forget(cluster::ReplicaKey replica) {
-    const auto found = machines_.find(cluster::node_of(replica.id));
-    if (found != machines_.end() && found->second.node != nullptr)
-        step(found->second, cluster::Forget{replica, UINT64_MAX});
+    tell(cluster::node_of(replica.id), cluster::Forget{replica, UINT64_MAX});
 }
 
 void World::call(NodeId id, cluster::Call call, std::function<void(const cluster::Outcome&)> done) {
@@ -135,6 +158,12 @@ void World::call(NodeId id, cluster::Call call, std::function<void(const cluster
     on(machine, now_ms_, [this, &machine, call] { step(machine, call); });
 }
 
+raft::Data World::request_for(NodeId id, cluster::GroupId group) const {
+    const cluster::Shard* shard =
+        node(id) ? node(id)->view().catalogue->find_shard(group) : nullptr;
+    return group == cluster::kMetadataGroup ? nullptr : client_request(shard ? shard->splits : 0);
+}
+
 std::vector<NodeId> World::machines() const {
     std::vector<NodeId> out;
     for (const auto& [id, machine] : machines_) out.push_back(id);
@@ -144,6 +173,17 @@ std::vector<NodeId> World::machines() const {
 const cluster::Node* World::node(NodeId id) const {
     const auto found = machines_.find(id);
     return found == machines_.end() ? nullptr : found->second.node.get();
+}
+
+const raft::Group* World::leader_of(cluster::GroupId group) const {
+    const raft::Group* best = nullptr;
+    for (const cluster::ReplicaId each : catalogue_->shards.at(group).hosts) {
+        const cluster::Node* host = node(cluster::node_of(each));
+        const cluster::Replica* replica = host == nullptr ? nullptr : host->find_replica(group);
+        if (replica == nullptr || !replica->group().can_change()) continue;
+        if (best == nullptr || replica->group().term() > best->term()) best = &replica->group();
+    }
+    return best;
 }
 
 ShardData World::data_of(cluster::ReplicaId replica, bool durable) {
@@ -158,7 +198,7 @@ void World::tick(Machine& machine) {
     on(machine, now_ms_ + cluster::kTickMs, [this, &machine] { tick(machine); });
 }
 
-void World::step(Machine& machine, cluster::Event event) {
+void World::step(Machine& machine, cluster::Event&& event) {
     ++counts_.events;
     machine.node->step(now_ms_, std::move(event));
     carry_out(machine);
@@ -167,10 +207,10 @@ void World::step(Machine& machine, cluster::Event event) {
 void World::carry_out(Machine& machine) {
     cluster::Effects effects = machine.node->take_effects();
     require(effects.failure.ok(), effects.failure.message());
-    for (auto& [to, message] : effects.messages) send(machine.disk.id, to, std::move(message));
+    for (auto& [to, message] : effects.messages) send(machine, to, std::move(message));
     if (const auto& catalogue = effects.batch.catalogue) {
         oracle.note_catalogue(*catalogue);
-        if (catalogue->index > catalogue_->index) catalogue_ = catalogue;
+        if (catalogue->index > catalogue_->index) check_format(*(catalogue_ = catalogue));
     }
     if (!effects.batch.empty()) {
         machine.unstored.push_back(std::move(effects.batch));
@@ -186,13 +226,22 @@ void World::carry_out(Machine& machine) {
     for (const cluster::Outcome& each : effects.outcomes) {
         oracle.note_outcome(each, now_ms_);
         const auto done = std::move(machine.calls.extract(each.call).mapped());
-        if (done) at(now_ms_, [done, each] { done(each); });
+        if (done) schedule(nullptr, now_ms_).function = [done, each] { done(each); };
     }
 }
 
-void World::send(NodeId from, NodeId to, cluster::Message message) {
+void World::check_format(const cluster::Catalogue& catalogue) const {
+    for (const auto& [id, machine] : machines_) {
+        require(machine.format >= catalogue.format || !catalogue.nodes.contains(id), "node ", id,
+                " cannot read the format ", catalogue.format, " of the catalogue");
+    }
+}
+
+void World::send(Machine& sender, NodeId to, cluster::Message&& message) {
+    const NodeId from = sender.disk.id;
+    if (observer) observer(from, to, message);
     const auto* raft = std::get_if<cluster::GroupMessage>(&message);
-    if (raft != nullptr) oracle.note_sent(*raft, machines_.at(from).disk);
+    if (raft != nullptr) oracle.note_sent(*raft, sender.disk);
     if (raft != nullptr && raft->group == cluster::kMetadataGroup &&
         weather.uninformed.contains(to))
         return;
@@ -201,18 +250,18 @@ void World::send(NodeId from, NodeId to, cluster::Message message) {
         weather.cut_links.contains({from, to}) || chance(weather.lost_per_mille)) {
         return;
     }
-    Machine& machine = target->second;
-    const auto deliver = [&](uint64_t time_ms, cluster::Message copy) {
-        on(machine, time_ms, [this, &machine, from, copy = std::move(copy)]() mutable {
-            step(machine, cluster::Received{from, std::move(copy)});
-        });
+    const auto deliver = [&](uint64_t time_ms, cluster::Message&& copy) {
+        cluster::Received& received = schedule(&target->second, time_ms).received;
+        received.from = from;
+        received.message = std::move(copy);
     };
     // A real link repeats nothing. Raft must not depend on that, but the attempts of calls may.
     if (raft != nullptr && chance(weather.repeated_per_mille))
-        deliver(now_ms_ + between(1, 5000), message);
+        deliver(now_ms_ + between(1, 5000), cluster::Message(message));
     if (chance(weather.late_per_mille))
         return deliver(now_ms_ + between(1, 3000), std::move(message));
-    uint64_t& free_ms = link_free_ms_[{from, to}];
+    if (sender.link_free_ms.size() <= to) sender.link_free_ms.resize(to + 1);
+    uint64_t& free_ms = sender.link_free_ms[to];
     free_ms = std::max(free_ms, now_ms_ + between(0, 3));
     deliver(free_ms, std::move(message));
 }
@@ -223,7 +272,7 @@ uint64_t World::disk_ms(const Machine& machine) {
 }
 
 void World::store(Machine& machine, const cluster::Batch& batch) {
-    if (batch.catalogue != nullptr) machine.disk.catalogue = *batch.catalogue;
+    if (batch.catalogue != nullptr) machine.stored_catalogue = batch.catalogue;
     for (const auto& [key, change] : batch.changes) change_log(machine.disk.logs[key.id], change);
     for (const cluster::ReplicaId each : batch.dropped) {
         machine.disk.logs.erase(each);
@@ -271,6 +320,7 @@ void World::apply(Machine& machine, const Job& job) {
         oracle.note_applied(job.replica.group, entry, data);
         const cluster::Ownership& state = data.ownership;
         if (state.fork_index == data.index) {
+            require(machine.format != 0, "a node of the format 0 got a step of a split");
             oracle.note_fork(state.child, data);
             if (!chance(100)) machine.forks[state.child] = data;  // or the disk is too full
         }

@@ -37,10 +37,11 @@ class World {
 
     // Creates the directory of a node, and starts it.
     void add_machine(NodeId id, const cluster::Catalogue& catalogue,
-                     uint64_t format = cluster::kFormat);
-    // Like SIGTERM, but the next start has the newest version.
-    void stop_for_upgrade(NodeId id);
-    void use(NodeId id, const cluster::Used& used) { step(machines_.at(id), used); }
+                     uint64_t format = cluster::kFormat, std::string zone = {});
+    // Like SIGTERM, but the process stays until crash() ends it.
+    void stop(NodeId id);
+    // The next start has the newest version.
+    void upgrade(NodeId id);
     void start(NodeId id);
     // Simulates a power failure: unsynced writes may be lost.
     void crash(NodeId id);
@@ -48,16 +49,23 @@ class World {
     void pause(NodeId id, uint64_t duration_ms);
     // Deletes the data of a replica on a stopped node, but not its log.
     void damage(cluster::ReplicaId replica);
-    // These two do nothing if the node is not running.
+    // These three do nothing if the node is not running.
+    void tell(NodeId id, cluster::Event event);
     void stall(cluster::ReplicaKey replica, bool is_stalled);
     // Makes a replica compact as much of its log as it can.
     void forget(cluster::ReplicaKey replica);
     void call(NodeId id, cluster::Call call,
               std::function<void(const cluster::Outcome&)> done = {});
+    // Returns the request of a client of this node, which may have an old catalogue.
+    raft::Data request_for(NodeId id, cluster::GroupId group) const;
 
     std::vector<NodeId> machines() const;
     // Returns null if the node is not running.
     const cluster::Node* node(NodeId id) const;
+    uint64_t format_of(NodeId id) const { return machines_.at(id).format; }
+    const std::string& zone_of(NodeId id) const { return machines_.at(id).zone; }
+    // Returns null unless a running replica of the group leads it, and can take writes.
+    const raft::Group* leader_of(cluster::GroupId group) const;
     // Returns the data of a replica, or its durable part.
     ShardData data_of(cluster::ReplicaId replica, bool durable);
     // Returns the newest catalogue that a node has had.
@@ -65,22 +73,34 @@ class World {
 
     Weather weather;
     Oracle oracle;
+    // Sees each message, also those that are lost. May be empty.
+    std::function<void(NodeId from, NodeId to, const cluster::Message&)> observer;
 
   private:
     struct Data {
         ShardData current, durable;
     };
     struct Machine {
-        cluster::StoredNode disk;
+        cluster::StoredNode disk;  // without the catalogue
+        std::shared_ptr<const cluster::Catalogue> stored_catalogue;
         std::map<cluster::ReplicaId, Data> data;
         std::unique_ptr<cluster::Node> node;
         uint64_t start = 0;  // counts crashes
         uint64_t format = cluster::kFormat;
+        std::string zone;
+        std::vector<uint64_t> link_free_ms;           // by receiver
         std::map<cluster::GroupId, ShardData> forks;  // by child
         std::deque<cluster::Batch> unstored;
         std::deque<cluster::Job> unapplied;
         uint64_t disk_free_ms = 0, applier_free_ms = 0, paused_until_ms = 0;
         std::map<cluster::CallId, std::function<void(const cluster::Outcome&)>> calls;
+    };
+    // Runs `function`, or else delivers `received`. Both wait while `machine` is paused.
+    struct Action {
+        Machine* machine = nullptr;
+        uint64_t start = 0;
+        std::function<void()> function;
+        cluster::Received received;
     };
     struct Timer {
         uint64_t time_ms, order;
@@ -91,14 +111,18 @@ class World {
         }
     };
 
-    void at(uint64_t time_ms, std::function<void()> action);
+    // Returns the new action, for the caller to fill. `machine` may be null.
+    Action& schedule(Machine* machine, uint64_t time_ms);
+    void add_timer(uint64_t time_ms, size_t action);
+    void run_action(size_t number);
     // The action is left out if the machine crashes before, and is delayed while it is paused.
     // A pause can reorder actions, so work that must stay in order needs a queue in Machine.
     void on(Machine& machine, uint64_t time_ms, std::function<void()> action);
     void tick(Machine& machine);
-    void step(Machine& machine, cluster::Event event);
+    void step(Machine& machine, cluster::Event&& event);
     void carry_out(Machine& machine);
-    void send(NodeId from, NodeId to, cluster::Message message);
+    void check_format(const cluster::Catalogue& catalogue) const;
+    void send(Machine& sender, NodeId to, cluster::Message&& message);
     uint64_t disk_ms(const Machine& machine);
     void store(Machine& machine, const cluster::Batch& batch);
     void start_job(Machine& machine, cluster::Job job);
@@ -113,11 +137,10 @@ class World {
     Counts& counts_;
     uint64_t now_ms_ = 1'000'000, last_order_ = 0;
     std::vector<Timer> timers_;  // a heap
-    std::vector<std::function<void()>> actions_;
+    std::vector<Action> actions_;
     std::vector<size_t> free_actions_;
     std::map<NodeId, Machine> machines_;
     std::set<cluster::GroupId> checked_children_;
-    std::map<std::pair<NodeId, NodeId>, uint64_t> link_free_ms_;
     std::shared_ptr<const cluster::Catalogue> catalogue_;
 };
 
