@@ -13,8 +13,7 @@ constexpr size_t kMovesPerNodeMax = 2;              // to or from it
 constexpr size_t kMetadataVotersMin = 3;
 // Nodes whose loads differ by less than this part are even.
 constexpr uint64_t kToleranceDivisor = 20;
-// A node is relieved after it has been hot for this long, and then gets nothing back for a while.
-constexpr uint64_t kHotMs = 60'000, kStillHotMs = 3000, kRestMs = 3'600'000;
+constexpr uint64_t kRestMs = 3'600'000;  // for this long, an overloaded node gets nothing back
 constexpr uint64_t kTargetPercentMax = 50;
 
 class Balancer {
@@ -202,18 +201,17 @@ std::optional<Command> Balancer::spread() const {
 }
 
 bool Balancer::has_rested(NodeId node) const {
-    const uint64_t hot_until_ms = view_.peers.at(node).hot_until_ms;
-    const bool was_hot = hot_until_ms >= view_.peers.at(node).hot_since_ms + kHotMs;
-    return !loads_.at(node).is_avoided && (!was_hot || view_.now_ms >= hot_until_ms + kRestMs);
+    const uint64_t overloaded_ms = view_.peers.at(node).overloaded_ms;
+    return !loads_.at(node).is_avoided && !view_.is_hot(node) &&
+           (overloaded_ms == 0 || view_.now_ms >= overloaded_ms + kRestMs);
 }
 
 // One move at a time, so that its effect is known before the next.
 std::optional<Command> Balancer::relieve() const {
+    if (view_.now_ms < view_.last_move_ms + kOverloadMs) return std::nullopt;
     for (const auto& [node, peer] : view_.peers) {
-        const bool is_hot =
-            peer.hot_until_ms + kStillHotMs > view_.now_ms &&
-            view_.now_ms >= std::max(peer.hot_since_ms, view_.last_move_ms) + kHotMs;
-        if (!is_hot || peer.report == nullptr || loads_.at(node).moves != 0) continue;
+        const bool is_overloaded = view_.is_hot(node) && peer.overloaded_ms == peer.hot_until_ms;
+        if (!is_overloaded || loads_.at(node).moves != 0) continue;
         if (std::optional<Command> move = relieve_node(node)) return move;
     }
     return std::nullopt;

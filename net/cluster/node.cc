@@ -13,7 +13,6 @@ constexpr uint64_t kReportEveryMs = 1000;
 constexpr uint64_t kProposalTimeoutMs = 1000;  // what is still needed then is proposed again
 constexpr uint64_t kNewsEveryMs = 150, kStepTimeoutMs = 10'000, kStopMsMax = 3000;
 constexpr uint64_t kSleeperTicks = 5;  // a sleeping replica gets one of this many
-constexpr uint64_t kHotPercent = 80, kCoolPercent = 70;
 
 // All founders of a group begin with the same log.
 raft::StoredLog first_log(const Shard& shard, const Catalogue& catalogue) {
@@ -72,10 +71,13 @@ void Node::with_replica(ReplicaKey key, const Action& action) {
     if (found == replicas_.end() || found->second.group().id() != key.id) return;
     Replica& replica = found->second;
     const bool was_leader = replica.group().is_leader(), was_quiet = replica.is_quiet();
+    const uint64_t old_members = replica.group().log().configuration_index();
     replica.begin(view_.now_ms);
     action(replica);
     replica.finish();
     has_news_ |= was_leader != replica.group().is_leader() || (was_quiet && !replica.is_quiet());
+    has_news_ |=
+        key.group != kMetadataGroup && old_members != replica.group().log().configuration_index();
     router_.note(key.group, node_of(replica.group().leader()), replica.group().commit());
 }
 
@@ -357,21 +359,13 @@ void Node::receive(NodeId from, Attempt attempt) {
 }
 
 void Node::receive(NodeId from, Report report) {
-    const auto peer = view_.peers.find(from);
-    if (peer == view_.peers.end()) return;
+    if (!view_.peers.contains(from)) return;
     for (const ReplicaReport& each : report.replicas) {
         // A local replica knows its leader sooner.
         const bool names_leader = each.is_leader && !replicas_.contains(each.group);
         router_.note(each.group, names_leader ? from : 0, each.commit);
     }
-    View::Peer& known = peer->second;
-    const bool was_hot =
-        known.hot_until_ms != 0 && known.hot_until_ms + 3 * kReportEveryMs > view_.now_ms;
-    if (report.usage.pressure() >= (was_hot ? kCoolPercent : kHotPercent)) {
-        if (!was_hot) known.hot_since_ms = view_.now_ms;
-        known.hot_until_ms = view_.now_ms;
-    }
-    known.report = std::make_shared<const Report>(std::move(report));
+    view_.note_report(from, std::move(report));
 }
 
 void Node::handle(Stored stored) {

@@ -39,8 +39,9 @@ void Router::start(Call call, Done done) {
 }
 
 void Router::note(GroupId group, NodeId leader, uint64_t commit) {
-    if (view_.catalogue->find_shard(group) == nullptr) return;
-    Hint& hint = hints_[group];
+    const auto found = hints_.find(group);
+    if (found == hints_.end() && view_.catalogue->find_shard(group) == nullptr) return;
+    Hint& hint = found == hints_.end() ? hints_[group] : found->second;
     if (leader != 0) hint.leader = leader;
     hint.commit = std::max(hint.commit, commit);
 }
@@ -79,6 +80,7 @@ void Router::tick() {
         each->second.redirects = 0;
         each = advance(each->second) ? std::next(each) : running_.erase(each);
     }
+    if (std::exchange(seen_index_, view_.catalogue->index) == view_.catalogue->index) return;
     std::erase_if(hints_, [this](const auto& each) {
         return view_.catalogue->find_shard(each.first) == nullptr;
     });
@@ -161,6 +163,8 @@ void Router::send_read(Running& running, const Shard& shard) {
 // Takes the replicas in turn. Skips dead and unsettled ones, unless there is no other choice.
 NodeId Router::next_node(Running& running, const Shard& shard) const {
     const bool is_read = !is_write(running.call.level);
+    const bool may_divert = is_read && running.targets.empty() && running.refused_by == 0;
+    const NodeId other = may_divert ? least_busy(shard) : 0;
     for (size_t tried = 0; tried < shard.hosts.size(); ++tried) {
         const ReplicaId replica = shard.hosts[++running.turn % shard.hosts.size()];
         const NodeId node = node_of(replica);
@@ -168,26 +172,30 @@ NodeId Router::next_node(Running& running, const Shard& shard) const {
         const bool is_taken = is_read && std::ranges::count(running.targets, node) != 0;
         const bool is_voter =
             replica_on(shard.settled, node) != 0 || (report != nullptr && report->is_voter);
-        if (view_.is_alive(node) && is_voter && !is_taken && node != running.refused_by &&
-            !(is_read && should_spare(running, shard, node)))
-            return node;
+        if (!view_.is_alive(node) || !is_voter || is_taken || node == running.refused_by) continue;
+        if (other == 0) return node;
+        if (!view_.report_from(node).is_avoided())
+            return should_spare(running, node, other) ? other : node;
     }
     return node_of(shard.hosts[++running.turn % shard.hosts.size()]);
 }
 
-// A busy node is spared only a part of its reads, or all senders would overload the next one.
-bool Router::should_spare(const Running& running, const Shard& shard, NodeId node) const {
-    if (!running.targets.empty() || running.refused_by != 0) return false;
-    const Report& own = view_.report_from(node);
-    if (!own.is_avoided() && own.usage.cpu_percent < kBusyPercent) return false;
-    return std::ranges::any_of(shard.settled, [&](ReplicaId each) {
-        const Report& other = view_.report_from(node_of(each));
-        if (!view_.is_alive(node_of(each)) || other.is_avoided()) return false;
-        const uint64_t cpu = own.usage.cpu_percent,
-                       gap = cpu - std::min(cpu, other.usage.cpu_percent);
-        return own.is_avoided() ||
-               (gap >= kSparePercentMin && running.call.id * 61 % 100 < gap / 2);
-    });
+// Returns 0 if all voters are dead or avoided.
+NodeId Router::least_busy(const Shard& shard) const {
+    std::pair<uint64_t, NodeId> best = {UINT64_MAX, 0};
+    for (const ReplicaId each : shard.settled) {
+        const Report& report = view_.report_from(node_of(each));
+        if (view_.is_alive(node_of(each)) && !report.is_avoided())
+            best = std::min(best, {report.usage.cpu_percent, node_of(each)});
+    }
+    return best.second;
+}
+
+// A busy node is spared only a part of its reads, or all senders would overload the other one.
+bool Router::should_spare(const Running& running, NodeId node, NodeId other) const {
+    const uint64_t cpu = view_.report_from(node).usage.cpu_percent;
+    const uint64_t gap = cpu - std::min(cpu, view_.report_from(other).usage.cpu_percent);
+    return cpu >= kBusyPercent && gap >= kSparePercentMin && running.call.id * 61 % 100 < gap / 2;
 }
 
 void Router::send(const Running& running, NodeId to) {

@@ -5,6 +5,8 @@
 #pragma once
 
 #include <functional>
+#include <unordered_map>
+
 #include "net/cluster/events.h"
 #include "net/cluster/view.h"
 
@@ -46,13 +48,15 @@ class Router {
     void send_read(Running& running, const Shard& shard);
     NodeId next_node(Running& running, const Shard& shard) const;
     void send(const Running& running, NodeId to);
-    bool should_spare(const Running& running, const Shard& shard, NodeId node) const;
+    NodeId least_busy(const Shard& shard) const;
+    bool should_spare(const Running& running, NodeId node, NodeId other) const;
     static void fail(const Running& running, base::Status status);
 
     const View& view_;
     Effects& out_;
     std::map<CallId, Running> running_;
-    std::map<GroupId, Hint> hints_;
+    std::unordered_map<GroupId, Hint> hints_;
+    uint64_t seen_index_ = 0;  // of the catalogue, when the hints of deleted groups were removed
 };
 
 }  // namespace grape::net::cluster

@@ -7,12 +7,30 @@ namespace grape::net::cluster {
 namespace {
 
 constexpr uint64_t kSilenceMsMax = 2500;
+// A node becomes hot at the first, and stays so until it has been below the second for a while.
+constexpr uint64_t kHotPercent = 80, kCoolPercent = 70, kCoolingMs = 3000;
 
 }  // namespace
 
 const ReplicaReport* Report::find(GroupId group) const {
     const auto found = std::ranges::lower_bound(replicas, group, {}, &ReplicaReport::group);
     return found == replicas.end() || found->group != group ? nullptr : &*found;
+}
+
+void View::note_report(NodeId node, Report report) {
+    Peer& peer = peers.at(node);
+    const bool was_hot = is_hot(node);
+    if (report.usage.pressure() >= (was_hot ? kCoolPercent : kHotPercent)) {
+        if (!was_hot) peer.hot_since_ms = now_ms;
+        peer.hot_until_ms = now_ms;
+        if (now_ms >= peer.hot_since_ms + kOverloadMs) peer.overloaded_ms = now_ms;
+    }
+    peer.report = std::make_shared<const Report>(std::move(report));
+}
+
+bool View::is_hot(NodeId node) const {
+    const uint64_t until_ms = peers.at(node).hot_until_ms;
+    return until_ms != 0 && now_ms < until_ms + kCoolingMs;
 }
 
 uint64_t View::silence_ms(NodeId node) const {

@@ -6,6 +6,8 @@
 
 namespace grape::net::cluster {
 
+inline constexpr uint64_t kOverloadMs = 60'000;
+
 struct View {
     struct Peer {
         // When messages last passed in both directions, or the node became known.
@@ -14,6 +16,7 @@ struct View {
         uint64_t heard_ms = 0;  // when its last message arrived; 0: never
         // The first and last moment of the latest time with little CPU time or memory left.
         uint64_t hot_since_ms = 0, hot_until_ms = 0;
+        uint64_t overloaded_ms = 0;  // when it had last been hot for kOverloadMs; 0: never
     };
 
     NodeId self = 0;
@@ -24,11 +27,16 @@ struct View {
     bool has_caught_up = false;    // at some time after the start, its replicas were up to date
     bool has_stopped = false;      // after the event Stop, it has handed over what it could
 
+    // Keeps the report of a peer, and follows its load.
+    void note_report(NodeId node, Report report);
+
     uint64_t silence_ms(NodeId node) const;
     // Returns whether messages have passed in both directions recently.
     bool is_alive(NodeId node) const;
     // Returns whether they have arrived from the node, at least.
     bool is_heard(NodeId node) const;
+    // Returns whether the node has little CPU time or memory left.
+    bool is_hot(NodeId node) const;
     // Returns an empty report if the node has sent none.
     const Report& report_from(NodeId node) const;
     // Returns whether a majority of the group's voters is alive, and has said so.

@@ -1,5 +1,5 @@
 test_cluster = executable('test_cluster', 'cluster/cluster_test.cc', 'raft/group_test.cc',
-  'cluster/shard_codec_test.cc',
+  'cluster/load_test.cc', 'cluster/shard_codec_test.cc',
   override_options: quick_build,
   include_directories: root_inc,
   dependencies: [world_dep, host_dep, gtest_dep],
