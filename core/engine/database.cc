@@ -67,6 +67,14 @@ base::Result<uint64_t> Database::last_commit() const {
     return impl_->last_commit();
 }
 
+base::Result<uint64_t> Database::keep_commit() {
+    return impl_->keep_commit();
+}
+
+void Database::release_commit(uint64_t commit) {
+    impl_->release_commit(commit);
+}
+
 base::Status Database::commit_nothing() {
     return impl_->commit_nothing();
 }

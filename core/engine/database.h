@@ -49,6 +49,9 @@ struct OpenOptions {
     std::string key;                      // empty: not encrypted (storage/crypto/master_key.h)
     bool warm_up = false;                 // load all collections and mapped files while opening
     std::function<void(State)> on_state;  // may be empty
+    // For the databases of one node: requests and replies use this instead of their part of
+    // `memory_bytes_max`, and each at most half of it. It must outlive all replies.
+    base::MemoryBudget* request_memory = nullptr;
 };
 
 struct RestoreOptions {
@@ -104,6 +107,9 @@ class Database {
     bool has_first_tokens(std::string_view collection, const std::string& vector) const;
     // Returns null unless the collection exists and has `sharding_method: custom`.
     request::ShardKeysPtr shard_keys(std::string_view collection) const;
+    // Returns the last commit, and keeps its data for back_up() until release_commit() or close().
+    base::Result<uint64_t> keep_commit();
+    void release_commit(uint64_t commit);
     // Uses up the number of one commit, and changes nothing else.
     base::Status commit_nothing();
     // Makes all commits durable.

@@ -75,6 +75,7 @@ Status DatabaseImpl::plan_memory(storage::stores::StoreOptions& store) {
                  MemoryPlan::make(options_.memory_bytes_max, services_.sizes, store));
     services_.request_memory.set_bytes_max(plan.requests_bytes_max);
     services_.request_bytes_max = plan.request_bytes_max;
+    services_.node_memory = options_.request_memory;
     services_.build_memory.set_bytes_max(plan.builds_bytes_max);
     services_.pinned_memory.set_bytes_max(plan.pinned_bytes_max);
     services_.field_answers.set_bytes_max(plan.field_answers_bytes);
@@ -276,7 +277,27 @@ Status DatabaseImpl::back_up(const backup::BackupOptions& options) {
     GRAPE_TRY(check_opener());
     const RunningCalls::Call call(calls_, CallKind::backup, options.collection);
     GRAPE_TRY(call.status());
-    return backup::write_backup(services_, options);
+    std::shared_ptr<const snapshot::Snapshot> chosen = services_.snapshots.current();
+    if (options.commit) {
+        const base::MutexLock lock(kept_mutex_);
+        const auto found = std::ranges::find(kept_, *options.commit, &snapshot::Snapshot::commit);
+        if (found == kept_.end()) return Status::make_closed("the commit is no longer kept");
+        chosen = *found;
+    }
+    return backup::write_backup(services_, std::move(chosen), options);
+}
+
+Result<uint64_t> DatabaseImpl::keep_commit() {
+    const RunningCalls::Call call(calls_, CallKind::other);
+    GRAPE_TRY(call.status());
+    const base::MutexLock lock(kept_mutex_);
+    return kept_.emplace_back(services_.snapshots.current())->commit();
+}
+
+void DatabaseImpl::release_commit(uint64_t commit) {
+    const base::MutexLock lock(kept_mutex_);
+    const auto found = std::ranges::find(kept_, commit, &snapshot::Snapshot::commit);
+    if (found != kept_.end()) kept_.erase(found);
 }
 
 Status DatabaseImpl::restore_collection(DatabaseImpl& source, const RestoreOptions& options) {
@@ -345,7 +366,7 @@ Status DatabaseImpl::check_allowed(const request::Request& request) {
 }
 
 base::MemoryHold DatabaseImpl::hold_memory() const {
-    return base::MemoryHold(services_.request_memory, services_.request_bytes_max);
+    return services_.hold_for_request();
 }
 
 Status DatabaseImpl::wait_for_requests(uint64_t timeout_ms) {
@@ -362,6 +383,10 @@ Status DatabaseImpl::close() {
     enter(State::closing);
     stop_reads();
     if (!calls_.close()) return {};
+    {
+        const base::MutexLock lock(kept_mutex_);
+        kept_.clear();
+    }
     graphs_->stop();
     // Stop it first: it deletes expired points in commits that the transactions observe.
     background_->stop();

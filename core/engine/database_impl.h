@@ -14,6 +14,7 @@
 #include "core/engine/maintenance/background.h"
 #include "core/engine/maintenance/expiry.h"
 #include "core/engine/maintenance/graph_worker.h"
+#include "core/engine/read/read_view.h"
 #include "core/engine/recovery/recovery.h"
 #include "core/engine/strict/strict_mode.h"
 #include "core/engine/transaction/transaction_table.h"
@@ -51,6 +52,8 @@ class DatabaseImpl {
     base::Result<uint64_t> last_commit();
     bool has_first_tokens(std::string_view collection, const std::string& vector);
     request::ShardKeysPtr shard_keys(std::string_view collection);
+    base::Result<uint64_t> keep_commit();
+    void release_commit(uint64_t commit);
     base::Status commit_nothing();
     base::Status sync();
     base::Status check_allowed(const request::Request& request);
@@ -75,9 +78,8 @@ class DatabaseImpl {
                                                   index::StopToken stop);
     // `stop` ends reads early. Writes ignore it.
     base::Result<reply::ReplyBody> dispatch(const request::Request& request, index::StopToken stop);
-    base::Result<reply::ReplyBody> read(const snapshot::Snapshot& snapshot,
-                                        const request::RequestBody& body, index::StopToken stop,
-                                        request::SearchPart* part = nullptr);
+    base::Result<reply::ReplyBody> read(const read::ReadView& view,
+                                        const request::RequestBody& body);
     base::Result<reply::ReplyBody> read_current(const request::Request& request,
                                                 index::StopToken stop);
     base::Result<reply::ReplyBody> transact(const request::Request& request, index::StopToken stop);
@@ -148,6 +150,8 @@ class DatabaseImpl {
     strict::RateLimits rate_limits_;
 
     std::atomic<bool> is_restoring_{false};
+    base::Mutex kept_mutex_;
+    std::vector<std::shared_ptr<const snapshot::Snapshot>> kept_ GRAPE_GUARDED_BY(kept_mutex_);
     std::atomic<bool> stops_reads_{false};  // set when the database is being closed
     std::atomic<State> state_{};
     RunningCalls calls_;

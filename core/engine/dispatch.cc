@@ -183,7 +183,9 @@ Result<reply::ReplyBody> DatabaseImpl::read_current(const request::Request& requ
     const uint64_t bytes_max =
         std::min(services_.sizes.reply_bytes_max, services_.request_bytes_max);
     if (std::optional<reply::ReplyBody> found = cached.find(bytes_max)) return *std::move(found);
-    Result<reply::ReplyBody> reply = read(*snapshot, body, stop, request.part.get());
+    read::ReadView view(*snapshot, stop, request.part.get());
+    view.ignores_memory_limit = request.ignores_memory_limit;
+    Result<reply::ReplyBody> reply = read(view, body);
     if (reply.ok()) cached.insert(*reply);
     if (automatic_fields_ != nullptr && reply.ok()) note_reads(*snapshot, body, *reply);
     return reply;
@@ -191,13 +193,11 @@ Result<reply::ReplyBody> DatabaseImpl::read_current(const request::Request& requ
 
 // A read that finds damage in an index marks it, and later reads do not use it. So the read is
 // repeated until it succeeds or finds the same damage again.
-Result<reply::ReplyBody> DatabaseImpl::read(const snapshot::Snapshot& snapshot,
-                                            const request::RequestBody& body, index::StopToken stop,
-                                            request::SearchPart* part) {
+Result<reply::ReplyBody> DatabaseImpl::read(const read::ReadView& view,
+                                            const request::RequestBody& body) {
     constexpr int kAttemptsMax = 16;
-    const Reader reader{services_,     snapshot,          read::ReadView(snapshot, stop, part),
-                        *background_,  graphs_->counts(), *garbage_collector_,
-                        *commit_queue_};
+    const Reader reader{services_,         view.pinned,         view,          *background_,
+                        graphs_->counts(), *garbage_collector_, *commit_queue_};
     std::string damage;
     for (int attempt = 1;; ++attempt) {
         Result<reply::ReplyBody> reply = std::visit(reader, body);

@@ -55,7 +55,7 @@ Result<reply::ReplyBody> DatabaseImpl::read_in(transaction::Transaction& transac
                                                index::StopToken stop) {
     GRAPE_TRY(transaction.note_read(body));
     GRAPE_ASSIGN(const snapshot::Snapshot* snapshot, transaction.read_snapshot());
-    GRAPE_ASSIGN(reply::ReplyBody reply, read(*snapshot, body, stop));
+    GRAPE_ASSIGN(reply::ReplyBody reply, read({*snapshot, stop}, body));
     if (const auto* scroll = std::get_if<request::ScrollPoints>(&body)) {
         transaction.note_scroll(*scroll, std::get<reply::ScrollReply>(reply));
     }

@@ -57,6 +57,8 @@ struct Request {
     uint64_t splits = 0;      // that the shard has had, as far as the sender knows
     uint64_t room_bytes = 0;  // for the payloads that a write sets or writes again; 0: any
     std::shared_ptr<SearchPart> part = nullptr;
+    // For the reads with which a replica applies an entry, which must not fail. It is never sent.
+    bool ignores_memory_limit = false;
 };
 
 }  // namespace grape::request

@@ -22,11 +22,12 @@ namespace {
 
 class Backup {
   public:
-    Backup(const snapshot::Services& source, const BackupOptions& options)
+    Backup(const snapshot::Services& source, std::shared_ptr<const snapshot::Snapshot> snapshot,
+           const BackupOptions& options)
         : source_(source),
           directory_(source.directory),
           options_(options),
-          snapshot_(source.snapshots.current()) {}
+          snapshot_(std::move(snapshot)) {}
 
     Status run();
 
@@ -226,8 +227,10 @@ Status Backup::report(uint64_t points) {
 
 }  // namespace
 
-Status write_backup(const snapshot::Services& source, const BackupOptions& options) {
-    return Backup(source, options).run();
+Status write_backup(const snapshot::Services& source,
+                    std::shared_ptr<const snapshot::Snapshot> snapshot,
+                    const BackupOptions& options) {
+    return Backup(source, std::move(snapshot), options).run();
 }
 
 }  // namespace grape::engine::backup

@@ -5,13 +5,16 @@
 #pragma once
 
 #include <functional>
+#include <memory>
+#include <optional>
 #include <string>
 
 #include "core/base/file.h"
 
 namespace grape::engine::snapshot {
 struct Services;
-}
+class Snapshot;
+}  // namespace grape::engine::snapshot
 
 namespace grape::engine::backup {
 
@@ -24,9 +27,12 @@ struct BackupOptions {
     base::FileFaults* faults = nullptr;  // for tests: errors while the copy is written
     // Encrypts the copy with new keys under this one. Empty: the copy is encrypted like the source.
     std::string key = {};
+    std::optional<uint64_t> commit = std::nullopt;  // of Database::keep_commit(); missing: the last
 };
 
 // After an error, nothing is left at `options.path`.
-base::Status write_backup(const snapshot::Services& source, const BackupOptions& options);
+base::Status write_backup(const snapshot::Services& source,
+                          std::shared_ptr<const snapshot::Snapshot> snapshot,
+                          const BackupOptions& options);
 
 }  // namespace grape::engine::backup

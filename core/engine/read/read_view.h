@@ -17,6 +17,7 @@ struct ReadView {
     const snapshot::Snapshot& pinned;
     const index::StopToken stop;
     request::SearchPart* const part;  // may be null
+    bool ignores_memory_limit = false;
 };
 
 }  // namespace grape::engine::read

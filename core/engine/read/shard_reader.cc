@@ -41,9 +41,8 @@ Result<std::unique_ptr<ShardReader>> ShardReader::open(const snapshot::Services&
 ShardReader::ShardReader(const snapshot::Services& services, const ReadView& view,
                          const snapshot::Collection& collection, const snapshot::ShardState& state)
     : shard_(open_shard(services, view, collection, state)) {
-    if (!services.memory_is_limited()) return;
-    memory_ =
-        std::make_shared<base::MemoryHold>(services.request_memory, services.request_bytes_max);
+    if (!services.memory_is_limited() || view.ignores_memory_limit) return;
+    memory_ = std::make_shared<base::MemoryHold>(services.hold_for_request());
 }
 
 Result<std::unique_ptr<query::RowFilter>> ShardReader::filter(

@@ -32,6 +32,7 @@ struct Services {
     // builds; for pinned files and quantised copies of unindexed vectors.
     mutable base::MemoryBudget request_memory, build_memory, pinned_memory;
     uint64_t request_bytes_max = base::MemoryBudget::kUnlimited;  // for one request
+    base::MemoryBudget* node_memory = nullptr;                    // OpenOptions::request_memory
     bool is_in_memory = false;
     base::Path directory;  // of the database, and bound to it; empty if it is in memory
     base::Clock* clock = nullptr;
@@ -61,6 +62,10 @@ struct Services {
 
     bool is_read_only() const { return directory.is_read_only(); }
     bool memory_is_limited() const { return request_memory.limited(); }
+    base::MemoryHold hold_for_request() const {
+        return node_memory != nullptr ? base::MemoryHold(*node_memory, node_memory->bytes_max() / 2)
+                                      : base::MemoryHold(request_memory, request_bytes_max);
+    }
     template <typename... Parts>
     void warn(const Collection& collection, const Parts&... parts) const {
         base::log(logger, base::LogLevel::warning,
