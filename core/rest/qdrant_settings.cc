@@ -228,6 +228,11 @@ Status convert_new_collection(Call& call) {
     const FieldPath root;
     GRAPE_TRY(convert_common_settings(call));
     GRAPE_ASSIGN(call.collection_settings, known_settings(call.body, kCollectionRules, root));
+    // Only a cluster reads this (net/cluster/gateway/regions.h).
+    if (JsonValue placement = take(call.body, "placement"); !placement.is(JsonKind::null)) {
+        GRAPE_TRY(request::expect_kind(placement, JsonKind::object, FieldPath(root, "placement")));
+        set_member(call.collection_settings, "placement", std::move(placement));
+    }
     // The decoder refuses all methods but `auto`.
     const JsonValue* method = call.body.find("sharding_method");
     if (has_shard_keys() && method != nullptr && is_word(*method, "custom"))

@@ -1,6 +1,7 @@
 #include "net/cluster/catalogue.h"
 
 #include <algorithm>
+#include <charconv>
 #include <set>
 
 #include "core/base/checksum.h"
@@ -48,6 +49,16 @@ bool has_all_slots(const Catalogue& catalogue, const Collection& collection) {
 ReplicaId replica_on(const Replicas& replicas, NodeId node) {
     const auto found = std::ranges::find(replicas, node, node_of);
     return found == replicas.end() ? 0 : *found;
+}
+
+std::string key_of_region(uint32_t region) {
+    return base::cat(10'000 + region).substr(1);
+}
+
+uint32_t region_of(const Shard& shard) {
+    uint32_t region = 0;
+    std::from_chars(shard.key.data(), shard.key.data() + shard.key.size(), region);
+    return region;
 }
 
 Catalogue Catalogue::found(const std::vector<NodeRecord>& founders, uint64_t format) {
@@ -99,6 +110,25 @@ base::Result<std::string> Catalogue::resolve(const std::string& name) const {
     return base::Status::make_not_found("collection_name: there is no collection '", name, "'")
         .because(base::Reason::no_collection, name)
         .with_detail(base::Detail::collection);
+}
+
+base::Result<std::map<uint64_t, GroupId>> Catalogue::numbered_shards(
+    const std::string& name) const {
+    GRAPE_ASSIGN(const std::string resolved, resolve(name));
+    const Collection& collection = collections.at(resolved);
+    std::map<uint64_t, GroupId> out;
+    for (size_t position = collection.has_keys ? 1 : 0; position < collection.shards.size();
+         ++position) {
+        const uint64_t id = shards.at(collection.shards[position]).number;
+        out[id != 0 ? id : position] = collection.shards[position];
+    }
+    return out;
+}
+
+base::Result<GroupId> Catalogue::group_of(const std::string& name, uint64_t shard_id) const {
+    GRAPE_ASSIGN(const auto numbered, numbered_shards(name));
+    if (const auto found = numbered.find(shard_id); found != numbered.end()) return found->second;
+    return base::Status::make_not_found("shard_id: there is no shard ", shard_id);
 }
 
 const Shard* Catalogue::find_shard(GroupId group) const {

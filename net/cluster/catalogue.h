@@ -18,9 +18,10 @@ using raft::ReplicaId;
 using Replicas = std::vector<ReplicaId>;
 
 // What nodes may store and send (docs/formats/cluster.md#versions). Version 0.3 has the format 0.
-inline constexpr uint64_t kFormat = 1;
+inline constexpr uint64_t kFormat = 2;
 inline constexpr GroupId kMetadataGroup = 0;
 inline constexpr uint32_t kSlots = 65536;
+inline constexpr uint32_t kShardsMax = 1024;  // of a new collection or shard key
 // The id of a replica is a serial number times this, plus the id of its node.
 inline constexpr uint64_t kNodeIdEnd = 1'000'000;
 
@@ -29,6 +30,9 @@ inline NodeId node_of(ReplicaId replica) {
 }
 // Returns 0 if none of the replicas is on this node.
 ReplicaId replica_on(const Replicas& replicas, NodeId node);
+
+// Returns Shard::key of the shards of a region. Keys sort like their numbers.
+std::string key_of_region(uint32_t region);
 
 struct NodeRecord {
     uint64_t key = 0;  // random; made when the directory of the node was created
@@ -54,7 +58,7 @@ struct Shard {
     uint32_t first_slot = 0;  // its slots end where those of the next shard begin
     static constexpr size_t first_late = 9;
     uint64_t number = 0;                  // its `shard_id`; 0: its position in the collection
-    std::string key = {};                 // the tag of its shard key. Each key has all slots
+    std::string key = {};                 // its shard key or region. Each has all slots
     std::vector<std::string> seeds = {};  // its first commands, if not that of the collection
     uint32_t replicas = 0;                // the number of voters to reach; 0: as it is
     // splitter.h explains the rest.
@@ -69,13 +73,17 @@ struct Shard {
     bool has_begun() const { return parent == 0 || fork_index != 0; }
 };
 
+// Returns the inverse of key_of_region().
+uint32_t region_of(const Shard& shard);
+
 struct Collection {
     std::string seed;             // the first command of each shard, which creates the collection
     std::vector<GroupId> shards;  // in the order of their creation
     bool is_strict = false;       // strict mode has been set, so writes must be checked first
     static constexpr size_t first_late = 3;
-    bool has_keys = false;     // then the first shard has no key, and keeps only the settings
-    uint64_t last_number = 0;  // of its shards; 0: that of the last position
+    bool has_keys = false;         // then the first shard has no key, and keeps only the settings
+    uint64_t last_number = 0;      // of its shards; 0: that of the last position
+    raft::Data regions = nullptr;  // unless null, how values place points (gateway/regions.h)
 };
 
 struct Catalogue {
@@ -97,6 +105,9 @@ struct Catalogue {
     bool is_consistent() const;
     // Returns the name of the collection with this name or alias.
     base::Result<std::string> resolve(const std::string& name) const;
+    // Returns the shards that clients see, by `shard_id`.
+    base::Result<std::map<uint64_t, GroupId>> numbered_shards(const std::string& name) const;
+    base::Result<GroupId> group_of(const std::string& name, uint64_t shard_id) const;
     // Returns null if there is no such group.
     const Shard* find_shard(GroupId group) const;
     // Returns the slot after the last one of a shard, while it is not split further.

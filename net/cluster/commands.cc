@@ -93,10 +93,19 @@ Status run(Catalogue& catalogue, const RemoveNode& command) {
 
 Status run(Catalogue& catalogue, const AddCollection& command) {
     GRAPE_TRY(check_free(catalogue, command.name, "collection_name"));
-    catalogue.collections[command.name] = {command.seed, {}, command.is_strict, command.has_keys};
+    catalogue.collections[command.name] = {command.seed,     {}, command.is_strict,
+                                           command.has_keys, 0,  command.regions};
     Shard pattern;
     pattern.collection = command.name;
-    return add_shards(catalogue, command, pattern, {});
+    if (command.regions == nullptr) return add_shards(catalogue, command, pattern, {});
+    const uint64_t shards = uint64_t{command.region_count} * command.shards;
+    if (shards == 0 || shards > kShardsMax)
+        return Status::make_limit("shard_number: ", shards, " is not between 1 and ", kShardsMax);
+    for (uint32_t region = 0; region < command.region_count; ++region) {
+        pattern.key = key_of_region(region);
+        GRAPE_TRY(add_shards(catalogue, command, pattern, {}));
+    }
+    return {};
 }
 
 Status run(Catalogue& catalogue, const RemoveCollection& command) {
@@ -218,6 +227,8 @@ Status apply(Catalogue& catalogue, const Command& command) {
 }
 
 uint64_t format_of(const Command& command) {
+    const auto* add = std::get_if<AddCollection>(&command);
+    if (add != nullptr && add->regions != nullptr) return 2;
     Writer out(0);
     out.put(command);
     return out.has_dropped || out.is_unreadable ? 1 : 0;

@@ -33,6 +33,8 @@ struct AddCollection {
     uint64_t node_replicas_max = UINT64_MAX;  // Code::limit if a node would get more
     static constexpr size_t first_late = 7;
     bool has_keys = false;  // `shards` must be 1
+    raft::Data regions = nullptr;
+    uint32_t region_count = 0;  // each region gets `shards` shards
 };
 
 // Returns Code::not_found if there is no such collection.

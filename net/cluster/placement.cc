@@ -9,8 +9,6 @@ using base::Status;
 
 namespace {
 
-constexpr uint32_t kShardsMax = 1024;  // of one collection or shard key
-
 // Orders the nodes by how much a new replica should go there.
 struct Preference {
     bool is_avoided = false;
@@ -101,7 +99,7 @@ Status add_shards(Catalogue& catalogue, const AddCollection& command, const Shar
     Collection& collection = catalogue.collections[pattern.collection];
     for (uint32_t number = 0; number < command.shards; ++number) {
         Shard& shard = catalogue.shards[++catalogue.last_serial] = pattern;
-        if (!pattern.key.empty()) shard.number = next_number(collection);
+        if (collection.has_keys && !pattern.key.empty()) shard.number = next_number(collection);
         collection.shards.push_back(catalogue.last_serial);
         shard.first_slot = number * kSlots / command.shards;
         choose_nodes(catalogue, nodes, count);

@@ -21,7 +21,8 @@ HEADERS = ["core/request/*.h", "core/reply/*.h", "core/query/**/*.h", "core/inde
 ROOTS = ["request::Request", "net::raft::Entry", "net::raft::Header", "net::cluster::Catalogue", "net::cluster::Command",
          "net::cluster::Level", "net::cluster::Answer::Kind", "net::raft::Message::Type", "net::cluster::host::ShardReply",
          "net::cluster::host::Question", "net::cluster::host::Identity", "net::cluster::host::Traits",
-         "net::cluster::SplitStep", "net::cluster::Ownership", "net::cluster::host::CopiedFile",
+         "net::cluster::gateway::RegionRule", "net::cluster::SplitStep",
+         "net::cluster::Ownership", "net::cluster::host::CopiedFile",
          "base::Cause"]
 NAME = r"[A-Za-z_][\w:]*"
 

@@ -8,6 +8,7 @@ cluster_tests = {
   'operators': files('operators_test.py'),
   'paging': files('paging_test.py'),
   'peers': files('peers_test.py'),
+  'placement': files('placement_test.py'),
   'resources': files('resources_test.py'),
   'shards': files('shards_test.py'),
   'snapshots': files('snapshots_test.py'),

@@ -11,7 +11,7 @@ import sys
 import unittest
 
 from cluster_support import Cluster
-from server_support import run_cases, wait_until
+from server_support import HAS_SANITIZER, run_cases, wait_until
 from snapshots_test import restore, take_snapshot
 
 POINT = {"points": [{"id": 1, "vector": [1, 1]}]}
@@ -53,6 +53,33 @@ def a_write_that_would_grow_too_much_is_refused(folder):
         by_id = {"filter": None, "points": [*range(1000, 0, -1)], "key": "list[]"}
         assert set_payload(cluster[2], {"text": "x" * 100_000}, **by_id).status == 400
         cluster.check_agreement()
+
+
+def a_node_keeps_to_its_memory_limit(folder):
+    def anonymous_mib():
+        with open(f"/proc/{node.process.pid}/status", encoding="ascii") as file:
+            return next(int(line.split()[1]) for line in file if line.startswith("RssAnon")) >> 10
+
+    vector, peak = json.dumps([1] * 4096), 0
+    with Cluster(folder, size=1, storage__max_memory_mb=128) as cluster:
+        node = cluster[1]
+        cluster.create("first")  # its replica is opened again with a smaller share
+        assert node.send("PUT", "/collections/first/points", POINT).result
+        cluster.create(vectors={"size": 4096, "distance": "Dot"}, shard_number=3,
+                       optimizers_config={"indexing_threshold": 0})
+        for first in range(0, 12_000, 100):
+            points = ",".join(f'{{"id": {first + each}, "vector": {vector}}}' for each in range(100))
+            assert node.send("PUT", "/collections/c/points", f'{{"points": [{points}]}}'.encode()).result
+            peak = max(peak, anonymous_mib())
+        print(f"peak memory: {peak} MiB")
+        assert HAS_SANITIZER or peak < 128
+        for limit, status in ((20, 200), (400, 507)):  # each shard has room for its part of the second
+            reply = node.send("POST", "/collections/c/points", {"ids": [*range(limit)], "with_vector": True})
+            assert reply.status == status, reply.body[:200]
+        assert node.send("POST", "/collections/c/points/payload", {"payload": {"text": "x" * 400_000}, "points": [
+            *range(30)]}).result
+        assert set_payload(node, {"n": 1}).result  # reading the old payloads needs more than a reply may have
+        assert node.count("first") == 1
 
 
 def a_write_that_cannot_be_applied_stalls_only_its_shard(folder):

@@ -90,6 +90,55 @@ def a_snapshot_has_all_acknowledged_writes_while_a_node_is_down(folder):
         assert acknowledged <= cluster.ids() <= load.acknowledged
 
 
+def a_snapshot_has_all_shards_as_of_one_moment(folder):
+    """Each writer sends ten points at once, and then the next ten through another node."""
+    def write(first):
+        while not is_over:
+            points = [{"id": first + each, "vector": [1, 1]} for each in range(10)]
+            assert cluster.any().send("PUT", "/collections/c/points", {"points": points}).result
+            first += 10
+
+    is_over = False
+    with Cluster(folder) as cluster, concurrent.futures.ThreadPoolExecutor() as pool:
+        cluster.create(shard_number=6, replication_factor=2)
+        writers = [pool.submit(write, first) for first in (0, 1_000_000)]
+        try:
+            wait_until(lambda: cluster[1].count() > 100)
+            snapshots = [take_snapshot(cluster[each], "/collections/c") for each in (1, 2, 3)]
+        finally:
+            is_over = True
+        assert all(each.result() is None for each in writers)
+        for number, snapshot in enumerate(snapshots):
+            assert restore(cluster[1], f"d{number}", snapshot).result
+            ids = cluster.ids(f"d{number}")
+            for first in (0, 1_000_000):
+                own = sorted(each - first for each in ids if 0 <= each - first < 1_000_000)
+                assert own == list(range(len(own))) and len(own) % 10 == 0, own[-30:]
+
+
+def the_snapshot_of_a_shard_replaces_only_its_points(folder):
+    def restore_shard(number):
+        return restore(cluster[2], f"c/shards/{number}", snapshot)
+
+    with Cluster(folder) as cluster:
+        cluster.create(shard_number=3)
+        assert cluster[1].send("PUT", "/collections/c/points", {"points": [
+            {"id": each, "vector": [1, 1]} for each in range(60)]}).result
+        snapshot = take_snapshot(cluster[1], "/collections/c/shards/1")
+        assert cluster[1].send("GET", "/collections/c/shards/0/snapshots").result == []
+        assert cluster[1].send("POST", "/collections/c/shards/3/snapshots").status == 404
+        assert restore(cluster[1], "part", cluster[3].send("GET", "/collections/c/shards/1/snapshot").body).result
+        own = cluster.ids("part")
+        assert 5 < len(own) < 40
+        assert cluster[1].send("POST", "/collections/c/points/delete", {"filter": {}}).result
+        assert cluster[1].send("PUT", "/collections/c/points", {"points": [
+            {"id": each, "vector": [1, 1]} for each in range(60, 120)]}).result
+        assert restore(cluster[1], "later", take_snapshot(cluster[1], "/collections/c/shards/1")).result
+        assert b"another shard" in restore_shard(0).body
+        assert restore_shard(1).result
+        assert cluster.ids() == own | set(range(60, 120)) - cluster.ids("later")
+
+
 def a_restore_leaves_a_new_collection_with_its_name_alone(folder):
     def has_points():
         reply = cluster[2].send("POST", "/collections/d/points/count", {})

@@ -13,8 +13,9 @@ from request_tables import WORDS, json_name
 
 NUMBERS = {"float": NUMBER, "double": NUMBER, "uint64_t": COUNT, "uint32_t": COUNT32,
            "uint16_t": COUNT32 | {"maximum": 2**16 - 1}, "uint8_t": COUNT32 | {"maximum": 2**8 - 1}}
-# The members that REST adds to tables (core/rest/search_extras.h).
-ADDED = {"QueryPoints": {"with_prefetch_scores": about("return the scores of each point in the prefetches", FLAG)}}
+# The members that REST adds to tables (core/rest/search_extras.h and qdrant_settings.cc).
+ADDED = {"QueryPoints": {"with_prefetch_scores": about("return the scores of each point in the prefetches", FLAG)},
+         "CreateCollection": {"placement": ref("Placement")}}
 
 
 def plain_type(schema: Schema, field: Field) -> Json:

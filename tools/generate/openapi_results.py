@@ -46,7 +46,8 @@ COMPONENTS: dict[str, Json] = {
         vectors=REQUEST_TYPES["[VectorParams]"], sparse_vectors=REQUEST_TYPES["[SparseVectorParams]"],
         shard_number=IGNORED["shard_number"], sharding_method=IGNORED["sharding_method"], **LAYOUT),
     "ShardReplica": about("Only `shard_id`, `state` and `points_count` exist on a single server.", record(
-        "shard_key peer_id replica_id is_leader is_stalled applied_index", shard_id=COUNT, shard_key=ref("ShardKey"),
+        "shard_key region peer_id replica_id is_leader is_stalled applied_index", shard_id=COUNT,
+        shard_key=ref("ShardKey"), region=about("with a `placement`: the range or part of the space", COUNT),
         state=words("Active Partial Dead"), points_count=COUNT, peer_id=COUNT, replica_id=COUNT, is_leader=FLAG,
         is_stalled=FLAG, applied_index=COUNT)),
 }
@@ -82,13 +83,16 @@ FORMS: dict[str, Callable[[Json], Json]] = {
     "offsets": lambda _: about("Pair i consists of `ids[offsets_row[i]]` and `ids[offsets_col[i]]`.", record(
         offsets_row=array(COUNT), offsets_col=array(COUNT), scores=array(NUMBER), ids=array(ref("PointId")))),
     "shards": lambda _: record(
-        "resharding_operations",
+        "resharding_operations placement",
         peer_id=COUNT, shard_count=COUNT, local_shards=array(ref("ShardReplica")),
         remote_shards=array(ref("ShardReplica")),
         shard_transfers=array(record(**{"shard_id": COUNT, "from": COUNT, "to": COUNT,
                                         "sync": about("the source keeps its replica", FLAG)})),
-        resharding_operations=array(record("shard_key", uuid=TEXT, direction=words("up"), shard_id=COUNT,
-                                           peer_id=COUNT, shard_key=ref("ShardKey")))),
+        resharding_operations=array(record("shard_key region", uuid=TEXT, direction=words("up"), shard_id=COUNT,
+                                           peer_id=COUNT, shard_key=ref("ShardKey"), region=COUNT)),
+        placement=record("key bounds using searches", by=words("range centroid"), key=TEXT,
+                         bounds=array(either(NUMBER, TEXT)), using=TEXT,
+                         searches=array(record(limit=COUNT, recall=NUMBER, regions=NUMBER)))),
     "shard_keys": lambda _: record("shard_keys", shard_keys=array(record(key=ref("ShardKey")))),
 }
 

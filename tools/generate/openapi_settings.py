@@ -47,6 +47,13 @@ COMPONENTS: dict[str, Json] = {
                       query_encoding=words("default binary scalar4bits scalar8bits"), **PLACEMENT),
         turbo=closed(bits=words("bits1 bits1_5 bits2 bits4 bits8"), **PLACEMENT),
         product=closed("compression", compression=words("x4 x8 x16 x32 x64"), **PLACEMENT))),
+    "Placement": about("How values choose the shards of points in a cluster.", either(
+        closed("by key bounds", by=words("range"), key=about("a payload field", TEXT),
+               bounds=about("rising numbers or dates, where ranges begin", array(either(NUMBER, TEXT)))),
+        closed("by sample", by=words("centroid"), using=about("the name of the vector", TEXT),
+               sample=about("a collection with typical vectors", TEXT),
+               recall=about("the share of the nearest points that the asked shards should have", SHARE),
+               shards_max=about("the most regions that a search asks", POSITIVE)))),
     "FieldType": words("keyword integer float bool datetime uuid geo text"),
     "FieldSchema": either(ref("ValueIndex"), ref("TextIndex")),
     "ValueIndex": about("A payload index of whole values.", closed(

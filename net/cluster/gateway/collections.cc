@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "core/request/message_rules.h"
+#include "net/cluster/gateway/gateway.h"
 #include "net/cluster/gateway/writes.h"
 
 namespace grape::net::cluster::gateway {
@@ -150,6 +151,24 @@ Result<bool> change_keys(const Context& context, const std::string& name,
     return has_changed;
 }
 
+// A point that moves would be deleted in one feed and written in another, in any order.
+Status no_feed_with_regions() {
+    return Status::make_unsupported("change_feed_commits: not supported with a placement");
+}
+
+Status plan_regions(const Context& context, const request::CollectionConfig& config,
+                    const JsonValue& placement, const Sample* sample, AddCollection& add) {
+    if (add.has_keys) return Status::make_invalid("placement: not allowed with shard keys");
+    if (config.change_feed_commits != 0) return no_feed_with_regions();
+    const Sample in_cluster = {place_of(context.host, {}), ""};
+    GRAPE_ASSIGN(const Regions regions,
+                 Regions::make(placement, config, add.shards, sample ? *sample : in_cluster));
+    add.regions = regions.encoded();
+    add.region_count = regions.count();
+    add.shards = std::max(add.shards / regions.count(), 1u);
+    return {};
+}
+
 // Replaces what the first shard has stored by what the catalogue says.
 void describe_layout(const Sharded& shards, JsonValue& settings) {
     std::erase_if(settings.members(), [](const JsonValue::Member& each) {
@@ -165,7 +184,7 @@ void describe_layout(const Sharded& shards, JsonValue& settings) {
     for (size_t first = 0, end = 0; first < shards.count(); first = end) {
         const Shard& shard = shards.shard(first);
         while (end < shards.count() && shards.shard(end).key == shard.key) ++end;
-        if (shard.key.empty()) continue;
+        if (shard.key.empty() || shards.regions() != nullptr) continue;
         JsonValue& options = layout.members()
                                  .emplace_back(base::cat(request::kShardKeySetting, shard.key),
                                                JsonValue::make_object())
@@ -195,7 +214,7 @@ Result<request::CreateCollection> creation_like(const reply::CollectionInfo& inf
 }
 
 Body create_collection(const Context& context, const request::CreateCollection& request,
-                       const Defaults& defaults) {
+                       const Defaults& defaults, const Sample* sample) {
     // The shards cannot report an error of their first command.
     GRAPE_ASSIGN(const Scratch scratch, open_scratch());
     GRAPE_TRY(host::run_internal(*scratch, request).status());
@@ -211,6 +230,8 @@ Body create_collection(const Context& context, const request::CreateCollection& 
     add.avoided = silent_nodes(context);
     add.has_keys = settings && request::shard_keys_in(*settings) != nullptr;
     if (add.has_keys) add.shards = 1;
+    if (const JsonValue* placement = settings ? settings->find(kPlacementSetting) : nullptr)
+        GRAPE_TRY(plan_regions(context, request.config, *placement, sample, add));
     const Status added = context.change_catalogue(add);
     if (added.ok()) {
         GRAPE_TRY(change_keys(context, request.collection, settings).status());
@@ -226,6 +247,8 @@ Body create_collection(const Context& context, const request::CreateCollection& 
 
 Body run(const Context& context, const request::UpdateCollection& request) {
     GRAPE_ASSIGN(const Sharded shards, Sharded::open(context, request.collection));
+    if (shards.regions() != nullptr && request.change_feed_commits.value_or(0) != 0)
+        return no_feed_with_regions();
     GRAPE_ASSIGN(const bool has_keys, change_keys(context, shards.name(), request.qdrant_settings));
     if (has_keys) return boolean_reply(true);
     const uint32_t before = replicas_of(shards.shard(0));

@@ -2,6 +2,7 @@
 // settings are in each shard. Not thread-safe: uses the context.
 #pragma once
 
+#include "net/cluster/gateway/centroid_learning.h"
 #include "net/cluster/gateway/context.h"
 
 namespace grape::net::cluster::gateway {
@@ -19,8 +20,10 @@ uint64_t node_replicas_max();
 base::Result<request::CreateCollection> creation_like(const reply::CollectionInfo& info,
                                                       const std::string& name);
 
+// If centroids place the points, they are learned from `sample`; by default, from the collection
+// that the request names for this.
 Body create_collection(const Context& context, const request::CreateCollection& request,
-                       const Defaults& defaults);
+                       const Defaults& defaults, const Sample* sample = nullptr);
 Body run(const Context& context, const request::UpdateCollection& request);
 Body run(const Context& context, const request::DeleteCollection& request);
 Body run(const Context& context, const request::GetCollection& request);

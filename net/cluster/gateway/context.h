@@ -41,7 +41,18 @@ struct Context {
     base::Result<raft::Data> encode(const request::Request& part) const;
 
     mutable uint64_t split_waits = 0;
+    // For the replies of shards, which are merged here.
+    mutable base::MemoryHold memory{host.memory().replies(), host.memory().replies().bytes_max()};
 };
+
+// Runs a request in a database or in the cluster, without the limits of strict mode.
+using Place = std::function<base::Result<reply::Reply>(request::RequestBody)>;
+
+template <typename Read>
+base::Result<reply::ReplyTo<Read>> get_from(const Place& place, Read body) {
+    GRAPE_ASSIGN(reply::Reply reply, place(std::move(body)));
+    return std::get<reply::ReplyTo<Read>>(std::move(reply.body));
+}
 
 // A database in memory, for work that does not belong to one shard.
 using Scratch = std::unique_ptr<engine::Database>;

@@ -13,24 +13,14 @@ namespace {
 
 constexpr uint64_t kCopyPageBytes = 4u << 20, kCopyPagePointsMax = 1024;
 constexpr uint64_t kCopyReplyBytesMax = 300u << 20;  // enough for the largest point
-constexpr uint64_t kCopyTimeoutS = 120;
-
-// Runs a request in a database or in the cluster, without the limits of strict mode.
-using Place = std::function<Result<reply::Reply>(request::RequestBody)>;
-
-Place place_of(host::Host& host, const Defaults& defaults, GroupId first_shard = 0) {
-    return [&host, defaults, first_shard](request::RequestBody body) {
-        Consistency consistency;
-        consistency.first_shard = first_shard;
-        return execute(host, defaults, {std::move(body), {}, 0, kCopyTimeoutS, 0, true},
-                       consistency);
-    };
-}
 
 // A database that is deleted with this object.
 class Temporary {
   public:
-    explicit Temporary(host::Host& host) : path(host.scratch_path()), key(host.key()) {}
+    explicit Temporary(host::Host& host)
+        : path(host.scratch_path()),
+          key(host.key()),
+          memory_bytes_max(host.memory().replica_bytes()) {}
     ~Temporary() {
         database.reset();
         base::remove_tree(path);
@@ -43,6 +33,7 @@ class Temporary {
         options.path = path;
         options.key = key;
         options.background = false;
+        options.memory_bytes_max = memory_bytes_max;
         options.durability = request::Durability::none;
         options.sizes.reply_bytes_max = kCopyReplyBytesMax;
         GRAPE_ASSIGN(database, engine::Database::open(options));
@@ -50,26 +41,26 @@ class Temporary {
     }
     Place place() const {
         return [this](request::RequestBody body) {
-            return database->execute({.body = std::move(body), .write = {}, .is_internal = true});
+            return database->execute({.body = std::move(body),
+                                      .write = {},
+                                      .is_internal = true,
+                                      .ignores_memory_limit = true});
         };
     }
 
     const base::Path path;
     const std::string key;
+    const uint64_t memory_bytes_max;
     std::unique_ptr<engine::Database> database;
 };
-
-template <typename Read>
-Result<reply::ReplyTo<Read>> get_from(const Place& place, Read body) {
-    GRAPE_ASSIGN(reply::Reply reply, place(std::move(body)));
-    return std::get<reply::ReplyTo<Read>>(std::move(reply.body));
-}
 
 // Creates a collection in the cluster. The result reaches only that collection, also if a client
 // gives its name to another one.
 Result<Place> create_in_cluster(host::Host& host, const Defaults& defaults,
-                                const request::CreateCollection& create) {
-    GRAPE_TRY(place_of(host, defaults)(create).status());
+                                const request::CreateCollection& create, const Sample& sample) {
+    Consistency consistency;
+    const request::Request request = {.body = create, .write = {}, .is_internal = true};
+    GRAPE_TRY(create_collection({host, consistency, request}, create, defaults, &sample).status());
     const auto catalogue = host.latest_catalogue(kUnavailableMs);
     if (!catalogue.ok())
         return catalogue.status().with_context(
@@ -136,28 +127,57 @@ Status copy_points(const host::Host& host, const Place& source, const std::strin
     }
 }
 
-// The settings are those of the first shard.
-Status copy_shards(host::Host& host, const std::string& name, const Catalogue& catalogue,
-                   const Place& target) {
-    const Collection& collection = catalogue.collections.at(name);
-    for (const GroupId group : collection.shards) {
-        Temporary shard(host);
-        GRAPE_TRY(host.copy_shard(group, shard.path));
-        GRAPE_TRY(shard.open());
-        GRAPE_ASSIGN(auto info, get_from(shard.place(), request::GetCollection{name}));
-        GRAPE_ASSIGN(const Ownership ownership, host::ownership_in(info.config));
-        if (!ownership.accepts(catalogue.shards.at(group).splits, false))
-            return Status::make_busy("a shard of '", name, "' was split meanwhile; try again");
-        if (group == collection.shards.front()) {
-            // Without this, a restore would use the defaults of the cluster.
-            GRAPE_ASSIGN(const auto whole,
-                         get_from(place_of(host, {}, group), request::GetCollection{name}));
-            info.config.qdrant_settings = whole.config.qdrant_settings;
-            GRAPE_ASSIGN(const auto create, creation_like(info, name));
-            GRAPE_TRY(target(create).status());
-            GRAPE_TRY(create_indexes(info, name, target));
-        }
-        GRAPE_TRY(copy_points(host, shard.place(), name, target));
+// Passes the ids in ascending order, page by page.
+Status visit_ids(const Place& source, const std::string& name, const auto& visit) {
+    request::ScrollPoints scroll;
+    scroll.collection = name;
+    scroll.limit = kCopyPagePointsMax;
+    scroll.with_payload = {};
+    do {
+        GRAPE_ASSIGN(const auto page, get_from(source, scroll));
+        std::vector<payload::PointId> ids;
+        for (const reply::ReplyPoint& each : page.points) ids.push_back(each.id);
+        GRAPE_TRY(visit(std::move(ids)));
+        scroll.offset = page.next_page_offset;
+    } while (scroll.offset);
+    return {};
+}
+
+// The first shard gives the settings.
+Status merge_copy(host::Host& host, const Catalogue& catalogue, GroupId group, bool is_first,
+                  Temporary& copy, const Place& target) {
+    const Shard& shard = catalogue.shards.at(group);
+    const std::string& name = shard.collection;
+    GRAPE_TRY(copy.open());
+    GRAPE_ASSIGN(auto info, get_from(copy.place(), request::GetCollection{name}));
+    GRAPE_ASSIGN(const Ownership ownership, host::ownership_in(info.config));
+    if (!ownership.accepts(shard.splits, false))
+        return Status::make_busy("a shard of '", name, "' was split meanwhile; try again");
+    if (is_first) {
+        // Without this, a restore would use the defaults of the cluster.
+        const Place cluster = place_of(host, {}, catalogue.collections.at(name).shards.front());
+        GRAPE_ASSIGN(const auto whole, get_from(cluster, request::GetCollection{name}));
+        info.config.qdrant_settings = whole.config.qdrant_settings;
+        GRAPE_ASSIGN(const auto create, creation_like(info, name));
+        GRAPE_TRY(target(create).status());
+        GRAPE_TRY(create_indexes(info, name, target));
+    }
+    return copy_points(host, copy.place(), name, target);
+}
+
+// All shards are fetched first, because the replicas keep their old data until then.
+Status copy_shards(host::Host& host, const Catalogue& catalogue, const std::string& collection,
+                   const std::vector<GroupId>& groups, const Place& target) {
+    std::map<GroupId, Temporary> copies;
+    std::map<GroupId, base::Path> directories;
+    for (const GroupId each : groups)
+        directories[each] = copies.try_emplace(each, host).first->second.path;
+    GRAPE_TRY(host.copy_shards(collection, directories));
+    std::set<std::string> created;
+    for (const GroupId each : groups) {
+        const bool is_first = created.insert(catalogue.shards.at(each).collection).second;
+        GRAPE_TRY(merge_copy(host, catalogue, each, is_first, copies.at(each), target));
+        copies.erase(each);
     }
     return {};
 }
@@ -165,15 +185,21 @@ Status copy_shards(host::Host& host, const std::string& name, const Catalogue& c
 }  // namespace
 
 Status copy_out(host::Host& host, const std::optional<std::string>& collection,
-                const UseDatabase& use) {
+                std::optional<uint64_t> shard_id, const UseDatabase& use) {
     GRAPE_ASSIGN(const auto catalogue, host.latest_catalogue(kUnavailableMs));
     if (collection) GRAPE_TRY(catalogue->resolve(*collection).status());
-    Temporary copy(host);
-    GRAPE_TRY(copy.open());
+    std::vector<GroupId> groups;
     for (const auto& [name, each] : catalogue->collections) {
         if (collection.value_or(name) == name)
-            GRAPE_TRY(copy_shards(host, name, *catalogue, copy.place()));
+            groups.insert(groups.end(), each.shards.begin(), each.shards.end());
     }
+    if (collection && shard_id) {
+        GRAPE_ASSIGN(const GroupId only, catalogue->group_of(*collection, *shard_id));
+        groups = {only};
+    }
+    Temporary copy(host);
+    GRAPE_TRY(copy.open());
+    GRAPE_TRY(copy_shards(host, *catalogue, collection.value_or(""), groups, copy.place()));
     for (const auto& [alias, name] : catalogue->aliases) {
         if (collection.value_or(name) != name) continue;
         GRAPE_TRY(copy.place()(request::UpdateAliases{
@@ -197,11 +223,52 @@ Status copy_in(host::Host& host, const Defaults& defaults, const std::string& co
     GRAPE_TRY(fill(*copy.database));
     GRAPE_ASSIGN(const auto info, get_from(copy.place(), request::GetCollection{collection}));
     GRAPE_ASSIGN(const auto create, creation_like(info, collection));
-    GRAPE_ASSIGN(const Place cluster, create_in_cluster(host, defaults, create));
+    GRAPE_ASSIGN(const Place cluster,
+                 create_in_cluster(host, defaults, create, {copy.place(), collection}));
     Status copied = create_indexes(info, collection, cluster);
     if (copied.ok()) copied = copy_points(host, copy.place(), collection, cluster);
     if (copied.ok() || cluster(request::DeleteCollection{collection}).ok()) return copied;
     return copied.with_context(base::cat("'", collection, "' is incomplete; delete it"));
+}
+
+// Nothing is deleted before all points are written, so the request can be repeated after an error.
+Status copy_into_shard(host::Host& host, const std::string& collection, uint64_t shard_id,
+                       const UseDatabase& fill) {
+    GRAPE_ASSIGN(const auto catalogue, host.latest_catalogue(kUnavailableMs));
+    GRAPE_ASSIGN(const GroupId group, catalogue->group_of(collection, shard_id));
+    const Shard& shard = catalogue->shards.at(group);
+    const Collection& whole = catalogue->collections.at(shard.collection);
+    if (whole.regions != nullptr) {
+        return Status::make_unsupported("shard_id: points move between the shards of this ",
+                                        "collection, so restore all of it");
+    }
+    const auto belongs = [&, end = catalogue->end_slot(shard)](const payload::PointId& id) {
+        const uint32_t slot = host::slot_of(id);
+        return slot >= shard.first_slot && slot < end &&
+               (!whole.has_keys || request::tag_in(id) == shard.key);
+    };
+    GRAPE_TRY(host.shards().check_disk());
+    Temporary copy(host);
+    GRAPE_TRY(copy.open());
+    GRAPE_TRY(fill(*copy.database));
+    GRAPE_TRY(visit_ids(copy.place(), collection, [&](const std::vector<payload::PointId>& ids) {
+        const auto other = std::ranges::find_if_not(ids, belongs);
+        if (other == ids.end()) return Status();
+        return Status::make_invalid("snapshot: has the point ", other->to_string(),
+                                    ", which belongs to another shard");
+    }));
+    const Place cluster = place_of(host, {}, whole.shards.front());
+    GRAPE_TRY(copy_points(host, copy.place(), collection, cluster));
+    return visit_ids(cluster, collection, [&](std::vector<payload::PointId> ids) -> Status {
+        GRAPE_ASSIGN(const auto kept,
+                     get_from(copy.place(), request::GetPoints{collection, ids, {}, {}}));
+        std::erase_if(ids, [&](const payload::PointId& id) {
+            return !belongs(id) ||
+                   std::ranges::binary_search(kept.points, id, {}, &reply::ReplyPoint::id);
+        });
+        if (ids.empty()) return {};
+        return cluster(request::DeletePoints{collection, {std::move(ids)}}).status();
+    });
 }
 
 }  // namespace grape::net::cluster::gateway

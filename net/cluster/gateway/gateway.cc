@@ -86,7 +86,7 @@ Body read_collection(const Context& context, Read request) {
     GRAPE_TRY(all.check_read(request));
     request::FilterPtr none, *filter = &none;
     if constexpr (requires { request.filter; }) filter = &request.filter;
-    const Sharded shards = all.matching(*filter);
+    const Sharded shards = all.matching(*filter).in_ranges_of(*filter);
     if (shards.count() == 1) return shards.pass_on(std::move(request));
     if constexpr (requires { read(shards, request); }) {
         return as_body(read(shards, std::move(request)));
@@ -156,6 +156,15 @@ Result<reply::Reply> execute(host::Host& host, const Defaults& defaults,
     GRAPE_TRY(body.status());
     const uint64_t end_us = base::Clock::system().monotonic_us();
     return reply::Reply{std::move(body).value(), static_cast<double>(end_us - begin_us) / 1e6};
+}
+
+Place place_of(host::Host& host, const Defaults& defaults, GroupId first_shard) {
+    return [&host, defaults, first_shard](request::RequestBody body) {
+        constexpr uint64_t kTimeoutS = 120;
+        Consistency consistency;
+        consistency.first_shard = first_shard;
+        return execute(host, defaults, {std::move(body), {}, 0, kTimeoutS, 0, true}, consistency);
+    };
 }
 
 }  // namespace grape::net::cluster::gateway

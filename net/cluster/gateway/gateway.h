@@ -8,5 +8,7 @@ namespace grape::net::cluster::gateway {
 
 base::Result<reply::Reply> execute(host::Host& host, const Defaults& defaults,
                                    const request::Request& request, Consistency& consistency);
+// See Consistency::first_shard.
+Place place_of(host::Host& host, const Defaults& defaults, GroupId first_shard = 0);
 
 }  // namespace grape::net::cluster::gateway

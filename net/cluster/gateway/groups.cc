@@ -21,7 +21,8 @@ Result<Groups> fill_groups(const Sharded& shards, const request::QueryPoints& re
     for (const auto& group : found) {
         for (const auto& hit : group.hits) get.ids.push_back(hit.id);
     }
-    GRAPE_ASSIGN(reply::PointsReply points, read(shards, std::move(get)));
+    GRAPE_ASSIGN(reply::PointsReply points,
+                 read(shards.in_ranges_of(request.filter), std::move(get)));
     Groups groups;
     auto next = points.points.begin();
     for (const auto& group : found) {

@@ -18,29 +18,56 @@ bool is_ordered_before(const reply::ReplyPoint& a, const reply::ReplyPoint& b,
     return order->descending ? second < first : first < second;
 }
 
-Result<reply::PointsReply> read(const Sharded& shards, request::GetPoints request) {
+Result<std::vector<Copies>> find_copies(const Sharded& shards, request::GetPoints request) {
     request.collection = shards.name();
     const std::vector<payload::PointId> ids = std::exchange(request.ids, {});
     Sharded::Parts parts;
-    for (const payload::PointId& id : ids) {
-        const std::optional<size_t> number = shards.shard_of(id);
-        if (!number) continue;
-        request::RequestBody& part = parts.try_emplace(*number, request).first->second;
-        std::get<request::GetPoints>(part).ids.push_back(id);
+    std::map<size_t, std::vector<size_t>> positions;
+    for (size_t i = 0; i < ids.size(); ++i) {
+        for (const size_t number : shards.shards_for(ids[i])) {
+            request::RequestBody& part = parts.try_emplace(number, request).first->second;
+            std::get<request::GetPoints>(part).ids.push_back(ids[i]);
+            positions[number].push_back(i);
+        }
     }
     if (parts.empty()) parts.emplace(0, request);
     GRAPE_ASSIGN(Sharded::Replies replies, shards.read<reply::PointsReply>(parts));
     // Each shard has kept the order of its ids, and left out the missing ones.
-    std::map<size_t, std::span<reply::ReplyPoint>> unused;
-    for (const auto& [number, part] : parts) {
-        unused.emplace(number, body_of<reply::PointsReply>(replies[unused.size()]).points);
+    std::vector<Copies> out(ids.size());
+    auto reply = replies.begin();
+    for (const auto& [number, own] : positions) {
+        std::span<reply::ReplyPoint> points = body_of<reply::PointsReply>(*reply++).points;
+        for (const size_t i : own) {
+            if (points.empty() || points.front().id != ids[i]) continue;
+            out[i].emplace_back(number, std::move(points.front()));
+            points = points.subspan(1);
+        }
+    }
+    return out;
+}
+
+// A point that moves can be missed, if its new shard is read before the move and its old one after
+// it. So missing points are looked for again.
+Result<reply::PointsReply> read(const Sharded& shards, request::GetPoints request) {
+    const bool may_move = shards.regions() != nullptr;
+    request::GetPoints again = may_move ? request : request::GetPoints();
+    GRAPE_ASSIGN(std::vector<Copies> found, find_copies(shards, std::move(request)));
+    std::vector<Copies> later;
+    if (may_move) {
+        const std::vector<payload::PointId> ids = std::exchange(again.ids, {});
+        for (size_t i = 0; i < ids.size(); ++i) {
+            if (found[i].empty()) again.ids.push_back(ids[i]);
+        }
+    }
+    if (!again.ids.empty()) {
+        shards.context().confirmed.clear();
+        GRAPE_ASSIGN(later, find_copies(shards, std::move(again)));
     }
     reply::PointsReply out;
-    for (const payload::PointId& id : ids) {
-        std::span<reply::ReplyPoint>& points = unused[shards.shard_of(id).value_or(SIZE_MAX)];
-        if (points.empty() || points.front().id != id) continue;
-        out.points.push_back(std::move(points.front()));
-        points = points.subspan(1);
+    auto next = later.begin();
+    for (Copies& each : found) {
+        if (each.empty() && may_move) each = std::move(*next++);
+        if (!each.empty()) out.points.push_back(std::move(each.front().second));
     }
     return out;
 }
@@ -60,6 +87,10 @@ Result<reply::ScrollReply> read(const Sharded& shards, const request::ScrollPoin
     std::ranges::sort(out.points, [order](const auto& a, const auto& b) {
         return is_ordered_before(a, b, order);
     });
+    const auto is_copy = [](const reply::ReplyPoint& a, const reply::ReplyPoint& b) {
+        return a.id == b.id && a.order_value == b.order_value;
+    };
+    out.points.erase(std::unique(out.points.begin(), out.points.end(), is_copy), out.points.end());
     if (out.points.size() <= request.limit) return out;
     if (order == nullptr) note_next(out.points[request.limit].id);
     out.points.resize(request.limit);

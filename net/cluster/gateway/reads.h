@@ -6,7 +6,11 @@
 
 namespace grape::net::cluster::gateway {
 
-// Replaces the name of the collection in the request.
+// A point, with the number of its shard. It has several copies while it moves to another region.
+using Copies = std::vector<std::pair<size_t, reply::ReplyPoint>>;
+
+// These two replace the name of the collection in the request. The first has a result for each id.
+base::Result<std::vector<Copies>> find_copies(const Sharded& shards, request::GetPoints request);
 base::Result<reply::PointsReply> read(const Sharded& shards, request::GetPoints request);
 // These are for several shards. The request must use their name().
 base::Result<reply::ScrollReply> read(const Sharded& shards, const request::ScrollPoints& request);

@@ -30,7 +30,8 @@ Status fill_in(const Sharded& shards, const QueryPoints& request,
                std::vector<ScoredPoint>& points) {
     request::GetPoints get = {"", {}, request.with_payload, request.with_vectors};
     for (const ScoredPoint& each : points) get.ids.push_back(each.point.id);
-    GRAPE_ASSIGN(reply::PointsReply found, read(shards, std::move(get)));
+    GRAPE_ASSIGN(reply::PointsReply found,
+                 read(shards.in_ranges_of(request.filter), std::move(get)));
     std::vector<ScoredPoint> filled;
     for (const ScoredPoint& each : points) {
         if (filled.size() == found.points.size()) break;
@@ -49,14 +50,20 @@ bool has_plain_scores(const request::Query& query) {
             recommend->strategy == request::Recommend::Strategy::average_vector);
 }
 
-// If the scores depend on how rare words are, the shards first count them.
+// Returns whether the scores may depend on how rare words are.
+bool uses_words(const request::Query& query) {
+    bool out = std::holds_alternative<request::TextRanking>(query);
+    const auto note = [&out](const request::Example& each) {
+        out |= std::holds_alternative<request::SparseData>(each);
+    };
+    std::visit(request::ExampleVisitor<decltype(note)>{note}, query);
+    return out;
+}
+
+// If they do, the shards first count the words.
 Result<Sharded::Replies> ask_shards(const Sharded& shards, const QueryPoints& request,
                                     request::SearchPart part) {
-    part.counts_words = std::holds_alternative<request::TextRanking>(request.query);
-    const auto note = [&part](const request::Example& each) {
-        part.counts_words |= std::holds_alternative<request::SparseData>(each);
-    };
-    std::visit(request::ExampleVisitor<decltype(note)>{note}, request.query);
+    part.counts_words = uses_words(request.query);
     const Sharded::Parts parts = shards.to_all(request);
     if (!part.counts_words && part.prefetched.empty()) return shards.read<reply::QueryReply>(parts);
     GRAPE_ASSIGN(Sharded::Replies replies, shards.read<reply::QueryReply>(parts, &part));
@@ -92,17 +99,23 @@ Result<Found> merge_shards(const Sharded& shards, QueryPoints request,
     });
     if (std::holds_alternative<request::RandomSample>(request.query))
         std::ranges::shuffle(out.points, std::mt19937_64(base::Clock::system().monotonic_us()));
+    if (shards.regions() != nullptr && order == nullptr) {  // a point that moves has two copies
+        engine::read::SeenIds seen;
+        std::erase_if(out.points, [&seen](const ScoredPoint& hit) {
+            return !seen.insert(hit.point.id).second;
+        });
+    }
     cut(out.points, offset, limit);
     return out;
 }
 
 // Reads payloads and vectors only for the final points. If one of them changes in between, it may
 // no longer match, so the shards then send all at once.
-Result<Found> scatter(const Sharded& shards, QueryPoints request,
-                      const request::SearchPart& part = {}) {
+Result<Found> scatter_to(const Sharded& shards, QueryPoints request,
+                         const request::SearchPart& part) {
     request::GetPoints get = {"", {}, request.with_payload, request.with_vectors};
-    if (get.with_payload.kind == request::WithPayload::Kind::none &&
-        get.with_vectors.kind == request::WithVectors::Kind::none)
+    if (shards.count() == 1 || (get.with_payload.kind == request::WithPayload::Kind::none &&
+                                get.with_vectors.kind == request::WithVectors::Kind::none))
         return merge_shards(shards, std::move(request), part);
     QueryPoints bare = request;
     bare.with_payload = {};
@@ -120,6 +133,20 @@ Result<Found> scatter(const Sharded& shards, QueryPoints request,
         found.points[i].point.vectors = std::move(whole.points[i].vectors);
     }
     return found;
+}
+
+// Asks only the regions that matter. All of them count for word statistics, and the nearest ones
+// may have too few points.
+Result<Found> scatter(const Sharded& shards, QueryPoints request,
+                      const request::SearchPart& part = {}) {
+    if (shards.regions() == nullptr || uses_words(request.query))
+        return scatter_to(shards, std::move(request), part);
+    const Sharded all = shards.in_ranges_of(request.filter), some = all.near(request);
+    if (some.count() != all.count()) {
+        GRAPE_ASSIGN(Found found, scatter_to(some, request, part));
+        if (found.points.size() == request.limit || request.score_threshold) return found;
+    }
+    return scatter_to(all, std::move(request), part);
 }
 
 // The results of the prefetches. A row is a position in `ids`, which are sorted.

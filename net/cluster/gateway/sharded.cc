@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "core/engine/read/reply_size.h"
+
 namespace grape::net::cluster::gateway {
 
 using base::Result;
@@ -29,6 +31,27 @@ std::pair<std::string_view, uint32_t> start_of(const Shard& shard) {
     return {shard.key, shard.first_slot};
 }
 
+// Estimates the memory of a reply, and ends the reservation that a local replica has made for it.
+struct PointBytes {
+    uint64_t operator()(reply::ReplyPoint& point) const {
+        return engine::read::ReplySize::bytes_of(point);
+    }
+    uint64_t operator()(reply::ScoredPoint& hit) const { return (*this)(hit.point); }
+    template <typename Part>
+    uint64_t operator()(Part& part) const {
+        if constexpr (requires { part.memory.reset(); }) part.memory.reset();
+        uint64_t bytes = 0;
+        if constexpr (requires { part.points.begin(); }) {
+            for (auto& each : part.points) bytes += (*this)(each);
+        } else if constexpr (requires { part.results.begin(); }) {
+            for (auto& each : part.results) bytes += (*this)(each);
+        } else if constexpr (requires { part.groups.begin(); }) {
+            for (auto& each : part.groups) bytes += (*this)(each);
+        }
+        return bytes;
+    }
+};
+
 }  // namespace
 
 // The request for one shard.
@@ -55,7 +78,12 @@ Result<Sharded> Sharded::open(const Context& context, const std::string& name) {
     }
     GRAPE_TRY(check_identity(*catalogue, name, context.consistency.first_shard));
     GRAPE_ASSIGN(std::string resolved, catalogue->resolve(name));
-    return Sharded(context, std::move(catalogue), std::move(resolved));
+    Sharded out(context, std::move(catalogue), std::move(resolved));
+    if (const raft::Data& bytes = out.collection().regions) {
+        GRAPE_ASSIGN(Regions regions, Regions::decode(bytes));
+        out.regions_ = std::make_shared<const Regions>(std::move(regions));
+    }
+    return out;
 }
 
 // Without other shards, the first one of the collection remains, which has no points then.
@@ -79,6 +107,23 @@ Sharded Sharded::matching(request::FilterPtr& filter) const {
     return out;
 }
 
+Sharded Sharded::in_regions(const std::vector<bool>& wanted) const {
+    Sharded out = *this;
+    out.keep_only([&wanted](const Shard& each) {
+        const uint32_t region = region_of(each);
+        return region >= wanted.size() || wanted[region];
+    });
+    return out;
+}
+
+Sharded Sharded::in_ranges_of(const request::FilterPtr& filter) const {
+    return regions_ == nullptr ? *this : in_regions(regions_->matching(filter));
+}
+
+Sharded Sharded::near(const request::QueryPoints& search) const {
+    return regions_ == nullptr ? *this : in_regions(regions_->needed_by(search));
+}
+
 Result<Sharded> Sharded::successors(size_t number) const {
     GRAPE_ASSIGN(Sharded out, open(context_, name_));
     if (out.catalogue_->find_shard(groups_[number]) == nullptr)
@@ -94,13 +139,32 @@ Result<Sharded> Sharded::successors(size_t number) const {
 std::optional<size_t> Sharded::shard_of(const payload::PointId& id) const {
     const bool has_keys = collection().has_keys;
     if (!has_keys && count() == 1) return 0;
-    const std::string_view key = has_keys ? request::tag_in(id) : "";
+    const std::string_view key = has_keys ? request::tag_in(id) : shard(0).key;
+    if (has_keys && key.empty()) return std::nullopt;
+    return shard_at(key, host::slot_of(id));
+}
+
+std::vector<size_t> Sharded::shards_for(const payload::PointId& id) const {
+    std::vector<size_t> out;
+    if (regions_ == nullptr) {
+        if (const std::optional<size_t> number = shard_of(id)) out.push_back(*number);
+        return out;
+    }
+    const uint32_t slot = host::slot_of(id);
+    for (size_t number = 0; number < count(); ++number) {
+        const uint32_t first = shard(number).first_slot;
+        if (first == 0 || out.empty()) out.push_back(number);
+        if (first <= slot) out.back() = number;
+    }
+    return out;
+}
+
+std::optional<size_t> Sharded::shard_at(std::string_view key, uint32_t slot) const {
     const auto after = std::ranges::upper_bound(
-        groups_, std::pair(key, host::slot_of(id)), {},
+        groups_, std::pair(key, slot), {},
         [this](GroupId each) { return start_of(catalogue_->shards.at(each)); });
     const auto number = static_cast<size_t>(after - groups_.begin());
-    if (number == 0 || shard(number - 1).key != key || (has_keys && key.empty()))
-        return std::nullopt;
+    if (number == 0 || shard(number - 1).key != key) return std::nullopt;
     return number - 1;
 }
 
@@ -203,6 +267,8 @@ Sharded::Replies Sharded::send(const Parts& parts, Level level, bool is_check,
                             shard(number).splits},
                            {}});
         request::Request& own = errands.back().request;
+        if (!is_check && std::holds_alternative<request::QueryPoints>(body))
+            ++context_.host.shard_searches();
         if (is_new && part != nullptr) own.part = std::make_shared<request::SearchPart>(*part);
         if (is_new && is_write(level) && !std::holds_alternative<request::UpsertPoints>(body))
             own.room_bytes = context_.host.view()->room_bytes(groups_[number]);
@@ -210,7 +276,12 @@ Sharded::Replies Sharded::send(const Parts& parts, Level level, bool is_check,
     if (!is_write(level)) run_here(errands, level, is_check);
     run_anywhere(errands, level, is_check);
     Replies replies;
-    for (Errand& each : errands) replies.push_back(*std::move(each.reply));
+    for (Errand& each : errands) {
+        host::ShardReply& reply = replies.emplace_back(*std::move(each.reply));
+        if (!reply.status.ok() || !context_.host.memory().replies().limited()) continue;
+        const uint64_t bytes = std::visit(PointBytes(), *reply.body);
+        reply.status = context_.memory.grow(bytes, "reply");
+    }
     return replies;
 }
 

@@ -3,6 +3,7 @@
 #pragma once
 
 #include "net/cluster/gateway/context.h"
+#include "net/cluster/gateway/regions.h"
 
 namespace grape::net::cluster::gateway {
 
@@ -16,6 +17,9 @@ class Sharded {
     static base::Result<Sharded> open(const Context& context, const std::string& name);
     // Returns the shards of the keys that the filter demands, and removes that condition.
     Sharded matching(request::FilterPtr& filter) const;
+    // These two return the shards of the regions that a filter or one stage of a search needs.
+    Sharded in_ranges_of(const request::FilterPtr& filter) const;
+    Sharded near(const request::QueryPoints& search) const;
     // Returns the shards that now have the slots of this one.
     base::Result<Sharded> successors(size_t number) const;
 
@@ -26,8 +30,12 @@ class Sharded {
     size_t count() const { return groups_.size(); }
     GroupId group(size_t number) const { return groups_[number]; }
     const Shard& shard(size_t number) const { return catalogue_->shards.at(groups_[number]); }
-    // Returns nothing if the id has no shard key of these shards.
+    // Returns null unless values place the points.
+    const Regions* regions() const { return regions_.get(); }
+    // Returns nothing if the id has no shard key of these shards. They must be of one region.
     std::optional<size_t> shard_of(const payload::PointId& id) const;
+    // Returns the shards that may have the id: at most one of each region.
+    std::vector<size_t> shards_for(const payload::PointId& id) const;
     Parts to_all(const request::RequestBody& body) const;
 
     // Returns the first error of any shard. The replies are in the order of the parts, and have a
@@ -56,6 +64,8 @@ class Sharded {
     struct Errand;
 
     Sharded(const Context& context, std::shared_ptr<const Catalogue> catalogue, std::string name);
+    Sharded in_regions(const std::vector<bool>& wanted) const;
+    std::optional<size_t> shard_at(std::string_view key, uint32_t slot) const;
     void keep_only(const std::function<bool(const Shard&)>& is_kept);
     bool checks_whole_reads() const;
     Level level_for(GroupId group, Level level) const;
@@ -66,6 +76,7 @@ class Sharded {
     const Context& context_;
     std::shared_ptr<const Catalogue> catalogue_;
     std::string name_;
+    std::shared_ptr<const Regions> regions_;
     std::vector<GroupId> groups_;  // sorted by key and first slot; never empty
 };
 

@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "net/cluster/gateway/region_writes.h"
+
 namespace grape::net::cluster::gateway {
 
 using base::Result;
@@ -62,34 +64,28 @@ Result<Parts> split(const Sharded& shards, const request::BatchUpdate& batch) {
     return Parts{{*numbers.begin(), batch}};
 }
 
-// A part that a split has refused is sent again, to the shards that have its slots then.
-Status send_parts(const Sharded& shards, const request::RequestBody& body, bool is_whole,
+Result<Parts> split_body(const Sharded& shards, const request::RequestBody& body) {
+    return std::visit([&](const auto& each) { return split(shards, each); }, body);
+}
+
+Status send_again(const Sharded& shards, size_t number, const request::RequestBody& part,
                   std::optional<reply::WriteReply>& sum) {
-    const Context& context = shards.context();
-    GRAPE_ASSIGN(const Parts parts,
-                 std::visit([&](const auto& each) { return split(shards, each); }, body));
-    const Level level = context.consistency.write;
+    GRAPE_TRY(shards.context().wait_for_split());
+    GRAPE_ASSIGN(const Sharded now, shards.successors(number));
+    GRAPE_ASSIGN(const Parts parts, split_body(now, part));
+    return send_parts(now, parts, sum);
+}
+
+Status send_whole(const Sharded& shards, const request::RequestBody& body,
+                  std::optional<reply::WriteReply>& sum) {
+    if (shards.regions() != nullptr && depends_on_regions(body))
+        return write_in_regions(shards, body, sum);
+    GRAPE_ASSIGN(const Parts parts, split_body(shards, body));
     // Otherwise, a wrong vector would fail in one shard only, or after the reply.
-    if (is_whole && (parts.size() > 1 || shards.collection().is_strict || level == Level::async))
+    if (parts.size() > 1 || shards.collection().is_strict ||
+        shards.context().consistency.write == Level::async)
         GRAPE_TRY(shards.send({{parts.begin()->first, body}}, Level::linearizable, true)[0].status);
-    Status failure;
-    auto part = parts.begin();
-    for (host::ShardReply& each : shards.send(parts, level)) {
-        const auto& [number, own] = *part++;
-        Status status = each.status;
-        if (status.code() == base::Code::retry) {
-            status = context.wait_for_split();
-            const Result<Sharded> now = status.ok() ? shards.successors(number) : status;
-            status = now.ok() ? send_parts(*now, own, false, sum) : now.status();
-        } else if (const auto* done =
-                       status.ok() ? std::get_if<reply::WriteReply>(&*each.body) : nullptr) {
-            if (sum && sum->points) *sum->points += done->points.value_or(0);
-            if (!sum) sum = *done;
-            sum->version = std::max(sum->version, done->version);
-        }
-        if (failure.ok() || status.code() == base::Code::unknown_outcome) failure = status;
-    }
-    return failure;
+    return send_parts(shards, parts, sum);
 }
 
 Result<reply::WriteReply> write_batch(const Context& context, request::BatchUpdate& batch) {
@@ -122,9 +118,30 @@ Result<reply::WriteReply> write_one(const Context& context, Write& write) {
 
 }  // namespace
 
+Status send_parts(const Sharded& shards, const Parts& parts,
+                  std::optional<reply::WriteReply>& sum) {
+    Status failure;
+    auto part = parts.begin();
+    for (host::ShardReply& each : shards.send(parts, shards.context().consistency.write)) {
+        const auto& [number, own] = *part++;
+        Status status = each.status;
+        if (status.code() == base::Code::retry) {
+            status = send_again(shards, number, own, sum);
+        } else if (const auto* done =
+                       status.ok() ? std::get_if<reply::WriteReply>(&*each.body) : nullptr) {
+            if (sum && sum->points) *sum->points += done->points.value_or(0);
+            if (!sum) sum = *done;
+            sum->version = std::max(sum->version, done->version);
+        }
+        if (failure.ok() || status.code() == base::Code::unknown_outcome) failure = status;
+    }
+    return failure;
+}
+
 Result<reply::WriteReply> write_to(const Sharded& shards, const request::RequestBody& body) {
+    const host::WriteGate::Ticket running = shards.context().host.write_gate().enter(shards.name());
     std::optional<reply::WriteReply> sum;
-    GRAPE_TRY(send_parts(shards, body, true, sum));
+    GRAPE_TRY(send_whole(shards, body, sum));
     if (!sum) return Status::make_internal("a shard has sent the wrong kind of reply");
     sum->durability = request::Durability::full;  // in the log
     return *sum;

@@ -21,8 +21,7 @@ namespace {
 
 constexpr uint64_t kInspectEveryMs = 1000;
 constexpr uint64_t kInspectionsPerExpiry = 15;
-constexpr uint64_t kAnnounceTimeoutMs = 1000, kAddNodeTimeoutMs = 10'000,
-                   kCatchUpTimeoutMs = 10'000;
+constexpr uint64_t kAnnounceTimeoutMs = 1000, kAddNodeTimeoutMs = 10'000;
 
 // A file that only takes up space, so that a node can start on a full disk and delete a collection.
 // It is smaller than the reserve of check_room(), so replicas do not use the released space.
@@ -107,16 +106,41 @@ class Host::Answerer {
         return encode_catalogue(*host_.view()->catalogue);
     }
 
-    Result<std::vector<CopiedFile>> answer(const AskForCopy& wanted) {
+    Result<std::shared_ptr<const ShardData>> replica_of(uint64_t cluster_id, GroupId group) const {
         const std::shared_ptr<const View> view = host_.view();
-        const Shard* shard = view != nullptr && view->catalogue->cluster_id == wanted.cluster_id
-                                 ? view->catalogue->find_shard(wanted.group)
+        const Shard* shard = view != nullptr && view->catalogue->cluster_id == cluster_id
+                                 ? view->catalogue->find_shard(group)
                                  : nullptr;
-        const std::shared_ptr<const ShardData> data =
+        std::shared_ptr<const ShardData> data =
             shard == nullptr ? nullptr : host_.shards_.find(replica_on(shard->hosts, view->self));
         if (data == nullptr) return Status::make_not_found("that node has no replica of the shard");
+        return data;
+    }
+
+    Result<std::vector<CopiedFile>> answer(const AskForCopy& wanted) {
+        GRAPE_ASSIGN(const auto data, replica_of(wanted.cluster_id, wanted.group));
+        const std::shared_ptr<const KeptCommit> kept = std::move(kept_[wanted.group]);
         copy_ = std::make_shared<OfferedCopy>(host_.shards_.scratch_path());
-        return copy_->make(*data);
+        return copy_->make(*data, kept.get());
+    }
+
+    Result<uint64_t> answer(const AskToHold& wanted) {
+        const std::shared_ptr<const View> view = host_.view();
+        if (view == nullptr || view->catalogue->cluster_id != wanted.cluster_id)
+            return Status::make_busy("it is not a member of this cluster");
+        hold_ = host_.write_gate_.hold(wanted.collection, wanted.hold_ms);
+        return host_.write_gate_.wait_for_writes(wanted.collection, wanted.wait_ms);
+    }
+
+    Result<std::map<GroupId, uint64_t>> answer(const AskToKeep& wanted) {
+        std::map<GroupId, uint64_t> indexes;
+        kept_.clear();
+        for (const GroupId group : wanted.groups) {
+            GRAPE_ASSIGN(const auto data, replica_of(wanted.cluster_id, group));
+            GRAPE_ASSIGN(kept_[group], data->keep_commit());
+            indexes[group] = kept_[group]->index;
+        }
+        return indexes;
     }
 
     Result<std::string> answer(const AskForPart& part) const {
@@ -130,6 +154,8 @@ class Host::Answerer {
     Host& host_;
     std::string address_;
     std::shared_ptr<OfferedCopy> copy_;
+    std::map<GroupId, std::shared_ptr<const KeptCommit>> kept_;
+    WriteGate::Ticket hold_;
 };
 
 Host::Host(Options options)
@@ -164,7 +190,8 @@ Status Host::open_directory() {
     GRAPE_TRY(base::make_directory(options_.directory, nullptr));
     if (!check_room(options_.directory, 0).ok())
         GRAPE_TRY(base::remove_file(ballast_path(options_), nullptr));
-    GRAPE_ASSIGN(log_, LogStore::open(options_.directory / "log", options_.logger, options_.key));
+    GRAPE_ASSIGN(log_, LogStore::open(options_.directory / "log", options_.logger, options_.key,
+                                      memory().log_buffer_bytes()));
     GRAPE_ASSIGN(options_.directory, options_.directory.bind("log/GRAPE"));
     return {};
 }
@@ -186,6 +213,7 @@ Status Host::start() {
     GRAPE_ASSIGN(const uint64_t random, base::random_id());
     last_call_ = random >> 1;
     network_.set_identity(stored.catalogue.cluster_id, stored.id);
+    memory().limit_logs(options_.node.log);
     node_ = std::make_unique<Node>(std::move(stored), options_.node, seed, monotonic_ms());
     publish_view();
     // A member must not answer before it has its view: a new founder would think that there is no
@@ -279,29 +307,6 @@ Result<std::shared_ptr<const Catalogue>> Host::latest_catalogue(uint64_t timeout
     return view()->catalogue;
 }
 
-// Prefers this node. The read makes a replica wait until it has applied all acknowledged writes.
-Status Host::copy_shard(GroupId group, const base::Path& directory) {
-    const std::shared_ptr<const View> current = view();
-    const Shard* shard = current->catalogue->find_shard(group);
-    if (shard == nullptr) return Status::make_not_found("the collection was deleted");
-    std::vector<NodeId> nodes = nodes_of(shard->settled);
-    std::partition(nodes.begin(), nodes.end(),
-                   [&current](NodeId each) { return each == current->self; });
-    const std::atomic<bool> never = false;
-    Status copied = Status::make_busy("a shard of '", shard->collection, "' has no living replica");
-    for (const NodeId each : nodes) {
-        if (!current->is_alive(each)) continue;
-        copied =
-            run({{0, group, Level::linearizable, nullptr, kCatchUpTimeoutMs, 0, each}})[0].status;
-        if (!copied.ok()) continue;
-        copied = shards_.download({current->catalogue->cluster_id, group},
-                                  current->catalogue->nodes.at(each).address, directory, never);
-        if (copied.ok()) break;
-        base::remove_tree(directory);
-    }
-    return copied;
-}
-
 Status Host::check_running() const {
     const base::MutexLock lock(mutex_);
     return is_stopped_ ? Status::make_closed("the node is stopping") : Status();
@@ -341,7 +346,7 @@ void Host::carry_out(Effects effects) {
     if (effects.batch.catalogue != nullptr) {
         publish_view();  // before any node is told that this one has the catalogue
         network_.forget_removed(catalogue);
-        shards_.follow(node_->view().catalogue);
+        shards_.follow(node_->view().catalogue, node_->view().self);
     }
     // Jobs come first: a replica must get none after its deletion is stored.
     for (Job& each : effects.jobs) shards_.start(std::move(each), catalogue);

@@ -12,6 +12,7 @@
 #include "net/cluster/host/mailbox.h"
 #include "net/cluster/host/meter.h"
 #include "net/cluster/host/shards.h"
+#include "net/cluster/host/write_gate.h"
 
 namespace grape::net::cluster::host {
 
@@ -37,8 +38,14 @@ class Host {
     base::Result<std::shared_ptr<const Catalogue>> latest_catalogue(uint64_t timeout_ms);
     // Returns null before the node is a member.
     std::shared_ptr<const View> view() const;
-    // Fetches a copy of a shard, with all acknowledged writes, into a new directory.
-    base::Status copy_shard(GroupId group, const base::Path& directory);
+    // Fetches copies of shards of this collection, or of any, into new directories. They have the
+    // state of one moment during the call (moment.cc).
+    base::Status copy_shards(const std::string& collection,
+                             const std::map<GroupId, base::Path>& directories);
+    WriteGate& write_gate() { return write_gate_; }
+    // Counts the parts of searches that this node has sent to shards.
+    std::atomic<uint64_t>& shard_searches() const { return shard_searches_; }
+    MemoryShares& memory() { return shards_.memory(); }
     // Returns Code::closed after stop().
     base::Status check_running() const;
     // Removes what was deleted before this call from the files of all nodes (erasure.cc).
@@ -52,6 +59,7 @@ class Host {
   private:
     struct Caller;
     class Answerer;
+    class Moment;
 
     base::Status open_directory();
     void run_node();
@@ -69,6 +77,7 @@ class Host {
     std::unique_ptr<LogStore> log_;
     Mailbox<Event> events_;
     Mailbox<Batch> batches_;
+    WriteGate write_gate_;
     link::Network network_;
     Shards shards_;
     std::unique_ptr<Node> node_;  // belongs to its thread, like the next five members
@@ -77,6 +86,7 @@ class Host {
     Journal journal_{options_, network_};
     Meter meter_;
     std::atomic<CallId> last_call_ = 0;
+    mutable std::atomic<uint64_t> shard_searches_ = 0;
     std::atomic_flag is_erasing_;
     base::Thread node_thread_, log_thread_;
 

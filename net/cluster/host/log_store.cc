@@ -42,7 +42,7 @@ ReplicaId replica_of_key(std::string_view key) {
 }  // namespace
 
 Result<std::unique_ptr<LogStore>> LogStore::open(const base::Path& path, const base::Logger& logger,
-                                                 std::string_view key) {
+                                                 std::string_view key, uint64_t buffer_bytes) {
     auto out = std::make_unique<LogStore>();
     GRAPE_ASSIGN(const base::Path directory, storage::directory::bind_directory(path, true));
     GRAPE_ASSIGN(out->lock_, storage::directory::lock_directory(directory));
@@ -53,7 +53,7 @@ Result<std::unique_ptr<LogStore>> LogStore::open(const base::Path& path, const b
     GRAPE_ASSIGN(options.directory, storage::directory::bind_folder(directory / "store"));
     options.database_id = out->key_ = identity.database_id;
     options.must_exist = identity.has_store;
-    options.write_buffer_bytes = 64u << 20;  // most entries are deleted before they reach a table
+    options.write_buffer_bytes = buffer_bytes;
     options.block_cache_bytes = 1u << 20;
     options.logger = logger;
     GRAPE_ASSIGN(storage::stores::OpenedStore opened, storage::stores::open_leveldb_store(options));

@@ -18,7 +18,8 @@ class LogStore {
     // Creates the directory if necessary, and locks it.
     static base::Result<std::unique_ptr<LogStore>> open(const base::Path& directory,
                                                         const base::Logger& logger,
-                                                        std::string_view key);
+                                                        std::string_view key,
+                                                        uint64_t buffer_bytes);
 
     // Returns a random number that was made with the directory.
     uint64_t key() const { return key_; }

@@ -20,6 +20,7 @@ struct Options {
     std::string join;
     std::string address;  // that a joining node tells others; empty: the one that it connects from
     uint64_t transfer_bytes_per_s = 0;  // that this node fetches at most
+    uint64_t memory_bytes_max = 0;      // see memory_shares.h; 0: no limit
     NodeOptions node;
     base::Logger logger;
     // Asked while the node waits for others at its first start.

@@ -1,5 +1,5 @@
 // The questions that a node asks another one outside of any group: to found or join a cluster, to
-// copy the data of a shard, and to erase deleted data. These structs are sent: see codec.h.
+// copy the data of shards, and to erase deleted data. These structs are sent: see codec.h.
 // Thread-safe: pure functions.
 #pragma once
 
@@ -58,8 +58,22 @@ struct Traits {
     bool is_gateway = false;
 };
 
+// Makes new writes of clients wait, until the time is over or the connection closes. Replaces the
+// previous hold of the connection. Reply: the number of writes that still run after `wait_ms`.
+struct AskToHold {
+    uint64_t cluster_id = 0;
+    std::string collection;  // empty: all
+    uint64_t hold_ms = 0, wait_ms = 0;
+};
+
+// Keeps the present state of replicas for the AskForCopy of this connection. Reply: their indexes.
+struct AskToKeep {
+    uint64_t cluster_id = 0;
+    std::vector<GroupId> groups;
+};
+
 using Question = std::variant<AskIdentity, AskToJoin, AskForCopy, AskForPart, AskToErase,
-                              AskIfErased, AskTraits>;
+                              AskIfErased, AskTraits, AskToHold, AskToKeep>;
 
 template <typename Reply>
 std::string encode_answer(const base::Result<Reply>& reply) {

@@ -107,6 +107,8 @@ Status ShardData::open() {
     if (current() != nullptr) return {};
     engine::OpenOptions options = replica_options(directory_, node_.key);
     options.logger = node_.logger;
+    options.memory_bytes_max = memory_bytes_max_ = node_.memory->replica_bytes();
+    options.request_memory = &node_.memory->replies();
     constexpr uint64_t kDivisorMax = 10;
     options.sizes.graph_vectors_min /= std::min(node_.shards, kDivisorMax);
     options.sizes.automatic_reads_min /= std::min(node_.shards, kDivisorMax);
@@ -148,6 +150,12 @@ Status ShardData::close() {
         last.swap(open_);
     }
     return last == nullptr ? Status() : last->database->close();
+}
+
+Status ShardData::fit_memory() {
+    if (current() == nullptr || memory_bytes_max_ == node_.memory->replica_bytes()) return {};
+    GRAPE_TRY(close());
+    return open();
 }
 
 Status ShardData::remove(const base::Path& trash) {
@@ -214,6 +222,7 @@ Status ShardData::sync() {
 
 Result<uint64_t> ShardData::check_copy(const base::Path& directory) const {
     engine::OpenOptions options = replica_options(directory, node_.key);
+    options.memory_bytes_max = node_.memory->replica_bytes();
     options.create_if_missing = options.background = false;
     GRAPE_ASSIGN(const std::unique_ptr<engine::Database> copy, engine::Database::open(options));
     GRAPE_ASSIGN(const auto found, run_internal(*copy, request::VerifyDatabase{}));
@@ -314,9 +323,22 @@ std::optional<uint64_t> ShardData::visible_index() const {
     return commit.ok() ? std::optional(*commit) : std::nullopt;
 }
 
-Status ShardData::back_up(const base::Path& path) const {
+Result<std::shared_ptr<const KeptCommit>> ShardData::keep_commit() const {
     const std::shared_ptr<const Open> open = current();
     if (open == nullptr) return Status::make_closed("the replica has no data");
+    GRAPE_ASSIGN(const uint64_t index, open->database->keep_commit());
+    const auto release = [](const KeptCommit* kept) {
+        const std::unique_ptr<const KeptCommit> owner(kept);
+        kept->database->release_commit(kept->index);
+    };
+    return std::shared_ptr<const KeptCommit>(new KeptCommit{open->database, index}, release);
+}
+
+Status ShardData::back_up(const base::Path& path, const KeptCommit* kept) const {
+    const std::shared_ptr<const Open> open = current();
+    if (open == nullptr) return Status::make_closed("the replica has no data");
+    if (kept != nullptr && kept->database != open->database)
+        return Status::make_busy("a replica was opened again meanwhile; try again");
     // The payloads are written again; the other files are hard links. The check is repeated because
     // several copies may be made at the same time.
     const auto info = run_internal(*open->database, request::GetCollection{open->collection});
@@ -325,7 +347,9 @@ Status ShardData::back_up(const base::Path& path) const {
         room = check_room(directory_, 0);
         return room.ok();
     };
-    const Status copied = room.ok() ? open->database->back_up({path, "", has_room, nullptr}) : room;
+    engine::backup::BackupOptions options = {path, "", has_room};
+    if (kept != nullptr) options.commit = kept->index;
+    const Status copied = room.ok() ? open->database->back_up(options) : room;
     return room.ok() ? copied : room.with_context("the source of the copy");
 }
 

@@ -9,6 +9,7 @@
 #include "core/base/path.h"
 #include "core/engine/database.h"
 #include "net/cluster/events.h"
+#include "net/cluster/host/memory_shares.h"
 #include "net/cluster/host/shard_codec.h"
 #include "net/cluster/ownership.h"
 
@@ -18,11 +19,13 @@ namespace grape::net::cluster::host {
 // of the node needs that: the node stops if it cannot write its log.
 base::Status check_room(const base::Path& directory, uint64_t bytes);
 
-// Runs a request that is not that of a client, so strict mode does not limit it.
+// Runs a request that is not that of a client, so strict mode and the memory limit do not apply.
 template <typename Body>
 base::Result<reply::ReplyTo<Body>> run_internal(engine::Database& database, Body body) {
-    GRAPE_ASSIGN(reply::Reply reply,
-                 database.execute({.body = std::move(body), .write = {}, .is_internal = true}));
+    GRAPE_ASSIGN(reply::Reply reply, database.execute({.body = std::move(body),
+                                                       .write = {},
+                                                       .is_internal = true,
+                                                       .ignores_memory_limit = true}));
     return std::get<reply::ReplyTo<Body>>(std::move(reply.body));
 }
 
@@ -41,6 +44,13 @@ struct Surroundings {
     std::function<uint64_t()> format;
     std::function<void(raft::Data)> propose;  // a write for the log of this shard
     std::function<void(GroupId child)> fork;  // must copy the data as it is now
+    MemoryShares* memory = nullptr;
+};
+
+// A state of a replica that can be copied while this object exists and the database stays open.
+struct KeptCommit {
+    std::shared_ptr<engine::Database> database;
+    uint64_t index = 0;
 };
 
 class ShardData {
@@ -53,6 +63,8 @@ class ShardData {
     base::Status close();
     // Closes the database and deletes it. It is first moved to `trash`, which must not exist.
     base::Status remove(const base::Path& trash);
+    // Opens the database again if its share of the memory has changed.
+    base::Status fit_memory();
     uint64_t applied() const { return applied_; }
     // A refused command is only a result. After an error, the job can be repeated if the database
     // is closed first.
@@ -78,8 +90,9 @@ class ShardData {
     bool reads_quickly() const { return read_us_ < 1000; }
     // Returns the last entry that reads can see, or nothing if the database is closed.
     std::optional<uint64_t> visible_index() const;
+    base::Result<std::shared_ptr<const KeptCommit>> keep_commit() const;
     // Returns Code::full instead of using the reserve of the disk.
-    base::Status back_up(const base::Path& path) const;
+    base::Status back_up(const base::Path& path, const KeptCommit* kept = nullptr) const;
     base::Status erase_deleted() const;
     // For a node that stops: if erase_deleted() runs, it ends soon, and all later reads fail.
     void stop_erasing() const;
@@ -104,7 +117,7 @@ class ShardData {
 
     const base::Path directory_;
     const Surroundings node_;
-    uint64_t applied_ = 0;
+    uint64_t applied_ = 0, memory_bytes_max_ = 0;
     std::optional<payload::PointId> trimmed_;  // all points before it belong to this shard
     mutable std::atomic<uint64_t> busy_us_ = 0, read_us_ = 0;
     mutable std::atomic<bool> is_erasing_ = false;

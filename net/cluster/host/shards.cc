@@ -66,7 +66,7 @@ Shards::Shards(const Options& options, link::Network& network, std::function<voi
 
 Status Shards::open(StoredNode& stored) {
     GRAPE_ASSIGN(fetch_mark_, base::random_id());
-    follow(std::make_shared<const Catalogue>(stored.catalogue));
+    follow(std::make_shared<const Catalogue>(stored.catalogue), stored.id);
     const base::Path folder = options_.directory / "shards";
     base::remove_tree(options_.directory / "scratch");
     GRAPE_TRY(base::make_directory(options_.directory / "scratch", nullptr));
@@ -107,10 +107,29 @@ Status Shards::stop() {
     return first;
 }
 
-void Shards::follow(std::shared_ptr<const Catalogue> catalogue) {
+void Shards::follow(std::shared_ptr<const Catalogue> catalogue, NodeId self) {
     format_ = catalogue->format;
+    const auto is_here = [self](const auto& each) {
+        return each.first != kMetadataGroup && replica_on(each.second.hosts, self) != 0;
+    };
+    if (memory_.divide(static_cast<uint64_t>(std::ranges::count_if(catalogue->shards, is_here)))) {
+        for (const ReplicaId each : replicas()) fit_memory(each);
+    }
     const base::MutexLock lock(mutex_);
     catalogue_.swap(catalogue);
+}
+
+// On a nearly full disk, a closed database might not open again.
+void Shards::fit_memory(ReplicaId replica) {
+    const LanePointer lane = find_lane(replica);
+    if (lane == nullptr) return;
+    enqueue(lane, [this, &lane = *lane, replica] {
+        if (lane.is_dropped || !check_disk().ok()) return Status();
+        const uint64_t applied = lane.data.applied();
+        GRAPE_TRY(lane.data.fit_memory());
+        if (lane.data.applied() >= applied) return Status();
+        return Status::make_io("replica ", replica, ": has lost applied entries");
+    });
 }
 
 Surroundings Shards::surroundings_of(ReplicaId replica) {
@@ -119,10 +138,14 @@ Surroundings Shards::surroundings_of(ReplicaId replica) {
                         1,
                         [this] { return format_.load(); },
                         [](const raft::Data&) {},
-                        [this, replica](GroupId child) { fork(replica, child); }};
+                        [this, replica](GroupId child) { fork(replica, child); },
+                        &memory_};
     for (const auto& [group, shard] : catalogue_->shards) {
         if (group == kMetadataGroup || std::ranges::count(shard.hosts, replica) == 0) continue;
-        out.shards = kSlots / (catalogue_->end_slot(shard) - shard.first_slot);
+        const Collection& collection = catalogue_->collections.at(shard.collection);
+        out.shards = collection.regions != nullptr
+                         ? collection.shards.size()
+                         : kSlots / (catalogue_->end_slot(shard) - shard.first_slot);
         out.propose = [this, id = group](raft::Data command) {
             report_(Call{0, id, Level::quorum, std::move(command), kExpiryTimeoutMs});
         };
@@ -176,11 +199,16 @@ Shards::LanePointer Shards::lane_of(ReplicaId replica) {
     return lane;
 }
 
-std::shared_ptr<const ShardData> Shards::find(ReplicaId replica) const {
+Shards::LanePointer Shards::find_lane(ReplicaId replica) const {
     const base::MutexLock lock(mutex_);
     const auto found = lanes_.find(replica);
-    if (found == lanes_.end()) return nullptr;
-    return {found->second, &found->second->data};
+    return found == lanes_.end() ? nullptr : found->second;
+}
+
+std::shared_ptr<const ShardData> Shards::find(ReplicaId replica) const {
+    const LanePointer lane = find_lane(replica);
+    if (lane == nullptr) return nullptr;
+    return {lane, &lane->data};
 }
 
 std::vector<ReplicaId> Shards::replicas() const {
@@ -337,11 +365,10 @@ void Shards::start(Job job, const Catalogue& catalogue) {
     }
 }
 
-Status Shards::download(const AskForCopy& wanted, const std::string& address,
+Status Shards::download(link::Conversation& source, const AskForCopy& wanted,
                         const base::Path& directory, const std::atomic<bool>& is_cancelled) {
     GRAPE_TRY(check_disk());
-    GRAPE_ASSIGN(const std::unique_ptr<link::Conversation> source, network_.converse(address));
-    return fetch_copy(*source, wanted, directory, [&](size_t bytes) {
+    return fetch_copy(source, wanted, directory, [&](size_t bytes) {
         GRAPE_TRY(check_disk());
         return pace(bytes, is_cancelled);
     });
@@ -352,7 +379,9 @@ void Shards::fetch(const LanePointer& lane, ReplicaKey key, uint64_t cluster_id,
     ++fetch_mark_;
     const base::Path copy = scratch_path();
     const Result<uint64_t> index = base::catch_nomem([&]() -> Result<uint64_t> {
-        GRAPE_TRY(download({cluster_id, key.group}, address, copy, lane->is_dropped));
+        GRAPE_ASSIGN(std::unique_ptr<link::Conversation> source, network_.converse(address));
+        GRAPE_TRY(download(*source, {cluster_id, key.group}, copy, lane->is_dropped));
+        source.reset();  // the other node deletes its copy
         return lane->data.check_copy(copy);
     });
     {

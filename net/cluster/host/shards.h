@@ -27,7 +27,7 @@ class Shards {
     base::Status stop();
 
     // Must be called with each new catalogue, before the jobs that follow from it.
-    void follow(std::shared_ptr<const Catalogue> catalogue);
+    void follow(std::shared_ptr<const Catalogue> catalogue, NodeId self);
     void start(Job job, const Catalogue& catalogue);
     // Deletes the copies for splits that no replica of this node needs any more.
     void delete_old_forks(const View& view);
@@ -42,7 +42,7 @@ class Shards {
     // Returns an error if the disk is too full for new writes.
     base::Status check_disk() const;
     // Fetches a copy of a shard into a new directory.
-    base::Status download(const AskForCopy& wanted, const std::string& address,
+    base::Status download(link::Conversation& source, const AskForCopy& wanted,
                           const base::Path& directory, const std::atomic<bool>& is_cancelled);
     // Returns null if there is no such replica.
     std::shared_ptr<const ShardData> find(ReplicaId replica) const;
@@ -52,6 +52,7 @@ class Shards {
     uint64_t fetch_mark() const { return fetch_mark_; }
     // Returns a new path for temporary files.
     base::Path scratch_path();
+    MemoryShares& memory() { return memory_; }
 
   private:
     // Runs the work for one replica in order, and on one thread at a time.
@@ -76,7 +77,9 @@ class Shards {
     using LanePointer = std::shared_ptr<Lane>;
 
     LanePointer lane_of(ReplicaId replica);
+    LanePointer find_lane(ReplicaId replica) const;
     Surroundings surroundings_of(ReplicaId replica) GRAPE_REQUIRES(mutex_);
+    void fit_memory(ReplicaId replica);
     void fork(ReplicaId parent, GroupId child);
     // Returns false if this node has no copy for the group.
     bool take_fork(const LanePointer& lane, ReplicaKey key);
@@ -95,6 +98,7 @@ class Shards {
     const Options& options_;
     link::Network& network_;
     const std::function<void(Event)> report_;
+    MemoryShares memory_{options_.memory_bytes_max};
     std::atomic<bool> is_stopping_ = false;
     std::atomic<uint64_t> scratches_ = 0, fetch_mark_ = 0, format_ = 0;
     mutable base::Mutex mutex_;

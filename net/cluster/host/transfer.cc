@@ -31,8 +31,8 @@ bool is_database_file(std::string_view name) {
 
 }  // namespace
 
-Result<std::vector<CopiedFile>> OfferedCopy::make(const ShardData& data) {
-    GRAPE_TRY(data.back_up(directory_));
+Result<std::vector<CopiedFile>> OfferedCopy::make(const ShardData& data, const KeptCommit* kept) {
+    GRAPE_TRY(data.back_up(directory_, kept));
     std::vector<std::string> paths = {std::string(kIdentityFile)};
     if (base::exists(directory_ / kKeysFile)) paths.emplace_back(kKeysFile);
     for (const std::string_view folder : kFolders) {

@@ -16,7 +16,7 @@ class OfferedCopy {
     OfferedCopy(const OfferedCopy&) = delete;
     OfferedCopy& operator=(const OfferedCopy&) = delete;
 
-    base::Result<std::vector<CopiedFile>> make(const ShardData& data);
+    base::Result<std::vector<CopiedFile>> make(const ShardData& data, const KeptCommit* kept);
     base::Result<std::string> read(const AskForPart& part) const;
 
   private:

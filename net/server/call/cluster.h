@@ -31,11 +31,14 @@ class Cluster {
     // Returns nothing if this is not a route about the cluster.
     virtual std::optional<rest::HttpReply> run_route(const rest::Match& match,
                                                      std::string_view body) = 0;
-    // Copies a collection, or all of them, to a temporary database, and passes that to `use`.
+    // Copies a shard, a collection or all of them to a temporary database, and passes that to
+    // `use`.
     virtual base::Status copy_out(const std::optional<std::string>& collection,
-                                  const UseDatabase& use) = 0;
-    // Calls `fill` to restore a collection in a temporary database, then copies it to the cluster.
-    virtual base::Status copy_in(const std::string& collection, const UseDatabase& fill) = 0;
+                                  std::optional<uint64_t> shard_id, const UseDatabase& use) = 0;
+    // Calls `fill` to restore a shard or a collection in a temporary database, then copies it to
+    // the cluster.
+    virtual base::Status copy_in(const std::string& collection, std::optional<uint64_t> shard_id,
+                                 const UseDatabase& fill) = 0;
     // Returns Code::full if the disk of the node, which has that database, is nearly full.
     virtual base::Status check_disk() = 0;
     // Returns why this node cannot answer requests yet, or cannot any more.

@@ -1,6 +1,7 @@
 #include "net/server/call/snapshot_routes.h"
 
 #include <algorithm>
+#include <charconv>
 #include <utility>
 
 #include "core/request/json_object.h"
@@ -27,6 +28,15 @@ Result<reply::Reply> read_catalogue(const Services& services, request::RequestBo
     return services.cluster->execute(request, headers);
 }
 
+// A text that is not a number names no shard.
+std::optional<uint64_t> shard_of(const rest::Match& match) {
+    const std::string_view text = match.part("shard_id");
+    if (text.empty()) return std::nullopt;
+    uint32_t id = 0;
+    const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), id);
+    return error == std::errc() && end == text.data() + text.size() ? id : UINT64_MAX;
+}
+
 // Returns whose snapshots a route is about. An alias stands for its collection.
 snapshots::Subject subject_of(const Services& services, const rest::Match& match) {
     if (!match.route->pattern.starts_with("/collections/")) return std::nullopt;
@@ -37,7 +47,8 @@ snapshots::Subject subject_of(const Services& services, const rest::Match& match
         const auto found = std::ranges::find(aliases, name, &reply::Alias::first);
         if (found != aliases.end()) name = found->second;
     }
-    return match.part("shard_id").empty() ? name : base::cat(name, snapshots::kShardSuffix);
+    const std::optional<uint64_t> shard_id = shard_of(match);
+    return shard_id ? base::cat(name, snapshots::kShardMark, *shard_id) : name;
 }
 
 // One call of a route.
@@ -47,6 +58,7 @@ struct SnapshotCall {
     const std::atomic<bool>* const cancelled;  // may be null
     const snapshots::Subject subject = subject_of(services, match);
     const std::string collection = snapshots::collection_of(subject);
+    const std::optional<uint64_t> shard_id = shard_of(match);
     const uint64_t started_us = base::Clock::system().monotonic_us();
 
     HttpReply reply(const Result<JsonValue>& result) const {
@@ -59,15 +71,20 @@ struct SnapshotCall {
         if (!subject) return {};
         GRAPE_TRY(request::check_collection_name(match.part("collection_name"), "collection_name"));
         GRAPE_TRY(request::check_new_collection_name(collection, "collection_name"));
-        const std::string_view shard = match.part("shard_id");
-        if (shard.empty()) return {};
-        if (services.cluster != nullptr)
-            return Status::make_unsupported("snapshots of shards: not supported in a cluster");
+        if (!shard_id) return {};
         // Unlike a collection, a shard is not created by a restore.
         if (match.route->operation.starts_with("recover_"))
             GRAPE_TRY(read_catalogue(services, request::GetAliases{collection}).status());
-        if (shard == "0") return {};
+        if (shard_id == 0 || services.cluster != nullptr) return {};
         return Status::make_not_found("shard_id: a single server has only the shard 0");
+    }
+    Result<snapshots::Description> create() const {
+        const auto with_source = [this](const snapshots::UseDatabase& use) {
+            if (services.cluster == nullptr) return use(*services.database);
+            return services.cluster->copy_out(subject ? std::optional(collection) : std::nullopt,
+                                              shard_id, use);
+        };
+        return services.snapshots.create(with_source, subject);
     }
     HttpReply reply_true(const Status& status) const {
         return status.ok() ? reply(JsonValue::of(true)) : rest::operation_error(status);
@@ -80,8 +97,9 @@ struct SnapshotCall {
                 "checksum: must be a SHA-256 in 64 hexadecimal digits (invalid_sha256_hash)");
         }
         const auto with_target = [this](const snapshots::UseDatabase& fill) {
-            return services.cluster == nullptr ? fill(*services.database)
-                                               : services.cluster->copy_in(collection, fill);
+            return services.cluster == nullptr
+                       ? fill(*services.database)
+                       : services.cluster->copy_in(collection, shard_id, fill);
         };
         const auto check = [this] {
             if (cancelled != nullptr && *cancelled)
@@ -106,12 +124,7 @@ JsonValue snapshot_json(const snapshots::Description& snapshot) {
 }
 
 HttpReply create_snapshot(const SnapshotCall& call, std::string_view) {
-    Services& services = call.services;
-    const auto with_source = [&](const snapshots::UseDatabase& use) {
-        return services.cluster == nullptr ? use(*services.database)
-                                           : services.cluster->copy_out(call.subject, use);
-    };
-    const auto snapshot = services.snapshots.create(with_source, call.subject);
+    const Result<snapshots::Description> snapshot = call.create();
     return snapshot.ok() ? call.reply(snapshot_json(*snapshot)) : call.reply(snapshot.status());
 }
 
@@ -254,11 +267,7 @@ Result<base::File> open_snapshot(Services& services, const rest::Match& match) {
     GRAPE_TRY(call.check_subject());
     if (match.route->operation != "stream_snapshot")
         return services.snapshots.open(call.subject, match.part("snapshot_name"));
-    const auto with_source = [&](const snapshots::UseDatabase& use) {
-        return use(*services.database);
-    };
-    GRAPE_ASSIGN(const snapshots::Description made,
-                 services.snapshots.create(with_source, call.subject));
+    GRAPE_ASSIGN(const snapshots::Description made, call.create());
     Result<base::File> file = services.snapshots.open(call.subject, made.name);
     GRAPE_TRY(services.snapshots.remove(call.subject, made.name));
     return file;

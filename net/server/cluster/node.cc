@@ -48,6 +48,7 @@ net::cluster::host::Options options_of(const settings::Settings& settings, const
     out.join = with_port(settings.join, settings.peer_port);
     out.address = with_port(settings.peer_address, settings.peer_port);
     out.transfer_bytes_per_s = settings.transfer_mb_per_s << 20;
+    out.memory_bytes_max = settings.memory_max_mb << 20;
     out.node.log.total_bytes = settings.log_max_kb << 10;
     out.node.log.kept_bytes = std::min(out.node.log.kept_bytes, out.node.log.total_bytes / 8);
     out.node.log.copied_bytes_per_s =
@@ -195,17 +196,21 @@ class ClusterNode final : public call::Cluster {
         return run_cluster_route(host_, match, body);
     }
 
-    Status copy_out(const std::optional<std::string>& collection, const UseDatabase& use) override {
-        return net::cluster::gateway::copy_out(host_, collection, use);
+    Status copy_out(const std::optional<std::string>& collection, std::optional<uint64_t> shard_id,
+                    const UseDatabase& use) override {
+        return net::cluster::gateway::copy_out(host_, collection, shard_id, use);
     }
 
-    Status copy_in(const std::string& collection, const UseDatabase& fill) override {
+    Status copy_in(const std::string& collection, std::optional<uint64_t> shard_id,
+                   const UseDatabase& fill) override {
+        if (shard_id)
+            return net::cluster::gateway::copy_into_shard(host_, collection, *shard_id, fill);
         return net::cluster::gateway::copy_in(host_, defaults_, collection, fill);
     }
 
     Status check_disk() override { return host_.shards().check_disk(); }
 
-    std::string metrics() const override { return cluster_metrics(*host_.view()); }
+    std::string metrics() const override { return cluster_metrics(host_); }
     Status stop() override { return host_.stop(); }
 
   private:

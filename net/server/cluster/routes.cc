@@ -265,7 +265,9 @@ std::optional<rest::HttpReply> run_cluster_route(Host& host, const rest::Match& 
     return reply_with(describe_shards(*host.view(), std::string(match.part("collection_name"))));
 }
 
-std::string cluster_metrics(const View& view) {
+std::string cluster_metrics(const net::cluster::host::Host& host) {
+    const std::shared_ptr<const View> current = host.view();
+    const View& view = *current;
     const ShardCounts counts(view);
     const ReplicaReport own = own_metadata(view);
     const struct {
@@ -290,7 +292,9 @@ std::string cluster_metrics(const View& view) {
     std::string out = replica_metrics(view);
     for (const auto& [name, help, value] : gauges)
         out += base::cat(rest::metric_head(name, "gauge", help), name, ' ', value, '\n');
-    return out;
+    constexpr std::string_view kSearches = "cluster_shard_searches_total";
+    return base::cat(out, rest::metric_head(kSearches, "counter", "searches sent to shards"),
+                     kSearches, ' ', host.shard_searches().load(), '\n');
 }
 
 }  // namespace grape::net::server::cluster

@@ -9,6 +9,6 @@ namespace grape::net::server::cluster {
 // Returns nothing for other routes.
 std::optional<rest::HttpReply> run_cluster_route(net::cluster::host::Host& host,
                                                  const rest::Match& match, std::string_view body);
-std::string cluster_metrics(const net::cluster::View& view);
+std::string cluster_metrics(const net::cluster::host::Host& host);
 
 }  // namespace grape::net::server::cluster

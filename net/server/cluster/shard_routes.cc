@@ -4,6 +4,7 @@
 
 #include "core/rest/json_tree.h"
 #include "net/cluster/gateway/collections.h"
+#include "net/cluster/gateway/regions.h"
 
 namespace grape::net::server::cluster {
 
@@ -27,21 +28,33 @@ namespace {
 // The shards that clients see, by `shard_id`.
 using Numbered = std::map<uint64_t, GroupId>;
 
-Result<Numbered> shards_of(const Catalogue& catalogue, const std::string& name) {
-    GRAPE_ASSIGN(const std::string resolved, catalogue.resolve(name));
-    const net::cluster::Collection& collection = catalogue.collections.at(resolved);
-    Numbered out;
-    for (size_t position = collection.has_keys ? 1 : 0; position < collection.shards.size();
-         ++position) {
-        const uint64_t id = catalogue.shards.at(collection.shards[position]).number;
-        out[id != 0 ? id : position] = collection.shards[position];
+JsonValue with_key(JsonValue object, const Catalogue& catalogue, const Shard& shard) {
+    if (catalogue.collections.at(shard.collection).regions != nullptr) {
+        rest::set_member(object, "region", JsonValue::of_unsigned(region_of(shard)));
+    } else if (!shard.key.empty()) {
+        rest::set_member(object, "shard_key", request::key_of(shard.key));
     }
-    return out;
+    return object;
 }
 
-JsonValue with_key(JsonValue object, const Shard& shard) {
-    if (!shard.key.empty()) rest::set_member(object, "shard_key", request::key_of(shard.key));
-    return object;
+Result<JsonValue> describe_placement(const net::raft::Data& bytes) {
+    using net::cluster::gateway::Regions;
+    GRAPE_ASSIGN(const Regions regions, Regions::decode(bytes));
+    JsonValue list = JsonValue::make_array();
+    if (const auto* ranges = std::get_if<net::cluster::gateway::Ranges>(&regions.rule())) {
+        return object_of({{"by", JsonValue::of_string("range")},
+                          {"key", JsonValue::of_string(ranges->key)},
+                          {"bounds", rest::tree_of(ranges->given_bounds)}});
+    }
+    const auto& centroids = std::get<net::cluster::gateway::Centroids>(regions.rule());
+    for (const net::cluster::gateway::Reach& each : centroids.reaches) {
+        list.items().push_back(object_of({{"limit", JsonValue::of_unsigned(each.points)},
+                                          {"recall", JsonValue::of_real(each.recall)},
+                                          {"regions", JsonValue::of_real(each.regions)}}));
+    }
+    return object_of({{"by", JsonValue::of_string("centroid")},
+                      {"using", JsonValue::of_string(centroids.vector)},
+                      {"searches", std::move(list)}});
 }
 
 // Qdrant's names for the states of a replica.
@@ -97,7 +110,8 @@ Result<std::vector<NodeId>> planned_nodes(const Shard& shard, const JsonValue::M
     return nodes;
 }
 
-// Splits the shard of the key that has the most slots, or takes that back.
+// Splits the shard of the key that has the most slots, or with regions the most points. Or takes
+// that back.
 Result<Command> plan_resharding(const View& view, const Numbered& shards,
                                 const JsonValue::Member& operation) {
     const Catalogue& catalogue = *view.catalogue;
@@ -106,7 +120,7 @@ Result<Command> plan_resharding(const View& view, const Numbered& shards,
     GRAPE_ASSIGN(const std::string tag, key == nullptr || key->is(base::JsonKind::null)
                                             ? std::string()
                                             : request::tag_of(*key, "shard_key"));
-    std::pair<uint32_t, GroupId> widest;
+    std::pair<uint64_t, GroupId> widest;
     for (const auto& [id, group] : shards) {
         const Shard& shard = catalogue.shards.at(group);
         if (shard.child != 0 && name == "abort_resharding")
@@ -114,8 +128,11 @@ Result<Command> plan_resharding(const View& view, const Numbered& shards,
                                                       net::cluster::AdvanceSplit::Step::unwanted});
         if (shard.child != 0)
             return Status::make_invalid(name, ": another resharding is in progress");
-        const uint32_t slots = catalogue.end_slot(shard) - shard.first_slot;
-        if (shard.key == tag && slots > widest.first) widest = {slots, group};
+        const bool has_regions = catalogue.collections.at(shard.collection).regions != nullptr;
+        const ReplicaReport* leader = view.leader_of(group);
+        const uint64_t size = has_regions ? 1 + (leader != nullptr ? leader->measured.points : 0)
+                                          : catalogue.end_slot(shard) - shard.first_slot;
+        if ((has_regions ? "" : shard.key) == tag && size > widest.first) widest = {size, group};
     }
     if (name == "abort_resharding") return Status::make_not_found(name, ": none is in progress");
     const JsonValue* direction = arguments.find("direction");
@@ -137,17 +154,17 @@ Result<Command> plan_change(const View& view, const std::string& name,
         operation.first == "start_resharding" || operation.first == "abort_resharding";
     if (!reshards && std::ranges::count(kMoves, operation.first) == 0)
         return Status::make_unsupported(operation.first, ": not supported");
-    GRAPE_ASSIGN(const Numbered shards, shards_of(*view.catalogue, name));
+    GRAPE_ASSIGN(const Numbered shards, view.catalogue->numbered_shards(name));
     if (reshards) return plan_resharding(view, shards, operation);
     GRAPE_ASSIGN(const uint64_t id, number_in(operation.second, "shard_id"));
-    if (!shards.contains(id)) return Status::make_not_found("shard_id: there is no shard ", id);
-    const Shard& shard = view.catalogue->shards.at(shards.at(id));
+    GRAPE_ASSIGN(const GroupId group, view.catalogue->group_of(name, id));
+    const Shard& shard = view.catalogue->shards.at(group);
     GRAPE_ASSIGN(std::vector<NodeId> nodes, planned_nodes(shard, operation));
     const auto target = view.catalogue->nodes.find(nodes.empty() ? 0 : nodes.back());
     if (target != view.catalogue->nodes.end() && target->second.is_gateway &&
         replica_on(shard.hosts, target->first) == 0)
         return Status::make_invalid("to_peer_id: is a gateway, which stores no shards");
-    return Command(net::cluster::PlaceShard{shards.at(id), shard.epoch, std::move(nodes)});
+    return Command(net::cluster::PlaceShard{group, shard.epoch, std::move(nodes)});
 }
 
 // The feed would show the points that move to the new shard as deleted.
@@ -165,7 +182,7 @@ Status check_no_feed(net::cluster::host::Host& host, const std::string& name) {
 }  // namespace
 
 Result<JsonValue> describe_shards(const View& view, const std::string& name) {
-    GRAPE_ASSIGN(const Numbered shards, shards_of(*view.catalogue, name));
+    GRAPE_ASSIGN(const Numbered shards, view.catalogue->numbered_shards(name));
     const auto number = JsonValue::of_unsigned;
     JsonValue local = JsonValue::make_array(), remote = local, transfers = local, splits = local;
     for (const auto& [id, group] : shards) {
@@ -181,7 +198,7 @@ Result<JsonValue> describe_shards(const View& view, const std::string& name) {
                                     {"direction", JsonValue::of_string("up")},
                                     {"shard_id", number(child->number)},
                                     {"peer_id", number(node_of(child->founders.front()))}}),
-                         shard));
+                         *view.catalogue, shard));
         }
         for (const ReplicaId each : shard.hosts) {
             const ReplicaReport* report = view.report_of(group, each);
@@ -197,7 +214,7 @@ Result<JsonValue> describe_shards(const View& view, const std::string& name) {
                                {"is_stalled", JsonValue::of(report && report->is_stalled)},
                                {"points_count", number(report ? report->measured.points : 0)},
                                {"applied_index", number(report ? report->applied : 0)}}),
-                    shard));
+                    *view.catalogue, shard));
         }
     }
     JsonValue out = object_of({{"peer_id", number(view.self)},
@@ -206,6 +223,11 @@ Result<JsonValue> describe_shards(const View& view, const std::string& name) {
                                {"remote_shards", std::move(remote)},
                                {"shard_transfers", std::move(transfers)}});
     if (!splits.items().empty()) rest::set_member(out, "resharding_operations", std::move(splits));
+    GRAPE_ASSIGN(const std::string resolved, view.catalogue->resolve(name));
+    if (const net::raft::Data& regions = view.catalogue->collections.at(resolved).regions) {
+        GRAPE_ASSIGN(JsonValue placement, describe_placement(regions));
+        rest::set_member(out, "placement", std::move(placement));
+    }
     return out;
 }
 

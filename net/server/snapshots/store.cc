@@ -179,9 +179,7 @@ Result<File> Store::open_any(std::string_view name) const {
 }
 
 std::string collection_of(const Subject& subject) {
-    std::string name = subject.value_or("");
-    if (name.ends_with(kShardSuffix)) name.resize(name.size() - kShardSuffix.size());
-    return name;
+    return subject ? subject->substr(0, subject->rfind(kShardMark)) : "";
 }
 
 Store::Counts Store::counts_of(const std::string& collection) const {

@@ -22,10 +22,10 @@
 
 namespace grape::net::server::snapshots {
 
-// The name of a collection, or nothing for the whole database. With kShardSuffix, which no name
-// has, it is the only shard of that collection: the same data, but a list of snapshots of its own.
+// The name of a collection, or nothing for the whole database. With kShardMark, which no name
+// has, and a number, it is a shard of that collection, which has a list of snapshots of its own.
 using Subject = std::optional<std::string>;
-inline constexpr std::string_view kShardSuffix = "/shard-0";
+inline constexpr std::string_view kShardMark = "/shard-";
 // Returns "" for the whole database.
 std::string collection_of(const Subject& subject);
 

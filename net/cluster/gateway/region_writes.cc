@@ -1,0 +1,359 @@
+#include "net/cluster/gateway/region_writes.h"
+
+#include <algorithm>
+#include <thread>
+
+#include "core/base/random.h"
+#include "net/cluster/gateway/reads.h"
+#include "net/cluster/gateway/writes.h"
+
+namespace grape::net::cluster::gateway {
+
+using base::Code;
+using base::Result;
+using base::Status;
+using payload::PointId;
+
+namespace {
+
+constexpr int kRoundsMax = 16;
+
+Status cannot_move(const PointId* id, std::string_view what) {
+    return Status::make_cross_shard(what, " cannot move ",
+                                    id != nullptr ? "point " + id->to_string() : "points",
+                                    " to another shard; upsert the whole point instead");
+}
+
+// Writers that each keep their own copy would otherwise prevent each other's deletions for ever.
+void pause_randomly(int round) {
+    constexpr int kDoublingsMax = 8;
+    const uint64_t range_us = uint64_t{2000} << std::min(round, kDoublingsMax);
+    const Result<uint64_t> random = base::random_id();
+    std::this_thread::sleep_for(std::chrono::microseconds(random.ok() ? *random % range_us : 0));
+}
+
+class RegionWriter {
+  public:
+    RegionWriter(const Sharded& shards, std::optional<reply::WriteReply>& sum)
+        : shards_(shards), sum_(sum) {}
+
+    Status write(const request::UpsertPoints& upsert);
+    Status write(const request::UpdateVectors& update);
+    Status write(const request::DeleteVectorName& deletion);
+    template <typename Other>
+    Status write(const Other& other);
+
+  private:
+    // The version of a point in each region that has it.
+    using Versions = std::map<uint32_t, uint64_t>;
+    using Targets = std::map<PointId, uint32_t>;
+
+    const Regions& regions() const { return *shards_->regions(); }
+    size_t shard_in(uint32_t region, const PointId& id) const {
+        return shards_->shards_for(id).at(region);
+    }
+    Status look_for(const std::vector<PointId>& ids);
+    uint32_t any_region_of(const PointId& id) const;
+    Result<Targets> choose_targets(const request::UpsertPoints& upsert, bool has_condition) const;
+    // Returns the shards for a write that cannot move the point to the `wanted` region.
+    Result<std::vector<size_t>> shards_with(const PointId& id, Regions::Region wanted) const;
+    Status delete_other_copies(const Targets& kept);
+    Status leave_one_copy(Targets written, bool yields);
+    Status write_by_filter(const request::RequestBody& body, const request::FilterPtr& filter,
+                           Regions::Region region);
+    // `parts_of` makes the parts from the result of look_for().
+    Status write_in_place(const std::vector<PointId>& ids,
+                          const std::function<Result<Sharded::Parts>()>& parts_of);
+
+    std::optional<Sharded> shards_;  // replaced after a split
+    std::optional<reply::WriteReply>& sum_;
+    std::map<PointId, Versions> found_;
+};
+
+Status RegionWriter::look_for(const std::vector<PointId>& ids) {
+    const Context& context = shards_->context();
+    for (;;) {
+        context.confirmed.clear();
+        context.memory.release();
+        const Result<std::vector<Copies>> copies = find_copies(*shards_, {"", ids, {}, {}});
+        if (copies.status().code() != Code::retry) {
+            GRAPE_TRY(copies.status());
+            found_.clear();
+            for (size_t i = 0; i < ids.size(); ++i) {
+                Versions& versions = found_[ids[i]];
+                for (const auto& [number, point] : (*copies)[i])
+                    versions[region_of(shards_->shard(number))] = point.version;
+            }
+            return {};
+        }
+        GRAPE_TRY(context.wait_for_split());
+        GRAPE_ASSIGN(const Sharded now, Sharded::open(context, shards_->name()));
+        shards_.emplace(now);
+    }
+}
+
+uint32_t RegionWriter::any_region_of(const PointId& id) const {
+    const Versions& versions = found_.at(id);
+    return versions.empty() ? host::slot_of(id) % regions().count() : versions.begin()->first;
+}
+
+// Any shard can report that a point is missing.
+Result<std::vector<size_t>> RegionWriter::shards_with(const PointId& id,
+                                                      Regions::Region wanted) const {
+    std::vector<size_t> out;
+    for (const auto& [region, version] : found_.at(id)) {
+        if (wanted.value_or(region) != region) return cannot_move(&id, "this write");
+        out.push_back(shard_in(region, id));
+    }
+    if (out.empty()) out.push_back(shard_in(wanted.value_or(0), id));
+    return out;
+}
+
+// The last entry of an id decides. A condition can only be checked in the shard that has the point.
+Result<RegionWriter::Targets> RegionWriter::choose_targets(const request::UpsertPoints& upsert,
+                                                           bool has_condition) const {
+    Targets out;
+    for (const request::PointInput& each : upsert.points) {
+        GRAPE_ASSIGN(const Regions::Region region, regions().of_point(each));
+        const auto [entry, is_new] = out.try_emplace(each.id, any_region_of(each.id));
+        if (!is_new && has_condition && region && *region != entry->second)
+            return cannot_move(&each.id, "a write with a condition");
+        if (region) entry->second = *region;
+    }
+    for (const request::PointInput& each : upsert.points) {
+        const Versions& versions = found_.at(each.id);
+        const auto target = out.find(each.id);
+        if (target == out.end() || versions.size() == versions.count(target->second)) continue;
+        if (each.if_version == 0) {
+            return Status::make_conflict("if_version: point ", each.id.to_string(), " has version ",
+                                         versions.begin()->second, ", not 0");
+        }
+        if (upsert.mode == request::UpdateMode::insert_only) {
+            out.erase(target);
+        } else if (each.if_version || upsert.update_filter ||
+                   upsert.mode != request::UpdateMode::upsert) {
+            return cannot_move(&each.id, "a write with a condition");
+        }
+    }
+    return out;
+}
+
+// A conflict only means that the next look finds the copies again.
+Status RegionWriter::delete_other_copies(const Targets& kept) {
+    std::map<size_t, std::map<uint64_t, std::vector<PointId>>> by_shard;
+    for (const auto& [id, target] : kept) {
+        for (const auto& [region, version] : found_.at(id)) {
+            if (region != target) by_shard[shard_in(region, id)][version].push_back(id);
+        }
+    }
+    Sharded::Parts parts;
+    for (auto& [number, by_version] : by_shard) {
+        request::BatchUpdate batch = {shards_->name(), {}};
+        for (auto& [version, ids] : by_version) {
+            batch.operations.emplace_back(
+                request::DeletePoints{shards_->name(), {std::move(ids), nullptr, version}});
+        }
+        parts.emplace(number, std::move(batch));
+    }
+    for (const host::ShardReply& each :
+         shards_->send(parts, shards_->context().consistency.write)) {
+        const Code code = each.status.code();
+        if (code == Code::retry) return shards_->context().wait_for_split();
+        if (code != Code::conflict) GRAPE_TRY(each.status);
+    }
+    return {};
+}
+
+// Setting an empty payload gives the copy that stays a later version than the others. A write with
+// a condition may have been skipped, so it `yields` to the other copy.
+Status RegionWriter::leave_one_copy(Targets written, bool yields) {
+    GRAPE_TRY(delete_other_copies(written));
+    const Context& context = shards_->context();
+    const uint64_t end_ms = link::monotonic_ms() + context.timeout_ms(false);
+    for (int round = 0; link::monotonic_ms() < end_ms; ++round) {
+        if (round != 0) pause_randomly(round);
+        std::vector<PointId> ids;
+        for (const auto& [id, target] : written) ids.push_back(id);
+        GRAPE_TRY(look_for(ids));
+        std::erase_if(written, [this](const auto& each) {
+            const Versions& versions = found_.at(each.first);
+            return versions.size() <= 1 || !versions.contains(each.second);
+        });
+        if (written.empty()) return {};
+        Targets kept;
+        Sharded::Parts parts;
+        const request::SetPayload touch = {shards_->name(), {}, base::JsonValue::make_object()};
+        for (const auto& [id, target] : written) {
+            const auto is_kept = [yields, own = target](const auto& each) {
+                return (each.first != own) == yields;
+            };
+            kept[id] = std::ranges::find_if(found_.at(id), is_kept)->first;
+            request::RequestBody& part =
+                parts.try_emplace(shard_in(kept[id], id), touch).first->second;
+            std::get<request::SetPayload>(part).selection.ids.push_back(id);
+        }
+        std::optional<reply::WriteReply> ignored;
+        const Status touched = send_parts(*shards_, parts, ignored);
+        if (touched.code() == Code::not_found) continue;
+        GRAPE_TRY(touched);
+        GRAPE_TRY(delete_other_copies(kept));
+    }
+    return Status::make_busy("other writes change the same points");
+}
+
+Status RegionWriter::write(const request::UpsertPoints& upsert) {
+    std::vector<PointId> ids;
+    bool has_condition = upsert.update_filter || upsert.mode != request::UpdateMode::upsert;
+    for (const request::PointInput& each : upsert.points) {
+        ids.push_back(each.id);
+        has_condition |= each.if_version.has_value();
+    }
+    GRAPE_TRY(look_for(ids));
+    GRAPE_ASSIGN(Targets targets, choose_targets(upsert, has_condition));
+    const request::UpsertPoints empty = {upsert.collection, {}, upsert.mode, upsert.update_filter};
+    Sharded::Parts parts;
+    for (const request::PointInput& each : upsert.points) {
+        const auto target = targets.find(each.id);
+        if (target == targets.end()) continue;
+        request::RequestBody& part =
+            parts.try_emplace(shard_in(target->second, each.id), empty).first->second;
+        std::get<request::UpsertPoints>(part).points.push_back(each);
+    }
+    if (parts.empty()) parts.emplace(0, empty);
+    GRAPE_TRY(send_parts(*shards_, parts, sum_));
+    if (targets.empty()) return {};
+    const Status cleaned = leave_one_copy(std::move(targets), has_condition);
+    if (cleaned.ok()) return {};
+    return Status::make_unknown_outcome(
+        "the points were written, but may still have old copies in ",
+        "other shards; repeat the write (", cleaned.message(), ")");
+}
+
+// A point can move away between the look and the write.
+Status RegionWriter::write_in_place(const std::vector<PointId>& ids,
+                                    const std::function<Result<Sharded::Parts>()>& parts_of) {
+    GRAPE_TRY(look_for(ids));
+    for (int round = 0;; ++round) {
+        GRAPE_ASSIGN(const Sharded::Parts parts, parts_of());
+        const Status sent = send_parts(*shards_, parts, sum_);
+        if (sent.code() != Code::not_found || round == kRoundsMax) return sent;
+        const std::map<PointId, Versions> before = found_;
+        GRAPE_TRY(look_for(ids));
+        const auto is_same = [](const auto& a, const auto& b) {
+            const auto region = &Versions::value_type::first;
+            return std::ranges::equal(a.second, b.second, {}, region, region);
+        };
+        if (std::ranges::equal(before, found_, is_same)) return sent;
+        sum_.reset();
+    }
+}
+
+Status RegionWriter::write(const request::UpdateVectors& update) {
+    std::vector<PointId> ids;
+    for (const request::PointInput& each : update.points) ids.push_back(each.id);
+    const request::UpdateVectors empty = {update.collection, {}, update.update_filter};
+    return write_in_place(ids, [&]() -> Result<Sharded::Parts> {
+        Sharded::Parts parts;
+        for (const request::PointInput& each : update.points) {
+            GRAPE_ASSIGN(const Regions::Region wanted, regions().of_point(each));
+            GRAPE_ASSIGN(const std::vector<size_t> numbers, shards_with(each.id, wanted));
+            for (const size_t number : numbers) {
+                request::RequestBody& part = parts.try_emplace(number, empty).first->second;
+                std::get<request::UpdateVectors>(part).points.push_back(each);
+            }
+        }
+        if (parts.empty()) parts.emplace(0, empty);
+        return parts;
+    });
+}
+
+Status RegionWriter::write(const request::DeleteVectorName& deletion) {
+    const auto* centroids = std::get_if<Centroids>(&regions().rule());
+    if (centroids != nullptr && centroids->vector == deletion.name)
+        return Status::make_invalid("vector_name: this vector places the points");
+    return send_parts(*shards_, shards_->to_all(deletion), sum_);
+}
+
+Status RegionWriter::write_by_filter(const request::RequestBody& body,
+                                     const request::FilterPtr& filter, Regions::Region region) {
+    const Sharded some = shards_->in_ranges_of(filter);
+    Sharded::Parts parts, counts;
+    for (size_t number = 0; number < some.count(); ++number) {
+        if (!region || region_of(some.shard(number)) == *region) {
+            parts.emplace(number, body);
+        } else {
+            counts.emplace(number, request::CountPoints{some.name(), filter});
+        }
+    }
+    GRAPE_ASSIGN(Sharded::Replies replies, some.read<reply::CountReply>(counts));
+    for (host::ShardReply& each : replies) {
+        if (body_of<reply::CountReply>(each).count != 0) return cannot_move(nullptr, "this write");
+    }
+    if (parts.empty()) sum_ = reply::WriteReply{.points = 0};
+    return send_parts(some, parts, sum_);
+}
+
+template <typename Other>
+Status RegionWriter::write(const Other& other) {
+    if constexpr (requires { other.selection; }) {
+        Regions::Region wanted;
+        if constexpr (requires { other.payload; }) {
+            const payload::JsonPath* at = nullptr;
+            if constexpr (requires { other.key; }) at = other.key ? &*other.key : nullptr;
+            GRAPE_ASSIGN(wanted,
+                         regions().of_payload(payload::encode_payload_value(other.payload), at));
+        }
+        if (other.selection.filter != nullptr)
+            return write_by_filter(other, other.selection.filter, wanted);
+        Other empty = other;
+        empty.selection.ids.clear();
+        return write_in_place(other.selection.ids, [&]() -> Result<Sharded::Parts> {
+            Sharded::Parts parts;
+            for (const PointId& id : other.selection.ids) {
+                GRAPE_ASSIGN(const std::vector<size_t> numbers, shards_with(id, wanted));
+                for (const size_t number : numbers) {
+                    request::RequestBody& part = parts.try_emplace(number, empty).first->second;
+                    std::get<Other>(part).selection.ids.push_back(id);
+                }
+            }
+            if (parts.empty()) parts.emplace(0, empty);
+            return parts;
+        });
+    } else {
+        return cross_shard_error("a batch is atomic, so it");
+    }
+}
+
+}  // namespace
+
+bool depends_on_regions(const request::RequestBody& body) {
+    const auto names_points = [](const auto& each) {
+        return requires {
+            each.points;
+        }
+        || requires {
+            each.selection;
+        }
+        || requires {
+            each.operations;
+        };
+    };
+    return std::visit(names_points, body) ||
+           std::holds_alternative<request::DeleteVectorName>(body);
+}
+
+// The steps must see each other, whatever the client has asked for.
+Status write_in_regions(const Sharded& shards, const request::RequestBody& body,
+                        std::optional<reply::WriteReply>& sum) {
+    Consistency& consistency = shards.context().consistency;
+    GRAPE_TRY(shards.send({{0, body}}, Level::linearizable, true)[0].status);
+    consistency.write = std::max(consistency.write, Level::quorum);
+    consistency.first_shard = shards.collection().shards.front();
+    const Level asked = std::exchange(consistency.read, Level::linearizable);
+    RegionWriter writer(shards, sum);
+    Status written = std::visit([&writer](const auto& each) { return writer.write(each); }, body);
+    consistency.read = asked;
+    return written;
+}
+
+}  // namespace grape::net::cluster::gateway

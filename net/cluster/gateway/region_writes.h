@@ -1,0 +1,21 @@
+// Runs the writes of points in a collection with regions, where an id does not tell the shard.
+//
+// An upsert can move a point. It notes the copies of the point, writes the new one, and deletes the
+// others if they still have the noted versions. It then looks again, and ends when one is left.
+//
+// Invariant: a copy is deleted only after a later one was written. So concurrent upserts never
+// delete all copies, and a failed one leaves too many rather than too few.
+// Not thread-safe: uses the context of `shards`.
+#pragma once
+
+#include "net/cluster/gateway/sharded.h"
+
+namespace grape::net::cluster::gateway {
+
+// Returns false for the writes that go to all shards unchanged.
+bool depends_on_regions(const request::RequestBody& body);
+// Adds the replies to `sum`.
+base::Status write_in_regions(const Sharded& shards, const request::RequestBody& body,
+                              std::optional<reply::WriteReply>& sum);
+
+}  // namespace grape::net::cluster::gateway
