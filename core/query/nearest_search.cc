@@ -265,7 +265,10 @@ uint32_t Search::default_ef() const {
         return has_coarse_codes(graph) || asks_more ? 0 : graph.defaults().ef;
     }
     if (query_.effort.ef != 0) return query_.effort.ef;
-    const index::graph::RecallCurve::Step* const step = graph.step_for(target());
+    // The first results are the easiest to find, so they need less margin beyond the measurement.
+    const bool needs_margin = !space_.is_random_part || query_.filter != nullptr;
+    const index::graph::RecallCurve::Step* const step =
+        graph.recall().step_for(target(), graph.defaults().ef / (needs_margin ? 1 : 4));
     return step == nullptr ? 0 : step->ef;
 }
 

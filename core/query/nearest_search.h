@@ -52,6 +52,8 @@ struct SearchSpace {
     // The index by tenant, and its outdated rows. Null if there is none.
     const index::tenant::TenantIndex* tenants = nullptr;
     const base::ChunkedBitset* outdated_rows = nullptr;
+    // Only the first few results will remain when they are merged with those of other shards.
+    bool is_random_part = false;
 
     // Where the vector of a row is. With `is_partitioned`, only if the partitions have it.
     index::partition::Place place_of(uint32_t row, bool is_partitioned) const;

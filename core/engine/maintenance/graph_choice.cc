@@ -76,11 +76,14 @@ bool IndexChoice::is_graph_due(uint64_t percent) const {
     if (collection.vector(vector).kind != vector::VectorKind::dense) return false;
     if (has_outgrown_graphs()) return false;
     if (vectors != 0 && segments.graph && segments.graph->segment->is_damaged()) return true;
-    const uint64_t vectors_min = graph_vectors_min(sizes, collection, vector, percent == 0);
+    uint64_t vectors_min = graph_vectors_min(sizes, collection, vector, percent == 0);
     if (segments.graph && segments.graph->deleted.count() != 0 && vectors > vectors_min / 2 &&
         (percent == 0 || needs_rebuild(*segments.graph))) {
         return true;
     }
+    // Each build has fixed costs, which the shards of a collection would all pay at each step.
+    if (percent == kUnindexedPercentBusy && !*segments.is_searched)
+        vectors_min = std::min(vectors_min, UINT64_MAX / sizes.shard_divisor) * sizes.shard_divisor;
     if (vectors < vectors_min) return false;
     if (segments.graph &&
         (needs_rebuild(*segments.graph) || needs_packing(*segments.graph, collection, vector))) {

@@ -188,6 +188,7 @@ query::SearchSpace search_space(const snapshot::ShardSnapshot& shard, uint32_t n
     if (segments.partitions) space.partitions = segments.partitions->index.get();
     space.is_searched = segments.is_searched.get();
     space.recall = shard.collection().recall();
+    space.is_random_part = shard.sizes().is_random_part;
     if (segments.graph) {
         space.graph = segments.graph->segment.get();
         space.deleted_nodes = &segments.graph->deleted;

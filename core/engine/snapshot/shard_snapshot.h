@@ -67,6 +67,7 @@ class ShardSnapshot final : public query::ShardSource {
     }
     uint64_t written_at(uint32_t row) const override { return state_.rows.payload_version(row); }
     const query::FieldIndex* field(const payload::JsonPath& path) const override;
+    const Sizes& sizes() const { return services_.sizes; }
     index::field::BitsetCache* answers() const override { return &services_.field_answers; }
     index::StopToken stop() const override { return stop_; }
 

@@ -42,6 +42,10 @@ struct Sizes {
     uint64_t reply_bytes_max = base::limits::reply_bytes_max;
     uint64_t rewritten_bytes_max = base::limits::rewritten_bytes_max;
     uint64_t automatic_reads_min = 5000;  // payload reads by a filter that justify an index
+    // For a replica: the factor by which that and `graph_vectors_min` were lowered, and whether it
+    // has a small random part of its collection.
+    uint64_t shard_divisor = 1;
+    bool is_random_part = false;
 };
 
 }  // namespace grape::engine::snapshot

@@ -1,6 +1,7 @@
 // Computes the principal components of a sample of codes, by orthogonal iteration: multiplying
 // vectors by the covariance matrix turns them towards its largest components.
 #include <algorithm>
+#include <array>
 #include <cmath>
 #include <vector>
 
@@ -94,6 +95,26 @@ Status Training::compute_covariance(std::span<const uint8_t* const> sample) {
     });
 }
 
+// Subtracts multiples of the first rows. A block of the result stays in registers meanwhile.
+void subtract_rows(const Matrix& matrix, std::span<const float> factors, float* out) {
+    constexpr size_t kBlock = 16;
+    size_t first = 0;
+    for (; first + kBlock <= matrix.columns; first += kBlock) {
+        std::array<float, kBlock> block = {};
+        std::copy_n(out + first, kBlock, block.begin());
+        for (size_t row = 0; row < factors.size(); ++row) {
+            const float* const from = matrix.row(row) + first;
+#pragma GCC unroll 16
+            for (size_t d = 0; d < kBlock; ++d) block[d] -= factors[row] * from[d];
+        }
+        std::ranges::copy(block, out + first);
+    }
+    for (; first < matrix.columns; ++first) {
+        for (size_t row = 0; row < factors.size(); ++row)
+            out[first] -= factors[row] * matrix.row(row)[first];
+    }
+}
+
 // Makes the rows orthogonal and of length 1. The second pass removes the rounding errors of the
 // first one.
 void orthogonalise(Matrix& matrix) {
@@ -104,11 +125,7 @@ void orthogonalise(Matrix& matrix) {
         multiply(row, matrix, i, 1, &before);
         for (int pass = 0; pass < 2; ++pass) {
             multiply(row, matrix, 0, i, products.data());
-            for (size_t other = 0; other < i; ++other) {
-                const float* const from = matrix.row(other);
-                const float product = products[other];
-                for (size_t d = 0; d < matrix.columns; ++d) row[d] -= product * from[d];
-            }
+            subtract_rows(matrix, std::span(products).first(i), row);
         }
         multiply(row, matrix, i, 1, &after);
         constexpr float kRounding = 1e-10F;  // what is left of a row that depends on the others

@@ -110,8 +110,10 @@ Status ShardData::open() {
     options.memory_bytes_max = memory_bytes_max_ = node_.memory->replica_bytes();
     options.request_memory = &node_.memory->replies();
     constexpr uint64_t kDivisorMax = 10;
-    options.sizes.graph_vectors_min /= std::min(node_.shards, kDivisorMax);
-    options.sizes.automatic_reads_min /= std::min(node_.shards, kDivisorMax);
+    options.sizes.shard_divisor = std::min(node_.shards, kDivisorMax);
+    options.sizes.graph_vectors_min /= options.sizes.shard_divisor;
+    options.sizes.automatic_reads_min /= options.sizes.shard_divisor;
+    options.sizes.is_random_part = node_.is_random_part;
     options.propose_index = [this](const request::CreateFieldIndex& index) {
         if (const std::shared_ptr<const Open> open = current())
             node_.propose(

@@ -45,6 +45,7 @@ struct Surroundings {
     std::function<void(raft::Data)> propose;  // a write for the log of this shard
     std::function<void(GroupId child)> fork;  // must copy the data as it is now
     MemoryShares* memory = nullptr;
+    bool is_random_part = false;  // as in engine::snapshot::Sizes
 };
 
 // A state of a replica that can be copied while this object exists and the database stays open.

@@ -19,7 +19,7 @@ using base::Status;
 namespace {
 
 constexpr size_t kJobsMax = 1'000'000, kWaitingReadsMax = 1024;
-constexpr uint32_t kFetchesMax = 4;
+constexpr uint32_t kFetchesMax = 4, kRandomPartsMin = 4;
 constexpr uint64_t kExpiryTimeoutMs = 10'000;
 constexpr uint64_t kRetryMsMin = 1000, kRetryDoublingsMax = 5;
 // An entry may end the process, for example if the kernel kills it for lack of memory.
@@ -143,9 +143,9 @@ Surroundings Shards::surroundings_of(ReplicaId replica) {
     for (const auto& [group, shard] : catalogue_->shards) {
         if (group == kMetadataGroup || std::ranges::count(shard.hosts, replica) == 0) continue;
         const Collection& collection = catalogue_->collections.at(shard.collection);
-        out.shards = collection.regions != nullptr
-                         ? collection.shards.size()
-                         : kSlots / (catalogue_->end_slot(shard) - shard.first_slot);
+        const uint32_t parts = kSlots / (catalogue_->end_slot(shard) - shard.first_slot);
+        out.shards = collection.regions != nullptr ? collection.shards.size() : parts;
+        out.is_random_part = parts >= kRandomPartsMin;
         out.propose = [this, id = group](raft::Data command) {
             report_(Call{0, id, Level::quorum, std::move(command), kExpiryTimeoutMs});
         };
