@@ -2,7 +2,7 @@
 """Compares the CPU time of three nodes with that of a single server, for an import and for searches.
 
 All servers run at the same time, and the rounds of searches take turns. The vectors are random, with 16 hidden
-dimensions. Searches go to each node in turn, one at a time, and return ten payloads.
+dimensions. Searches go to each node in turn, one at a time, and return ten payloads. Filters use an automatic index.
 """
 
 import argparse
@@ -53,6 +53,12 @@ def search_us(nodes: list[Any], bodies: list[dict[str, Any]]) -> float:
     return (cpu_s(nodes) - before) / len(bodies) * 1e6
 
 
+def recall(node: Any, bodies: list[dict[str, Any]]) -> float:
+    def ids(body: dict[str, Any]) -> set[int]:
+        return {each["id"] for each in node.send("POST", "/collections/c/points/query", body).result["points"]}
+    return statistics.mean(len(ids(each) & ids(each | {"params": {"exact": True}})) / 10 for each in bodies)
+
+
 def measure(setups: dict[str, tuple[list[Any], int]], points: int) -> None:
     batches = [json.dumps({"points": [{"id": first + i, "vector": row, "payload": {"kind": f"k{i % 10}"}}
                                       for i, row in enumerate(vectors(BATCH))]}).encode()
@@ -67,12 +73,15 @@ def measure(setups: dict[str, tuple[list[Any], int]], points: int) -> None:
         costs[name] = [cpu_s(nodes) - before]
     for some in (None, {"must": [{"key": "kind", "match": {"value": "k1"}}]}):
         bodies = [{"query": each, "filter": some, "with_payload": True} for each in vectors(SEARCHES)]
-        for nodes, _ in setups.values():  # also creates the automatic payload index
-            search_us(nodes, bodies[:60])
+        for nodes, _ in setups.values():
+            search_us(nodes, bodies)
+            while some and not nodes[0].send("GET", "/collections/c").result["payload_schema"]:
+                search_us(nodes, bodies)  # until the field has an automatic index
         wait_until_idle([node for nodes, _ in setups.values() for node in nodes])
         rounds = [[search_us(nodes, bodies) for nodes, _ in setups.values()] for _ in range(ROUNDS)]
         for name, times in zip(setups, zip(*rounds, strict=True), strict=True):
             costs[name].append(statistics.median(times))
+            print(f"{name}, {'with' if some else 'without'} filter: recall {recall(setups[name][0][0], bodies):.3f}")
     print(f"{'':16}{'import, s':>18}{'search, µs':>18}{'with filter, µs':>18}")
     for name, row in costs.items():
         print(f"{name:16}" + "".join(f"{each:11.1f} ({each / base:3.1f}x)"

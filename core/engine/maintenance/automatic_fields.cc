@@ -10,7 +10,10 @@ using index::field::FieldKind;
 
 namespace {
 
-constexpr uint32_t kTimes = 4;           // expensive filters before a field gets an index
+constexpr uint32_t kTimes = 4;  // expensive filters before a field gets an index
+// Smaller reads count down to this part of an expensive one. Together, they must have cost as much
+// as `kTimes` passes over the collection.
+constexpr uint64_t kSmallReadsDivisor = 100;
 constexpr uint32_t kSampledRows = 256;   // points sampled to choose the kind of index
 constexpr uint32_t kOtherPercent = 5;    // maximum share of sampled values of another kind
 constexpr size_t kCountedFields = 1024;  // with more fields, counting restarts
@@ -84,25 +87,35 @@ Result<bool> fits(const read::ShardReader& reader, const payload::JsonPath& path
 
 void AutomaticFields::note(const snapshot::Snapshot& snapshot, const std::string& name,
                            const query::Filter& filter, uint64_t payload_reads) {
-    if (payload_reads < services_.sizes.automatic_reads_min) return;
+    const uint64_t large = services_.sizes.automatic_reads_min;
+    if (payload_reads < large / kSmallReadsDivisor || payload_reads == 0) return;
     const Result<const snapshot::CollectionState*> found = snapshot.find(name);
     if (!found.ok()) return;
     const snapshot::Collection& collection = *(*found)->collection;
+    const std::shared_ptr<const snapshot::ShardState> shard = (*found)->shard->loaded();
+    const uint64_t points = shard != nullptr ? shard->rows.live() : 0;
+    if (std::max(payload_reads, points) < large) return;
     std::vector<const query::FieldCondition*> conditions;
     visit_conditions(filter,
                      [&](const query::FieldCondition& each) { conditions.push_back(&each); });
     const base::MutexLock lock(mutex_);
-    for (const query::FieldCondition* each : conditions) count(collection, *each);
+    for (const query::FieldCondition* each : conditions)
+        count(collection, *each, payload_reads, points);
     if (!wishes_.empty()) background_.note(collection.number());
 }
 
 void AutomaticFields::count(const snapshot::Collection& collection,
-                            const query::FieldCondition& condition) {
+                            const query::FieldCondition& condition, uint64_t payload_reads,
+                            uint64_t points) {
     if (collection.find_field(condition.key) != nullptr) return;
     const Field field{collection.number(), condition.key.to_string()};
     if (asked_.contains(field)) return;
     if (counts_.size() > kCountedFields) counts_.clear();
-    if (++counts_[field] < kTimes) return;
+    Cost& cost = counts_[field];
+    const uint64_t large = services_.sizes.automatic_reads_min;
+    cost.large_reads += payload_reads >= large ? 1 : 0;
+    cost.payloads += payload_reads;
+    if (cost.large_reads < kTimes && cost.payloads < kTimes * std::max(points, large)) return;
     counts_.erase(field);
     if (asked_.size() >= kAskedMax) return;
     asked_.insert(field);

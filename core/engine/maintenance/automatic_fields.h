@@ -40,15 +40,19 @@ class AutomaticFields {
         std::vector<index::field::FieldKind> kinds;  // candidates, tried in order
     };
 
-    void count(const snapshot::Collection& collection, const query::FieldCondition& condition)
-        GRAPE_REQUIRES(mutex_);
+    struct Cost {
+        uint64_t large_reads = 0, payloads = 0;
+    };
+
+    void count(const snapshot::Collection& collection, const query::FieldCondition& condition,
+               uint64_t payload_reads, uint64_t points) GRAPE_REQUIRES(mutex_);
     base::Status create(const Wish& wish) const;
 
     snapshot::Services& services_;
     Background& background_;
     const Create create_;
     base::Mutex mutex_;
-    std::map<Field, uint32_t> counts_ GRAPE_GUARDED_BY(mutex_);
+    std::map<Field, Cost> counts_ GRAPE_GUARDED_BY(mutex_);
     std::set<Field> asked_ GRAPE_GUARDED_BY(mutex_);  // already considered
     std::deque<Wish> wishes_ GRAPE_GUARDED_BY(mutex_);
 };

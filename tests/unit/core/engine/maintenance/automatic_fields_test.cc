@@ -96,6 +96,17 @@ TEST(AutomaticFields, come_after_filters_in_batches_and_prefetches) {
     }));
 }
 
+TEST(AutomaticFields, come_after_many_filters_that_each_read_few_payloads) {
+    TestDatabase database("", eager_sizes(), true);
+    fill(database);
+    EXPECT_TRUE(test::wait_until([&] {
+        const std::string found = count_of(
+            database, R"([{"has_id":[1,2,3,4,5,6,7,8,9,10]},{"key":"w","match":{"value":"w3"}}])");
+        EXPECT_TRUE(found.ends_with(R"("payload_reads":10})") || !fields_of(database).empty());
+        return fields_of(database).contains("w");
+    }));
+}
+
 // During the pause, unflushed data exceeds the limit at which writers wait. The thread that creates
 // the index also does the flushes, so it must not wait for them.
 TEST(AutomaticFields, wait_for_the_end_of_a_pause) {
