@@ -10,6 +10,7 @@
 #include <list>
 #include <map>
 #include <optional>
+#include <thread>
 #include <unordered_map>
 #include <utility>
 #include <vector>
@@ -64,10 +65,14 @@ class UvLoop final : public Loop {
         GRAPE_TRY(uv_status(uv_loop_init(&loop_)));
         loop_.data = this;
         uv_timer_init(&loop_, &sweep_);
+        uv_idle_init(&loop_, &own_wakes_);
         const auto woken = [](uv_async_t* async) { of(async).read_messages(); };
         GRAPE_TRY(uv_status(uv_async_init(&loop_, &async_, woken)));
         for (const auto& listener : listeners) GRAPE_TRY(listen(*listener));
-        return thread_.start("grape-io", [this] { uv_run(&loop_, UV_RUN_DEFAULT); });
+        return thread_.start("grape-io", [this] {
+            thread_id_ = std::this_thread::get_id();
+            uv_run(&loop_, UV_RUN_DEFAULT);
+        });
     }
 
     void adopt(int socket, MakeProtocol make_protocol) override {
@@ -212,7 +217,13 @@ class UvLoop final : public Loop {
         const base::MutexLock lock(mutex_);
         if (has_ended_) return;
         woken_.push_back(id);
-        uv_async_send(&async_);
+        if (thread_id_ != std::this_thread::get_id())
+            return static_cast<void>(uv_async_send(&async_));
+        // This runs before the loop waits again, and needs no system calls.
+        uv_idle_start(&own_wakes_, [](uv_idle_t* idle) {
+            uv_idle_stop(idle);
+            of(idle).read_messages();
+        });
     }
 
     void read_messages() {
@@ -258,6 +269,7 @@ class UvLoop final : public Loop {
         has_ended_ = true;
         for (uv_tcp_t& listener : listeners_) close_handle(listener);
         close_handle(sweep_);
+        close_handle(own_wakes_);
         close_handle(async_);
     }
 
@@ -270,6 +282,8 @@ class UvLoop final : public Loop {
     uv_loop_t loop_ = {};
     uv_async_t async_ = {};
     uv_timer_t sweep_ = {};
+    uv_idle_t own_wakes_ = {};
+    std::atomic<std::thread::id> thread_id_;
     std::list<uv_tcp_t> listeners_;
     std::unordered_map<uint64_t, Connection> connections_;
     std::map<uint64_t, uint64_t> counted_;  // in Limits::connections; from id to number

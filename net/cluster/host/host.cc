@@ -166,8 +166,9 @@ Host::Host(Options options)
                     std::erase_if(messages, is_malformed_write);
                     for (Message& each : messages) {
                         drop_writes_without_room(options_.directory, each);
-                        events_.put(Received{from, std::move(each)});
+                        events_.put_quietly(Received{from, std::move(each)});
                     }
+                    step_here();
                 }}),
       shards_(options_, network_, [this](Event event) {
           if (Call* call = std::get_if<Call>(&event)) call->id = ++last_call_;
@@ -257,14 +258,17 @@ std::vector<Outcome> Host::run(std::vector<Call> calls) {
     Caller caller;
     caller.first_call = last_call_.fetch_add(calls.size()) + 1;
     caller.outcomes.resize(calls.size());
-    const base::MutexLock lock(mutex_);
-    if (is_stopped_)
-        return std::vector<Outcome>(calls.size(), {0, Status::make_closed("the node is stopping")});
-    for (Call& each : calls) {
-        each.id = caller.first_call + caller.missing++;
-        callers_[each.id] = &caller;
-        events_.put(std::move(each));
+    {
+        const base::MutexLock lock(mutex_);
+        if (is_stopped_) return {calls.size(), {0, Status::make_closed("the node is stopping")}};
+        for (Call& each : calls) {
+            each.id = caller.first_call + caller.missing++;
+            callers_[each.id] = &caller;
+            events_.put_quietly(std::move(each));
+        }
     }
+    step_here();
+    const base::MutexLock lock(mutex_);
     while (caller.missing != 0) caller.done.wait(mutex_);
     return std::move(caller.outcomes);
 }
@@ -324,20 +328,39 @@ void Host::publish_view() {
 }
 
 void Host::run_node() {
-    std::vector<Event> events;
     for (uint64_t next_tick_ms = 0;
-         events_.take(next_tick_ms - std::min(next_tick_ms, monotonic_ms()), events);) {
-        const uint64_t now_ms = monotonic_ms();
-        for (Event& each : events) node_->step(now_ms, std::move(each));
-        if (now_ms >= next_tick_ms) {
-            next_tick_ms = now_ms + kTickMs;
-            node_->step(now_ms, Tick{});
-            publish_view();
-            journal_.note(node_->view());
-            if (now_ms >= next_inspection_ms_) inspect_shards(now_ms);
-        }
-        carry_out(node_->take_effects());
+         events_.wait(next_tick_ms - std::min(next_tick_ms, monotonic_ms()));) {
+        const base::MutexLock lock(node_mutex_);
+        const bool ticks = monotonic_ms() >= next_tick_ms;
+        if (ticks) next_tick_ms = monotonic_ms() + kTickMs;
+        is_running_ = true;
+        step(ticks);
     }
+    const base::MutexLock lock(node_mutex_);
+    is_running_ = false;
+}
+
+// Half a step would leave the node in an unknown state, so the caller must not catch its exception.
+void Host::step_here() {
+    if (!node_mutex_.try_lock()) return events_.wake();
+    try {
+        if (is_running_) step(false);
+    } catch (...) {
+        std::terminate();
+    }
+    node_mutex_.unlock();
+}
+
+void Host::step(bool ticks) {
+    const uint64_t now_ms = monotonic_ms();
+    for (Event& each : events_.take()) node_->step(now_ms, std::move(each));
+    if (ticks) {
+        node_->step(now_ms, Tick{});
+        publish_view();
+        journal_.note(node_->view());
+        if (now_ms >= next_inspection_ms_) inspect_shards(now_ms);
+    }
+    carry_out(node_->take_effects());
 }
 
 void Host::carry_out(Effects effects) {
@@ -391,7 +414,8 @@ void Host::inspect_shards(uint64_t now_ms) {
 }
 
 void Host::run_log() {
-    for (std::vector<Batch> batches; batches_.take(60'000, batches);) {
+    while (batches_.wait(60'000)) {
+        std::vector<Batch> batches = batches_.take();
         if (batches.empty()) continue;
         // After a failed sync, nothing is known about the disk.
         if (const Status written = log_->write(batches); !written.ok()) options_.fail(written);

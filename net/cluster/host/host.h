@@ -1,6 +1,7 @@
-// Host: runs a Node with real time, disks and connections. One thread passes the events to the node
-// and hands its effects on, to the thread of the log, to the network and to the shards.
-// Thread-safe, except that one thread calls start() and stop().
+// Host: runs a Node with real time, disks and connections. One thread at a time passes the events
+// to the node and hands its effects on, to the thread of the log, to the network and to the shards.
+// To save waking its own thread, a thread that brings a call or a message does this if no other one
+// is. Thread-safe, except that one thread calls start() and stop().
 #pragma once
 
 #include <set>
@@ -63,6 +64,8 @@ class Host {
 
     base::Status open_directory();
     void run_node();
+    void step_here();
+    void step(bool ticks) GRAPE_REQUIRES(node_mutex_);
     void hand_over();
     void carry_out(Effects effects);
     void publish_view();
@@ -80,7 +83,9 @@ class Host {
     WriteGate write_gate_;
     link::Network network_;
     Shards shards_;
-    std::unique_ptr<Node> node_;  // belongs to its thread, like the next five members
+    base::Mutex node_mutex_;  // while the node runs, it guards the next seven members
+    bool is_running_ = false;
+    std::unique_ptr<Node> node_;
     uint64_t next_inspection_ms_ = 0, inspections_ = 0;
     std::set<GroupId> diverged_;
     Journal journal_{options_, network_};

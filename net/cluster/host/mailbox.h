@@ -1,4 +1,4 @@
-// Mailbox: a queue from which one thread takes everything that is waiting at once. Thread-safe.
+// Mailbox: a queue from which everything that is waiting is taken at once. Thread-safe.
 #pragma once
 
 #include <utility>
@@ -14,17 +14,31 @@ class Mailbox {
     void put(Item item) {
         const base::MutexLock lock(mutex_);
         items_.push_back(std::move(item));
-        if (items_.size() == 1) changed_.notify_one();
+        changed_.notify_one();
+    }
+
+    // The caller must then take the items itself, or call wake().
+    void put_quietly(Item item) {
+        const base::MutexLock lock(mutex_);
+        items_.push_back(std::move(item));
+    }
+
+    void wake() {
+        const base::MutexLock lock(mutex_);
+        if (!items_.empty()) changed_.notify_one();
     }
 
     // Waits at most this long for an item. Returns false after close().
-    bool take(uint64_t wait_ms, std::vector<Item>& out) {
-        out.clear();
+    bool wait(uint64_t wait_ms) {
         const base::MutexLock lock(mutex_);
         if (items_.empty() && !is_closed_)
             changed_.wait_for(mutex_, std::chrono::milliseconds(wait_ms));
-        out.swap(items_);
         return !is_closed_;
+    }
+
+    std::vector<Item> take() {
+        const base::MutexLock lock(mutex_);
+        return std::exchange(items_, {});
     }
 
     void close() {
