@@ -105,7 +105,7 @@ def compile_unchanged(folder, faults):
 
 def first_failure(program, seeds):
     for seed in range(1, seeds + 1):
-        run = subprocess.run([program, str(seed), "1"], capture_output=True, text=True)
+        run = subprocess.run([program, str(seed), "1"], capture_output=True, text=True, check=False)
         if run.returncode != 0:
             return " / ".join((run.stderr or run.stdout.splitlines()[0]).splitlines()[::-1])
     return None

@@ -52,6 +52,7 @@ class Scenario {
     void pause();
     void partition();
     void long_partition();
+    void outvote_leader();
     void spoil_network();
     void slow_disk();
     void stall_replica();
@@ -83,7 +84,7 @@ class Scenario {
     const bool has_zones_;
     NodeId lost_ = 0;
     std::vector<cluster::ReplicaKey> stalled_;
-    bool has_damaged_ = false, has_had_long_partition_ = false;
+    bool has_damaged_ = false, has_had_long_partition_ = false, has_outvoted_ = false;
     uint64_t last_key_ = 0;
 };
 
@@ -123,6 +124,7 @@ Scenario::Scenario(uint64_t seed, Counts& counts)
                               &Scenario::drain_node,
                               &Scenario::change_collections,
                               &Scenario::long_partition,
+                              &Scenario::outvote_leader,
                               &Scenario::hide_plan,
                               &Scenario::stall_replica,
                               &Scenario::forget_entries,
@@ -224,6 +226,36 @@ void Scenario::long_partition() {
     }
     run_calls(65'000);
     heal();
+}
+
+// The leader of five voters keeps one follower, which reads while the others elect a new leader.
+// Only a leader that was asleep stays long enough for that.
+void Scenario::outvote_leader() {
+    const auto [group, shard] = any_of(world_.catalogue()->shards);
+    if (group == kMetadataGroup || world_.catalogue()->nodes.size() < 5 || shard.is_splitting() ||
+        std::exchange(has_outvoted_, true))
+        return;
+    std::set<NodeId> voters;
+    while (voters.size() < 5) voters.insert(any_of(world_.catalogue()->nodes).first);
+    heal();
+    world_.run_for(3000);
+    command(cluster::PlaceShard{group, shard.epoch, {voters.begin(), voters.end()}});
+    world_.run_for(12'000);
+    if (world_.catalogue()->find_shard(group) == nullptr || !world_.leader_of(group)) return;
+    const NodeId leader = cluster::node_of(world_.leader_of(group)->id());
+    voters.erase(leader);  // a read of its own would wake it
+    const std::set<NodeId> side = {leader, any_of(voters)};
+    for (const NodeId inside : side) {
+        for (const NodeId outside : world_.machines()) {
+            if (side.contains(outside)) continue;
+            world_.weather.cut_links.emplace(inside, outside);
+            world_.weather.cut_links.emplace(outside, inside);
+        }
+    }
+    for (int left = 60; left != 0; --left, world_.run_for(50)) {
+        for (const NodeId id : voters)
+            world_.call(id, {0, group, Level::linearizable, world_.request_for(id, group), 200});
+    }
 }
 
 void Scenario::spoil_network() {

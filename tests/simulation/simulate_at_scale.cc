@@ -83,7 +83,9 @@ class LargeCluster {
         for (; is_moving() || index == 0 || world_.now_ms() < changed_ms + 5000;
              world_.run_for(1000)) {
             require(world_.now_ms() < begin_ms + 3'600'000, "too late: the rebalance is over");
-            measure();
+            const uint64_t seconds = (world_.now_ms() - begin_ms) / 1000;
+            if (seconds % 10 == 0) measure();
+            if (seconds % 60 == 59) say(count_moves(), " moves have begun");
             if (std::exchange(index, world_.catalogue()->index) != world_.catalogue()->index)
                 changed_ms = world_.now_ms();
         }
@@ -180,7 +182,7 @@ class LargeCluster {
     void check_skew() const {
         const std::shared_ptr<const cluster::Catalogue> catalogue = world_.catalogue();
         std::map<NodeId, uint64_t> replicas;
-        uint64_t all = 0, most = 0, fewest = UINT64_MAX, moves = 0;
+        uint64_t all = 0, most = 0, fewest = UINT64_MAX;
         for (const cluster::GroupId group : catalogue->collections.at("large").shards) {
             std::set<std::string> zones;
             for (const NodeId each : cluster::nodes_of(catalogue->shards.at(group).wanted)) {
@@ -188,15 +190,21 @@ class LargeCluster {
                 zones.insert(catalogue->nodes.at(each).zone);
                 ++all;
             }
-            moves += catalogue->shards.at(group).epoch;
             require(zones.size() == kZones, "two replicas of group ", group, " share a zone");
         }
         for (const auto& [id, node] : catalogue->nodes) fewest = std::min(fewest, replicas[id]);
         const uint64_t nodes = catalogue->nodes.size();
-        say("after ", moves, " moves, the nodes have ", fewest, " to ", most, " of ", all,
+        say("after ", count_moves(), " moves, the nodes have ", fewest, " to ", most, " of ", all,
             " replicas; the fullest is ", 1000 * most * nodes / all - 1000,
             " per mille above the mean");
         require(100 * most * nodes < 105 * all, "the skew is too large");
+    }
+
+    uint64_t count_moves() const {
+        uint64_t moves = 0;
+        for (const auto& [group, shard] : world_.catalogue()->shards)
+            moves += group == cluster::kMetadataGroup ? 0 : shard.epoch;
+        return moves;
     }
 
     bool is_moving() const {
