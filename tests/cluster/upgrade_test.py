@@ -53,7 +53,8 @@ def a_cluster_upgrades_node_by_node(folder):
                     assert b"finish the upgrade" in cluster[1].send("PATCH", "/collections/c", {"recall": 0.9}).body
             stored |= load.acknowledged
             cluster.check_agreement()
-        wait_until(lambda: cluster[1].send("GET", "/cluster").result["format"] == 1)
+        newest = cluster[1].send("GET", "/cluster").result["peers"]["1"]["format"]
+        wait_until(lambda: cluster[1].send("GET", "/cluster").result["format"] == newest)
         assert cluster[1].send("POST", "/collections/c/cluster", split).result
         wait_until(lambda: cluster[1].send("GET", "/collections/c/cluster").result["shard_count"] == 4)
         cluster.check_agreement()

@@ -12,6 +12,9 @@ usage: ./dev COMMAND [OPTION...]
   cluster              start three nodes with the data of the demo, kill one, and show that
                        searches and writes go on
   upgrade-cluster      upgrade a cluster of version 0.3 node by node; needs the git history
+  cluster-faults [--only PATTERN]
+                       kill, pause and partition nodes at each step of a move, a split and an
+                       upgrade; needs the git history
   test                 build and run all tests; the last line is `N passed, N failed, N skipped`
     --filter TEXT        only tests or cases whose name contains TEXT
     --quick              leave out slow tests (suite `slow`)
@@ -112,19 +115,44 @@ verb_cluster() {
         "$BUILD/server/tools/grape/grape"
 }
 
-verb_upgrade-cluster() {
-    local old=$BUILD/version-0.3
-    need_packages libleveldb-dev
+# The last commits of the released formats of clusters, from 0 on.
+OLD_CLUSTERS=(2b664a7b14 b70ac60b)
+
+# Builds the server of a commit, and prints its path.
+build_old_server() {
+    local old=$BUILD/server-$1
+    if [ ! -f "$old/build/build.ninja" ]; then
+        rm -rf "$old"
+        mkdir -p "$old"
+        git archive "$1" | tar -x -C "$old" || fail "the commit $1 is missing; fetch the whole history"
+        CC="ccache gcc" CXX="ccache g++" meson setup "$old/build" "$old" -Dserver=true -Dtests=false \
+            -Doptimization=0 -Ddebug=false -Ddebug_checks=false >&2 || fail "meson failed for $1, see above"
+    fi
+    build "server-$1/build" net/server/grape-server
+    realpath "$old/build/net/server/grape-server"
+}
+
+prepare_cluster_tests() {
+    need_packages libleveldb-dev iproute2 nftables
     configure_server
     build server net/server/grape-server
-    if [ ! -d "$old/build" ]; then
-        mkdir -p "$old"
-        git archive 2b664a7b14 | tar -x -C "$old"
-        meson setup "$old/build" "$old" -Dserver=true -Dtests=false -Doptimization=1 -Ddebug_checks=false
-    fi
-    ninja -C "$old/build" net/server/grape-server
-    GRAPE_OLD_SERVER=$(realpath "$old/build/net/server/grape-server") \
-        /usr/bin/env python3 -B tests/cluster/upgrade_test.py "$BUILD/server/net/server/grape-server"
+}
+
+verb_upgrade-cluster() {
+    local old
+    prepare_cluster_tests
+    old=$(build_old_server "${OLD_CLUSTERS[0]}")
+    GRAPE_OLD_SERVER=$old python3 -B tests/cluster/upgrade_test.py "$BUILD/server/net/server/grape-server"
+}
+
+verb_cluster-faults() {
+    local commit old options=()
+    prepare_cluster_tests
+    for commit in "${OLD_CLUSTERS[@]}"; do
+        old=$(build_old_server "$commit")
+        options+=(--old "$old")
+    done
+    python3 -B tests/cluster/steps_test.py "$BUILD/server/net/server/grape-server" "${options[@]}" "$@"
 }
 
 verb_test() {
