@@ -235,6 +235,7 @@ void Scenario::outvote_leader() {
     if (group == kMetadataGroup || world_.catalogue()->nodes.size() < 5 || shard.is_splitting() ||
         std::exchange(has_outvoted_, true))
         return;
+    start_joined_machines();
     std::set<NodeId> voters;
     while (voters.size() < 5) voters.insert(any_of(world_.catalogue()->nodes).first);
     heal();
