@@ -184,11 +184,11 @@ def upgrade(folder, old, fault, victim):
     with IsolatedCluster(folder, 3, dict.fromkeys((1, 2, 3), old)) as cluster:
         earlier = fill(cluster, 1500, 100, shard_number=3)
 
-        def formats():
-            return {each.send("GET", "/cluster").result.get("format", 0) for each in cluster.nodes.values()}
+        def has_newest_format():
+            infos = [each.send("GET", "/cluster").result for each in cluster.nodes.values()]
+            return all(each["format"] == each["peers"][str(each["peer_id"])]["format"] for each in infos)
 
         with checked_load(cluster, earlier):
-            (old_format,) = formats()
             for number in (1, 2, 3):
                 other = number % 3 + 1
                 cluster.nodes.pop(number).stop()
@@ -197,11 +197,10 @@ def upgrade(folder, old, fault, victim):
                 cluster.start(number)
                 suffer(cluster, fault, number if victim == "upgraded" else other)
                 wait_until(lambda number=number: is_ready(cluster[number]))
-                wait_until(lambda number=number: number != 3 or formats() != {old_format})
+                if number == 3:
+                    wait_until(has_newest_format)
                 suffer(cluster, fault, number if victim == "upgraded" else catalogue_leader(cluster))
                 cluster.ids(node=cluster[number])  # waits until each shard has a leader
-            newest = cluster[1].send("GET", "/cluster").result["peers"]["1"]["format"]
-            wait_until(lambda: formats() == {newest})
 
 
 def rolling_restart(folder, old=None):
