@@ -294,6 +294,15 @@ def the_audit_log_names_clients_but_no_keys(folder):
     assert not any(secret in text + server.log() for secret in ("guess", "full", headers["authorization"][7:]))
 
 
+def metrics_have_the_size_of_the_audit_log(folder):
+    os.mkdir(folder + "/db-audit")
+    with open(folder + "/db-audit/audit-2001-01-01.log", "wb") as file:
+        file.write(b"\n" * 5000)
+    with Server(folder, audit__enabled=True, **KEYS) as server:
+        assert server.metric("audit_log_dir_size_bytes") == 5000
+        wait_until(lambda: server.metric("audit_log_dir_size_bytes") > 5000, 10)
+
+
 def strangers_cannot_fill_the_audit_log(folder):
     with Server(folder, audit__enabled=True, **KEYS) as server:
         for _ in range(200):

@@ -21,7 +21,7 @@ import sys
 import tarfile
 import threading
 
-from server_support import ROOT, Server, program, read_to_end, run_cases, wait_until
+from server_support import HAS_SANITIZER, ROOT, Server, program, read_to_end, run_cases, wait_until
 
 
 def run(*words, code=0, stdin="", **environment):
@@ -195,6 +195,21 @@ def metrics_count_requests(folder):
         assert int(values["process_open_mmaps"]) > 10 and int(values["memory_resident_bytes"]) > 1 << 20
         responses = server.send("GET", "/telemetry").result["requests"]["rest"]["responses"]
         assert responses["PUT /collections/{collection_name}/points"]["200"]["count"] == 1
+
+
+def metrics_follow_the_memory(folder):
+    if HAS_SANITIZER:
+        return  # it replaces the allocator
+    with Server(folder) as server:
+        names = ["memory_allocated_bytes", "memory_active_bytes"]
+        before = [server.metric(name) for name in names]
+        server.send("PUT", "/collections/c", {"vectors": {"size": 1024, "distance": "Dot"}})
+        assert server.send("PUT", "/collections/c/points", {"points": [
+            {"id": number, "vector": [1] * 1024} for number in range(1000)]}).result
+        for name, old in zip(names, before, strict=True):
+            assert server.metric(name) > old + 3_000_000, name
+        assert server.metric("memory_active_bytes") < server.metric("memory_resident_bytes")
+        assert server.metric("memory_retained_bytes") > 0
 
 
 def a_snapshot_is_a_database_in_a_tar_file(folder):

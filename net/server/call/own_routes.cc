@@ -101,6 +101,10 @@ rest::HttpReply server_metrics(Services& services, const rest::Match& match,
     reply.body += report::process_metrics(services.limits.connections);
     reply.body += collection_metrics(services, execute);
     reply.body += quota_metrics(services.quotas);
+    if (services.settings.enable_audit) {
+        if (const base::Result<uint64_t> size = services.audit_log.size_bytes(); size.ok())
+            reply.body += gauge("audit_log_dir_size_bytes", "size of the audit log", *size);
+    }
     reply.body += gauge("app_status_recovery_mode", "always 0: Grape has no such mode", 0);
     reply.body += gauge("cluster_enabled", "whether this is a node of a cluster",
                         services.cluster != nullptr ? 1 : 0);

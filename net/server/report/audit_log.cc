@@ -1,6 +1,7 @@
 #include "net/server/report/audit_log.h"
 
 #include <algorithm>
+#include <filesystem>
 #include <utility>
 
 #include "core/base/clock.h"
@@ -48,6 +49,17 @@ void AuditLog::write_stranger(Fields fields) {
         if (omitted_ != 0) fields.emplace_back("omitted", std::exchange(omitted_, 0));
     }
     write(std::move(fields));
+}
+
+base::Result<uint64_t> AuditLog::size_bytes() const {
+    GRAPE_ASSIGN(const std::vector<std::string> names, base::list_directory(directory_, nullptr));
+    uint64_t sum = 0;
+    for (const std::string& name : names) {
+        std::error_code error;  // for a folder, or a file that has just been deleted
+        const uint64_t size = std::filesystem::file_size(base::cat(directory_, "/", name), error);
+        if (!error) sum += size;
+    }
+    return sum;
 }
 
 Status AuditLog::use_file_of(std::string_view now) {

@@ -21,6 +21,8 @@ class AuditLog {
     // The same for a client that is not authenticated. Such lines are limited, so that strangers
     // cannot fill the disk. The next one that is written has the number of the others in `omitted`.
     void write_stranger(Fields fields);
+    // Returns the size of the files in its directory.
+    base::Result<uint64_t> size_bytes() const;
 
   private:
     base::Status use_file_of(std::string_view now) GRAPE_REQUIRES(mutex_);

@@ -1,5 +1,6 @@
 #include "net/server/report/statistics.h"
 
+#include <malloc.h>
 #include <sys/resource.h>
 #include <unistd.h>
 
@@ -36,10 +37,33 @@ JsonValue& object_at(JsonValue& object, std::string_view name) {
     return object.members().emplace_back(name, JsonValue::make_object()).second;
 }
 
-uint64_t resident_bytes() {
-    uint64_t pages = 0, resident_pages = 0;
-    std::ifstream("/proc/self/statm") >> pages >> resident_pages;
-    return resident_pages * static_cast<uint64_t>(::getpagesize());
+template <typename Value>
+std::string metric_line(std::string_view name, std::string_view type, std::string_view help,
+                        const Value& value) {
+    return cat(metric_head(name, type, help), name, ' ', value, '\n');
+}
+
+// Qdrant takes its metrics from jemalloc. These are the nearest figures of Linux and glibc.
+std::string memory_metrics() {
+    uint64_t pages = 0, resident_pages = 0, file_pages = 0;
+    std::ifstream("/proc/self/statm") >> pages >> resident_pages >> file_pages;
+    const auto page_bytes = static_cast<uint64_t>(::getpagesize());
+    std::string out =
+        metric_line("process_resident_memory_bytes", "gauge", "memory in use, with mapped files",
+                    resident_pages * page_bytes) +
+        metric_line("memory_resident_bytes", "gauge", "the same as process_resident_memory_bytes",
+                    resident_pages * page_bytes) +
+        metric_line("memory_active_bytes", "gauge", "memory in use, without mapped files",
+                    (resident_pages - file_pages) * page_bytes);
+#if defined(__GLIBC__) && __GLIBC_MINOR__ >= 33
+    const struct mallinfo2 heap = ::mallinfo2();
+    out +=
+        metric_line("memory_allocated_bytes", "gauge", "memory that is allocated and not yet freed",
+                    uint64_t{heap.uordblks} + heap.hblkhd) +
+        metric_line("memory_retained_bytes", "gauge",
+                    "freed address space that the allocator keeps", uint64_t{heap.fordblks});
+#endif
+    return out;
 }
 
 uint64_t entries_in(const char* directory) {
@@ -158,35 +182,30 @@ std::string process_metrics(uint64_t connections) {
     const auto used_us =
         static_cast<uint64_t>((int64_t{usage.ru_utime.tv_sec} + usage.ru_stime.tv_sec) * 1'000'000 +
                               usage.ru_utime.tv_usec + usage.ru_stime.tv_usec);
-    const auto line = [](std::string_view name, std::string_view type, std::string_view help,
-                         const auto& value) {
-        return cat(metric_head(name, type, help), name, ' ', value, '\n');
-    };
     rlimit files = {};
     ::getrlimit(RLIMIT_NOFILE, &files);
     uint64_t maps_max = 0;
     const bool has_maps_max =
         static_cast<bool>(std::ifstream("/proc/sys/vm/max_map_count") >> maps_max);
-    const uint64_t resident = resident_bytes();
-    return line("process_resident_memory_bytes", "gauge", "memory in use, with mapped files",
-                resident) +
-           line("memory_resident_bytes", "gauge", "the same as process_resident_memory_bytes",
-                resident) +
-           line("process_threads", "gauge", "number of threads", entries_in("/proc/self/task")) +
-           line("process_open_fds", "gauge", "open files and sockets",
-                entries_in("/proc/self/fd")) +
-           line("process_max_fds", "gauge", "limit of open files and sockets",
-                uint64_t{files.rlim_cur}) +
-           line("process_open_mmaps", "gauge", "mapped ranges of memory",
-                lines_in("/proc/self/maps")) +
-           (has_maps_max ? line("system_max_mmaps", "gauge", "limit of mapped ranges", maps_max)
-                         : "") +
-           line("process_minor_page_faults_total", "counter", "page faults without a read",
-                int64_t{usage.ru_minflt}) +
-           line("process_major_page_faults_total", "counter", "page faults with a read",
-                int64_t{usage.ru_majflt}) +
-           line("process_cpu_seconds_total", "counter", "processor time", seconds_of(used_us)) +
-           line("grape_connections", "gauge", "open connections", connections);
+    return memory_metrics() +
+           metric_line("process_threads", "gauge", "number of threads",
+                       entries_in("/proc/self/task")) +
+           metric_line("process_open_fds", "gauge", "open files and sockets",
+                       entries_in("/proc/self/fd")) +
+           metric_line("process_max_fds", "gauge", "limit of open files and sockets",
+                       uint64_t{files.rlim_cur}) +
+           metric_line("process_open_mmaps", "gauge", "mapped ranges of memory",
+                       lines_in("/proc/self/maps")) +
+           (has_maps_max
+                ? metric_line("system_max_mmaps", "gauge", "limit of mapped ranges", maps_max)
+                : "") +
+           metric_line("process_minor_page_faults_total", "counter", "page faults without a read",
+                       int64_t{usage.ru_minflt}) +
+           metric_line("process_major_page_faults_total", "counter", "page faults with a read",
+                       int64_t{usage.ru_majflt}) +
+           metric_line("process_cpu_seconds_total", "counter", "processor time",
+                       seconds_of(used_us)) +
+           metric_line("grape_connections", "gauge", "open connections", connections);
 }
 
 }  // namespace grape::net::server::report
