@@ -122,14 +122,9 @@ if has_server or get_option('python_server') == 'auto'
 endif
 if has_server
   subdir('net/transport')
-  # Older versions of libraft can lose committed entries, and newer ones free memory differently.
-  libraft = dependency('raft', version: ['>=0.22.1', '<0.23'], required: get_option('cluster'),
-    include_type: 'system')
   if libraft.found()
     subdir('net/raft')
     subdir('net/cluster')
-  else
-    warning('grape-server is built without cluster mode, which needs libraft 0.22.1')
   endif
   subdir('net/server')
 endif

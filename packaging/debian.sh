@@ -4,8 +4,9 @@
 # debhelper only packages. With packaging/debian as `debian` in a clone, dpkg-buildpackage compiles, too.
 build_debian() {
     local tree="$STAGE/debian/grape-$VERSION"
+    need_wraps raft
     install_release "$tree" "lib/$(dpkg-architecture -qDEB_HOST_MULTIARCH)" -Dpkgconfig.relocatable=false \
-        -Dserver=true -Dcluster=disabled
+        -Dserver=true "${WITH_CLUSTER[@]}"
     cp -r packaging/debian "$tree/debian"
     cp LICENSES.txt NOTICE "$tree"
     (cd "$tree" && DEB_BUILD_OPTIONS=noautodbgsym \
@@ -15,9 +16,9 @@ build_debian() {
 }
 
 test_debian() {
-    cp "$PACKAGES"/debian/*.deb "$STAGE/test"
+    cp "$PACKAGES"/debian/*.deb packaging/server/small_cluster.py "$STAGE/test"
     copy_c_programs
-    in_debian cmake,curl,g++,make,man-db,pkg-config,systemd <<'END'
+    in_debian cmake,curl,g++,make,man-db,pkg-config,python3,systemd <<'END'
 apt-get install --yes ./*.deb
 bash c_programs.sh
 man grape | grep --quiet DATABASE
@@ -31,5 +32,6 @@ setpriv --reuid grape --regid grape --clear-groups "${command[@]}" --port 16333 
 curl --fail --silent --noproxy '*' --retry 20 --retry-connrefused -X PUT 127.0.0.1:16333/collections/a -d '{}'
 kill $! && wait $!
 grape verify /var/lib/grape/database
+setpriv --reuid grape --regid grape --clear-groups python3 - "${command[@]}" <small_cluster.py
 END
 }

@@ -32,14 +32,15 @@ build_source() {
 test_installations() {
     local name installed=g++,git,python3
     local -a hooks=()
-    cp --parents packaging/chroot.sh packaging/installations/* docs/c.md bindings/*/README.md "$STAGE/test"
+    cp --parents packaging/chroot.sh packaging/installations/* packaging/server/small_cluster.py docs/{c,server}.md \
+        bindings/*/README.md "$STAGE/test"
     cp -r "$STAGE/repository.git" "$STAGE/test"
     copy_wraps "$STAGE/test/wraps"
     mkdir "$STAGE/test/packages"
     cp -r "$PACKAGES/source" "$STAGE/test/packages"
     for name in "$@"; do
         case $name in
-            pip) installed+=,python3-dev,python3-venv ;;
+            pip | pip-server) installed+=,python3-dev,python3-venv ;;
             cargo) cp -r "$PACKAGES/rust" "$STAGE/test/packages" && add_rust_hooks ;;
             npm) add_node_hooks ;;
             maven) installed+=,default-jdk-headless,maven && write_java_project "$STAGE/test/java" ;;

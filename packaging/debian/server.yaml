@@ -4,3 +4,7 @@ storage:
 # Without a key, the server listens only on 127.0.0.1, and every local user has full access.
 # service:
 #   api_key: a long random text
+# For a node of a cluster, also set storage_path to a new directory, such as /var/lib/grape/node.
+# cluster:
+#   bootstrap: db1,db2,db3
+#   token: another long random text, the same on all nodes

@@ -23,11 +23,14 @@ prints() {
     "${@:3}" | diff <(block "/test/$1" text "$2") -
 }
 
-# with_package NAME COMMAND...: has this Debian package installed while the command runs.
+# with_package NAMES COMMAND...: has these Debian packages installed while the command runs.
 with_package() {
-    apt-get install --yes -qq --no-install-recommends "$1" >/dev/null
+    local -a names
+    read -ra names <<<"$1"
+    apt-get install --yes -qq --no-install-recommends "${names[@]}" >/dev/null
     "${@:2}"
-    apt-get purge --yes -qq --autoremove -oAPT::AutoRemove::{Recommends,Suggests}Important=false "$1" >/dev/null
+    apt-get purge --yes -qq --autoremove -oAPT::AutoRemove::{Recommends,Suggests}Important=false \
+        "${names[@]}" >/dev/null
 }
 
 python_program() {
@@ -48,6 +51,18 @@ pip_from_package() {
     python3 -m venv venv
     venv/bin/pip install --config-settings=setup-args=--wrap-mode=nodownload "$ARCHIVE"
     python_program
+}
+
+pip_with_server() {
+    python3 -m venv venv
+    git clone --quiet "$URL" grape
+    (cd grape && ../venv/bin/pip install --config-settings=compile-args=-j"$GRAPE_JOBS" .)
+    rm -rf grape
+    python3 /test/packaging/server/small_cluster.py venv/bin/grape serve
+}
+
+pip-server_from_git() {
+    with_package "$(block /test/docs/server.md '' | tr -d '\\\n' | sed 's/^sudo apt-get install //')" pip_with_server
 }
 
 # The program must also run without the files of its build.

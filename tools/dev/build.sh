@@ -49,6 +49,8 @@ build() {
 
 # The code as it is shipped.
 RELEASE=(-Dbuildtype=release -Ddebug_checks=false -Dtests=false -Dsleef=enabled)
+# A server that is shipped contains libraft, because Debian 12 has only an older version.
+WITH_CLUSTER=(-Dcluster=enabled -Dforce_fallback_for=raft)
 
 configure_release() {
     configure release gcc "${RELEASE[@]}" -Dbench=true

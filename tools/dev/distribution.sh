@@ -4,11 +4,11 @@
 
 ALL_PACKAGES=(tarball debian python node java rust go source)
 # The tests of the package `source`. They can also be chosen by their own names.
-INSTALLATIONS=(pip cargo npm maven go-get cmake meson)
+INSTALLATIONS=(pip pip-server cargo npm maven go-get cmake meson)
 # The packages that must be built for a name. Some copy the library of the tarball, or are tested with the Debian packages.
 declare -A PACKAGE_PARTS=([tarball]=tarball [debian]=debian [python]=python [node]="tarball node" [java]="tarball java"
     [rust]="debian rust" [go]="debian go" [pip]=source [cargo]="source rust" [npm]=source [maven]=source
-    [go-get]="source go" [cmake]=source [meson]=source)
+    [pip-server]=source [go-get]="source go" [cmake]=source [meson]=source)
 # Programs that ./dev does not install, because Debian 12 has older versions, or its users have their own.
 declare -A PACKAGE_TOOLS=([node]=npm [npm]=npm [java]=mvn [rust]=cargo [cargo]=cargo [go]=go [go-get]=go)
 
@@ -34,7 +34,7 @@ verb_packages() {
 
     rm -rf "$STAGE"
     if [[ $parts =~ tarball|debian ]]; then
-        need_packages "${SERVER_PACKAGES[@]}" debhelper dpkg-dev lintian patchelf
+        need_packages "${WHEEL_PACKAGES[@]}" debhelper dpkg-dev lintian patchelf
         configure package-objects gcc "${RELEASE[@]}" --prefix=/usr
     fi
     for name in "${ALL_PACKAGES[@]}"; do

@@ -6,10 +6,10 @@ BUILD_PACKAGES=(g++ ccache meson ninja-build pkg-config python3-minimal python3
     libsnappy-dev libxxhash-dev rapidjson-dev
     libutf8proc-dev libstemmer-dev libsleef-dev
     libflatbuffers-dev flatbuffers-compiler libcli11-dev libbenchmark-dev zlib1g-dev)
-# The server of the wheel has no cluster mode.
+# Packages for distribution take libraft from its wrap.
 WHEEL_PACKAGES=("${BUILD_PACKAGES[@]}" libuv1-dev libnghttp2-dev libboost1.81-dev libssl-dev libprotobuf-dev
-    protobuf-compiler libyaml-cpp-dev libarchive-dev libcurl4-openssl-dev)
-SERVER_PACKAGES=("${WHEEL_PACKAGES[@]}" libzstd-dev libraft-dev)
+    protobuf-compiler libyaml-cpp-dev libarchive-dev libcurl4-openssl-dev libzstd-dev)
+SERVER_PACKAGES=("${WHEEL_PACKAGES[@]}" libraft-dev)
 FORMAT_PACKAGES=(git clang-format-14)
 # clang-tidy reads the headers of all libraries.
 LINT_PACKAGES=("${SERVER_PACKAGES[@]}" "${FORMAT_PACKAGES[@]}" clang-tidy-22 shellcheck libgtest-dev libjson-c-dev

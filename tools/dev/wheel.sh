@@ -14,11 +14,11 @@ need_wheel_tools() {
 verb_wheel() {
     need_wheel_tools
     need_packages "${WHEEL_PACKAGES[@]}"
-    need_wraps leveldb
+    need_wraps leveldb raft
     local tools=$WHEEL_TOOLS out="$BUILD/wheel" built
     rm -rf "$out"
     # With the options of `configure_demo`, ccache compiles only the server for the wheel.
-    local -a options=(-Dwerror=true "${RELEASE[@]}" -Dpython_server=static)
+    local -a options=(-Dwerror=true "${RELEASE[@]}" "${WITH_CLUSTER[@]}" -Dpython_server=static)
     CCACHE_NOHASHDIR=1 CC="ccache gcc" CXX="ccache g++" PATH="$tools/bin:$PATH" \
         "$tools/bin/pip" wheel --quiet --disable-pip-version-check --no-deps --no-build-isolation \
         --wheel-dir "$out/unstripped" --config-settings=build-dir="$BUILD/wheel-objects" \

@@ -28,7 +28,7 @@ support::Exit run_serve(const syntax::Arguments& arguments, support::Output&) {
         "package grape-server, or install its libraries and then run pip install --force-reinstall "
         "--no-deps --no-cache-dir on Grape's sources; on Debian 12: apt-get install pkg-config "
         "protobuf-compiler libprotobuf-dev libuv1-dev libssl-dev libnghttp2-dev libboost1.81-dev "
-        "libyaml-cpp-dev libarchive-dev libcurl4-openssl-dev zlib1g-dev");
+        "libyaml-cpp-dev libarchive-dev libcurl4-openssl-dev zlib1g-dev libzstd-dev");
 }
 
 }  // namespace grape::cli::commands
