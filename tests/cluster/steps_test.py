@@ -133,7 +133,6 @@ SPLIT_STEPS = ["planned", "forking", "child begun", "child copied", "trimming", 
 
 
 def split(folder, step, fault, victim, aborts=False):
-    """Nothing shows when the parent begins to delete, so "trimming" is a moment after "child copied"."""
     with IsolatedCluster(folder, 3) as cluster:
         earlier = fill(cluster, 6000, 100, shard_number=1)
         with checked_load(cluster, earlier):
@@ -150,11 +149,15 @@ def split(folder, step, fault, victim, aborts=False):
             def is_finished():
                 return "is finished" in other.log()
 
+            def holds_reads():
+                """A frozen parent still answers them, but one that deletes points does not."""
+                return Client(timeout=0.2).send(other, "POST", "/collections/c/points", {"ids": [0]})[0] is None
+
             steps = {"planned": lambda: True,
                      "forking": lambda: files_in(cluster, watched, "scratch"),
                      "child begun": lambda: has_child(watched),
                      "child copied": has_copies,
-                     "trimming": lambda: has_copies() and (time.sleep(0.2) or not is_finished()),
+                     "trimming": lambda: has_copies() and holds_reads() and not is_finished(),
                      "finished": is_finished}
             assert other.send("POST", "/collections/c/cluster", {"start_resharding": {"direction": "up"}}).result
             wait_for_step(steps[step], lambda: step != "finished" and is_finished())
