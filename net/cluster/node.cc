@@ -79,6 +79,11 @@ void Node::with_replica(ReplicaKey key, const Action& action) {
     has_news_ |=
         key.group != kMetadataGroup && old_members != replica.group().log().configuration_index();
     router_.note(key.group, node_of(replica.group().leader()), replica.group().commit());
+    if (!replica.is_asleep() || replica.is_disturbed(view_.now_ms + kReportEveryMs)) {
+        restless_.insert(key.group);
+    } else {
+        restless_.erase(key.group);
+    }
 }
 
 template <typename ForReplica>
@@ -152,6 +157,7 @@ void Node::follow_catalogue(StoredNode& stored) {
         if (shard != nullptr && replica_on(shard->hosts, view_.self) == id) return false;
         out_.batch.dropped.push_back(id);
         settle_proposed_ms_.erase(each.first);
+        restless_.erase(each.first);
         return true;
     });
     for (const auto& [group, shard] : catalogue.shards) {
@@ -227,11 +233,15 @@ void Node::tick_replica(GroupId group, const Replica& ticked) {
 void Node::handle(Tick) {
     const bool ticks_all = ++ticks_ % kSleeperTicks == 0 || stop_ms_ != 0;
     is_handing_over_ = false;
-    for (const auto& [group, each] : replicas_) {
-        if (ticks_all || !each.is_asleep() || each.is_disturbed(view_.now_ms))
-            tick_replica(group, each);
+    if (ticks_all) {
+        for (const auto& [group, each] : replicas_) tick_replica(group, each);
+    } else {
+        for (const GroupId group : std::vector(restless_.begin(), restless_.end())) {
+            const Replica& each = replicas_.at(group);
+            if (!each.is_asleep() || each.is_disturbed(view_.now_ms)) tick_replica(group, each);
+        }
     }
-    limit_logs();
+    if (ticks_all || restless_.upper_bound(kMetadataGroup) != restless_.end()) limit_logs();
     router_.tick();
     const Replica* metadata = find_replica(kMetadataGroup);
     splitter_.tick(metadata != nullptr && metadata->group().is_leader() && options_.format != 0);

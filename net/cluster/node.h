@@ -9,6 +9,7 @@
 #pragma once
 
 #include <random>
+#include <set>
 
 #include "net/cluster/balancer.h"
 #include "net/cluster/replica.h"
@@ -80,6 +81,7 @@ class Node {
     View view_;
     Router router_{view_, out_};
     std::map<GroupId, Replica> replicas_;
+    std::set<GroupId> restless_;                // the replicas that may need the next tick
     size_t seen_messages_ = 0, seen_jobs_ = 0;  // the effects that run_own_effects() has left
     Splitter splitter_;
     Usage usage_;
