@@ -76,6 +76,8 @@ def a_minority_refuses_writes_but_can_read_old_data(folder):
         assert cluster[1].send("POST", "/collections/c/points/count?timeout=1", {}).status == 503
         assert cluster.ids(headers={"x-grape-consistency": "eventual"}) == {1}
         assert cluster[1].metric("cluster_peers_total") == 3
+        assert cluster[1].metric('cluster_working_state{state="working"}') == 1
+        assert abs(cluster[1].metric("cluster_last_update_timestamp_seconds") - time.time()) < 15
 
 
 def a_minority_does_not_accept_a_token_that_may_be_revoked(folder):
@@ -190,6 +192,7 @@ def a_move_can_be_aborted_and_replicas_added(folder):
         target, other = {1, 2, 3} - {source}
         assert change_shard(cluster, "drop_replica", peer_id=source).status == 400
         assert change_shard(cluster, "move_shard", from_peer_id=source, to_peer_id=9).status == 404
+        assert change_shard(cluster, "move_shard", from_peer_id=source, to_peer_id=source).status == 400
         assert change_shard(cluster, "start_resharding", direction="down").status == 501
         cluster.kill(target)
         assert change_shard(cluster, "move_shard", from_peer_id=source, to_peer_id=target).result

@@ -24,7 +24,8 @@ Status cannot_move(const PointId* id, std::string_view what) {
                                     " to another shard; upsert the whole point instead");
 }
 
-// Writers that each keep their own copy would otherwise prevent each other's deletions for ever.
+// Writers that each keep their own copy would otherwise prevent each other's deletions
+// indefinitely.
 void pause_randomly(int round) {
     constexpr int kDoublingsMax = 8;
     const uint64_t range_us = uint64_t{2000} << std::min(round, kDoublingsMax);

@@ -248,6 +248,20 @@ std::string replica_metrics(const View& view) {
     return out;
 }
 
+// The thread of consensus publishes a view at each tick, so an old view shows that it is stuck.
+std::string consensus_metrics(const View& view) {
+    constexpr uint64_t kStuckMs = 10'000;
+    const uint64_t age_ms = base::Clock::system().monotonic_us() / 1000 - view.now_ms;
+    const int works = !view.has_stopped && age_ms < kStuckMs ? 1 : 0;
+    constexpr std::string_view kUpdate = "cluster_last_update_timestamp_seconds";
+    constexpr std::string_view kState = "cluster_working_state";
+    return base::cat(rest::metric_head(kUpdate, "counter", "time of the last step of consensus"),
+                     kUpdate, ' ', (base::Clock::system().wall_ms() - age_ms) / 1000, '\n',
+                     rest::metric_head(kState, "gauge", "whether consensus runs on this node"),
+                     kState, "{state=\"working\"} ", works, '\n', kState, "{state=\"stopped\"} ",
+                     1 - works, '\n');
+}
+
 }  // namespace
 
 std::optional<rest::HttpReply> run_cluster_route(Host& host, const rest::Match& match,
@@ -289,7 +303,7 @@ std::string cluster_metrics(const net::cluster::host::Host& host) {
         {"cluster_shards_diverged", "shards whose replicas differ", counts.diverged},
         {"cluster_shards_stalled", "shards with a replica that takes no writes", counts.stalled},
     };
-    std::string out = replica_metrics(view);
+    std::string out = replica_metrics(view) + consensus_metrics(view);
     for (const auto& [name, help, value] : gauges)
         out += base::cat(rest::metric_head(name, "gauge", help), name, ' ', value, '\n');
     constexpr std::string_view kSearches = "cluster_shard_searches_total";
