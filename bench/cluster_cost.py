@@ -45,10 +45,10 @@ def wait_until_idle(nodes: list[Any]) -> None:
         quiet_s = quiet_s + 1 if cpu_s(nodes) - before < 0.05 else 0
 
 
-def search_us(nodes: list[Any], bodies: list[dict[str, Any]]) -> float:
+def search_us(nodes: list[Any], bodies: list[dict[str, Any]], entry: Any = None) -> float:
     client, before = support.Client(), cpu_s(nodes)
     for number, body in enumerate(bodies):
-        status, result = client.send(nodes[number % len(nodes)], "POST", "/collections/c/points/query", body)
+        status, result = client.send(entry or nodes[number % len(nodes)], "POST", "/collections/c/points/query", body)
         assert status == 200 and len(result["points"]) == 10, result
     return (cpu_s(nodes) - before) / len(bodies) * 1e6
 
@@ -88,6 +88,17 @@ def measure(setups: dict[str, tuple[list[Any], int]], points: int) -> None:
                                      for each, base in zip(row, costs["single server"], strict=True)))
 
 
+def measure_gateway(cluster: Any) -> None:
+    """Each shard is then asked over the network, as in a large cluster."""
+    cluster.settings["cluster__gateway"] = True
+    cluster.start(4)
+    nodes, bodies = list(cluster.nodes.values()), [{"query": each, "with_payload": True} for each in vectors(SEARCHES)]
+    wait_until_idle(nodes)
+    rounds = [[search_us(nodes, bodies, cluster[entry]) for entry in (1, 4)] for _ in range(ROUNDS)]
+    local, remote = map(statistics.median, zip(*rounds, strict=True))
+    print(f"6 shards, through a node that has them: {local:.0f} µs; through a gateway: {remote:.0f} µs")
+
+
 def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("server", help="the program grape-server; it must be the first argument")
@@ -97,8 +108,10 @@ def main() -> None:
         folders = [stack.enter_context(tempfile.TemporaryDirectory(prefix="grape-bench-")) for _ in range(3)]
         setups = {"single server": ([stack.enter_context(support.Server(folders[0]))], 1)}
         for folder, shards in zip(folders[1:], (1, 6), strict=True):
-            setups[f"{shards} shards"] = (list(stack.enter_context(support.Cluster(folder)).nodes.values()), shards)
+            cluster = stack.enter_context(support.Cluster(folder))
+            setups[f"{shards} shards"] = (list(cluster.nodes.values()), shards)
         measure(setups, points)
+        measure_gateway(cluster)
 
 
 if __name__ == "__main__":

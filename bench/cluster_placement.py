@@ -65,8 +65,9 @@ def main() -> None:
             skew = max(each["points_count"] for each in cluster.replicas()) * SHARDS / len(vectors)
             for limit in (10, 100):
                 ids, shards, used_us = search(node, queries, limit)
-                recall = sets.recall(vectors, queries, sets.furthest_true(vectors, queries, limit, distance), ids, distance)
-                print(f"{name:28}{seconds:12.1f}{skew:6.2f}{limit:6}{recall:8.3f}{shards:8.2f}{used_us:9.0f}", flush=True)
+                truth = sets.furthest_true(vectors, queries, limit, distance)
+                recall = sets.recall(vectors, queries, truth, ids, distance)
+                print(f"{name:28}{seconds:12.1f}{skew:6.2f}{limit:6}{recall:8.3f}{shards:8.2f}{used_us:9.0f}")
             assert node.send("DELETE", "/collections/c").result
 
 

@@ -2,6 +2,7 @@
 """Runs the commands of docs/cluster.md. Only the names of the machines and the directory are replaced."""
 
 import os
+import random
 import re
 import subprocess
 import sys
@@ -12,7 +13,7 @@ from server_support import ROOT, Server, program, run_cases, wait_until
 with open(os.path.join(ROOT, "docs", "cluster.md"), encoding="utf-8") as page:
     BLOCKS = re.findall(r"^```\w*\n(.*?)^```", page.read(), re.M | re.S)
 # example_test.py runs the first one.
-_, MAKE_KEYS, BOOTSTRAP, STATUS, SPLIT, JOIN, REMOVE, MOVE, BACK_UP, RESTORE = BLOCKS
+_, MAKE_KEYS, BOOTSTRAP, STATUS, BY_RANGE, BY_CENTROID, SPLIT, JOIN, REMOVE, MOVE, BACK_UP, RESTORE = BLOCKS
 
 
 class PageCluster(Cluster):
@@ -71,6 +72,13 @@ def the_commands_of_the_page_work(folder):
         delete = 'curl -s -H "$key" -X DELETE db1:6333/collections/words\n'
         assert cluster.run(BACK_UP + delete + RESTORE).count('"result":true') == 3
         assert cluster[3].count("words") == 3000
+
+        assert cluster[1].send("PUT", "/collections/typical", {"vectors": {"size": 384, "distance": "Cosine"}}).result
+        points = [{"id": i, "vector": random.choices(range(9), k=384)} for i in range(160)]
+        assert cluster[1].send("PUT", "/collections/typical/points", {"points": points}).result
+        for shards, body in ((3, BY_RANGE), (16, BY_CENTROID)):
+            assert cluster[1].send("PUT", f"/collections/c{shards}", body.encode()).result
+            assert cluster[1].send("GET", f"/collections/c{shards}/cluster").result["shard_count"] == shards
 
 
 if __name__ == "__main__":

@@ -10,6 +10,7 @@ from server_support import Server, run_cases, wait_until
 from snapshots_test import restore, take_snapshot
 
 BY_YEAR = {"by": "range", "key": "book.year", "bounds": [10, 20.5, 30]}
+SPLIT = {"start_resharding": {"direction": "up"}}
 DIM, CLUMPS = 12, 24
 
 
@@ -30,7 +31,8 @@ def random_filter(rng, depth=2):
         kind = rng.randrange(6 if depth else 5)
         if kind < 3:
             names = rng.sample(["lt", "lte", "gt", "gte"], rng.randint(1, 2))
-            return {"key": "book.year", "range": {each: rng.choice([10, 20.5, 30, rng.randrange(40)]) for each in names}}
+            bounds = {each: rng.choice([10, 20.5, 30, rng.randrange(40)]) for each in names}
+            return {"key": "book.year", "range": bounds}
         if kind == 3:
             return {"key": "book.year", "match": rng.choice([{"value": 30}, {"any": [3, 10]}, {"value": "new"}])}
         return {"key": "n", "match": {"value": 1}} if kind == 4 else random_filter(rng, depth - 1)
@@ -65,7 +67,8 @@ def ranges_give_the_answers_of_a_single_server(folder):
     rng, moves_refused = random.Random(45), 0
     with Cluster(folder) as cluster, Server(folder) as single:
         cluster.create(placement=BY_YEAR)
-        assert single.send("PUT", "/collections/c", {"vectors": {"size": 2, "distance": "Dot"}, "placement": BY_YEAR}).result
+        config = {"vectors": {"size": 2, "distance": "Dot"}, "placement": BY_YEAR}
+        assert single.send("PUT", "/collections/c", config).result
         for step in range(250):
             method, path, body = random_write(rng)
             reply = cluster.any().send(method, f"/collections/c/points{path}", body)
@@ -74,9 +77,10 @@ def ranges_give_the_answers_of_a_single_server(folder):
             else:
                 assert reply.status == single.send(method, f"/collections/c/points{path}", body).status, (body, reply)
             if step == 120:
-                assert cluster[1].send("POST", "/collections/c/cluster", {"start_resharding": {"direction": "up"}}).result
+                assert cluster[1].send("POST", "/collections/c/cluster", SPLIT).result
             some = random_filter(rng)
-            for path, body in (("/points/scroll", {"filter": rng.choice([some, None]), "limit": 50, "with_vector": True}),
+            scroll = {"filter": rng.choice([some, None]), "limit": 50, "with_vector": True}
+            for path, body in (("/points/scroll", scroll),
                                ("/points/count", {"filter": some}), ("/points", {"ids": rng.sample(range(60), 5)}),
                                ("/points/query", {"query": [1, 0], "filter": some, "with_payload": True})):
                 assert answer(cluster.any(), path, body) == answer(single, path, body), (step, path, body)
@@ -90,7 +94,7 @@ def a_search_asks_only_the_ranges_of_its_filter(folder):
     with Cluster(folder, size=1) as cluster:
         node = cluster[1]
         cluster.create(placement={"by": "range", "key": "at", "bounds": months})
-        points = [{"id": month, "vector": [month, 1], "payload": {"at": f"2026-{month:02}-01"}} for month in range(1, 9)]
+        points = [{"id": each, "vector": [each, 1], "payload": {"at": f"2026-{each:02}-01"}} for each in range(1, 9)]
         assert node.send("PUT", "/collections/c/points", {"points": points}).result
         for dates, expected in (({"gte": months[0], "lt": months[1]}, ([2], 1)), ({"lte": months[1]}, ([3, 2, 1], 3)),
                                 ({"gt": months[4]}, ([8, 7], 1)), ({}, (list(range(8, 0, -1)), 6))):
@@ -103,7 +107,8 @@ def a_search_asks_only_the_ranges_of_its_filter(folder):
         two_ranges = {"id": 1, "vector": [1, 1], "payload": {"at": ["2026-01-01", "2026-03-01"]}}
         assert b"one range" in node.send("PUT", "/collections/c/points", {"points": [two_ranges]}).body
         assert node.send("PATCH", "/collections/c", {"change_feed_commits": 5}).status == 501
-        for wrong in ({"bounds": [2, 1]}, {"bounds": []}, {"bounds": [1, months[0]]}, {"key": "a[].b"}, {"by": "x"}, {"x": 1}):
+        for wrong in ({"bounds": [2, 1]}, {"bounds": []}, {"bounds": [1, months[0]]}, {"key": "a[].b"},
+                      {"by": "x"}, {"x": 1}):
             reply = node.send("PUT", "/collections/e", {"vectors": {}, "placement": BY_YEAR | wrong})
             assert reply.status == 400 and b"placement" in reply.body, reply
 

@@ -178,9 +178,11 @@ bench_scaling() {
 bench_cluster() {
     configure_server
     build server net/server/grape-server
-    if [ "${1:-}" = cost ] || [ "${1:-}" = placement ]; then
+    local -A scripts=([cost]=bench/cluster_cost.py [placement]=bench/cluster_placement.py)
+    local script=${scripts[${1:-none}]:-}
+    if [ -n "$script" ]; then
         need_python tests/python/requirements.txt
-        "$BUILD/python/bin/python3" -B "bench/cluster_$1.py" "$BUILD/server/net/server/grape-server" "${@:2}"
+        "$BUILD/python/bin/python3" -B "$script" "$BUILD/server/net/server/grape-server" "${@:2}"
         return
     fi
     /usr/bin/env python3 -B bench/cluster.py "$BUILD/server/net/server/grape-server" "$@"

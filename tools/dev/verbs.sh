@@ -51,6 +51,8 @@ usage: ./dev COMMAND [OPTION...]
   bench relevance      measure how well searches by text and by vectors find relevant texts
   bench cluster [cost] measure requests, failover and idle shards in a cluster of three processes, or
                        its CPU time next to that of a single server
+  bench cluster placement [--data FOLDER]
+                       measure the recall and the shards of searches when centroids place points
   bench deleting       measure the disk space of a queue
   bench encryption     measure imports, searches and the size of payloads with and without a key
   bench scaling        measure how the cost of batches, transactions and lists of keys grows
@@ -152,7 +154,7 @@ verb_cluster-faults() {
         old=$(build_old_server "$commit")
         options+=(--old "$old")
     done
-    python3 -B tests/cluster/steps_test.py "$BUILD/server/net/server/grape-server" "${options[@]}" "$@"
+    python3 -B tests/cluster/step_faults.py "$BUILD/server/net/server/grape-server" "${options[@]}" "$@"
 }
 
 verb_test() {

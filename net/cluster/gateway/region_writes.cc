@@ -236,7 +236,7 @@ Status RegionWriter::write_in_place(const std::vector<PointId>& ids,
     GRAPE_TRY(look_for(ids));
     for (int round = 0;; ++round) {
         GRAPE_ASSIGN(const Sharded::Parts parts, parts_of());
-        const Status sent = send_parts(*shards_, parts, sum_);
+        Status sent = send_parts(*shards_, parts, sum_);
         if (sent.code() != Code::not_found || round == kRoundsMax) return sent;
         const std::map<PointId, Versions> before = found_;
         GRAPE_TRY(look_for(ids));

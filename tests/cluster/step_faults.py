@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """Kills, pauses or partitions a node at each step of a move, a split and an upgrade, under load.
 
-usage: steps_test.py GRAPE_SERVER [--old GRAPE_SERVER]... [--only PATTERN]
+usage: step_faults.py GRAPE_SERVER [--old GRAPE_SERVER]... [--only PATTERN]
 
 Each case must finish its operation, keep all acknowledged writes, and have only linearizable reads. In a rolling
 restart, no request may fail. Upgrades need --old. All cases take about half an hour; `./dev cluster-faults` runs them.
