@@ -3,6 +3,7 @@ executable('graph_curve', 'graph_curve.cc',
   dependencies: [base_dep, vector_dep, index_dep, graph_dep, unindexed_dep, storage_dep],
   include_directories: root_inc,
   implicit_include_directories: false,
+  override_options: bench_build,
 )
 
 # Loaded by bench/ann/run.py.
@@ -10,6 +11,7 @@ shared_library('ann_grape', 'grape_calls.c', bench_c_calls,
   dependencies: [grape_dep, schema_dep],
   include_directories: root_inc,
   implicit_include_directories: false,
+  override_options: bench_build,
   gnu_symbol_visibility: 'hidden',
 )
 
@@ -18,4 +20,5 @@ executable('counted_searches', 'counted_searches.c', '../c_calls.c',
   dependencies: grape_dep,
   include_directories: root_inc,
   implicit_include_directories: false,
+  override_options: bench_build,
 )
