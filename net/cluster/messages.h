@@ -62,6 +62,8 @@ struct Answer {
 // The size and content of a replica after the entry with `index`.
 struct Measurement {
     uint64_t index = 0, hash = 0, points = 0, bytes = 0;
+
+    bool operator==(const Measurement&) const = default;
 };
 
 struct ReplicaReport {
@@ -73,6 +75,8 @@ struct ReplicaReport {
     bool is_stalled = false;  // see Stalled in events.h
     bool is_quiet = false;    // see sleep.h
     uint64_t busy_us = 0;     // the time of its reads and writes in a second
+
+    bool operator==(const ReplicaReport&) const = default;
 };
 
 // What the machine of a node has left.

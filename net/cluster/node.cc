@@ -12,7 +12,8 @@ namespace {
 constexpr uint64_t kReportEveryMs = 1000;
 constexpr uint64_t kProposalTimeoutMs = 1000;  // what is still needed then is proposed again
 constexpr uint64_t kNewsEveryMs = 150, kStepTimeoutMs = 10'000, kStopMsMax = 3000;
-constexpr uint64_t kSleeperTicks = 5;  // a sleeping replica gets one of this many
+// A sleeping replica gets one of this many ticks, after a change and otherwise.
+constexpr uint64_t kSleeperTicks = 5, kUndisturbedTicks = 100;
 
 // All founders of a group begin with the same log.
 raft::StoredLog first_log(const Shard& shard, const Catalogue& catalogue) {
@@ -83,6 +84,7 @@ void Node::with_replica(ReplicaKey key, const Action& action) {
         restless_.insert(key.group);
     } else {
         restless_.erase(key.group);
+        may_wake_ = true;
     }
 }
 
@@ -141,6 +143,7 @@ void Node::adopt(Catalogue catalogue) {
     if (catalogue.index <= view_.catalogue->index) return;
     out_.batch.catalogue = view_.catalogue =
         std::make_shared<const Catalogue>(std::move(catalogue));
+    may_wake_ = true;
     StoredNode nothing;
     follow_catalogue(nothing);
 }
@@ -230,11 +233,18 @@ void Node::tick_replica(GroupId group, const Replica& ticked) {
     }
 }
 
+bool Node::is_time_for_sleepers() {
+    if (++ticks_ % kSleeperTicks != 0) return false;
+    const std::vector<NodeId> before = std::exchange(recent_nodes_, recent_nodes(view_));
+    return may_wake_ || before != recent_nodes_ || ticks_ % kUndisturbedTicks == 0;
+}
+
 void Node::handle(Tick) {
-    const bool ticks_all = ++ticks_ % kSleeperTicks == 0 || stop_ms_ != 0;
+    const bool ticks_all = is_time_for_sleepers() || stop_ms_ != 0;
     is_handing_over_ = false;
     if (ticks_all) {
         for (const auto& [group, each] : replicas_) tick_replica(group, each);
+        may_wake_ = false;
     } else {
         for (const GroupId group : std::vector(restless_.begin(), restless_.end())) {
             const Replica& each = replicas_.at(group);
@@ -370,6 +380,8 @@ void Node::receive(NodeId from, Attempt attempt) {
 
 void Node::receive(NodeId from, Report report) {
     if (!view_.peers.contains(from)) return;
+    const Report& old = view_.report_from(from);
+    may_wake_ |= report.replicas != old.replicas || report.is_avoided() != old.is_avoided();
     for (const ReplicaReport& each : report.replicas) {
         // A local replica knows its leader sooner.
         const bool names_leader = each.is_leader && !replicas_.contains(each.group);

@@ -68,6 +68,7 @@ class Node {
     void add_replica(GroupId group, const Shard& shard, StoredNode& stored);
     bool waits_for_copy(GroupId group, const raft::Group& leader) const;
     void limit_logs();
+    bool is_time_for_sleepers();
     void tick_replica(GroupId group, const Replica& replica);
     void send_reports();
     bool is_up_to_date() const;
@@ -89,6 +90,9 @@ class Node {
     uint64_t stop_ms_ = 0;          // when the node stops at the latest; 0: it is not stopping
     bool has_news_ = true;          // other nodes should not wait for the next regular report
     bool is_handing_over_ = false;  // as of the last tick
+    // Since the last tick of all replicas, something has changed that a sleeping one depends on.
+    bool may_wake_ = true;
+    std::vector<NodeId> recent_nodes_;  // as of that tick
     std::map<GroupId, uint64_t> settle_proposed_ms_;
 };
 

@@ -8,15 +8,26 @@ namespace {
 
 constexpr uint64_t kReportOverdueMs = 1500;
 
+bool is_recent(const View& view, NodeId node) {
+    return view.silence_ms(node) < kReportOverdueMs && view.is_alive(node);
+}
+
 }  // namespace
+
+std::vector<NodeId> recent_nodes(const View& view) {
+    std::vector<NodeId> out;
+    for (const auto& [id, peer] : view.peers) {
+        if (is_recent(view, id)) out.push_back(id);
+    }
+    return out;
+}
 
 Rest rest_of(const View& view, GroupId group, const Replica& replica) {
     const raft::Group& own = replica.group();
     const Shard& shard = view.catalogue->shards.at(group);
     const auto recent_report = [&](ReplicaId member) -> const ReplicaReport* {
-        const NodeId node = node_of(member);
-        const bool is_recent = view.silence_ms(node) < kReportOverdueMs && view.is_alive(node);
-        const ReplicaReport* report = is_recent ? view.report_of(group, member) : nullptr;
+        const ReplicaReport* report =
+            is_recent(view, node_of(member)) ? view.report_of(group, member) : nullptr;
         return report != nullptr && report->term == own.term() ? report : nullptr;
     };
     const auto is_quiet = [&](const raft::Member& member) {

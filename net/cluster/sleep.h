@@ -6,7 +6,7 @@
 //  3. The leader sleeps while all followers do.
 //
 // A sleeping replica handles all messages, but its clock stands still. Raft's safety does not
-// depend on clocks, so a wrong decision only delays an election. Thread-safe: a pure function.
+// depend on clocks, so a wrong decision only delays an election. Thread-safe: pure functions.
 #pragma once
 
 #include "net/cluster/replica.h"
@@ -14,6 +14,8 @@
 
 namespace grape::net::cluster {
 
+// Returns the nodes whose reports count.
+std::vector<NodeId> recent_nodes(const View& view);
 Rest rest_of(const View& view, GroupId group, const Replica& replica);
 
 }  // namespace grape::net::cluster
