@@ -56,7 +56,8 @@ ShardKeysPtr shard_keys_in(const JsonValue& settings) {
     auto out = std::make_shared<ShardKeys>();
     // Stored settings are sorted.
     for (const auto& [name, options] : settings.members()) {
-        if (name.starts_with(kShardKeySetting))
+        const JsonValue* state = options.find("state");  // see core/rest/key_states.h
+        if (name.starts_with(kShardKeySetting) && (!state || state->as_string() == "Active"))
             out->tags.push_back(name.substr(kShardKeySetting.size()));
     }
     return out;

@@ -1,9 +1,8 @@
 #include "core/rest/key_routes.h"
 
-#include <algorithm>
-
 #include "core/request/json_object.h"
 #include "core/rest/errors.h"
+#include "core/rest/key_states.h"
 #include "core/rest/keyed_request.h"
 #include "core/rest/service.h"
 
@@ -17,15 +16,6 @@ using request::FieldPath;
 
 namespace {
 
-Status set_key(const std::string& collection, const std::string& tag, JsonValue options,
-               const Execute& execute) {
-    request::UpdateCollection update;
-    update.collection = collection;
-    update.qdrant_settings =
-        object_of({{base::cat(request::kShardKeySetting, tag), std::move(options)}});
-    return run_own(std::move(update), execute).status();
-}
-
 // Returns the members that a cluster needs.
 Result<JsonValue> read_key_options(const JsonValue& body, bool has_cluster) {
     const FieldPath root;
@@ -37,8 +27,11 @@ Result<JsonValue> read_key_options(const JsonValue& body, bool has_cluster) {
         set_member(out, name, *number);
     }
     const JsonValue* state = request::find_member(body, "initial_state");
-    if (state != nullptr && state->as_string() != "Active")
-        return Status::make_unsupported("initial_state: only Active is supported");
+    if (state != nullptr && state->as_string() == "Partial") {
+        set_member(out, "state", *state);
+    } else if (state != nullptr && state->as_string() != "Active") {
+        return Status::make_invalid("initial_state: must be Active or Partial");
+    }
     const JsonValue* placement = request::find_member(body, "placement");
     if (placement == nullptr) return out;
     const FieldPath at(root, "placement");
@@ -52,7 +45,8 @@ Result<JsonValue> read_key_options(const JsonValue& body, bool has_cluster) {
 Status create_key(const std::string& collection, const std::string& tag, const JsonValue& body,
                   const request::ShardKeys& keys, const Execute& execute) {
     GRAPE_ASSIGN(JsonValue options, read_key_options(body, keys.has_own_shards));
-    if (std::ranges::binary_search(keys.tags, tag)) {
+    GRAPE_ASSIGN(const KeyState state, state_of_key(collection, tag, execute));
+    if (state != KeyState::missing) {
         return Status::make_invalid("Sharding key ", key_text(tag),
                                     " already exists for collection ", collection);
     }
@@ -67,7 +61,8 @@ Status create_key(const std::string& collection, const std::string& tag, const J
 // for writes in between; those that are later still clean up themselves (keyed_request.cc).
 Status delete_key(const std::string& collection, const std::string& tag, const JsonValue&,
                   const request::ShardKeys& keys, const Execute& execute) {
-    if (!std::ranges::binary_search(keys.tags, tag)) {
+    GRAPE_ASSIGN(const KeyState state, state_of_key(collection, tag, execute));
+    if (state == KeyState::missing) {
         return Status::make_invalid("Sharding key ", key_text(tag),
                                     " does not exist for collection ", collection);
     }
@@ -118,9 +113,9 @@ HttpReply update_collection_cluster(const Match& match, const Execute& execute) 
 void write_shard_keys(const reply::CollectionInfo& info, base::JsonWriter& out) {
     const std::optional<JsonValue>& settings = info.config.qdrant_settings;
     out.begin_object();
-    if (const request::ShardKeysPtr keys = settings ? request::shard_keys_in(*settings) : nullptr) {
+    if (settings && request::shard_keys_in(*settings) != nullptr) {
         out.key("shard_keys").begin_array();
-        for (const std::string& tag : keys->tags)
+        for (const auto& [tag, state] : keys_in(*settings))
             out.begin_object().key("key").value(request::key_of(tag)).end_object();
         out.end_array();
     }
@@ -129,25 +124,32 @@ void write_shard_keys(const reply::CollectionInfo& info, base::JsonWriter& out) 
 
 std::optional<HttpReply> describe_keyed_shards(const Match& match, const Execute& execute) {
     const std::string collection(match.part("collection_name"));
-    const request::ShardKeysPtr keys =
-        execute.shard_keys ? execute.shard_keys(collection) : nullptr;
-    if (keys == nullptr) return std::nullopt;
-    JsonValue shards = JsonValue::make_array();
-    for (const std::string& tag : keys->tags) {
+    if (!execute.shard_keys || execute.shard_keys(collection) == nullptr) return std::nullopt;
+    const auto info = run_own(request::GetCollection{collection}, execute);
+    if (!info.ok()) return operation_error(info.status());
+    JsonValue shards = JsonValue::make_array(), transfers = shards;
+    const JsonValue zero = JsonValue::of_unsigned(0);
+    const auto keys = keys_in(info->config.qdrant_settings.value_or(JsonValue()));
+    for (const auto& [tag, state] : keys) {
+        const JsonValue id = JsonValue::of_unsigned(shards.items().size());
+        if (state == KeyState::copying || state == KeyState::switching) {
+            transfers.items().push_back(object_of(
+                {{"shard_id", id}, {"from", zero}, {"to", zero}, {"sync", JsonValue::of(true)}}));
+        }
         const auto found =
             run_own(request::CountPoints{collection, within({tag}, nullptr)}, execute);
         if (!found.ok()) return operation_error(found.status());
-        shards.items().push_back(
-            object_of({{"shard_id", JsonValue::of_unsigned(shards.items().size())},
-                       {"shard_key", request::key_of(tag)},
-                       {"points_count", JsonValue::of_unsigned(found->count)},
-                       {"state", JsonValue::of_string("Active")}}));
+        shards.items().push_back(object_of(
+            {{"shard_id", id},
+             {"shard_key", request::key_of(tag)},
+             {"points_count", JsonValue::of_unsigned(found->count)},
+             {"state", JsonValue::of_string(state == KeyState::active ? "Active" : "Partial")}}));
     }
-    const JsonValue result = object_of({{"peer_id", JsonValue::of_unsigned(0)},
-                                        {"shard_count", JsonValue::of_unsigned(keys->tags.size())},
+    const JsonValue result = object_of({{"peer_id", zero},
+                                        {"shard_count", JsonValue::of_unsigned(keys.size())},
                                         {"local_shards", std::move(shards)},
                                         {"remote_shards", JsonValue::make_array()},
-                                        {"shard_transfers", JsonValue::make_array()}});
+                                        {"shard_transfers", std::move(transfers)}});
     return HttpReply{200, success_body(result, 0)};
 }
 

@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "core/request/for_each_example.h"
+#include "core/rest/key_states.h"
 #include "core/rest/keyed_reply.h"
 
 namespace grape::rest {
@@ -49,6 +50,10 @@ const KeySelectors& part_of(const KeySelectors& selectors, size_t number) {
 bool selects(const JsonValue& selector) {
     return !selector.is(JsonKind::null) &&
            (!selector.is(JsonKind::array) || !selector.items().empty());
+}
+
+bool has_fallback(const KeySelectors& selectors) {
+    return selectors.own.is(JsonKind::object) || std::ranges::any_of(selectors.parts, has_fallback);
 }
 
 Result<Tags> selected_tags(const JsonValue& selector, const Tags& all) {
@@ -180,11 +185,14 @@ class Translation {
     Status store(request::RequestBody& body, const KeySelectors& selectors);
     Status show(reply::ReplyBody& body);
     bool has_keys() const { return has_keys_; }
+    // Returns whether a write has used a fallback, and the copy to its target may have missed it.
+    Result<bool> is_too_late() const;
 
   private:
     using Writes = std::vector<request::PointOperation>;
 
     Result<KeyScope> scope_of(const std::string& collection, const JsonValue& selector);
+    Result<std::string> wait_for_target(const std::string& collection, const JsonValue& selector);
     template <typename Write>
     Status store_write(Write& write, const JsonValue& selector, Writes& several);
     Status store_batch(request::BatchUpdate& batch, const KeySelectors& selectors);
@@ -205,6 +213,7 @@ class Translation {
     std::optional<request::ScrollPoints> scroll_;
     std::optional<request::WithLookup> lookup_;
     std::set<std::pair<std::string, std::string>> written_;  // collection, tag
+    decltype(written_) passed_targets_;
 };
 
 Result<KeyScope> Translation::scope_of(const std::string& collection, const JsonValue& selector) {
@@ -219,13 +228,41 @@ Result<KeyScope> Translation::scope_of(const std::string& collection, const Json
     return out;
 }
 
+// Returns the tag of the target, or an empty text if the selector has no fallback.
+Result<std::string> Translation::wait_for_target(const std::string& collection,
+                                                 const JsonValue& selector) {
+    const JsonValue* target = selector.find("target");
+    const request::ShardKeysPtr keys = target ? execute_.shard_keys(collection) : nullptr;
+    if (keys == nullptr) return std::string();
+    GRAPE_ASSIGN(std::string tag, request::tag_of(*target, "shard_key.target"));
+    if (!std::ranges::binary_search(keys->tags, tag))
+        GRAPE_TRY(settled_state_of_key(collection, tag, execute_).status());
+    return tag;
+}
+
+Result<bool> Translation::is_too_late() const {
+    for (const auto& [collection, tag] : passed_targets_) {
+        const Result<KeyState> state = settled_state_of_key(collection, tag, execute_);
+        if (!state.ok()) {
+            return Status::make_unknown_outcome("the write may be missing in the shard key ",
+                                                key_text(tag), "; repeat it (",
+                                                state.status().message(), ")");
+        }
+        if (*state == KeyState::active) return true;
+    }
+    return false;
+}
+
 // Changes `write`, or fills `several` with the writes that take its place.
 template <typename Write>
 Status Translation::store_write(Write& write, const JsonValue& selector, Writes& several) {
+    GRAPE_ASSIGN(const std::string target, wait_for_target(write.collection, selector));
     GRAPE_ASSIGN(const KeyScope scope, scope_of(write.collection, selector));
     if (scope.keys == nullptr) return {};
     if (!scope.selected) return Status::make_invalid("Shard key not specified");
     if (changes_key_field(write)) return reserved_field();
+    if (!target.empty() && scope.tags().front() != target)
+        passed_targets_.emplace(write.collection, target);
     if constexpr (requires { write.points; }) {
         for (const std::string& tag : scope.tags()) written_.emplace(write.collection, tag);
         return store_points(write, scope);
@@ -431,12 +468,18 @@ Result<reply::Reply> run_with_keys(request::Request&& request, const KeySelector
                                    const Execute& execute, const RunRequest& run,
                                    std::vector<SearchExtra>& extras) {
     Translation translation(execute, extras);
+    std::optional<request::Request> again;
+    if (request::kind_of(request.body) == request::Kind::points && has_fallback(selectors)) {
+        again = request;
+        again->write.idempotency_key.clear();
+    }
     if (execute.shard_keys) GRAPE_TRY(translation.store(request.body, selectors));
     Result<reply::Reply> reply = run(std::move(request));
     if (!translation.has_keys()) return reply;
     if (!reply.ok()) return with_plain_id(reply.status());
     GRAPE_TRY(translation.show(reply->body));
-    return reply;
+    GRAPE_ASSIGN(const bool is_too_late, translation.is_too_late());
+    return is_too_late ? run_with_keys(std::move(*again), selectors, execute, run, extras) : reply;
 }
 
 Result<request::ShardKeysPtr> require_keys(const std::string& collection, const Execute& execute) {

@@ -27,6 +27,8 @@ struct HttpReply {
     uint64_t retry_after_s = 0;  // with status 429; 0: waiting does not help
 };
 
+class KeyStates;
+
 // The database behind the API.
 struct Execute {
     // Runs a request. It may change the request, but must leave it ready to run again.
@@ -34,6 +36,7 @@ struct Execute {
     // As Database::shard_keys(). Empty for a trial that only looks at the request: then shard keys
     // are ignored.
     std::function<request::ShardKeysPtr(const std::string& collection)> shard_keys;
+    KeyStates* key_states = nullptr;  // null: they are in the settings of the collections
 
     base::Result<reply::Reply> operator()(request::Request&& request) const {
         return run(std::move(request));

@@ -18,7 +18,7 @@ using raft::ReplicaId;
 using Replicas = std::vector<ReplicaId>;
 
 // What nodes may store and send (docs/formats/cluster.md#versions). Version 0.3 has the format 0.
-inline constexpr uint64_t kFormat = 2;
+inline constexpr uint64_t kFormat = 3;
 inline constexpr GroupId kMetadataGroup = 0;
 inline constexpr uint32_t kSlots = 65536;
 inline constexpr uint32_t kShardsMax = 1024;  // of a new collection or shard key
@@ -76,6 +76,9 @@ struct Shard {
 // Returns the inverse of key_of_region().
 uint32_t region_of(const Shard& shard);
 
+// As in core/rest/key_states.h. The values are part of the format.
+enum class KeyPhase : uint8_t { partial, copying, switching, active };
+
 struct Collection {
     std::string seed;             // the first command of each shard, which creates the collection
     std::vector<GroupId> shards;  // in the order of their creation
@@ -84,6 +87,12 @@ struct Collection {
     bool has_keys = false;         // then the first shard has no key, and keeps only the settings
     uint64_t last_number = 0;      // of its shards; 0: that of the last position
     raft::Data regions = nullptr;  // unless null, how values place points (gateway/regions.h)
+    std::map<std::string, KeyPhase> inactive_keys = {};
+
+    KeyPhase phase_of(const std::string& key) const {
+        const auto found = inactive_keys.find(key);
+        return found == inactive_keys.end() ? KeyPhase::active : found->second;
+    }
 };
 
 struct Catalogue {

@@ -227,6 +227,9 @@ Status apply(Catalogue& catalogue, const Command& command) {
 }
 
 uint64_t format_of(const Command& command) {
+    const auto* key = std::get_if<AddShardKey>(&command);
+    if ((key != nullptr && key->is_partial) || std::holds_alternative<AdvanceKey>(command))
+        return 3;
     const auto* add = std::get_if<AddCollection>(&command);
     if (add != nullptr && add->regions != nullptr) return 2;
     Writer out(0);

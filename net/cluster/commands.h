@@ -93,6 +93,8 @@ struct AddShardKey {
     std::vector<std::string> seeds;
     std::vector<NodeId> nodes = {};  // to choose from; empty: all
     GroupId first_shard = 0;         // of the collection that the seeds are from
+    static constexpr size_t first_late = 5;
+    bool is_partial = false;
 };
 
 struct RemoveShardKey {
@@ -115,10 +117,16 @@ struct AdvanceSplit {
     uint64_t fork_index = 0;
 };
 
+// Returns Code::conflict unless the shard key is in the phase `from`.
+struct AdvanceKey {
+    std::string name, key;
+    KeyPhase from = KeyPhase::partial, to = KeyPhase::partial;
+};
+
 using Command =
     std::variant<AddNode, DrainNode, RemoveNode, AddCollection, RemoveCollection, MarkStrict,
                  ChangeAliases, PlaceShard, SettleShard, RaiseFormat, DescribeNode, SetReplicas,
-                 AddShardKey, RemoveShardKey, SplitShard, AdvanceSplit>;
+                 AddShardKey, RemoveShardKey, SplitShard, AdvanceSplit, AdvanceKey>;
 
 template <>
 inline constexpr size_t kSizeInFormat0<Command> = 9;
@@ -130,6 +138,11 @@ inline constexpr size_t kSizeInFormat0<AddCollection> = AddCollection::first_lat
 template <>
 struct Form<AdvanceSplit::Step> {
     static constexpr auto first = AdvanceSplit::Step::forked, last = AdvanceSplit::Step::finished;
+};
+
+template <>
+struct Form<KeyPhase> {
+    static constexpr auto first = KeyPhase::partial, last = KeyPhase::active;
 };
 
 // Returns the format that a node needs to read the command.

@@ -123,7 +123,7 @@ Status run(Catalogue& catalogue, const AddShardKey& command) {
     Shard pattern;
     GRAPE_ASSIGN(pattern.collection, catalogue.resolve(command.placement.name));
     GRAPE_TRY(check_identity(catalogue, pattern.collection, command.first_shard));
-    const Collection& collection = catalogue.collections[pattern.collection];
+    Collection& collection = catalogue.collections[pattern.collection];
     if (!collection.has_keys || command.key.empty() || command.seeds.empty())
         return Status::make_invalid("shard_key: the collection has no shard keys");
     if (has_key(catalogue, collection, command.key))
@@ -132,6 +132,7 @@ Status run(Catalogue& catalogue, const AddShardKey& command) {
         if (!catalogue.nodes.contains(node))
             return Status::make_invalid("placement: there is no node ", node);
     }
+    if (command.is_partial) collection.inactive_keys[command.key] = KeyPhase::partial;
     pattern.key = command.key;
     pattern.seeds = command.seeds;
     return add_shards(catalogue, command.placement, pattern, command.nodes);
@@ -147,6 +148,18 @@ Status run(Catalogue& catalogue, const RemoveShardKey& command) {
     });
     std::erase_if(collection.shards,
                   [&](GroupId each) { return !catalogue.shards.contains(each); });
+    collection.inactive_keys.erase(command.key);
+    return {};
+}
+
+Status run(Catalogue& catalogue, const AdvanceKey& command) {
+    GRAPE_ASSIGN(const std::string name, catalogue.resolve(command.name));
+    std::map<std::string, KeyPhase>& keys = catalogue.collections[name].inactive_keys;
+    const auto found = keys.find(command.key);
+    if (found == keys.end() || found->second != command.from)
+        return Status::make_conflict("to_shard_key: was changed meanwhile");
+    found->second = command.to;
+    if (command.to == KeyPhase::active) keys.erase(found);
     return {};
 }
 

@@ -14,6 +14,7 @@ size_t count_in_zone(const Catalogue& catalogue, NodeId node, const std::vector<
 
 base::Status run(Catalogue& catalogue, const AddShardKey& command);
 base::Status run(Catalogue& catalogue, const RemoveShardKey& command);
+base::Status run(Catalogue& catalogue, const AdvanceKey& command);
 base::Status run(Catalogue& catalogue, const SplitShard& command);
 base::Status run(Catalogue& catalogue, const AdvanceSplit& command);
 

@@ -30,10 +30,10 @@ call_needs = [http_dep, engine_dep, embed_dep, rest_dep, dependency('libarchive'
   dependency('yaml-cpp', include_type: 'system')]
 call_lib = static_library('grape_call',
   'access/keys.cc', 'access/rights.cc', 'access/token.cc',
-  'call/call.cc', 'call/change_stream.cc', 'call/feeds.cc',
+  'call/call.cc', 'call/change_stream.cc', 'call/feeds.cc', 'call/key_copy.cc',
   'call/own_routes.cc', 'call/quotas.cc', 'call/shares.cc', 'call/snapshot_routes.cc', 'call/workers.cc',
   'dashboard/files.cc', dashboard_sources,
-  'report/audit_log.cc', 'report/log.cc', 'report/statistics.cc',
+  'report/audit_log.cc', 'report/collection_costs.cc', 'report/log.cc', 'report/statistics.cc',
   'settings/placeholder.cc', 'settings/settings.cc',
   'snapshots/archive.cc', 'snapshots/bucket.cc', 'snapshots/bucket_shelf.cc', 'snapshots/directory_shelf.cc',
   'snapshots/download.cc', 'snapshots/form.cc', 'snapshots/store.cc',

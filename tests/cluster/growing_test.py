@@ -9,7 +9,7 @@ import time
 
 from cluster_support import Cluster, Load
 from server_support import Server, run_cases, wait_until
-from shard_keys_test import QdrantClient, check_clients, check_keys, m
+from shard_keys_test import QdrantClient, check_clients, check_keys, check_promotion, m
 
 SPLIT = {"start_resharding": {"direction": "up"}}
 
@@ -79,6 +79,12 @@ def shard_keys_have_their_own_shards(folder):
         assert [(each["id"], each["shard_key"]) for each in found["points"]] == [(1, "own")]
 
 
+def tenants_get_their_own_shards_under_load(folder):
+    with Cluster(folder) as cluster:
+        check_promotion(list(cluster.nodes.values()), 3)
+        cluster.check_agreement()
+
+
 def the_feed_has_the_changes_of_all_shards(folder):
     with Cluster(folder) as cluster:
         cluster.create(shard_number=4, change_feed_commits=100)
@@ -134,6 +140,14 @@ def grpc_changes_replicas(folder):
                 (m.DropReplicaOperation(drop_replica=m.Replica(shard_id=0, peer_id=second)), [third])]:
             assert client.cluster_collection_update("c", operation)
             cluster.wait_for_replicas(nodes)
+        copy = {"shard_id": 0, "from_peer_id": third, "to_peer_id": second}
+        restart = {"restart_transfer": copy | {"method": "snapshot"}}
+        assert cluster[first].send("POST", "/collections/c/cluster", restart).status == 404
+        cluster.kill(second)  # so that the copy cannot end
+        for operation in ({"replicate_shard": copy}, restart):
+            assert cluster[first].send("POST", "/collections/c/cluster", operation).result
+        cluster.start(second)
+        cluster.wait_for_replicas([second, third])
 
 
 def words_and_indexes_span_the_shards(folder):

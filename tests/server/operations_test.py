@@ -197,6 +197,22 @@ def metrics_count_requests(folder):
         assert responses["PUT /collections/{collection_name}/points"]["200"]["count"] == 1
 
 
+def metrics_count_the_costs_of_each_collection(folder):
+    def cost(name):
+        return server.metric(f'collection_hardware_metric_{name}{{id="c"}}')
+
+    with Server(folder) as server:
+        server.fill("other")
+        assert server.send("PUT", "/collections/c", {"vectors": {"size": 100, "distance": "Dot"}}).result
+        points = [{"id": each, "vector": [1] * 100, "payload": {"text": "x" * 1000}} for each in range(10)]
+        assert server.send("PUT", "/collections/c/points", {"points": points}).result
+        assert server.send("POST", "/collections/c/points/query",
+                           {"query": 1, "limit": 3, "with_payload": True, "with_vector": True}).result
+        assert (cost("vector_io_write"), cost("vector_io_read")) == (4000, 1200) and cost("cpu") > 0
+        assert (cost("payload_io_write") // 1000, cost("payload_io_read") // 1000) == (10, 3)
+        assert server.send("DELETE", "/collections/c").result and cost("cpu") == 0
+
+
 def metrics_follow_the_memory(folder):
     if HAS_SANITIZER:
         return  # it replaces the allocator

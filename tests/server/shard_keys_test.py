@@ -1,12 +1,14 @@
 #!/usr/bin/env python3
 """Checks collections with shard keys against one ordinary collection for each key."""
 
+import concurrent.futures
 import os
 import random
 import sys
+import threading
 
 from client_test import QdrantClient, m
-from server_support import Server, run_cases
+from server_support import Server, run_cases, wait_until
 
 SEED = int(os.environ.get("GRAPE_SEED", random.SystemRandom().randrange(1 << 32)))
 KEYS = ["eu", 7, "7", "a@b#%0", ""]
@@ -101,8 +103,62 @@ def check_clients(server):
         info = client.collection_cluster_info(name)
         assert {each.shard_key for each in info.local_shards + info.remote_shards} == {"all", 5}
         assert not client.get_collection(name).payload_schema
+        client.create_shard_key(name, "new", initial_state=m.ReplicaState.PARTIAL)
+        assert {each.key for each in client.list_shard_keys(name).shard_keys} == {"all", 5, "new"}
+        assert client.cluster_collection_update(name, m.ReplicatePointsOperation(replicate_points=m.ReplicatePoints(
+            from_shard_key="all", to_shard_key="new", filter=m.Filter(must=[m.HasIdCondition(has_id=[3])]))))
+        assert [each.id for each in client.scroll(name, shard_key_selector="new")[0]] == [3]
+        client.delete_shard_key(name, "new")
         client.delete_shard_key(name, "all")
         assert [each.key for each in client.list_shard_keys(name).shard_keys] == [5] and client.count(name).count == 1
+
+
+def change_own_points(nodes, tenant, first, points, is_over):
+    """Keeps `points` equal to the payloads of the 400 ids from `first` on, and reads each change back."""
+    pick, selector = random.Random(SEED + first), {"shard_key": {"target": tenant, "fallback": "all"}}
+    while not is_over.is_set():
+        payload, kind = {"tenant": tenant, "n": pick.randrange(1 << 40)}, pick.randrange(4) if points else 0
+        ids = pick.sample(range(first, first + 400) if kind < 2 else sorted(points), 300 if kind == 0 else 1)
+        if kind < 2:
+            request = "PUT", "points", {"points": [{"id": each, "vector": [1, 2], "payload": payload} for each in ids]}
+        else:
+            request = "POST", "points/payload" if kind == 2 else "points/delete", {"points": ids, "payload": payload}
+        assert pick.choice(nodes).send(request[0], f"/collections/c/{request[1]}", request[2] | selector).result
+        points.update(dict.fromkeys(ids, payload))
+        if kind == 3:
+            del points[ids[0]]
+        found = pick.choice(nodes).send("POST", "/collections/c/points", {"ids": ids[:1]} | selector).result
+        assert [each["payload"] for each in found] == [payload] * (kind != 3), (request, found)
+
+
+def check_promotion(nodes, tenants):
+    """Moves tenants from a shared key to their own ones, while clients change their points."""
+    def state_of(key):
+        info = nodes[-1].send("GET", "/collections/c/cluster").result
+        return {each["state"] for each in info["local_shards"] + info["remote_shards"] if each["shard_key"] == key}
+
+    print("seed", SEED)
+    assert nodes[0].send("PUT", "/collections/c", {**VECTORS, "sharding_method": "custom"}).result
+    assert nodes[0].send("PUT", "/collections/c/shards", {"shard_key": "all", "shards_number": 2}).result
+    for tenant in range(tenants):
+        assert nodes[0].send("PUT", "/collections/c/shards", {"shard_key": tenant, "initial_state": "Partial"}).result
+        assert state_of(tenant) == {"Partial"}
+        copy = {"from_shard_key": "all", "to_shard_key": tenant,
+                "filter": {"must": [{"key": "tenant", "match": {"value": tenant}}]}}
+        parts, is_over = [{} for _ in range(4)], threading.Event()
+        with concurrent.futures.ThreadPoolExecutor(len(parts)) as pool:
+            writers = [pool.submit(change_own_points, nodes, tenant, 10000 * tenant + 1000 * number, part, is_over)
+                       for number, part in enumerate(parts)]
+            try:
+                wait_until(lambda parts=parts, writers=writers: all(parts) or any(each.done() for each in writers))
+                assert nodes[0].send("POST", "/collections/c/cluster", {"replicate_points": copy}).result
+            finally:
+                is_over.set()
+        assert all(each.result() is None for each in writers) and state_of(tenant) == {"Active"}
+        found = nodes[-1].send("POST", "/collections/c/points/scroll",
+                               {"shard_key": tenant, "limit": 9999, "with_vector": True}).result["points"]
+        assert {each["id"]: each["payload"] for each in found} == {k: v for part in parts for k, v in part.items()}
+        assert all(each["vector"] == [1, 2] for each in found)
 
 
 def keys_behave_as_separate_collections(folder):
@@ -115,12 +171,18 @@ def both_apis_have_keys(folder):
         check_clients(server)
 
 
+def tenants_get_their_own_keys_under_load(folder):
+    with Server(folder) as server:
+        check_promotion([server], 8)
+
+
 def mistakes_are_named(folder):
     point = {"id": 1, "vector": [1, 2]}
     with Server(folder) as server:
         server.fill("plain")
         assert server.send("PUT", "/collections/c", {**VECTORS, "sharding_method": "custom"}).result
         assert server.send("PUT", "/collections/c/shards", {"shard_key": "a"}).result
+        assert server.send("PUT", "/collections/c/shards", {"shard_key": "p", "initial_state": "Partial"}).result
         for method, path, body, status, text in [
                 ("PUT", "c/points", {"points": [point]}, 400, "Shard key not specified"),
                 ("PUT", "c/points", {"points": [point], "shard_key": "b"}, 400, "not found"),
@@ -130,6 +192,12 @@ def mistakes_are_named(folder):
                  "reserved"),
                 ("POST", "c/points/query", {"query": 9, "shard_key": "a"}, 404, "No point with id 9 found"),
                 ("PUT", "c/shards", {"shard_key": "a"}, 400, "already exists"),
+                ("PUT", "c/shards", {"shard_key": "p"}, 400, "already exists"),
+                ("PUT", "c/shards", {"shard_key": "b", "initial_state": "Dead"}, 400, "Active or Partial"),
+                ("POST", "c/cluster", {"replicate_points": {"from_shard_key": "a", "to_shard_key": "a"}}, 400,
+                 "different"),
+                ("POST", "c/cluster", {"replicate_points": {"from_shard_key": "p", "to_shard_key": "a"}}, 404,
+                 "not found"),
                 ("PUT", "c/shards", {"shard_key": -1}, 400, "whole number"),
                 ("POST", "c/shards/delete", {"shard_key": "b"}, 400, "does not exist"),
                 ("POST", "plain/points/count", {"shard_key": "a"}, 400, "sharding_method"),

@@ -35,7 +35,7 @@ LEVEL = words("healthy warning critical")
 MOVE = options("shard_id from_peer_id to_peer_id", **counts("shard_id from_peer_id to_peer_id"))
 OLD_KEY = options("shard_key", shard_key=ref("ShardKey"))
 NEW_KEY = options("shard_key", shard_key=ref("ShardKey"), shards_number=POSITIVE, replication_factor=POSITIVE,
-                  placement=about("the nodes to choose from", array(COUNT)))
+                  placement=about("the nodes to choose from", array(COUNT)), initial_state=words("Active Partial"))
 SEGMENTS = array(record(uuid=TEXT, points_count=COUNT))
 SNAPSHOT = ref("Snapshot")
 ACCEPTED = {202: response("With `wait=false`: the work has begun. A failure is only logged.",
@@ -108,7 +108,9 @@ SERVICES = {
         create_sharding_key=NEW_KEY, drop_sharding_key=OLD_KEY, abort_resharding=OBJECT,
         start_resharding=options("direction", direction=words("up"), shard_key=ref("ShardKey")),
         move_shard=MOVE, replicate_shard=MOVE, drop_replica=options("shard_id peer_id", **counts("shard_id peer_id")),
-        abort_transfer=options("shard_id", shard_id=COUNT))),
+        abort_transfer=options("shard_id", shard_id=COUNT), restart_transfer=MOVE,
+        replicate_points=options("from_shard_key to_shard_key", from_shard_key=ref("ShardKey"),
+                                 to_shard_key=ref("ShardKey"), filter=ref("Filter")))),
     "create_shard_key": Service("Creates a shard key.", TRUE, body=NEW_KEY),
     "delete_shard_key": Service("Deletes a shard key with its points.", TRUE, body=OLD_KEY),
 

@@ -121,6 +121,8 @@ Status add_key(const Context& context, const std::string& name, std::string tag,
         {},
         {},
         shards.group(0)};
+    const JsonValue* state = options.find("state");
+    add.is_partial = state != nullptr && state->as_string() != "Active";
     GRAPE_ASSIGN(const request::CreateCollection create, creation_like(info, shards.name()));
     add.seeds.push_back(*host::encode_request({create, {}}));
     for (const reply::CollectionInfo::FieldInfo& each : info.fields) {
@@ -191,6 +193,8 @@ void describe_layout(const Sharded& shards, JsonValue& settings) {
                                  .second;
         add(options, "shards_number", end - first);
         add(options, "replication_factor", replicas_of(shard));
+        if (shards.collection().phase_of(shard.key) != KeyPhase::active)
+            options.members().emplace_back("state", JsonValue::of_string("Partial"));
     }
     payload::merge_payload(settings, layout);
 }

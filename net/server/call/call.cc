@@ -266,7 +266,8 @@ rest::Execute Call::executor() {
         return services_.cluster != nullptr ? services_.cluster->shard_keys(name)
                                             : services_.database->shard_keys(name);
     };
-    return {[this](request::Request&& request) { return execute(std::move(request)); }, keys};
+    return {[this](request::Request&& request) { return execute(std::move(request)); }, keys,
+            services_.cluster.get()};
 }
 
 Result<reply::Reply> Call::execute(request::Request&& request) {
@@ -284,21 +285,34 @@ Result<reply::Reply> Call::execute(request::Request&& request) {
     }
     uint64_t& timeout_s = request.server_timeout_s;
     timeout_s = request.timeout_s != 0 ? request.timeout_s : services_.settings.search_timeout_s;
-    if (deadline_us_) {
+    const request::Kind kind = request::kind_of(request.body);
+    if (outlives_client(request)) {
+        if (services_.is_stopping && kind == request::Kind::points)
+            return Status::make_busy("the server is stopping");
+    } else if (deadline_us_) {
         const uint64_t now_us = base::Clock::system().monotonic_us();
         if (now_us >= *deadline_us_) return Status::make_cancelled("the deadline has passed");
         const uint64_t left_s = (*deadline_us_ - now_us) / 1'000'000 + 1;
         if (timeout_s == 0 || left_s < timeout_s) timeout_s = left_s;
     }
+    const uint64_t cpu_us = report::thread_cpu_us();
     Result<reply::Reply> reply = execute_as_is(request, cluster_headers_);
-    if (reply.ok()) access::hide_collections(rights_, reply->body);
+    if (!reply.ok()) return reply;
+    access::hide_collections(rights_, reply->body);
+    // Other requests also succeed for names that are not those of collections.
+    if (endpoint_.is_for_points() ||
+        std::holds_alternative<request::DeleteCollection>(request.body))
+        services_.costs.add(collection_, request.body, reply->body,
+                            report::thread_cpu_us() - cpu_us);
     return reply;
 }
 
 Result<reply::Reply> Call::execute_as_is(const request::Request& request, ClusterHeaders& headers) {
     if (services_.cluster != nullptr) return services_.cluster->execute(request, headers);
-    if (place_ == Place::worker)
-        return services_.database->execute(request, &exchange_->cancelled());
+    if (place_ == Place::worker) {
+        return services_.database->execute(
+            request, outlives_client(request) ? nullptr : &exchange_->cancelled());
+    }
     Result<reply::Reply> reply = services_.database->try_short_read(request, ShortReads::budget_us);
     if (reply.status().code() == Code::cancelled) return defer();
     return reply;

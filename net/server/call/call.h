@@ -95,6 +95,10 @@ class Call : public std::enable_shared_from_this<Call> {
     static base::Status take_slot(base::MemoryBudget& slots, std::string_view what,
                                   base::MemoryHold& slot);
     bool may_write() const { return permission_.level > access::Level::read; }
+    // The steps of a change of shard keys go on if the client leaves.
+    bool outlives_client(const request::Request& request) const {
+        return request.is_internal && permission_.level == access::Level::manage;
+    }
     // Returns false if a worker must run the call.
     bool try_on_loop();
     base::Status defer();  // leaves the read to a worker

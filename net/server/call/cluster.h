@@ -7,6 +7,7 @@
 #include <string>
 
 #include "core/engine/database.h"
+#include "core/rest/key_states.h"
 #include "core/rest/routes.h"
 
 namespace grape::net::server::call {
@@ -16,11 +17,10 @@ struct ClusterHeaders {
     std::string consistency, acknowledge, session;
 };
 
-class Cluster {
+class Cluster : public rest::KeyStates {
   public:
     using UseDatabase = std::function<base::Status(engine::Database&)>;
 
-    virtual ~Cluster() = default;
     // Updates `headers.session`.
     virtual base::Result<reply::Reply> execute(const request::Request& request,
                                                ClusterHeaders& headers) = 0;

@@ -9,6 +9,7 @@
 #include "core/rest/parameters.h"
 #include "core/rest/service.h"
 #include "core/rest/telemetry.h"
+#include "net/server/call/key_copy.h"
 #include "net/server/call/snapshot_routes.h"
 
 namespace grape::net::server::call {
@@ -100,7 +101,7 @@ rest::HttpReply server_metrics(Services& services, const rest::Match& match,
         services.statistics.metrics(rest::parameter(match.query, "per_collection") == "true");
     reply.body += report::process_metrics(services.limits.connections);
     reply.body += collection_metrics(services, execute);
-    reply.body += quota_metrics(services.quotas);
+    reply.body += services.costs.metrics() + quota_metrics(services.quotas);
     if (services.settings.enable_audit) {
         if (const base::Result<uint64_t> size = services.audit_log.size_bytes(); size.ok())
             reply.body += gauge("audit_log_dir_size_bytes", "size of the audit log", *size);
@@ -189,6 +190,11 @@ rest::HttpReply standalone_error() {
 
 std::optional<rest::HttpReply> run_own_route(Services& services, const rest::Match& match,
                                              std::string_view body, const rest::Execute& execute) {
+    if (match.route->operation == "update_collection_cluster") {
+        const base::Result<JsonValue> tree = base::parse_json(body);
+        if (const JsonValue* copy = tree.ok() ? tree->find("replicate_points") : nullptr)
+            return replicate_points(std::string(match.part("collection_name")), *copy, execute);
+    }
     if (services.cluster != nullptr) {
         if (std::optional<rest::HttpReply> reply = services.cluster->run_route(match, body))
             return reply;

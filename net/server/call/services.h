@@ -17,6 +17,7 @@
 #include "net/server/dashboard/files.h"
 #include "net/server/http/exchange.h"
 #include "net/server/report/audit_log.h"
+#include "net/server/report/collection_costs.h"
 #include "net/server/report/statistics.h"
 #include "net/server/snapshots/store.h"
 #include "net/transport/limits.h"
@@ -31,6 +32,7 @@ struct Services {
     const report::Log log{settings};
     report::AuditLog audit_log{settings, log};
     report::Statistics statistics;
+    report::CollectionCosts costs;
     access::Keys keys{settings};
     Shares shares{settings.buffered_max_mb << 20};
     // In a cluster, this one is empty and only limits the memory of requests.

@@ -1,6 +1,7 @@
 // Connects the server with its node: settings, headers, and the end of the process.
 #include <unistd.h>
 
+#include <algorithm>
 #include <charconv>
 #include <csignal>
 #include <exception>
@@ -16,6 +17,8 @@ namespace grape::net::server::cluster {
 
 using base::Result;
 using base::Status;
+using net::cluster::Catalogue;
+using net::cluster::KeyPhase;
 using net::cluster::Level;
 using net::cluster::gateway::Consistency;
 using net::cluster::host::Host;
@@ -116,6 +119,25 @@ Result<Consistency> consistency_of(const call::ClusterHeaders& headers) {
     return out;
 }
 
+rest::KeyState state_in(const Catalogue& catalogue, const std::string& collection,
+                        const std::string& tag) {
+    static_assert(static_cast<KeyPhase>(rest::KeyState::active) == KeyPhase::active);
+    const Result<std::string> name = catalogue.resolve(collection);
+    if (!name.ok()) return rest::KeyState::missing;
+    const net::cluster::Collection& found = catalogue.collections.at(*name);
+    const auto has_tag = [&](auto group) { return catalogue.shards.at(group).key == tag; };
+    return std::ranges::any_of(found.shards, has_tag)
+               ? static_cast<rest::KeyState>(found.phase_of(tag))
+               : rest::KeyState::missing;
+}
+
+// Then another node may already use that key. The collection must exist.
+bool has_switching_key(const Catalogue& catalogue, const std::string& collection) {
+    return std::ranges::any_of(
+        catalogue.collections.at(catalogue.resolve(collection).value()).inactive_keys,
+        [](const auto& each) { return each.second == KeyPhase::switching; });
+}
+
 class ClusterNode final : public call::Cluster {
   public:
     ClusterNode(const settings::Settings& settings, const report::Log& log)
@@ -166,7 +188,7 @@ class ClusterNode final : public call::Cluster {
 
     request::ShardKeysPtr shard_keys(const std::string& collection) override {
         std::shared_ptr<const net::cluster::Catalogue> catalogue = host_.view()->catalogue;
-        if (!catalogue->resolve(collection).ok()) {
+        if (!catalogue->resolve(collection).ok() || has_switching_key(*catalogue, collection)) {
             // The request that follows waits longer, and reports the error.
             constexpr uint64_t kWaitMs = 500;
             static_cast<void>(host_.latest_catalogue(kWaitMs));
@@ -178,8 +200,27 @@ class ClusterNode final : public call::Cluster {
         for (const net::cluster::GroupId each : catalogue->collections.at(*name).shards)
             tags.insert(catalogue->shards.at(each).key);
         tags.erase("");
+        for (const auto& [tag, phase] : catalogue->collections.at(*name).inactive_keys)
+            tags.erase(tag);
         return std::make_shared<const request::ShardKeys>(
             request::ShardKeys{{tags.begin(), tags.end()}, true});
+    }
+
+    // All nodes that answer know of a key before its copy begins, and an active key stays so.
+    Result<rest::KeyState> key_state(const std::string& collection,
+                                     const std::string& tag) override {
+        const rest::KeyState known = state_in(*host_.view()->catalogue, collection, tag);
+        if (known == rest::KeyState::active || known == rest::KeyState::missing) return known;
+        GRAPE_ASSIGN(const auto latest,
+                     host_.latest_catalogue(net::cluster::gateway::kUnavailableMs));
+        return state_in(*latest, collection, tag);
+    }
+
+    Status change_key_state(const std::string& collection, const std::string& tag,
+                            rest::KeyState from, rest::KeyState to) override {
+        const net::cluster::AdvanceKey step = {collection, tag, static_cast<KeyPhase>(from),
+                                               static_cast<KeyPhase>(to)};
+        return host_.change_catalogue(step, net::cluster::gateway::kUnavailableMs).status;
     }
 
     Status check_ready() const override {

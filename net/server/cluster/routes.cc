@@ -291,7 +291,6 @@ std::string cluster_metrics(const net::cluster::host::Host& host) {
         {"cluster_peers_total", "nodes of the cluster", view.peers.size()},
         {"cluster_peers_silent", "nodes that this one does not hear from", silent_nodes(view)},
         {"cluster_term", "term of the metadata group", own.term},
-        {"cluster_commit", "commit index of the metadata group", own.commit},
         {"cluster_voter", "whether this node votes in the metadata group", own.is_voter},
         {"cluster_pending_operations_total",
          "committed changes of the catalogue that this node has not applied",
@@ -306,6 +305,9 @@ std::string cluster_metrics(const net::cluster::host::Host& host) {
     std::string out = replica_metrics(view) + consensus_metrics(view);
     for (const auto& [name, help, value] : gauges)
         out += base::cat(rest::metric_head(name, "gauge", help), name, ' ', value, '\n');
+    out += base::cat(
+        rest::metric_head("cluster_commit", "counter", "commit index of the metadata group"),
+        "cluster_commit{peer_id=\"", view.self, "\"} ", own.commit, '\n');
     constexpr std::string_view kSearches = "cluster_shard_searches_total";
     return base::cat(out, rest::metric_head(kSearches, "counter", "searches sent to shards"),
                      kSearches, ' ', host.shard_searches().load(), '\n');

@@ -14,6 +14,7 @@ using base::Status;
 using net::cluster::Catalogue;
 using net::cluster::Command;
 using net::cluster::GroupId;
+using net::cluster::KeyPhase;
 using net::cluster::node_of;
 using net::cluster::NodeId;
 using net::cluster::replica_on;
@@ -57,23 +58,31 @@ Result<JsonValue> describe_placement(const net::raft::Data& bytes) {
                       {"searches", std::move(list)}});
 }
 
+KeyPhase phase_of(const Catalogue& catalogue, const Shard& shard) {
+    return catalogue.collections.at(shard.collection).phase_of(shard.key);
+}
+
 // Qdrant's names for the states of a replica.
 std::string state_of(const View& view, GroupId group, ReplicaId replica) {
     if (!view.is_alive(node_of(replica))) return "Dead";
     const ReplicaReport* report = view.report_of(group, replica);
     const Shard& shard = view.catalogue->shards.at(group);
+    if (phase_of(*view.catalogue, shard) != KeyPhase::active) return "Partial";
     const bool is_settled = std::ranges::count(shard.settled, replica) != 0;
     return is_settled || (report != nullptr && report->is_voter) ? "Active" : "Partial";
 }
 
-void add_transfers(const Shard& shard, uint64_t shard_id, JsonValue& out) {
+// A shard that gets the points of another key counts as a copy to its first node.
+void add_transfers(const Shard& shard, KeyPhase phase, uint64_t shard_id, JsonValue& out) {
     const auto is_unwanted = [&shard](ReplicaId each) {
         return std::ranges::count(shard.wanted, each) == 0;
     };
     const auto leaving = std::ranges::find_if(shard.settled, is_unwanted);
     const bool is_copy = leaving == shard.settled.end();
     for (const ReplicaId each : shard.wanted) {
-        if (std::ranges::count(shard.settled, each) != 0) continue;
+        const bool gets_points =
+            each == shard.wanted.front() && phase != KeyPhase::partial && phase != KeyPhase::active;
+        if (!gets_points && std::ranges::count(shard.settled, each) != 0) continue;
         out.items().push_back(object_of(
             {{"shard_id", JsonValue::of_unsigned(shard_id)},
              {"from", JsonValue::of_unsigned(node_of(is_copy ? shard.settled.front() : *leaving))},
@@ -95,6 +104,14 @@ Result<std::vector<NodeId>> planned_nodes(const Shard& shard, const JsonValue::M
     if (name == "abort_transfer") {
         if (shard.is_moving) return net::cluster::nodes_of(shard.settled);
         return Status::make_not_found("shard_id: the shard is not moving");
+    }
+    if (name == "restart_transfer") {
+        GRAPE_ASSIGN(const NodeId from, number_in(arguments, "from_peer_id"));
+        GRAPE_ASSIGN(const NodeId to, number_in(arguments, "to_peer_id"));
+        if (replica_on(shard.settled, from) != 0 && replica_on(shard.settled, to) == 0 &&
+            replica_on(shard.wanted, to) != 0)
+            return net::cluster::nodes_of(shard.wanted);
+        return Status::make_not_found("Shard transfer ", from, " -> ", to, " does not exist");
     }
     if (shard.is_moving)
         return Status::make_conflict("shard_id: the shard is moving; wait or abort that");
@@ -150,7 +167,7 @@ Result<Command> plan_resharding(const View& view, const Numbered& shards,
 Result<Command> plan_change(const View& view, const std::string& name,
                             const JsonValue::Member& operation) {
     constexpr std::string_view kMoves[] = {"move_shard", "replicate_shard", "drop_replica",
-                                           "abort_transfer"};
+                                           "abort_transfer", "restart_transfer"};
     const bool reshards =
         operation.first == "start_resharding" || operation.first == "abort_resharding";
     if (!reshards && std::ranges::count(kMoves, operation.first) == 0)
@@ -188,7 +205,7 @@ Result<JsonValue> describe_shards(const View& view, const std::string& name) {
     JsonValue local = JsonValue::make_array(), remote = local, transfers = local, splits = local;
     for (const auto& [id, group] : shards) {
         const Shard& shard = view.catalogue->shards.at(group);
-        add_transfers(shard, id, transfers);
+        add_transfers(shard, phase_of(*view.catalogue, shard), id, transfers);
         if (const Shard* child =
                 shard.child == 0 ? nullptr : view.catalogue->find_shard(shard.child)) {
             const std::string digits = base::cat(shard.child % 1'000'000'000'000);

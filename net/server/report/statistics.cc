@@ -80,13 +80,6 @@ uint64_t lines_in(const char* path) {
     return static_cast<uint64_t>(std::count(std::istreambuf_iterator<char>(file), {}, '\n'));
 }
 
-// Other routes, such as `exists`, also succeed for names that are not those of collections.
-bool is_success_for_points(const Endpoint& endpoint, int status) {
-    if (endpoint.api == "grpc") return status == 0 && endpoint.path.starts_with("/qdrant.Points/");
-    return status == 200 && (endpoint.path.find("/points") != std::string_view::npos ||
-                             endpoint.path.ends_with("/facet"));
-}
-
 }  // namespace
 
 void Statistics::Durations::add(uint64_t duration_us, uint64_t now_wall_ms) {
@@ -102,7 +95,9 @@ void Statistics::add(const Endpoint& endpoint, int status, uint64_t duration_us,
                      std::string_view collection) {
     constexpr size_t kCollectionRowsMax = 4096;
     const uint64_t now_ms = base::Clock::system().wall_ms();
-    const bool is_for_points = is_success_for_points(endpoint, status);
+    // Other routes, such as `exists`, also succeed for names that are not those of collections.
+    const bool is_for_points =
+        status == (endpoint.api == "grpc" ? 0 : 200) && endpoint.is_for_points();
     Key key(endpoint, status, std::string());
     const base::MutexLock lock(mutex_);
     table_[key].add(duration_us, now_ms);

@@ -23,6 +23,10 @@ struct Endpoint {
     std::string_view method;  // empty for gRPC
     std::string_view path;    // "/collections/{collection_name}" or "/qdrant.Points/Query"
 
+    bool is_for_points() const {
+        return path.starts_with("/qdrant.Points/") || path.ends_with("/facet") ||
+               path.find("/points") != std::string_view::npos;
+    }
     auto operator<=>(const Endpoint&) const = default;
 };
 

@@ -1,0 +1,202 @@
+#include "net/server/call/key_copy.h"
+
+#include <algorithm>
+#include <map>
+
+#include "core/engine/read/stored_vector.h"
+#include "core/request/decode/json_filter.h"
+#include "core/rest/errors.h"
+#include "core/rest/key_states.h"
+#include "core/rest/keyed_request.h"
+
+namespace grape::net::server::call {
+
+using base::JsonValue;
+using base::Result;
+using base::Status;
+using payload::PointId;
+using rest::KeyState;
+
+namespace {
+
+class KeyCopy {
+  public:
+    KeyCopy(std::string collection, const rest::Execute& execute)
+        : collection_(std::move(collection)), execute_(execute) {}
+
+    Status read(const JsonValue& arguments);
+    Status run();
+
+  private:
+    static constexpr size_t kIdsPerPage = 8192, kPointsPerWriteMax = 1024, kWriteBytes = 4u << 20;
+    // Writers wait for the last round, so earlier ones go on until little has changed.
+    static constexpr size_t kRoundsMax = 8, kFewChanges = 1000;
+
+    template <typename Body>
+    Result<reply::ReplyTo<Body>> run_in(const std::string& tag, Body body);
+    Status advance(KeyState to);
+    Status fill_and_activate();
+    Result<size_t> copy_changes();
+    Status copy_points(std::span<const PointId> ids);
+    Result<size_t> copy_at_once(std::span<const PointId> ids);
+
+    const std::string collection_;
+    const rest::Execute& execute_;
+    std::string source_, target_;
+    request::FilterPtr filter_;
+    KeyState state_ = KeyState::missing;  // of the target
+    std::map<PointId, uint64_t> copied_;  // the versions in the source
+    size_t points_per_write_ = 1;         // their size is not known at first
+};
+
+Status KeyCopy::read(const JsonValue& arguments) {
+    for (const auto& [name, tag] :
+         {std::pair{"from_shard_key", &source_}, std::pair{"to_shard_key", &target_}}) {
+        const JsonValue* key = arguments.find(name);
+        GRAPE_ASSIGN(*tag, request::tag_of(key != nullptr ? *key : JsonValue(), name));
+    }
+    if (source_ == target_)
+        return Status::make_invalid("to_shard_key: must be different from from_shard_key");
+    const JsonValue* filter = arguments.find("filter");
+    if (filter == nullptr || filter->is(base::JsonKind::null)) return {};
+    const request::FieldPath root;
+    request::decode::Context context = {.blobs = {}, .ignores_unknown = true};
+    GRAPE_ASSIGN(filter_, request::decode::read_filter(*filter, {root, "filter"}, context));
+    return {};
+}
+
+// Runs a request as if the target were active. After its deletion, that would leave points behind.
+template <typename Body>
+Result<reply::ReplyTo<Body>> KeyCopy::run_in(const std::string& tag, Body body) {
+    rest::Execute with_target = execute_;
+    with_target.shard_keys = [this](const std::string& name) -> request::ShardKeysPtr {
+        request::ShardKeysPtr keys = execute_.shard_keys(name);
+        const Result<KeyState> state = rest::state_of_key(name, target_, execute_);
+        if (keys == nullptr || state_ == KeyState::active || !state.ok() || *state != state_)
+            return keys;
+        const auto more = std::make_shared<request::ShardKeys>(*keys);
+        more->tags.insert(std::ranges::lower_bound(more->tags, target_), target_);
+        return more;
+    };
+    std::vector<rest::SearchExtra> extras;
+    GRAPE_ASSIGN(reply::Reply reply,
+                 rest::run_with_keys({.body = std::move(body), .write = {}, .is_internal = true},
+                                     {request::key_of(tag)}, with_target, execute_.run, extras));
+    return std::get<reply::ReplyTo<Body>>(std::move(reply.body));
+}
+
+// Returns the size of the points.
+Result<size_t> KeyCopy::copy_at_once(std::span<const PointId> ids) {
+    request::GetPoints get = {collection_, {ids.begin(), ids.end()}, {}, {}};
+    get.with_payload.kind = request::WithPayload::Kind::all;
+    get.with_vectors.kind = request::WithVectors::Kind::all;
+    GRAPE_ASSIGN(reply::PointsReply found, run_in(source_, std::move(get)));
+    request::UpsertPoints upsert = {collection_, {}};
+    size_t bytes = 0;
+    for (reply::ReplyPoint& point : found.points) {
+        request::PointInput& input = upsert.points.emplace_back(
+            request::PointInput{point.id, {}, std::move(point.payload).value_or("")});
+        bytes += input.payload.size();
+        for (reply::ReplyVector& each : *point.vectors) {
+            bytes += (each.values.size() + each.indices.size()) * sizeof(float);
+            std::string name = std::move(each.name);
+            input.vectors.push_back({std::move(name), engine::read::input_of(std::move(each))});
+        }
+    }
+    if (!upsert.points.empty()) GRAPE_TRY(run_in(target_, std::move(upsert)).status());
+    for (const reply::ReplyPoint& point : found.points) copied_[point.id] = point.version;
+    return bytes;
+}
+
+Status KeyCopy::copy_points(std::span<const PointId> ids) {
+    while (!ids.empty()) {
+        const size_t count = std::min(points_per_write_, ids.size());
+        const Result<size_t> bytes = copy_at_once(ids.first(count));
+        if (bytes.status().code() == base::Code::limit && count > 1) {
+            points_per_write_ = 1;
+            continue;
+        }
+        GRAPE_TRY(bytes.status());
+        ids = ids.subspan(count);
+        points_per_write_ = *bytes > kWriteBytes
+                                ? (count + 1) / 2
+                                : std::clamp(2 * count, points_per_write_, kPointsPerWriteMax);
+    }
+    return {};
+}
+
+// Makes the target equal to the source, and returns the number of points that differed.
+Result<size_t> KeyCopy::copy_changes() {
+    std::map<PointId, uint64_t> unseen = std::exchange(copied_, {});
+    request::ScrollPoints scroll = {collection_, std::nullopt, kIdsPerPage, {}, {}, filter_};
+    size_t changes = 0;
+    do {
+        GRAPE_ASSIGN(const reply::ScrollReply page, run_in(source_, scroll));
+        std::vector<PointId> changed;
+        for (const reply::ReplyPoint& point : page.points) {
+            auto known = unseen.extract(point.id);
+            if (known.empty() || known.mapped() != point.version) changed.push_back(point.id);
+            copied_.insert(std::move(known));  // a later round deletes it if it is gone by now
+        }
+        GRAPE_TRY(copy_points(changed));
+        changes += changed.size();
+        scroll.offset = page.next_page_offset;
+    } while (scroll.offset);
+    while (!unseen.empty()) {
+        request::DeletePoints deletion = {collection_, {}};
+        while (!unseen.empty() && deletion.selection.ids.size() < kIdsPerPage)
+            deletion.selection.ids.push_back(std::move(unseen.extract(unseen.begin()).key()));
+        changes += deletion.selection.ids.size();
+        GRAPE_TRY(run_in(target_, std::move(deletion)).status());
+    }
+    return changes;
+}
+
+Status KeyCopy::advance(KeyState to) {
+    GRAPE_TRY(rest::change_state_of_key(collection_, target_, state_, to, execute_));
+    state_ = to;
+    return {};
+}
+
+Status KeyCopy::fill_and_activate() {
+    GRAPE_TRY(rest::delete_points_of(collection_, target_, execute_));  // of a failed copy
+    for (size_t round = 0; round < kRoundsMax; ++round) {
+        GRAPE_ASSIGN(const size_t changes, copy_changes());
+        if (changes < kFewChanges) break;
+    }
+    GRAPE_TRY(advance(KeyState::switching));
+    GRAPE_TRY(copy_changes().status());
+    return advance(KeyState::active);
+}
+
+Status KeyCopy::run() {
+    GRAPE_ASSIGN(const request::ShardKeysPtr keys, rest::require_keys(collection_, execute_));
+    GRAPE_ASSIGN(state_, rest::state_of_key(collection_, target_, execute_));
+    const bool has_source = std::ranges::binary_search(keys->tags, source_);
+    if (!has_source || state_ == KeyState::missing) {
+        return Status::make_not_found("Shard key ", rest::key_text(has_source ? target_ : source_),
+                                      " not found");
+    }
+    if (state_ == KeyState::active) return copy_changes().status();
+    if (state_ != KeyState::partial) {
+        return Status::make_conflict("to_shard_key: is getting points already; ",
+                                     "if that copy has failed, delete the key and create it again");
+    }
+    GRAPE_TRY(advance(KeyState::copying));
+    Status filled = fill_and_activate();
+    if (!filled.ok()) static_cast<void>(advance(KeyState::partial));
+    return filled;
+}
+
+}  // namespace
+
+rest::HttpReply replicate_points(const std::string& collection, const JsonValue& arguments,
+                                 const rest::Execute& execute) {
+    KeyCopy copy(collection, execute);
+    if (const Status read = copy.read(arguments); !read.ok()) return rest::decoding_error(read);
+    const Status copied = copy.run();
+    return copied.ok() ? rest::HttpReply{200, rest::success_body(JsonValue::of(true), 0)}
+                       : rest::operation_error(copied);
+}
+
+}  // namespace grape::net::server::call
