@@ -21,6 +21,7 @@ foreach name, script : cluster_tests
     suite: name in ['peers', 'shards'] ? 'server' : ['server', 'slow'], timeout: 200)
 endforeach
 test('cluster_layouts', python, args: ['-B', files('layouts_test.py')], suite: 'tree')
+test('cluster_planted_faults', python, args: ['-B', files('planted_faults.py'), '--check'], suite: 'tree')
 test('cluster_example', python,
   args: ['-B', files('example_test.py'), grape_server, grape_program], suite: ['server', 'slow'], timeout: 120)
 test('cluster_page', python, args: ['-B', files('page_test.py'), grape_server],

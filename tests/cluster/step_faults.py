@@ -1,10 +1,11 @@
 #!/usr/bin/env python3
-"""Kills, pauses or partitions a node at each step of a move, a split and an upgrade, under load.
+"""Kills, pauses or partitions a node at each step of a move, a split and an upgrade, under load. The same happens at
+random moments of snapshots, of moves between regions, and of copies to a shard key.
 
 usage: step_faults.py GRAPE_SERVER [--old GRAPE_SERVER]... [--only PATTERN]
 
 Each case must finish its operation, keep all acknowledged writes, and have only linearizable reads. In a rolling
-restart, no request may fail. Upgrades need --old. All cases take about half an hour; `./dev cluster-faults` runs them.
+restart, no request may fail. Upgrades need --old. All cases take over an hour; `./dev cluster-faults` runs them.
 
 The steps are recognised from outside, so a fault comes some milliseconds late. A case is repeated if its step has
 passed unseen.
@@ -12,14 +13,17 @@ passed unseen.
 
 import argparse
 import collections
+import concurrent.futures
 import contextlib
 import functools
 import io
 import itertools
 import os
+import random
 import re
 import sys
 import tempfile
+import threading
 import time
 import traceback
 
@@ -27,6 +31,7 @@ import histories
 from cluster_support import Client, Load
 from fault_support import Clients, IsolatedCluster, create_network, isolate
 from server_support import wait_until
+from snapshots_test import restore
 
 FAULTS = ["kill", "pause", "partition"]
 FAULT_SECONDS = 3  # long enough for the others to elect a leader and go on
@@ -225,6 +230,127 @@ def rolling_restart(folder, old=None):
         cluster.check_agreement()
 
 
+@contextlib.contextmanager
+def repeating(*steps):
+    """Calls each step again and again in a thread of its own, until the `with` block ends."""
+    def repeat(step):
+        client = Client(timeout=5)
+        while not is_over.is_set():
+            step(client)
+
+    is_over = threading.Event()
+    with concurrent.futures.ThreadPoolExecutor(len(steps)) as pool:
+        threads = [pool.submit(repeat, each) for each in steps]
+        try:
+            yield
+        finally:
+            is_over.set()
+    for each in threads:
+        each.result()
+
+
+def send_until_done(client, cluster, method, path, body, numbers=(1, 2, 3)):
+    end = time.monotonic() + 120
+    while time.monotonic() < end:
+        node = cluster.nodes.get(random.choice(numbers))
+        status, result = client.send(node, method, f"/collections/c/{path}?timeout=2", body) if node else (None, None)
+        if status == 200:
+            return result
+        assert status in (None, 500, 503), result
+        time.sleep(0.02)
+    raise AssertionError(f"{path}: {result}")
+
+
+def regions(folder, fault):
+    """Each writer moves its point from region to region. It must never be lost, and in the end have one copy."""
+    def move_point(point, client):
+        """A node that is paused or cut off may apply an old attempt late, so only its existence is certain."""
+        payload = {"year": random.choice([0, 15, 25])}
+        send_until_done(client, cluster, "PUT", "points", {"points": [{"id": point, "vector": [1, 1], "payload": payload}]})
+        wait_until(lambda: send_until_done(client, cluster, "POST", "points", {"ids": [point]}))
+        TOTALS["moves between regions"] += 1
+
+    with IsolatedCluster(folder, 3) as cluster:
+        fill(cluster, 0, 0, placement={"by": "range", "key": "year", "bounds": [10, 20]})
+        with repeating(*[functools.partial(move_point, point) for point in range(4)]):
+            for victim in (1, 2, 3):
+                time.sleep(random.uniform(1, 2))
+                suffer(cluster, fault, victim)
+        assert cluster.ids() == set(range(4))
+        time.sleep(FAULT_SECONDS)
+        for point in range(4):
+            move_point(point, Client())
+        assert cluster.any().count() == 4
+        cluster.check_agreement()
+
+
+def snapshots(folder, fault):
+    """A writer adds one point after the other. Each snapshot that succeeds must have all points up to some id."""
+    def write(client):
+        send_until_done(client, cluster, "PUT", "points", {"points": [{"id": len(written), "vector": [1, 1]}]})
+        written.append(True)
+
+    def take_snapshot(_):
+        earlier = len(written)
+        status, made = Client(timeout=60).send(cluster[1], "POST", "/collections/c/snapshots", {})
+        assert status in (200, 503), made
+        taken.extend([(earlier, made["name"])] if status == 200 else [])
+
+    written, taken = [], []
+    with IsolatedCluster(folder, 3) as cluster:
+        fill(cluster, 0, 0, shard_number=4)
+        with repeating(write, take_snapshot):
+            for victim in (2, 3, 2):
+                before = len(taken)
+                wait_until(lambda before=before: len(taken) > before)
+                time.sleep(random.uniform(0, 0.3))
+                suffer(cluster, fault, victim)
+        for earlier, name in taken:
+            assert restore(cluster[1], "d", cluster[1].send("GET", f"/collections/c/snapshots/{name}").body).result
+            ids = cluster.ids("d")
+            assert ids == set(range(len(ids))) and len(ids) >= earlier, (earlier, len(ids), max(ids))
+            assert cluster[1].send("DELETE", "/collections/d").result
+        TOTALS["snapshots"] += len(taken)
+
+
+def key_copy(folder, fault):
+    """Writers add points with a fallback while they are copied. After a failure, the copy starts with a new key."""
+    def write(client):
+        point = next(ids)
+        body = {"points": [{"id": point, "vector": [1, 1]}], "shard_key": {"target": "own", "fallback": "all"}}
+        send_until_done(client, cluster, "PUT", "points", body)
+        acknowledged.add(point)
+
+    def copy():
+        body = {"replicate_points": {"from_shard_key": "all", "to_shard_key": "own"}}
+        return Client(timeout=120).send(cluster[1], "POST", "/collections/c/cluster", body)[0]
+
+    def is_active():
+        return all(each["state"] != "Partial" for each in cluster.replicas() if each["shard_key"] == "own")
+
+    ids, acknowledged, new_key = itertools.count(5000), set(range(5000)), {"shard_key": "own", "initial_state": "Partial"}
+    for victim in (1, 2):
+        os.mkdir(f"{folder}/{victim}")
+        with IsolatedCluster(f"{folder}/{victim}", 3) as cluster, concurrent.futures.ThreadPoolExecutor() as pool:
+            fill(cluster, 0, 0, sharding_method="custom")
+            assert all(cluster[1].send("PUT", "/collections/c/shards", each).result
+                       for each in ({"shard_key": "all"}, new_key))
+            points = [{"id": each, "vector": [1, 1]} for each in acknowledged]
+            assert cluster[1].send("PUT", "/collections/c/points", {"points": points, "shard_key": "all"}).result
+            with repeating(write, write):
+                first = pool.submit(copy)
+                time.sleep(random.uniform(0, 1))
+                suffer(cluster, fault, victim)
+                if first.result() != 200 and not is_active():
+                    send_until_done(Client(), cluster, "POST", "shards/delete", {"shard_key": "own"}, [3])
+                    send_until_done(Client(), cluster, "PUT", "shards", new_key, [3])
+                    wait_until(lambda: copy() == 200)
+                    TOTALS["repeated copies to a key"] += 1
+                time.sleep(1)
+            found = send_until_done(Client(), cluster, "POST", "points/scroll", {"shard_key": "own", "limit": 99999})
+            assert {each["id"] for each in found["points"]} == acknowledged
+
+
 def all_cases(old_servers):
     yield "rolling restart", rolling_restart
     for fault, step, victim in itertools.product(FAULTS, MOVE_STEPS, ["source", "target", "follower", "catalogue"]):
@@ -234,6 +360,8 @@ def all_cases(old_servers):
         yield f"split, {step}: {fault} {victim}", case
         if step != "finished" and victim != "follower":
             yield f"abort, {step}: {fault} {victim}", functools.partial(case, aborts=True)
+    for fault, case in itertools.product(FAULTS, [regions, snapshots, key_copy]):
+        yield f"{case.__name__}: {fault}", functools.partial(case, fault=fault)
     for number, old in enumerate(old_servers, 1):
         yield f"upgrade {number} without faults", functools.partial(rolling_restart, old=old)
         for fault, victim in itertools.product(FAULTS, ["upgraded", "other"]):
