@@ -1,7 +1,6 @@
 #include "core/rest/key_states.h"
 
 #include <algorithm>
-#include <thread>
 
 #include "core/base/mutex.h"
 #include "core/rest/keyed_request.h"
@@ -56,7 +55,10 @@ Result<KeyState> settled_state_of_key(const std::string& collection, const std::
     for (int waited_ms = 0; waited_ms < kWaitMsMax; waited_ms += kPauseMs) {
         GRAPE_ASSIGN(const KeyState state, state_of_key(collection, tag, execute));
         if (state != KeyState::switching) return state;
-        std::this_thread::sleep_for(std::chrono::milliseconds(kPauseMs));
+        base::Mutex mutex;
+        base::Condition never;  // the state may change on another node, so nobody notifies
+        const base::MutexLock lock(mutex);
+        never.wait_for(mutex, std::chrono::milliseconds(kPauseMs));
     }
     return Status::make_busy("shard_key: ", key_text(tag), " is getting its last points; ",
                              "try again, or delete that key if replicate_points has failed");
