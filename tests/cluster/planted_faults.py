@@ -14,7 +14,8 @@ from pathlib import Path
 
 ROOT = Path(__file__).resolve().parents[2]
 SERVER = "net/server/grape-server"
-REGIONS, MOMENT, COPY = "net/cluster/gateway/region_writes.cc", "net/cluster/host/moment.cc", "net/server/call/key_copy.cc"
+REGIONS, MOMENT = "net/cluster/gateway/region_writes.cc", "net/cluster/host/moment.cc"
+COPY = "net/server/call/key_copy.cc"
 MOVES = "cluster/placement_test.py", "concurrent_moves_leave_one_copy_of_each_point"
 SNAPSHOT = "cluster/snapshots_test.py", "a_snapshot_has_all_shards_as_of_one_moment"
 TENANTS = "server/shard_keys_test.py", "tenants_get_their_own_keys_under_load"
@@ -29,7 +30,8 @@ FAULTS = [
     ("no_last_round", TENANTS, COPY, "GRAPE_TRY(copy_changes().status());", ""),
     ("changes_not_copied", TENANTS, COPY, " || known.mapped() != point.version", ""),
     ("deletions_not_copied", TENANTS, COPY, "GRAPE_TRY(run_in(target_, std::move(deletion)).status());", ""),
-    ("late_write_not_repeated", TENANTS, "core/rest/keyed_request.cc", "if (*state == KeyState::active) return true;", ""),
+    ("late_write_not_repeated", TENANTS, "core/rest/keyed_request.cc", "if (*state == KeyState::active) return true;",
+     ""),
 ]
 
 
@@ -56,7 +58,8 @@ def is_found(build, test, path, correct, faulty):
         source, program = Path(folder, "faulty.cc"), Path(folder, "grape-server")
         source.write_text((ROOT / path).read_text().replace(correct, faulty))
         link_server(build, source, program)
-        command = [Path(build).resolve().parent / "python/bin/python3", "-B", ROOT / "tests" / test[0], program, test[1]]
+        command = [Path(build).resolve().parent / "python/bin/python3", "-B", ROOT / "tests" / test[0], program,
+                   test[1]]
         runs = (subprocess.run(command, capture_output=True, check=False) for _ in range(3))
         return any(b"AssertionError" in each.stdout + each.stderr for each in runs)
 

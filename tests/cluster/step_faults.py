@@ -139,7 +139,8 @@ SPLIT_STEPS = ["planned", "forking", "child begun", "child copied", "trimming", 
 
 def split(folder, step, fault, victim, aborts=False):
     with IsolatedCluster(folder, 3) as cluster:
-        earlier = fill(cluster, 6000, 100, shard_number=1)
+        # An abort must arrive while the parent is still being trimmed.
+        earlier = fill(cluster, 40000 if aborts and step == "trimming" else 6000, 100, shard_number=1)
         with checked_load(cluster, earlier):
             leader = cluster.leader()
             victims = {"leader": leader, "follower": leader % 3 + 1, "catalogue": catalogue_leader(cluster)}
@@ -266,7 +267,8 @@ def regions(folder, fault):
     def move_point(point, client):
         """A node that is paused or cut off may apply an old attempt late, so only its existence is certain."""
         payload = {"year": random.choice([0, 15, 25])}
-        send_until_done(client, cluster, "PUT", "points", {"points": [{"id": point, "vector": [1, 1], "payload": payload}]})
+        send_until_done(client, cluster, "PUT", "points",
+                        {"points": [{"id": point, "vector": [1, 1], "payload": payload}]})
         wait_until(lambda: send_until_done(client, cluster, "POST", "points", {"ids": [point]}))
         TOTALS["moves between regions"] += 1
 
@@ -328,7 +330,8 @@ def key_copy(folder, fault):
     def is_active():
         return all(each["state"] != "Partial" for each in cluster.replicas() if each["shard_key"] == "own")
 
-    ids, acknowledged, new_key = itertools.count(5000), set(range(5000)), {"shard_key": "own", "initial_state": "Partial"}
+    ids, acknowledged = itertools.count(5000), set(range(5000))
+    new_key = {"shard_key": "own", "initial_state": "Partial"}
     for victim in (1, 2):
         os.mkdir(f"{folder}/{victim}")
         with IsolatedCluster(f"{folder}/{victim}", 3) as cluster, concurrent.futures.ThreadPoolExecutor() as pool:
