@@ -118,12 +118,22 @@ class JsonHandler {
     bool too_big_ = false;  // a number is too large for a double
 };
 
+// RapidJSON's check of UTF-8 is too large to be inlined, and most characters are ASCII.
+struct MostlyAscii : rapidjson::UTF8<> {
+    template <typename Input, typename Output>
+    static bool Validate(Input& in, Output& out) {
+        if (static_cast<unsigned char>(in.Peek()) >= 0x80) return UTF8::Validate(in, out);
+        out.Put(in.Take());
+        return true;
+    }
+};
+
 // Parses all of `text`. `stream` must be at its start, and `handler` must use `stream`.
 template <typename Handler>
 Status read_json(std::string_view text, rapidjson::MemoryStream& stream, Handler& handler) {
     constexpr unsigned kFlags =
         rapidjson::kParseValidateEncodingFlag | rapidjson::kParseIterativeFlag;
-    rapidjson::GenericReader<rapidjson::UTF8<>, rapidjson::UTF8<>, StackOnVector> reader;
+    rapidjson::GenericReader<MostlyAscii, MostlyAscii, StackOnVector> reader;
     const rapidjson::ParseResult parsed = reader.template Parse<kFlags>(stream, handler);
     if (handler.too_deep()) {
         return Status::make_limit("JSON: byte ", parsed.Offset(), ": nested too deeply (maximum ",

@@ -33,6 +33,7 @@ double squared_length(std::span<const float> values) {
     double lanes[kSumLanes] = {};
     size_t i = 0;
     for (; i + kSumLanes <= values.size(); i += kSumLanes) {
+#pragma GCC unroll 8  // keeps the sums in registers
         for (size_t lane = 0; lane < kSumLanes; ++lane) {
             const double value = values[i + lane];
             lanes[lane] += value * value;
