@@ -68,7 +68,8 @@ endif
 # Optimising the whole library at once makes it much smaller, but would take minutes for each test program.
 is_optimised_whole = is_edge and not has_tests and cpp.has_link_argument('-flto')
 if is_optimised_whole
-  smallest = cpp.get_supported_arguments('-Oz', '-fno-asynchronous-unwind-tables', '-fmerge-all-constants')
+  smallest = cpp.get_supported_arguments('-Oz', '-fno-asynchronous-unwind-tables', '-fmerge-all-constants',
+    '-malign-data=abi')
   if cpp.get_id() == 'gcc'
     # A function costs more than gcc assumes, because it needs an entry for unwinding. The "expensive" optimisations
     # make the code larger.

@@ -39,7 +39,8 @@ struct Sse41 {
         const __m128i halves = _mm_cvtsi64_si128(load_word<int64_t>(from));
         return widen_halves(_mm_cvtepu16_epi32(halves));
     }
-    static Floats load_f16_part(const uint8_t* from, size_t n) {
+    // It runs at most once for each row, and its copies would be larger than the rest of a kernel.
+    [[gnu::noinline]] static Floats load_f16_part(const uint8_t* from, size_t n) {
         return widen_halves(_mm_cvtepu16_epi32(load_below_16(from, n * 2)));
     }
     static Floats zero() { return _mm_setzero_ps(); }
