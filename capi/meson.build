@@ -8,6 +8,8 @@ capi_sources = files(
   'shared/connection.cc', 'shared/operation.cc', 'shared/protocol.cc', 'shared/server.cc',
   'shared/session.cc', 'shared/wire.cc',
 )
+capi_sources += is_edge ? files('arrow/without_arrow.cc') : files('arrow/column.cc', 'arrow/read.cc',
+  'arrow/table_builder.cc', 'arrow/upsert.cc')
 assert(capi_sources.length() % 8 != 0,
   'Meson 1.0 cannot extract the objects of a unity build from a multiple of 8 files; split one, or join two')
 # What grape_build_info() says about the options.
@@ -31,7 +33,7 @@ if system == 'emscripten'
   subdir_done()
 endif
 
-# The library exports only the functions of grape.h. It stays in memory after dlclose() (-z nodelete), because its
+# The library exports only the functions of its headers. It stays in memory after dlclose() (-z nodelete), because its
 # threads may still be running.
 shared_grape = {
   'objects': capi_lib.extract_all_objects(recursive: false),
@@ -120,7 +122,8 @@ foreach name : static_needs
   static_flags += '-l' + name
 endforeach
 
-install_headers('include/grape/grape.h', 'include/grape/module.modulemap', '../bindings/cpp/grape.hpp', subdir: 'grape')
+install_headers('include/grape/arrow.h', 'include/grape/grape.h', 'include/grape/module.modulemap',
+  '../bindings/cpp/grape.hpp', subdir: 'grape')
 # `libraries` contains only -L and -l flags for libgrape, because cgo rejects other linker flags. Programs
 # that link libgrape.a also need `libraries_private` (pkg-config --static).
 import('pkgconfig').generate(

@@ -4,6 +4,7 @@ cc = meson.get_compiler('c')
 capi_args = ['-pedantic']
 capi_tests = {
   'conventions': {'sources': ['conventions.c', 'layout.c']},
+  'arrow': {'sources': ['arrow.c']},
   'backup': {'sources': ['backup.c']},
   'details': {'sources': ['details.c']},
   'handles': {'sources': ['handles.c'], 'needs': dependency('threads')},

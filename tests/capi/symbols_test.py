@@ -10,7 +10,7 @@ HEADER, MAP, LIBRARY = sys.argv[1:4]
 
 
 def header_names():
-    text = open(HEADER, encoding="utf-8").read()
+    text = "".join(open(each, encoding="utf-8").read() for each in (HEADER, HEADER.replace("grape.h", "arrow.h")))
     text = re.sub(r"/\*.*?\*/", "", text, flags=re.S)
     return set(re.findall(r"GRAPE_API[^;]*?\b(grape_\w+)\s*\(", text))
 
