@@ -2,6 +2,7 @@
 // functions return 0 or an errno value. Only for the main thread.
 #pragma once
 
+#include <cstdint>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -20,6 +21,16 @@ int run_program(const std::vector<std::string>& words, Handle input,
                 std::optional<std::string>& output);
 // run_in_shell() uses /bin/sh, or cmd.exe on Windows.
 int run_in_shell(const std::string& line, Handle input, std::optional<std::string>& output);
+
+// A program whose output is read while it runs.
+struct StartedProgram {
+    OwnedHandle output;
+    intptr_t process = 0;  // 0: it has ended
+};
+// As run_program(), but words[0] may also be a full path.
+int start_program(const std::vector<std::string>& words, Handle input, StartedProgram& out);
+// Closes the output, and waits for the program. Returns whether its exit code was 0.
+bool finish_program(StartedProgram& program);
 
 // Replaces this process by the program words[0] from the same folder, or else from PATH. Returns
 // only if that fails, with ENOSYS on other systems than Linux.

@@ -54,26 +54,43 @@ std::string read_to_end(Handle pipe) {
     }
 }
 
-int run(const char* program, const std::vector<std::string>& words, Handle input,
-        std::optional<std::string>& output) {
+int start(const char* program, const std::vector<std::string>& words, Handle input,
+          StartedProgram& out) {
     std::array<int, 2> ends;
     if (::pipe(ends.data()) != 0) return errno;  // Apple's systems have no pipe2()
-    const OwnedHandle reader(ends[0]);
-    OwnedHandle writer(ends[1]);
+    out.output.reset(ends[0]);
+    const OwnedHandle writer(ends[1]);  // closed here, so that the pipe ends with the program
     for (const int end : ends) ::fcntl(end, F_SETFD, FD_CLOEXEC);
     pid_t process = 0;
     if (const int error = spawn(program, pointers_to(words).data(), input, writer.get(), process))
         return error;
-    writer.reset();  // so that the pipe ends with the program
-    output = read_to_end(reader.get());
-    int status = 0;
-    while (::waitpid(process, &status, 0) < 0 && errno == EINTR) {
-    }
-    if (status != 0) output.reset();
+    out.process = process;
+    return 0;
+}
+
+int run(const char* program, const std::vector<std::string>& words, Handle input,
+        std::optional<std::string>& output) {
+    StartedProgram started;
+    if (const int error = start(program, words, input, started)) return error;
+    output = read_to_end(started.output.get());
+    if (!finish_program(started)) output.reset();
     return 0;
 }
 
 }  // namespace
+
+int start_program(const std::vector<std::string>& words, Handle input, StartedProgram& out) {
+    return start(words[0].c_str(), words, input, out);
+}
+
+bool finish_program(StartedProgram& program) {
+    program.output.reset();
+    const auto process = static_cast<pid_t>(std::exchange(program.process, 0));
+    int status = 0;
+    while (::waitpid(process, &status, 0) < 0 && errno == EINTR) {
+    }
+    return status == 0;
+}
 
 int make_input(std::string_view content, OwnedHandle& out) {
     const auto close_file = [](std::FILE* each) { std::fclose(each); };

@@ -26,7 +26,7 @@ std::string quoted_word(std::string_view word) {
 }
 
 int spawn(const wchar_t* program, const std::string& line, Handle input, Handle output,
-          OwnedHandle& process) {
+          intptr_t& process) {
     OwnedHandle its_input, its_output, its_errors;
     if (const int error = duplicate(input, its_input, true)) return error;
     if (const int error = duplicate(output, its_output, true)) return error;
@@ -45,7 +45,7 @@ int spawn(const wchar_t* program, const std::string& line, Handle input, Handle 
         return windows::last_error();
     }
     CloseHandle(started.hThread);
-    process.reset(from_native(started.hProcess));
+    process = from_native(started.hProcess);
     return 0;
 }
 
@@ -58,25 +58,32 @@ std::string read_to_end(HANDLE pipe) {
     return text;
 }
 
-int run(const wchar_t* program, const std::string& line, Handle input,
-        std::optional<std::string>& output) {
+int start(const wchar_t* program, const std::string& line, Handle input, StartedProgram& out) {
     HANDLE read_end = nullptr, write_end = nullptr;
     if (CreatePipe(&read_end, &write_end, nullptr, 1u << 16) == 0) return windows::last_error();
-    const OwnedHandle reader(from_native(read_end));
-    OwnedHandle writer(from_native(write_end)), process;
-    if (const int error = spawn(program, line, input, writer.get(), process)) return error;
-    writer.reset();  // so that the pipe ends with the program
-    output = read_to_end(read_end);
-    WaitForSingleObject(windows::native(process.get()), INFINITE);
-    DWORD code = 1;
-    GetExitCodeProcess(windows::native(process.get()), &code);
-    if (code != 0) output.reset();
-    // The caller asks interrupted(), but Ctrl-C may have reached the program first.
-    if (code == CONTROL_C_EXIT) Sleep(kInterruptCheckMs);
-    return 0;
+    out.output.reset(from_native(read_end));
+    // It is closed here, so that the pipe ends with the program.
+    const OwnedHandle writer(from_native(write_end));
+    return spawn(program, line, input, writer.get(), out.process);
+}
+
+void collect(StartedProgram& started, std::optional<std::string>& output) {
+    output = read_to_end(windows::native(started.output.get()));
+    if (!finish_program(started)) output.reset();
 }
 
 }  // namespace
+
+bool finish_program(StartedProgram& program) {
+    program.output.reset();
+    const OwnedHandle process(static_cast<Handle>(std::exchange(program.process, 0)));
+    WaitForSingleObject(windows::native(process.get()), INFINITE);
+    DWORD code = 1;
+    GetExitCodeProcess(windows::native(process.get()), &code);
+    // The caller asks interrupted(), but Ctrl-C may have reached the program first.
+    if (code == CONTROL_C_EXIT) Sleep(kInterruptCheckMs);
+    return code == 0;
+}
 
 int make_input(std::string_view content, OwnedHandle& out) {
     std::string path;
@@ -87,6 +94,13 @@ int make_input(std::string_view content, OwnedHandle& out) {
 
 int run_program(const std::vector<std::string>& words, Handle input,
                 std::optional<std::string>& output) {
+    StartedProgram started;
+    if (const int error = start_program(words, input, started)) return error;
+    collect(started, output);
+    return 0;
+}
+
+int start_program(const std::vector<std::string>& words, Handle input, StartedProgram& out) {
     const std::wstring folders = windows::to_utf16(variable("PATH").value_or(""));
     if (folders.empty()) return ENOENT;  // SearchPathW() would use the working directory
     std::array<wchar_t, 4096> program;
@@ -97,7 +111,7 @@ int run_program(const std::vector<std::string>& words, Handle input,
     std::string line;
     for (const std::string& word : words)
         line.append(line.empty() ? "" : " ").append(quoted_word(word));
-    return run(program.data(), line, input, output);
+    return start(program.data(), line, input, out);
 }
 
 int run_in_shell(const std::string& line, Handle input, std::optional<std::string>& output) {
@@ -106,7 +120,11 @@ int run_in_shell(const std::string& line, Handle input, std::optional<std::strin
     if (size == 0 || size >= MAX_PATH) return ENOENT;
     const std::wstring shell = std::wstring(folder.data(), size).append(L"\\cmd.exe");
     // /d leaves out commands from the registry. With /s, only the outer quotes are removed.
-    return run(shell.c_str(), "cmd.exe /d /s /c \"" + line + "\"", input, output);
+    StartedProgram started;
+    if (const int error = start(shell.c_str(), "cmd.exe /d /s /c \"" + line + "\"", input, started))
+        return error;
+    collect(started, output);
+    return 0;
 }
 
 int replace_process(const std::vector<std::string>&) {
