@@ -19,6 +19,7 @@ def _local_mode(words: list[str]) -> tuple[str, list[str]] | None:
 
 def main() -> None:
     program = os.path.join(os.path.dirname(__file__), "grapedb", "grape")
+    os.environ["GRAPE_PYTHON"] = sys.executable  # for the tasks of grapedb/_helper.py
     if found := _local_mode(sys.argv[1:]):
         from grapedb._local_mode import run_import
 

@@ -14,6 +14,8 @@ import sys
 CLASSES = ("Database", "Collection", "Transaction", "Connection")
 # Methods of Connection that wait.
 WAITING = {"send", "read", "read_flat", "search", "call"}
+# Other packages call this, and cannot wait for it.
+NOT_ASYNC = {"__arrow_c_stream__"}
 RENAMED = {"__enter__": "__aenter__", "__exit__": "__aexit__", "Iterator": "AsyncIterator",
            **{name: "Async" + name for name in CLASSES}}
 
@@ -52,6 +54,7 @@ class MakeAsync(ast.NodeTransformer):
         return ast.AsyncFunctionDef(**vars(node)) if waits else node
 
     def visit_ClassDef(self, node):
+        node.body = [each for each in node.body if getattr(each, "name", "") not in NOT_ASYNC]
         self.generic_visit(node)
         node.name = RENAMED.get(node.name, node.name)
         return node

@@ -135,7 +135,7 @@ def test_values_that_are_not_json_are_named():
         fail_without_changes(c, grapedb.InvalidError, [
             (lambda: c.upsert([1, 2], None, [{}, {"a": [0, {"b": object()}]}]),
              "payloads[1].a[1].b: cannot be converted to JSON: unsupported type object"),
-            (lambda: c.upsert([1], None, [{"a": float("nan")}]), "payloads[0].a: "),
+            (lambda: c.upsert([1], None, [{"a": float("inf")}]), "payloads[0].a: "),
             (lambda: c.upsert([1], None, [{(1, 2): 3}]), "payloads[0]: "),
             (lambda: c.upsert([1], None, [cycle]), "payloads[0].self"),
             (lambda: c.upsert([1], None, [{"a": deep}]), "too many nested values"),

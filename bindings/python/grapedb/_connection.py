@@ -16,6 +16,7 @@ from . import _native
 from ._replies import points
 from ._requests import encode
 from ._types import Durability
+from .embedders import Embedder, as_function, built_in
 from .errors import Error, InvalidError
 from .results import Points
 
@@ -83,7 +84,21 @@ class _Connection:
 
     def __init__(self, native: _native.Database) -> None:
         self.native = native
+        self.embedders: dict[str, Callable[[list[str], bool], Any]] = {}
         _connections.add(self)
+
+    def register(self, model: str, embedder: Embedder) -> None:
+        function = as_function(embedder)
+        self.native.register_embedder(model, function)
+        self.embedders[model] = function
+
+    def need_model(self, model: str) -> None:
+        if model not in self.embedders:
+            self.register(model, built_in(model))
+
+    def dim_of(self, model: str) -> int:
+        self.need_model(model)
+        return len(self.embedders[model](["a"], False)[0])
 
 
 _connections: weakref.WeakSet[_Connection] = weakref.WeakSet()

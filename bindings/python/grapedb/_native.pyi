@@ -48,6 +48,9 @@ class Database:
     def search(self, *arguments: Any) -> Points[Any] | None:
         """Runs one search with the arguments of `encode_search()`. Returns None where that does, and if the
         search is to return vectors."""
+    def upsert_arrow(self, stream: object, options: bytes, rows_max: int,
+                     done: Callable[[int, Buffer], object], /) -> None:
+        """Upserts the batches in the capsule of an Arrow stream. Calls `done` with the rows and the reply of each request."""
     def cancel(self, ticket: int, /) -> None: ...
     def backup(self, path: bytes, collection: str | None, key: str | None,
                progress: Callable[[int, int], object] | None, /) -> None: ...
@@ -55,6 +58,12 @@ class Database:
     def register_embedder(self, model: str,
                           embed: Callable[[list[str], bool], npt.NDArray[np.float32]], /) -> None: ...
     def rest(self, method: str, path: bytes, query: bytes, body: bytes, /) -> tuple[int, bytes]: ...
+
+def arrow_columns(stream: object, /) -> list[tuple[str, str, str]]:
+    """Returns for each column in the capsule of an Arrow stream: its name, its format, and that of its items."""
+
+def arrow_lines(stream: object, /) -> list[Buffer]:
+    """Returns the rows of each batch in the capsule of an Arrow stream, as JSON lines."""
 
 def read_points(reply: Buffer, /) -> tuple[list[Columns], int | str | None]:
     """Returns the lists of points in a reply (one for each search), and the id of the next page."""

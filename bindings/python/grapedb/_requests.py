@@ -5,6 +5,7 @@ from __future__ import annotations
 import array
 import contextlib
 import datetime
+import decimal
 import itertools
 import json
 import os
@@ -17,6 +18,7 @@ import numpy as np
 import numpy.typing as npt
 
 from ._arguments import as_list
+from ._tables import plain_column
 from ._types import Distance, PayloadSelection, PointId, PointIds, VectorParams, Vectors, VectorSelection
 from .errors import InvalidError
 from .filters import Field, Filter, FilterLike, filter_json
@@ -51,12 +53,29 @@ def encode(message: Mapping[str, Any]) -> tuple[bytes, list[npt.NDArray[Any]]]:
         return place if value.rows is None else {**place, "rows": value.rows}
 
     try:
-        return _json(message, convert), list(arrays.values())
+        try:
+            return _json(message, convert), list(arrays.values())
+        except ValueError as error:
+            if "Out of range" not in str(error) or "upsert_points" not in message:
+                raise
+            message = _without_nan(message, False)
+            return _json(message, convert), list(arrays.values())
     except RecursionError as error:
         raise InvalidError("cannot be converted to JSON: too many nested values") from error
     except (TypeError, ValueError) as error:  # ValueError: NaN, a cycle or a surrogate
         place = _place_of_error(message, convert)
         raise InvalidError(f"{place}cannot be converted to JSON: {error}") from error
+
+
+def _without_nan(value: Any, is_payload: bool) -> Any:
+    """In payloads, NaN is a missing value, as in pandas."""
+    if is_payload and isinstance(value, (np.ndarray, np.generic)):
+        value = _plain(value)
+    if isinstance(value, Mapping):
+        return {key: _without_nan(each, is_payload or key in ("payloads", "payload")) for key, each in value.items()}
+    if isinstance(value, (list, tuple)):
+        return [_without_nan(each, is_payload) for each in value]
+    return None if is_payload and isinstance(value, float) and value != value else value
 
 
 def _json(value: object, convert: Callable[[object], object]) -> bytes:
@@ -72,8 +91,16 @@ def _plain(value: object) -> object:
         if value.dtype == "datetime64[ns]":  # tolist() would return integers
             return np.where(np.isnat(value), np.array(None), value.astype(str)).tolist()
         return value.tolist()
-    if isinstance(value, datetime.date):
+    if type(value).__name__ in ("NAType", "NaTType"):  # of pandas
+        return None
+    if isinstance(value, (datetime.date, datetime.time)):
         return value.isoformat()
+    if isinstance(value, decimal.Decimal):  # It stays text if a number would alter it.
+        if value.is_finite() and str(value).lstrip("-").isdigit() and abs(value) < 2**63:
+            return int(value)
+        return None if value.is_nan() else float(value) if decimal.Decimal(str(float(value))) == value else str(value)
+    if hasattr(value, "as_py"):  # a scalar of Arrow
+        return value.as_py()
     if isinstance(value, uuid.UUID):
         return str(value)
     if isinstance(value, os.PathLike):
@@ -118,6 +145,7 @@ def _refuse_masked(values: object, where: str) -> None:
 
 def ids(values: PointIds, where: str = "ids") -> Any:
     """Returns a list of ids, as a blob if all of them are valid numbers."""
+    values = plain_column(values)
     _refuse_masked(values, where)
     if isinstance(values, np.ndarray) and values.ndim == 1 and values.dtype.kind in "iu":
         if values.dtype.kind == "u" or values.min(initial=0) >= 0:
@@ -146,8 +174,10 @@ def parts(selected: PayloadSelection | VectorSelection, where: str) -> Any:
 
 
 def collect(values: T) -> T | list[Any]:
-    """Returns the items of an iterator, which NumPy cannot read."""
-    return list(values) if isinstance(values, (Iterator, ValuesView)) else values
+    """Returns the items of an iterator or a column, which NumPy cannot read."""
+    if type(values) in (list, np.ndarray):
+        return values
+    return list(values) if isinstance(values, (Iterator, ValuesView)) else plain_column(values)
 
 
 def numbers(values: Vectors, where: str) -> npt.NDArray[Any]:
@@ -208,6 +238,11 @@ def _multi(values: Iterable[Any], where: str) -> list[Blob]:
 def _column(values: Vectors, where: str = "vectors") -> Any:
     """Returns the vectors of one name: a blob, or a list of sparse vectors or multi-vectors."""
     values = collect(values)
+    if isinstance(values, np.ndarray) and values.dtype == object and values.ndim == 1:
+        values = list(values)
+    if isinstance(values, list) and type(None) in map(type, values):
+        given = iter(items([each for each in values if each is not None], where))
+        return [None if each is None else next(given) for each in values]
     first = values[0] if isinstance(values, (list, tuple, np.ndarray)) and len(values) else None
     if isinstance(first, Mapping):
         return [sparse(each) if isinstance(each, Mapping) else each for each in cast(list[Any], values)]
@@ -240,9 +275,27 @@ def vectors(values: Vectors | Mapping[str, Vectors] | None) -> Any:
     return _column(values)
 
 
+def upsert_body(point_ids: PointIds, values: Vectors | Mapping[str, Vectors] | None, payloads: list[Any] | None,
+                if_versions: list[int | None] | None = None) -> dict[str, Any]:
+    """Returns the points as columns, or one by one if some lack a vector, which columns do not allow."""
+    batch = {"ids": ids(point_ids), "vectors": vectors(values), "payloads": payloads, "if_versions": if_versions}
+    named = batch["vectors"] if isinstance(batch["vectors"], dict) else {"": batch["vectors"]}
+    if not any(isinstance(each, list) and type(None) in map(type, each) for each in named.values()):
+        return {"batch": batch}
+    points = batch["ids"].array.tolist() if isinstance(batch["ids"], Blob) else batch["ids"]
+    named = {name: [Blob(each.array, row) for row in range(len(each.array))] if isinstance(each, Blob) else each
+             for name, each in named.items()}
+    others = {name: batch[name + "s"] for name in ("payload", "if_version") if batch[name + "s"] is not None}
+    for where, column in [*(("vector", each) for each in named.values()), *others.items()]:
+        if len(column) != len(points):
+            raise InvalidError(f"{where}s: expected {len(points)}, one for each id, got {len(column)}")
+    return {"points": [{"id": point, "vector": {name: each[i] for name, each in named.items() if each[i] is not None},
+                        **{name: each[i] for name, each in others.items()}} for i, point in enumerate(points)]}
+
+
 def rows(point_ids: PointIds, values: Vectors | Mapping[str, Vectors]) -> list[Any]:
     """Returns points with their vectors one by one, for requests that do not accept columns."""
-    points = as_list(point_ids, "ids")
+    points = as_list(plain_column(point_ids), "ids")
     named = values if isinstance(values, Mapping) else {"": values}
     columns = {name: items(column, f"vectors.{name}" if name else "vectors")
                for name, column in named.items()}

@@ -11,6 +11,8 @@ import numpy.typing as npt
 PointId: TypeAlias = int | str | uuid.UUID
 #: Several ids, for example a list or a NumPy array.
 PointIds: TypeAlias = Sequence[PointId] | npt.NDArray[np.integer]
+#: A table of pandas, polars, Arrow, DuckDB or Hugging Face, or one of its columns.
+Table: TypeAlias = Any
 
 
 class Text(TypedDict):

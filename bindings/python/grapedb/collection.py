@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterable, Iterator, Mapping, Sequence
+from types import EllipsisType
 from typing import Any, Literal
 
 import numpy as np
@@ -10,12 +11,17 @@ import numpy as np
 from . import _replies as replies
 from . import _requests as requests
 from . import _searches as searches
+from . import _tables as tables
+from . import _texts as text_search
 from ._arguments import as_list
 from ._connection import Connection
+from ._frames import arrow_table, data_frame
 from ._native import Buffer, encode_search, read_groups, read_points
+from ._table_writes import TableWriter
 from ._types import (Durability, FieldType, PayloadSelection, PointId, PointIds, Prefetch, Query,
-                     VectorParams, Vectors, VectorSelection)
-from .errors import Error, NotFoundError
+                     Table, VectorParams, Vectors, VectorSelection)
+from .embedders import Reranker
+from .errors import Error, InvalidError, NotFoundError
 from .filters import FilterLike, Ordered, filter_json
 from .results import Changes, FacetValue, Group, Hit, HitArrays, OrderedPoint, Pair, Point, Points, Written
 
@@ -61,10 +67,15 @@ class Collection:
         return self._connection.read({operation: {"collection_name": self.name, **body},
                                       "transaction": self._transaction})
 
+    def _config(self) -> Any:
+        """A transaction does not allow this request."""
+        return self._connection.send({"get_collection": {"collection_name": self.name}})["config"]
+
     # --- writing points ---
 
-    def upsert(self, ids: PointIds, vectors: Vectors | Mapping[str, Vectors] | None,
-               payloads: Iterable[Mapping[str, Any] | None] | None = None, *,
+    def upsert(self, ids: PointIds | Table, vectors: Vectors | Mapping[str, Vectors] | EllipsisType | None = ...,
+               payloads: Iterable[Mapping[str, Any] | None] | Iterable[str] | Table | None = None, *,
+               id_column: str = "id",
                mode: Literal["upsert", "insert_only", "update_only"] = "upsert",
                if_versions: Iterable[int | None] | None = None, durability: Durability | None = None,
                idempotency_key: str | None = None) -> Written:
@@ -73,7 +84,13 @@ class Collection:
         >>> words.upsert([4, 5], [[1, 0], [0, 1]], [{"word": "fir"}, {"word": "yew"}])
         Written(version=2, points=2, repeated=False)
 
+        The arguments can be columns and tables of pandas, polars, Arrow or Hugging Face, whose missing values
+        become None. Or `ids` is a whole table, also of DuckDB, or a ParquetFile: `upsert(table)`. Then `vectors`
+        and `payloads` name its columns, if they are not obvious. A whole table may be larger than the memory,
+        because it is written in parts; after an error, the earlier parts remain.
+
         Args:
+            id_column: The column of a whole table that has the ids.
             ids: One id for each point. If an id occurs several times, its last point is kept.
             vectors: One row for each point. A NumPy array of the type float32, float16 or uint8 is
                 not copied. For named vectors, a dictionary: `{"image": array, "text": array}`.
@@ -86,11 +103,26 @@ class Collection:
             if_versions: For each point the version that it must have, or None. 0: the point must
                 not exist. If one differs, ConflictError is raised and nothing changes.
         """
-        columns = {"ids": requests.ids(ids), "vectors": requests.vectors(vectors),
-                   "payloads": None if payloads is None else as_list(payloads, "payloads"),
-                   "if_versions": None if if_versions is None else as_list(if_versions, "if_versions")}
-        return replies.written(self._send("upsert_points", {"batch": columns, "update_mode": mode},
-                                          durability, idempotency_key))
+        if vectors is ... or tables.is_table(ids):
+            if if_versions is not None or idempotency_key is not None:
+                raise InvalidError("if_versions, idempotency_key: not allowed with a table, which takes several writes")
+            options = {"collection_name": self.name, "id": id_column, "update_mode": mode,
+                       "transaction": self._transaction, "durability": durability}
+            writer = TableWriter(self._connection.native, options, self._config()["params"])
+            return self._connection.call(writer.write, ids, vectors, payloads)
+        body = requests.upsert_body(ids, vectors, None if payloads is None else tables.rows_of(payloads),
+                                    None if if_versions is None else as_list(if_versions, "if_versions"))
+        return replies.written(self._send("upsert_points", {**body, "update_mode": mode}, durability, idempotency_key))
+
+    def upsert_texts(self, ids: PointIds, texts: Iterable[str],
+                     payloads: Iterable[Mapping[str, Any] | None] | Table | None = None, *,
+                     durability: Durability | None = None, idempotency_key: str | None = None) -> Written:
+        """Like `upsert()`, for a collection that was created with `model` and `text_field`. Each text becomes
+        the vector of its point, and that field of its payload."""
+        settings = text_search.settings_of(self._config())
+        self._connection.call(self._connection.need_model, settings.model)
+        vectors, rows = text_search.points_of(settings, texts, payloads)
+        return self.upsert(ids, vectors, rows, durability=durability, idempotency_key=idempotency_key)
 
     def update_vectors(self, ids: PointIds, vectors: Vectors | Mapping[str, Vectors], *,
                        durability: Durability | None = None, idempotency_key: str | None = None
@@ -231,6 +263,30 @@ class Collection:
                                              **searches.parts(payload, vectors)})
         return replies.points(reply, read_points(reply)[0][0])
 
+    def to_arrow(self, filter: FilterLike | None = None, *, payload: PayloadSelection = True,
+                 vectors: VectorSelection = False) -> Any:
+        """Returns all points of `scroll()` as a table of pyarrow, as `Points.to_arrow()` does."""
+        return arrow_table(self._all(filter, payload, vectors))
+
+    def to_pandas(self, filter: FilterLike | None = None, *, payload: PayloadSelection = True,
+                  vectors: VectorSelection = False) -> Any:
+        """Returns all points of `scroll()` as a DataFrame."""
+        return data_frame(self._all(filter, payload, vectors))
+
+    def __arrow_c_stream__(self, requested_schema: object = None) -> Any:
+        """Lets DuckDB and polars read the ids and payloads."""
+        return self.to_arrow().__arrow_c_stream__(requested_schema)
+
+    def _all(self, filter: FilterLike | None, payload: PayloadSelection, vectors: VectorSelection) -> Points[Point]:
+        body = {"filter": filter_json(filter), "limit": PAGE, "offset": None, **searches.parts(payload, vectors)}
+        found: Points[Point] = Points()
+        while True:
+            reply = self._read("scroll_points", body)
+            columns, body["offset"] = read_points(reply)
+            found += replies.points(reply, columns[0])
+            if body["offset"] is None:
+                return found
+
     def count(self, filter: FilterLike | None = None) -> int:
         """Counts the points that match the filter, or all points.
 
@@ -328,6 +384,22 @@ class Collection:
             searches.add_hint(error, body["query"])
             raise
         return replies.points(reply, read_points(reply)[0][0])
+
+    def ask(self, question: str, limit: int = 10, *, filter: FilterLike | None = None,
+            rerank: Reranker | None = None, candidates: int = 30) -> Points[Hit]:
+        """Searches by meaning and by words, in a collection that was created with `model` and `text_field`.
+
+        Args:
+            rerank: Sorts the best `candidates` again, and gives their scores. It takes the question and their
+                texts; `embedders.local_reranker()` returns such a function.
+        """
+        settings = text_search.settings_of(self._config())
+        self._connection.call(self._connection.need_model, settings.model)
+        hits = self.search({"text": question, "model": settings.model}, max(limit, candidates) if rerank else limit,
+                           text={settings.path: question}, filter=filter, using=settings.vector)
+        if rerank is None:
+            return hits
+        return self._connection.call(text_search.reranked, hits, question, settings.field, rerank, limit)
 
     def search_many(self, queries: Vectors | Sequence[Query], limit: int = 10, *,
                     filter: FilterLike | None = None, payload: PayloadSelection = True,

@@ -13,10 +13,11 @@ from . import _replies as replies
 from . import _requests as requests
 from ._arguments import as_list
 from ._connection import Connection, checked_key, open_native
+from ._texts import path_of
 from ._types import Distance, Durability, VectorParams
 from .collection import Collection
-from .embedders import Embedder, as_function
-from .errors import Error, InvalidError
+from .embedders import Embedder
+from .errors import Error, ExistsError, InvalidError
 from .results import Written
 
 
@@ -90,6 +91,7 @@ class Database:
 
     def create_collection(self, name: str, dim: int | None = None, distance: Distance = "cosine", *,
                           model: str | None = None, vectors: Mapping[str, VectorParams] | None = None,
+                          text_field: str | None = None, language: str | None = None,
                           metadata: Mapping[str, Any] | None = None, ttl_field: str | None = None,
                           quantization_config: Mapping[str, Any] | None = None,
                           change_feed_commits: int | None = None, recall: float | None = None,
@@ -105,7 +107,10 @@ class Database:
         Args:
             distance: How vectors are compared. With "cosine" and "dot", a higher score is nearer,
                 with "euclid" (or "l2") and "manhattan" a lower one.
-            model: The model that computes the vectors. Texts for other models are refused.
+            model: The model that computes the vectors. Texts for other models are refused. If it is
+                registered, or is "local", it gives `dim`.
+            text_field: With `model`: the payload field for `Collection.upsert_texts()` and `Collection.ask()`.
+                It gets a text index, for which `language` can name stop words and stems.
             vectors: Instead of `dim`, for points with several vectors or with other settings:
                 `{"image": {"dim": 512, "datatype": "float16"}, "text": {"dim": 384}}`. With
                 `{"sparse": True}` instead of `dim`, vectors are sparse; with `"multi": True`, each
@@ -123,6 +128,12 @@ class Database:
             if_not_exists: If a collection with this name and the same vectors exists, return it
                 instead of raising ExistsError.
         """
+        if model is not None and dim is None and vectors is None:
+            dim = self._connection.call(self._connection.dim_of, model)
+        if (text_field is not None and model is None) or (language is not None and text_field is None):
+            raise InvalidError("text_field: needs model; language: needs text_field")
+        if text_field is not None:
+            metadata = {**(metadata or {}), "text_field": text_field}
         if dim is not None and vectors is None:
             config = {"vectors": requests.vector_params({"dim": dim, "distance": distance})}
             config["vectors"]["model"] = model
@@ -139,7 +150,17 @@ class Database:
                                          "vector_index": vector_index,
                                          "result_cache_bytes": result_cache_bytes, "if_not_exists": if_not_exists},
                    durability, idempotency_key)
+        if text_field is not None:
+            self._index_texts(self.collection(name), text_field, language)
         return self.collection(name)
+
+    def _index_texts(self, collection: Collection, field: str, language: str | None) -> None:
+        info = collection.info()
+        known = (info["config"].get("metadata") or {}).get("text_field")
+        if known != field:
+            raise ExistsError(f"text_field: the collection {collection.name!r} exists with {known!r}, not {field!r}")
+        if language is not None or path_of(field) not in info["payload_schema"]:
+            collection.create_index(path_of(field), "text", settings={"scoring": True}, language=language)
 
     def collection(self, name: str) -> Collection:
         """Returns the collection with this name or alias. Does not check whether it exists: the
@@ -197,7 +218,7 @@ class Database:
                 called on the thread of the request, possibly on several at the same time. If it
                 raises an exception, the request raises it, and nothing is written.
         """
-        self._connection.native.register_embedder(model, as_function(embedder))
+        self._connection.register(model, embedder)
 
     # --- aliases ---
 

@@ -23,8 +23,10 @@ package_module = shared_module('_native', native_sources,
 
 package_files = [custom_target('aio.py', input: ['collection.py', 'database.py'], output: 'aio.py',
   command: [python, make_async, '@INPUT@', '@OUTPUT@'], depend_files: make_async, kwargs: package_file)]
-foreach name : ['__init__.py', '_arguments.py', '_connection.py', '_error.py', '_local_mode.py', '_native.pyi',
-                '_replies.py', '_requests.py', '_searches.py', '_types.py', 'collection.py', 'database.py',
+foreach name : ['__init__.py', '_arguments.py', '_connection.py', '_convert.py', '_error.py', '_frames.py',
+                '_helper.py', '_local_mode.py', '_native.pyi', '_parquet.py', '_providers.py', '_replies.py',
+                '_requests.py', '_searches.py', '_service.py', '_table_writes.py', '_tables.py', '_texts.py',
+                '_types.py', 'collection.py', 'database.py',
                 'embedders.py', 'errors.py', 'filters.py', 'qdrant.py', 'results.py', 'py.typed']
   package_files += fs.copyfile(name, kwargs: package_file)
 endforeach
@@ -36,6 +38,7 @@ endif
 alias_target('python_package', package_lib, package_program, package_module, package_files)
 # The pages that docstrings mention.
 install_data('../../../docs/changes.md', '../../../docs/embeddings.md', '../../../docs/encryption.md',
-  '../../../docs/filters.md', '../../../docs/quantization.md', '../../../docs/reliability.md',
+  '../../../docs/filters.md', '../../../docs/import.md',
+  '../../../docs/quantization.md', '../../../docs/reliability.md',
   '../../../docs/requests.md', '../../../docs/rest.md', '../../../docs/search.md', '../../../docs/transactions.md',
   install_dir: package_dir / 'docs', install_tag: 'python-runtime')

@@ -11,6 +11,7 @@ from typing import Any, Generic, NamedTuple, TypeVar
 import numpy as np
 import numpy.typing as npt
 
+from . import _frames as frames
 from .errors import NotFoundError
 
 #: How many points of a list are printed.
@@ -94,6 +95,15 @@ class Points(list[P], Generic[P]):
 
     def __repr__(self) -> str:
         return "[" + ",\n ".join([*map(repr, self[:_PRINTED]), *self._rest()]) + "]"
+
+    def to_arrow(self) -> Any:
+        """Returns a table of pyarrow with the columns `id`, `score`, one for each field of the payloads, and `vector` or
+        `vector.NAME`. A field whose values have no common type is JSON text."""
+        return frames.arrow_table(self)
+
+    def to_pandas(self) -> Any:
+        """Returns a DataFrame with the columns of `to_arrow()`."""
+        return frames.data_frame(self)
 
     def _rest(self) -> list[str]:
         return [f"... {len(self) - _PRINTED} more"] if len(self) > _PRINTED else []

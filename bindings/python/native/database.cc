@@ -4,6 +4,7 @@
 #include <memory>
 #include <new>
 
+#include "bindings/python/native/arrow.h"
 #include "bindings/python/native/blobs.h"
 #include "bindings/python/native/buffer.h"
 #include "bindings/python/native/search.h"
@@ -264,6 +265,10 @@ PyObject* search(PyObject* self, PyObject* const* arguments, Py_ssize_t count) {
     return run_search(as_database(self)->db, arguments, count);
 }
 
+PyObject* upsert_table(PyObject* self, PyObject* arguments) {
+    return upsert_arrow(as_database(self)->db, arguments);
+}
+
 PyObject* cancel(PyObject* self, PyObject* argument) {
     uint64_t ticket = 0;
     if (read_u64(argument, &ticket) == 0) return nullptr;
@@ -350,6 +355,7 @@ PyMethodDef methods[] = {
     {"submit", guard<submit>, METH_VARARGS, nullptr},
     {"search", reinterpret_cast<PyCFunction>(reinterpret_cast<void (*)()>(search)), METH_FASTCALL,
      nullptr},
+    {"upsert_arrow", upsert_table, METH_VARARGS, nullptr},
     {"cancel", cancel, METH_O, nullptr},
     {"backup", backup, METH_VARARGS, nullptr},
     {"health", health, METH_NOARGS, nullptr},

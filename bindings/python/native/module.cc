@@ -1,6 +1,7 @@
 // The extension module grapedb._native: grape.h with Python's types. _native.pyi describes it.
 #include <new>
 
+#include "bindings/python/native/arrow.h"
 #include "bindings/python/native/buffer.h"
 #include "bindings/python/native/database.h"
 #include "bindings/python/native/points.h"
@@ -42,6 +43,8 @@ constexpr Constant kConstants[] = {
 };
 
 PyMethodDef functions[] = {
+    {"arrow_columns", arrow_columns, METH_O, nullptr},
+    {"arrow_lines", arrow_lines, METH_O, nullptr},
     {"read_points", read_reply<read_points>, METH_O, nullptr},
     {"read_groups", read_reply<read_groups>, METH_O, nullptr},
     {"read_arrays", read_reply<read_arrays>, METH_O, nullptr},

@@ -1,0 +1,82 @@
+"""Converts points to tables of Arrow and pandas."""
+
+from __future__ import annotations
+
+import importlib
+import json
+from collections.abc import Sequence
+from typing import Any
+
+import numpy as np
+
+
+def need(module: str, extra: str = "tables") -> Any:
+    """Imports an optional package."""
+    try:
+        return importlib.import_module(module)
+    except ModuleNotFoundError as error:
+        error.add_note(f"Install it with: pip install {module.partition('.')[0]}; the extra grapedb[{extra}] names "
+                       "the usual packages")
+        raise
+
+
+def _columns(points: Sequence[Any]) -> tuple[dict[str, list[Any]], dict[str, list[Any]]]:
+    """Returns the columns of ids, scores and payloads, and those of vectors."""
+    values: dict[str, list[Any]] = {"id": [each.id for each in points]}
+    for name in ("score", "order_value"):
+        if points and hasattr(points[0], name):
+            values[name] = [getattr(each, name) for each in points]
+    names = dict.fromkeys(name for each in points for name in each.vectors)
+    vectors = {f"vector.{name}" if name else "vector": [each.vectors.get(name) for each in points] for name in names}
+    for key in dict.fromkeys(key for each in points for key in each.payload):
+        name = key
+        while name in values or name in vectors:
+            name = f"payload.{name}"
+        values[name] = [each.payload.get(key) for each in points]
+    return values, vectors
+
+
+def _value_array(arrow: Any, values: list[Any]) -> Any:
+    """A column whose values have no common type is JSON text."""
+    kinds = {type(each) for each in values if each is not None}
+    try:
+        if kinds == {int} and max(each or 0 for each in values) >= 2**63:
+            return arrow.array(values, arrow.uint64())
+        if len(kinds) <= 1 or kinds == {int, float}:
+            return arrow.array(values)
+    except (arrow.ArrowException, OverflowError):
+        pass
+    return arrow.array([None if each is None else json.dumps(each, ensure_ascii=False) for each in values],
+                       arrow.json_())
+
+
+def _vector_array(arrow: Any, vectors: list[Any]) -> Any:
+    first, floats = next(each for each in vectors if each is not None), arrow.list_(arrow.float32())
+    if isinstance(first, dict):
+        rows = [None if each is None else {"indices": list(each), "values": list(each.values())} for each in vectors]
+        return arrow.array(rows, arrow.struct({"indices": arrow.list_(arrow.uint32()), "values": floats}))
+    if first.ndim == 2:
+        return arrow.array([None if each is None else list(each) for each in vectors], arrow.list_(floats))
+    if any(each is None for each in vectors):
+        return arrow.array(vectors, floats)
+    return arrow.FixedSizeListArray.from_arrays(np.concatenate(vectors), len(first))
+
+
+def arrow_table(points: Sequence[Any]) -> Any:
+    arrow = need("pyarrow")
+    values, vectors = _columns(points)
+    return arrow.table({name: _value_array(arrow, each) for name, each in values.items()}
+                       | {name: _vector_array(arrow, each) for name, each in vectors.items()})
+
+
+def data_frame(points: Sequence[Any]) -> Any:
+    pandas = need("pandas")
+    values, vectors = _columns(points)
+
+    def series(column: list[Any]) -> Any:
+        """By default, a missing value would turn integers into floats."""
+        has_gaps = None in column and {type(each) for each in column} == {int, type(None)}
+        return pandas.array(column) if has_gaps else pandas.Series(column)
+
+    return pandas.DataFrame({name: series(each) for name, each in values.items()}
+                            | {name: pandas.Series(each, dtype=object) for name, each in vectors.items()})

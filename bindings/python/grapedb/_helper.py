@@ -1,0 +1,60 @@
+"""The tasks for which the program `grape` needs Python packages: python -m grapedb._helper TASK ARGUMENT...
+
+    table PATH VECTOR_FIELD COLLECTION   writes a table as JSON lines; see _convert.py
+    parquet PATH                         writes the export on stdin as Parquet, and prints nothing unless it fails
+    unpack zstd|xz|bzip2                 decompresses stdin
+    embed MODEL query|passage            reads a JSON array of texts, and writes an array of their vectors
+"""
+
+from __future__ import annotations
+
+import json
+import shutil
+import signal
+import sys
+
+from ._frames import need
+
+
+def _unpack(codec: str) -> None:
+    if codec == "zstd":
+        source = need("pyarrow").CompressedInputStream(sys.stdin.buffer, codec)
+    else:
+        source = need("lzma" if codec == "xz" else "bz2").open(sys.stdin.buffer)
+    shutil.copyfileobj(source, sys.stdout.buffer, 1 << 20)
+
+
+def _embed(model: str, role: str) -> None:
+    from .embedders import as_function, built_in
+
+    texts = json.loads(sys.stdin.buffer.read())
+    json.dump(as_function(built_in(model))(texts, role == "query").tolist(), sys.stdout)
+
+
+def main(task: str, *arguments: str) -> int:
+    # The program `grape` decides what to say about Ctrl-C, and may stop reading.
+    for name in ("SIGINT", "SIGPIPE"):
+        if hasattr(signal, name):
+            signal.signal(getattr(signal, name), signal.SIG_DFL)
+    try:
+        if task == "table":
+            from ._convert import write_table
+
+            write_table(*arguments)
+        elif task == "parquet":
+            from ._parquet import write_parquet
+
+            write_parquet(sys.stdin.buffer, *arguments)
+        else:
+            (_unpack if task == "unpack" else _embed)(*arguments)
+    except Exception as error:  # each package has its own kinds of errors
+        message = " ".join("; ".join([str(error) or type(error).__name__, *getattr(error, "__notes__", [])]).split())
+        if task not in ("table", "parquet"):
+            print(f"grape: {message}", file=sys.stderr)
+            return 1
+        sys.stdout.buffer.write(f"{'!' * (task == 'table')}{message}\n".encode(errors="replace"))
+    return 0
+
+
+if __name__ == "__main__":
+    sys.exit(main(*sys.argv[1:]))

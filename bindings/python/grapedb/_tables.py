@@ -1,0 +1,157 @@
+"""Reads tables and columns of pandas, polars, Arrow, DuckDB and Hugging Face, without importing these packages."""
+
+from __future__ import annotations
+
+import json
+from collections.abc import Iterable, Iterator, Mapping
+from typing import Any
+
+import numpy as np
+
+from . import _native
+from ._arguments import as_list
+from .errors import InvalidError
+
+#: How many rows of a table are read and written at once.
+ROWS = 8192
+
+
+def package_of(value: object) -> str:
+    """Returns the package that defines the class of a table, also for subclasses."""
+    packages = [each.__module__.partition(".")[0] for each in type(value).__mro__]
+    return next((each for each in packages if each in ("pandas", "polars", "pyarrow", "datasets")), packages[0])
+
+
+def is_table(value: object) -> bool:
+    """An iterator can also be one of ids, so it does not count."""
+    return not isinstance(value, (list, np.ndarray)) and any(
+        hasattr(type(value), each) for each in ("columns", "column_names", "iter_batches", "read_next_batch",
+                                                "scanner"))
+
+
+def parts(table: Any) -> Iterator[Any]:
+    """Yields DataFrames of pandas, or objects with the method `__arrow_c_stream__`."""
+    package = package_of(table)
+    if package == "pandas" and hasattr(table, "columns"):
+        table = table.reset_index() if any(table.index.names) and not set(table.index.names) & set(table) else table
+        yield from (table.iloc[first:first + ROWS] for first in range(0, max(len(table), 1), ROWS))
+    elif package == "datasets" and hasattr(table, "iter"):
+        yield from table.with_format("arrow").iter(ROWS)
+    elif hasattr(table, "collect_batches"):  # a LazyFrame of polars
+        yield from table.collect_batches()
+    elif hasattr(table, "iter_batches"):
+        yield from parquet_batches(table)
+    elif hasattr(table, "__arrow_c_stream__"):
+        yield table
+    elif package == "pyarrow" and hasattr(table, "to_batches"):  # a dataset or a scanner
+        yield from table.to_batches()
+    elif isinstance(table, Iterator):
+        for each in table:
+            yield from parts(each)
+    else:
+        raise InvalidError(f"vectors: are required, unless the first argument is a table; got {type(table).__name__}")
+
+
+def parquet_batches(file: Any) -> Iterator[Any]:
+    """Decodes the next batch while the caller writes one. A reader of the whole file would keep what it has read."""
+    from concurrent.futures import ThreadPoolExecutor
+
+    batches = (each for group in range(file.num_row_groups) for each in file.iter_batches(ROWS, row_groups=[group]))
+    with ThreadPoolExecutor(1) as pool:
+        coming = pool.submit(next, batches, None)
+        while (batch := coming.result()) is not None:
+            coming = pool.submit(next, batches, None)
+            yield batch
+
+
+def columns_of(part: Any) -> tuple[Any, list[str], list[str]]:
+    """Returns what to read the part from, the names of its columns, and those that look like dense vectors."""
+    if package_of(part) == "pandas":
+        names = [str(each) for each in part.columns]
+        if len(set(names)) != len(names):
+            raise InvalidError("table: two columns have the same name")
+        part = part.set_axis(names, axis=1)
+        firsts = {name: part[name].dropna().head(1).tolist() for name in names}
+        return part, names, [name for name, first in firsts.items() if first and _is_dense(first[0])]
+    stream = part.__arrow_c_stream__()
+    columns = _native.arrow_columns(stream)
+    if not columns:
+        raise InvalidError("vectors: are required, unless the first argument is a table; got a single column")
+    lists = [(name, items) for name, form, items in columns if form[:2] in ("+l", "+L", "+w")]
+    dense = [name for name, items in lists if items in ("e", "f", "g")]
+    return stream, [each[0] for each in columns], dense or [name for name, items in lists if items in tuple("cCsSiIlL")]
+
+
+def _is_dense(value: object) -> bool:
+    return isinstance(value, (list, np.ndarray)) and len(value) > 0 and isinstance(value[0], (int, float, np.number))
+
+
+def vector_columns(given: object, names: list[str], dense: list[str], params: Mapping[str, Any]) -> dict[str, str]:
+    """Returns the column for each name of a vector. `params` are those of the collection."""
+    if given is None or isinstance(given, Mapping):
+        return dict(given or {})
+    own = [""] if isinstance(params["vectors"].get("size"), int) else list(params["vectors"])
+    own += params.get("sparse_vectors") or {}
+    if isinstance(given, str):
+        return {own[0] if len(own) == 1 else given: given}
+    if given is not ...:
+        raise InvalidError("vectors: with a table, expected the name of a column, or one for each vector")
+    if found := {name: column for name in own for column in (name or "vector", f"vector.{name}") if column in names}:
+        return found
+    if len(own) == 1 and len(dense) == 1:
+        return {own[0]: dense[0]}
+    raise InvalidError(f"vectors: name the column with the vectors, one of: {', '.join(dense or names)}")
+
+
+def payload_columns(given: Iterable[Any] | None, names: list[str], used: list[str]) -> list[str]:
+    """pandas adds a column for labels of rows that have no name."""
+    chosen = [each for each in names if each not in used and not each.startswith("__index_level_")]
+    chosen = chosen if given is None else as_list(given, "payloads")
+    for each in [*used, *chosen]:
+        if each not in names:
+            raise InvalidError(f"table: there is no column {each!r}, only {', '.join(names)}")
+    return chosen
+
+
+def rows_of(table: Any) -> list[Any]:
+    """Returns the rows of a table as dictionaries, or else the items of a list."""
+    if package_of(table) == "pandas" and hasattr(table, "columns"):
+        # float32 has fewer digits than the float that Python makes of it.
+        short = [name for name, kind in table.dtypes.items() if kind == np.float32]
+        table = table.astype(dict.fromkeys(short, str)).astype(dict.fromkeys(short, float))
+        return list(table.to_dict("records")) if len(table.columns) else [{}] * len(table)
+    if is_table(table):
+        return [json.loads(line) for part in parts(table) for lines in _native.arrow_lines(part.__arrow_c_stream__())
+                for line in bytes(lines).splitlines()]
+    return as_list(plain_column(table), "payloads")
+
+
+def plain_column(values: Any) -> Any:
+    """Returns a column as a NumPy array or a list, and other values as they are. Missing values become None.
+
+    Lists of numbers that are stored together are not copied."""
+    package = package_of(values)
+    if package == "pandas" and hasattr(values, "name"):
+        if hasattr(values.dtype, "pyarrow_dtype"):
+            return plain_column(values.array.__arrow_array__())
+        if isinstance(values.dtype, np.dtype) and values.dtype.kind in "iu":
+            return values.to_numpy()
+        return [None if is_missing else each for each, is_missing in zip(values.tolist(), values.isna(), strict=True)]
+    if package == "polars" and hasattr(values, "name"):
+        if hasattr(values.dtype, "inner") and not values.null_count() and values.dtype.inner.is_numeric():
+            found = values.to_numpy()
+            return list(found) if found.dtype == object else found
+        return values.to_list()
+    if package == "pyarrow" and hasattr(values, "type"):
+        return _arrow_column(values)
+    return list(values) if package == "datasets" else values
+
+
+def _arrow_column(values: Any) -> Any:
+    if hasattr(values, "chunks"):
+        values = values.chunk(0) if values.num_chunks == 1 else values.combine_chunks()
+    if hasattr(values, "value_lengths") and len(values) and not values.null_count:
+        lengths, items = values.value_lengths().to_numpy(), values.flatten()
+        if lengths.min() == lengths.max() and not items.null_count and not items.type.num_fields:
+            return items.to_numpy(zero_copy_only=False).reshape(len(values), lengths[0])
+    return values.to_pylist()

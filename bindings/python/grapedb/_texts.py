@@ -1,0 +1,60 @@
+"""Collections that know their model and their text field."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterable, Mapping
+from typing import Any, NamedTuple
+
+from ._arguments import as_list
+from ._tables import plain_column, rows_of
+from .embedders import Reranker
+from .errors import InvalidError
+from .results import Hit, Points
+
+
+class Settings(NamedTuple):
+    model: str
+    vector: str
+    field: str
+
+    @property
+    def path(self) -> str:
+        return path_of(self.field)
+
+
+def path_of(field: str) -> str:
+    return field if re.fullmatch(r"[\w-]+", field) else f'"{field}"'
+
+
+def settings_of(config: Mapping[str, Any]) -> Settings:
+    vectors, field = config["params"]["vectors"], (config.get("metadata") or {}).get("text_field")
+    named = {"": vectors} if isinstance(vectors.get("size"), int) else vectors
+    models = [(each["model"], name) for name, each in named.items() if each.get("model")]
+    if len(models) != 1 or not isinstance(field, str):
+        raise InvalidError("the collection needs one dense vector with a model, and a text field; create it with "
+                           "model= and text_field=")
+    return Settings(*models[0], field)
+
+
+def points_of(settings: Settings, texts: Iterable[str], payloads: object) -> tuple[Any, list[dict[str, Any]]]:
+    """Returns the vectors and the payloads. An empty or missing text has no vector."""
+    given = as_list(plain_column(texts), "texts")
+    rows = [None] * len(given) if payloads is None else rows_of(payloads)
+    if len(rows) != len(given):
+        raise InvalidError(f"payloads: expected {len(given)}, one for each text, got {len(rows)}")
+    for i, each in enumerate(given):
+        if not isinstance(each, str | None):
+            raise InvalidError(f"texts[{i}]: expected a string, got {type(each).__name__}")
+    vectors = [{"text": each, "model": settings.model} if each and each.strip() else None for each in given]
+    return {settings.vector: vectors}, [{**(row or {}), settings.field: each}
+                                        for row, each in zip(rows, given, strict=True)]
+
+
+def reranked(hits: Points[Hit], question: str, field: str, rerank: Reranker, limit: int) -> Points[Hit]:
+    scores = list(rerank(question, [str(each.payload.get(field) or "") for each in hits])) if hits else []
+    if len(scores) != len(hits):
+        raise InvalidError(f"rerank: returned {len(scores)} scores for {len(hits)} texts")
+    for hit, score in zip(hits, scores, strict=True):
+        hit.score = float(score)
+    return Points(sorted(hits, key=lambda each: -each.score)[:limit])

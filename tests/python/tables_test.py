@@ -1,0 +1,181 @@
+"""Tests tables and columns of pandas, polars, Arrow and DuckDB as arguments and results."""
+
+import asyncio
+import datetime
+import decimal
+import json
+import os
+import random
+import tracemalloc
+import uuid
+
+import duckdb
+import grapedb
+import numpy as np
+import pandas as pd
+import polars as pl
+import pyarrow as pa
+import pyarrow.dataset
+import pyarrow.parquet
+from collection_test import fails
+
+SEED = int(os.environ.get("GRAPE_SEED", random.randrange(2**32)))
+PAYLOADS = [{"city": "Oslo", "n": 1, "x": 0.1}, {"city": None, "n": None, "x": None},
+            {"city": "a text of more than twelve bytes", "n": 2**60 + 1, "x": 2.5}]
+POINTS = list(zip([1, 2, 3], PAYLOADS, [[1, 0], None, [0.5, 2]], strict=True))
+TABLE = pa.table({"id": [1, 2, 3], "embedding": [each[2] for each in POINTS],
+                  "city": [each["city"] for each in PAYLOADS],
+                  "n": [each["n"] for each in PAYLOADS], "x": pa.array([0.1, float("nan"), 2.5], pa.float32())})
+
+
+def fresh(**options):
+    return grapedb.open(":memory:").create_collection("c", **options or {"dim": 2, "distance": "dot"})
+
+
+def stored(points):
+    return [(each.id, each.payload, each.vectors[""].tolist() if each.vectors else None)
+            for each in points.scroll(vectors=True)]
+
+
+def test_all_kinds_of_tables_give_the_same_points():
+    pyarrow.parquet.write_table(TABLE, "t.parquet", row_group_size=2)
+    frame = TABLE.to_pandas(types_mapper={pa.int64(): pd.Int64Dtype()}.get)
+    polars = pl.from_arrow(TABLE)
+    halves = TABLE.set_column(1, "embedding", TABLE["embedding"].cast(pa.large_list(pa.float16())))
+    for table in [TABLE, TABLE.to_reader(1), pa.concat_tables([TABLE[:1], TABLE[1:]]), halves, frame, polars,
+                  polars.lazy(), polars.cast({"embedding": pl.Array(pl.Float32, 2)}), duckdb.from_arrow(TABLE),
+                  frame.set_index("id"), frame.iloc[[2, 0, 1]], iter([frame[:2], frame[2:]]),
+                  pyarrow.parquet.ParquetFile("t.parquet"), pyarrow.dataset.dataset("t.parquet")]:
+        points = fresh()
+        assert points.upsert(table).points == 3 and stored(points) == POINTS, (type(table), stored(points))
+    for table, rest in [(TABLE, TABLE.select(["city", "n", "x"])), (frame, frame[["city", "n", "x"]]),
+                        (polars, polars["city", "n", "x"])]:
+        points = fresh()
+        points.upsert(table["id"], table["embedding"], rest)
+        assert stored(points) == POINTS, (type(table), stored(points))
+        assert [len(each) for each in points.search_many(table["embedding"][:1])] == [2]
+
+
+def test_columns_can_be_named():
+    points = fresh(vectors={"a": {"dim": 2, "distance": "dot"}, "words": {"sparse": True},
+                            "m": {"dim": 1, "multi": True}})
+    table = pa.table({"key": ["k"], "first": [[1, 2]], "words": [{"indices": [3], "values": [0.5]}], "m": [[[1.0]]],
+                      "kept": [1], "left": [b"bytes"]})
+    fails(grapedb.InvalidError, lambda: points.upsert(table), "no column 'id'", "key, first")
+    fails(grapedb.InvalidError, lambda: points.upsert(table, id_column="key"), "column 'left', row 0")
+    points.upsert(table, {"a": "first", "words": "words", "m": "m"}, ["kept"], id_column="key")
+    point = points.get("k", vectors=True)
+    assert (point.payload, point.vectors["a"].tolist(), point.vectors["words"]) == ({"kept": 1}, [1, 2], {3: 0.5})
+    copy = fresh(vectors={"a": {"dim": 2, "distance": "dot"}, "words": {"sparse": True},
+                          "m": {"dim": 1, "multi": True}})
+    copy.upsert(points.to_arrow(vectors=True))
+    assert copy.to_arrow(vectors=True) == points.to_arrow(vectors=True)
+    two = TABLE.append_column("other", TABLE["embedding"])
+    fails(grapedb.InvalidError, lambda: fresh().upsert(two), "embedding, other")
+    for wrong, says in [([[1, 2], [1]], "2 dimensions"), ([[1, 2], [1, None]], "null"),
+                        ([[1, 2], [1, 1e300]], "infinity")]:
+        fails(grapedb.InvalidError, lambda wrong=wrong: fresh().upsert(pa.table({"id": [1, 2], "vector": wrong})), says)
+
+
+def random_column(pick, depth=2):
+    """Returns a type, and a function that returns one of its values with the JSON of that."""
+    def same(make):
+        return lambda: (value := make(), value)
+
+    def moment(zone):
+        value = datetime.datetime(1, 1, 2) + datetime.timedelta(microseconds=pick.randrange(315 * 10**15))
+        return value.replace(tzinfo=zone), value.isoformat() + ("Z" if zone else "")
+
+    def amount():
+        value = decimal.Decimal(pick.randrange(-10**pick.choice([2, 15, 25]), 10**15)).scaleb(-3)
+        return value, float(value) if len(value.normalize().as_tuple().digits) <= 15 else str(value)
+
+    def word():
+        return "".join(pick.choices('a"ü\n葡', k=pick.randrange(20)))
+
+    kinds = [(pa.bool_(), same(lambda: pick.random() < 0.5)), (pa.int8(), same(lambda: pick.randrange(-128, 128))),
+             (pa.uint16(), same(lambda: pick.randrange(2**16))), (pa.uint64(), same(lambda: pick.randrange(2**64))),
+             (pa.float64(), same(pick.random)), (pa.string_view(), same(word)), (pa.large_string(), same(word)),
+             (pa.dictionary(pa.int16(), pa.string()), same(word)), (pa.decimal128(30, 3), amount),
+             (pa.timestamp("us"), lambda: moment(None)), (pa.timestamp("us", "UTC"), lambda: moment(datetime.UTC)),
+             (pa.date32(), lambda: (day := moment(None)[0].date(), day.isoformat())),
+             (pa.time64("ns"), lambda: (time := moment(None)[0].time(), time.isoformat())),
+             (pa.binary(16), lambda: ((value := uuid.UUID(int=pick.getrandbits(128))).bytes, str(value)))]
+    if depth == 0 or pick.random() < 0.6:
+        kind, make = pick.choice(kinds)
+    else:
+        inner, item = random_column(pick, depth - 1)
+
+        def items(count):
+            made = [item() for _ in range(count)]
+            return [each[0] for each in made], [each[1] for each in made]
+        kind, make = pick.choice([
+            (pa.list_(inner), lambda: items(pick.randrange(3))), (pa.list_(inner, 2), lambda: items(2)),
+            (pa.struct({"a": inner}), lambda: [{"a": each} for each in item()]),
+            (pa.map_(pa.string(), inner), lambda: ([("k", (made := item())[0])], {"k": made[1]}))])
+    return kind, lambda: (None, None) if pick.random() < 0.2 else make()
+
+
+def test_all_types_of_arrow_become_their_json():
+    print("seed", SEED)
+    pick, points = random.Random(SEED), fresh()
+    for _ in range(300):
+        kind, make = random_column(pick)
+        values, first = [make() for _ in range(20)], pick.randrange(12)
+        table = pa.table({"id": range(20), "x": pa.array([each[0] for each in values], kind)})
+        points.upsert(table[first:], None)
+        assert [each.payload["x"] for each in points.get_many(range(first, 20))] == [
+            each[1] for each in values[first:]], kind
+
+
+def test_missing_values_become_none():
+    frame = pd.DataFrame({"at": pd.to_datetime(["2024-03-01", None]), "word": ["a", None], "x": [0.5, np.nan]})
+    points, odd = fresh(), {"a": pd.NA, "b": [np.float32("nan")], "c": decimal.Decimal("1.50"),
+                            "d": decimal.Decimal("1e-400")}
+    points.upsert([1, 2, 3], [[1, 0]] * 3, [*frame.to_dict("records"), odd])
+    assert [each[1] for each in stored(points)] == [
+        {"at": "2024-03-01T00:00:00", "word": "a", "x": 0.5}, dict.fromkeys(frame),
+        {"a": None, "b": [None], "c": 1.5, "d": "1E-400"}]
+    fails(grapedb.InvalidError, lambda: points.upsert([1], [[1, 0]], [{"x": float("inf")}]), "payloads[0].x")
+
+
+def test_large_tables_are_written_in_parts_without_a_copy():
+    vectors = np.random.default_rng(1).random((20_000, 64), np.float32)
+    table = pa.table({"id": range(len(vectors)), "v": pa.FixedSizeListArray.from_arrays(vectors.ravel(), 64)})
+    points = fresh(dim=64, distance="dot")
+    tracemalloc.start()
+    assert points.upsert(table).version == 3
+    points.upsert(np.arange(len(vectors)), table["v"])
+    assert tracemalloc.get_traced_memory()[1] < vectors.nbytes / 4 and pa.total_allocated_bytes() < vectors.nbytes / 4
+    tracemalloc.stop()
+    assert np.array_equal(points.to_arrow(vectors=True)["vector"].combine_chunks().flatten(), vectors.ravel())
+    points = fresh(dim=64)
+    error = fails(grapedb.InvalidError, lambda: points.upsert(table.set_column(0, "id", [[*range(19_999), -1]])))
+    assert "first 16384 rows" in error.__notes__[0] and points.count() == 16384
+
+
+def test_tables_in_transactions_and_coroutines():
+    async def write():
+        async with grapedb.open_async(":memory:") as db:
+            points = await db.create_collection("c", dim=2)
+            async with db.transaction() as transaction:
+                await transaction.collection("c").upsert(TABLE)
+                assert await points.count() == 0
+            return await points.to_pandas()
+    assert asyncio.run(write())["id"].tolist() == [1, 2, 3]
+
+
+def test_results_become_tables():
+    words = fresh()
+    words.upsert(TABLE)
+    words.set_payload(1, {"id": "own", "mixed": 1})
+    words.set_payload(2, {"mixed": "a"})
+    hits = words.search([1, 0], vectors=True)
+    assert hits.to_arrow().select(["id", "score", "payload.id", "vector"]).to_pylist() == [
+        {"id": 1, "score": 1, "payload.id": "own", "vector": [1, 0]},
+        {"id": 3, "score": 0.5, "payload.id": None, "vector": [0.5, 2]}]
+    assert hits.to_pandas().columns.tolist() == hits.to_arrow().column_names
+    assert words.to_pandas()["n"].tolist() == [1, pd.NA, 2**60 + 1]
+    assert [json.loads(each or "null") for each in words.to_arrow()["mixed"].to_pylist()] == [1, "a", None]
+    assert duckdb.sql("select id from words where city = 'Oslo'").fetchall() == [(1,)]
+    assert len(words.to_arrow("n < 0")) == len(words.to_pandas("n < 0")) == 0
