@@ -7,6 +7,7 @@
 
 #include "capi/operation_of.h"
 #include "core/base/system/machine.h"
+#include "net/server/call/provider.h"
 #include "net/server/cluster/open.h"
 #include "net/server/grpc/calls.h"
 #include "net/server/http/protocols.h"
@@ -52,6 +53,7 @@ Server::~Server() {
 
 Status Server::start() {
     const settings::Settings& settings = services_.settings;
+    GRAPE_TRY(call::add_provider(settings, services_.models));
     services_.limits.connections_max = std::min(settings.connections_max, possible_connections());
     services_.limits.idle_timeout_ms = settings.idle_timeout_s * 1000;
     services_.limits.client_timeout_ms = settings.client_timeout_s * 1000;

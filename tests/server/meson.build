@@ -12,6 +12,7 @@ server_tests = {
   'neighbours': files('neighbours_test.py'),
   'openapi': files('openapi_test.py'),
   'operations': files('operations_test.py'),
+  'provider': files('provider_test.py'),
   'queries': files('queries_test.py'),
   'reads': files('reads_test.py'),
   'secrets': files('secrets_test.py'),

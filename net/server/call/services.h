@@ -38,7 +38,7 @@ struct Services {
     // In a cluster, this one is empty and only limits the memory of requests.
     std::unique_ptr<engine::Database> database;
     std::unique_ptr<Cluster> cluster;  // null without cluster mode
-    const embed::Models models;
+    embed::Models models;
     // A node of a cluster ends if snapshots leave no room for its log.
     snapshots::Store snapshots{settings.snapshots_path, snapshots::make_shelf(settings),
                                settings.memory_max_mb << 20, settings.encryption_key,

@@ -49,6 +49,10 @@ struct Settings {
     uint64_t repair_after_s = 300, transfer_mb_per_s = 100, log_max_kb = 256u << 10;
     bool balances = true;
 
+    std::string embedder_provider = "none", embedder_url, embedder_model, embedder_key;
+    std::string query_prefix, document_prefix;
+    uint64_t embedder_dimensions = 0, embedder_timeout_s = 60;
+
     std::string log_level = "info", log_format = "text";
     double slow_query_s = 1;
     bool enable_audit = false;

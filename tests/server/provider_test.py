@@ -1,0 +1,53 @@
+#!/usr/bin/env python3
+"""Tests a server that lets a provider compute the vectors of texts."""
+
+import os
+import sys
+
+from server_support import ROOT, Server, run_cases
+
+sys.path.append(os.path.join(ROOT, "tests", "support"))
+from providers import KEY, MODEL, PROVIDERS, Provider
+
+
+def start(folder, provider, key=KEY, **settings):
+    os.mkdir(own := os.path.join(folder, provider.name + key[0]))
+    server = Server(own, embedder__provider=provider.name, embedder__url=provider.url, embedder__model=MODEL,
+                    embedder__api_key=key, **settings)
+    assert server.send("PUT", "/collections/c", {"vectors": {"size": 2, "distance": "Manhattan"}}).result
+    return server
+
+
+def upsert(server, texts):
+    points = [{"id": i, "vector": {"text": each, "model": MODEL}} for i, each in enumerate(texts)]
+    return server.send("PUT", "/collections/c/points", {"points": points})
+
+
+def each_provider_gets_requests_within_its_limits(folder):
+    texts = [f"{i:05}" + "x" * (i % 1500) for i in range(2100)]
+    for name in PROVIDERS:
+        with Provider(name) as provider, start(folder, provider, embedder__query_prefix="q: ") as server:
+            assert upsert(server, texts).result
+            found = server.send("POST", "/collections/c/points/scroll", {"limit": 9999, "with_vector": True}).result
+            assert [each["vector"] for each in found["points"]] == [[len(each), 0] for each in texts]
+            (hit,) = server.send("POST", "/collections/c/points/query",
+                                 {"query": {"text": "x" * 1002, "model": MODEL}, "limit": 1}).result["points"]
+            assert (hit["id"], hit["score"]) == (1000, name in ("gemini", "nvidia")) and set(provider.statuses) == {200}
+
+
+def failures_change_nothing_and_do_not_show_the_key(folder):
+    with Provider("openai") as provider:
+        with start(folder, provider, key="wrong-key") as server:
+            reply = upsert(server, ["a"])
+            assert reply.status == 503 and b"401" in reply.body
+            assert "wrong-key" not in reply.body.decode() + server.log()
+        with start(folder, provider) as server:
+            for text, cause in [("", b"is empty"), ("long" * 9000, b"too many tokens")]:
+                reply = upsert(server, ["a", text])
+                assert reply.status == 400 and cause in reply.body and server.count() == 0, reply
+            provider.first_statuses, provider.texts_max = [429, 500], 2
+            assert upsert(server, list("abcde")).result and server.count() == 5
+
+
+if __name__ == "__main__":
+    run_cases(sys.modules[__name__])
