@@ -12,6 +12,9 @@ fuzz_targets = {
   'fuzz_point_id': payload_dep,
   'fuzz_rest': [rest_dep, engine_dep],
 }
+if has_command
+  fuzz_targets += {'fuzz_import': [readers_dep, grape_dep]}
+endif
 if get_option('server')
   fuzz_targets += {'fuzz_grpc': grpc_dep, 'fuzz_http1': http_dep, 'fuzz_http2': http_dep}
   if libraft.found()

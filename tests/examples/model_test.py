@@ -36,7 +36,7 @@ class RealModel(unittest.TestCase):
 
     def test_the_readme(self):
         program, expected = map("".join, zip(*self.examples_of("README.md"), strict=True))
-        self.assertIn("local_model(", program)
+        self.assertIn('model="local"', program)
         self.assertEqual(self.output_of(program), expected)
 
     def test_the_page_about_embeddings_twice_in_one_process(self):

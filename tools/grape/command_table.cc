@@ -52,18 +52,23 @@ const Command kCreate = {
     .run = commands::run_create};
 
 const std::vector<const char*> kImportText = {
-    "Reads vectors (.npy, .fvecs, .bvecs), JSON lines (.jsonl), CSV (.csv), and files written "
-    "by `grape export`. All of them can be compressed with gzip (.gz). Existing points with "
-    "the same ids are replaced.",
+    "Reads vectors (.npy, .fvecs, .bvecs, .fbin), JSON (.jsonl, .json), CSV (.csv, .tsv), and "
+    "files written by `grape export`. All of them can be compressed (.gz, .zst). The command of "
+    "the Python package also reads .parquet, .arrow, .npz, .h5 and .xlsx, and the directories of "
+    "Chroma and LanceDB. Existing points with the same ids are replaced.",
     "Rows of vector files are numbered 0, 1, 2, ..., unless --id-field names a field with "
     "their ids. If the collection already has points, --append continues after the largest "
     "numeric id, and --replace starts from 0 and overwrites existing points.",
-    "--payloads names a file with the payloads of the rows, in the same order: JSON lines, or "
-    "CSV if its name ends with .csv.",
+    "--payloads names a file with the payloads of the rows, in the same order: JSON, CSV or "
+    "Parquet.",
     "Each line of a JSON lines file is a point, {\"id\": 1, \"vector\": [0.1, 0.2], "
     "\"payload\": {...}}. With --vector-field a line can be any object: that field is the "
     "vector, the field named by --id-field is the id, and the other fields are the payload. "
-    "A CSV file is read in the same way; its first line contains the names of the columns.",
+    "A CSV file is read in the same way; its first line contains the names of the columns. "
+    "Its delimiter, encoding and types are detected; --dry-run shows them.",
+    "With --embedder, FILE can be a folder. Its documents are split into passages. Repeat the "
+    "command to follow changes: it skips unchanged files, and deletes the passages of deleted "
+    "ones.",
     "Points are written in requests of 1000, each applied completely or not at all. After an "
     "error or Ctrl-C, the points of completed requests remain in the collection; the message "
     "says how many points were imported and how to resume.",
@@ -75,6 +80,59 @@ const std::vector<const char*> kImportText = {
     "an error. The command of the Python package also takes a directory of Qdrant's local "
     "mode."};
 
+const std::vector<Option> kImportOptions = {
+    text_option("from-qdrant", "URL", "copy from the REST API of a Qdrant server"),
+    text_option("into", "NAME", "with --from-qdrant: another name for COLLECTION"),
+    text_option("shard-key-field", "NAME",
+                "with --from-qdrant: keep shard keys in this field of the payloads"),
+    {.name = "split-shard-keys",
+     .help = "with --from-qdrant: create a collection COLLECTION-KEY for each shard key"},
+    {.name = "skip-refused",
+     .help = "with --from-qdrant: leave out and list refused points, indexes and limits"},
+    {.name = "restart", .help = "with --from-qdrant: do not continue an earlier import"},
+    number_option("wait",
+                  "with --from-qdrant: seconds to wait for a server that makes no progress; "
+                  "the default is 300"),
+    file_option("payloads", "file with one payload for each row of FILE"),
+    number_option("first-id",
+                  "number the points from N and overwrite existing ones; the default is 0"),
+    {.name = "append", .help = "number the points after the largest numeric id"},
+    {.name = "replace", .help = "number the points from 0 and overwrite existing ones"},
+    text_option("id-field", "NAME",
+                "take each id from this field or column; with --payloads, the field also remains "
+                "in the payload"),
+    text_option(
+        "vector-field", "NAME",
+        "take each vector from this field or column; dim_* means a column for each element"),
+    text_option("text-field", "NAME",
+                "with --embedder: compute each vector from this field or column"),
+    text_option("embedder", "COMMAND",
+                "computes the vectors of texts, as for `grape search`; `local` is a ready model"),
+    {.name = "type",
+     .help = "the type of a column: text, number, bool, json or decimal-comma; can be repeated",
+     .value = Value::text,
+     .shown = "NAME=TYPE",
+     .repeated = true},
+    text_option("columns", "NAMES",
+                "names of the columns of a CSV file without a header, with commas between them"),
+    {.name = "dry-run", .help = "only show how the files would be read"},
+    text_option("delimiter", "C",
+                "character between the columns of a CSV file, or tab; by default it is detected"),
+    kUsing,
+    {.name = "create", .help = "create the collection if it does not exist"},
+    kDistance,
+    number_option("skip", "skip the first N rows or lines, for example to resume an import"),
+    number_option("limit", "import at most N points"),
+    number_option("batch", "points per request, 1 to 100000; the default is 1000"),
+    kDurability,
+    choice_option(
+        "format", "NAME",
+        "format of FILE, if its name does not show it: npy, fvecs, bvecs, jsonl, csv, json, "
+        "tsv, fbin, parquet, arrow",
+        {"npy", "fvecs", "bvecs", "jsonl", "csv", "json", "tsv", "fbin", "parquet", "arrow"}),
+    {.name = "no-optimize", .help = "do not run `grape optimize` afterwards"},
+    kQuiet};
+
 const Command kImport = {
     .name = "import",
     .summary = "import points from a file or from a Qdrant server",
@@ -82,48 +140,11 @@ const Command kImport = {
     .arguments = {kDatabase,
                   {.name = "COLLECTION", .help = kCollection.help, .required = false},
                   {.name = "FILE",
-                   .help = "file to import; - reads stdin and requires --format",
+                   .help = "files to import; - reads stdin and requires --format",
                    .value = Value::file,
-                   .required = false}},
-    .options =
-        {text_option("from-qdrant", "URL", "copy from the REST API of a Qdrant server"),
-         text_option("into", "NAME", "with --from-qdrant: another name for COLLECTION"),
-         text_option("shard-key-field", "NAME",
-                     "with --from-qdrant: keep shard keys in this field of the payloads"),
-         {.name = "split-shard-keys",
-          .help = "with --from-qdrant: create a collection COLLECTION-KEY for each shard key"},
-         {.name = "skip-refused",
-          .help = "with --from-qdrant: leave out and list refused points, indexes and limits"},
-         {.name = "restart", .help = "with --from-qdrant: do not continue an earlier import"},
-         number_option("wait",
-                       "with --from-qdrant: seconds to wait for a server that makes no progress; "
-                       "the default is 300"),
-         file_option("payloads", "JSON lines or CSV file with one payload for each row of FILE"),
-         number_option("first-id",
-                       "number the points from N and overwrite existing ones; the default is 0"),
-         {.name = "append", .help = "number the points after the largest numeric id"},
-         {.name = "replace", .help = "number the points from 0 and overwrite existing ones"},
-         text_option(
-             "id-field", "NAME",
-             "take each id from this field or column; with --payloads, the field also remains "
-             "in the payload"),
-         text_option("vector-field", "NAME",
-                     "take each vector from this field or column, a JSON array"),
-         text_option("delimiter", "C",
-                     "character between the columns of a CSV file, or tab; the default is a comma"),
-         kUsing,
-         {.name = "create", .help = "create the collection if it does not exist"},
-         kDistance,
-         number_option("skip", "skip the first N rows or lines, for example to resume an import"),
-         number_option("limit", "import at most N points"),
-         number_option("batch", "points per request, 1 to 100000; the default is 1000"),
-         kDurability,
-         choice_option(
-             "format", "NAME",
-             "format of FILE, if its name does not show it: npy, fvecs, bvecs, jsonl, csv",
-             {"npy", "fvecs", "bvecs", "jsonl", "csv"}),
-         {.name = "no-optimize", .help = "do not run `grape optimize` afterwards"},
-         kQuiet},
+                   .required = false,
+                   .repeated = true}},
+    .options = kImportOptions,
     .examples =
         {{"vectors from NumPy, into a new collection",
           "grape import my.grape words vectors.npy --create"},
@@ -143,7 +164,8 @@ const Command kExport = {
     .summary = "write a collection to a file",
     .text =
         {"Writes the settings of the collection, its payload indexes and all its points as JSON "
-         "lines, compressed if the name ends with .gz. `grape import --create` restores the "
+         "lines, compressed if the name ends with .gz. The command of the Python package also "
+         "writes .parquet. `grape import --create` restores the "
          "collection from this file.",
          "The file gets its name when it is complete."},
     .arguments = {kDatabase,

@@ -44,7 +44,8 @@ const Command kSearch = {
              "--text ranks the points by the words in a payload field, which needs a text index "
              "(`grape create-index`). With a vector and --text, the results of both are combined.",
              "The command for --embedder reads a JSON array of texts from stdin and prints a JSON "
-             "array with a vector for each.",
+             "array with a vector for each. `local` is a ready model in the command of the Python "
+             "package; a collection that was imported with it needs no --embedder.",
              "Prints a table on a terminal, and otherwise JSON lines, one per point."},
     .arguments = {kDatabase, kCollection},
     .options = {kText,

@@ -60,7 +60,6 @@ def a_npy_of_another_shape(folder):
     refused(folder, "bad.npy", npy_bytes([[1, 2, 3]], shape="()"), "shape: 0 dimensions")
     refused(folder, "bad.npy", npy_bytes([], shape=(5, 0)), "vectors of 0 elements")
     refused(folder, "bad.npy", npy_bytes([], shape=(1, 65537), data=b"\0" * 262148), "65537")
-    refused(folder, "bad.npy", npy_bytes(rows(2, 3), fortran=True), "fortran_order: True")
 
 
 def a_npy_of_another_size(folder):
@@ -89,10 +88,10 @@ def vecs_that_are_wrong(folder):
 
 
 def a_file_of_another_kind(folder):
-    refused(folder, "a.npz", b"PK", "numpy.save()")
+    refused(folder, "a.npz", b"PK", "grapedb[tables]")
     refused(folder, "a.npy.gz", b"\x1f\x8b", "incomplete gzip data")
-    refused(folder, "a.npy.xz", b"x", "decompress it first")
-    refused(folder, "a.txt", b"x", "expected a name that ends with .npy")
+    refused(folder, "a.fbin", b"\2\0\0\0\1\0\0\0abcd", "is cut off in row 1")
+    refused(folder, "a.dat", b"x", "expected a name that ends with .npy")
     refused(folder, "noending", b"x", "expected a name that ends with .npy")
     os.mkdir(os.path.join(folder, "folder.npy"))
     grape(folder, "import", "db", "c", "folder.npy", code=4, text="folder.npy: is a directory")
@@ -142,7 +141,8 @@ def a_wrong_line_is_named_and_the_requests_before_stay(folder):
             ("[1, 2, 3]", "expected a JSON object"),
             ("hello", "line 18: JSON: byte 0: expected a value"),
             ('{"id": 7, "vector": [1, 2, 03]}', "JSON: byte 28: expected ',' or ']'"),
-            ('{"id": 7, "vector": [1, 2, NaN]}', ": expected a value"),
+            ('{"id": 7, "vector": [1, 2, NaN]}', "vector[2]: expected a number, got null"),
+            ('{"id": 7, "vector": [1, 2, Infinity]}', "JSON has no Infinity"),
             ('{"id": 7, "vector": [1, 2, 1e999]}', "too large for a double"),
             ('{"id": 7, "vector": [1, 2, 1e39]}', "vector[2]: NaN and infinity are not allowed"),
             ('{"id": 7, "vector": [1, 2, "3"]}', "vector[2]: expected a number, got a string"),
@@ -176,7 +176,7 @@ def a_wrong_line_is_named_and_the_requests_before_stay(folder):
 def lines_that_do_not_tell_the_dimension(folder):
     for text, why in (("", "has no points"), ("\n\n", "has no points"), ("{", "line 1: JSON: byte 1"),
                       ('\n{"id": 1}\n', "line 2: vector: required for --create"),
-                      ('{"id": 1, "vector": "x"}\n', "line 1: vector: required for --create")):
+                      ('{"id": 1, "vector": "x"}\n', 'line 1: "vector": expected an array of numbers')):
         refused(folder, "bad.jsonl", text, why)
 
 
@@ -217,7 +217,7 @@ def payloads_that_do_not_fit_the_rows(folder):
     done = grape(folder, *base, "/dev/stdin", code=4, stdin=b'{"k": 1}\n' * 4)
     assert "ends after line 4" in done.err, done.err
     write(folder, "p.jsonl", '{"k": 1}\n{"k": 2}\n\n{"k": 4}\n{"k": 5}\n')
-    grape(folder, *base, "p.jsonl", code=4, text="p.jsonl: line 3: JSON: byte 0: ")
+    grape(folder, *base, "p.jsonl", code=4, text="p.jsonl: has 4 payloads")
     write(folder, "p.jsonl", '{"k": 1}\n{"k": 2}\n[3]\n{"k": 4}\n{"k": 5}\n')
     grape(folder, *base, "p.jsonl", code=4, text="p.jsonl: line 3: expected a JSON object")
     write(folder, "p.jsonl", '{"k": 1}\n{"k": 2}\n{"j": 3}\n{"k": -4}\n{"k": 5}\n')

@@ -93,16 +93,15 @@ def invalid_files_are_refused(folder):
             ('a,b\n"1\n2",3\n1,2,3\n', "line 4: has 3 cells"),
             ("a,a\n1,2\n3,4\n", "line 1: two columns have the name 'a'"),
             ("a,\n1,2\n3,4\n", "line 1: column 2 has no name"),
-            ("a;b\n1;2\n3;4\n", "line 1: the header has no comma; name the character"),
             ('a,b\n1,2\n"3,4\n', "line 3: a closing quote is missing"),
             ('a,b\n1,2\n"3"x,4\n', "line 3: unexpected text after a closing quote: x"),
             ("a,b\n1,2\n", "has 1 payloads, but vectors.npy has 2 rows"),
-            (b"a,b\n1,2\n\xfc,4\n", "line 3: not UTF-8")):
+            (b"a,b\n\xc3\xbc,2\n\xfc,4\n", "line 3: not UTF-8")):
         grape(folder, "import", "db", "c", "vectors.npy", "--payloads", write(folder, "p.csv", text),
               code=4, text="p.csv: " + error)
-    write(folder, "v.csv", 'v\n"[1, 2, 3]"\n[1 2 3]\n')
+    write(folder, "v.csv", 'v\n"[1, 2, 3]"\n[1 2 x]\n')
     grape(folder, "import", "db", "c", "v.csv", "--vector-field", "v", code=4,
-          text='line 3: "v": expected JSON, such as [0.1, 0.2]')
+          text='line 3: "v": expected an array of numbers')
     grape(folder, "import", "db", "c", "v.csv", "--vector-field", "w", code=4, text="w: is required")
     grape(folder, "import", "db", "c", "v.csv", code=2, text="--vector-field must name the column")
     grape(folder, "import", "db", "c", "v.csv", "--vector-field", "v", "--delimiter", "ab", code=2,

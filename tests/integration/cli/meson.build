@@ -7,6 +7,8 @@ cli_tests = {
   'csv': files('csv_test.py'),
   'export': files('export_test.py'),
   'files': files('files_test.py'),
+  'folders': files('folders_test.py'),
+  'forms': files('forms_test.py'),
   'import': files('import_test.py'),
   'old_databases': files('old_databases_test.py'),
   'pages': files('pages_test.py'),

@@ -10,6 +10,7 @@ namespace grape::cli::commands {
 support::Exit run_create(const syntax::Arguments& arguments, support::Output& out);
 support::Exit run_import(const syntax::Arguments& arguments, support::Output& out);
 support::Exit run_import_qdrant(const syntax::Arguments& arguments, support::Output& out);
+support::Exit run_import_documents(const syntax::Arguments& arguments, support::Output& out);
 // Throws a Failure if an import of a file has options that need --from-qdrant.
 void refuse_qdrant_options(const syntax::Arguments& arguments);
 support::Exit run_backup(const syntax::Arguments& arguments, support::Output& out);

@@ -47,20 +47,21 @@ class Snapshot {
     std::string id_;
 };
 
-// Throws a Failure if the name promises another format than JSON lines.
+// Throws a Failure if the name promises another format than JSON lines or Parquet.
 void check_name(const std::string& path) {
     std::string_view name = path;
     name.remove_prefix(name.find_last_of(base::system::kSeparators) + 1);
-    if (name.ends_with(".gz")) name.remove_suffix(3);
-    const size_t dot = name.rfind('.');
+    if (name.ends_with(".gz") && !name.ends_with(".parquet.gz")) name.remove_suffix(3);
+    const size_t dot = name.rfind(name.ends_with(".parquet.gz") ? ".parquet" : ".");
     if (dot == std::string_view::npos || dot == 0) return;
     const std::string ending = support::lowered(name.substr(dot));
     for (const char* other : {".csv", ".tsv", ".json", ".npy", ".npz", ".fvecs", ".bvecs",
-                              ".parquet", ".xlsx", ".zip", ".xz", ".zst", ".bz2"}) {
+                              ".parquet.gz", ".arrow", ".xlsx", ".zip", ".xz", ".zst", ".bz2"}) {
         if (ending != other) continue;
-        throw support::Failure(support::Exit::invalid,
-                               support::cat(path, ": export writes JSON lines, not ", ending,
-                                            "; use a name that ends with .jsonl or .jsonl.gz"));
+        throw support::Failure(
+            support::Exit::invalid,
+            support::cat(path, ": export writes JSON lines, not ", ending,
+                         "; use a name that ends with .jsonl, .jsonl.gz or .parquet"));
     }
 }
 

@@ -1,115 +1,131 @@
 // The command `grape import`. Each request is atomic. If the import stops early (an invalid line,
-// Ctrl-C, a full disk), all points before some position in the file have been imported and none
+// Ctrl-C, a full disk), all points before some position in the files have been imported and none
 // after it. The error message says how many.
 #include <algorithm>
-#include <memory>
 #include <optional>
+#include <set>
 
 #include "tools/grape/commands/optimize.h"
 #include "tools/grape/commands/run.h"
-#include "tools/grape/input/vector_file.h"
-#include "tools/grape/requests/session.h"
 #include "tools/grape/support/interrupts.h"
 #include "tools/grape/support/progress.h"
-#include "tools/grape/support/text.h"
+#include "tools/grape/transfer/documents.h"
+#include "tools/grape/transfer/file_list.h"
 #include "tools/grape/transfer/import_ids.h"
-#include "tools/grape/transfer/point_source.h"
+#include "tools/grape/transfer/target.h"
 
 namespace grape::cli::commands {
 namespace {
 
 using requests::request_text;
 using requests::Session;
+using support::cat;
 using transfer::PointSource;
 
 constexpr uint64_t kBatchDefault = 1000;
 constexpr uint64_t kBatchMax = 100000;
 
-// Creates the collection unless it exists, and its missing payload indexes.
-void create_missing(const transfer::NewCollection& wanted, Session& session) {
-    const bool exists = session.on_collection("collection_exists")["exists"].boolean();
-    // An existing collection must have the same vectors as an exported one.
-    if (!exists || wanted.exported) {
-        session.on_collection("create_collection",
-                              support::cat(wanted.members, ",\"if_not_exists\":true"));
-    }
-    std::vector<std::string> known;
-    const support::Json info = session.on_collection("get_collection");
-    for (const auto& [field, index] : info["payload_schema"].members()) known.push_back(field);
-    for (const auto& [field, settings] : wanted.indexes) {
-        if (std::find(known.begin(), known.end(), field) != known.end()) continue;
-        session.on_collection(
-            "create_field_index",
-            support::cat("\"field_name\":", support::quote(field), ",\"field_schema\":", settings));
-    }
-}
+// Shows each warning once. With --json, they are part of the result.
+class Warnings {
+  public:
+    explicit Warnings(support::Output& out) : out_(out) {}
 
-// Checks the file, so that an invalid one does not leave a new database directory.
-std::unique_ptr<PointSource> open_source(const syntax::Arguments& arguments) {
-    const std::string path = arguments.text("FILE");
-    const input::FileFormat format = input::file_format(path, arguments.text("format"));
-    const bool csv = format == input::FileFormat::csv;
-    if (csv && !arguments.has("vector-field")) {
-        throw arguments.wrong(
-            "CSV: --vector-field must name the column with the vectors; if they are in another "
-            "file, import that file and name the CSV file with --payloads");
+    void add(const std::vector<std::string>& warnings) {
+        for (const std::string& each : warnings) {
+            if (all_.insert(each).second) out_.hint("warning: " + each);
+        }
     }
-    if (!csv && format != input::FileFormat::jsonl) {
-        return transfer::make_column_source(std::make_unique<input::VectorFile>(path, format),
-                                            arguments);
-    }
-    return transfer::make_line_source(
-        input::open_objects(path, csv, transfer::csv_options(arguments)), arguments);
-}
+    std::string json() const { return cat("[", support::join(all_, ",", support::quote_any), "]"); }
+
+  private:
+    support::Output& out_;
+    std::set<std::string> all_;
+};
 
 class Import {
   public:
-    Import(const syntax::Arguments& arguments, Session& session, PointSource& source, bool shown)
+    Import(const syntax::Arguments& arguments, Session& session, Warnings& warnings, bool shown)
         : arguments_(arguments),
           session_(session),
-          source_(source),
-          batch_points_(arguments.number("batch", 1, kBatchMax).value_or(kBatchDefault)),
-          progress_("import", source.total(), shown) {}
+          warnings_(warnings),
+          shown_(shown),
+          batch_points_(arguments.number("batch", 1, kBatchMax).value_or(kBatchDefault)) {}
 
-    void run() {
-        try {
-            for (transfer::PointBatch batch;
-                 !support::interrupted() && source_.next(batch_points_, batch);) {
-                send(batch);
-                progress_.update(points_, source_.part_read());
+    void run(transfer::FileList& files) {
+        const uint64_t before = count();
+        for (bool has_more = true; has_more;) {
+            const uint64_t earlier = points_;
+            try {
+                import_file(files.source());
+            } catch (const support::Failure& failure) {
+                throw told(failure);
             }
-        } catch (const support::Failure& failure) {
-            progress_.clear();
-            throw told(failure);
+            files.source().check_end();  // resuming would not help
+            try {
+                has_more = files.advance(points_ - earlier);
+            } catch (const support::Failure& failure) {
+                throw told(failure);
+            }
         }
-        seconds_ = progress_.seconds();
-        progress_.clear();
-        if (support::interrupted())
-            throw told(support::Failure(support::Exit::interrupted, "interrupted"));
+        replaced_ = std::min(points_, before + points_ - std::min(before + points_, count()));
+        was_empty_ = before == 0;
     }
 
     void report(support::Output& out) const {
         const double rate = seconds_ > 0 ? static_cast<double>(points_) / seconds_ : 0;
         if (out.json()) {
-            out.line(support::cat("{\"points\":", points_, ",\"requests\":", requests_,
-                                  ",\"seconds\":", support::with_decimals(seconds_, 3),
-                                  ",\"points_per_second\":", support::with_decimals(rate, 0), "}"));
-        } else {
-            out.line(support::cat("imported ", support::points_text(points_), " in ",
-                                  support::with_decimals(seconds_, 2), " s (",
-                                  support::grouped(static_cast<uint64_t>(rate)), " points/s)"));
+            out.line(cat("{\"points\":", points_, ",\"requests\":", requests_,
+                         ",\"seconds\":", support::with_decimals(seconds_, 3),
+                         ",\"points_per_second\":", support::with_decimals(rate, 0),
+                         ",\"replaced\":", replaced_, ",\"without_vector\":", without_vector_,
+                         ",\"warnings\":", warnings_.json(), "}"));
+            return;
         }
+        std::string line = cat("imported ", support::points_text(points_), " in ",
+                               support::with_decimals(seconds_, 2), " s (",
+                               support::grouped(static_cast<uint64_t>(rate)), " points/s)");
+        if (replaced_ != 0) {
+            line += cat("; ", support::grouped(replaced_), replaced_ == 1 ? " row" : " rows",
+                        " replaced an earlier ", was_empty_ ? "row" : "row or point",
+                        " with the same id");
+        }
+        if (without_vector_ != 0)
+            line += cat("; ", support::points_text(without_vector_),
+                        without_vector_ == 1 ? " has" : " have", " no vector");
+        out.line(line);
     }
 
   private:
-    void send(const transfer::PointBatch& batch) {
+    uint64_t count() { return session_.on_collection("count_points")["count"].number(); }
+
+    void import_file(PointSource& source) {
+        warnings_.add(source.warnings());
+        const transfer::Findings stored = transfer::stored_findings(session_);
+        support::Progress progress("import", source.total(), shown_);
+        const uint64_t earlier = points_;
+        for (transfer::PointBatch batch;
+             !support::interrupted() && source.next(batch_points_, batch);) {
+            if (points_ == earlier) warnings_.add(source.findings().differences(stored));
+            send(source, batch);
+            progress.update(points_ - earlier, source.part_read());
+        }
+        seconds_ += progress.seconds();
+        progress.clear();
+        if (support::interrupted())
+            throw support::Failure(support::Exit::interrupted, "interrupted");
+        without_vector_ += source.findings().without_vector;
+        warnings_.add(source.findings().differences(stored));
+        warnings_.add(source.warnings());
+    }
+
+    void send(const PointSource& source, const transfer::PointBatch& batch) {
         const std::string request =
             request_text("upsert_points", arguments_.text("COLLECTION"), batch.body);
         try {
             session_.request(request, batch.blobs);
         } catch (const support::Failure& failure) {
             const size_t body_offset = request.size() - batch.body.size() - 2;
-            throw failure.reworded(transfer::placed_message(source_, batch, body_offset, failure));
+            throw failure.reworded(transfer::placed_message(source, batch, body_offset, failure));
         }
         points_ += batch.count;
         ++requests_;
@@ -127,13 +143,50 @@ class Import {
 
     const syntax::Arguments& arguments_;
     Session& session_;
-    PointSource& source_;
-    uint64_t batch_points_;
-    support::Progress progress_;
-    uint64_t points_ = 0;
-    uint64_t requests_ = 0;
+    Warnings& warnings_;
+    const bool shown_;
+    const uint64_t batch_points_;
+    uint64_t points_ = 0, requests_ = 0, replaced_ = 0, without_vector_ = 0;
+    bool was_empty_ = false;
     double seconds_ = 0;
 };
+
+// Prints the ids and payloads of the first points of a batch.
+void show_points(const transfer::PointBatch& batch, support::Output& out) {
+    constexpr size_t kShown = 3;
+    const std::string body = cat("{", batch.body, "}");
+    const support::Json request = support::Json::of(body);
+    const std::vector<support::Json> points = request["points"].elements(),
+                                     payloads = request["batch"]["payloads"].elements();
+    for (size_t i = 0; i < std::min(kShown, points.size()); ++i)
+        out.line(cat("{\"id\":", points[i]["id"].raw(), ",\"payload\":", points[i]["payload"].raw(),
+                     "}"));
+    for (size_t i = 0; i < std::min(kShown, payloads.size()); ++i)
+        out.line(cat("{\"payload\":", payloads[i].raw(), "}"));
+}
+
+// Reads the files to their ends, but opens no database.
+void try_reading(const syntax::Arguments& arguments, transfer::FileList& files, Warnings& warnings,
+                 support::Output& out) {
+    for (bool has_more = true; has_more;) {
+        uint64_t points = 0;
+        PointSource& source = files.source();
+        const std::string settings =
+            source.is_at_end() ? "{}" : cat("{", source.new_collection(arguments).members, "}");
+        for (transfer::PointBatch batch; source.next(kBatchDefault, batch); points += batch.count) {
+            if (points == 0) show_points(batch, out);
+        }
+        warnings.add(source.warnings());
+        const uint64_t without = source.findings().without_vector;
+        out.line(out.json()
+                     ? cat("{\"file\":", support::quote_any(source.description()),
+                           ",\"points\":", points, ",\"without_vector\":", without,
+                           ",\"collection\":", settings, ",\"warnings\":", warnings.json(), "}")
+                     : cat(source.description(), "; ", support::points_text(points), ", ", without,
+                           " without a vector; a new collection would have ", settings));
+        has_more = files.advance(points);
+    }
+}
 
 }  // namespace
 
@@ -142,25 +195,30 @@ support::Exit run_import(const syntax::Arguments& arguments, support::Output& ou
     refuse_qdrant_options(arguments);
     for (const syntax::Argument& argument : arguments.command().arguments) {
         if (!arguments.has(argument.name))
-            throw arguments.wrong(support::cat(argument.name, ": required (", argument.help, ")"));
+            throw arguments.wrong(cat(argument.name, ": required (", argument.help, ")"));
     }
-    const std::unique_ptr<PointSource> source = open_source(arguments);
-    for (const std::string& warning : source->warnings()) out.hint("warning: " + warning);
+    const std::string first = arguments.list("FILE").front();
+    if (arguments.has("embedder") && transfer::is_folder(first) &&
+        !transfer::is_other_database(first))
+        return run_import_documents(arguments, out);
+    transfer::FileList files(arguments);
+    Warnings warnings(out);
+    warnings.add(files.source().warnings());
+    if (arguments.has("dry-run")) {
+        try_reading(arguments, files, warnings, out);
+        return support::Exit::ok;
+    }
     const bool create = arguments.has("create");
     std::optional<support::Interrupts> interrupts(std::in_place);
     const transfer::NewCollection wanted =
-        create ? source->new_collection(arguments) : transfer::NewCollection();
+        create ? files.source().new_collection(arguments) : transfer::NewCollection();
     Session session(arguments, create ? requests::Access::create : requests::Access::write);
-    if (create) {
-        create_missing(wanted, session);
-    } else {
-        session.on_collection("get_collection");  // fails if it does not exist
-    }
-    transfer::choose_ids(arguments, session, *source);
+    if (create) transfer::create_missing(wanted, session);
+    transfer::check_options(arguments, files.source().distance(), session);
+    transfer::choose_ids(arguments, session, files.source());
     const bool shown = !out.json() && !arguments.has("quiet");
-    Import import(arguments, session, *source, shown);
-    import.run();
-    source->check_end();
+    Import import(arguments, session, warnings, shown);
+    import.run(files);
     import.report(out);
     out.finish();
     interrupts.reset();  // all points are imported: Ctrl-C may now end the program

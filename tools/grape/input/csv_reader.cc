@@ -1,202 +1,151 @@
 #include "tools/grape/input/csv_reader.h"
 
 #include <algorithm>
+#include <set>
 
-#include "core/base/utf8.h"
-#include "tools/grape/input/text_file.h"
 #include "tools/grape/support/json.h"
+#include "tools/grape/support/similar.h"
 #include "tools/grape/support/text.h"
 
 namespace grape::cli::input {
-namespace {
 
 using support::cat;
 
-constexpr size_t kRowBytesMax = 128u << 20;
-constexpr size_t kCellsMax = 100000;
-
-// Returns whether a number keeps its value in a payload. Integers of more than 64 bits become
-// reals.
-bool is_exact(std::string_view text, const base::JsonValue& number) {
-    return number.is_integer() || text.find_first_of(".eE") != std::string_view::npos;
-}
-
-}  // namespace
-
-CsvReader::CsvReader(const std::string& path, const CsvOptions& options)
-    : file_(open_unpacked(path)), delimiter_(options.delimiter.value_or(',')) {
+CsvReader::CsvReader(const std::string& path, const ReadOptions& options)
+    : cells_(path, options.delimiter, options.vector_field) {
+    if (cells_.encoding() == Encoding::windows1252)
+        warn(
+            "is not UTF-8, so it is read as Windows-1252; if that is wrong, convert it with iconv");
     read_header(options);
-    find_types();
-    file_.rewind();
-    buffer_.clear();
-    at_ = 0;
-    bytes_read_ = 0;
-    line_ = 1;
-    read_cells();  // the header
+    find_types(options);
+    cells_.rewind();
+    if (options.columns.empty()) cells_.read_row();
 }
 
-int CsvReader::peek() {
-    if (at_ == buffer_.size()) {
-        buffer_.resize(kReadBytes);
-        buffer_.resize(file_.read_some(buffer_.data(), kReadBytes));
-        at_ = bytes_read_ == 0 && buffer_.starts_with(kByteOrderMark) ? kByteOrderMark.size() : 0;
-        bytes_read_ += buffer_.size();
-        if (at_ == buffer_.size()) return -1;
-    }
-    return static_cast<unsigned char>(buffer_[at_]);
-}
-
-void CsvReader::read_header(const CsvOptions& options) {
-    if (!read_cells()) throw file_.wrong("is empty; expected a header with the column names");
-    for (size_t i = 0; i < cell_count_; ++i) {
-        check_text(cells_[i]);
-        const std::string& name = cells_[i].text;
-        if (name.empty()) throw wrong("column ", i + 1, " has no name");
-        Column column = {support::quote(name), Type::empty};
-        if (name == options.json_column) column.type = Type::json;
-        const bool twice = std::any_of(columns_.begin(), columns_.end(), [&](const Column& other) {
-            return other.name == column.name;
-        });
-        if (twice) throw wrong("two columns have the name '", name, "'");
-        columns_.push_back(std::move(column));
-    }
-    if (columns_.size() > 1 || options.delimiter) return;
-    for (const char other : {';', '\t', '|'}) {
-        if (cells_[0].text.find(other) == std::string::npos) continue;
-        throw wrong(
-            "the header has no comma; name the character between the columns, such as "
-            "--delimiter '",
-            other == '\t' ? "tab" : std::string(1, other), "'");
-    }
-}
-
-void CsvReader::check_text(const Cell& cell) const {
-    if (!base::is_utf8(cell.text))
-        throw wrong("not UTF-8; convert the file, for example with iconv");
-}
-
-CsvReader::Type CsvReader::type_of(const Cell& cell) {
-    if (cell.text.empty()) return Type::empty;
-    const std::string lower = support::lowered(cell.text);
-    if (lower == "true" || lower == "false") return Type::boolean;
-    const base::Result<base::JsonValue> value = base::parse_json(cell.text);
-    const bool number = value.ok() && value->is_number() && is_exact(cell.text, value.value());
-    return number ? Type::number : Type::text;
-}
-
-void CsvReader::find_types() {
-    while (read_row()) {
-        ++rows_;
-        for (size_t i = 0; i < columns_.size(); ++i) {
-            check_text(cells_[i]);
-            if (columns_[i].type != Type::json) add_type(columns_[i], type_of(cells_[i]));
+void CsvReader::read_header(const ReadOptions& options) {
+    std::vector<std::string> names = options.columns;
+    if (names.empty()) {
+        if (!cells_.read_row())
+            throw file().wrong("is empty; expected a header with the column names");
+        for (const CsvCells::Cell& each : cells_.row())
+            names.emplace_back(support::trimmed(each.text));
+        if (cells_.dialect().has_title)
+            warn("the header is in line ", line_number(), "; the lines above it are left out");
+        const auto is_value = [](const std::string& name) {
+            return name.starts_with('[') || support::parse_number<double>(name).has_value();
+        };
+        if (const auto value = std::ranges::find_if(names, is_value); value != names.end()) {
+            warn("line ", line_number(), " is read as the header, although it has ",
+                 value->substr(0, 20), "; if there is no header, name the columns with --columns");
         }
     }
-}
-
-void CsvReader::add_type(Column& column, Type found) const {
-    if (found == Type::empty) return;
-    column.type = column.type == Type::empty || column.type == found ? found : Type::text;
-    if (found == Type::number) {
-        ++column.numbers;
-    } else if (column.others++ == 0) {
-        column.other_line = row_line_;
+    for (const std::string& wanted : {options.id_field, options.vector_field}) {
+        const auto is_like = [&wanted](const std::string& name) {
+            return support::lowered(name) == support::lowered(wanted);
+        };
+        if (std::ranges::count_if(names, is_like) == 1)
+            *std::ranges::find_if(names, is_like) = wanted;
+    }
+    std::set<std::string> known;
+    for (const std::string& name : names) {
+        if (!name.empty() && !known.insert(name).second)
+            throw wrong("two columns have the name '", name, "'");
+        Column& column = columns_.emplace_back(Column{name});
+        if (name.empty()) continue;
+        if (name == options.id_field) column.type = CellType::id;
+        if (name == options.vector_field) column.type = CellType::vector;
+        if (is_element_of(options.vector_field, name)) column.type = CellType::number;
+        if (const auto named = options.types.find(name); named != options.types.end())
+            column.type = named->second;
+    }
+    for (const auto& [name, type] : options.types) {
+        if (!known.contains(name))
+            throw wrong("--type: there is no column '", name, "'",
+                        support::did_you_mean(name, names));
     }
 }
 
-// A single cell such as "n/a" makes a column of numbers text, which no range matches.
-std::vector<std::string> CsvReader::warnings() const {
-    std::vector<std::string> found;
-    for (const Column& column : columns_) {
-        if (column.others == 0 || column.numbers <= column.others) continue;
-        found.push_back(cat(file_.path(), ": line ", column.other_line, ": ", column.name,
-                            " is not a number here, so the whole column is imported as text; to "
-                            "import numbers, correct such cells or leave them empty"));
-    }
-    return found;
+bool CsvReader::is_row_empty() const {
+    return std::ranges::all_of(cells_.row(), &CsvCells::Cell::is_missing);
 }
 
 bool CsvReader::read_row() {
-    do {
-        if (!read_cells()) return false;
-    } while (cell_count_ == 1 && cells_[0].text.empty() && !cells_[0].quoted);
-    if (cell_count_ == columns_.size()) return true;
-    throw wrong("has ", cell_count_, " cells, but the header has ", columns_.size());
+    if (!cells_.read_row()) return false;
+    const size_t count = cells_.row().size();
+    if (count == columns_.size() || is_row_empty()) return true;
+    throw wrong("has ", count, " cells, but the header has ", columns_.size(),
+                columns_.size() == 1 ? "; remove a title above the header, or use --delimiter"
+                : count > columns_.size()
+                    ? cat("; a cell that contains '", cells_.dialect().delimiter, "' needs quotes")
+                    : "");
 }
 
-bool CsvReader::read_cells() {
-    if (peek() < 0) return false;
-    row_line_ = line_;
-    cell_count_ = 0;
-    while (true) {
-        if (cell_count_ == kCellsMax) throw wrong("has more than 100000 cells");
-        if (cell_count_ == cells_.size()) cells_.emplace_back();
-        Cell& cell = cells_[cell_count_++];
-        cell.text.clear();
-        cell.quoted = peek() == '"';
-        if (cell.quoted) {
-            read_quoted(cell);
-        } else {
-            read_cell(cell);
+// Spreadsheets add empty columns, and pandas and R write the labels of rows without a name.
+void CsvReader::settle_unnamed(bool numbers_rows, uint64_t header_line) {
+    for (size_t i = 0; i < columns_.size(); ++i) {
+        Column& column = columns_[i];
+        if (!column.name.empty() || column.guess.type(',') == CellType::empty ||
+            (i == 0 && numbers_rows))
+            continue;
+        if (i != 0 || std::ranges::count(columns_, "index", &Column::name) != 0)
+            throw file().wrong("line ", header_line, ": column ", i + 1, " has no name");
+        column.name = "index";
+        warn(
+            "the first column has no name, and is imported as \"index\"; pandas leaves it out with "
+            "index=False");
+    }
+}
+
+void CsvReader::find_types(const ReadOptions& options) {
+    const uint64_t header_line = line_number();
+    const char delimiter = cells_.dialect().delimiter;
+    uint64_t empty_rows = 0;
+    bool counts_from[2] = {true, true};
+    while (read_row()) {
+        if (is_row_empty()) {
+            ++empty_rows;
+            continue;
         }
-        const int end = peek();
-        if (end < 0) return true;
-        ++at_;
-        if (end == '\n') {
-            ++line_;
-            return true;
+        for (const uint64_t first : {0U, 1U})
+            counts_from[first] = counts_from[first] && cells_.row()[0].text == cat(rows_ + first);
+        ++rows_;
+        for (size_t i = 0; i < columns_.size(); ++i) {
+            if (!columns_[i].type) columns_[i].guess.add(cells_.row()[i].text, line_number());
         }
     }
-}
-
-// Reads up to the next delimiter or line end.
-void CsvReader::read_cell(Cell& cell) {
-    for (int c = peek(); c >= 0 && c != '\n' && c != static_cast<unsigned char>(delimiter_);
-         c = peek()) {
-        cell.text.push_back(static_cast<char>(c));
-        ++at_;
-        if (cell.text.size() > kRowBytesMax) throw wrong("a cell is longer than 128 MiB");
-    }
-    if (peek() != static_cast<unsigned char>(delimiter_) && cell.text.ends_with('\r')) {
-        cell.text.pop_back();
+    keeps_empty_rows_ = options.rows == rows_ + empty_rows;
+    if (keeps_empty_rows_) rows_ += empty_rows;
+    settle_unnamed(counts_from[0] || counts_from[1], header_line);
+    for (Column& column : columns_) {
+        if (column.type || column.name.empty()) continue;
+        column.type = column.guess.type(delimiter);
+        if (const std::string text = column.guess.warning(column.name, delimiter); !text.empty())
+            warn(text);
     }
 }
 
-void CsvReader::read_quoted(Cell& cell) {
-    ++at_;
-    while (true) {
-        const int c = peek();
-        if (c < 0) throw wrong("a closing quote is missing");
-        ++at_;
-        if (c == '"' && peek() != '"') break;
-        if (c == '"') ++at_;  // a doubled quote stands for the quote itself
-        if (c == '\n') ++line_;
-        cell.text.push_back(static_cast<char>(c));
-        if (cell.text.size() > kRowBytesMax) throw wrong("a cell is longer than 128 MiB");
+std::string CsvReader::description() const {
+    const char delimiter = cells_.dialect().delimiter;
+    std::string out = cat("CSV in ", name_of(cells_.encoding()), " with the delimiter ",
+                          delimiter == '\t' ? "tab" : cat('\'', delimiter, '\''), "; columns:");
+    for (const Column& each : columns_) {
+        if (!each.name.empty())
+            out += cat(out.back() == ':' ? " " : ", ", each.name, " (", name_of(*each.type), ')');
     }
-    Cell rest;
-    read_cell(rest);
-    if (!rest.text.empty()) throw wrong("unexpected text after a closing quote: ", rest.text);
-}
-
-void CsvReader::append_value(const Column& column, const Cell& cell) {
-    if (cell.text.empty() && !(cell.quoted && column.type == Type::text)) {
-        object_ += "null";
-    } else if (column.type == Type::text) {
-        object_ += support::quote(cell.text);
-    } else if (column.type == Type::json && !base::split_json(cell.text).ok()) {
-        throw wrong(column.name, ": expected JSON, such as [0.1, 0.2]");
-    } else {
-        object_ += column.type == Type::boolean ? support::lowered(cell.text) : cell.text;
-    }
+    return out;
 }
 
 bool CsvReader::next(std::string_view& text) {
-    if (!read_row()) return false;
+    do {
+        if (!read_row()) return false;
+    } while (is_row_empty() && !keeps_empty_rows_);
     object_.assign(1, '{');
     for (size_t i = 0; i < columns_.size(); ++i) {
-        object_ += cat(i == 0 ? "" : ",", columns_[i].name, ":");
-        append_value(columns_[i], cells_[i]);
+        const Column& column = columns_[i];
+        if (column.name.empty()) continue;
+        object_ += cat(object_.size() == 1 ? "" : ",", support::quote(column.name), ":");
+        const bool is_null = i >= cells_.row().size() || cells_.row()[i].is_missing();
+        object_ += is_null ? "null" : converted(column.name, cells_.row()[i].text, *column.type);
     }
     object_ += '}';
     text = object_;

@@ -3,8 +3,9 @@
 
 #include <cstdint>
 #include <string>
+#include <vector>
 
-#include "core/base/system/command/owned_handle.h"
+#include "core/base/system/command/programs.h"
 #include "tools/grape/support/failure.h"
 #include "tools/grape/support/text.h"
 
@@ -13,7 +14,9 @@ namespace grape::cli::input {
 // The path "-" means stdin.
 class InputFile {
   public:
-    explicit InputFile(const std::string& path);
+    // With `program`, this is a pipe from its output, and `path` is only the name in messages.
+    explicit InputFile(const std::string& path, const std::vector<std::string>& program = {});
+    ~InputFile();
     // Takes over an open regular file. `path` is its name in error messages.
     InputFile(std::string path, base::system::command::OwnedHandle handle, uint64_t size_bytes);
     InputFile(const InputFile&) = delete;
@@ -38,6 +41,7 @@ class InputFile {
 
     std::string path_;
     base::system::command::OwnedHandle handle_;
+    base::system::command::StartedProgram program_;
     uint64_t size_bytes_ = 0;
     uint64_t position_ = 0;  // only in a regular file
     bool regular_ = true;

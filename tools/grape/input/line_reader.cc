@@ -7,16 +7,42 @@ namespace grape::cli::input {
 
 bool LineReader::fill() {
     if (ended_) return false;
+    const bool is_first = !std::exchange(started_, true);
     // The checksum of gzip data is at its end, so read the whole file before using any line.
-    if (line_number_ == 0 && buffer_.empty() && text_.is_gzip()) (void)count();
+    if (is_first && text_.is_gzip() && file().is_regular()) {
+        std::vector<char> unused(kReadBytes);
+        for (TextFile whole(file().path()); whole.read_some(unused.data(), unused.size()) != 0;) {
+        }
+    }
     buffer_.erase(0, begin_);
     begin_ = 0;
     const size_t there = buffer_.size();
+    if (there > line_bytes_max_) {
+        line_number_ = next_line_;
+        throw wrong("is longer than ", line_bytes_max_ >> 20, " MiB");
+    }
     buffer_.resize(there + kReadBytes);
     const size_t got = text_.read_some(buffer_.data() + there, kReadBytes);
     buffer_.resize(there + got);
+    if (is_first) decoder_ = Decoder(encoding_of_start(buffer_));
+    decoder_.convert(buffer_, there);
+    if (is_first && buffer_.starts_with(kByteOrderMark)) buffer_.erase(0, kByteOrderMark.size());
     ended_ = got == 0;
-    return !ended_;
+    return !ended_ || buffer_.size() != there;
+}
+
+int LineReader::skip_spaces() {
+    int next = peek(0);
+    for (; next == ' ' || next == '\t' || next == '\r' || next == '\n'; next = peek(0)) take(1);
+    if (next >= 0) line_number_ = next_line_;
+    return next;
+}
+
+std::string_view LineReader::take(size_t size) {
+    const std::string_view part = std::string_view(buffer_).substr(begin_, size);
+    begin_ += size;
+    next_line_ += static_cast<uint64_t>(std::ranges::count(part, '\n'));
+    return part;
 }
 
 bool LineReader::next(std::string_view& line) {
@@ -26,34 +52,14 @@ bool LineReader::next(std::string_view& line) {
         end = buffer_.find('\n', begin_ + searched);
         if (end != std::string::npos) break;
         searched = buffer_.size() - begin_;
-        if (searched > line_bytes_max_) {
-            ++line_number_;
-            throw wrong("is longer than ", line_bytes_max_ >> 20, " MiB");
-        }
         if (!fill()) break;
     }
     if (end == std::string::npos && begin_ == buffer_.size()) return false;
     const size_t stop = end == std::string::npos ? buffer_.size() : end;
     line = std::string_view(buffer_).substr(begin_, stop - begin_);
     begin_ = end == std::string::npos ? stop : stop + 1;
-    if (++line_number_ == 1 && line.starts_with(kByteOrderMark)) {
-        line.remove_prefix(kByteOrderMark.size());
-    }
+    line_number_ = next_line_++;
     return true;
-}
-
-std::optional<uint64_t> LineReader::count() const {
-    if (!file().is_regular()) return std::nullopt;
-    TextFile file(this->file().path());
-    std::vector<char> buffer(kReadBytes);
-    uint64_t lines = 0;
-    char last = '\n';
-    while (const size_t got = file.read_some(buffer.data(), buffer.size())) {
-        lines += static_cast<uint64_t>(
-            std::count(buffer.begin(), buffer.begin() + static_cast<std::ptrdiff_t>(got), '\n'));
-        last = buffer[got - 1];
-    }
-    return lines + (last == '\n' ? 0 : 1);
 }
 
 }  // namespace grape::cli::input

@@ -212,13 +212,22 @@ Layout read_npy_header(const InputFile& file) {
     }
     header.element = element_of(file, *dictionary.descr);
     check_shape(file, *dictionary.shape);
-    if (*dictionary.fortran) {
-        throw file.wrong(
-            "fortran_order: True is not supported; convert the array with "
-            "numpy.ascontiguousarray()");
-    }
+    header.is_by_columns = *dictionary.fortran;
     header.rows = (*dictionary.shape)[0];
     header.dim = static_cast<uint32_t>((*dictionary.shape)[1]);
+    check_size(file, header);
+    return header;
+}
+
+Layout read_bin_header(const InputFile& file, FileFormat format) {
+    std::array<uint32_t, 2> shape;
+    if (file.size_bytes() < sizeof(shape)) throw file.wrong("header: is cut off");
+    file.read_at(0, shape.data(), sizeof(shape));
+    check_shape(file, {shape[0], shape[1]});
+    const char* type = format == FileFormat::fbin    ? "f4"
+                       : format == FileFormat::u8bin ? "u1"
+                                                     : "i1";
+    const Layout header = {element_of(file, type), shape[0], shape[1], sizeof(shape)};
     check_size(file, header);
     return header;
 }

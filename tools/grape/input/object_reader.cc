@@ -1,21 +1,84 @@
 #include "tools/grape/input/object_reader.h"
 
+#include "core/base/utf8.h"
 #include "tools/grape/input/csv_reader.h"
-#include "tools/grape/input/line_reader.h"
+#include "tools/grape/input/json_reader.h"
+#include "tools/grape/support/json.h"
 
 namespace grape::cli::input {
+namespace {
+
+// Splits an object near whose beginning is a vector {"float32": BASE64}. Its digits are most of the
+// text, and the parser would check them one by one.
+std::optional<base::JsonParts> split_around_digits(std::string_view text) {
+    constexpr std::string_view kStart = R"({"float32":")";
+    const size_t found = text.substr(0, 100).find(kStart);
+    if (found == text.npos) return std::nullopt;
+    const size_t begin = found + kStart.size(), end = text.find('"', begin);
+    if (end == text.npos) return std::nullopt;
+    int is_special = 0;
+    for (const char each : text.substr(begin, end - begin))
+        is_special |= int{static_cast<signed char>(each) < ' '} | int{each == '\\'};
+    if (is_special != 0) return std::nullopt;
+    const std::string rest = support::cat(text.substr(0, begin), text.substr(end));
+    base::Result<base::JsonParts> read = base::split_json(rest);
+    if (!read.ok() || read->value.kind != base::JsonKind::object) return std::nullopt;
+    const auto restore = [&](std::string_view& part) {
+        const auto place = [&](size_t at) { return at < begin ? at : at + end - begin; };
+        const auto first = static_cast<size_t>(part.data() - rest.data());
+        part = text.substr(place(first), place(first + part.size()) - place(first));
+    };
+    restore(read->value.text);
+    for (auto& part : read->parts) restore(part.value.text);
+    return std::move(read).value();
+}
+
+}  // namespace
 
 base::JsonParts ObjectReader::object(std::string_view text) const {
+    if (std::optional<base::JsonParts> parts = split_around_digits(text)) return *std::move(parts);
     base::Result<base::JsonParts> read = base::split_json(text);
-    if (!read.ok()) throw wrong(read.status().message());
+    if (!read.ok()) {
+        const auto has = [text](std::string_view part) { return text.find(part) != text.npos; };
+        throw wrong(
+            read.status().message(),
+            text.starts_with("PAR1") ? "; this is Parquet, so end its name with .parquet"
+            : !base::is_utf8(text)
+                ? "; the text is not UTF-8, so convert the file, for example with iconv"
+            : text.find_first_of("`#/") == 0 ? "; remove comments and the fences of Markdown"
+            : has("Infinity")                ? "; JSON has no Infinity"
+            : text.starts_with("{'") ? "; JSON needs double quotes, as json.dumps() writes them"
+                                     : "");
+    }
     if (read->value.kind != base::JsonKind::object) throw wrong("expected a JSON object");
     return std::move(read).value();
 }
 
-std::unique_ptr<ObjectReader> open_objects(const std::string& path, bool csv,
-                                           const CsvOptions& options) {
-    if (csv) return std::make_unique<CsvReader>(path, options);
-    return std::make_unique<LineReader>(path);
+std::string ObjectReader::converted(std::string_view name, std::string_view text,
+                                    CellType type) const {
+    if (std::optional<std::string> json = json_of(text, type)) return *std::move(json);
+    const std::string shown = support::quote_any(text.substr(0, 40));
+    if (type == CellType::id) {
+        throw wrong(support::quote(name), ": ", shown,
+                    " looks like an id that was saved as a real number; ",
+                    "save it as an integer, or keep it with --type '", name, "=text'");
+    }
+    if (type != CellType::vector)
+        throw wrong(support::quote(name), ": ", shown, " is not of the type ", name_of(type));
+    throw wrong(
+        support::quote(name),
+        text.find("...") != text.npos
+            ? ": NumPy has shortened this vector with '...'; save it with tolist(), or as Parquet"
+            : support::cat(": expected an array of numbers with decimal points, such as [0.1, "
+                           "0.2], got the text ",
+                           shown));
+}
+
+std::unique_ptr<ObjectReader> open_objects(const std::string& path, FileFormat format,
+                                           const ReadOptions& options) {
+    if (format == FileFormat::csv) return std::make_unique<CsvReader>(path, options);
+    if (format == FileFormat::table) return open_table(path, options);
+    return std::make_unique<JsonReader>(path, options.types);
 }
 
 }  // namespace grape::cli::input

@@ -1,5 +1,5 @@
-// ObjectReader reads JSON objects from a text file: JSON lines, or CSV, where each row becomes an
-// object. Not thread-safe.
+// ObjectReader reads JSON objects from a file: JSON, or a table, where each row becomes an object.
+// Not thread-safe.
 #pragma once
 
 #include <cstdint>
@@ -10,19 +10,27 @@
 #include <vector>
 
 #include "core/base/json.h"
+#include "tools/grape/input/cell_types.h"
+#include "tools/grape/input/file_format.h"
 #include "tools/grape/input/input_file.h"
 
 namespace grape::cli::input {
 
 class ObjectReader {
   public:
+    // What a file says about itself. Empty: nothing.
+    struct Defaults {
+        std::string vector_field, id_field, distance;
+    };
+
     virtual ~ObjectReader() = default;
 
     // Reads the text of the next object, which object() parses. It is valid until the next call.
     // Returns false at the end of the file.
     virtual bool next(std::string_view& text) = 0;
-    // Line on which the last object begins, starting at 1.
+    // Line on which the last object begins, or its row in a binary table, starting at 1.
     virtual uint64_t line_number() const = 0;
+    virtual const char* unit() const { return "line"; }
     // Bytes read from the file, before decompression.
     virtual uint64_t bytes_read() const = 0;
     virtual const InputFile& file() const = 0;
@@ -30,22 +38,36 @@ class ObjectReader {
     virtual std::optional<uint64_t> count() const = 0;
     // Messages about values that are probably not read as the user expects.
     virtual std::vector<std::string> warnings() const { return {}; }
+    // How the file is read.
+    virtual std::string description() const = 0;
+    virtual Defaults defaults() const { return {}; }
 
     // Returns an error "FILE: line 17: what" for the last object read.
     support::Failure wrong(const auto&... what) const {
-        return file().wrong("line ", line_number(), ": ", what...);
+        return file().wrong(unit(), ' ', line_number(), ": ", what...);
     }
     // Parses a JSON object. Throws a Failure if the text is anything else.
     base::JsonParts object(std::string_view text) const;
+    // Returns the JSON for a text of the field `name`. Throws a Failure if it is not of that type.
+    std::string converted(std::string_view name, std::string_view text, CellType type) const;
 };
 
-struct CsvOptions {
-    std::optional<char> delimiter;  // the default is a comma
-    std::string json_column;        // its cells contain JSON, such as [0.1, 0.2]
+struct ReadOptions {
+    std::optional<char> delimiter;     // missing: it is detected
+    std::vector<std::string> columns;  // of CSV without a header
+    CellTypes types;
+    std::string id_field, vector_field;
+    std::string collection;        // to read from a directory of another database
+    std::optional<uint64_t> rows;  // that the file should have
 };
 
-// Opens a CSV file, or else JSON lines.
-std::unique_ptr<ObjectReader> open_objects(const std::string& path, bool csv,
-                                           const CsvOptions& options);
+// A vector field such as `dim_*` names one column for each element.
+inline bool is_element_of(std::string_view vector_field, std::string_view name) {
+    return vector_field.ends_with('*') &&
+           name.starts_with(vector_field.substr(0, vector_field.size() - 1));
+}
+
+std::unique_ptr<ObjectReader> open_objects(const std::string& path, FileFormat format,
+                                           const ReadOptions& options);
 
 }  // namespace grape::cli::input

@@ -7,6 +7,8 @@
 
 #include "core/base/system/command/streams.h"
 #include "core/base/system/command/user_files.h"
+#include "tools/grape/input/file_format.h"
+#include "tools/grape/support/program.h"
 
 namespace grape::cli::input {
 namespace {
@@ -30,7 +32,18 @@ InputFile unpack(TextFile& text) {
     return InputFile(text.file().path(), std::move(file), size_bytes);
 }
 
+// The program reads the file from its stdin.
+std::vector<std::string> unpacker_of(const std::string& path) {
+    const char* name = decompressor_of(path);
+    if (name == nullptr) return {};
+    if (support::has_python()) return support::python_words(path, {"unpack", name});
+    return {name, "-dc"};
+}
+
 }  // namespace
+
+TextFile::TextFile(const std::string& path, const std::vector<std::string>& program)
+    : file_(path, program.empty() ? unpacker_of(path) : program) {}
 
 TextFile::~TextFile() {
     if (state_ == State::gzip) ::inflateEnd(&stream_);

@@ -1,5 +1,5 @@
 // TextFile reads text from a file or pipe and decompresses gzip, which it recognises by the first
-// bytes. Not thread-safe.
+// bytes. Other programs decompress zstd, xz and bzip2. Not thread-safe.
 #pragma once
 
 #include <zlib.h>
@@ -18,7 +18,8 @@ inline constexpr std::string_view kByteOrderMark = "\xEF\xBB\xBF";
 
 class TextFile {
   public:
-    explicit TextFile(const std::string& path) : file_(path) {}
+    // `program` writes the text, unless it is empty.
+    explicit TextFile(const std::string& path, const std::vector<std::string>& program = {});
     TextFile(const TextFile&) = delete;
     TextFile& operator=(const TextFile&) = delete;
     ~TextFile();

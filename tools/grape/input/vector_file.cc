@@ -26,30 +26,6 @@ void swap_bytes(void* data, uint64_t bytes, uint64_t element_bytes) {
 
 }  // namespace
 
-std::string format_name(const std::string& path) {
-    std::string name = support::lowered(path);
-    if (name.ends_with(".gz")) name.resize(name.size() - 3);
-    const size_t dot = name.rfind('.');
-    return dot == std::string::npos ? std::string() : name.substr(dot + 1);
-}
-
-FileFormat file_format(const std::string& path, const std::string& given) {
-    const std::string name = given.empty() ? format_name(path) : given;
-    if (name == "jsonl" || name == "ndjson") return FileFormat::jsonl;
-    if (name == "csv") return FileFormat::csv;
-    if (name == "npy") return FileFormat::npy;
-    if (name == "fvecs") return FileFormat::fvecs;
-    if (name == "bvecs") return FileFormat::bvecs;
-    const char* advice = "or use --format";
-    if (name == "xz" || name == "zst" || name == "bz2") advice = "decompress it first";
-    if (name == "npz") advice = "save a single array with numpy.save()";
-    throw support::Failure(support::Exit::invalid,
-                           support::cat(path,
-                                        ": unknown format; expected a name that ends with .npy, "
-                                        ".fvecs, .bvecs, .csv, .jsonl, or one of them and .gz; ",
-                                        advice));
-}
-
 VectorFile::VectorFile(const std::string& path, FileFormat format) : file_(open_unpacked(path)) {
     if (format == FileFormat::npy) {
         layout_ = read_npy_header(file_);
@@ -57,8 +33,10 @@ VectorFile::VectorFile(const std::string& path, FileFormat format) : file_(open_
         open_vecs({sizeof(float), GRAPE_F32});
     } else if (format == FileFormat::bvecs) {
         open_vecs({1, GRAPE_U8});
+    } else if (has_only_vectors(format)) {
+        layout_ = read_bin_header(file_, format);
     } else {
-        throw file_.wrong("expected a vector file (.npy, .fvecs or .bvecs)");
+        throw file_.wrong("expected a vector file (.npy, .fvecs, .bvecs or .fbin)");
     }
 }
 
@@ -86,7 +64,12 @@ grape_blob VectorFile::read(uint64_t first, uint64_t count) {
     if (count * layout_.stride_bytes() > PTRDIFF_MAX) throw std::bad_alloc();
     const auto bytes = static_cast<size_t>(count * layout_.stride_bytes());
     rows_read_.resize((bytes + sizeof(uint64_t) - 1) / sizeof(uint64_t));
-    file_.read_at(layout_.data_offset + first * layout_.stride_bytes(), rows_read_.data(), bytes);
+    if (layout_.is_by_columns) {
+        read_columns(first, count);
+    } else {
+        file_.read_at(layout_.data_offset + first * layout_.stride_bytes(), rows_read_.data(),
+                      bytes);
+    }
     if (layout_.prefix_bytes > 0) check_lengths(first, count);
     if (layout_.element.swapped) swap_bytes(rows_read_.data(), bytes, layout_.element.bytes);
     if (layout_.element.to_floats != nullptr) {
@@ -95,6 +78,18 @@ grape_blob VectorFile::read(uint64_t first, uint64_t count) {
     }
     const auto* start = reinterpret_cast<const unsigned char*>(rows_read_.data());
     return {start + layout_.prefix_bytes, count, layout_.stride_bytes(), type(), dim()};
+}
+
+void VectorFile::read_columns(uint64_t first, uint64_t count) {
+    const auto size = static_cast<size_t>(layout_.element.bytes);
+    std::vector<char> column(static_cast<size_t>(count) * size);
+    char* const out = reinterpret_cast<char*>(rows_read_.data());
+    for (size_t element = 0; element < dim(); ++element) {
+        file_.read_at(layout_.data_offset + (element * rows() + first) * size, column.data(),
+                      column.size());
+        for (size_t row = 0; row < count; ++row)
+            std::copy_n(column.data() + row * size, size, out + (row * dim() + element) * size);
+    }
 }
 
 void VectorFile::convert(uint64_t first, uint64_t count) {

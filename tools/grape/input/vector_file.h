@@ -1,5 +1,6 @@
 // Reads files of vectors: .npy (NumPy, two dimensions), .fvecs and .bvecs (each row is its length
-// as a 32-bit number, followed by its elements), also compressed with gzip. Files are read, not
+// as a 32-bit number, followed by its elements), and .fbin, .u8bin and .i8bin (the numbers of rows
+// and dimensions with 32 bits each, then all elements), also compressed. Files are read, not
 // mapped, so that a file truncated meanwhile causes an error instead of a crash. Not thread-safe.
 //
 // Invariants: all rows have the same type and length. Any other file content throws a Failure that
@@ -11,6 +12,7 @@
 #include <vector>
 
 #include "grape/grape.h"
+#include "tools/grape/input/file_format.h"
 #include "tools/grape/input/input_file.h"
 
 namespace grape::cli::input {
@@ -33,19 +35,15 @@ struct Layout {
     uint64_t rows = 0;
     uint32_t dim = 0;
     uint64_t data_offset = 0;
-    uint64_t prefix_bytes = 0;  // before the elements of each row
+    uint64_t prefix_bytes = 0;   // before the elements of each row
+    bool is_by_columns = false;  // Fortran order
 
     // The distance between rows.
     uint64_t stride_bytes() const { return prefix_bytes + dim * element.bytes; }
 };
 // Reads the header of a .npy file, and checks it against the size of the file.
 Layout read_npy_header(const InputFile& file);
-
-enum class FileFormat { npy, fvecs, bvecs, jsonl, csv };
-// Returns the end of a file name in lower case, such as "csv" for "Words.CSV" and "words.csv.gz".
-std::string format_name(const std::string& path);
-// Returns the format given by --format, or else by the file name.
-FileFormat file_format(const std::string& path, const std::string& given);
+Layout read_bin_header(const InputFile& file, FileFormat format);
 
 class VectorFile {
   public:
@@ -62,6 +60,7 @@ class VectorFile {
 
   private:
     void open_vecs(const NpyElement& element);
+    void read_columns(uint64_t first, uint64_t count);
     void check_lengths(uint64_t first, uint64_t count) const;
     void convert(uint64_t first, uint64_t count);
 

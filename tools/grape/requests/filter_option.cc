@@ -37,6 +37,14 @@ std::string filter_text(const syntax::Arguments& arguments) {
     return text;
 }
 
+// The user may have meant one key with dots.
+std::string advice_for(const std::string& field, std::vector<std::string> known) {
+    if (std::ranges::count(known, field) != 0)
+        return support::cat("; did you mean ", path_of_key(field), " with its quotes?");
+    std::ranges::transform(known, known.begin(), path_of_key);
+    return support::did_you_mean(first_key(field), known);
+}
+
 }  // namespace
 
 std::string filter_member(const syntax::Arguments& arguments) {
@@ -72,7 +80,7 @@ void refuse_misspelt_fields(const syntax::Arguments& arguments, Session& session
     for (const std::string& field : filter.fields) {
         const std::string key = first_key(field);
         if (std::find(known.begin(), known.end(), key) != known.end()) continue;
-        const std::string advice = support::did_you_mean(key, known);
+        const std::string advice = advice_for(field, known);
         if (advice.empty() || !index_types(field, session).empty()) continue;
         const support::Json counted =
             session.on_collection("count_points", "\"filter\":" + filter.json);
@@ -94,8 +102,8 @@ void hint_at_fields(const syntax::Arguments& arguments, Session& session,
     for (const std::string& field : fields) {
         const std::string key = first_key(field);
         if (std::find(known.begin(), known.end(), key) != known.end()) continue;
-        const std::string advice = key == "id" ? "; `grape get` shows points by their ids"
-                                               : support::did_you_mean(key, known);
+        const std::string advice =
+            key == "id" ? "; `grape get` shows points by their ids" : advice_for(field, known);
         out.hint(support::cat("the first ", kSampledPoints, " points have no field '", key, "'",
                               advice));
     }

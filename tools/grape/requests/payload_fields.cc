@@ -1,5 +1,8 @@
 #include "tools/grape/requests/payload_fields.h"
 
+#include <algorithm>
+#include <cctype>
+
 #include "tools/grape/support/text.h"
 
 namespace grape::cli::requests {
@@ -45,6 +48,13 @@ std::vector<std::string> field_names(Session& session) {
 std::string first_key(const std::string& path) {
     if (path.starts_with('"')) return path.substr(1, path.find('"', 1) - 1);
     return path.substr(0, path.find_first_of(".["));
+}
+
+std::string path_of_key(const std::string& key) {
+    const auto is_plain = [](unsigned char each) {
+        return each >= 128 || std::isalnum(each) != 0 || each == '_' || each == '-';
+    };
+    return std::ranges::all_of(key, is_plain) ? key : cat('"', key, '"');
 }
 
 std::set<std::string> index_types(const std::string& path, Session& session) {

@@ -19,5 +19,7 @@ std::string first_key(const std::string& path);
 // Reads the first points that have a value at `path`. Returns the types of index that fit these
 // values: bool, integer, float, keyword or geo; or "object" for objects, which have no index.
 std::set<std::string> index_types(const std::string& path, Session& session);
+// Returns the path of a key, which needs quotes if it has a dot or a space.
+std::string path_of_key(const std::string& key);
 
 }  // namespace grape::cli::requests

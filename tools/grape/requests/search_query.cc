@@ -3,7 +3,9 @@
 #include <algorithm>
 
 #include "tools/grape/input/standard_input.h"
+#include "tools/grape/requests/payload_fields.h"
 #include "tools/grape/support/embedder.h"
+#include "tools/grape/support/program.h"
 #include "tools/grape/support/text.h"
 
 namespace grape::cli::requests {
@@ -47,15 +49,30 @@ SearchQuery by_row(const syntax::Arguments& arguments) {
     return query;
 }
 
-// Returns the payload field to rank by words. It needs a text index.
-std::string field_to_rank(const syntax::Arguments& arguments, Session& session) {
+// Returns the vector of --text if the collection has a model of the Python package, and otherwise
+// null.
+std::string vector_by_own_model(const syntax::Arguments& arguments, Session& session) {
+    support::Json params = session.on_collection("get_collection")["config"]["params"]["vectors"];
+    if (arguments.has("using")) params = params[arguments.text("using")];
+    const std::string model = params["model"].text();
+    const bool is_usable =
+        support::is_local_model(model) && support::has_python() && !arguments.has("field");
+    return is_usable ? support::embed(model, arguments.text("text")) : "null";
+}
+
+// Returns the payload field to rank by words. It needs a text index, unless the search
+// `has_meaning`; then the result may be empty.
+std::string field_to_rank(const syntax::Arguments& arguments, bool has_meaning, Session& session) {
     const std::string collection = arguments.text("COLLECTION"), field = arguments.text("field");
     const support::Json info = session.on_collection("get_collection");
     std::vector<std::string> fields;
     for (const auto& [name, index] : info["payload_schema"].members()) {
         if (index["data_type"].text() == "text") fields.push_back(name);
     }
+    const std::string known = path_of_key(info["config"]["metadata"]["text_field"].text());
+    if (field.empty() && std::ranges::count(fields, known) != 0) return known;
     if (field.empty() && fields.size() == 1) return fields[0];
+    if (field.empty() && fields.empty() && has_meaning) return "";
     if (field.empty() && !fields.empty()) {
         throw Failure(Exit::invalid,
                       cat("--field: required, because several fields have a text index: ",
@@ -128,15 +145,20 @@ std::string query_members(const syntax::Arguments& arguments, const SearchQuery&
                           Session& session) {
     const uint64_t limit = arguments.number("limit").value_or(10);
     const std::string limit_member = cat(",\"limit\":", limit);
-    std::string by_vector = cat("\"query\":", query.vector, params_member(arguments));
+    const std::string vector = query.vector == "null" && arguments.has("text")
+                                   ? vector_by_own_model(arguments, session)
+                                   : query.vector;
+    std::string by_vector = cat("\"query\":", vector, params_member(arguments));
     if (arguments.has("using")) {
         by_vector += cat(",\"using\":", support::quote(arguments.text("using")));
     }
     if (!arguments.has("text")) return by_vector + limit_member;
-    const std::string by_words =
-        cat("\"query\":{\"text\":", support::quote(arguments.text("text")),
-            "},\"using\":", support::quote(field_to_rank(arguments, session)));
-    if (query.vector == "null") return by_words + limit_member;
+    const std::string field =
+        field_to_rank(arguments, arguments.has("embedder") || vector != query.vector, session);
+    if (field.empty()) return by_vector + limit_member;
+    const std::string by_words = cat("\"query\":{\"text\":", support::quote(arguments.text("text")),
+                                     "},\"using\":", support::quote(field));
+    if (vector == "null") return by_words + limit_member;
     const uint64_t candidates = std::max(limit, kCandidates);
     const std::string each = cat(",\"limit\":", candidates, ",\"expand\":true}");
     return cat("\"query\":{\"fusion\":\"rrf\"},\"prefetch\":[{", by_vector, each, ",{", by_words,

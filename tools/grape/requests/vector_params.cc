@@ -8,7 +8,8 @@ namespace grape::cli::requests {
 std::string VectorParams::json() const {
     const std::string name = support::capitalised(distance == "l2" ? "euclid" : distance);
     return support::cat("{\"size\":", dim, ",\"distance\":\"", name, "\",\"datatype\":\"", type,
-                        "\",\"memory\":\"", memory, "\"}");
+                        "\",\"memory\":\"", memory, "\"",
+                        model.empty() ? "" : ",\"model\":" + support::quote(model), "}");
 }
 
 std::string vectors_json(const NamedVectors& vectors) {

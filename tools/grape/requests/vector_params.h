@@ -14,6 +14,7 @@ struct VectorParams {
     std::string distance = "cosine";  // or dot, euclid, l2 (same as euclid), manhattan
     std::string type = "float32";     // or float16, uint8
     std::string memory = "cached";    // or pinned, cold
+    std::string model = {};
 
     std::string json() const;
 };

@@ -3,12 +3,20 @@
 #pragma once
 
 #include <string>
+#include <vector>
 
 namespace grape::cli::support {
 
-// Returns the vector of a text as JSON. The program is a shell command. It reads a JSON array of
-// texts from stdin, and writes an array with a vector for each to stdout. Throws a Failure if it
-// does not.
-std::string embed(const std::string& program, const std::string& text);
+// The Python package has these models: `local`, and `local:NAME`.
+bool is_local_model(const std::string& embedder);
+
+// `embedder` is such a model, or a shell command. That reads a JSON array of texts from stdin, and
+// writes an array with a vector for each to stdout. Both functions throw a Failure if it does not.
+//
+// Returns the vector of a text to search for, as JSON.
+std::string embed(const std::string& embedder, const std::string& text);
+// Returns the dense vectors of texts to store, one after the other.
+std::vector<float> embed_passages(const std::string& embedder,
+                                  const std::vector<std::string>& texts);
 
 }  // namespace grape::cli::support

@@ -1,5 +1,6 @@
 #include "tools/grape/support/program.h"
 
+#include "core/base/system/command/environment.h"
 #include "core/base/system/command/programs.h"
 #include "tools/grape/support/failure.h"
 
@@ -30,6 +31,24 @@ std::optional<std::string> run_in_shell(const std::string& line, const std::stri
     const int error = base::system::command::run_in_shell(line, file_with(input).get(), output);
     if (error != 0) throw system_failure("cannot run", line, error);
     return output;
+}
+
+bool has_python() {
+    return !base::system::command::variable("GRAPE_PYTHON").value_or("").empty();
+}
+
+std::vector<std::string> python_words(const std::string& what, std::vector<std::string> task) {
+    if (!has_python()) {
+        throw Failure(Exit::invalid,
+                      what +
+                          " needs the command `grape` of the Python package; pip installs it with "
+                          "the extra grapedb[tables] for Parquet and other tables, or "
+                          "grapedb[texts] for models");
+    }
+    // -P keeps modules in the working directory from being run.
+    task.insert(task.begin(),
+                {*base::system::command::variable("GRAPE_PYTHON"), "-P", "-m", "grapedb._helper"});
+    return task;
 }
 
 }  // namespace grape::cli::support

@@ -46,6 +46,12 @@ inline std::vector<std::string> split(std::string_view text, char separator, boo
     return parts;
 }
 
+inline std::string_view trimmed(std::string_view text) {
+    const size_t first = text.find_first_not_of(" \t\r\n");
+    if (first == text.npos) return {};
+    return text.substr(first, text.find_last_not_of(" \t\r\n") + 1 - first);
+}
+
 // Returns nothing unless the whole text is a number of this type.
 template <typename Number>
 std::optional<Number> parse_number(std::string_view text) {

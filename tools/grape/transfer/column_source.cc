@@ -1,5 +1,5 @@
 // Points whose vectors are the rows of a vector file, and whose payloads, if any, are the lines of
-// a CSV or JSON lines file. The vectors are passed to the library as a blob and never converted to
+// another file. The vectors are passed to the library as a blob and never converted to
 // text.
 #include <algorithm>
 #include <numeric>
@@ -14,13 +14,17 @@ namespace {
 
 class ColumnSource final : public PointSource {
   public:
-    ColumnSource(std::unique_ptr<input::VectorFile> vectors, const syntax::Arguments& arguments)
+    ColumnSource(std::unique_ptr<input::VectorFile> vectors, const syntax::Arguments& arguments,
+                 Rows rows)
         : vectors_(std::move(vectors)),
           id_field_(arguments.text("id-field")),
           using_(arguments.text("using")) {
-        if (arguments.has("vector-field")) {
-            throw arguments.wrong("--vector-field: only for JSON lines");
+        if (arguments.has("vector-field") || arguments.has("text-field")) {
+            throw arguments.wrong(
+                "--vector-field: only for JSON lines and tables, as is --text-field");
         }
+        if (arguments.has("type") && !arguments.has("payloads"))
+            throw arguments.wrong("--type: requires --payloads");
         if (!id_field_.empty() && !arguments.has("payloads")) {
             throw arguments.wrong(
                 "--id-field: requires --payloads, the file that contains the field");
@@ -29,18 +33,20 @@ class ColumnSource final : public PointSource {
         if (vectors_->rows() > 0 && next_id_.value_or(0) > UINT64_MAX - (vectors_->rows() - 1)) {
             throw arguments.wrong("--first-id: the last id would exceed 18446744073709551615");
         }
-        row_ = std::min(arguments.number("skip").value_or(0), vectors_->rows());
-        end_ = row_ +
-               std::min(arguments.number("limit").value_or(UINT64_MAX), vectors_->rows() - row_);
-        first_row_ = row_;
+        skipped_ = row_ = std::min(rows.skip, vectors_->rows());
+        end_ = row_ + std::min(rows.limit, vectors_->rows() - row_);
         if (next_id_) *next_id_ += row_;
-        if (arguments.has("payloads")) open_payloads(arguments);
+        if (!arguments.has("payloads")) return;
+        lines_ = open_payloads(arguments, vectors_->path(), vectors_->rows());
+        std::string_view line;
+        for (uint64_t row = 0; row < row_; ++row) read_line(line);
     }
 
-    uint64_t total() const override { return end_ - first_row_; }
+    uint64_t total() const override { return end_ - skipped_; }
+    bool is_at_end() override { return row_ == vectors_->rows(); }
     double part_read() const override {
         return total() == 0 ? 1
-                            : static_cast<double>(row_ - first_row_) / static_cast<double>(total());
+                            : static_cast<double>(row_ - skipped_) / static_cast<double>(total());
     }
 
     NewCollection new_collection(const syntax::Arguments& arguments) override {
@@ -48,9 +54,7 @@ class ColumnSource final : public PointSource {
         requests::VectorParams params;
         params.dim = vectors_->dim();
         params.type = type == GRAPE_F32 ? "float32" : type == GRAPE_F16 ? "float16" : "uint8";
-        params.distance = arguments.text_or("distance", params.distance);
-        return {
-            support::cat("\"vectors\":", requests::vectors_json({{using_, params}})), false, {}};
+        return collection_for({{using_, params}}, arguments, "");
     }
 
     bool next(uint64_t count_max, PointBatch& batch) override {
@@ -88,26 +92,19 @@ class ColumnSource final : public PointSource {
             return vectors_->path() + ": " + vectors_->row_name(row);
         }
         const std::string name = field == "batch.ids" ? ": " + id_field_ : "";
-        return lines_->file().path() + ": line " + std::to_string(places_[index]) + name;
+        return support::cat(lines_->file().path(), ": ", lines_->unit(), ' ', places_[index], name);
     }
 
     std::vector<std::string> warnings() const override {
         return lines_ ? lines_->warnings() : std::vector<std::string>();
     }
+    std::string description() const override {
+        return support::cat(
+            vectors_->path(), ": vectors",
+            lines_ ? support::cat("; ", lines_->file().path(), ": ", lines_->description()) : "");
+    }
 
   private:
-    void open_payloads(const syntax::Arguments& arguments) {
-        const std::string path = arguments.text("payloads");
-        const bool csv = input::format_name(path) == "csv";
-        lines_ = input::open_objects(path, csv, csv_options(arguments));
-        const std::optional<uint64_t> payloads = lines_->count();
-        if (payloads && *payloads != vectors_->rows()) {
-            throw lines_->file().wrong("has ", *payloads, " payloads, but ", vectors_->path(),
-                                       " has ", vectors_->rows(), " rows");
-        }
-        std::string_view line;
-        for (uint64_t row = 0; row < row_; ++row) read_line(line);
-    }
     void read_line(std::string_view& line) {
         if (lines_->next(line)) return;
         throw lines_->file().wrong("ends after line ", lines_->line_number(), "; each row of ",
@@ -124,6 +121,7 @@ class ColumnSource final : public PointSource {
             read_line(line);
             places_.push_back(lines_->line_number());
             const base::JsonParts payload = lines_->object(line);
+            findings_.note_kinds(support::Json(payload.value));
             if (read > 0) payloads += ',';
             starts.push_back(payloads.size());
             payloads += payload.value.text;
@@ -141,7 +139,9 @@ class ColumnSource final : public PointSource {
         for (const auto& [name, value] : payload.parts) {
             if (name == id_field_) id = value.text;
         }
-        if (id.empty()) throw lines_->wrong(id_field_ + ": is required by --id-field");
+        if (id.empty())
+            throw lines_->wrong(
+                missing_field(id_field_, "is required by --id-field", payload).message());
         return id;
     }
 
@@ -155,7 +155,7 @@ class ColumnSource final : public PointSource {
     std::unique_ptr<input::VectorFile> vectors_;
     std::unique_ptr<input::ObjectReader> lines_;  // null without payloads
     std::string id_field_, using_;
-    uint64_t first_row_ = 0, row_ = 0, end_ = 0;
+    uint64_t row_ = 0, end_ = 0;
     uint64_t batch_row_ = 0;
     std::vector<uint64_t> ids_;
     std::vector<uint64_t> places_;  // line number of each payload in the batch
@@ -164,8 +164,8 @@ class ColumnSource final : public PointSource {
 }  // namespace
 
 std::unique_ptr<PointSource> make_column_source(std::unique_ptr<input::VectorFile> vectors,
-                                                const syntax::Arguments& arguments) {
-    return std::make_unique<ColumnSource>(std::move(vectors), arguments);
+                                                const syntax::Arguments& arguments, Rows rows) {
+    return std::make_unique<ColumnSource>(std::move(vectors), arguments, rows);
 }
 
 }  // namespace grape::cli::transfer

@@ -4,9 +4,11 @@
 #include <cerrno>
 #include <new>
 
+#include "core/base/system/command/programs.h"
 #include "core/base/system/command/streams.h"
 #include "core/base/system/command/user_files.h"
 #include "tools/grape/support/failure.h"
+#include "tools/grape/support/program.h"
 #include "tools/grape/support/text.h"
 
 namespace grape::cli::transfer {
@@ -33,6 +35,12 @@ ExportFile::ExportFile(const std::string& path)
     if (path == "-") return;
     if (check_right(name_of_file(path_), base::system::Right::none) == 0) throw file_exists(path_);
     part_path_ = path_ + ".part";
+    if (support::lowered(path).ends_with(".parquet")) {
+        converter_ = support::python_words(path + ": Parquet", {"parquet", part_path_});
+        std::string name;
+        if (const int error = create_temporary(name, lines_))
+            throw support::system_failure("cannot create", name, error);
+    }
     const int error = create_output(part_path_, base::system::command::IfExists::fail, part_);
     if (error == EEXIST) throw file_exists(part_path_);
     if (error != 0) throw support::system_failure("cannot create", path_, error);
@@ -59,8 +67,10 @@ void ExportFile::check(int error) const {
 }
 
 void ExportFile::write(std::string_view bytes) {
-    const base::system::Handle target =
-        part_path_.empty() ? handle_of(base::system::command::Stream::output) : part_.get();
+    const base::system::Handle target = part_path_.empty()
+                                            ? handle_of(base::system::command::Stream::output)
+                                        : converter_.empty() ? part_.get()
+                                                             : lines_.get();
     check(base::system::command::write_all(target, bytes));
 }
 
@@ -86,10 +96,22 @@ void ExportFile::line(std::string_view text) {
     if (waiting_.size() >= kWriteBytes) write_waiting(false);
 }
 
+// The converter goes back to the beginning of its input.
+void ExportFile::convert() {
+    std::optional<std::string> problem;
+    part_.reset();  // Windows may not let another program write to it
+    if (const int error = base::system::command::run_program(converter_, lines_.get(), problem))
+        throw support::system_failure("cannot run", converter_[0], error);
+    if (problem != "")
+        throw support::Failure(
+            support::Exit::io,
+            support::cat(path_, ": ", support::trimmed(problem.value_or("cannot be written"))));
+}
+
 void ExportFile::finish() {
     write_waiting(true);
     if (part_path_.empty()) return;
-    check(base::system::sync(part_.get()));
+    converter_.empty() ? check(base::system::sync(part_.get())) : convert();
     part_.reset();
     check(base::system::rename(name_of_file(part_path_), name_of_file(path_)));
     part_path_.clear();

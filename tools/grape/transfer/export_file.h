@@ -1,4 +1,5 @@
-// The file that `grape export` writes, compressed if its name ends with .gz. Not thread-safe.
+// The file that `grape export` writes, compressed if its name ends with .gz. If it ends with
+// .parquet, the lines go to a temporary file, which the Python package converts. Not thread-safe.
 //
 // Invariants: the file gets its name when it is complete and on disk. Until then its name ends with
 // .part, and the destructor deletes it.
@@ -8,6 +9,7 @@
 
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "core/base/system/command/owned_handle.h"
 
@@ -28,11 +30,13 @@ class ExportFile {
     void check(int error) const;
     void write(std::string_view bytes);
     void write_waiting(bool is_last);
+    void convert();
     void delete_part();
 
     std::string path_;
     std::string part_path_;  // empty for stdout and after finish()
-    base::system::command::OwnedHandle part_;
+    base::system::command::OwnedHandle part_, lines_;
+    std::vector<std::string> converter_;
     std::string waiting_;  // lines that are not yet written
     const bool is_gzip_;
     z_stream stream_ = {};

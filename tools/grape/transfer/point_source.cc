@@ -3,6 +3,10 @@
 #include <algorithm>
 #include <charconv>
 
+#include "tools/grape/requests/payload_fields.h"
+#include "tools/grape/support/embedder.h"
+#include "tools/grape/support/similar.h"
+
 namespace grape::cli::transfer {
 namespace {
 
@@ -36,9 +40,22 @@ std::optional<uint64_t> first_id(const syntax::Arguments& arguments, bool has_id
     return arguments.number("first-id").value_or(0);
 }
 
-input::CsvOptions csv_options(const syntax::Arguments& arguments) {
-    input::CsvOptions options;
-    options.json_column = arguments.text("vector-field");
+input::ReadOptions read_options(const syntax::Arguments& arguments, input::FileFormat format) {
+    input::ReadOptions options;
+    options.id_field = arguments.text("id-field");
+    options.vector_field = arguments.text("vector-field");
+    options.collection = arguments.text("COLLECTION");
+    if (arguments.has("text-field") && format == input::FileFormat::csv)
+        options.types[arguments.text("text-field")] = input::CellType::text;
+    for (const std::string& each : arguments.list("type")) {
+        const size_t equals = each.rfind('=');
+        const auto type = input::type_named(support::lowered(each.substr(equals + 1)));
+        if (equals == each.npos || !type)
+            throw arguments.wrong(
+                "--type: expected NAME=TYPE, with text, number, bool, json or decimal-comma");
+        options.types[each.substr(0, equals)] = *type;
+    }
+    if (arguments.has("columns")) options.columns = support::split(arguments.text("columns"), ',');
     if (!arguments.has("delimiter")) return options;
     const std::string given = arguments.text("delimiter");
     if (given != "tab" && (given.size() != 1 || given == "\"" || given == "\n")) {
@@ -46,6 +63,55 @@ input::CsvOptions csv_options(const syntax::Arguments& arguments) {
     }
     options.delimiter = given == "tab" ? '\t' : given[0];
     return options;
+}
+
+std::unique_ptr<input::ObjectReader> open_payloads(const syntax::Arguments& arguments,
+                                                   const std::string& other,
+                                                   std::optional<uint64_t> rows) {
+    const std::string path = arguments.text("payloads"), name = input::format_name(path);
+    const input::FileFormat format =
+        name == "txt" ? input::FileFormat::jsonl
+                      : input::format_named(name).value_or(input::FileFormat::jsonl);
+    if (input::has_only_vectors(format))
+        throw arguments.wrong("--payloads: " + path + " has vectors, not payloads");
+    input::ReadOptions options = read_options(arguments, format);
+    options.rows = rows;
+    // No column has this name, so none is taken for the vectors.
+    options.vector_field = format == input::FileFormat::table ? "\n" : "";
+    std::unique_ptr<input::ObjectReader> reader = input::open_objects(path, format, options);
+    const std::optional<uint64_t> payloads = reader->count();
+    if (payloads && rows && payloads != rows)
+        throw reader->file().wrong("has ", *payloads, " payloads, but ", other, " has ", *rows,
+                                   " rows");
+    return reader;
+}
+
+NewCollection collection_for(requests::NamedVectors vectors, const syntax::Arguments& arguments,
+                             const std::string& distance) {
+    const std::string embedder = arguments.text("embedder"),
+                      field = arguments.text_or("text-field", "text");
+    for (auto& [name, params] : vectors) {
+        params.distance =
+            arguments.text_or("distance", distance.empty() ? params.distance : distance);
+        if (support::is_local_model(embedder)) params.model = embedder;
+    }
+    NewCollection out = {support::cat("\"vectors\":", requests::vectors_json(vectors)), false, {}};
+    if (embedder.empty()) return out;
+    out.members += support::cat(",\"metadata\":{\"text_field\":", support::quote(field), "}");
+    out.indexes.emplace_back(requests::path_of_key(field), R"({"type":"text","scoring":true})");
+    return out;
+}
+
+support::Failure missing_field(const std::string& name, std::string_view what,
+                               const base::JsonParts& object) {
+    constexpr size_t kListedMax = 20;
+    std::vector<std::string> names;
+    for (const auto& part : object.parts) names.push_back(part.name);
+    const std::string advice = support::did_you_mean(name, names);
+    names.resize(std::min(names.size(), kListedMax));
+    return {support::Exit::invalid,
+            support::cat(name, ": ", what, names.empty() ? "" : ", but the fields are: ",
+                         support::join(names, ", "), advice)};
 }
 
 std::string placed_message(const PointSource& source, const PointBatch& batch, size_t body_offset,

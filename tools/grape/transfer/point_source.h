@@ -15,6 +15,7 @@
 #include "tools/grape/requests/vector_params.h"
 #include "tools/grape/support/failure.h"
 #include "tools/grape/syntax/arguments.h"
+#include "tools/grape/transfer/findings.h"
 
 namespace grape::cli::transfer {
 
@@ -29,6 +30,11 @@ struct PointBatch {
     std::string body;            // members of upsert_points after collection_name
     std::vector<size_t> starts;  // offset in `body` of the JSON from each line
     std::vector<grape_blob> blobs;
+};
+
+// The part of a file to import.
+struct Rows {
+    uint64_t skip = 0, limit = UINT64_MAX;
 };
 
 class PointSource {
@@ -50,28 +56,46 @@ class PointSource {
     virtual NewCollection new_collection(const syntax::Arguments& arguments) = 0;
     // Messages about values that are probably not read as the user expects.
     virtual std::vector<std::string> warnings() const = 0;
+    // How the source is read.
+    virtual std::string description() const = 0;
+    // The distance that the source names, or an empty text.
+    virtual std::string distance() const { return ""; }
+    virtual bool is_at_end() = 0;
     // Throws a Failure if points are missing at the end of the source.
     virtual void check_end() const {}
 
     // The id for the next point, or nothing if the points contain their own ids.
     const std::optional<uint64_t>& next_id() const { return next_id_; }
     void number_from(uint64_t id) { next_id_ = id; }
+    uint64_t skipped() const { return skipped_; }
+    const Findings& findings() const { return findings_; }
 
   protected:
     std::optional<uint64_t> next_id_;
+    uint64_t skipped_ = 0;
+    Findings findings_;
 };
 
 // Returns the id for the first point according to the options, or nothing if the points contain
 // their own ids. `has_ids` says whether they do if no option is given.
 std::optional<uint64_t> first_id(const syntax::Arguments& arguments, bool has_ids);
 
-// Returns the options for CSV files.
-input::CsvOptions csv_options(const syntax::Arguments& arguments);
+input::ReadOptions read_options(const syntax::Arguments& arguments, input::FileFormat format);
+// Opens the file of --payloads, for a file with this name and number of rows.
+std::unique_ptr<input::ObjectReader> open_payloads(const syntax::Arguments& arguments,
+                                                   const std::string& other,
+                                                   std::optional<uint64_t> rows);
+// Applies the options for a new collection. `distance` is that of the file, or empty.
+NewCollection collection_for(requests::NamedVectors vectors, const syntax::Arguments& arguments,
+                             const std::string& distance);
+// Returns an error without a position, which lists the fields of the object.
+support::Failure missing_field(const std::string& name, std::string_view what,
+                               const base::JsonParts& object);
 
 std::unique_ptr<PointSource> make_column_source(std::unique_ptr<input::VectorFile> vectors,
-                                                const syntax::Arguments& arguments);
+                                                const syntax::Arguments& arguments, Rows rows);
 std::unique_ptr<PointSource> make_line_source(std::unique_ptr<input::ObjectReader> lines,
-                                              const syntax::Arguments& arguments);
+                                              const syntax::Arguments& arguments, Rows rows);
 
 // Adds the position in the file to an error message of the library about `batch`. `body_offset` is
 // the offset of the batch's body in the request, for messages that contain a byte offset.

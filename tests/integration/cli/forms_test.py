@@ -1,0 +1,183 @@
+#!/usr/bin/env python3
+"""Tests that files give the same points in the forms in which programs and people save them: forms_test.py GRAPE."""
+
+import base64
+import csv
+import io
+import json
+import os
+import random
+import struct
+import sys
+
+from cli_support import count, grape, npy_bytes, rows, run_cases, write, write_lines, write_npy
+
+SEED = int(os.environ.get("GRAPE_SEED", random.randrange(2**32)))
+FIELDS = ["--vector-field", "v", "--id-field", "id", "--distance", "dot"]
+TABLE = [["id", "city", "price", "v"], ["1", "São Paulo, €", "1250.5", "[1.0, 0.5]"],
+         ["A7", "Oslo", "3.25", "[0.25, 1.0]"]]
+POINTS = [(1, {"city": "São Paulo, €", "price": 1250.5}, [1, 0.5]), ("A7", {"city": "Oslo", "price": 3.25}, [0.25, 1])]
+OBJECTS = [{"id": point, **payload, "v": vector} for point, payload, vector in POINTS]
+
+
+def as_csv(table=TABLE, **options):
+    out = io.StringIO()
+    csv.writer(out, **options).writerows(table)
+    return out.getvalue()
+
+
+def stored(folder, name="c"):
+    return [(each["id"], each["payload"], each["vector"])
+            for each in grape(folder, "scroll", "db", name, "--all", "--vectors").points()]
+
+
+def imported(folder, name, content, *words, fields=FIELDS):
+    """Returns the points and the warnings."""
+    grape(folder, "delete", "db", "c", "--collection", code=None)
+    done = grape(folder, "import", "db", "c", write(folder, name, content), *fields, *words, "--create", "--json",
+                 "--no-optimize")
+    return stored(folder), " ".join(done.json()["warnings"])
+
+
+def all_forms_of_a_table_give_its_points(folder):
+    clean, semicolons = as_csv(), as_csv(delimiter=";")
+    psql = (" id |     city     | price  |     v\n----+--------------+--------+------------\n"
+            " 1  | São Paulo, € | 1250.5 | [1,0.5]\n A7 | Oslo         |   3.25 | {0.25,1}\n(2 rows)\n\n")
+    for text, warning, *words in [
+            (clean, ""), (semicolons, ""), (as_csv(delimiter="|"), ""), (as_csv(quoting=csv.QUOTE_ALL), ""),
+            (as_csv(delimiter="\t").encode("utf-16"), ""), (clean.encode("utf-16-be"), ""), (psql, ""),
+            (clean.replace("id,", "ID,").replace(",v", ",V"), ""),
+            (clean.encode("utf-8-sig"), ""), (semicolons.encode("cp1252"), "Windows-1252"),
+            (as_csv(lineterminator="\r"), ""), (as_csv(lineterminator="\r\r\n"), ""), ("sep=;\r\n" + semicolons, ""),
+            (as_csv(lineterminator="\n\n"), ""), (as_csv([*TABLE[:2], [""] * 4, TABLE[2], [""] * 4]), ""),
+            (as_csv([[*row, "", ""] for row in TABLE]), ""), ("Prices of 2026\n\n" + clean, "header is in line 3"),
+            ("Prices;;;\r\n" + semicolons, "header is in line 2"),
+            (as_csv([[str(i - 1) if i else "", *row] for i, row in enumerate(TABLE)]), ""),
+            ("\n".join(", ".join(f'"{cell}"' for cell in row) for row in TABLE), ""),
+            (semicolons.replace("1250.5", "1.250,5").replace("3.25", "3,25"), "decimal comma"),
+            (clean.replace("1250.5", "1250.50"), "amounts"), (clean.replace("[1.0, 0.5]", "[1.\n 5.e-01]"), ""),
+            (clean.replace("[1.0, 0.5]", "array([1. , 0.5], dtype=float32)"), ""),
+            (clean.replace("[1.0, 0.5]", "[np.float32(1.0), np.float32(0.5)]"), ""),
+            (as_csv(TABLE[1:], delimiter="\t"), "", "--columns", "id,city,price,v")]:
+        points, warnings = imported(folder, "a.csv", text, *words)
+        assert points == POINTS and (warning in warnings if warning else not warnings), (text, points, warnings)
+    wide = "id,d0,city,d1\n1,1,x,0.50\n"
+    assert imported(folder, "a.csv", wide,
+                    fields=["--vector-field", "d*", *FIELDS[2:]])[0] == [(1, {"city": "x"}, [1, 0.5])]
+
+
+def all_forms_of_json_give_its_points(folder):
+    lines = "".join(json.dumps(each, ensure_ascii=False) + "\r\n\r\n" for each in OBJECTS)
+    as_text = json.dumps([each | {"v": str(each["v"])} for each in OBJECTS])
+    for name, text in [("a.jsonl", lines), ("a.json", lines), ("a.jsonl", lines.encode("utf-16")), ("a.json", as_text),
+                       ("a.json", json.dumps(OBJECTS, indent=2)), ("a.JSONL", json.dumps(OBJECTS)),
+                       ("a.jsonl", "\r".join(map(json.dumps, OBJECTS))),
+                       ("a.jsonl", "".join(json.dumps(each, indent=1) for each in OBJECTS))]:
+        assert imported(folder, name, text) == (POINTS, ""), text
+    odd = {"id": 1, "v": [1], "NaN": 'a \\" } NaN', "n": [float("nan")]}
+    assert imported(folder, "a.json", json.dumps([odd]))[0] == [(1, {"NaN": odd["NaN"], "n": [None]}, [1])]
+
+
+def values_that_a_number_would_alter_stay_text(folder):
+    def column(*cells, words=()):
+        text = as_csv([["id", "v", "x"], *([i, "[1]", cell] for i, cell in enumerate(cells))], delimiter=";")
+        points, warnings = imported(folder, "a.csv", text, *words)
+        return [payload["x"] for _, payload, _ in points], bool(warnings)
+
+    for cells in (["2301.10000", "2302.00010"], ["3.10", "3.11"], ["3.10", "3.9"], ["2310009E13", "5"],
+                  ["0.1234567890123456789", "1"], ["1,250", "2,500"], ["t", "f"], ['{"a": 1}', '["b"]'],
+                  ["$5", "$6.50"], ["1\xa0250,5", "3,25"], ["31.01.2024", "1/2/2024"]):
+        assert column(*cells) == (cells, True)
+    assert column("1.0", "-2.5e-05", "", "\\N") == ([1, -2.5e-05, None, None], False)
+    assert column("1.251", "2.345") == ([1.251, 2.345], True)
+    for kind, cells, values in [("number", ["3.10", "007"], [3.1, 7]), ("text", ["1", "2"], ["1", "2"]),
+                                ("bool", ["t", "No"], [True, False]), ("json", ['{"a": 1}', ""], [{"a": 1}, None]),
+                                ("decimal-comma", ["1,250", "1.251"], [1.25, 1251])]:
+        assert column(*cells, words=["--type", f"x={kind}"]) == (values, False)
+    assert imported(folder, "a.jsonl", '{"id": 1, "v": [1], "x": 3.10}', "--type", "x=text", "--type", "id=text"
+                    )[0] == [("1", {"x": "3.10"}, [1])]
+
+
+def ambiguous_files_are_refused_with_their_cause(folder):
+    for name, text, cause, *words in [
+            ("a.csv", "id,v\n1,[1. 2. ... 9.]\n", "shortened"), ("a.csv", 'id,v\n1,"[0,5, 1,5]"\n', "decimal points"),
+            ("a.csv", "id;v\n1;[0,5 1,5]\n", "decimal points"), ("a.csv", "id,v\n1.0,[1]\n", "as a real number"),
+            ("a.csv", "id,v\n1.23E+17,[1]\n", "as a real number"), ("a.csv", "id,w\n1,[1]\n", "fields are: id, w"),
+            ("a.csv", "id,v\n1,[1,2]\n", "needs quotes"),
+            ("a.csv", "id,v,a\n1,[1],東京都\n".encode("sjis"), "not UTF-8"),
+            ("a.csv", "id,v\n1,[1]\n", "no column 'w'", "--type", "w=text"), ("a.csv", b"PK\3\4", ".xlsx"),
+            ("a.csv", "id,v,a\n1,[1],x\n", 'line 2: "a": "x" is not', "--type", "a=number"),
+            ("a.txt", " id | v | a\n----+---+---\n 1 | [1] | x+\n | | y\n(1 row)\n", "--csv"),
+            ("a.json", '{"id": {"0": 1}, "v": {"0": [1]}}', 'orient="records"'),
+            ("a.json", '[{"id": 1, "v": [1]},', "cut off"), ("a.jsonl", "{'id': 1}", "double quotes")]:
+        grape(folder, "import", "db", "c", write(folder, name, text), *FIELDS, *words, "--create", code=4, text=cause)
+
+
+def packed_vectors_of_each_length_are_decoded(folder):
+    for dim in (1, 2, 3, 40):
+        vector = [each / 4 - 3 for each in range(dim)]
+        digits = base64.b64encode(struct.pack(f"<{dim}f", *vector)).decode()
+        line = json.dumps({"a": 1, "v": {"float32": digits}, "id": 7, "b": "x"}, separators=",:")
+        assert imported(folder, "a.jsonl", line)[0] == [(7, {"a": 1, "b": "x"}, vector)]
+    for wrong in "-", "\t", "\\":
+        bad = write(folder, "b.jsonl", line.replace(digits, digits[:-5] + wrong + digits[-4:]))
+        for name in "c", "new":
+            grape(folder, "import", "db", name, bad, *FIELDS, "--create", code=4, text="line 1")
+
+
+def an_id_does_not_depend_on_other_rows(folder):
+    january = write(folder, "1.csv", "id,zip,v\n101,10115,[1]\n102,80331,\n102,1,[2]\n")
+    done = grape(folder, "import", "db", "c", january, *FIELDS, "--create")
+    assert "1 row replaced an earlier row with the same id; 1 point has no vector" in done.out, done.out
+    grape(folder, "import", "db", "c", write(folder, "2.csv", "id,zip,v\n101,10115,[3]\n0101,01067,[4]\n"), *FIELDS,
+          text='"zip" changes its type: it has text here, but numbers')
+    assert [(point, vector) for point, _, vector in stored(folder)] == [(101, [3]), (102, [2]), ("0101", [4])]
+
+
+def a_dry_run_reads_everything_and_writes_nothing(folder):
+    done = grape(folder, "import", "db", "c", write(folder, "a.csv", as_csv(delimiter=";")), *FIELDS, "--dry-run")
+    assert json.loads(done.out.splitlines()[0]) == {"id": 1, "payload": POINTS[0][1]}
+    assert "';'" in done.out and "price (number)" in done.out and "2 points" in done.out
+    late = write_lines(folder, [*OBJECTS * 600, {"id": 1}])
+    grape(folder, "import", "db", "c", late, *FIELDS, "--dry-run", code=4, text="line 1201: v: is required")
+    assert not os.path.exists(f"{folder}/db")
+
+
+def several_files_of_vectors_are_one_import(folder):
+    print("seed", SEED)
+    pick, vectors = random.Random(SEED), rows(30, 3)
+    columns = b"".join(struct.pack("<d", row[i]) for i in range(3) for row in vectors[:10])
+    names = [write(folder, "a.npy", npy_bytes(vectors[:10], "<f8", fortran=True, data=columns)),
+             write(folder, "b.fbin", struct.pack("<II30f", 10, 3, *(each for row in vectors[10:20] for each in row))),
+             write(folder, "c.i8bin",
+                   struct.pack("<II30b", 10, 3, *(int(each) for row in vectors[20:] for each in row)))]
+    first = 0
+    while first < 30:
+        limit = pick.choice([1, 7, 10, 12])
+        grape(folder, "import", "db", "c", *names, "--create", "--distance", "dot", "--skip", first, "--limit", limit,
+              "--batch", 4)
+        first += limit
+        assert stored(folder) == [(i, {}, row) for i, row in enumerate(vectors[:first])]
+    grape(folder, "import", "db", "c", names[0], "gone.npy", "--append", code=3)
+    grape(folder, "import", "db", "c", names[0], write_npy(folder, rows(1, 2)), "--append", code=4,
+          text="10 points imported, resume with --skip 10")
+    assert count(folder) == 40
+
+
+def payloads_have_the_same_forms(folder):
+    write_npy(folder, rows(2, 3))
+    expected = [{"city": "Lisbon", "year": 1147}, {"city": None, "year": None}]
+    for name, text in [("p.tsv", "city\tyear\nLisbon\t1147\n\t\n"), ("p.csv", "city, year\nLisbon, 1147\n,\n\n"),
+                       ("p.json", json.dumps(expected)), ("p.jsonl", "\n".join(map(json.dumps, expected)) + "\n\n")]:
+        grape(folder, "import", "db", "c", "vectors.npy", "--payloads", write(folder, name, text), "--create",
+              "--replace")
+        assert [payload for _, payload, _ in stored(folder)] == expected, name
+
+
+def a_hint_shows_the_quotes_of_a_key(folder):
+    imported(folder, "a.csv", "id,author.name,v\n1,Ann,[1]\n")
+    grape(folder, "count", "db", "c", "--where", "author.name = Ann", text='did you mean "author.name"')
+
+
+if __name__ == "__main__":
+    run_cases(sys.modules[__name__])

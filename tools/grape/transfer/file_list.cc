@@ -1,0 +1,82 @@
+#include "tools/grape/transfer/file_list.h"
+
+#include "core/base/system/command/owned_handle.h"
+#include "tools/grape/transfer/documents.h"
+
+namespace grape::cli::transfer {
+namespace {
+
+input::FileFormat format_of(const std::string& path, const syntax::Arguments& arguments) {
+    if (is_other_database(path)) return input::FileFormat::table;
+    if (path != "-" && is_folder(path)) {
+        throw support::Failure(support::Exit::invalid,
+                               path +
+                                   ": is a directory, expected a file; name the files in it, or "
+                                   "add --embedder for documents");
+    }
+    return input::file_format(path, arguments.text("format"));
+}
+
+}  // namespace
+
+bool is_other_database(const std::string& path) {
+    const std::string chroma = path + "/chroma.sqlite3";
+    return input::format_name(path) == "lance" ||
+           check_right({base::system::kNoHandle, chroma.c_str()}, base::system::Right::none) == 0;
+}
+
+FileList::FileList(const syntax::Arguments& arguments)
+    : arguments_(arguments),
+      paths_(arguments.list("FILE")),
+      rows_{arguments.number("skip").value_or(0), arguments.number("limit").value_or(UINT64_MAX)} {
+    if (paths_.size() > 1 && arguments.has("payloads"))
+        throw arguments.wrong("--payloads: only for one FILE");
+    if (arguments.has("embedder") != arguments.has("text-field"))
+        throw arguments.wrong("--embedder and --text-field: a file needs both or neither");
+    arguments.has_one_of({"vector-field", "text-field"});
+    for (size_t i = 1; i < paths_.size(); ++i) {
+        const int error =
+            check_right({base::system::kNoHandle, paths_[i].c_str()}, base::system::Right::none);
+        if (error != 0 && paths_[i] != "-")
+            throw support::system_failure("cannot open", paths_[i], error);
+        format_of(paths_[i], arguments);
+    }
+    open_next();
+    while (opened_ < paths_.size() && source_->is_at_end() && advance(0)) {
+    }
+}
+
+void FileList::open_next() {
+    const std::string& path = paths_[opened_++];
+    const input::FileFormat format = format_of(path, arguments_);
+    if (input::has_only_vectors(format)) {
+        source_ = make_column_source(std::make_unique<input::VectorFile>(path, format), arguments_,
+                                     rows_);
+        return;
+    }
+    if (format == input::FileFormat::csv && !arguments_.has("vector-field") &&
+        !arguments_.has("text-field")) {
+        throw arguments_.wrong(
+            "CSV: --vector-field must name the column with the vectors; if they are in another "
+            "file, import that file and name the CSV file with --payloads");
+    }
+    if (format != input::FileFormat::table && arguments_.has("payloads"))
+        throw arguments_.wrong(
+            "--payloads: only for vector files; JSON lines contain their own payloads");
+    source_ = make_line_source(input::open_objects(path, format, read_options(arguments_, format)),
+                               arguments_, rows_);
+}
+
+bool FileList::advance(uint64_t points) {
+    source_->check_end();
+    rows_ = {rows_.skip - source_->skipped(), rows_.limit - points};
+    if (opened_ == paths_.size() || rows_.limit == 0) return false;
+    const std::optional<uint64_t> next_id = source_->next_id();
+    open_next();
+    if (next_id.has_value() != source_->next_id().has_value())
+        throw arguments_.wrong(paths_[opened_ - 1] + ": either all files or none must have ids");
+    if (next_id) source_->number_from(*next_id + source_->skipped());
+    return true;
+}
+
+}  // namespace grape::cli::transfer

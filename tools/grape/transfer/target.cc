@@ -1,0 +1,69 @@
+#include "tools/grape/transfer/target.h"
+
+#include <algorithm>
+
+#include "tools/grape/support/embedder.h"
+
+namespace grape::cli::transfer {
+
+using support::cat;
+using support::Json;
+
+void create_missing(const NewCollection& wanted, requests::Session& session) {
+    const bool exists = session.on_collection("collection_exists")["exists"].boolean();
+    // An existing collection must have the same vectors as an exported one.
+    if (!exists || wanted.exported)
+        session.on_collection("create_collection", cat(wanted.members, ",\"if_not_exists\":true"));
+    std::vector<std::string> known;
+    const Json info = session.on_collection("get_collection");
+    for (const auto& [field, index] : info["payload_schema"].members()) known.push_back(field);
+    for (const auto& [field, settings] : wanted.indexes) {
+        if (std::ranges::count(known, field) != 0) continue;
+        session.on_collection("create_field_index", cat("\"field_name\":", support::quote(field),
+                                                        ",\"field_schema\":", settings));
+    }
+}
+
+void check_options(const syntax::Arguments& arguments, const std::string& distance,
+                   requests::Session& session) {
+    const Json vectors = session.on_collection("get_collection")["config"]["params"]["vectors"];
+    std::vector<std::pair<std::string, Json>> named = vectors.members();
+    if (vectors["size"].number() != 0) named = {{"", vectors}};
+    std::string wanted = arguments.text_or("distance", distance);
+    if (wanted == "l2") wanted = "euclid";
+    const std::string embedder = arguments.text("embedder"),
+                      collection = arguments.text("COLLECTION");
+    for (const auto& [name, params] : named) {
+        if (arguments.has("using") && name != arguments.text("using")) continue;
+        const std::string own = support::lowered(params["distance"].text());
+        if (!wanted.empty() && own != wanted) {
+            throw support::Failure(
+                support::Exit::invalid,
+                cat(arguments.has("distance") ? "--distance: " : "the source has the distance ",
+                    wanted, ", but the collection '", collection, "' has ", own,
+                    "; import into a new one, or use --distance ", own));
+        }
+        const Json model = params["model"];
+        if (support::is_local_model(embedder) && model.is(base::JsonKind::string) &&
+            model.text() != embedder) {
+            throw support::Failure(support::Exit::invalid,
+                                   cat("--embedder: ", embedder, ", but the collection '",
+                                       collection, "' has the model ", model.text()));
+        }
+    }
+}
+
+// Large payloads can exceed the limit of a reply, which is no reason to refuse the import.
+Findings stored_findings(requests::Session& session) {
+    Findings out;
+    try {
+        const Json page =
+            session.on_collection("scroll_points", "\"with_payload\":true,\"limit\":100");
+        for (const Json& point : page["points"].elements()) out.note_kinds(point["payload"]);
+    } catch (const support::Failure& failure) {
+        if (failure.status() != GRAPE_E_LIMIT) throw;
+    }
+    return out;
+}
+
+}  // namespace grape::cli::transfer
