@@ -153,6 +153,11 @@ bench_multi() {
     run_with_peers bench/large/multi.py "$@"
 }
 
+# `./dev bench tables --megabytes 200 2000`
+bench_tables() {
+    run_with_peers bench/tables/run.py "$@"
+}
+
 run_with_package() {
     build_package
     PYTHONPATH=$BUILD/python-release/bindings/python "$BUILD/python/bin/python" -B "$@"

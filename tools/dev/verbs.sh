@@ -22,6 +22,8 @@ usage: ./dev COMMAND [OPTION...]
     --jobs N             run N test programs in parallel (default: number of cores)
   clients [NAME...]    test the server with Qdrant's clients for other languages, with LangChain,
                        Haystack and vectordb-bench; tests/clients/README.md lists the names
+  moves                test the moves from Chroma, LanceDB and pgvector, Hugging Face's tables and
+                       the local model; needs micromamba
   openapi [--cluster] [--max-examples N] [--seed N]
                        send the server requests that schemathesis generates from /openapi.json, and
                        check its replies against that document
@@ -44,6 +46,7 @@ usage: ./dev COMMAND [OPTION...]
   bench large [--points N] [--memory MiB] [--peers faiss,lancedb] [--keep] [--out FILE.json]
                        compare imports and searches with vectors on disk and little memory
   bench multi          compare searches of multi-vectors with Qdrant Edge
+  bench tables         compare the import of a Parquet file with LanceDB, and measure its memory
   bench tenants [--points N] [--cold]
                        compare the search of a tenant with that of a collection of its size
   bench calls          measure the time of a search call in each language
@@ -177,6 +180,15 @@ verb_openapi() {
     "$BUILD/python-openapi/bin/python3" -B tests/server/openapi_fuzz/run.py "$BUILD/test/net/server/grape-server" "$@"
 }
 
+verb_moves() {
+    need_packages "${TEST_PACKAGES[@]}"
+    need_python tests/moves/requirements.txt python-moves
+    from_conda postgres linux-64 postgresql=18 pgvector=0.8.1
+    configure_test
+    build test python_package
+    PYTHONPATH=$BUILD/test/bindings/python "$BUILD/python-moves/bin/python3" -B tests/moves/run.py "$KITS/postgres/bin"
+}
+
 verb_clients() {
     need_packages "${TEST_PACKAGES[@]}"
     configure_test
@@ -200,7 +212,7 @@ verb_bench() {
         shift
     fi
     [ "${1:-}" = -- ] && shift
-    if [[ $name =~ ^(cluster|data|deleting|encryption|large|live|multi|python|relevance|scaling|server|streaming|tenants)$ ]]; then
+    if [[ $name =~ ^(cluster|data|deleting|encryption|large|live|multi|python|relevance|scaling|server|streaming|tables|tenants)$ ]]; then
         "bench_$name" "$@"
         return
     fi
