@@ -56,7 +56,7 @@ Result<KeyState> settled_state_of_key(const std::string& collection, const std::
         GRAPE_ASSIGN(const KeyState state, state_of_key(collection, tag, execute));
         if (state != KeyState::switching) return state;
         base::Mutex mutex;
-        base::Condition never;  // the state may change on another node, so nobody notifies
+        base::Condition never;  // is not notified, because another node may change the state
         const base::MutexLock lock(mutex);
         never.wait_for(mutex, std::chrono::milliseconds(kPauseMs));
     }
