@@ -118,6 +118,7 @@ const std::vector<Option> kImportOptions = {
     {.name = "dry-run", .help = "only show how the files would be read"},
     text_option("delimiter", "C",
                 "character between the columns of a CSV file, or tab; by default it is detected"),
+    {.name = "no-quotes", .help = "a quote in a CSV file is an ordinary character"},
     kUsing,
     {.name = "create", .help = "create the collection if it does not exist"},
     kDistance,

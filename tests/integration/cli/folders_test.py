@@ -49,6 +49,23 @@ def a_folder_is_followed(folder):
     assert [each["text"] for each in payloads(folder)] == ["short now", "bread needs salt", "another folder"]
 
 
+def other_points_and_files_are_left_alone(folder):
+    def run(*words):
+        return grape(folder, "import", "db", "c", "docs", EMBEDDER[0], " ".join([EMBEDDER[1], *words]), "--create",
+                     "--json").json()["changed_files"]
+
+    os.mkdir(f"{folder}/docs")
+    os.mkfifo(f"{folder}/docs/pipe.txt")
+    os.symlink("nothing", f"{folder}/docs/link.md")
+    write(folder, "model.py", MODEL)
+    write(folder, "docs/a.md", b"one\rtwo\r\nend")
+    assert run() == 1
+    own = '{"id": 1, "vector": [1, 0, 0], "payload": {"file": "docs/a.md", "line": 9, "text": "mine"}}'
+    grape(folder, "import", "db", "c", write(folder, "own.jsonl", own))
+    assert (run(), run("other")) == (0, 1)
+    assert [each["text"] for each in payloads(folder)] == ["one\ntwo\nend", "mine"]
+
+
 def passages_have_the_whole_text_and_their_lines(folder):
     print("seed", SEED)
     pick = random.Random(SEED)

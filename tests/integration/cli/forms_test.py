@@ -125,6 +125,30 @@ def packed_vectors_of_each_length_are_decoded(folder):
             grape(folder, "import", "db", name, bad, *FIELDS, "--create", code=4, text="line 1")
 
 
+def no_row_is_taken_for_a_title_or_hidden_in_quotes(folder):
+    found = imported(folder, "a.csv", "1,[1],cat\n2,[2],V\n3,[3],dog\n", "--columns", "id,v,word")[0]
+    assert [each[0] for each in found] == [1, 2, 3]
+    text = 'id\tv\tword\n1\t[1]\t"hello\n2\t[2]\tsize 5"\n'
+    assert "--no-quotes" in imported(folder, "a.tsv", text)[1]
+    assert [each[1]["word"] for each in imported(folder, "a.tsv", text, "--no-quotes")[0]] == ['"hello', 'size 5"']
+    payloads = write(folder, "p.csv", "product name\nred;big\nblue;small\ngreen;big\n")
+    found, warnings = imported(folder, "v.npy", npy_bytes(rows(3, 2), "<f4"), "--payloads", payloads, fields=[])
+    assert found[0][1] == {"product name": "red;big"} and "warning" not in warnings
+
+
+def digits_are_not_lost(folder):
+    for cell, value in [("9007199254740993.0", None), ("1.2345678901234567890123e-5", None), ("007,5", None),
+                        ("12345678901234567890,5", None), ("1.000000000000000056e-01", 0.1), ("0,25", 0.25),
+                        ("0.10000000000000001", 0.1), ("0.30000000000000004", 0.1 + 0.2), (str(2**64 - 1), 2**64 - 1)]:
+        assert imported(folder, "a.csv", f"id;v;x\n1;[1];{cell}\n")[0][0][1] == {"x": value or cell}, cell
+
+
+def elements_are_in_the_order_of_their_numbers(folder):
+    fields = ["--vector-field", "d*", *FIELDS[2:]]
+    assert imported(folder, "a.csv", "id,d0,d10,d2,date\n1,1,3,2,7\n", fields=fields)[0] == [
+        (1, {"date": 7}, [1, 2, 3])]
+
+
 def an_id_does_not_depend_on_other_rows(folder):
     january = write(folder, "1.csv", "id,zip,v\n101,10115,[1]\n102,80331,\n102,1,[2]\n")
     done = grape(folder, "import", "db", "c", january, *FIELDS, "--create")

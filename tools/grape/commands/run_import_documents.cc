@@ -1,5 +1,6 @@
 // `grape import FOLDER --embedder`: keeps the passages of a folder's documents in a collection.
-// Each passage has the hash of its file, and all passages of a file are replaced in one request.
+// Each passage has a hash of its file and the embedder. All passages of a file are replaced in one
+// request.
 #include <map>
 
 #include "tools/grape/commands/optimize.h"
@@ -31,7 +32,8 @@ class FolderImport {
     }
 
     void add(const std::string& path) {
-        const std::string text = transfer::read_document(path), hash = hash_of(text);
+        const std::string text = transfer::read_document(path),
+                          hash = hash_of(cat(arguments_.text("embedder"), '\n', text));
         const auto stored = hashes_.extract(path);
         const std::vector<transfer::Passage> passages = transfer::passages_of(text);
         if (stored.empty() ? passages.empty() : stored.mapped() == hash) {
@@ -86,8 +88,9 @@ class FolderImport {
         session_.on_collection(
             "batch_update",
             cat(R"("operations":[{"delete":{"filter":{"must":[{"key":"file","match":{"any":[)",
-                support::join(files_, ",", quote), R"(]}}]}}},{"upsert":{"points":[)", points_,
-                "]}}]"),
+                support::join(files_, ",", quote),
+                R"(]}}],"must_not":[{"is_empty":{"key":"folder"}},)",
+                R"({"is_empty":{"key":"hash"}}]}}},{"upsert":{"points":[)", points_, "]}}]"),
             blobs);
         points += texts_.size();
         files_.clear();
@@ -119,7 +122,7 @@ void prepare(const syntax::Arguments& arguments, requests::Session& session) {
 support::Exit run_import_documents(const syntax::Arguments& arguments, support::Output& out) {
     for (const char* name :
          {"payloads", "first-id", "append", "replace", "id-field", "vector-field", "text-field",
-          "delimiter", "columns", "type", "skip", "limit", "format"}) {
+          "delimiter", "no-quotes", "columns", "type", "skip", "limit", "format"}) {
         if (arguments.has(name))
             throw arguments.wrong(cat("--", name, ": not allowed with a folder of documents"));
     }
@@ -131,7 +134,7 @@ support::Exit run_import_documents(const syntax::Arguments& arguments, support::
     const transfer::Folder folder = transfer::list_documents(path);
     if (folder.other_files != 0)
         out.hint(
-            cat("warning: files that are not named like texts, such as .md or .txt, are left out: ",
+            cat("warning: files that are no regular texts, such as .md or .txt, are left out: ",
                 folder.other_files));
     if (arguments.has("dry-run")) {
         for (const std::string& each : folder.documents) {

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <cmath>
+#include <cstdio>
 
 #include "tools/grape/support/json.h"
 #include "tools/grape/support/text.h"
@@ -121,6 +122,33 @@ bool is_local_date(std::string_view text) {
            parts[1].size() <= 2 && parts[2].size() == 4;
 }
 
+// Returns the digits of a number before its exponent, without leading zeros.
+std::string digits_of(std::string_view number) {
+    std::string out(number.substr(0, number.find_first_of("eE")));
+    std::erase_if(out, [](char each) { return kDigits.find(each) == kDigits.npos; });
+    return out.erase(0, out.find_first_not_of('0'));
+}
+
+// Whether a JSON number is no way to print an integer or a double.
+bool loses_digits(std::string_view text) {
+    constexpr size_t kSafeDigits = 15, kDigitsMax = 40;
+    const std::string digits = digits_of(text);
+    if (digits.size() <= kSafeDigits || digits == digits_of(number_json(text).value_or("")))
+        return false;
+    char printed[kDigitsMax + 10];
+    std::snprintf(printed, sizeof(printed), "%.*e",
+                  static_cast<int>(std::min(digits.size(), kDigitsMax)) - 1,
+                  parse_number<double>(text).value_or(0));
+    return digits != digits_of(printed);
+}
+
+// Such as 007,5.
+bool is_code_with_comma(std::string text) {
+    std::erase(text, '.');
+    std::ranges::replace(text, ',', '.');
+    return !base::parse_json(text).ok() || loses_digits(text);
+}
+
 // Programs print no needless zeros, write exponents with a sign, and have at most 17 digits.
 bool is_altered_as_number(std::string_view text) {
     const size_t exponent = text.find_first_of("eE"), point = text.find('.');
@@ -172,7 +200,9 @@ void ColumnGuess::Cells::add(std::string_view cell, uint64_t at) {
 
 void ColumnGuess::add_number(std::string_view cell, uint64_t line) {
     ++numbers_;
-    if (is_altered_as_number(cell)) altered_.add(cell, line);
+    const bool is_lossy = loses_digits(cell);
+    has_lossy_ |= is_lossy;
+    if (is_lossy || is_altered_as_number(cell)) altered_.add(cell, line);
     const size_t point = cell.find('.');
     if (point == cell.npos) return;
     ++with_point_;
@@ -208,6 +238,7 @@ void ColumnGuess::add(std::string_view cell, uint64_t line) {
         return;
     }
     ++with_comma_;
+    has_lossy_ |= is_code_with_comma(std::string(core));
     if (!is_grouped(core, ',')) commas_.add(core, line);
 }
 
@@ -223,7 +254,7 @@ CellType ColumnGuess::type(char delimiter) const {
         return altered_.count == 0 || are_amounts() ? CellType::number : CellType::text;
     const bool has_commas =
         commas_.count != 0 && numbers_ + with_comma_ == all_ && with_groups_ == with_point_;
-    return has_commas && delimiter != ',' ? CellType::decimal_comma : CellType::text;
+    return has_commas && !has_lossy_ && delimiter != ',' ? CellType::decimal_comma : CellType::text;
 }
 
 std::string ColumnGuess::warning(std::string_view name, char delimiter) const {
@@ -248,6 +279,9 @@ std::string ColumnGuess::warning(std::string_view name, char delimiter) const {
                    option, "decimal-comma'");
     }
     if (with_comma_ != 0 && numbers_ + with_comma_ == all_) {
+        if (has_lossy_)
+            return cat(column, " stays text, because numbers would alter its digits; ", option,
+                       "decimal-comma' makes it numbers");
         return cat("line ", others_.line, ": ", column, " stays text, because the comma in ",
                    others_.first, " is ambiguous; use ", option,
                    "decimal-comma', or remove commas between thousands");

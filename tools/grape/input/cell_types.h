@@ -45,6 +45,7 @@ class ColumnGuess {
     uint64_t with_cents_ = 0, with_point_ = 0, with_groups_ = 0, with_comma_ = 0;
     uint64_t formatted_ = 0, local_dates_ = 0;
     bool has_several_wholes_ = false;
+    bool has_lossy_ = false;  // a number would lose digits
     std::string first_whole_;
     Cells others_;   // that are not numbers
     Cells altered_;  // numbers that would not be printed like this

@@ -8,11 +8,11 @@ namespace {
 
 constexpr size_t kCellBytesMax = 128u << 20;
 constexpr size_t kCellsMax = 100000;
+constexpr const char* kNoQuotes = "; if quotes are ordinary characters here, use --no-quotes";
 
 }  // namespace
 
-CsvCells::CsvCells(const std::string& path, std::optional<char> delimiter,
-                   std::string_view known_column)
+CsvCells::CsvCells(const std::string& path, const CsvHints& hints)
     : file_(open_unpacked(path)), decoder_(encoding_of_file(file_)) {
     peek();
     const std::string_view start = std::string_view(buffer_).substr(at_);
@@ -22,7 +22,7 @@ CsvCells::CsvCells(const std::string& path, std::optional<char> delimiter,
                           "; end its name with ", is_zip ? ".xlsx" : ".parquet");
     }
     if (start.starts_with('\0')) throw file_.wrong("is UTF-32 or no text; convert it to UTF-8");
-    dialect_ = find_dialect(start, delimiter, known_column);
+    dialect_ = find_dialect(start, hints);
     rewind();
 }
 
@@ -90,7 +90,7 @@ bool CsvCells::read_cells() {
         if (dialect_.has_space && cell_count_ != 0 && peek() == ' ') ++at_;
         Cell& cell = cells_[cell_count_++];
         cell.text.clear();
-        cell.quoted = peek() == '"' && !dialect_.is_aligned;
+        cell.quoted = peek() == '"' && dialect_.has_quotes;
         if (cell.quoted) {
             read_quoted(cell);
         } else {
@@ -121,7 +121,7 @@ void CsvCells::read_quoted(Cell& cell) {
     ++at_;
     while (true) {
         const int c = peek();
-        if (c < 0) throw wrong("a closing quote is missing");
+        if (c < 0) throw wrong("a closing quote is missing", kNoQuotes);
         ++at_;
         if (c == '"' && peek() != '"') break;
         if (c == '"') ++at_;  // a doubled quote stands for the quote itself
@@ -132,7 +132,7 @@ void CsvCells::read_quoted(Cell& cell) {
     Cell rest;
     read_cell(rest);
     if (!support::trimmed(rest.text).empty())
-        throw wrong("unexpected text after a closing quote: ", rest.text);
+        throw wrong("unexpected text after a closing quote: ", rest.text, kNoQuotes);
 }
 
 }  // namespace grape::cli::input

@@ -18,8 +18,12 @@ class CsvCells {
         bool is_missing() const { return text.empty() && !quoted; }
     };
 
-    CsvCells(const std::string& path, std::optional<char> delimiter, std::string_view known_column);
+    CsvCells(const std::string& path, const CsvHints& hints);
 
+    // Takes the title for the header of the only column. Call rewind() next.
+    void drop_dialect() {
+        dialect_ = {.line_end = dialect_.line_end, .has_quotes = dialect_.has_quotes};
+    }
     // Goes to the first row after the title.
     void rewind();
     // Skips empty lines. Returns false at the end.

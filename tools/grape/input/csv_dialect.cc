@@ -18,17 +18,19 @@ struct SampleRow {
 };
 
 // Leaves out empty rows. The last one may be cut off.
-std::vector<SampleRow> sample_rows(std::string_view text, char delimiter, char line_end) {
+std::vector<SampleRow> sample_rows(std::string_view text, char delimiter,
+                                   const CsvDialect& dialect) {
     constexpr size_t kRowsMax = 30;
     std::vector<SampleRow> rows(1);
     bool is_quoted = false;
     for (size_t i = 0; i < text.size() && rows.size() <= kRowsMax; ++i) {
         std::string& cell = rows.back().cells.back();
-        if (text[i] == '"' && (is_quoted || support::trimmed(cell).empty() || text[i - 1] == '"')) {
+        if (text[i] == '"' && dialect.has_quotes &&
+            (is_quoted || support::trimmed(cell).empty() || text[i - 1] == '"')) {
             is_quoted = !is_quoted;
         } else if (!is_quoted && text[i] == delimiter) {
             rows.back().cells.emplace_back();
-        } else if (!is_quoted && text[i] == line_end) {
+        } else if (!is_quoted && text[i] == dialect.line_end) {
             if (rows.back().filled() == 0) rows.pop_back();
             rows.push_back({i + 1});
         } else if (text[i] != '\r') {
@@ -72,10 +74,11 @@ bool is_rule_of_psql(std::string_view text) {
 
 }  // namespace
 
-CsvDialect find_dialect(std::string_view start, std::optional<char> delimiter,
-                        std::string_view known_column) {
-    CsvDialect out;
-    if (!delimiter && is_rule_of_psql(start)) return {.delimiter = '|', .is_aligned = true};
+CsvDialect find_dialect(std::string_view start, const CsvHints& hints) {
+    CsvDialect out = {.has_quotes = hints.has_quotes};
+    std::optional<char> delimiter = hints.delimiter;
+    if (!delimiter && is_rule_of_psql(start))
+        return {.delimiter = '|', .has_quotes = false, .is_aligned = true};
     // Quoted cells can have other line ends. Python on Windows may write \r\r\n.
     const size_t line_end = start.find_first_of("\r\n"),
                  after = start.find_first_not_of('\r', line_end);
@@ -90,9 +93,9 @@ CsvDialect find_dialect(std::string_view start, std::optional<char> delimiter,
     // The delimiter is the first one that gives the most rows as many cells as the header.
     ptrdiff_t best = -1;
     for (const char each : delimiter ? std::string(1, *delimiter) : std::string(",;\t|")) {
-        const std::vector<SampleRow> rows = sample_rows(start, each, out.line_end);
+        const std::vector<SampleRow> rows = sample_rows(start, each, out);
         if (rows.empty()) continue;
-        const size_t first = header_in(rows, known_column);
+        const size_t first = hints.has_header ? header_in(rows, hints.known_column) : 0;
         const std::vector<std::string>& names = rows[first].cells;
         const auto fits = [&names](const SampleRow& row) {
             return row.cells.size() == names.size();

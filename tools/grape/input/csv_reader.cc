@@ -12,17 +12,30 @@ namespace grape::cli::input {
 using support::cat;
 
 CsvReader::CsvReader(const std::string& path, const ReadOptions& options)
-    : cells_(path, options.delimiter, options.vector_field) {
-    if (cells_.encoding() == Encoding::windows1252)
-        warn(
-            "is not UTF-8, so it is read as Windows-1252; if that is wrong, convert it with iconv");
+    : cells_(path, {options.delimiter, options.vector_field, options.columns.empty(),
+                    options.has_quotes}) {
     read_header(options);
+    const uint64_t title_lines = line_number() - 1;
     find_types(options);
+    // The number of vectors shows that the title was a header, above values such as `red;big`.
+    if (cells_.dialect().has_title && cells_.dialect().delimiter != ',' && !options.delimiter &&
+        options.rows == rows_ + title_lines) {
+        cells_.drop_dialect();
+        cells_.rewind();
+        columns_.clear();
+        warnings_.clear();
+        rows_ = 0;
+        read_header(options);
+        find_types(options);
+    }
     cells_.rewind();
     if (options.columns.empty()) cells_.read_row();
 }
 
 void CsvReader::read_header(const ReadOptions& options) {
+    if (cells_.encoding() == Encoding::windows1252)
+        warn(
+            "is not UTF-8, so it is read as Windows-1252; if that is wrong, convert it with iconv");
     std::vector<std::string> names = options.columns;
     if (names.empty()) {
         if (!cells_.read_row())
@@ -54,7 +67,7 @@ void CsvReader::read_header(const ReadOptions& options) {
         if (name.empty()) continue;
         if (name == options.id_field) column.type = CellType::id;
         if (name == options.vector_field) column.type = CellType::vector;
-        if (is_element_of(options.vector_field, name)) column.type = CellType::number;
+        if (element_in(options.vector_field, name)) column.type = CellType::number;
         if (const auto named = options.types.find(name); named != options.types.end())
             column.type = named->second;
     }
@@ -100,7 +113,12 @@ void CsvReader::find_types(const ReadOptions& options) {
     const uint64_t header_line = line_number();
     const char delimiter = cells_.dialect().delimiter;
     uint64_t empty_rows = 0;
-    bool counts_from[2] = {true, true};
+    bool counts_from[2] = {true, true}, has_hidden_rows = false;
+    // Many files with tabs have no quoting, so a text can begin with a quote that a later row ends.
+    const auto hides_rows = [delimiter](const CsvCells::Cell& cell) {
+        return delimiter == '\t' && cell.quoted && cell.text.find('\t') != std::string::npos &&
+               cell.text.find_first_of("\r\n") != std::string::npos;
+    };
     while (read_row()) {
         if (is_row_empty()) {
             ++empty_rows;
@@ -109,6 +127,11 @@ void CsvReader::find_types(const ReadOptions& options) {
         for (const uint64_t first : {0U, 1U})
             counts_from[first] = counts_from[first] && cells_.row()[0].text == cat(rows_ + first);
         ++rows_;
+        if (!has_hidden_rows && std::ranges::any_of(cells_.row(), hides_rows)) {
+            has_hidden_rows = true;
+            warn("line ", line_number(), ": a cell in quotes goes on in the next line; ",
+                 "if these lines are separate rows, use --no-quotes");
+        }
         for (size_t i = 0; i < columns_.size(); ++i) {
             if (!columns_[i].type) columns_[i].guess.add(cells_.row()[i].text, line_number());
         }

@@ -4,6 +4,7 @@
 #include "tools/grape/input/csv_reader.h"
 #include "tools/grape/input/json_reader.h"
 #include "tools/grape/support/json.h"
+#include "tools/grape/support/text.h"
 
 namespace grape::cli::input {
 namespace {
@@ -72,6 +73,13 @@ std::string ObjectReader::converted(std::string_view name, std::string_view text
             : support::cat(": expected an array of numbers with decimal points, such as [0.1, "
                            "0.2], got the text ",
                            shown));
+}
+
+std::optional<uint64_t> element_in(std::string_view vector_field, std::string_view name) {
+    if (!vector_field.ends_with('*')) return std::nullopt;
+    vector_field.remove_suffix(1);
+    if (!name.starts_with(vector_field)) return std::nullopt;
+    return support::parse_number<uint64_t>(name.substr(vector_field.size()));
 }
 
 std::unique_ptr<ObjectReader> open_objects(const std::string& path, FileFormat format,

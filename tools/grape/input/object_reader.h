@@ -55,17 +55,16 @@ class ObjectReader {
 struct ReadOptions {
     std::optional<char> delimiter;     // missing: it is detected
     std::vector<std::string> columns;  // of CSV without a header
+    bool has_quotes = true;
     CellTypes types;
     std::string id_field, vector_field;
     std::string collection;        // to read from a directory of another database
     std::optional<uint64_t> rows;  // that the file should have
 };
 
-// A vector field such as `dim_*` names one column for each element.
-inline bool is_element_of(std::string_view vector_field, std::string_view name) {
-    return vector_field.ends_with('*') &&
-           name.starts_with(vector_field.substr(0, vector_field.size() - 1));
-}
+// A vector field such as `dim_*` names one column for each element. Returns the number that takes
+// the place of the star in `name`, or nothing for other columns.
+std::optional<uint64_t> element_in(std::string_view vector_field, std::string_view name);
 
 std::unique_ptr<ObjectReader> open_objects(const std::string& path, FileFormat format,
                                            const ReadOptions& options);

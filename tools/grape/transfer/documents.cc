@@ -19,6 +19,15 @@ int list_names(const std::string& path, std::vector<std::string>& names) {
     return base::system::list({base::system::kNoHandle, path.c_str()}, names);
 }
 
+// A pipe, a device, or a link to nothing.
+bool is_special(const std::string& path) {
+    base::system::Attributes attributes;
+    const int error =
+        base::system::read_attributes({base::system::kNoHandle, path.c_str()}, attributes);
+    return error == 0 ? attributes.kind == base::system::Attributes::Kind::other
+                      : base::system::is_missing(error);
+}
+
 // A folder that cannot be read is an error, because its documents would count as deleted.
 void add_folder(const std::string& path, Visited& visited, Folder& out) {
     std::vector<std::string> names;
@@ -36,7 +45,8 @@ void add_folder(const std::string& path, Visited& visited, Folder& out) {
         if (is_folder(whole)) {
             add_folder(whole, visited, out);
         } else if (kEndings.find(support::cat(' ', input::format_name(name), ' ')) !=
-                   kEndings.npos) {
+                       kEndings.npos &&
+                   !is_special(whole)) {
             out.documents.push_back(whole);
         } else {
             ++out.other_files;
@@ -67,6 +77,9 @@ std::string read_document(const std::string& path) {
     if (text.starts_with(input::kByteOrderMark)) text.erase(0, input::kByteOrderMark.size());
     if (!base::is_utf8(text))
         throw file.wrong("not UTF-8; convert the file, for example with iconv");
+    for (size_t i = 0; i < text.size(); ++i) {
+        if (text[i] == '\r' && text[i + 1] != '\n') text[i] = '\n';
+    }
     std::erase(text, '\r');
     return text;
 }

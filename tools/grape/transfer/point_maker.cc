@@ -115,11 +115,14 @@ std::string PointMaker::named(std::string vector) const {
 std::string PointMaker::given_vector(const base::JsonParts& object) const {
     if (const base::JsonText* field = field_of(object, vector_field_))
         return std::string(field->text);
-    std::string elements;
+    std::vector<std::pair<uint64_t, std::string_view>> numbered;
     for (const auto& [name, value] : object.parts) {
-        if (input::is_element_of(vector_field_, name))
-            elements += cat(elements.empty() ? "[" : ",", value.text);
+        if (const std::optional<uint64_t> number = input::element_in(vector_field_, name))
+            numbered.emplace_back(*number, value.text);
     }
+    std::ranges::sort(numbered);
+    std::string elements;
+    for (const auto& [number, text] : numbered) elements += cat(elements.empty() ? "[" : ",", text);
     if (elements.empty())
         throw missing_field(vector_field_, "is required by --vector-field", object);
     return elements + "]";
@@ -195,7 +198,7 @@ void PointMaker::append_made(const base::JsonParts& object, bool has_id, std::st
     std::string payload = "{";
     for (const auto& [name, value] : object.parts) {
         const bool is_vector = !vector_field_.empty() &&
-                               (name == vector_field_ || input::is_element_of(vector_field_, name));
+                               (name == vector_field_ || input::element_in(vector_field_, name));
         if (is_vector || (!has_id && name == id_field_)) continue;
         payload += cat(support::quote(name), ":", value.text, ",");
     }

@@ -10,6 +10,9 @@
 namespace grape::cli::transfer {
 namespace {
 
+// No column has this name, so none is taken for the vectors.
+constexpr const char* kNoVectorField = "\n";
+
 // Reads a number at the beginning of `text` and removes it from there.
 bool take_number(std::string_view& text, uint64_t& number) {
     const auto end = std::from_chars(text.data(), text.data() + text.size(), number);
@@ -44,9 +47,12 @@ input::ReadOptions read_options(const syntax::Arguments& arguments, input::FileF
     input::ReadOptions options;
     options.id_field = arguments.text("id-field");
     options.vector_field = arguments.text("vector-field");
+    options.has_quotes = !arguments.has("no-quotes");
     options.collection = arguments.text("COLLECTION");
     if (arguments.has("text-field") && format == input::FileFormat::csv)
         options.types[arguments.text("text-field")] = input::CellType::text;
+    if (arguments.has("text-field") && format == input::FileFormat::table)
+        options.vector_field = kNoVectorField;
     for (const std::string& each : arguments.list("type")) {
         const size_t equals = each.rfind('=');
         const auto type = input::type_named(support::lowered(each.substr(equals + 1)));
@@ -76,8 +82,7 @@ std::unique_ptr<input::ObjectReader> open_payloads(const syntax::Arguments& argu
         throw arguments.wrong("--payloads: " + path + " has vectors, not payloads");
     input::ReadOptions options = read_options(arguments, format);
     options.rows = rows;
-    // No column has this name, so none is taken for the vectors.
-    options.vector_field = format == input::FileFormat::table ? "\n" : "";
+    options.vector_field = format == input::FileFormat::table ? kNoVectorField : "";
     std::unique_ptr<input::ObjectReader> reader = input::open_objects(path, format, options);
     const std::optional<uint64_t> payloads = reader->count();
     if (payloads && rows && payloads != rows)
