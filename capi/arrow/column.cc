@@ -87,7 +87,12 @@ void Column::read_format(std::string_view format) {
     parameter_ = known->parameter;
     format.remove_prefix(known->format.size());
     has_zone_ = !format.empty();
-    is_json_ = extension_of(*schema_) == "arrow.json";
+    const std::string_view extension = extension_of(*schema_);
+    is_json_ = extension == "arrow.json";
+    // The integers of an extension stand for something else, such as the periods of pandas.
+    if (!extension.empty() && schema_->dictionary == nullptr &&
+        (kind_ == Kind::integer || kind_ == Kind::unsigned_integer))
+        kind_ = extension == "arrow.bool8" ? Kind::boolean : Kind::other;
     if (kind_ == Kind::fixed_list) parameter_ = take_integer(format);
     if (kind_ != Kind::decimal) return;
     take_integer(format);  // the precision
@@ -228,7 +233,8 @@ Status Column::write_text(int64_t row, base::JsonWriter& out) const {
 // NaN stands for a missing value in many tables. The writer makes it null.
 Status Column::write_scalar(int64_t row, base::JsonWriter& out) const {
     if (kind_ == Kind::boolean) {
-        out.value(bit_at(array_->buffers[1], array_->offset + row));
+        out.value(width_ != 0 ? integer(row) != 0
+                              : bit_at(array_->buffers[1], array_->offset + row));
     } else if (kind_ == Kind::integer) {
         out.value(integer(row));
     } else if (kind_ == Kind::unsigned_integer) {

@@ -114,11 +114,25 @@ def test_files_that_cannot_be_read_name_their_cause():
         cut.write(whole.read()[:-9])
         lines.write(pa.compress(b'{"id": 1, "v": [1]}\n' * 9, "zstd", asbytes=True)[:-2])
     np.savez("objects.npz", v=np.array([{}]))
+    np.savez("times.npz", v=[[1.0]], t=np.array([1], "m8[ns]"))
     for name, words, cause in [("t.parquet", [], "one of: v, w"), ("t.parquet", FIELDS, "column 'raw', row 1"),
                                ("u.parquet", FIELDS, "u.parquet: row 2: "), ("cut.parquet", FIELDS, "cut.parquet: "),
                                ("u.parquet", ["--vector-field", "V", "--create"], "fields are: id, v, w"),
-                               ("cut.jsonl.zst", FIELDS, "cannot be read to its end"), ("objects.npz", [], "pickle")]:
+                               ("cut.jsonl.zst", FIELDS, "cannot be read to its end"), ("objects.npz", [], "pickle"),
+                               ("times.npz", ["--create"], "durations")]:
         assert cause in (message := grape("import", "db", "c", name, *words, code=4)), message
+
+
+def test_texts_of_a_table_become_vectors():
+    pd.DataFrame({"text": ["ferry"], "tokens": [[1, 2]]}, pd.RangeIndex(7, 8, name="id")).to_parquet("t.parquet")
+    grape("import", "db", "c", "t.parquet", "--text-field", "text", "--id-field", "id", "--embedder", "local",
+          "--create")
+    assert json.loads(grape("get", "db", "c", "7"))["payload"] == {"text": "ferry", "tokens": [1, 2]}
+
+
+def test_formulas_without_a_result_give_a_warning():
+    pd.DataFrame({"id": [1], "v": ["[1]"], "x": ["=1+1"]}).to_excel("t.xlsx", index=False)
+    assert "that in C2" in grape("import", "db", "c", "t.xlsx", *FIELDS, "--json")
 
 
 def test_the_command_of_the_package_finds_its_helper_and_model():

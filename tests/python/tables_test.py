@@ -165,6 +165,30 @@ def test_tables_in_transactions_and_coroutines():
     assert asyncio.run(write())["id"].tolist() == [1, 2, 3]
 
 
+def test_the_index_of_pandas_is_kept():
+    frame = pd.DataFrame({"id": range(10, 9010), "vector": [[1.0, 0.0]] * 9000})
+    for indexed, payload in [(frame.set_index(pd.RangeIndex(10, 9010, name="id"))[["vector"]], {}),
+                             (frame.set_axis([f"n{each}" for each in frame.id]), {"index": "n9009"})]:
+        indexed.to_parquet("t.parquet")
+        for table in indexed, pa.Table.from_pandas(indexed), pyarrow.parquet.ParquetFile("t.parquet"):
+            points = fresh()
+            points.upsert(table)
+            assert stored(points)[-1] == (9009, payload, [1, 0])
+
+
+def test_nothing_is_altered_or_made_up():
+    points, table = fresh(), pa.table({"id": [1], "vector": [[1.0, 0.0]], "a": pa.array([1], pa.bool8())})
+    points.upsert(iter([table, table.set_column(0, "id", [[2]])]), payloads=iter(["a"]))
+    assert [each.payload["a"] is True for each in points.scroll()] == [True, True]
+    months = pa.array(pd.period_range("2024-01", periods=1, freq="M"))
+    fails(grapedb.InvalidError, lambda: points.upsert(table.append_column("b", months)), "cannot have its type")
+    fails(grapedb.InvalidError, lambda: points.search_many([[1, 0], None]), "queries[1]")
+    points.set_payload(1, {"x": 2**53 + 1, "y": [1.5, True]})
+    points.set_payload(2, {"x": 0.5})
+    assert points.to_pandas()["x"].tolist() == [2**53 + 1, 0.5]
+    assert points.to_arrow()["y"].to_pylist()[0] == "[1.5, true]"
+
+
 def test_results_become_tables():
     words = fresh()
     words.upsert(TABLE)

@@ -49,6 +49,8 @@ def _vector_field(given: str, names: list[str], dense: list[str]) -> str:
 
 
 def _arrow_table(kind: str, schema: Any, rows: int, batches: Iterator[Any], given: str) -> _Table:
+    batches = tables.with_labels(batches, schema, rows)
+    schema = next(tables.with_labels([schema.empty_table()], schema, rows)).schema
     names = [each for each in schema.names if not each.startswith("__index_level_")]
     field = _vector_field(given, names, tables.columns_of(schema.empty_table())[2])
 
@@ -97,6 +99,8 @@ def _array_table(kind: str, arrays: dict[str, Any], given: str) -> _Table:
     others = {name: each for name, each in arrays.items() if name != field and each.shape[:1] == (rows,)}
 
     def values(array: Any) -> list[Any]:
+        if array.dtype.kind == "m":
+            raise InvalidError("an array has durations, which JSON lacks; convert them to numbers, such as seconds")
         if array.dtype == np.float32:  # it has fewer digits than the float that Python makes of it
             array = array.astype(str).astype(float)
         return [each.decode() if isinstance(each, bytes) else each for each in (
@@ -127,18 +131,24 @@ def _open_hdf5(path: str, field: str) -> _Table:
 def _open_workbook(path: str, field: str) -> _Table:
     with open(path, "rb") as file:
         book = need("openpyxl").load_workbook(file, data_only=True)
+        cells = itertools.chain(*need("openpyxl").load_workbook(file).worksheets[0].iter_rows())
+    blank = [each.coordinate for each in cells
+             if each.data_type == "f" and book.worksheets[0][each.coordinate].value is None]
     rows = [row for row in book.worksheets[0].iter_rows(values_only=True) if any(each is not None for each in row)]
     has_field = [field in [str(each).strip() for each in row] for row in rows[:8]]
     filled = [sum(each is not None for each in row) for row in rows[:8]]
     first = has_field.index(True) if any(has_field) else next((i for i, each in enumerate(filled) if each > 1), 0)
     names = ["" if each is None else str(each).strip() for each in (rows[first] if rows else [])]
     for i, name in enumerate(names):
-        cells = [row[i] for row in rows[first + 1:]]
-        is_left_out = not name and cells in ([None] * len(cells), list(range(len(cells))))
+        values = [row[i] for row in rows[first + 1:]]
+        is_left_out = not name and values in ([None] * len(values), list(range(len(values))))
         if not is_left_out and (not name or names.count(name) > 1):
             raise InvalidError(f"column {i + 1} has no name, or that of another one")
 
     def parts() -> Iterator[tuple[list[bytes], Any]]:
+        if blank:
+            _warn(f"formulas without a saved result, such as that in {blank[0]}, become null; a spreadsheet program "
+                  "saves the results")
         if first != 0 or len(book.worksheets) > 1:
             _warn(f"only the sheet {book.worksheets[0].title!r} is read, from its header {', '.join(names)} on")
         yield [_json({name: cell for name, cell in zip(names, row, strict=True) if name})
@@ -210,7 +220,7 @@ def write_table(path: str, field: str, collection: str) -> None:
         out.write(json.dumps(table.head).encode() + b"\n")
         start = b"{" + _json(table.head.get("vector_field")) + b':{"float32":"'
         for lines, vectors in table.parts:
-            if vectors is not None:
+            if vectors is not None and field != "\n":
                 rows = np.ascontiguousarray(requests.numbers(vectors, "vectors"), np.float32)
                 lines = [b'%s%s"}%s%s' % (start, base64.b64encode(row), b"," * (line != b"{}"), line[1:])  # noqa: PLW2901
                          for line, row in zip(lines, rows, strict=True)]

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import importlib
 import json
-from collections.abc import Sequence
+from collections.abc import Iterator, Sequence
 from typing import Any
 
 import numpy as np
@@ -36,13 +36,26 @@ def _columns(points: Sequence[Any]) -> tuple[dict[str, list[Any]], dict[str, lis
     return values, vectors
 
 
+def _leaves(value: Any, path: tuple[str, ...] = ()) -> Iterator[tuple[tuple[str, ...], type]]:
+    if isinstance(value, dict):
+        for key, each in value.items():
+            yield from _leaves(each, (*path, key))
+    elif isinstance(value, list):
+        for each in value:
+            yield from _leaves(each, path)
+    else:
+        yield path, type(value)
+
+
 def _value_array(arrow: Any, values: list[Any]) -> Any:
     """A column whose values have no common type is JSON text."""
     kinds = {type(each) for each in values if each is not None}
     try:
         if kinds == {int} and max(each or 0 for each in values) >= 2**63:
             return arrow.array(values, arrow.uint64())
-        if len(kinds) <= 1 or kinds == {int, float}:
+        leaves = set(_leaves(values)) if kinds & {list, dict} else set()
+        has_mixed_booleans = any(kind is float and (path, bool) in leaves for path, kind in leaves)
+        if (len(kinds) <= 1 or kinds == {int, float}) and not has_mixed_booleans:
             return arrow.array(values)
     except (arrow.ArrowException, OverflowError):
         pass
@@ -74,9 +87,11 @@ def data_frame(points: Sequence[Any]) -> Any:
     values, vectors = _columns(points)
 
     def series(column: list[Any]) -> Any:
-        """By default, a missing value would turn integers into floats."""
-        has_gaps = None in column and {type(each) for each in column} == {int, type(None)}
-        return pandas.array(column) if has_gaps else pandas.Series(column)
+        """By default, a missing value or a float would turn integers into floats."""
+        kinds = set(map(type, column))
+        if float in kinds and any(isinstance(each, int) and abs(each) > 2**53 for each in column):
+            return pandas.Series(column, dtype=object)
+        return pandas.array(column) if kinds == {int, type(None)} else pandas.Series(column)
 
     return pandas.DataFrame({name: series(each) for name, each in values.items()}
                             | {name: pandas.Series(each, dtype=object) for name, each in vectors.items()})

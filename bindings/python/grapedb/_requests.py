@@ -263,6 +263,9 @@ def items(values: Vectors, where: str) -> list[Any]:
     column = _column(values, where)
     if isinstance(column, Blob):
         return [Blob(column.array, row) for row in range(len(column.array))]
+    for i, each in enumerate(column):
+        if each is None:
+            raise InvalidError(f"{where}[{i}]: expected a vector, got None")
     return cast(list[Any], column)
 
 

@@ -10,6 +10,7 @@ from . import _native
 from . import _replies as replies
 from . import _requests as requests
 from . import _tables as tables
+from ._arguments import as_list
 from .errors import Error
 from .results import Written
 
@@ -26,6 +27,7 @@ class TableWriter:
 
     def write(self, table: Any, vectors: object, payloads: Iterable[Any] | None) -> Written:
         options: dict[str, Any] = {}
+        payloads = None if payloads is None else as_list(payloads, "payloads")
         try:
             for part in tables.parts(table):
                 source, names, dense = tables.columns_of(part)

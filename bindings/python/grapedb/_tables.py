@@ -10,6 +10,7 @@ import numpy as np
 
 from . import _native
 from ._arguments import as_list
+from ._frames import need
 from .errors import InvalidError
 
 #: How many rows of a table are read and written at once.
@@ -33,14 +34,17 @@ def parts(table: Any) -> Iterator[Any]:
     """Yields DataFrames of pandas, or objects with the method `__arrow_c_stream__`."""
     package = package_of(table)
     if package == "pandas" and hasattr(table, "columns"):
-        table = table.reset_index() if any(table.index.names) and not set(table.index.names) & set(table) else table
+        has_labels = any(table.index.names) or table.index.dtype.kind not in "iu"
+        table = table.reset_index() if has_labels and not set(table.index.names) & set(table) else table
         yield from (table.iloc[first:first + ROWS] for first in range(0, max(len(table), 1), ROWS))
     elif package == "datasets" and hasattr(table, "iter"):
         yield from table.with_format("arrow").iter(ROWS)
     elif hasattr(table, "collect_batches"):  # a LazyFrame of polars
         yield from table.collect_batches()
     elif hasattr(table, "iter_batches"):
-        yield from parquet_batches(table)
+        yield from with_labels(parquet_batches(table), table.schema_arrow, table.metadata.num_rows)
+    elif package == "pyarrow" and hasattr(table, "append_column"):
+        yield from with_labels([table], table.schema, len(table))
     elif hasattr(table, "__arrow_c_stream__"):
         yield table
     elif package == "pyarrow" and hasattr(table, "to_batches"):  # a dataset or a scanner
@@ -62,6 +66,26 @@ def parquet_batches(file: Any) -> Iterator[Any]:
         while (batch := coming.result()) is not None:
             coming = pool.submit(next, batches, None)
             yield batch
+
+
+def with_labels(batches: Iterable[Any], schema: Any, rows: int) -> Iterator[Any]:
+    """Gives the index of pandas a column, unless it is numbers without a name. A range is only in the metadata."""
+    labels, first = (schema.pandas_metadata or {}).get("index_columns", []), 0
+    for batch in batches:
+        out = batch
+        for label in labels:
+            names = out.schema.names
+            if isinstance(label, dict) and label["name"] is not None and str(label["name"]) not in names:
+                numbers = range(label["start"], label["stop"], label["step"])
+                if len(numbers) == rows:  # or else rows were added or removed later
+                    column = need("pyarrow").array(numbers[first:first + len(out)], "int64")
+                    out = out.append_column(str(label["name"]), column)
+            elif (label in names and label.startswith("__index_level_")
+                  and not str(schema.field(label).type).startswith(("int", "uint"))):
+                name = "index" if len(labels) == 1 and "index" not in names else label[len("__index_"):-2]
+                out = out.rename_columns([name if each == label else each for each in names])
+        first += len(batch)
+        yield out
 
 
 def columns_of(part: Any) -> tuple[Any, list[str], list[str]]:
@@ -106,7 +130,7 @@ def vector_columns(given: object, names: list[str], dense: list[str], params: Ma
 def payload_columns(given: Iterable[Any] | None, names: list[str], used: list[str]) -> list[str]:
     """pandas adds a column for labels of rows that have no name."""
     chosen = [each for each in names if each not in used and not each.startswith("__index_level_")]
-    chosen = chosen if given is None else as_list(given, "payloads")
+    chosen = chosen if given is None else list(given)
     for each in [*used, *chosen]:
         if each not in names:
             raise InvalidError(f"table: there is no column {each!r}, only {', '.join(names)}")
