@@ -42,7 +42,8 @@ def failures_change_nothing_and_do_not_show_the_key(folder):
             assert reply.status == 503 and b"401" in reply.body
             assert "wrong-key" not in reply.body.decode() + server.log()
         with start(folder, provider) as server:
-            for text, cause in [("", b"is empty"), ("long" * 9000, b"too many tokens")]:
+            for text, cause in [("", b"is empty"), ("long" * 9000, b"too many tokens"),
+                                ("x" + "ü" * 40000, "üü', with".encode())]:
                 reply = upsert(server, ["a", text])
                 assert reply.status == 400 and cause in reply.body and server.count() == 0, reply
             provider.first_statuses, provider.texts_max = [429, 500], 2

@@ -199,9 +199,13 @@ Status Provider::send(Part texts, bool are_queries, std::vector<embed::Vector>& 
     }
     const std::string& key = settings_.embedder_key;
     const bool shows_key = !key.empty() && answer.body.find(key.substr(0, 4)) != std::string::npos;
-    return Status::make_invalid("the provider refuses a text of ", texts[0].size(),
-                                " bytes with the status ", answer.status,
-                                shows_key ? "" : ": " + answer.body.substr(0, 300));
+    const auto start_of = [](std::string_view text, size_t size) {
+        while (size != 0 && size < text.size() && (text[size] & 0xC0) == 0x80) --size;
+        return std::string(text.substr(0, size));
+    };
+    return Status::make_invalid("the provider refuses a text of ", texts[0].size(), " bytes, '",
+                                start_of(texts[0], 60), "', with the status ", answer.status,
+                                shows_key ? "" : ": " + start_of(answer.body, 300));
 }
 
 // A text has at most as many tokens as bytes, and OpenAI takes 300,000 in a request.
