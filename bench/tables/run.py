@@ -2,7 +2,8 @@
 """Imports a Parquet file of `gloss` with payloads, into Grape and LanceDB. Then measures the memory for larger files.
 
 Each import runs in a new process, and ends when its data is on disk. LanceDB does not sync its files, so it is
-measured with and without fsync() of them. Loading the packages does not count, except for the command `grape`.
+measured with and without fsync() of them. It builds no index, so Grape is also measured without background work.
+Loading the packages does not count, except for the command `grape`.
 """
 
 import argparse
@@ -27,18 +28,20 @@ arrow, parquet = importlib.import_module("pyarrow"), importlib.import_module("py
 HERE = os.path.dirname(os.path.abspath(__file__))
 sys.path.insert(0, os.path.join(HERE, "..", "ann"))
 sets = importlib.import_module("sets")
-ENGINES = ["Grape", "grape import", "LanceDB", "LanceDB, synced"]
+ENGINES = ["Grape", "grape import", "Grape, no background", "LanceDB", "LanceDB, synced"]
+DICTIONARIES = ["part_of_speech", "domain"]
 
 
 def write_file(data: str, path: str, megabytes: int) -> None:
-    """Repeats the points with new ids until their vectors have this size."""
+    """Repeats the points with new ids until the file has about this size."""
     vectors = np.ascontiguousarray(sets.load(data, "gloss", None, 1)[0], np.float32)
     with gzip.open(os.path.join(data, "gloss384-payload.jsonl.gz")) as file:
         table = arrow.Table.from_pylist([json.loads(each) for each in file][:len(vectors)])
     table = table.append_column("vector", arrow.FixedSizeListArray.from_arrays(vectors.ravel(), vectors.shape[1]))
-    rows = megabytes * 10**6 // vectors[0].nbytes or len(table)
+    parquet.write_table(table, path, use_dictionary=DICTIONARIES)
+    rows = megabytes * 10**6 * len(table) // os.path.getsize(path) or len(table)
     with parquet.ParquetWriter(path, table.schema.append(arrow.field("id", arrow.int64())),
-                               use_dictionary=["part_of_speech", "domain"]) as writer:
+                               use_dictionary=DICTIONARIES) as writer:
         for first in range(0, rows, len(table)):
             part = table[:rows - first]
             writer.write_table(part.append_column("id", [np.arange(first, first + len(part))]))
@@ -52,7 +55,7 @@ def import_once(engine: str, path: str, folder: str) -> float:
                         "--create", "--id-field", "id", "--no-optimize", "--json"],
                        check=True, stdout=subprocess.DEVNULL, env=os.environ | {"GRAPE_PYTHON": sys.executable})
     elif lancedb is None:
-        with grapedb.open(folder) as db:
+        with grapedb.open(folder, background=engine == "Grape") as db:
             db.create_collection("c", 384).upsert(file)
             return time.perf_counter() - started
     else:
