@@ -148,6 +148,18 @@ def test_small_topics_and_many_clusters_are_found():
         assert sum(hits[0].id == i for i, hits in enumerate(points.search_many(queries, 1, ef=20))) >= 197
 
 
+def test_queries_far_outside_the_vectors_are_answered():
+    vectors = np.random.default_rng(4).normal(size=(6100, 32)).astype("float32")
+    with grapedb.open("db") as db:
+        points = create(db, 32, "Euclid")
+        points.upsert(range(6000), vectors[100:], [{"part": i % 4} for i in range(6000)])
+        points.create_index("part", "integer")
+        points.optimize()
+        for queries in vectors[:100] * 3, vectors[:100] * 100, vectors[:100] + 10:
+            assert recall_of(points, queries) >= 0.97
+            assert recall_of(points, queries, filter=grapedb.Field("part") == 1) >= 0.97
+
+
 def test_a_new_topic_gets_links_within_itself():
     rng = np.random.default_rng(6)
     old, new = embeddings(rng, 18000, 96, 20), embeddings(rng, 2100, 96, 20) * 0.2 + embeddings(rng, 1, 96)

@@ -8,6 +8,7 @@
 #include "core/index/graph/graph_nodes.h"
 #include "core/index/graph/neighbour_search.h"
 #include "core/index/graph/query_sample.h"
+#include "core/vector/codes/code_encode.h"
 
 namespace grape::index::graph {
 
@@ -433,6 +434,21 @@ GraphReply::Sight sight_of(const GraphSegment& segment, const CandidatePool& poo
     return tenth < segment.shape().code_dims() / 6.0 ? blind : blurred;
 }
 
+// The code of a query far outside the stored vectors is clipped, which turns its direction. Only
+// Euclid suffers: other queries are scaled, and clipping keeps the order of Manhattan distances.
+// Returns how many times as many candidates make up for it.
+uint64_t effort_for_code(const GraphSegment& segment, const GraphQuery& query,
+                         const uint8_t* code) {
+    constexpr uint32_t kFactorMax = 16;
+    constexpr auto kCodeMax = static_cast<uint8_t>(2 * vector::codes::kCodeMiddle);
+    const GraphShape& shape = segment.shape();
+    if (query.ef != 0 || shape.distance != vector::Distance::euclid || shape.has_floats) return 1;
+    uint32_t clipped = 0;
+    for (uint32_t d = 0; d < shape.dim; ++d)
+        clipped += static_cast<uint8_t>(code[d] - 1) >= kCodeMax - 1 ? 1 : 0;
+    return 1 + uint64_t{kFactorMax} * clipped / shape.dim;
+}
+
 Status search_with(const GraphSegment& segment, const GraphQuery& query, SearchScratch& scratch,
                    GraphReply* reply) {
     CodeScale::QueryFacts facts;
@@ -441,8 +457,11 @@ Status search_with(const GraphSegment& segment, const GraphQuery& query, SearchS
     // With query.rows, all codes are compared, so only rounding errors can lose results. Keeping
     // 1.5 times as many candidates as results makes up for them.
     const uint64_t wanted = query.rows != nullptr ? query.k + query.k / 2 : query.k;
-    const auto kept = static_cast<size_t>(std::max(
-        wanted, candidates_kept(segment, query.k, query.ef, query.codes, query.default_ef)));
+    const uint64_t usual = std::max(
+        wanted, candidates_kept(segment, query.k, query.ef, query.codes, query.default_ef));
+    const uint64_t more = usual * effort_for_code(segment, query, scratch.beam.code.data());
+    const auto kept =
+        static_cast<size_t>(std::max(usual, std::min<uint64_t>(more, segment.count())));
     scratch.beam.pool.reset(kept);
     scratch.beam.visited.reset(segment.linked_nodes());
     for (const uint32_t node : query.avoided) scratch.beam.visited.visit(node);
