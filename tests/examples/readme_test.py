@@ -190,7 +190,7 @@ def the_packages_for_installing_are_those_of_dev():
 
 
 def the_shell_commands_find_what_the_readme_shows():
-    block = next(text for text in blocks_of("README.md", "") if text.startswith("grape "))
+    block = next(text for text in blocks_of("examples/demo/README.md", "") if text.startswith("grape "))
     with tempfile.TemporaryDirectory() as folder:
         os.symlink(os.path.join(ROOT, "examples"), os.path.join(folder, "examples"))
         tools = os.path.join(BUILD, "tools", "grape")
@@ -198,7 +198,7 @@ def the_shell_commands_find_what_the_readme_shows():
                       env=dict(os.environ, PATH=tools + ":" + os.environ["PATH"]))
     points = [json.loads(line) for line in printed.splitlines() if line.startswith("{")]
     found = [f"{point['score']:.4f}  {point['id']}" for point in points]
-    table = next(text for text in blocks_of("README.md", "text") if text.startswith("score"))
+    table = next(text for text in blocks_of("examples/demo/README.md", "text") if text.startswith("score"))
     assert found == re.findall(r"^0\.\d+  \d+", table, re.M), printed
 
 
