@@ -37,6 +37,10 @@ def test_one_question_searches_by_meaning_and_by_words():
         assert [(each.id, each.score) for each in hits] == [(3, -6), (1, -8)]
         fails(grapedb.ExistsError,
               lambda: db.create_collection("notes", model="letters", text_field="t", if_not_exists=True))
+        index = notes.info()["payload_schema"]
+        db.create_collection("notes", model="letters", text_field="my text", language="german", if_not_exists=True)
+        fails(grapedb.Error, lambda: db.create_collection("new", model="letters", text_field="t", language="none such"))
+        assert notes.info()["payload_schema"] == index and db.collections() == ["notes"]
         fails(grapedb.InvalidError, lambda: db.create_collection("plain", 2).ask("a"), "text_field")
 
     async def ask():

@@ -124,7 +124,8 @@ def vector_columns(given: object, names: list[str], dense: list[str], params: Ma
         return found
     if len(own) == 1 and len(dense) == 1:
         return {own[0]: dense[0]}
-    raise InvalidError(f"vectors: name the column with the vectors, one of: {', '.join(dense or names)}")
+    raise InvalidError(f"vectors: name the column with the vectors, one of: {', '.join(dense or names)}; "
+                       "an upsert replaces whole points, so change only payloads with Database.batch_update()")
 
 
 def payload_columns(given: Iterable[Any] | None, names: list[str], used: list[str]) -> list[str]:

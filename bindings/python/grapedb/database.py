@@ -17,7 +17,7 @@ from ._texts import path_of
 from ._types import Distance, Durability, VectorParams
 from .collection import Collection
 from .embedders import Embedder
-from .errors import Error, ExistsError, InvalidError
+from .errors import Error, ExistsError, InvalidError, UnsupportedError
 from .results import Written
 
 
@@ -110,7 +110,7 @@ class Database:
             model: The model that computes the vectors. Texts for other models are refused. If it is
                 registered, or is "local", it gives `dim`.
             text_field: With `model`: the payload field for `Collection.upsert_texts()` and `Collection.ask()`.
-                It gets a text index, for which `language` can name stop words and stems.
+                It gets a text index, for which `language` can name stop words and stems. An existing index stays.
             vectors: Instead of `dim`, for points with several vectors or with other settings:
                 `{"image": {"dim": 512, "datatype": "float16"}, "text": {"dim": 384}}`. With
                 `{"sparse": True}` instead of `dim`, vectors are sparse; with `"multi": True`, each
@@ -151,16 +151,22 @@ class Database:
                                          "result_cache_bytes": result_cache_bytes, "if_not_exists": if_not_exists},
                    durability, idempotency_key)
         if text_field is not None:
-            self._index_texts(self.collection(name), text_field, language)
+            self._index_texts(self.collection(name), text_field, language, not if_not_exists)
         return self.collection(name)
 
-    def _index_texts(self, collection: Collection, field: str, language: str | None) -> None:
+    def _index_texts(self, collection: Collection, field: str, language: str | None, is_new: bool) -> None:
         info = collection.info()
         known = (info["config"].get("metadata") or {}).get("text_field")
         if known != field:
             raise ExistsError(f"text_field: the collection {collection.name!r} exists with {known!r}, not {field!r}")
-        if language is not None or path_of(field) not in info["payload_schema"]:
+        if path_of(field) in info["payload_schema"]:
+            return
+        try:
             collection.create_index(path_of(field), "text", settings={"scoring": True}, language=language)
+        except (InvalidError, UnsupportedError):
+            if is_new:  # or else the corrected call would fail
+                self.delete_collection(collection.name)
+            raise
 
     def collection(self, name: str) -> Collection:
         """Returns the collection with this name or alias. Does not check whether it exists: the
