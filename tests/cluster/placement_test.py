@@ -134,12 +134,12 @@ def centroids_spare_shards_and_keep_the_recall(folder):
 
     def check_searches(name):
         found = asked = 0
-        for query in [vector() for _ in range(50)]:
+        for query in [vector() for _ in range(250)]:
             best, every = asked_shards(node, {"query": query, "params": {"exact": True}}, name)
             ids, some = asked_shards(node, {"query": query}, name)
             found, asked = found + len(set(best) & set(ids)), asked + some
             assert every == 8 and some <= 3
-        assert found >= 0.92 * 500 and asked <= 2 * 50, (found, asked)
+        assert found >= 0.92 * 2500 and asked <= 2 * 250, (found, asked)
 
     config = {"vectors": {"size": DIM, "distance": "Euclid"}, "shard_number": 8}
     placed = config | {"placement": {"by": "centroid", "sample": "typical", "shards_max": 3}}
