@@ -1,8 +1,8 @@
 // Reads arbitrary bytes as each kind of file that `grape import` reads itself. A reader may refuse
 // them, but must return as many rows as it has counted, and CSV must become valid JSON.
+#include <sys/mman.h>
 #include <unistd.h>
 
-#include <cstdio>
 #include <string>
 
 #include "fuzz/target.h"
@@ -29,7 +29,7 @@ void read_objects(const std::string& path, input::FileFormat format) {
 
 extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
     using enum input::FileFormat;
-    static const int file = fileno(std::tmpfile());
+    static const int file = ::memfd_create("import", 0);
     fuzz_check(::ftruncate(file, 0) == 0 &&
                ::pwrite(file, data, size, 0) == static_cast<ssize_t>(size));
     const std::string path = "/proc/self/fd/" + std::to_string(file);

@@ -108,8 +108,8 @@ std::string PointMaker::vector_json(const Json& given, bool may_have_names) {
 std::string PointMaker::named(std::string vector) const {
     const bool has_names = vector.starts_with('{') && !vector.starts_with("{\"blob\":") &&
                            !vector.starts_with("{\"indices\":");
-    return using_.empty() || has_names ? vector
-                                       : cat("{", support::quote(using_), ":", vector, "}");
+    if (using_.empty() || has_names) return vector;
+    return cat("{", support::quote(using_), ":", vector, "}");
 }
 
 std::string PointMaker::given_vector(const base::JsonParts& object) const {
