@@ -62,7 +62,11 @@ def python_names(package: Path) -> set[str]:
     exports = {each.asname or each.name for node in index if isinstance(node, ast.ImportFrom) for each in node.names}
     names = exports | set(python_members(index, ""))
     for module, body in modules.items():
-        for name in python_members(body, ""):
+        # `from ._module import name as name` makes a name public.
+        taken = [each for node in body if isinstance(node, ast.ImportFrom) for alias in node.names
+                 if alias.asname == alias.name for each in modules.get(node.module or "", [])
+                 if getattr(each, "name", "") == alias.name]
+        for name in python_members(body + taken, ""):
             if re.split(r"\W", name)[0] in exports:
                 names.add(name)
             elif module in exports:

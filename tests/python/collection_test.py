@@ -109,7 +109,7 @@ def test_payloads():
                                              "tuple": [1, 2], "day": "2026-02-28"}
         cycle = {}
         cycle["self"] = cycle
-        for wrong in ({"a": float("nan")}, cycle, {"a": "\ud800"}):
+        for wrong in ({"a": float("inf")}, cycle, {"a": "\ud800"}):
             fails(grapedb.InvalidError, lambda one=wrong: collection.upsert([1], None, [one]), "JSON")
         fails(grapedb.InvalidError, lambda: collection.upsert([1], None, ["text"]), "payloads[0]")
         assert collection.get(1).payload == payload

@@ -46,6 +46,9 @@ def test_one_question_searches_by_meaning_and_by_words():
     async def ask():
         async with grapedb.open_async("db") as db:
             db.register_embedder("letters", count_letters)
+            more = await db.create_collection("more", model="letters", text_field="text")
+            await more.upsert_texts([7], ["elm"])
+            assert (await more.to_arrow())["text"].to_pylist() == ["elm"]
             return await db.collection("notes").ask("beech", 1)
     assert ids(asyncio.run(ask())) == [2]
     fails(grapedb.InvalidError, lambda: grapedb.open("db").collection("notes").ask("a"), "register_embedder")

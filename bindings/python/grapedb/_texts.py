@@ -27,8 +27,12 @@ def path_of(field: str) -> str:
     return field if re.fullmatch(r"[\w-]+", field) else f'"{field}"'
 
 
+def text_field_of(config: Mapping[str, Any]) -> object:
+    return (config.get("metadata") or {}).get("text_field")
+
+
 def settings_of(config: Mapping[str, Any]) -> Settings:
-    vectors, field = config["params"]["vectors"], (config.get("metadata") or {}).get("text_field")
+    vectors, field = config["params"]["vectors"], text_field_of(config)
     named = {"": vectors} if isinstance(vectors.get("size"), int) else vectors
     models = [(each["model"], name) for name, each in named.items() if each.get("model")]
     if len(models) != 1 or not isinstance(field, str):

@@ -13,7 +13,7 @@ from . import _replies as replies
 from . import _requests as requests
 from ._arguments import as_list
 from ._connection import Connection, checked_key, open_native
-from ._texts import path_of
+from ._texts import path_of, text_field_of
 from ._types import Distance, Durability, VectorParams
 from .collection import Collection
 from .embedders import Embedder
@@ -156,7 +156,7 @@ class Database:
 
     def _index_texts(self, collection: Collection, field: str, language: str | None, is_new: bool) -> None:
         info = collection.info()
-        known = (info["config"].get("metadata") or {}).get("text_field")
+        known = text_field_of(info["config"])
         if known != field:
             raise ExistsError(f"text_field: the collection {collection.name!r} exists with {known!r}, not {field!r}")
         if path_of(field) in info["payload_schema"]:

@@ -20,7 +20,7 @@ import numpy.typing as npt
 
 from ._frames import need
 from ._providers import (azure as azure, gemini as gemini, hugging_face as hugging_face, nvidia as nvidia,
-                         ollama as ollama, openai as openai, prefixes_of as prefixes_of)
+                         ollama as ollama, openai as openai, prefixes_of)
 from ._requests import matrix
 from ._service import Service as Service
 from ._types import Vectors
