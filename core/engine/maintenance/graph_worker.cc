@@ -18,6 +18,8 @@ namespace {
 constexpr std::chrono::milliseconds kRoundTime{200};  // between checks of a busy collection
 constexpr uint64_t kIdleUs = 1'000'000;               // idle: no commit for this long
 constexpr uint64_t kRetryUs = 60'000'000;
+// A build would slow a fast import, and be outdated before its end. So it waits a while for that.
+constexpr uint64_t kImportRowsMin = 1024, kImportGapUs = 250'000, kImportWaitUs = 5'000'000;
 
 // Verifies the graph files. This marks damaged graphs, which makes new ones due.
 void look_for_damage(const snapshot::CollectionState& collection) {
@@ -65,10 +67,11 @@ void GraphWorker::resume() {
     wake_.notify_all();
 }
 
-void GraphWorker::note(const snapshot::Collection& collection, const snapshot::ShardState& shard) {
+void GraphWorker::note(const snapshot::Collection& collection, const snapshot::ShardState& shard,
+                       bool is_import) {
     if (is_index_due(services_.sizes, collection, shard, kUnindexedPercentIdle) ||
         has_obsolete_index(services_.sizes, collection, shard)) {
-        schedule(collection.number());
+        schedule(collection.number(), is_import);
     }
 }
 
@@ -78,13 +81,18 @@ void GraphWorker::wake() {
     wake_.notify_all();
 }
 
-void GraphWorker::schedule(uint32_t collection) {
+void GraphWorker::schedule(uint32_t collection, bool is_import) {
     const base::MutexLock lock(mutex_);
     if (!enabled_) return;
     if (waiting_.empty()) wake_.notify_all();
     Waiting& waiting = waiting_[collection];
     waiting.changed = true;
     waiting.changed_us = services_.clock->monotonic_us();
+    if (is_import) {
+        if (waiting.import_end_us == 0) waiting.import_end_us = waiting.changed_us + kImportWaitUs;
+        waiting.start_us = std::max(
+            waiting.start_us, std::min(waiting.changed_us + kImportGapUs, waiting.import_end_us));
+    }
     if (threaded_) return;
     // If the thread does not start, the next commit tries again.
     const auto next_step = [this, last = uint32_t{0}]() mutable { return step(last); };
@@ -95,7 +103,8 @@ void GraphWorker::schedule(uint32_t collection) {
 
 void GraphWorker::on_published(const commit::StagedCommit& staged) noexcept {
     try {
-        for (const auto& [key, shard] : staged.shards()) note(*shard.collection, *shard.state);
+        for (const auto& [key, shard] : staged.shards())
+            note(*shard.collection, *shard.state, shard.change.inserted.size() >= kImportRowsMin);
     } catch (const std::bad_alloc&) {
         // Out of memory: the next commit of the collection schedules it again.
     }
@@ -158,7 +167,7 @@ std::optional<GraphWorker::Task> GraphWorker::take_task(uint32_t last) {
     if (paused_ || optimizing_ != 0) return std::nullopt;
     for (auto next = waiting_.upper_bound(last); next != waiting_.end(); ++next) {
         const uint64_t now_us = services_.clock->monotonic_us();
-        if (now_us < next->second.retry_us) continue;
+        if (now_us < next->second.start_us) continue;
         next->second.changed = false;
         running_ = true;
         return Task{next->first, now_us - next->second.changed_us >= kIdleUs};
@@ -171,7 +180,7 @@ void GraphWorker::end_task(const Task& task, const Status& outcome) {
     if (failed) note_failure(task.collection, outcome);
     const base::MutexLock lock(mutex_);
     const auto waiting = waiting_.find(task.collection);
-    if (failed) waiting->second.retry_us = services_.clock->monotonic_us() + kRetryUs;
+    if (failed) waiting->second.start_us = services_.clock->monotonic_us() + kRetryUs;
     if (outcome.ok() && task.idle && !waiting->second.changed) waiting_.erase(waiting);
     running_ = false;
     changed_.notify_all();

@@ -26,12 +26,12 @@ class GraphWorker final : public commit::CommitObserver {
     // Cancels a running background build and joins the thread.
     void stop() GRAPE_EXCLUDES(mutex_);
     // Called when a shard was loaded or changed.
-    void note(const snapshot::Collection& collection, const snapshot::ShardState& shard)
-        GRAPE_EXCLUDES(mutex_);
+    void note(const snapshot::Collection& collection, const snapshot::ShardState& shard,
+              bool is_import = false) GRAPE_EXCLUDES(mutex_);
     // Ends the pause between two checks, because a flush may have made an index due.
     void wake() GRAPE_EXCLUDES(mutex_);
     // Schedules a check of the collection, whose settings have changed or whose graph is damaged.
-    void schedule(uint32_t collection) GRAPE_EXCLUDES(mutex_);
+    void schedule(uint32_t collection, bool is_import = false) GRAPE_EXCLUDES(mutex_);
     void on_published(const commit::StagedCommit& staged) noexcept override GRAPE_EXCLUDES(mutex_);
     // Cancels a running background build; none starts until resume().
     void pause() GRAPE_EXCLUDES(mutex_);
@@ -46,9 +46,10 @@ class GraphWorker final : public commit::CommitObserver {
 
   private:
     struct Waiting {
-        bool changed = false;     // since the worker last looked
-        uint64_t changed_us = 0;  // time of the last commit
-        uint64_t retry_us = 0;    // after a failure: time of the next attempt
+        bool changed = false;        // since the worker last looked
+        uint64_t changed_us = 0;     // time of the last commit
+        uint64_t start_us = 0;       // no build starts earlier, after a failure or during an import
+        uint64_t import_end_us = 0;  // builds wait for an import until then at most
     };
     struct Task {
         uint32_t collection = 0;
