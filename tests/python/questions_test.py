@@ -35,6 +35,11 @@ def test_one_question_searches_by_meaning_and_by_words():
         assert ids(notes.ask("beech", filter="n != 2")) in ([1, 3], [3, 1])
         hits = notes.ask("beech", 2, rerank=lambda _, texts: [-len(each) for each in texts])
         assert [(each.id, each.score) for each in hits] == [(3, -6), (1, -8)]
+        assert ids(notes.ask("beech", 1, offset=1, rerank=lambda _, texts: [-len(each) for each in texts])) == [1]
+        assert ids(notes.ask("beech", 2, offset=1)) == ids(notes.ask("beech", 3))[1:]
+        notes.update(strict_mode_config={"enabled": True, "max_query_limit": 1})
+        fails(grapedb.LimitError, lambda: notes.search([1] * len(notes.get(2, vectors=True).vector), 2))
+        notes.update(strict_mode_config={"enabled": False})
         fails(grapedb.ExistsError,
               lambda: db.create_collection("notes", model="letters", text_field="t", if_not_exists=True))
         index = notes.info()["payload_schema"]

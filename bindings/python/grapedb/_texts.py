@@ -55,10 +55,13 @@ def points_of(settings: Settings, texts: Iterable[str], payloads: object) -> tup
                                         for row, each in zip(rows, given, strict=True)]
 
 
-def reranked(hits: Points[Hit], question: str, field: str, rerank: Reranker, limit: int) -> Points[Hit]:
+def reranked(hits: Points[Hit], question: str, field: str, rerank: Reranker, limit: int,
+             offset: int) -> Points[Hit]:
+    if offset < 0:
+        raise InvalidError("offset: must not be negative")
     scores = list(rerank(question, [str(each.payload.get(field) or "") for each in hits])) if hits else []
     if len(scores) != len(hits):
         raise InvalidError(f"rerank: returned {len(scores)} scores for {len(hits)} texts")
     for hit, score in zip(hits, scores, strict=True):
         hit.score = float(score)
-    return Points(sorted(hits, key=lambda each: -each.score)[:limit])
+    return Points(sorted(hits, key=lambda each: -each.score)[offset:offset + limit])

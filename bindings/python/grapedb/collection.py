@@ -386,20 +386,22 @@ class Collection:
         return replies.points(reply, read_points(reply)[0][0])
 
     def ask(self, question: str, limit: int = 10, *, filter: FilterLike | None = None,
-            rerank: Reranker | None = None, candidates: int = 30) -> Points[Hit]:
+            rerank: Reranker | None = None, candidates: int = 30, offset: int = 0) -> Points[Hit]:
         """Searches by meaning and by words, in a collection that was created with `model` and `text_field`.
 
         Args:
             rerank: Sorts the best `candidates` again, and gives their scores. It takes the question and their
                 texts; `embedders.local_reranker()` returns such a function.
+            offset: The number of results to skip. Pages with `rerank` are stable only within `candidates`.
         """
         settings = text_search.settings_of(self._config())
         self._connection.call(self._connection.need_model, settings.model)
-        hits = self.search({"text": question, "model": settings.model}, max(limit, candidates) if rerank else limit,
+        hits = self.search({"text": question, "model": settings.model},
+                           max(offset + limit, candidates) if rerank else limit, offset=0 if rerank else offset,
                            text={settings.path: question}, filter=filter, using=settings.vector)
         if rerank is None:
             return hits
-        return self._connection.call(text_search.reranked, hits, question, settings.field, rerank, limit)
+        return self._connection.call(text_search.reranked, hits, question, settings.field, rerank, limit, offset)
 
     def search_many(self, queries: Vectors | Sequence[Query], limit: int = 10, *,
                     filter: FilterLike | None = None, payload: PayloadSelection = True,
@@ -515,7 +517,7 @@ class Collection:
                quantization_config: Mapping[str, Any] | Literal["Disabled"] | None = None,
                change_feed_commits: int | None = None, recall: float | None = None,
                vector_index: Literal["automatic", "graph", "partitions"] | None = None,
-               result_cache_bytes: int | None = None,
+               result_cache_bytes: int | None = None, strict_mode_config: Mapping[str, Any] | None = None,
                durability: Durability | None = None, idempotency_key: str | None = None) -> None:
         """Changes settings of the collection.
 
@@ -529,12 +531,14 @@ class Collection:
             recall: See `Database.create_collection()`. 0 restores the default.
             vector_index: See `Database.create_collection()`.
             result_cache_bytes: See `Database.create_collection()`. 0 removes the cache.
+            strict_mode_config: The limits of strict mode to change: `{"enabled": True, "max_query_limit": 100}`.
         """
         self._send("update_collection", {"vectors": vectors, "metadata": metadata,
                                          "ttl_field": ttl_field,
                                          "quantization_config": quantization_config,
                                          "change_feed_commits": change_feed_commits, "recall": recall,
-                                         "vector_index": vector_index, "result_cache_bytes": result_cache_bytes},
+                                         "vector_index": vector_index, "result_cache_bytes": result_cache_bytes,
+                                         "strict_mode_config": strict_mode_config},
                    durability, idempotency_key)
 
     def create_vector(self, name: str, params: VectorParams, *, durability: Durability | None = None,
