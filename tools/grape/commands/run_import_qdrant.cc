@@ -301,7 +301,7 @@ support::Exit run_import_qdrant(const syntax::Arguments& arguments, support::Out
                                   base::system::Right::none) == 0) {
         throw arguments.wrong(
             "--from-qdrant: a directory of Qdrant's local mode needs the command grape of the "
-            "Python package: pip install grapedb qdrant-client");
+            "Python package, and the package qdrant-client; see docs/moving.md");
     }
     input::QdrantServer server("--from-qdrant", url);
     server.set_patience(options.wait_s, [&out](std::string_view text) { out.hint(text); });
