@@ -57,6 +57,7 @@ struct Request {
     uint64_t splits = 0;      // that the shard has had, as far as the sender knows
     uint64_t room_bytes = 0;  // for the payloads that a write sets or writes again; 0: any
     std::shared_ptr<SearchPart> part = nullptr;
+    bool counts_indexes = false;  // `room_bytes` is for the entries of payload indexes, too
     // For the reads with which a replica applies an entry, which must not fail. It is never sent.
     bool ignores_memory_limit = false;
 };

@@ -232,8 +232,13 @@ def a_full_disk_refuses_writes_until_it_has_room(folder):
         subprocess.run(["umount", "--lazy", folder], check=True)
 
 
-if __name__ == "__main__":
+def run_isolated(module):
+    """Runs the cases where they can mount file systems, if that is possible."""
     probe = " ".join(ISOLATE) + " mount -t tmpfs none /tmp"
     if "GRAPE_IS_ISOLATED" not in os.environ and subprocess.run(probe, shell=True, check=False).returncode == 0:
         os.execvpe("unshare", [*ISOLATE, sys.executable, "-B", *sys.argv], {**os.environ, "GRAPE_IS_ISOLATED": "1"})
-    run_cases(sys.modules[__name__])
+    run_cases(module)
+
+
+if __name__ == "__main__":
+    run_isolated(sys.modules[__name__])

@@ -51,6 +51,8 @@ def a_cluster_upgrades_node_by_node(folder):
                 if number != 3:
                     assert b"finish the upgrade" in cluster[1].send("POST", "/collections/c/cluster", split).body
                     assert b"finish the upgrade" in cluster[1].send("PATCH", "/collections/c", {"recall": 0.9}).body
+                    packed = {"vectors": {"size": 2, "distance": "Dot", "datatype": "turbo8"}}
+                    assert b"finish the upgrade" in cluster[1].send("PUT", "/collections/packed", packed).body
             stored |= load.acknowledged
             cluster.check_agreement()
         newest = cluster[1].send("GET", "/cluster").result["peers"]["1"]["format"]

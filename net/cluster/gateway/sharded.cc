@@ -54,13 +54,6 @@ struct PointBytes {
 
 }  // namespace
 
-// The request for one shard.
-struct Sharded::Errand {
-    GroupId group = 0;
-    request::Request request;
-    std::optional<host::ShardReply> reply;
-};
-
 Sharded::Sharded(const Context& context, std::shared_ptr<const Catalogue> catalogue,
                  std::string name)
     : context_(context),
@@ -270,11 +263,13 @@ Sharded::Replies Sharded::send(const Parts& parts, Level level, bool is_check,
         if (!is_check && std::holds_alternative<request::QueryPoints>(body))
             ++context_.host.shard_searches();
         if (is_new && part != nullptr) own.part = std::make_shared<request::SearchPart>(*part);
-        if (is_new && is_write(level) && !std::holds_alternative<request::UpsertPoints>(body))
-            own.room_bytes = context_.host.view()->room_bytes(groups_[number]);
     }
-    if (!is_write(level)) run_here(errands, level, is_check);
-    run_anywhere(errands, level, is_check);
+    if (is_write(level)) {
+        run_write(errands, level);
+    } else {
+        run_here(errands, level, is_check);
+        run_anywhere(errands, level, is_check);
+    }
     Replies replies;
     for (Errand& each : errands) {
         host::ShardReply& reply = replies.emplace_back(*std::move(each.reply));

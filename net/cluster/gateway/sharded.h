@@ -61,7 +61,12 @@ class Sharded {
                  const request::SearchPart* part = nullptr) const;
 
   private:
-    struct Errand;
+    // The request for one shard.
+    struct Errand {
+        GroupId group = 0;
+        request::Request request;
+        std::optional<host::ShardReply> reply;
+    };
 
     Sharded(const Context& context, std::shared_ptr<const Catalogue> catalogue, std::string name);
     Sharded in_regions(const std::vector<bool>& wanted) const;
@@ -72,6 +77,9 @@ class Sharded {
     void run_here(std::vector<Errand>& errands, Level level, bool is_check) const;
     void run_anywhere(std::vector<Errand>& errands, Level level, bool is_check) const;
     void note_seen(GroupId group, Level level, uint64_t index) const;
+    // sharded_room.cc
+    void give_room(std::vector<Errand>& errands, uint64_t divisor) const;
+    void run_write(std::vector<Errand>& errands, Level level) const;
 
     const Context& context_;
     std::shared_ptr<const Catalogue> catalogue_;

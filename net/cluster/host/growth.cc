@@ -22,28 +22,49 @@ struct Change {
     uint64_t bytes_per_point = 0;
     std::optional<engine::write::PayloadCopies> copies = std::nullopt;
     bool keeps_payloads = false;  // the old payloads are written again
+    uint64_t indexed_bytes_per_point = 0;
+    uint64_t indexed_bytes = 0;  // of whole points that the request has
 };
 
 template <typename Operation>
-void add_changes(const Operation& operation, std::vector<Change>& out) {
+void add_changes(const Operation& operation, const IndexCost& indexes, std::vector<Change>& out) {
     if constexpr (requires { operation.operations; }) {
         for (const request::PointOperation& each : operation.operations)
-            std::visit([&out](const auto& inner) { add_changes(inner, out); }, each);
+            std::visit([&](const auto& inner) { add_changes(inner, indexes, out); }, each);
     } else if constexpr (requires { operation.points; }) {
         out.push_back({&operation.collection, operation.points.size()});
+        if constexpr (std::is_same_v<Operation, request::UpsertPoints>) {
+            if (indexes.empty()) return;
+            for (const request::PointInput& each : operation.points) {
+                out.back().indexed_bytes += indexes.of(payload::PayloadView(
+                    each.payload.empty() ? payload::empty_payload() : each.payload));
+            }
+        }
     } else if constexpr (requires { operation.selection; }) {
         out.push_back(
             {&operation.collection, operation.selection.ids.size(), &operation.selection});
         Change& change = out.back();
         change.keeps_payloads = std::is_same_v<Operation, request::SetPayload> ||
                                 std::is_same_v<Operation, request::DeletePayload>;
-        if constexpr (requires { operation.payload; })
-            change.bytes_per_point = payload::encode_payload_value(operation.payload).size();
+        if constexpr (requires { operation.payload; }) {
+            const std::string encoded = payload::encode_payload_value(operation.payload);
+            bool is_part = false;
+            if constexpr (requires { operation.key; }) is_part = operation.key.has_value();
+            const payload::PayloadView view(encoded);
+            change.bytes_per_point = encoded.size();
+            change.indexed_bytes_per_point = is_part ? indexes.of_part(view) : indexes.of(view);
+        }
         if constexpr (requires { operation.key; }) {
             change.bytes_per_point += operation.key ? operation.key->to_string().size() : 0;
             change.copies = engine::write::PayloadCopies::of(operation);
         }
     }
+}
+
+std::vector<Change> changes_of(const request::RequestBody& body, const IndexCost& indexes = {}) {
+    std::vector<Change> out;
+    std::visit([&](const auto& each) { add_changes(each, indexes, out); }, body);
+    return out;
 }
 
 Result<uint64_t> count_points(engine::Database& database, const Change& change,
@@ -106,9 +127,10 @@ Result<uint64_t> sum_copies(engine::Database& database, const Change& change) {
 }
 
 // Without `reads_points`, assumes that each filter matches all points, and that copies fill each
-// payload. That is much faster.
+// payload. That is much faster. With `of_indexes`, adds up the entries of payload indexes instead.
 Result<uint64_t> sum_growth(engine::Database& database, const std::vector<Change>& changes,
-                            bool reads_points) {
+                            bool reads_points, bool of_indexes = false,
+                            uint64_t bytes_max = kGrowthBytesMax) {
     constexpr uint64_t kPayloadBytesMax = base::limits::payload_bytes_max;
     uint64_t bytes = 0, named = 0;
     uint64_t changed = 0;  // points that may now match any filter, and have any payload
@@ -121,13 +143,20 @@ Result<uint64_t> sum_growth(engine::Database& database, const std::vector<Change
             GRAPE_ASSIGN(points, reads_points ? count_points(database, each, filter) : all);
             points = std::min(changed + points, all + named);
         }
+        uint64_t added = points * (each.copies ? kPayloadBytesMax : each.bytes_per_point);
         if (each.copies && reads_points) {
             GRAPE_ASSIGN(const uint64_t copied, sum_copies(database, each));
-            bytes += copied + std::min(points, changed) * kPayloadBytesMax;
-        } else {
-            bytes += points * (each.copies ? kPayloadBytesMax : each.bytes_per_point);
+            added = copied + std::min(points, changed) * kPayloadBytesMax;
         }
-        if (bytes > kGrowthBytesMax) break;
+        if (of_indexes) {
+            const uint64_t size = std::max<uint64_t>(each.bytes_per_point, 1);
+            const uint64_t copies =
+                std::min((added + size - 1) / size,
+                         bytes_max / std::max<uint64_t>(each.indexed_bytes_per_point, 1) + 1);
+            added = each.indexed_bytes + copies * each.indexed_bytes_per_point;
+        }
+        bytes += added;
+        if (bytes > bytes_max) break;
         changed = filter != nullptr ? points : changed + points;
     }
     return bytes;
@@ -137,8 +166,7 @@ Result<uint64_t> sum_growth(engine::Database& database, const std::vector<Change
 
 Result<uint64_t> check_growth(engine::Database& database, const request::RequestBody& body) {
     constexpr uint64_t kRoughBytesMax = 16u << 20;
-    std::vector<Change> changes;
-    std::visit([&changes](const auto& each) { add_changes(each, changes); }, body);
+    std::vector<Change> changes = changes_of(body);
     while (!changes.empty() && changes.back().bytes_per_point == 0) changes.pop_back();
     GRAPE_ASSIGN(const uint64_t rough, sum_growth(database, changes, false));
     if (rough <= kRoughBytesMax) return rough;
@@ -150,9 +178,9 @@ Result<uint64_t> check_growth(engine::Database& database, const request::Request
 }
 
 Result<uint64_t> rewritten_bytes(engine::Database& database, const request::RequestBody& body,
-                                 uint64_t room_bytes) {
-    std::vector<Change> changes;
-    std::visit([&changes](const auto& each) { add_changes(each, changes); }, body);
+                                 uint64_t room_bytes, const IndexCost& indexes,
+                                 uint64_t bytes_max) {
+    std::vector<Change> changes = changes_of(body);
     std::erase_if(changes, [](const Change& each) { return !each.keeps_payloads; });
     uint64_t rough = 0;
     for (const Change& each : changes) {
@@ -161,7 +189,7 @@ Result<uint64_t> rewritten_bytes(engine::Database& database, const request::Requ
                                                 : each.named_points);
         rough += points * base::limits::payload_bytes_max;
     }
-    if (rough <= room_bytes) return rough;
+    if (rough <= room_bytes && indexes.empty()) return rough;
     uint64_t bytes = 0;
     // A batch can select the same large payload in each operation, so its size is cached.
     std::map<payload::PointId, uint64_t> large;
@@ -169,17 +197,44 @@ Result<uint64_t> rewritten_bytes(engine::Database& database, const request::Requ
         const auto sum_of = [&](const std::vector<payload::PointId>& ids,
                                 uint64_t left) -> Result<uint64_t> {
             constexpr uint64_t kLargeBytes = 4096;
-            const auto size_of = [](const auto& stored) { return stored.size(); };
+            const auto size_of = [&indexes](const auto& stored) {
+                return stored.size() + indexes.of(payload::PayloadView(stored));
+            };
             if (ids.size() != 1) return sum_points(database, each, ids, left, size_of);
             if (const auto found = large.find(ids[0]); found != large.end()) return found->second;
             GRAPE_ASSIGN(const uint64_t size, sum_points(database, each, ids, left, size_of));
             if (size >= kLargeBytes) large.emplace(ids[0], size);
             return size;
         };
-        GRAPE_ASSIGN(const uint64_t part, sum_selected(database, each, UINT64_MAX, sum_of));
+        GRAPE_ASSIGN(const uint64_t part, sum_selected(database, each, bytes_max - bytes, sum_of));
         bytes += part;
+        if (bytes > bytes_max) break;
     }
     return bytes;
+}
+
+Result<uint64_t> new_index_bytes(engine::Database& database, const request::RequestBody& body,
+                                 uint64_t room_bytes, const IndexCost& indexes) {
+    if (const auto* create = std::get_if<request::CreateFieldIndex>(&body)) {
+        IndexCost index;
+        index.add(create->field, create->schema);
+        const request::PointSelection all = {{}, std::make_shared<query::Filter>()};
+        const Change change = {&create->collection, 0, &all};
+        const auto size_of = [&index](const auto& stored) {
+            return index.of(payload::PayloadView(stored));
+        };
+        return sum_selected(database, change, room_bytes, [&](const auto& ids, uint64_t left) {
+            return sum_points(database, change, ids, left, size_of);
+        });
+    }
+    if (indexes.empty()) return uint64_t{0};
+    std::vector<Change> changes = changes_of(body, indexes);
+    while (!changes.empty() &&
+           changes.back().indexed_bytes + changes.back().indexed_bytes_per_point == 0)
+        changes.pop_back();
+    // A rough result would leave too little room for the old payloads.
+    GRAPE_ASSIGN(const uint64_t rough, sum_growth(database, changes, false, true, room_bytes));
+    return rough <= room_bytes / 8 ? rough : sum_growth(database, changes, true, true, room_bytes);
 }
 
 }  // namespace grape::net::cluster::host

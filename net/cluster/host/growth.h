@@ -6,6 +6,7 @@
 #pragma once
 
 #include "core/engine/database.h"
+#include "net/cluster/host/index_cost.h"
 
 namespace grape::net::cluster::host {
 
@@ -15,9 +16,17 @@ inline constexpr uint64_t kGrowthBytesMax = 1u << 30;
 // of points. Returns Code::limit if that exceeds kGrowthBytesMax.
 base::Result<uint64_t> check_growth(engine::Database& database, const request::RequestBody& body);
 
-// Estimates the size of the old payloads that the request writes again. Reads them only if they
-// might exceed `room_bytes`. So it may refuse an entry only if that room is part of the entry.
+// The next two estimates are exact only if they might exceed `room_bytes`. So they may refuse an
+// entry only if that room is part of the entry.
+
+// Estimates the size of the old payloads that the request writes again, with their entries in
+// `indexes`. Stops reading above `bytes_max`.
 base::Result<uint64_t> rewritten_bytes(engine::Database& database, const request::RequestBody& body,
-                                       uint64_t room_bytes);
+                                       uint64_t room_bytes, const IndexCost& indexes = {},
+                                       uint64_t bytes_max = UINT64_MAX);
+// Estimates the entries of the request's payloads in `indexes`, or those of the index that it
+// creates.
+base::Result<uint64_t> new_index_bytes(engine::Database& database, const request::RequestBody& body,
+                                       uint64_t room_bytes, const IndexCost& indexes);
 
 }  // namespace grape::net::cluster::host

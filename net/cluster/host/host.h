@@ -9,6 +9,7 @@
 #include "core/base/path.h"
 #include "core/base/thread.h"
 #include "net/cluster/host/journal.h"
+#include "net/cluster/host/large_writes.h"
 #include "net/cluster/host/log_store.h"
 #include "net/cluster/host/mailbox.h"
 #include "net/cluster/host/meter.h"
@@ -44,6 +45,7 @@ class Host {
     base::Status copy_shards(const std::string& collection,
                              const std::map<GroupId, base::Path>& directories);
     WriteGate& write_gate() { return write_gate_; }
+    LargeWrites& large_writes() { return large_writes_; }
     // Counts the parts of searches that this node has sent to shards.
     std::atomic<uint64_t>& shard_searches() const { return shard_searches_; }
     MemoryShares& memory() { return shards_.memory(); }
@@ -90,6 +92,7 @@ class Host {
     std::set<GroupId> diverged_;
     Journal journal_{options_, network_};
     Meter meter_;
+    LargeWrites large_writes_;
     std::atomic<CallId> last_call_ = 0;
     mutable std::atomic<uint64_t> shard_searches_ = 0;
     std::atomic_flag is_erasing_;

@@ -25,7 +25,6 @@ GRAPE_ENUM_FORM(request::VectorIndex, automatic, partitions);
 GRAPE_ENUM_FORM(request::WithPayload::Kind, none, exclude);
 GRAPE_ENUM_FORM(request::WithVectors::Kind, none, some);
 GRAPE_ENUM_FORM(storage::Placement, cached, cold);
-GRAPE_ENUM_FORM(vector::Datatype, f32, u8);
 GRAPE_ENUM_FORM(vector::Distance, cosine, manhattan);
 GRAPE_ENUM_FORM(vector::VectorKind, dense, sparse);
 
@@ -54,6 +53,16 @@ GRAPE_SIZE_IN_FORMAT_0(request::SparseVectorParams, 4);
 GRAPE_SIZE_IN_FORMAT_0(request::UpdateCollection, 11);
 
 #undef GRAPE_SIZE_IN_FORMAT_0
+
+template <>
+struct grape::net::cluster::Form<grape::vector::Datatype> {
+    static constexpr auto first = vector::Datatype::f32, last = vector::Datatype::turbo16;
+
+    static void write(Writer& out, vector::Datatype type) {
+        out.is_unreadable |= out.format < 4 && vector::is_packed(type);
+        out.put(static_cast<uint64_t>(type));
+    }
+};
 
 template <>
 struct grape::net::cluster::Form<float> {
@@ -110,8 +119,8 @@ struct grape::net::cluster::Form<grape::request::VectorData> {
         in.get(data.vectors);
         in.get(data.model);
         const std::string_view elements = in.take_text();
-        if (data.dim > elements.size() || data.vectors > elements.size() ||
-            elements.size() != bytes_of(data)) {
+        if (vector::is_packed(data.type) || data.dim > elements.size() ||
+            data.vectors > elements.size() || elements.size() != bytes_of(data)) {
             return in.bytes.fail();
         }
         auto owned = std::make_shared<std::vector<float>>((elements.size() + 3) / sizeof(float));

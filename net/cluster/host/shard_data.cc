@@ -47,6 +47,8 @@ uint64_t now_us() {
 bool changes_settings(const request::RequestBody& body) {
     return std::holds_alternative<request::CreateCollection>(body) ||
            std::holds_alternative<request::UpdateCollection>(body) ||
+           std::holds_alternative<request::CreateFieldIndex>(body) ||
+           std::holds_alternative<request::DeleteFieldIndex>(body) ||
            std::holds_alternative<request::CreateVectorName>(body) ||
            std::holds_alternative<request::DeleteVectorName>(body);
 }
@@ -76,17 +78,35 @@ Status check_room_for(engine::Database& database, const base::Path& directory,
                                                  : rewritten.status();
 }
 
+// An index is built in memory, but has no copies in a log, so it may use more.
+Status check_new_index(engine::Database& database, const request::Request& request) {
+    const uint64_t room_bytes = 3 * request.room_bytes;
+    GRAPE_ASSIGN(const uint64_t bytes, new_index_bytes(database, request.body, room_bytes, {}));
+    if (bytes <= room_bytes) return {};
+    return Status::make_limit("field_name: the index is too large to be built in the free memory ",
+                              "of the nodes (maximum ", room_bytes, " bytes for each shard); ",
+                              "add memory or nodes, or create it before the points");
+}
+
 // The limit is in the entry, so all replicas agree.
-Status check_cost(engine::Database& database, const request::Request& request, uint64_t growth) {
-    if (request.room_bytes == 0) return {};
-    if (growth <= request.room_bytes) {
-        const Result<uint64_t> rewritten =
-            rewritten_bytes(database, request.body, request.room_bytes - growth);
-        if (!rewritten.ok() || *rewritten <= request.room_bytes - growth) return rewritten.status();
+Status check_cost(engine::Database& database, const request::Request& request, uint64_t bytes,
+                  const IndexCost& indexes) {
+    const uint64_t room = request.room_bytes;
+    if (room == 0) return {};
+    if (bytes <= room && !indexes.empty()) {
+        GRAPE_ASSIGN(const uint64_t added,
+                     new_index_bytes(database, request.body, room - bytes, indexes));
+        bytes += added;
     }
-    return Status::make_limit("request: the old and new payloads of its points are too large for ",
-                              "the free memory or disk space of the nodes (maximum ",
-                              request.room_bytes, " bytes for each shard); select fewer points");
+    if (bytes <= room) {
+        const Result<uint64_t> rewritten =
+            rewritten_bytes(database, request.body, room - bytes, indexes, room - bytes);
+        if (!rewritten.ok() || *rewritten <= room - bytes) return rewritten.status();
+    }
+    return Status::make_limit("request: the old and new payloads of its points",
+                              indexes.empty() ? "" : ", with their indexes,", " are too large for ",
+                              "the free memory or disk space of the nodes (maximum ", room,
+                              " bytes for each shard); select fewer points");
 }
 
 }  // namespace
@@ -135,6 +155,10 @@ Status ShardData::publish(std::shared_ptr<engine::Database> database) {
         next->collection = name;
         next->ttl_field = info.config.ttl_field;
         GRAPE_ASSIGN(next->ownership, ownership_in(info.config));
+        for (const reply::CollectionInfo::FieldInfo& each : info.fields) {
+            GRAPE_ASSIGN(payload::JsonPath path, payload::JsonPath::parse(each.path, "field"));
+            next->indexes.add(std::move(path), each.schema);
+        }
         for (const request::VectorParams& each : info.config.vectors) {
             if (!vector::higher_is_better(each.distance))
                 next->distance_vectors.push_back(each.name);
@@ -196,7 +220,8 @@ Result<raft::Data> ShardData::run(const raft::Entry& entry) {
                .write = {},
                .is_internal = true,
                .splits = request.splits,
-               .room_bytes = request.room_bytes};
+               .room_bytes = request.room_bytes,
+               .counts_indexes = request.counts_indexes};
     Result<reply::Reply> reply = write(*entry.command, request);
     if (!reply.ok() && !is_refusal(reply.status().code())) return reply.status();
     GRAPE_ASSIGN(const uint64_t commit, database->last_commit());
@@ -212,7 +237,15 @@ Result<reply::Reply> ShardData::write(std::string_view command, const request::R
     if (!open->ownership.accepts(request.splits, true)) return is_splitting();
     GRAPE_TRY(check_zero_vectors(database, command, request.body));
     GRAPE_ASSIGN(const uint64_t growth, check_growth(database, request.body));
-    GRAPE_TRY(check_cost(database, request, growth));
+    const auto* const index = std::get_if<request::CreateFieldIndex>(&request.body);
+    if (index == nullptr) {
+        const IndexCost none;
+        GRAPE_TRY(
+            check_cost(database, request, growth, request.counts_indexes ? open->indexes : none));
+    } else if (request.counts_indexes && request.room_bytes != 0 &&
+               !open->indexes.has(index->field, index->schema)) {
+        GRAPE_TRY(check_new_index(database, request));
+    }
     GRAPE_TRY(check_room_for(database, directory_, request.body, growth + command.size()));
     return database.execute(request);
 }

@@ -9,6 +9,7 @@
 #include "core/base/path.h"
 #include "core/engine/database.h"
 #include "net/cluster/events.h"
+#include "net/cluster/host/index_cost.h"
 #include "net/cluster/host/memory_shares.h"
 #include "net/cluster/host/shard_codec.h"
 #include "net/cluster/ownership.h"
@@ -106,6 +107,7 @@ class ShardData {
         std::string collection, ttl_field;
         std::vector<std::string> distance_vectors;
         Ownership ownership;
+        IndexCost indexes;
     };
 
     std::shared_ptr<const Open> current() const;

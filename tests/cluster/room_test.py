@@ -1,0 +1,88 @@
+#!/usr/bin/env python3
+"""Tests that writes which would exhaust the nodes are refused, instead of stalling a shard."""
+
+import os
+import random
+import resource
+import subprocess
+import sys
+import time
+import unittest
+from concurrent.futures import ThreadPoolExecutor
+
+from cluster_support import Cluster
+from resources_test import POINT, leave_free, mount, run_isolated, set_payload
+from server_support import HAS_SANITIZER
+
+PREFIXES = {"field_name": "text", "field_schema": {"type": "text", "tokenizer": "prefix"}}
+
+
+def leave_memory(cluster, size):
+    if HAS_SANITIZER:
+        raise unittest.SkipTest("sanitizers need more address space")
+    for node in cluster.nodes.values():
+        with open(f"/proc/{node.process.pid}/statm", encoding="ascii") as file:
+            used = int(file.read().split()[5]) * resource.getpagesize()
+        resource.prlimit(node.process.pid, resource.RLIMIT_DATA, (used + size, resource.RLIM_INFINITY))
+    time.sleep(3)  # until all nodes have reported this
+
+
+def long_words(count):
+    return " ".join(random.randbytes(125).hex() for _ in range(count))
+
+
+def is_refused(reply, cause):
+    return reply.status == 400 and cause in reply.body
+
+
+def assert_nothing_stalled(cluster):
+    cluster.check_agreement()
+    assert not any("cannot apply" in each.log() for each in cluster.nodes.values())
+
+
+def payload_indexes_count_for_the_cost_of_a_write(folder):
+    large = [{"id": i, "vector": [1, 1], "payload": {"text": long_words(8000)}} for i in range(1, 4)]
+    with Cluster(folder) as cluster:
+        node = cluster[1]
+        node.fill(count=1000)
+        assert node.send("PUT", "/collections/c/index", PREFIXES).result
+        leave_memory(cluster, 600 << 20)
+        assert is_refused(node.send("PUT", "/collections/c/points", {"points": large}), b"with their indexes")
+        assert is_refused(set_payload(node, {"text": long_words(30)}), b"with their indexes")
+        assert set_payload(node, {"other": long_words(30), "text": "some short words"}).result
+        assert set_payload(node, {"text": long_words(30)}, filter={"must": [{"has_id": [1]}]}).result
+
+        assert node.send("DELETE", "/collections/c/index/text").result
+        assert node.send("PUT", "/collections/c/points", {"points": large}).result
+        assert is_refused(node.send("PUT", "/collections/c/index", PREFIXES), b"too large to be built")
+        short = {**PREFIXES, "field_schema": {**PREFIXES["field_schema"], "max_token_len": 10}}
+        assert node.send("PUT", "/collections/c/index", short).result
+        assert node.send("PUT", "/collections/c/points", POINT).result
+        assert_nothing_stalled(cluster)
+
+
+def large_writes_take_turns(folder):
+    def fill(name):
+        body = {"payload": {"text": random.randbytes(90_000).hex()}, "filter": {}}
+        return cluster[1].send("POST", f"/collections/{name}/points/payload?timeout=60", body).status
+
+    if "GRAPE_IS_ISOLATED" not in os.environ:
+        raise unittest.SkipTest("cannot mount a file system")
+    mount(folder, "size=4g")
+    names = "abcdefgh"
+    try:
+        with Cluster(folder, size=1) as cluster:
+            for name in names:
+                cluster[1].fill(name, count=1000)
+            leave_free(folder, 900 << 20)  # enough for each write alone
+            time.sleep(3)
+            with ThreadPoolExecutor(len(names)) as pool:
+                statuses = list(pool.map(fill, names))
+            assert set(statuses) == {200, 400}, statuses
+            assert_nothing_stalled(cluster)
+    finally:
+        subprocess.run(["umount", "--lazy", folder], check=True)
+
+
+if __name__ == "__main__":
+    run_isolated(sys.modules[__name__])
