@@ -89,7 +89,7 @@ Result<VectorRecord> decode_vector(const record::VectorRecord& in) {
     out.id = in.id();
     out.name = text(in.name());
     out.size = in.size();
-    if (in.distance() < 1 || in.distance() > 4 || in.datatype() < 1 || in.datatype() > 3 ||
+    if (in.distance() < 1 || in.distance() > 4 || in.datatype() < 1 || in.datatype() > 6 ||
         in.placement() > 2 || in.kind() > 2 || out.size > base::limits::dim_max) {
         return malformed("vector");
     }

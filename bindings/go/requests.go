@@ -19,6 +19,9 @@ const (
 	Float32 Datatype = "float32"
 	Float16 Datatype = "float16"
 	Uint8   Datatype = "uint8"
+	Turbo4  Datatype = "turbo4"
+	Turbo8  Datatype = "turbo8"
+	Turbo16 Datatype = "turbo16"
 )
 
 // Placement is one of the constants of this type.

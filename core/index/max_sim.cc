@@ -23,7 +23,7 @@ float score_of_similarity(float similarity, Distance distance) {
 MaxSim::MaxSim(const FlatShape& shape, StopToken stop)
     : shape_(shape),
       token_bytes_(shape.dim * vector::query_element_bytes(shape.datatype)),
-      row_bytes_(shape.dim * vector::element_bytes(shape.datatype)),
+      row_bytes_(vector::row_bytes(shape.datatype, shape.dim)),
       kernel_(vector::score_block(shape.datatype, shape.distance)),
       stop_(stop) {}
 

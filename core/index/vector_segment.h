@@ -36,9 +36,7 @@ struct VectorShape {
     uint32_t dim = 0;  // 0 for sparse vectors
 
     // Size of one dense vector, in bytes.
-    uint32_t dense_bytes() const {
-        return dim * static_cast<uint32_t>(vector::element_bytes(datatype));
-    }
+    uint32_t dense_bytes() const { return static_cast<uint32_t>(vector::row_bytes(datatype, dim)); }
     uint32_t row_bytes() const {
         return kind == vector::VectorKind::dense ? dense_bytes() : kAnySize;
     }

@@ -50,8 +50,8 @@ Result<std::optional<Example>> example_of_row(const ShardSource& shard, const Ve
     if (block.vectors == nullptr) return std::optional<Example>();
     const base::Bytes stored = block.at(block.first);
     if (field.shape.kind != VectorKind::sparse) {
-        std::vector<float> values(stored.size() / vector::element_bytes(field.shape.datatype));
-        vector::decode(stored.data(), field.shape.datatype, values);
+        const std::vector<float> values =
+            vector::decode_rows(stored, field.shape.datatype, field.shape.dim);
         return std::optional(dense_example(field, values));
     }
     const auto view = vector::decode_sparse(stored);

@@ -229,7 +229,7 @@ base::Status Search::exact_keys(std::span<const index::graph::GraphCandidate> ca
         vector::score_block(space_.shape.datatype, space_.shape.distance);
     // Looks up several vectors before it reads the first, so that they arrive from memory together.
     constexpr size_t kAtOnce = 16;
-    const size_t bytes = space_.shape.dim * vector::element_bytes(space_.shape.datatype);
+    const size_t bytes = vector::row_bytes(space_.shape.datatype, space_.shape.dim);
     std::array<const uint8_t*, kAtOnce> vectors{};
     for (size_t first = 0; first < candidates.size(); first += kAtOnce) {
         GRAPE_TRY(space_.shard.stop().check());

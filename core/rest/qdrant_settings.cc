@@ -156,19 +156,13 @@ void rename_quantization(JsonValue& settings) {
     set_member(settings, "quantization_config", take(settings, "quantization"));
 }
 
-// In Qdrant, `on_disk` and `cold` mean mapped files, which Grape calls `cached`. The datatypes of
-// TurboQuant take numbers of any size, which fit into 16 bits only after they are normalised.
+// In Qdrant, `on_disk` and `cold` mean mapped files, which Grape calls `cached`.
 void convert_storage(JsonValue& vector) {
     if (JsonValue* on_disk = find_value(vector, "on_disk")) *on_disk = JsonValue::of(false);
     if (JsonValue* memory = find_value(vector, "memory")) {
         if (is_word(*memory, "cold")) *memory = JsonValue::of_string("cached");
         take(vector, "on_disk");  // `memory` overrides it
     }
-    if (!has_turbo_datatype(vector)) return;
-    take(vector, "datatype");
-    const JsonValue* distance = vector.find("distance");
-    if (distance != nullptr && is_word(*distance, "Cosine"))
-        set_member(vector, "datatype", JsonValue::of_string("float16"));
 }
 
 Status convert_vector(Call& call, std::string_view name, JsonValue& vector, SettingRules rules,

@@ -11,6 +11,7 @@
 #include <limits>
 
 #include "core/base/check.h"
+#include "core/vector/packed.h"
 
 namespace grape::vector {
 
@@ -108,6 +109,7 @@ Range range_of(Datatype type, Distance distance) {
     if (type == Datatype::u8) return {0.0f, kU8Largest};
     // Cosine stores the normalised value, which always fits into an f16.
     if (type == Datatype::f32 || distance == Distance::cosine) return {-largest, largest};
+    if (is_packed(type)) return {-kPackedLargest, kPackedLargest};
     return {-kF16Largest, kF16Largest};
 }
 
@@ -158,6 +160,10 @@ void encode(std::span<const float> values, Datatype type, Distance distance, voi
             return store_f16(values, is_stored_half(values, scale) ? 1.0 : scale, out);
         case Datatype::u8:
             return store_u8(values, out);
+        default:
+            return pack(values,
+                        distance == Distance::cosine ? 1 : std::sqrt(squared_length(values)), type,
+                        static_cast<uint8_t*>(out));
     }
 }
 
@@ -177,10 +183,21 @@ void decode(const void* stored, Datatype type, std::span<float> out) {
         case Datatype::u8:
             for (size_t i = 0; i < out.size(); ++i) out[i] = static_cast<float>(from[i]);
             return;
+        default:
+            return unpack(from, type, out);
     }
 }
 
+std::vector<float> decode_rows(std::span<const uint8_t> stored, Datatype type, size_t dim) {
+    const size_t bytes = row_bytes(type, dim), rows = stored.size() / bytes;
+    std::vector<float> out(rows * dim);
+    for (size_t row = 0; row < rows; ++row)
+        decode(&stored[row * bytes], type, {&out[row * dim], dim});
+    return out;
+}
+
 bool is_zero(const void* stored, Datatype type, size_t dim) {
+    if (is_packed(type)) return is_packed_zero(static_cast<const uint8_t*>(stored));
     if (type == Datatype::f32) return all_zero<uint32_t>(stored, dim, 0x7FFFFFFFu);
     if (type == Datatype::f16) return all_zero<uint16_t>(stored, dim, 0x7FFFu);
     return all_zero<uint8_t>(stored, dim, 0xFFu);

@@ -5,6 +5,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <span>
+#include <vector>
 
 #include "core/vector/datatype.h"
 
@@ -15,17 +16,20 @@ enum class Check : uint8_t { ok, not_finite, out_of_range };
 // Checks whether a vector can be stored with this type and distance:
 //   not_finite     an element is NaN or infinite
 //   out_of_range   for u8, an element is outside 0 to 255.99; for f16, it rounds to more than
-//                  65504 (allowed with cosine, which normalises the vector before it is stored)
+//                  65504; for a packed type, it exceeds 1e38 (both are allowed with cosine, which
+//                  normalises the vector before it is stored)
 // Sets `position` to the index of the first invalid element, or to 0.
 Check check(std::span<const float> values, Datatype type, Distance distance, size_t* position);
 
 // Converts a vector that passed check() to its stored form. Cosine vectors are normalised, except
 // for u8 and zero vectors. Values are rounded to nearest even for f16 and truncated for u8, as in
 // Qdrant. Vectors from decode() are stored unchanged, so that copies are exact. `out` must have
-// room for dim * element_bytes(type) bytes.
+// room for row_bytes(type, dim) bytes.
 void encode(std::span<const float> values, Datatype type, Distance distance, void* out);
 // Converts stored elements to floats. Does not undo normalisation or rounding.
 void decode(const void* stored, Datatype type, std::span<float> out);
+// The same for all dense vectors in `stored`, each of which has `dim` elements.
+std::vector<float> decode_rows(std::span<const uint8_t> stored, Datatype type, size_t dim);
 // Whether all stored elements are zero. With cosine, all scores of such a vector are 0.
 bool is_zero(const void* stored, Datatype type, size_t dim);
 // Converts a query to the form that score_block() kernels expect: u8 elements for u8 vectors,

@@ -10,6 +10,12 @@ std::string_view datatype_name(Datatype type) {
             return "float16";
         case Datatype::u8:
             return "uint8";
+        case Datatype::turbo4:
+            return "turbo4";
+        case Datatype::turbo8:
+            return "turbo8";
+        case Datatype::turbo16:
+            return "turbo16";
     }
     return "unknown";
 }

@@ -9,11 +9,24 @@
 namespace grape::vector {
 
 // The values of these enums are stored on disk and must not change.
-enum class Datatype : uint8_t { f32 = 1, f16 = 2, u8 = 3 };
+enum class Datatype : uint8_t { f32 = 1, f16 = 2, u8 = 3, turbo4 = 4, turbo8 = 5, turbo16 = 6 };
 enum class Distance : uint8_t { cosine = 1, dot = 2, euclid = 3, manhattan = 4 };
 
+// Packed types (packed.h) exist only in storage. Requests and replies have floats for them.
+constexpr bool is_packed(Datatype type) {
+    return type >= Datatype::turbo4;
+}
+inline constexpr size_t kPackedBlock = 32;  // elements of turbo4 that share a scale
+
+// Only for types that are not packed.
 constexpr size_t element_bytes(Datatype type) {
     return type == Datatype::f32 ? 4 : type == Datatype::f16 ? 2 : 1;
+}
+// The size of one stored dense vector.
+constexpr size_t row_bytes(Datatype type, size_t dim) {
+    if (!is_packed(type)) return dim * element_bytes(type);
+    if (type != Datatype::turbo4) return 4 + dim * (type == Datatype::turbo8 ? 1 : 2);
+    return 4 + (dim + kPackedBlock - 1) / kPackedBlock * (1 + kPackedBlock / 2);
 }
 // What a point has under one name: one vector, a list of vectors (one for each word of a text, for
 // example), or the few dimensions of a long vector that are not zero.

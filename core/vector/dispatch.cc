@@ -2,11 +2,13 @@
 // but all get the same result, so a relaxed atomic is enough.
 #include <algorithm>
 #include <atomic>
+#include <vector>
 
 #include "core/base/check.h"
 #include "core/base/system/cpu.h"
 #include "core/vector/distance.h"
 #include "core/vector/kernels.h"
+#include "core/vector/packed.h"
 
 namespace grape::vector {
 
@@ -65,6 +67,34 @@ ScoreBlock kernel_of(const BuiltTarget& built, Datatype type, Distance distance)
     return (*built.kernels)[row][column];
 }
 
+[[gnu::noinline]] void score_unpacked(const void* query, const void* rows, size_t stride_bytes,
+                                      size_t count, size_t dim, float* scores, Datatype type,
+                                      Distance distance) {
+    constexpr size_t kOnStack = 2048;
+    alignas(64) float small[kOnStack];
+    std::vector<float> large(dim > kOnStack ? dim : 0);
+    float* const values = dim > kOnStack ? large.data() : small;
+    const ScoreBlock kernel = score_block(Datatype::f32, distance);
+    for (size_t i = 0; i < count; ++i) {
+        unpack(static_cast<const uint8_t*>(rows) + i * stride_bytes, type, {values, dim});
+        kernel(query, values, 0, 1, dim, &scores[i]);
+    }
+}
+
+template <Datatype type, Distance distance>
+void score_packed(const void* query, const void* rows, size_t stride_bytes, size_t count,
+                  size_t dim, float* scores) {
+    score_unpacked(query, rows, stride_bytes, count, dim, scores, type, distance);
+}
+
+// For floats, cosine is a dot product.
+template <Datatype type>
+ScoreBlock packed_kernel(Distance distance) {
+    if (distance == Distance::euclid) return score_packed<type, Distance::euclid>;
+    if (distance == Distance::manhattan) return score_packed<type, Distance::manhattan>;
+    return score_packed<type, Distance::dot>;
+}
+
 }  // namespace
 
 Target best_target() {
@@ -72,6 +102,9 @@ Target best_target() {
 }
 
 ScoreBlock score_block(Datatype type, Distance distance) {
+    if (type == Datatype::turbo4) return packed_kernel<Datatype::turbo4>(distance);
+    if (type == Datatype::turbo8) return packed_kernel<Datatype::turbo8>(distance);
+    if (type == Datatype::turbo16) return packed_kernel<Datatype::turbo16>(distance);
     const ScoreBlock kernel = kernel_of(fastest_target(), type, distance);
     GRAPE_DCHECK(kernel != nullptr);
     return kernel;

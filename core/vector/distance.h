@@ -8,7 +8,8 @@
 // squared lengths.
 //
 // A kernel scores one query against `count` rows that start `stride_bytes` apart. The query has the
-// element type of the rows, except that it is f32 for f16 rows. Thread-safe: pure functions.
+// element type of the rows, except that it is f32 for f16 and packed rows. Packed rows are scored
+// like the floats that they decode to. Thread-safe: pure functions.
 #pragma once
 
 #include <cstddef>
@@ -26,7 +27,7 @@ enum class Target : uint8_t { scalar, sse41, avx2, avx512, neon };
 // The fastest kernel that this CPU supports.
 ScoreBlock score_block(Datatype type, Distance distance);
 // The kernel of one target, for tests and benchmarks. Null if the build or the CPU does not support
-// the target.
+// the target, or if the type is packed.
 ScoreBlock score_block_for(Target target, Datatype type, Distance distance);
 Target best_target();
 const char* target_name(Target target);

@@ -67,7 +67,7 @@ foreach target, flags : vector_code_targets
 endforeach
 
 vector_lib = static_library('grape_vector',
-  'convert.cc', 'datatype.cc', 'dispatch.cc', 'distance_scalar.cc', 'sparse.cc',
+  'convert.cc', 'datatype.cc', 'dispatch.cc', 'distance_scalar.cc', 'packed.cc', 'sparse.cc',
   'codes/code_dispatch.cc', 'codes/code_scalar.cc', 'codes/rotation.cc',
   'codes/wide_codes.cc',
   cpp_args: vector_kernel_args,

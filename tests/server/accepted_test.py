@@ -4,7 +4,6 @@
 import math
 import pathlib
 import shutil
-import struct
 import sys
 
 from client_test import QdrantClient, grpc, m, messages
@@ -156,10 +155,12 @@ def turbo_datatypes_save_space(folder):
             wait_until(lambda name=name: server.send("GET", f"/collections/{name}").result["indexed_vectors_count"])
             info = server.send("GET", f"/collections/{name}").result
             stored = server.send("GET", f"/collections/{name}/points/7").result["vector"]
-            has_16_bits = all(abs(struct.unpack("e", struct.pack("e", each))[0] - each) < 1e-7 for each in stored)
-            sizes[name] = has_16_bits, info["grape"]["graphs"][""]["codes"] == "quantized"
+            length = math.hypot(*points[6]["vector"])
+            error = math.dist(stored, [each / length for each in points[6]["vector"]])
+            coarseness = sum(error > each for each in (1e-6, 0.02, 0.2))
+            sizes[name] = coarseness, info["grape"]["graphs"][""]["codes"] == "quantized"
             assert info["config"]["params"]["vectors"]["datatype"] == name and "warnings" not in info
-    assert sizes == {"float32": (False, False), "turbo8": (True, False), "turbo4": (True, True)}, sizes
+    assert sizes == {"float32": (0, False), "turbo8": (1, False), "turbo4": (2, True)}, sizes
 
 
 def bounds_of_dates_begin_with_the_year(folder):

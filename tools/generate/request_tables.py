@@ -31,7 +31,7 @@ TYPES = {
 }
 WORDS = {
     "Distance": ["Cosine", "Dot", "Euclid", "Manhattan"],
-    "Datatype": ["float32", "float16", "uint8"],
+    "Datatype": ["float32", "float16", "uint8", "turbo4", "turbo8", "turbo16"],
     "Placement": ["cached", "pinned", "cold"],
     "UpdateMode": ["upsert", "insert_only", "update_only"],
     "VectorIndex": ["automatic", "graph", "partitions"],

@@ -26,8 +26,10 @@ const Command kCreate = {
     .arguments = {kDatabase, kCollection},
     .options = {number_option("dim", "number of dimensions, 1 to 65536", 'd'),
                 kDistance,
-                choice_option("type", "NAME", "element type: float32 (the default), float16, uint8",
-                              {"float32", "float16", "uint8"}),
+                choice_option(
+                    "type", "NAME",
+                    "element type: float32 (the default), float16, uint8, turbo4, turbo8, turbo16",
+                    {"float32", "float16", "uint8", "turbo4", "turbo8", "turbo16"}),
                 choice_option(
                     "memory", "PLACE",
                     "where vectors are kept: cached (in mapped files, the default), pinned (in "

@@ -10,7 +10,7 @@ export interface VectorParams {
   /** How vectors are compared. */
   distance: 'Cosine' | 'Dot' | 'Euclid' | 'Manhattan';
   /** Type of the stored elements. Default: `"float32"`. */
-  datatype?: 'float32' | 'float16' | 'uint8';
+  datatype?: 'float32' | 'float16' | 'uint8' | 'turbo4' | 'turbo8' | 'turbo16';
   /** How vectors are read from disk. Default: `"cached"`. */
   memory?: 'cached' | 'pinned' | 'cold';
   /** Each point has a list of vectors under this name. Default: one vector. */

@@ -56,7 +56,7 @@ class VectorParams(TypedDict, total=False):
 
     dim: int
     distance: Distance
-    datatype: Literal["float32", "float16", "uint8"]
+    datatype: Literal["float32", "float16", "uint8", "turbo4", "turbo8", "turbo16"]
     memory: Literal["cached", "pinned", "cold"]
     model: str
     #: How exact the vectors are that searches keep in memory: docs/quantization.md.

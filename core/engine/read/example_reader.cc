@@ -117,7 +117,9 @@ Result<ExampleReader::Plain> ExampleReader::read_point(const payload::PointId& i
     }
     if (other_ == nullptr) mentioned_.push_back(*row);
     const base::Bytes stored = block.at(block.first);
-    GRAPE_TRY(take(stored.size() / vector::element_bytes(shape.datatype), at));
+    GRAPE_TRY(take(shape.dim == 0 ? stored.size() / sizeof(float)
+                                  : stored.size() / shape.dense_bytes() * shape.dim,
+                   at));
     std::optional<reply::ReplyVector> decoded =
         decode_vector(source.collection().vector(other_field_.number), stored);
     if (!decoded) return Status::make_corrupt(at.say("the vector of the point is damaged"));

@@ -9,7 +9,7 @@ std::optional<reply::ReplyVector> decode_vector(const storage::VectorRecord& rec
                                                 base::Bytes stored) {
     reply::ReplyVector out;
     out.name = record.name;
-    out.datatype = record.datatype;
+    out.datatype = vector::is_packed(record.datatype) ? vector::Datatype::f32 : record.datatype;
     out.kind = record.kind;
     if (record.kind == vector::VectorKind::sparse) {
         const std::optional<vector::SparseView> view = vector::decode_sparse(stored);
@@ -19,8 +19,7 @@ std::optional<reply::ReplyVector> decode_vector(const storage::VectorRecord& rec
         return out;
     }
     if (record.kind == vector::VectorKind::multi) out.dim = record.size;
-    out.values.resize(stored.size() / vector::element_bytes(record.datatype));
-    vector::decode(stored.data(), record.datatype, out.values);
+    out.values = vector::decode_rows(stored, record.datatype, record.size);
     return out;
 }
 

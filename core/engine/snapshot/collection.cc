@@ -83,8 +83,10 @@ vector::codes::Packing packing_of(const request::VectorParams& vector,
     if (!given) {
         const base::JsonValue* type =
             vector.qdrant_settings ? vector.qdrant_settings->find("datatype") : nullptr;
-        return type != nullptr && type->as_string() == "turbo4" ? vector::codes::Packing::bits4
-                                                                : vector::codes::Packing::none;
+        // Earlier versions stored floats, and kept only the name of the type.
+        const bool has_4_bits = vector.datatype == vector::Datatype::turbo4 ||
+                                (type != nullptr && type->as_string() == "turbo4");
+        return has_4_bits ? vector::codes::Packing::bits4 : vector::codes::Packing::none;
     }
     const base::Result<vector::codes::Packing> read = request::read_quantization(*given, {});
     return read.ok() ? *read : vector::codes::Packing::none;
@@ -301,7 +303,7 @@ request::CollectionConfig Collection::config() const {
 bool Collection::has_zero_with_cosine(uint32_t number, base::Bytes stored) const {
     const storage::VectorRecord& record = vector(number);
     if (record.distance != vector::Distance::cosine) return false;
-    const size_t row_bytes = record.size * vector::element_bytes(record.datatype);
+    const size_t row_bytes = vector::row_bytes(record.datatype, record.size);
     for (size_t at = 0; at + row_bytes <= stored.size(); at += row_bytes) {
         if (vector::is_zero(stored.data() + at, record.datatype, record.size)) return true;
     }

@@ -75,7 +75,9 @@ Status check_vector(const Collection& collection, uint32_t number, std::span<con
             return Status::make_invalid(
                 path, "[", position, "]: ", values[position],
                 " does not fit the vector's datatype ", vector::datatype_name(record.datatype),
-                record.datatype == vector::Datatype::u8 ? " (0 to 255)" : " (-65504 to 65504)");
+                record.datatype == vector::Datatype::u8    ? " (0 to 255)"
+                : record.datatype == vector::Datatype::f16 ? " (-65504 to 65504)"
+                                                           : " (-1e38 to 1e38)");
     }
     return Status::make_internal("unexpected result of a vector check");
 }

@@ -68,7 +68,11 @@ std::string difference(const storage::VectorRecord& existing, const storage::Vec
         return differs("distance", vector::distance_name(existing.distance),
                        vector::distance_name(wanted.distance));
     }
-    if (existing.datatype != wanted.datatype) {
+    // Earlier versions stored floats for packed types, and kept the name among Qdrant's settings.
+    const bool was_asked_alike = vector::is_packed(wanted.datatype) &&
+                                 !wanted.qdrant_settings.empty() &&
+                                 existing.qdrant_settings == wanted.qdrant_settings;
+    if (existing.datatype != wanted.datatype && !was_asked_alike) {
         return differs("datatype", vector::datatype_name(existing.datatype),
                        vector::datatype_name(wanted.datatype));
     }

@@ -258,7 +258,8 @@ double CodeScale::float_reach(float key) const {
     if (shape_.distance != Distance::cosine)
         return vector::codes::distance_of_float(to_float(most));
     // The length of an f16 vector differs from 1 by up to 2^-11.
-    const double lengths = shape_.datatype == Datatype::f16 ? 1e-3 : kRounding;
+    const double lengths =
+        shape_.datatype == Datatype::f16 || vector::is_packed(shape_.datatype) ? 1e-3 : kRounding;
     return vector::codes::distance_of_float(
         to_float(std::sqrt(std::max(0.0, 2 + 2 * most) + lengths)));
 }

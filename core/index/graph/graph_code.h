@@ -37,7 +37,7 @@ struct GraphShape {
     uint32_t dim = 0;
     bool has_floats = false;  // whether codes have an f32 for each dimension instead of a byte
 
-    size_t row_bytes() const { return dim * vector::element_bytes(datatype); }
+    size_t row_bytes() const { return vector::row_bytes(datatype, dim); }
     // The dot product needs extra dimensions, see above. With at least kMore of them, their values
     // are small enough for the step that the other dimensions use.
     uint32_t code_dims() const {

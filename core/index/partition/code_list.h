@@ -36,7 +36,7 @@ class Space {
 
     const FlatShape& shape() const { return shape_; }
     uint32_t dim() const { return shape_.dim; }
-    size_t row_bytes() const { return dim() * vector::element_bytes(shape_.datatype); }
+    size_t row_bytes() const { return vector::row_bytes(shape_.datatype, dim()); }
     bool is_dot() const { return shape_.distance == vector::Distance::dot; }
     // For each dimension of a vector.
     uint32_t bits() const { return dim() >= 256 ? 1 : 2; }

@@ -48,7 +48,9 @@ double ListScanner::value_of(float key) const {
     if (key == std::numeric_limits<float>::max()) return std::numeric_limits<double>::infinity();
     if (by_product_) return 2.0 * key;
     if (space_.shape().distance == vector::Distance::cosine) {
-        return 2 + 2.0 * key + (space_.shape().datatype == vector::Datatype::f16 ? 1.1e-3 : 4e-6);
+        const vector::Datatype type = space_.shape().datatype;
+        return 2 + 2.0 * key +
+               (type == vector::Datatype::f16 || vector::is_packed(type) ? 1.1e-3 : 4e-6);
     }
     const double distance = std::max(0.0, key * (1 + 2e-6)) + 2e-6 * length_;
     return distance * distance + 1e-36;

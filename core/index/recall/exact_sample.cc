@@ -28,7 +28,7 @@ Result<ExactQuery> query_of(const DistinctVectors& vectors, uint32_t index) {
     out.left_out = {index};
     out.vector.resize(shape.row_bytes());
     GRAPE_TRY(vectors.read(index, 1, out.vector.data()));
-    if (shape.datatype != vector::Datatype::f16) return out;
+    if (shape.datatype != vector::Datatype::f16 && !vector::is_packed(shape.datatype)) return out;
     std::vector<float> values(shape.dim);
     vector::decode(out.vector.data(), shape.datatype, values);
     out.vector.resize(values.size() * sizeof(float));

@@ -153,7 +153,9 @@ Status read(const FlatField& value, const Place& place, vector::Distance& out) {
 Status read(const FlatField& value, const Place& place, vector::Datatype& out) {
     using vector::Datatype;
     return read_enum(value.number<uint8_t>(), place.at,
-                     {Datatype::f32, Datatype::f16, Datatype::u8}, out);
+                     {Datatype::f32, Datatype::f16, Datatype::u8, Datatype::turbo4,
+                      Datatype::turbo8, Datatype::turbo16},
+                     out);
 }
 
 Status read(const FlatField& value, const Place& place, storage::Placement& out) {

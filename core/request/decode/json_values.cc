@@ -110,13 +110,10 @@ Status read(const Json& value, const Place& place, vector::Distance& out) {
 }
 
 Status read(const Json& value, const Place& place, vector::Datatype& out) {
-    if (value.is(JsonKind::string) && value.as_string() == "turbo4") {
-        return unsupported(place.at, "turbo4");  // exists in Qdrant
-    }
-    GRAPE_ASSIGN(const size_t index, read_word(value, place.at, {"float32", "float16", "uint8"}));
-    constexpr vector::Datatype all[] = {vector::Datatype::f32, vector::Datatype::f16,
-                                        vector::Datatype::u8};
-    out = all[index];
+    GRAPE_ASSIGN(
+        const size_t index,
+        read_word(value, place.at, {"float32", "float16", "uint8", "turbo4", "turbo8", "turbo16"}));
+    out = static_cast<vector::Datatype>(index + 1);
     return {};
 }
 

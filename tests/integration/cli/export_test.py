@@ -16,7 +16,8 @@ IDS = [0, 7, 2**63, 2**64 - 1, "text", "17", "\u00fc/\n\u009b\"", "x" * 255,
 VALUES = [None, True, 0, -(2**63), 2**64 - 1, 1.0, -0.0, 0.1, 1e300, 5e-324, "", "\u0000\u001f\u2028\U0001f333",
           [], {}, [[1, [2.0, None]], {"": {"a.b": []}}], "x" * 100000]
 VECTORS = {"": ("euclid", "float32"), "cosine": ("cosine", "float32"), "half": ("cosine", "float16"),
-           "dot": ("dot", "float16"), "bytes": ("manhattan", "uint8")}
+           "dot": ("dot", "float16"), "bytes": ("manhattan", "uint8"), "four": ("cosine", "turbo4"),
+           "eight": ("dot", "turbo8"), "sixteen": ("euclid", "turbo16")}
 
 
 def random_point(random_, number):

@@ -258,7 +258,7 @@ def odd_keys_datatypes_and_slow_counts_do_not_stop_an_import(folder):
     with StandIn(c=source) as server:
         server.before = lambda _name, route, _body: 408 if route == "points/count" else None
         warnings = grape(folder, *words_of(server, "--split-shard-keys", "--json")).json()["warnings"]
-        assert len(warnings) == 3 and "float32" in warnings[0] and "becomes 'c-eu_west'" in warnings[1], warnings
+        assert len(warnings) == 2 and "becomes 'c-eu_west'" in warnings[0], warnings
         assert (ids_of(folder, "c-eu_west"), ids_of(folder, "c-org_1")) == ([1], [1, 2])
 
 

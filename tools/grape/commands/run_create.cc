@@ -32,7 +32,8 @@ requests::NamedVectors::value_type named_vector(const syntax::Arguments& argumen
         const std::string part = support::lowered(parts[i]);
         if (is_one_of(part, {"cosine", "dot", "euclid", "l2", "manhattan"})) {
             vector.distance = part;
-        } else if (is_one_of(part, {"float32", "float16", "uint8"})) {
+        } else if (is_one_of(part,
+                             {"float32", "float16", "uint8", "turbo4", "turbo8", "turbo16"})) {
             vector.type = part;
         } else if (is_one_of(part, {"cached", "pinned", "cold"})) {
             vector.memory = part;

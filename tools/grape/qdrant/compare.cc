@@ -57,16 +57,27 @@ struct Element {
 // By the name of the vector and the position in it. Sparse vectors have no zeros.
 using Elements = std::map<std::pair<std::string, uint64_t>, Element>;
 
-// Storing may normalise a vector, and round it to 16 bits.
+// Storing may normalise a vector, and round it to 16 bits. With a `turbo` type, the error
+// depends on the largest element.
 void add_row(const std::string& name, const JsonValue& row, uint64_t first, const Json& settings,
              Elements& out) {
     const bool is_bytes = settings["datatype"].text() == "uint8";
-    double squares = 0;
-    for (const JsonValue& each : row.items()) squares += each.as_real() * each.as_real();
-    const bool is_scaled = settings["distance"].text() == "Cosine" && !is_bytes && squares != 0;
+    double squares = 0, largest = 0;
     for (const JsonValue& each : row.items()) {
-        const double value = is_scaled ? each.as_real() / std::sqrt(squares) : each.as_real();
-        out[{name, first++}] = {value, is_bytes ? 0 : 2e-3 * std::abs(value) + 1e-6};
+        squares += each.as_real() * each.as_real();
+        largest = std::max(largest, std::abs(each.as_real()));
+    }
+    const bool is_scaled = settings["distance"].text() == "Cosine" && !is_bytes && squares != 0;
+    const double divisor = is_scaled ? std::sqrt(squares) : 1;
+    const std::string type = settings["datatype"].text();
+    const double share = type == "turbo4"    ? 0.3
+                         : type == "turbo8"  ? 0.02
+                         : type == "turbo16" ? 1e-4
+                                             : 0;
+    for (const JsonValue& each : row.items()) {
+        const double value = each.as_real() / divisor;
+        out[{name, first++}] = {
+            value, is_bytes ? 0 : 2e-3 * std::abs(value) + 1e-6 + share * largest / divisor};
     }
 }
 

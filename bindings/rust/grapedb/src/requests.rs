@@ -45,6 +45,12 @@ pub enum Datatype {
     Float16,
     /// `uint8`
     Uint8,
+    /// `turbo4`
+    Turbo4,
+    /// `turbo8`
+    Turbo8,
+    /// `turbo16`
+    Turbo16,
 }
 
 impl Encode for Datatype {
@@ -53,6 +59,9 @@ impl Encode for Datatype {
             Self::Float32 => "float32",
             Self::Float16 => "float16",
             Self::Uint8 => "uint8",
+            Self::Turbo4 => "turbo4",
+            Self::Turbo8 => "turbo8",
+            Self::Turbo16 => "turbo16",
         });
     }
 }

@@ -1,5 +1,5 @@
 test_vector = executable('test_vector',
-  'convert_test.cc', 'distance_test.cc', 'sparse_test.cc',
+  'convert_test.cc', 'distance_test.cc', 'packed_test.cc', 'sparse_test.cc',
   'codes/code_distance_test.cc', 'codes/code_encode_test.cc', 'codes/neighbours_test.cc', 'codes/packing_test.cc',
   'codes/search_kernels_test.cc',
   dependencies: [gtest_dep, vector_dep],

@@ -80,8 +80,7 @@ TEST(DecodeCollections, refuses_wrong_vector_params) {
 
 TEST(DecodeCollections, names_what_later_versions_bring) {
     const std::string_view vector = R"({"size":4,"distance":"Dot",)";
-    EXPECT_EQ(vector_error(base::cat(vector, R"("datatype":"turbo4"})")),
-              "GRAPE_E_UNSUPPORTED: vectors.a.datatype: turbo4: not supported");
+    EXPECT_EQ(vector_error(base::cat(vector, R"("datatype":"turbo4"})")), "ok");
     const std::string_view vectors = R"("vectors":{"size":4,"distance":"Dot"},)";
     EXPECT_EQ(create_error(base::cat(vectors, R"("payload":{"memory":"cold"})")), "ok");
     EXPECT_EQ(create_error(base::cat(vectors, R"("payload":{})")), "ok");

@@ -5,7 +5,10 @@ package io.github.grapedb;
 public enum Datatype {
     FLOAT32("float32"),
     FLOAT16("float16"),
-    UINT8("uint8");
+    UINT8("uint8"),
+    TURBO4("turbo4"),
+    TURBO8("turbo8"),
+    TURBO16("turbo16");
 
     private final String word;
 
