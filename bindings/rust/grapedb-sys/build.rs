@@ -12,7 +12,7 @@ fn main() {
     if let Ok(folder) = var("GRAPE_LIB_DIR") {
         println!("cargo:rustc-link-search=native={folder}");
         println!("cargo:rustc-link-lib=grape");
-    } else if pkg_config::Config::new().atleast_version("0.3").probe("grape").is_err() {
+    } else if pkg_config::Config::new().atleast_version("0.4").probe("grape").is_err() {
         let prefix = PathBuf::from(var_os("OUT_DIR").expect("cargo sets it"));
         if let Err(error) = compile(&prefix).and_then(|()| link(&prefix.join("lib"))) {
             eprintln!("Grape's C library is not installed, and could not be built: {error}.");

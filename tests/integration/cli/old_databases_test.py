@@ -5,7 +5,7 @@ old_databases/ has archives for each version, which never change. Each contains 
 `closed` and `killed`, and requests with the results that this version gave. Since 0.3, a second archive has
 an encrypted database. To add the current version:
 
-    old_databases_test.py GRAPE --add 0.4
+    old_databases_test.py GRAPE --add 0.5
 """
 
 import json
@@ -95,12 +95,34 @@ def anonymous(member):
     return member
 
 
+def add_newer_kinds(directory):
+    """Creates a collection with what version 0.4 has added, and returns requests that read it."""
+    def vector(datatype):
+        return {"size": 40, "distance": "Euclid", "datatype": datatype}
+
+    name, types = {"collection_name": "newer"}, ("turbo4", "turbo8", "turbo16")
+    points = [{"id": i, "vector": {each: [(i * k * k) % 97 / 7 for k in range(40)] for each in types},
+               "payload": {"tenant": f"t{i % 3}", "parts": [{"n": i}], "text": f"東京の船 {i} caféNoir"}}
+              for i in range(90)]
+    indexes = {"tenant": {"type": "keyword", "is_tenant": True}, "parts[].n": {"type": "integer", "nested": "parts"},
+               "text": {"type": "text", "tokenizer": "multilingual", "language": "french"}}
+    settings = {"vectors": {each: vector(each) for each in types}, "recall": 0.99, "vector_index": "partitions",
+                "result_cache_bytes": 1 << 20, "optimizers_config": {"indexing_threshold": 1}}
+    request(directory, {"create_collection": {**name, **settings}}, {"upsert_points": {**name, "points": points}},
+            *({"create_field_index": {**name, "field_name": field, "field_schema": schema}}
+              for field, schema in indexes.items()), {"optimize": name})
+    return [{"get_collection": name}, {"scroll_points": {**name, "limit": 10, "with_vector": True}},
+            {"count_points": {**name, "filter": {"must": {"key": "text", "match": {"text": "東京 17"}}}}},
+            *({"query_points": {**name, "query": 9, "using": each, "limit": 5}} for each in types)]
+
+
 def add_archive(path, work, many_points):
     use_key_of(path)
     closed, killed = (work / state for state in STATES)
     killed.mkdir()
     sample_database.create(killed, many_points)
     sample_database.change(killed)
+    newer_reads = add_newer_kinds(killed)
     # Only commits with at least 64 KiB of vectors use the vector log.
     large = {"upsert_points": {"collection_name": "many", "points": [
         {"id": 20_000 + number, "vector": [1] * sample_database.GRAPH_DIM} for number in range(1100)]}}
@@ -113,7 +135,7 @@ def add_archive(path, work, many_points):
              {"count_points": {"collection_name": "many"}}, *sample_database.searches(),
              {"scroll_points": {"collection_name": "alias", "limit": 1000, "with_vector": True}}]
     changes = {"get_changes": {"collection_name": "all", "from_version": 1}}
-    requests = [changes, *reads, upsert(100, 160), upsert(400, 420), {"optimize": {}}, *reads]
+    requests = [changes, *reads, *newer_reads, upsert(100, 160), upsert(400, 420), {"optimize": {}}, *reads]
     shutil.copytree(closed / "db", work / "db")
     results = [lasting_part(result) for result in request(work, *requests)]
     (work / "answers.json").write_text(json.dumps([requests, results]))
