@@ -12,7 +12,7 @@ from concurrent.futures import ThreadPoolExecutor
 
 from cluster_support import Cluster
 from resources_test import POINT, leave_free, mount, run_isolated, set_payload
-from server_support import HAS_SANITIZER
+from server_support import HAS_SANITIZER, wait_until
 
 PREFIXES = {"field_name": "text", "field_schema": {"type": "text", "tokenizer": "prefix"}}
 
@@ -61,6 +61,32 @@ def payload_indexes_count_for_the_cost_of_a_write(folder):
         assert_nothing_stalled(cluster)
 
 
+def many_points_and_shards_count_for_the_cost_of_a_write(folder):
+    def upsert(name, ids, payload):
+        batch = {"ids": [*ids], "vectors": [[1, 1]] * len(ids), "payloads": [payload] * len(ids)}
+        assert cluster[1].send("PUT", f"/collections/{name}/points", {"batch": batch}).result
+
+    with Cluster(folder, size=1) as cluster:
+        node, settings = cluster[1], {"optimizers_config": {"indexing_threshold": 0}}
+        cluster.create("shards", shard_number=32)
+        upsert("shards", range(3200), {})
+        cluster.create(**settings)
+        for first in range(0, 300_000, 50_000):
+            upsert("c", range(first, first + 50_000), {"n": first, "until": "2001-01-01"} if first < 100_000 else {})
+        leave_memory(cluster, 70 << 20)
+        large = {"payload": {"text": "x" * 130_000}, "filter": {}}
+        assert is_refused(node.send("POST", "/collections/shards/points/payload", large), b"select fewer points")
+        for route in ("delete", "payload/clear"):
+            assert is_refused(node.send("POST", f"/collections/c/points/{route}", {"filter": {}}), b"fewer points")
+        assert is_refused(set_payload(node, {"a": 1}), b"select fewer points")
+        assert node.send("POST", "/collections/c/points/delete",
+                         {"filter": {"must": {"key": "n", "match": {"value": 0}}}}).result
+        leave_memory(cluster, 1 << 30)
+        assert node.send("PATCH", "/collections/c", {"ttl_field": "until"}).result
+        wait_until(lambda: node.count() == 200_000)  # in several steps
+        assert_nothing_stalled(cluster)
+
+
 def large_writes_take_turns(folder):
     def fill(name):
         body = {"payload": {"text": random.randbytes(90_000).hex()}, "filter": {}}
@@ -78,7 +104,7 @@ def large_writes_take_turns(folder):
             time.sleep(3)
             with ThreadPoolExecutor(len(names)) as pool:
                 statuses = list(pool.map(fill, names))
-            assert set(statuses) == {200, 400}, statuses
+            assert {200} < set(statuses) <= {200, 400, 507}, statuses
             assert_nothing_stalled(cluster)
     finally:
         subprocess.run(["umount", "--lazy", folder], check=True)

@@ -66,6 +66,8 @@ class Sharded {
         GroupId group = 0;
         request::Request request;
         std::optional<host::ShardReply> reply;
+
+        bool exceeds_limit() const { return reply && reply->status.code() == base::Code::limit; }
     };
 
     Sharded(const Context& context, std::shared_ptr<const Catalogue> catalogue, std::string name);
@@ -80,6 +82,7 @@ class Sharded {
     // sharded_room.cc
     void give_room(std::vector<Errand>& errands, uint64_t divisor) const;
     void run_write(std::vector<Errand>& errands, Level level) const;
+    void run_in_turn(std::vector<Errand>& errands, Level level, uint64_t until_ms) const;
 
     const Context& context_;
     std::shared_ptr<const Catalogue> catalogue_;

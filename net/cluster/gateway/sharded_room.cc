@@ -15,13 +15,17 @@ uint64_t now_ms() {
     return base::Clock::system().monotonic_us() / 1000;
 }
 
-// The size of other writes is limited by that of the request.
+// The size of the others is limited by that of the request.
 bool can_be_large(const request::RequestBody& body) {
-    return std::holds_alternative<request::SetPayload>(body) ||
-           std::holds_alternative<request::OverwritePayload>(body) ||
-           std::holds_alternative<request::DeletePayload>(body) ||
-           std::holds_alternative<request::BatchUpdate>(body) ||
-           std::holds_alternative<request::CreateFieldIndex>(body);
+    const auto selects = [](const auto& each) {
+        return requires {
+            each.selection;
+        }
+        || requires {
+            each.operations;
+        };
+    };
+    return std::visit(selects, body) || std::holds_alternative<request::CreateFieldIndex>(body);
 }
 
 }  // namespace
@@ -39,8 +43,11 @@ void Sharded::give_room(std::vector<Errand>& errands, uint64_t divisor) const {
         for (const ReplicaId replica : catalogue_->shards.at(each.group).settled)
             shards = std::max(shards, shards_on[node_of(replica)]);
         const uint64_t room = view->room_bytes(each.group);
-        each.request.room_bytes = room == 0 ? 0 : std::max(kRoomBytesMin, room / shards / divisor);
+        const uint64_t share = std::max(kRoomBytesMin, room / divisor) / shards;
         each.request.counts_indexes = catalogue_->format >= 4;
+        // The estimates of earlier formats are rough below the minimum.
+        const uint64_t least = each.request.counts_indexes ? 1 : kRoomBytesMin;
+        each.request.room_bytes = room == 0 ? 0 : std::max(least, share);
     }
 }
 
@@ -48,45 +55,41 @@ void Sharded::give_room(std::vector<Errand>& errands, uint64_t divisor) const {
 // with more room when it is its turn.
 void Sharded::run_write(std::vector<Errand>& errands, Level level) const {
     if (errands.empty()) return;
-    const bool begins_small = level != Level::async && can_be_large(errands[0].request.body);
-    if (catalogue_->format != 0) give_room(errands, begins_small ? kSmallDivisor : 1);
-    run_anywhere(errands, level, false);
-    if (catalogue_->format == 0 || !begins_small) return;
-    const auto is_refused = [](const Errand& each) {
-        return each.reply->status.code() == base::Code::limit;
-    };
-    host::LargeWrites& turns = context_.host.large_writes();
+    const bool has_room = catalogue_->format != 0;
+    const bool begins_small =
+        has_room && level != Level::async && can_be_large(errands[0].request.body);
     const uint64_t until_ms = now_ms() + context_.timeout_ms(false);
-    std::optional<size_t> recent;
-    while (std::ranges::any_of(errands, is_refused)) {
-        const bool is_late = now_ms() > until_ms;
-        if (is_late || (recent = turns.begin(now_ms()))) break;
-        std::this_thread::sleep_for(kPause);
-    }
-    if (!recent) {
-        for (Errand& each : errands) {
-            if (is_refused(each))
-                each.reply = {base::Status::make_busy("other large writes are running; try again")};
-        }
-        return;
-    }
+    if (has_room) give_room(errands, begins_small ? kSmallDivisor : 1);
+    run_anywhere(errands, level, false);
+    if (begins_small && std::ranges::any_of(errands, &Errand::exceeds_limit))
+        run_in_turn(errands, level, until_ms);
+}
+
+void Sharded::run_in_turn(std::vector<Errand>& errands, Level level, uint64_t until_ms) const {
+    host::LargeWrites& turns = context_.host.large_writes();
     const auto end_turn = [](host::LargeWrites* of) { of->end(); };
-    const std::unique_ptr<host::LargeWrites, decltype(end_turn)> turn(&turns, end_turn);
-    const auto repeat = [&](uint64_t divisor) {
-        const auto before = std::ranges::count_if(errands, is_refused);
+    bool needs_reports = false;
+    for (; now_ms() < until_ms; std::this_thread::sleep_for(kPause)) {
+        const std::optional<size_t> recent = turns.begin(now_ms());
+        if (!recent) continue;
+        const std::unique_ptr<host::LargeWrites, decltype(end_turn)> turn(&turns, end_turn);
+        if (needs_reports && *recent != 0) continue;
+        const auto before = std::ranges::count_if(errands, &Errand::exceeds_limit);
         for (Errand& each : errands) {
-            if (is_refused(each)) each.reply.reset();
+            if (each.exceeds_limit()) each.reply.reset();
         }
-        give_room(errands, divisor);
+        // Each write that the reports do not include yet halves the room.
+        give_room(errands, uint64_t{1} << std::min<size_t>(*recent, 6));
         run_anywhere(errands, level, false);
-        const auto after = std::ranges::count_if(errands, is_refused);
+        const auto after = std::ranges::count_if(errands, &Errand::exceeds_limit);
         if (after < before) turns.note_write(now_ms());
-        return after == 0;
-    };
-    // Each write that the reports do not include yet halves the room.
-    if (repeat(uint64_t{1} << std::min<size_t>(*recent, 6)) || *recent == 0) return;
-    std::this_thread::sleep_for(std::chrono::milliseconds(host::LargeWrites::kReportedAfterMs));
-    repeat(1);
+        if (after == 0 || *recent == 0) return;
+        needs_reports = true;
+    }
+    for (Errand& each : errands) {
+        if (each.exceeds_limit())
+            each.reply = {base::Status::make_busy("other large writes are running; try again")};
+    }
 }
 
 }  // namespace grape::net::cluster::gateway

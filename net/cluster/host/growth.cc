@@ -24,6 +24,7 @@ struct Change {
     bool keeps_payloads = false;  // the old payloads are written again
     uint64_t indexed_bytes_per_point = 0;
     uint64_t indexed_bytes = 0;  // of whole points that the request has
+    uint64_t row_bytes = 160;    // half of the memory that a commit needs for each changed point
 };
 
 template <typename Operation>
@@ -44,15 +45,16 @@ void add_changes(const Operation& operation, const IndexCost& indexes, std::vect
         out.push_back(
             {&operation.collection, operation.selection.ids.size(), &operation.selection});
         Change& change = out.back();
+        if constexpr (std::is_same_v<Operation, request::DeletePoints>) change.row_bytes /= 2;
         change.keeps_payloads = std::is_same_v<Operation, request::SetPayload> ||
                                 std::is_same_v<Operation, request::DeletePayload>;
         if constexpr (requires { operation.payload; }) {
             const std::string encoded = payload::encode_payload_value(operation.payload);
-            bool is_part = false;
-            if constexpr (requires { operation.key; }) is_part = operation.key.has_value();
+            std::optional<payload::JsonPath> key;
+            if constexpr (requires { operation.key; }) key = operation.key;
             const payload::PayloadView view(encoded);
             change.bytes_per_point = encoded.size();
-            change.indexed_bytes_per_point = is_part ? indexes.of_part(view) : indexes.of(view);
+            change.indexed_bytes_per_point = key ? indexes.of_part(*key, view) : indexes.of(view);
         }
         if constexpr (requires { operation.key; }) {
             change.bytes_per_point += operation.key ? operation.key->to_string().size() : 0;
@@ -127,7 +129,7 @@ Result<uint64_t> sum_copies(engine::Database& database, const Change& change) {
 }
 
 // Without `reads_points`, assumes that each filter matches all points, and that copies fill each
-// payload. That is much faster. With `of_indexes`, adds up the entries of payload indexes instead.
+// payload. That is much faster. With `of_indexes`, also adds the entries of payload indexes.
 Result<uint64_t> sum_growth(engine::Database& database, const std::vector<Change>& changes,
                             bool reads_points, bool of_indexes = false,
                             uint64_t bytes_max = kGrowthBytesMax) {
@@ -153,11 +155,26 @@ Result<uint64_t> sum_growth(engine::Database& database, const std::vector<Change
             const uint64_t copies =
                 std::min((added + size - 1) / size,
                          bytes_max / std::max<uint64_t>(each.indexed_bytes_per_point, 1) + 1);
-            added = each.indexed_bytes + copies * each.indexed_bytes_per_point;
+            added += each.indexed_bytes + copies * each.indexed_bytes_per_point;
         }
         bytes += added;
         if (bytes > bytes_max) break;
         changed = filter != nullptr ? points : changed + points;
+    }
+    return bytes;
+}
+
+// A point that only matches after an earlier operation has already been counted for that one.
+Result<uint64_t> sum_rows(engine::Database& database, const std::vector<Change>& changes,
+                          bool reads_points, const IndexCost& indexes) {
+    uint64_t bytes = 0;
+    for (const Change& each : changes) {
+        uint64_t points = each.named_points;
+        if (each.selection != nullptr && each.selection->filter != nullptr) {
+            GRAPE_ASSIGN(points, count_points(database, each,
+                                              reads_points ? each.selection->filter : nullptr));
+        }
+        bytes += points * (each.row_bytes + indexes.row_bytes());
     }
     return bytes;
 }
@@ -213,28 +230,34 @@ Result<uint64_t> rewritten_bytes(engine::Database& database, const request::Requ
     return bytes;
 }
 
-Result<uint64_t> new_index_bytes(engine::Database& database, const request::RequestBody& body,
-                                 uint64_t room_bytes, const IndexCost& indexes) {
+Result<uint64_t> added_bytes(engine::Database& database, const request::RequestBody& body,
+                             uint64_t room_bytes, const IndexCost& indexes) {
     if (const auto* create = std::get_if<request::CreateFieldIndex>(&body)) {
         IndexCost index;
         index.add(create->field, create->schema);
         const request::PointSelection all = {{}, std::make_shared<query::Filter>()};
         const Change change = {&create->collection, 0, &all};
         const auto size_of = [&index](const auto& stored) {
-            return index.of(payload::PayloadView(stored));
+            return index.row_bytes() + index.of(payload::PayloadView(stored));
         };
         return sum_selected(database, change, room_bytes, [&](const auto& ids, uint64_t left) {
             return sum_points(database, change, ids, left, size_of);
         });
     }
-    if (indexes.empty()) return uint64_t{0};
-    std::vector<Change> changes = changes_of(body, indexes);
-    while (!changes.empty() &&
-           changes.back().indexed_bytes + changes.back().indexed_bytes_per_point == 0)
-        changes.pop_back();
-    // A rough result would leave too little room for the old payloads.
-    GRAPE_ASSIGN(const uint64_t rough, sum_growth(database, changes, false, true, room_bytes));
-    return rough <= room_bytes / 8 ? rough : sum_growth(database, changes, true, true, room_bytes);
+    const std::vector<Change> changes = changes_of(body, indexes);
+    std::vector<Change> growing = changes;
+    while (!growing.empty() && growing.back().indexed_bytes + growing.back().bytes_per_point == 0)
+        growing.pop_back();
+    const auto sum = [&](bool reads_points) -> Result<uint64_t> {
+        GRAPE_ASSIGN(const uint64_t rows, sum_rows(database, changes, reads_points, indexes));
+        GRAPE_ASSIGN(const uint64_t rest,
+                     sum_growth(database, growing, reads_points, true, room_bytes));
+        return rows + rest;
+    };
+    // A rough result must leave room for the old payloads.
+    const bool rewrites = std::ranges::any_of(changes, &Change::keeps_payloads);
+    GRAPE_ASSIGN(const uint64_t rough, sum(false));
+    return rough <= (rewrites ? room_bytes / 8 : room_bytes) ? rough : sum(true);
 }
 
 }  // namespace grape::net::cluster::host

@@ -24,9 +24,9 @@ base::Result<uint64_t> check_growth(engine::Database& database, const request::R
 base::Result<uint64_t> rewritten_bytes(engine::Database& database, const request::RequestBody& body,
                                        uint64_t room_bytes, const IndexCost& indexes = {},
                                        uint64_t bytes_max = UINT64_MAX);
-// Estimates the entries of the request's payloads in `indexes`, or those of the index that it
-// creates.
-base::Result<uint64_t> new_index_bytes(engine::Database& database, const request::RequestBody& body,
-                                       uint64_t room_bytes, const IndexCost& indexes);
+// Estimates the rest: the changed points, the new payloads and their entries in `indexes`, or the
+// index that the request creates.
+base::Result<uint64_t> added_bytes(engine::Database& database, const request::RequestBody& body,
+                                   uint64_t room_bytes, const IndexCost& indexes);
 
 }  // namespace grape::net::cluster::host

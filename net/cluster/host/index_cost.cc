@@ -11,7 +11,7 @@ using payload::PayloadView;
 
 namespace {
 
-constexpr uint64_t kRowBytes = 64, kKeyBytes = 48;
+constexpr uint64_t kKeyBytes = 16;
 constexpr uint32_t kPrefixesMax = 255;
 
 enum class Letter : uint8_t { none, small, capital, digit, syllable };
@@ -78,7 +78,7 @@ uint64_t IndexCost::Index::of_value(PayloadView value) const {
 }
 
 uint64_t IndexCost::of(PayloadView payload) const {
-    uint64_t bytes = kRowBytes * indexes_.size();
+    uint64_t bytes = 0;
     for (const Index& index : indexes_) {
         payload::for_each_value_at(payload, index.path,
                                    [&](PayloadView value) { bytes += index.of_value(value); });
@@ -86,9 +86,15 @@ uint64_t IndexCost::of(PayloadView payload) const {
     return bytes;
 }
 
-uint64_t IndexCost::of_part(PayloadView value) const {
-    uint64_t bytes = kRowBytes * indexes_.size();
-    for (const Index& index : indexes_) bytes += index.of_value(value);
+uint64_t IndexCost::of_part(const payload::JsonPath& key, PayloadView value) const {
+    const auto start_of = [](const payload::JsonPath& path) {
+        const std::string text = path.to_string();
+        return text.substr(0, text.find_first_of(".["));
+    };
+    uint64_t bytes = 0;
+    for (const Index& index : indexes_) {
+        if (start_of(index.path) == start_of(key)) bytes += index.of_value(value);
+    }
     return bytes;
 }
 

@@ -1,5 +1,5 @@
-// IndexCost: estimates the memory that payload indexes need for a payload, until they are in a
-// file.
+// IndexCost: estimates a third of the memory that payload indexes need for a payload, until they
+// are in a file.
 //
 // The estimate decides whether an entry is refused, so it is part of the format. It does not use
 // the tokenizers, whose Unicode tables can differ between nodes. Immutable once it is filled.
@@ -18,9 +18,12 @@ class IndexCost {
     // Returns whether it has an index of this path that costs the same.
     bool has(const payload::JsonPath& path, const request::FieldSchema& schema) const;
     bool empty() const { return indexes_.empty(); }
+    uint64_t row_bytes() const {
+        return 24 * indexes_.size();
+    }  // for each point, without its values
     uint64_t of(payload::PayloadView payload) const;
-    // For a value that is not at the top of a payload: assumes that each index takes all of it.
-    uint64_t of_part(payload::PayloadView value) const;
+    // For a value at `key`: assumes that each index with the same first key takes all of it.
+    uint64_t of_part(const payload::JsonPath& key, payload::PayloadView value) const;
 
   private:
     struct Index {

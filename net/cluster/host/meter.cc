@@ -45,7 +45,20 @@ uint64_t bytes_below_limits() {
     return left;
 }
 
+uint64_t free_memory_bytes() {
+    const uint64_t all = base::system::usable_machine().memory_bytes;
+    return std::min(all - std::min(base::system::resident_bytes().value_or(0), all),
+                    bytes_below_limits());
+}
+
 }  // namespace
+
+uint64_t room_bytes_in(const base::Path& directory) {
+    const base::Result<uint64_t> disk_bytes = base::free_disk_bytes(directory);
+    const uint64_t bytes =
+        std::min(free_memory_bytes(), disk_bytes.ok() ? *disk_bytes : UINT64_MAX);
+    return std::max(kRoomBytesMin, bytes / kRoomDivisor);
+}
 
 void note_failed_allocation() noexcept {
     has_failed_allocation() = true;
@@ -64,12 +77,8 @@ Usage Meter::measure(const base::Path& directory, uint64_t now_ms) {
     const uint64_t used =
         std::min(base::system::resident_bytes().value_or(0), machine.memory_bytes);
     out.memory_percent = 100 * used / std::max<uint64_t>(machine.memory_bytes, 1);
-    const uint64_t memory_bytes = std::min(machine.memory_bytes - used, bytes_below_limits());
-    const base::Result<uint64_t> disk_bytes = base::free_disk_bytes(directory);
-    out.room_bytes =
-        std::max(kRoomBytesMin,
-                 std::min(memory_bytes, disk_bytes.ok() ? *disk_bytes : UINT64_MAX) / kRoomDivisor);
-    if (has_failed_allocation().exchange(false) || memory_bytes < kSpareMemoryBytes)
+    out.room_bytes = room_bytes_in(directory);
+    if (has_failed_allocation().exchange(false) || free_memory_bytes() < kSpareMemoryBytes)
         short_until_ms_ = now_ms + kShortForMs;
     out.is_short = now_ms < short_until_ms_;
     return out;

@@ -1,5 +1,5 @@
-// Meter: measures what the machine of a node has left. Not thread-safe, except
-// note_failed_allocation().
+// Meter: measures what the machine of a node has left. Not thread-safe, except the
+// functions.
 #pragma once
 
 #include "core/base/path.h"
@@ -9,6 +9,9 @@ namespace grape::net::cluster::host {
 
 // Makes the node count as short of memory for a while. It allocates nothing.
 void note_failed_allocation() noexcept;
+
+// Returns how much memory and disk space one write may use on this node.
+uint64_t room_bytes_in(const base::Path& directory);
 
 class Meter {
   public:

@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "net/cluster/host/growth.h"
+#include "net/cluster/host/meter.h"
 #include "net/cluster/host/shard_codec.h"
 #include "net/cluster/host/zero_vectors.h"
 #include "net/cluster/link/frames.h"
@@ -78,14 +79,11 @@ Status check_room_for(engine::Database& database, const base::Path& directory,
                                                  : rewritten.status();
 }
 
-// An index is built in memory, but has no copies in a log, so it may use more.
 Status check_new_index(engine::Database& database, const request::Request& request) {
-    const uint64_t room_bytes = 3 * request.room_bytes;
-    GRAPE_ASSIGN(const uint64_t bytes, new_index_bytes(database, request.body, room_bytes, {}));
-    if (bytes <= room_bytes) return {};
+    GRAPE_ASSIGN(const uint64_t bytes, added_bytes(database, request.body, request.room_bytes, {}));
+    if (bytes <= request.room_bytes) return {};
     return Status::make_limit("field_name: the index is too large to be built in the free memory ",
-                              "of the nodes (maximum ", room_bytes, " bytes for each shard); ",
-                              "add memory or nodes, or create it before the points");
+                              "of the nodes; add memory or nodes, or create it before the points");
 }
 
 // The limit is in the entry, so all replicas agree.
@@ -93,17 +91,15 @@ Status check_cost(engine::Database& database, const request::Request& request, u
                   const IndexCost& indexes) {
     const uint64_t room = request.room_bytes;
     if (room == 0) return {};
-    if (bytes <= room && !indexes.empty()) {
-        GRAPE_ASSIGN(const uint64_t added,
-                     new_index_bytes(database, request.body, room - bytes, indexes));
-        bytes += added;
+    if (request.counts_indexes) {
+        GRAPE_ASSIGN(bytes, added_bytes(database, request.body, room, indexes));
     }
     if (bytes <= room) {
         const Result<uint64_t> rewritten =
             rewritten_bytes(database, request.body, room - bytes, indexes, room - bytes);
         if (!rewritten.ok() || *rewritten <= room - bytes) return rewritten.status();
     }
-    return Status::make_limit("request: the old and new payloads of its points",
+    return Status::make_limit("request: its points and their old and new payloads",
                               indexes.empty() ? "" : ", with their indexes,", " are too large for ",
                               "the free memory or disk space of the nodes (maximum ", room,
                               " bytes for each shard); select fewer points");
@@ -135,9 +131,14 @@ Status ShardData::open() {
     options.sizes.automatic_reads_min /= options.sizes.shard_divisor;
     options.sizes.is_random_part = node_.is_random_part;
     options.propose_index = [this](const request::CreateFieldIndex& index) {
-        if (const std::shared_ptr<const Open> open = current())
-            node_.propose(
-                encode_request({.body = index, .write = {}, .splits = open->ownership.splits}));
+        const std::shared_ptr<const Open> open = current();
+        if (open == nullptr) return;
+        const bool is_limited = node_.format() >= 4;
+        node_.propose(encode_request({.body = index,
+                                      .write = {},
+                                      .splits = open->ownership.splits,
+                                      .room_bytes = is_limited ? room_bytes_in(directory_) : 0,
+                                      .counts_indexes = is_limited}));
     };
     trimmed_.reset();
     GRAPE_ASSIGN(std::shared_ptr<engine::Database> database, engine::Database::open(options));
@@ -300,6 +301,20 @@ raft::Data ShardData::find_expired() {
     const auto found =
         run_internal(*open->database, request::CountPoints{open->collection, filter});
     if (!found.ok() || found->count == 0) return nullptr;
+    constexpr uint64_t kExpiredMax = 50'000;  // limits the memory of the commit
+    if (found->count > kExpiredMax) {
+        request::ScrollPoints scroll;
+        scroll.collection = open->collection;
+        scroll.limit = kExpiredMax;
+        scroll.with_payload = {};
+        scroll.filter = filter;
+        const auto page = run_internal(*open->database, scroll);
+        if (!page.ok()) return nullptr;
+        query::HasId first;
+        for (const reply::ReplyPoint& each : page->points) first.ids.push_back(each.id);
+        std::ranges::sort(first.ids);
+        filter->must.emplace_back(std::move(first));
+    }
     return encode_request({request::DeletePoints{open->collection, {{}, filter}},
                            {},
                            0,
