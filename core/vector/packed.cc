@@ -117,8 +117,13 @@ void pack(std::span<const float> values, double length, Datatype type, uint8_t* 
             ? pack_blocks(values, largest, integers)
             : pack_integers(values, largest, type == Datatype::turbo8 ? 1 : 2, integers);
     GRAPE_DCHECK(squares > 0);
+    // Stored elements must be valid input, also after the factor is rounded.
+    const double integer_max = type == Datatype::turbo16  ? INT16_MAX
+                               : type == Datatype::turbo8 ? INT8_MAX
+                                                          : INT8_MAX * level_of(kHighestStep);
+    const double factor_max = kPackedLargest / integer_max * (1 - 0x1p-19);
     // Without its last bits, the factor does not change when rounded elements are stored again.
-    const auto factor = static_cast<float>(length / std::sqrt(squares));
+    const auto factor = static_cast<float>(std::min(length / std::sqrt(squares), factor_max));
     const uint32_t bits = (std::bit_cast<uint32_t>(factor) + 4) & ~uint32_t{7};
     std::memcpy(out, &bits, kFactorBytes);
 }

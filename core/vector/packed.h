@@ -10,7 +10,7 @@
 
 namespace grape::vector {
 
-// Rounding can enlarge an element, which must remain finite.
+// Of an element, before and after it is stored.
 inline constexpr float kPackedLargest = 1e38F;
 
 // The stored vector has the given length. The result of unpack() is stored unchanged. `out` must

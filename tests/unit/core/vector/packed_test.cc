@@ -99,8 +99,11 @@ TEST(PackedVectors, keep_zero_and_refuse_what_could_overflow) {
         // All small elements become zero, so the large one has to make up for their length.
         std::vector<float> values(65536, 3.9e35F);
         values[0] = 1e38F;
-        EXPECT_TRUE(
-            std::isfinite(decode_rows(packed(values, type, Distance::dot), type, 65536)[0]));
+        for (const std::vector<float>& each : {values, {1e38F, 0.9e38F}}) {
+            const auto back = decode_rows(packed(each, type, Distance::dot), type, each.size());
+            EXPECT_EQ(check(back, type, Distance::dot, &position), Check::ok);
+            EXPECT_EQ(decode_rows(packed(back, type, Distance::dot), type, each.size()), back);
+        }
     }
 }
 
