@@ -3,6 +3,7 @@
 
 import os
 import sys
+from unittest import mock
 
 from server_support import ROOT, Server, run_cases
 
@@ -33,6 +34,13 @@ def each_provider_gets_requests_within_its_limits(folder):
             (hit,) = server.send("POST", "/collections/c/points/query",
                                  {"query": {"text": "x" * 1002, "model": MODEL}, "limit": 1}).result["points"]
             assert (hit["id"], hit["score"]) == (1000, name in ("gemini", "nvidia")) and set(provider.statuses) == {200}
+
+
+def a_proxy_gets_no_requests_for_this_machine(folder):
+    with Provider("openai", "127.0.0.2") as provider, Provider("openai") as proxy:
+        with mock.patch.dict(os.environ, http_proxy=proxy.url, no_proxy=""), start(folder, provider) as server:
+            assert upsert(server, ["a"]).result
+        assert (provider.statuses, proxy.statuses) == ([200], [])
 
 
 def failures_change_nothing_and_do_not_show_the_key(folder):

@@ -16,9 +16,9 @@ PROVIDERS = {"openai": ("/embeddings", "Authorization", 2048),
 class Provider(http.server.ThreadingHTTPServer):
     """A vector has the length of its text, and 1 if the request has marked it as a query. A token has four bytes."""
 
-    def __init__(self, name):
-        super().__init__(("127.0.0.1", 0), Handler)
-        self.name, self.url, self.statuses = name, f"http://127.0.0.1:{self.server_port}", []
+    def __init__(self, name, host="127.0.0.1"):
+        super().__init__((host, 0), Handler)
+        self.name, self.url, self.statuses = name, f"http://{host}:{self.server_port}", []
         self.first_statuses, self.texts_max = [], PROVIDERS[name][2]
 
     def __enter__(self):

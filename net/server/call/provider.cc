@@ -133,8 +133,10 @@ ProviderAnswer Provider::post(const std::string& body) const {
     };
     set(CURLOPT_URL, url_.c_str());
     set(CURLOPT_PROTOCOLS_STR, "http,https");
-    if (url_.starts_with("http://localhost") || url_.starts_with("http://127."))
-        set(CURLOPT_NOPROXY, "localhost,127.0.0.1");
+    // A proxy could read the key, and would pass the request to its own machine.
+    const std::string_view host = std::string_view(url_).substr(url_.find('/') + 2);
+    if (host.starts_with("localhost") || host.starts_with("127.") || host.starts_with("[::1]"))
+        set(CURLOPT_NOPROXY, "localhost,127.0.0.0/8,::1");
     set(CURLOPT_HTTPHEADER, headers.get());
     set(CURLOPT_POSTFIELDS, body.c_str());
     set(CURLOPT_NOSIGNAL, 1L);
