@@ -361,7 +361,7 @@ const Command kServe = {
     .name = "serve",
     .summary = "serve a database with Qdrant's REST and gRPC APIs",
     .text = {"Starts the program grape-server, which creates the database if necessary. Other "
-             "programs cannot open the directory meanwhile. Ctrl-C stops the server.",
+             "programs on this machine can use it meanwhile. Ctrl-C stops the server.",
              "Variables such as GRAPE__SERVICE__API_KEY also change settings. SIGHUP reloads keys "
              "and certificates. The exit codes are those of the server: 1 after a failure, 2 for "
              "invalid settings."},

@@ -80,8 +80,8 @@
  *    signal handlers and throws no exceptions.
  *  - Limits: collection names 255 bytes; vector names 200 bytes; 64 vectors per point; 65,536
  *    dimensions; text ids 255 bytes; payloads 4 MiB; JSON requests 256 MiB and 64 levels of
- *    nesting; FlatBuffers requests 1 GiB; 4,000,000 points and 1,024 blobs per request; offset +
- *    limit 1,000,000 per search and 10,000,000 per batch of searches. Exceeding a limit returns
+ *    nesting; FlatBuffers requests 1 GiB; 4,000,000 points and 1,024 blobs per request;
+ *    10,000,000 results per batch of searches. Exceeding a limit returns
  *    GRAPE_E_LIMIT; the message names the field and the limit.
  *
  * 3  Threads and fork
