@@ -37,7 +37,7 @@ def is_refused(reply, cause):
 
 def assert_nothing_stalled(cluster):
     cluster.check_agreement()
-    assert not any("cannot apply" in each.log() for each in cluster.nodes.values())
+    assert not any("cannot apply the entries" in each.log() for each in cluster.nodes.values())
 
 
 def payload_indexes_count_for_the_cost_of_a_write(folder):

@@ -68,22 +68,24 @@ void Sharded::run_write(std::vector<Errand>& errands, Level level) const {
 void Sharded::run_in_turn(std::vector<Errand>& errands, Level level, uint64_t until_ms) const {
     host::LargeWrites& turns = context_.host.large_writes();
     const auto end_turn = [](host::LargeWrites* of) { of->end(); };
+    const auto is_refused = [](const Errand& each) {
+        return each.exceeds_limit() || each.reply->status.code() == base::Code::full;
+    };
     bool needs_reports = false;
     for (; now_ms() < until_ms; std::this_thread::sleep_for(kPause)) {
         const std::optional<size_t> recent = turns.begin(now_ms());
         if (!recent) continue;
         const std::unique_ptr<host::LargeWrites, decltype(end_turn)> turn(&turns, end_turn);
         if (needs_reports && *recent != 0) continue;
-        const auto before = std::ranges::count_if(errands, &Errand::exceeds_limit);
+        const auto before = std::ranges::count_if(errands, is_refused);
         for (Errand& each : errands) {
             if (each.exceeds_limit()) each.reply.reset();
         }
         // Each write that the reports do not include yet halves the room.
         give_room(errands, uint64_t{1} << std::min<size_t>(*recent, 6));
         run_anywhere(errands, level, false);
-        const auto after = std::ranges::count_if(errands, &Errand::exceeds_limit);
-        if (after < before) turns.note_write(now_ms());
-        if (after == 0 || *recent == 0) return;
+        if (std::ranges::count_if(errands, is_refused) < before) turns.note_write(now_ms());
+        if (std::ranges::none_of(errands, &Errand::exceeds_limit) || *recent == 0) return;
         needs_reports = true;
     }
     for (Errand& each : errands) {
