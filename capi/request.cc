@@ -24,7 +24,8 @@ uint64_t row_bytes_of(const grape_blob& blob) {
 Status SendRequest::run(shared::Runner& runner) {
     Decoded decoded;
     decoded.memory = runner.database().hold_memory();
-    GRAPE_TRY(decode(message, MessageLife::outlives_request, decoded));
+    if (shortcut == nullptr || !shortcut(decoded))
+        GRAPE_TRY(decode(message, MessageLife::outlives_request, decoded));
     GRAPE_ASSIGN(const bool is_ready,
                  texts.fill(decoded.request.body, runner.database(), decoded.memory));
     if (!is_ready) return {};

@@ -2,6 +2,7 @@
 // members of these structs. Not thread-safe: each belongs to one call.
 #pragma once
 
+#include <functional>
 #include <vector>
 
 #include "capi/message.h"
@@ -16,6 +17,8 @@ struct SendRequest {
     Buffer reply = {};
     TextVectors texts = {};
     std::vector<grape_blob> received = {};  // the blobs, if another process has sent them
+    // Decodes the message in a faster way. If it returns false, the usual way finds the error.
+    std::function<bool(Decoded&)> shortcut = nullptr;
 
     base::Status check() const { return check_message(message).status(); }
     base::Status run(shared::Runner& runner);

@@ -4,11 +4,12 @@
 #include <cfloat>
 #include <cmath>
 #include <deque>
-#include <optional>
 
 #include "capi/arrow/column.h"
 #include "capi/buffer.h"
 #include "capi/guard.h"
+#include "capi/requests.h"
+#include "core/base/limits.h"
 
 namespace grape::capi::arrow {
 
@@ -30,6 +31,8 @@ Status write_object(const std::vector<const Column*>& columns, int64_t row, Json
 class UpsertRequest {
   public:
     Status make(const char* options_json, const ArrowSchema* schema, const ArrowArray* batch);
+    // Encodes the payloads from their texts, because a tree of all of them would take much longer.
+    bool decode_in_parts(Decoded& out) const;
 
     std::string json;
     std::vector<grape_blob> blobs;
@@ -59,6 +62,9 @@ class UpsertRequest {
     std::vector<VectorColumn> vectors_;
     int64_t first_row_ = 0, end_row_ = 0;
     std::deque<std::vector<float>> converted_;
+    // In columns: the positions in `json` of the member "payloads", and of the end of each payload.
+    size_t payloads_begin_ = 0;
+    std::vector<size_t> payload_ends_;
 };
 
 Result<const Column*> UpsertRequest::take_column(const JsonValue& name, std::string_view option) {
@@ -150,11 +156,36 @@ Status UpsertRequest::write_columns() {
     out_.end_array().key("vectors").begin_object();
     for (const VectorColumn& each : vectors_)
         out_.key(each.name).begin_object().key("blob").value(each.blob).end_object();
-    out_.end_object().key("payloads").begin_array();
-    for (int64_t row = first_row_; row < end_row_; ++row)
+    out_.end_object();
+    payloads_begin_ = json.size();
+    out_.key("payloads").begin_array();
+    for (int64_t row = first_row_; row < end_row_; ++row) {
         GRAPE_TRY(write_object(fields_, row, out_));
+        payload_ends_.push_back(json.size());
+    }
     out_.end_array().end_object();
     return {};
+}
+
+bool UpsertRequest::decode_in_parts(Decoded& out) const {
+    if (payload_ends_.empty() || json.size() > base::limits::json_request_bytes_max) return false;
+    const std::string rest =
+        json.substr(0, payloads_begin_) + json.substr(payload_ends_.back() + 1);
+    const Message message = {GRAPE_JSON, rest.data(), rest.size(), blobs.data(), blobs.size()};
+    if (!decode(message, MessageLife::may_end_first, out).ok() ||
+        !out.memory.grow(2 * (json.size() - rest.size()), "request").ok())
+        return false;
+    std::vector<request::PointInput>& points =
+        std::get<request::UpsertPoints>(out.request.body).points;
+    GRAPE_DCHECK(points.size() == payload_ends_.size());
+    size_t begin = json.find('{', payloads_begin_);
+    for (size_t i = 0; i < points.size(); begin = payload_ends_[i++] + 1) {
+        Result<std::string> payload = payload::encode_payload_text(
+            std::string_view(json).substr(begin, payload_ends_[i] - begin), "");
+        if (!payload.ok()) return false;
+        points[i].payload = *std::move(payload);
+    }
+    return true;
 }
 
 Status UpsertRequest::write_points() {
@@ -231,12 +262,20 @@ grape_status grape_upsert_arrow(grape_db* db, const char* options_json, const Ar
                                 grape_error* error) noexcept {
     namespace capi = grape::capi;
     capi::clear_buffer(reply);
-    std::optional<capi::arrow::UpsertRequest> request;
-    const grape_status made =
-        capi::guard(error, [&] { return request.emplace().make(options_json, schema, batch); });
-    if (made != GRAPE_OK) return made;
-    return grape_request(db, GRAPE_JSON, request->json.data(), request->json.size(),
-                         request->blobs.data(), request->blobs.size(), reply, error);
+    return capi::guard(error, [&]() -> grape::base::Status {
+        capi::arrow::UpsertRequest request;
+        GRAPE_TRY(request.make(options_json, schema, batch));
+        capi::OperationOf<capi::SendRequest> operation(
+            capi::Message{GRAPE_JSON, request.json.data(), request.json.size(),
+                          request.blobs.data(), request.blobs.size()},
+            reply != nullptr);
+        operation.call.shortcut = [&request](capi::Decoded& out) {
+            return request.decode_in_parts(out);
+        };
+        GRAPE_TRY(capi::perform_with_texts(db, operation));
+        operation.call.reply.move_to(reply);
+        return {};
+    });
 }
 
 grape_status grape_arrow_to_json(const ArrowSchema* schema, const ArrowArray* batch,

@@ -50,7 +50,7 @@ class rapidjson::internal::Stack<grape::base::StackOnVector> {
     template <typename T>
     T* Push(size_t count = 1) {
         const size_t bytes = sizeof(T) * count;
-        if (memory_.size() - size_ < bytes) memory_.resize(2 * memory_.size() + bytes + 256);
+        if (memory_.size() - size_ < bytes) grow(bytes);
         size_ += bytes;
         return reinterpret_cast<T*>(memory_.data() + size_ - bytes);
     }
@@ -65,6 +65,9 @@ class rapidjson::internal::Stack<grape::base::StackOnVector> {
     }
 
   private:
+    // Push() runs for each character, and is only inlined without this.
+    [[gnu::noinline]] void grow(size_t bytes) { memory_.resize(2 * memory_.size() + bytes + 256); }
+
     std::vector<char> memory_;
     size_t size_ = 0;
 };
