@@ -166,6 +166,7 @@ TEST_F(Graphs, searches_use_partitions_during_a_large_build) {
     make(database);
     database.run(R"({"pause_background": {}})");
     put(database, 0, 60'000);
+    fake_clock().now_us += 250'000;  // ends the import
     EXPECT_FALSE(uses_partitions());
     database.run(R"({"resume_background": {}})");
     ASSERT_TRUE(test::wait_until(uses_partitions));
@@ -211,6 +212,7 @@ TEST_F(Graphs, are_built_in_the_background_but_not_during_a_pause) {
     make(database);
     database.run(R"({"pause_background": {}})");
     put(database, 0, 2000);
+    fake_clock().now_us += 250'000;  // ends the import
     EXPECT_EQ(info(database).graphs_done, 0u);
     expect_right(database);
     database.run(R"({"resume_background": {}})");
@@ -219,10 +221,23 @@ TEST_F(Graphs, are_built_in_the_background_but_not_during_a_pause) {
 }
 
 // The pause usually interrupts the build, but the test also passes if it does not.
+TEST_F(Graphs, wait_for_an_import_but_not_forever) {
+    TestDatabase database(path(), sizes_for_graphs(), true);
+    make(database);
+    for (uint32_t i = 0; i < 25; ++i) {
+        put(database, i * 1024, 1024);
+        EXPECT_EQ(info(database).graphs_started, 0u);
+        fake_clock().now_us += 200'000;
+    }
+    put(database, 25 * 1024, 1024);
+    EXPECT_TRUE(test::wait_until([&] { return info(database).graphs_started >= 1; }));
+}
+
 TEST_F(Graphs, a_build_cancelled_by_a_pause_starts_again) {
     TestDatabase database(path(), sizes_for_graphs(), true);
     make(database);
     put(database, 0, 10'000);
+    fake_clock().now_us += 250'000;  // ends the import
     ASSERT_TRUE(test::wait_until([&] { return info(database).graphs_started >= 1; }));
     database.run(R"({"pause_background": {}})");
     const uint64_t done = info(database).graphs_done;
@@ -238,6 +253,7 @@ TEST_F(Graphs, are_extended_during_writes_when_a_tenth_is_unindexed) {
     TestDatabase database(path(), sizes_for_graphs(), true);
     make(database);
     put(database, 0, 2000);
+    fake_clock().now_us += 250'000;  // ends the import
     database.run(R"({"optimize": {}})");
     put(database, 2000, 230);
     EXPECT_TRUE(test::wait_until([&] { return info(database).vectors_linked == 2230u; }));

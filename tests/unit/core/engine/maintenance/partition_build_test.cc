@@ -102,6 +102,7 @@ TEST_F(Partitioned, the_setting_overrides_the_choice_and_an_index_always_answers
         TestDatabase database(base::cat(path(), int{has_graphs}), sizes_for_partitions(has_graphs),
                               true);
         fill(database);
+        fake_clock().now_us += 250'000;  // ends the import
         for (const std::string index : {"partitions", "graph", "partitions", "graph"}) {
             database.run(
                 base::cat(R"({"update_collection": {"collection_name": "a", "vector_index": ")",

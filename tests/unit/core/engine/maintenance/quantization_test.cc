@@ -62,6 +62,7 @@ TEST_F(Graphs, are_packed_in_the_background) {
     TestDatabase database(path(), sizes_for_graphs(), true);
     make(database);
     put(database, 0, 2000);
+    fake_clock().now_us += 250'000;  // ends the import
     database.run(R"({"optimize": {}})");
     const uint64_t done = info(database).graphs_done;
     set_quantization(database, R"({"product": {"compression": "x16"}})");
