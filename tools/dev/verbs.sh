@@ -121,7 +121,7 @@ verb_cluster() {
 }
 
 # The last commits of the released formats of clusters, from 0 on.
-OLD_CLUSTERS=(2b664a7b14 b70ac60b ddb7480f)
+OLD_CLUSTERS=(2b664a7b14 b70ac60b ddb7480f 7a40bbf1)
 
 # Builds the server of a commit, and prints its path.
 build_old_server() {
