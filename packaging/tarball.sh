@@ -3,6 +3,7 @@
 build_tarball() {
     install_release "$STAGE/tarball" lib -Dpkgconfig.relocatable=true -Dserver=false
     find "$STAGE/tarball" -name 'libgrape.*' -type f -exec strip --strip-unneeded {} +
+    say "the library has $(stat -c %s "$STAGE/tarball/usr/lib/libgrape.so.$VERSION") bytes"
     strip "$STAGE/tarball/usr/bin/grape"
     # SLEEF has its own folder, so that it does not replace the system's for other programs.
     install -D -m 644 "$(pkg-config --variable=libdir sleef)/libsleef.so.3" "$STAGE/tarball/usr/lib/grape/libsleef.so.3"

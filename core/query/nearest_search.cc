@@ -34,8 +34,8 @@ constexpr uint32_t kUncheckedEfMin = 100;
 
 // If a filter passes m of n rows, a graph search makes about visits_per_kept * n / m visits for
 // each candidate that it keeps. Each takes as long as comparing the codes of rows_per_visit listed
-// rows, or as scoring that many if the graph is not in memory. docs/design/0007 has the
-// measurements.
+// rows, or as scoring that many if the graph is not in memory. docs/design/0007 explains
+// the choice.
 struct GraphCosts {
     double visits_per_kept = 0, rows_per_visit = 0;
 };

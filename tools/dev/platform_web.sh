@@ -10,6 +10,8 @@ build_web() {
         -Db_ndebug=true -Dportable_tests=true
     build web
     bindings/web/build.sh "$BUILD/web"
+    local wasm=$BUILD/web/bindings/web/grape.wasm
+    say "grape.wasm has $(stat -c %s "$wasm") bytes, or $(gzip <"$wasm" | wc -c) with gzip"
 }
 
 run_on_web() {
