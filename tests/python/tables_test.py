@@ -3,6 +3,7 @@
 import asyncio
 import datetime
 import decimal
+import itertools
 import json
 import os
 import random
@@ -160,7 +161,9 @@ def test_tables_in_transactions_and_coroutines():
             points = await db.create_collection("c", dim=2)
             async with db.transaction() as transaction:
                 await transaction.collection("c").upsert(TABLE)
+                await transaction.collection("c").set_payloads(pd.DataFrame({"id": [2], "new": [[{"a": np.nan}]]}))
                 assert await points.count() == 0
+            assert (await points.get(2)).payload["new"] == [{"a": None}]
             return await points.to_pandas()
     assert asyncio.run(write())["id"].tolist() == [1, 2, 3]
 
@@ -187,6 +190,57 @@ def test_nothing_is_altered_or_made_up():
     points.set_payload(2, {"x": 0.5})
     assert points.to_pandas()["x"].tolist() == [2**53 + 1, 0.5]
     assert points.to_arrow()["y"].to_pylist()[0] == "[1.5, true]"
+
+
+def test_payloads_from_tables_follow_a_model():
+    print("seed", SEED)
+    pick, ids = random.Random(SEED), ["a", "b", "c", str(uuid.UUID(int=7))]
+    kinds = [lambda table: table, lambda table: table.to_reader(2), pl.from_arrow, duckdb.from_arrow,
+             lambda table: pl.from_arrow(table).lazy(), lambda table: iter([table[:2], table[2:]]),
+             lambda table: table.to_pandas(types_mapper={pa.int64(): pd.Int64Dtype()}.get).set_index("key")]
+    points, model = fresh(), {each: {"n": 0, "kept": each} for each in ids}
+    points.upsert(ids, [[1, 0]] * 4, model.values())
+    schema = pa.schema({"key": pa.string(), "n": pa.int64(), "x": pa.float32(), "on": pa.date32(), "raw": pa.binary()})
+    for kind, missing in itertools.product(kinds, ["keep", "delete"]):
+        rows = [{"key": pick.choice(ids), "n": pick.choice([None, 0, 2**60 + 1]), "raw": b"left out",
+                 "x": pick.choice([None, 0.1, np.nan]), "on": pick.choice([None, datetime.date(2024, 2, 29)])}
+                for _ in range(pick.randrange(8))]
+        columns = pick.sample(["n", "x", "on"], pick.randint(1, 3))
+        written = points.set_payloads(kind(pa.Table.from_pylist(rows, schema)), columns, id_column="key",
+                                      missing=missing)
+        for row, name in itertools.product(rows, columns):
+            if not pd.isna(row[name]):
+                model[row["key"]][name] = str(row[name]) if name == "on" else row[name]
+            elif missing == "delete":
+                model[row["key"]].pop(name, None)
+        assert written.points == len(rows)
+        assert {each[0]: each[1:] for each in stored(points)} == {key: (each, [1, 0]) for key, each in model.items()}
+
+
+def test_wrong_tables_change_no_payloads():
+    points = fresh()
+    points.upsert(TABLE)
+    gaps = [pd.DataFrame({"id": [1, 2], "n": [5, each]}, dtype=object)
+            for each in (None, np.nan, pd.NA, pd.NaT, decimal.Decimal("nan"))]
+    for table, says in [*((each, "column 'n', row 1: the value is missing") for each in gaps),
+                        (TABLE, "'embedding' looks like vectors"), (TABLE.select(["n"]), "no column 'id'"),
+                        (TABLE.select(["id"]), "at least one"), (TABLE.select(["id", "n", "n"]), "same name"),
+                        (TABLE["id"], "table: expected a table"), ({"id": [1]}, "table: expected a table"),
+                        (pd.Series([1]), "table: expected a table"),
+                        (pd.DataFrame({"id": [1, -1], "n": 5}), "expected a point id")]:
+        fails(grapedb.InvalidError, lambda table=table: points.set_payloads(table), says)
+    fails(grapedb.InvalidError, lambda: points.set_payloads(TABLE, ["n"], missing="skip"), "missing: expected")
+    fails(grapedb.NotFoundError, lambda: points.set_payloads(pa.table({"id": [1, 9], "n": [5, 5]})), "no point 9")
+    assert stored(points) == POINTS
+
+
+def test_payloads_are_set_in_parts():
+    table = pa.table({"id": [1] * 8192 + [9], "n": range(8193)})
+    for each in table, pl.from_arrow(table):
+        points = fresh()
+        points.upsert(TABLE)
+        error = fails(grapedb.NotFoundError, lambda points=points, each=each: points.set_payloads(each))
+        assert "first 8192 rows" in error.__notes__[0] and points.get(1).payload["n"] == 8191
 
 
 def test_results_become_tables():

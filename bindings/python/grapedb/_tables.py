@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import json
 from collections.abc import Iterable, Iterator, Mapping
+from types import SimpleNamespace
 from typing import Any
 
 import numpy as np
@@ -15,6 +16,7 @@ from .errors import InvalidError
 
 #: How many rows of a table are read and written at once.
 ROWS = 8192
+_NO_TABLE = "vectors: are required, unless the first argument is a table"
 
 
 def package_of(value: object) -> str:
@@ -30,7 +32,7 @@ def is_table(value: object) -> bool:
                                                 "scanner"))
 
 
-def parts(table: Any) -> Iterator[Any]:
+def parts(table: Any, no_table: str = _NO_TABLE) -> Iterator[Any]:
     """Yields DataFrames of pandas, or objects with the method `__arrow_c_stream__`."""
     package = package_of(table)
     if package == "pandas" and hasattr(table, "columns"):
@@ -51,9 +53,9 @@ def parts(table: Any) -> Iterator[Any]:
         yield from table.to_batches()
     elif isinstance(table, Iterator):
         for each in table:
-            yield from parts(each)
+            yield from parts(each, no_table)
     else:
-        raise InvalidError(f"vectors: are required, unless the first argument is a table; got {type(table).__name__}")
+        raise InvalidError(f"{no_table}; got {type(table).__name__}")
 
 
 def parquet_batches(file: Any) -> Iterator[Any]:
@@ -88,9 +90,9 @@ def with_labels(batches: Iterable[Any], schema: Any, rows: int) -> Iterator[Any]
         yield out
 
 
-def columns_of(part: Any) -> tuple[Any, list[str], list[str]]:
+def columns_of(part: Any, no_table: str = _NO_TABLE) -> tuple[Any, list[str], list[str]]:
     """Returns what to read the part from, the names of its columns, and those that look like dense vectors."""
-    if package_of(part) == "pandas":
+    if package_of(part) == "pandas" and hasattr(part, "columns"):
         names = [str(each) for each in part.columns]
         if len(set(names)) != len(names):
             raise InvalidError("table: two columns have the same name")
@@ -100,7 +102,7 @@ def columns_of(part: Any) -> tuple[Any, list[str], list[str]]:
     stream = part.__arrow_c_stream__()
     columns = _native.arrow_columns(stream)
     if not columns:
-        raise InvalidError("vectors: are required, unless the first argument is a table; got a single column")
+        raise InvalidError(f"{no_table}; got a single column")
     lists = [(name, items) for name, form, items in columns if form[:2] in ("+l", "+L", "+w")]
     dense = [name for name, items in lists if items in ("e", "f", "g")]
     return stream, [each[0] for each in columns], dense or [name for name, items in lists if items in tuple("cCsSiIlL")]
@@ -125,7 +127,7 @@ def vector_columns(given: object, names: list[str], dense: list[str], params: Ma
     if len(own) == 1 and len(dense) == 1:
         return {own[0]: dense[0]}
     raise InvalidError(f"vectors: name the column with the vectors, one of: {', '.join(dense or names)}; "
-                       "an upsert replaces whole points, so change only payloads with Database.batch_update()")
+                       "an upsert replaces whole points, so change only payloads with set_payloads()")
 
 
 def payload_columns(given: Iterable[Any] | None, names: list[str], used: list[str]) -> list[str]:
@@ -136,6 +138,18 @@ def payload_columns(given: Iterable[Any] | None, names: list[str], used: list[st
         if each not in names:
             raise InvalidError(f"table: there is no column {each!r}, only {', '.join(names)}")
     return chosen
+
+
+def slices(part: Any, source: Any, names: list[str]) -> Iterator[Any]:
+    """Yields these columns of a part, in tables of at most ROWS rows. `source` is from `columns_of()`."""
+    if package_of(part) == "pandas":
+        yield source[names]
+    elif package_of(part) == "polars":
+        yield from part[names].iter_slices(ROWS)
+    else:
+        stream = SimpleNamespace(__arrow_c_stream__=lambda requested_schema=None: source)
+        for batch in need("pyarrow").RecordBatchReader.from_stream(stream):
+            yield from (batch.select(names).slice(first, ROWS) for first in range(0, len(batch), ROWS))
 
 
 def rows_of(table: Any) -> list[Any]:

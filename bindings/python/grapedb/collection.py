@@ -170,6 +170,17 @@ class Collection:
                 "if_version": if_version}
         return replies.written(self._send("set_payload", body, durability, idempotency_key))
 
+    def set_payloads(self, table: Table, columns: Iterable[str] | None = None, *, id_column: str = "id",
+                     missing: Literal["error", "keep", "delete"] = "error", durability: Durability | None = None
+                     ) -> Written:
+        """Sets payload fields from the `columns` of a table (default: all), which is written in parts as in `upsert()`.
+        Vectors and other fields stay as they are. An unknown id raises NotFoundError. A missing value raises
+        InvalidError, unless `missing` says to "keep" the stored value or to "delete" the field."""
+        options = {"collection_name": self.name, "id": id_column, "transaction": self._transaction,
+                   "durability": durability}
+        writer = TableWriter(self._connection.native, options, self._config()["params"])
+        return self._connection.call(writer.set_payloads, table, columns, missing)
+
     def overwrite_payload(self, points: PointId | PointIds | FilterLike, payload: Mapping[str, Any],
                           *, if_version: int | None = None, durability: Durability | None = None,
                           idempotency_key: str | None = None) -> Written:
