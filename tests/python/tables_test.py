@@ -243,6 +243,25 @@ def test_payloads_are_set_in_parts():
         assert "first 8192 rows" in error.__notes__[0] and points.get(1).payload["n"] == 8191
 
 
+def test_sets_and_columns_in_requests():
+    points = fresh()
+    points.upsert(range(6), [[1, 0]] * 6, [{"n": each} for each in range(6)])
+    for kind in (set, frozenset, tuple, np.array, pd.Series, pd.Index, pd.array, pl.Series, pa.array,
+                 lambda values: dict.fromkeys(values).keys(), lambda values: range(1, 5, 3)):
+        given = kind([1, 4])
+        for condition in {"has_id": given}, {"key": "n", "match": {"any": given}}:
+            for where in {"must": [condition]}, {"must": [grapedb.Filter(condition)]}:
+                assert [each.id for each in points.scroll(where)] == [1, 4], given
+                assert len(points.search([1, 0], filter=where)) == 2, given
+        assert len(points.search({"recommend": {"positive": given}})) == 4, given
+    for call, says in [(lambda: points.search({"nearest": {1, 2}}), "a set has no order"),
+                       (lambda: points.set_payload(1, {"any": {1, 2}}), "a set has no order"),
+                       (lambda: points.set_payload(1, {"row": pd.Series({"a": 1})}), "to a list or a dictionary"),
+                       (lambda: points.count({"must": {"has_id": iter([1])}}), "to a list or a dictionary"),
+                       (lambda: points.count({"must": {"has_id": pd.Series([1, None], dtype="Int64")}}), "got null")]:
+        fails(grapedb.InvalidError, call, says)
+
+
 def test_results_become_tables():
     words = fresh()
     words.upsert(TABLE)

@@ -11,14 +11,14 @@ import json
 import os
 import reprlib
 import uuid
-from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence, ValuesView
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence, Set, Sized, ValuesView
 from typing import Any, TypeVar, cast, get_args
 
 import numpy as np
 import numpy.typing as npt
 
 from ._arguments import as_list
-from ._tables import plain_column
+from ._tables import is_table, package_of, plain_column
 from ._types import Distance, PayloadSelection, PointId, PointIds, VectorParams, Vectors, VectorSelection
 from .errors import InvalidError
 from .filters import Field, Filter, FilterLike, filter_json
@@ -26,6 +26,8 @@ from .filters import Field, Filter, FilterLike, filter_json
 T = TypeVar("T")
 
 _VECTOR_TYPES = tuple(np.dtype(name) for name in ("float32", "float16", "uint8"))
+#: Members of requests whose order has no meaning, so they can be sets.
+_UNORDERED = ("has_id", "any", "except", "points", "keys", "positive", "negative")
 
 
 class Blob:
@@ -55,16 +57,37 @@ def encode(message: Mapping[str, Any]) -> tuple[bytes, list[npt.NDArray[Any]]]:
     try:
         try:
             return _json(message, convert), list(arrays.values())
-        except ValueError as error:
-            if "Out of range" not in str(error) or "upsert_points" not in message:
+        except (TypeError, ValueError) as error:
+            if isinstance(error, ValueError) and "Out of range" not in str(error):
                 raise
-            message = _without_nan(message, False)
+            message = _with_lists(message, "")
+            if "upsert_points" in message:
+                message = _without_nan(message, False)
             return _json(message, convert), list(arrays.values())
     except RecursionError as error:
         raise InvalidError("cannot be converted to JSON: too many nested values") from error
     except (TypeError, ValueError) as error:  # ValueError: NaN, a cycle or a surrogate
         place = _place_of_error(message, convert)
         raise InvalidError(f"{place}cannot be converted to JSON: {error}") from error
+
+
+def _with_lists(value: Any, key: object) -> Any:
+    """Converts columns, ranges and sets to lists. In a payload, that would lose the labels of a Series or invent an
+    order. Iterators are not converted, because a filter can be sent several times."""
+    if key in ("payload", "payloads", "metadata"):
+        return value
+    if isinstance(value, Filter):
+        value = value.to_dict()
+    if isinstance(value, Mapping):
+        return {name: _with_lists(each, name) for name, each in value.items()}
+    if isinstance(value, (list, tuple)):
+        return [_with_lists(each, "") for each in value]
+    if isinstance(value, range) or (isinstance(value, Set) and key in _UNORDERED):
+        return list(value)
+    if (isinstance(value, Sized) and package_of(value) in ("pandas", "polars", "pyarrow", "datasets")
+            and not is_table(value) and not hasattr(value, "as_py")):
+        return list(plain_column(value))
+    return value
 
 
 def _without_nan(value: Any, is_payload: bool) -> Any:
@@ -107,7 +130,12 @@ def _plain(value: object) -> object:
         return os.fsdecode(value)
     if isinstance(value, Mapping):
         return dict(value)
-    raise TypeError(f"unsupported type {type(value).__name__}")
+    hint = ""
+    if isinstance(value, Set):
+        hint = "; a set has no order, so convert it with sorted() or list()"
+    elif isinstance(value, Iterable) and not isinstance(value, (bytes, bytearray)):
+        hint = "; convert it to a list or a dictionary"
+    raise TypeError(f"unsupported type {type(value).__name__}{hint}")
 
 
 def _place_of_error(message: Mapping[str, Any], convert: Callable[[object], object]) -> str:
