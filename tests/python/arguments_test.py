@@ -208,6 +208,13 @@ def test_searching_with_a_text():
     with words() as c:
         error = fails(grapedb.NotFoundError, lambda: c.search("how do I?"), "there is no point how do I?")
         assert "with a model" in error.__notes__[0]
+        for call in (lambda: c.search("a tree"), lambda: c.search("2024"), lambda: c.search_many(["a tree"]),
+                     lambda: c.search({"recommend": {"positive": [1, "a tree"]}}),
+                     lambda: c.search_groups("a tree", "color"), lambda: c.search([1, 0], prefetch={"query": "a tree"})):
+            [note] = fails(grapedb.NotFoundError, call).__notes__
+            assert "with a model" in note
+        for call in lambda: c.search_many([77]), lambda: c.set_payload("a tree", {"a": 1}):
+            assert not hasattr(fails(grapedb.NotFoundError, call), "__notes__")
 
 
 def test_no_alternatives_match_no_points():

@@ -1,5 +1,6 @@
 """The base class of the exceptions in errors.py."""
 
+import re
 from typing import ClassVar
 
 
@@ -35,6 +36,8 @@ class Error(Exception):
 
 
 _DETAILS = (None, "database", "collection", "vector", "point", "transaction", "savepoint", "request")
+TEXT_AS_ID = ("A string is the id of a point. To search for words, use text={field: words}; to search by meaning, "
+              "use a vector, or {'text': ..., 'model': ...} with a model.")
 
 
 def from_status(status: int, detail: int, message: str, reason: str = "", field: bytes = b"") -> Error:
@@ -53,4 +56,6 @@ def from_status(status: int, detail: int, message: str, reason: str = "", field:
     error.field = name or None
     error.status = status
     error.what = what
+    if reason == "no_point" and "query" in name.split(".") and not re.search(r"no point (\d+|[\da-f-]{36})$", message):
+        error.add_note(TEXT_AS_ID)
     return error

@@ -9,6 +9,7 @@ import numpy as np
 
 from . import _requests as requests
 from ._arguments import as_list
+from ._error import TEXT_AS_ID
 from ._types import PayloadSelection, PointId, Prefetch, Query, Vectors, VectorSelection
 from .errors import Error, InvalidError
 from .filters import FilterLike, filter_json
@@ -99,9 +100,8 @@ def search_body(query: Query | None, text: Mapping[str, str] | None, prefetch: P
 
 def add_hint(error: Error, query: Any) -> None:
     """Adds a note to an error that is probably a misunderstanding. `query` is in its JSON form."""
-    if isinstance(query, str) and error.what == "point":
-        error.add_note("A string is the id of a point. To search for words, use text={field: words}; to "
-                       "search by meaning, use a vector, or {'text': ..., 'model': ...} with a model.")
+    if isinstance(query, str) and error.what == "point" and not hasattr(error, "__notes__"):
+        error.add_note(TEXT_AS_ID)  # from_status() cannot tell a string of digits from a number.
     elif isinstance(query, requests.Blob) and query.rows is not None:
         error.add_note("Several vectors are one multi-vector. search_many() runs a search for each.")
 
