@@ -13,6 +13,7 @@ constexpr size_t kEntryBytes = 224;  // up to four places in the table, and the 
 // Misses are remembered about as long as a block of this size would stay in the cache.
 constexpr size_t kUsualBlockBytes = 32u << 10;
 constexpr size_t kBlocksMin = 16;  // a block takes at most this part of the cache
+constexpr size_t kLookBytesMin = 2u << 20;
 constexpr uint64_t kOdd = 0x9E3779B97F4A7C15u;
 
 uint32_t hash_of(const BlockCache::Key& key) {
@@ -29,7 +30,7 @@ size_t BlockCache::resize(size_t bytes_max) noexcept {
     const size_t before = bytes();
     bytes_max_ = bytes_max;
     shrink();
-    released_at_ = std::min(released_at_.value_or(0), bytes());
+    added_bytes_ = added_bytes_.value_or(0);
     return before - bytes();
 }
 
@@ -87,28 +88,37 @@ bool BlockCache::was_missed(const Key& key) {
     return std::exchange(missed_[hash % missed_.size()], hash) == hash;
 }
 
+// malloc() keeps freed memory for the thread that allocated it. So a block can make the process
+// grow even if it replaces another one, or takes the place of a finished build.
 void BlockCache::offer(const Key& key, Block block, size_t size_bytes) {
-    if (add(key, std::move(block), size_bytes)) base::system::release_free_memory();
+    const size_t added = add(key, std::move(block), size_bytes);
+    if (added == 0) return;
+    const uint64_t least = process_bytes_, now = base::system::resident_bytes().value_or(0);
+    if (now < least) process_bytes_ = now;
+    if (now < least + added / 2) return;
+    base::system::release_free_memory();
+    process_bytes_ = base::system::resident_bytes().value_or(0);
 }
 
-// Returns whether it is time to release memory.
-bool BlockCache::add(const Key& key, Block block, size_t size_bytes) {
+// Returns the bytes that have entered if it is time to look at the process, or else 0.
+size_t BlockCache::add(const Key& key, Block block, size_t size_bytes) {
     const size_t size = size_bytes + kEntryBytes;
     const base::MutexLock lock(mutex_);
-    if (size > std::min<size_t>(bytes_max_ / kBlocksMin, UINT32_MAX)) return false;
-    if (key.pages != 0 && !was_missed(key)) return false;
+    if (size > std::min<size_t>(bytes_max_ / kBlocksMin, UINT32_MAX)) return 0;
+    if (key.pages != 0 && !was_missed(key)) return 0;
     if (2 * count_ >= entries_.size()) rehash(2 * entries_.size());
     if (8 * count_ + kBlocksMin < entries_.size()) rehash(entries_.size() / 2);
     Entry& entry = entries_[place_of(key)];
-    if (entry.block != nullptr) return false;
+    if (entry.block != nullptr) return 0;
     ++counts_[key.blob];
     entry = {key, std::move(block), static_cast<uint32_t>(size), true};
     bytes_of(key) += size;
     ++count_;
     shrink();
-    if (!released_at_ || bytes() < *released_at_ + bytes_max_ / 4) return false;
-    released_at_ = bytes();
-    return true;
+    if (!added_bytes_) return 0;
+    *added_bytes_ += size;
+    if (*added_bytes_ < std::max(bytes_max_ / 8, kLookBytesMin)) return 0;
+    return std::exchange(*added_bytes_, 0);
 }
 
 // A failure changes nothing.

@@ -9,6 +9,7 @@
 // Thread-safe.
 #pragma once
 
+#include <atomic>
 #include <memory>
 #include <optional>
 #include <unordered_map>
@@ -31,7 +32,7 @@ class BlockCache {
 
     explicit BlockCache(size_t bytes_max);
 
-    // Returns the bytes that have left.
+    // Returns the bytes that have left. From then on, the cache is part of a limit on memory.
     size_t resize(size_t bytes_max) noexcept GRAPE_EXCLUDES(mutex_);
     uint64_t add_blob() GRAPE_EXCLUDES(mutex_);
     void remove_blob(uint64_t blob) GRAPE_EXCLUDES(mutex_);
@@ -60,7 +61,7 @@ class BlockCache {
     }
     size_t bytes() const GRAPE_REQUIRES(mutex_) { return table_bytes_ + content_bytes_; }
     bool was_missed(const Key& key) GRAPE_REQUIRES(mutex_);
-    bool add(const Key& key, Block block, size_t size_bytes) GRAPE_EXCLUDES(mutex_);
+    size_t add(const Key& key, Block block, size_t size_bytes) GRAPE_EXCLUDES(mutex_);
     void rehash(size_t places) GRAPE_REQUIRES(mutex_);
     void remove(size_t place) GRAPE_REQUIRES(mutex_);
     void shrink() GRAPE_REQUIRES(mutex_);
@@ -72,9 +73,9 @@ class BlockCache {
     std::vector<Entry> entries_ GRAPE_GUARDED_BY(mutex_);
     size_t count_ GRAPE_GUARDED_BY(mutex_) = 0, hand_ GRAPE_GUARDED_BY(mutex_) = 0;
     std::unordered_map<uint64_t, size_t> counts_ GRAPE_GUARDED_BY(mutex_);  // by blob
-    // If the size changes, it borrows memory that malloc() may still keep for its last user. This
-    // is the size at which that was last released.
-    std::optional<size_t> released_at_ GRAPE_GUARDED_BY(mutex_);
+    // The bytes that have entered since offer() looked at the process. Counted after a resize().
+    std::optional<size_t> added_bytes_ GRAPE_GUARDED_BY(mutex_);
+    std::atomic<uint64_t> process_bytes_{0};  // its least size since free memory was released
     std::vector<uint32_t> missed_ GRAPE_GUARDED_BY(mutex_);  // hashes of recent misses
     uint64_t blobs_ GRAPE_GUARDED_BY(mutex_) = 0;
     uint64_t hits_ GRAPE_GUARDED_BY(mutex_) = 0, misses_ GRAPE_GUARDED_BY(mutex_) = 0;

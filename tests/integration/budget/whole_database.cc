@@ -15,6 +15,7 @@
 #include <memory>
 #include <random>
 #include <string_view>
+#include <thread>
 
 #include "core/base/cat.h"
 #include "grape/grape.h"
@@ -177,7 +178,10 @@ int stays_within(const Shape& shape, const std::string& placement) {
     if (failed.empty()) failed = session.search_some(shape.points);
     if (failed.empty() && cold) failed = session.fill_cache();
     if (failed.empty() && cold) failed = session.import(shape.points, shape.points / 2);
-    if (failed.empty() && cold) failed = session.call(R"({"optimize": {}})");
+    // malloc() does not give this thread the memory that the first build has freed.
+    if (failed.empty() && cold) {
+        std::thread([&] { failed = session.call(R"({"optimize": {}})"); }).join();
+    }
     const uint64_t gained = memory.stop();
     std::printf("%s: imported in %.1f s, %.1f MiB above the empty database\n", placement.c_str(),
                 took.count(), static_cast<double>(gained) / (1 << 20));

@@ -3,8 +3,10 @@
 
 #include <algorithm>
 #include <random>
+#include <thread>
 
 #include "storage/blobs/blob_disk.h"
+#include "tests/support/memory.h"
 #include "tests/unit/storage/file_fixture.h"
 #include "tests/unit/storage/store_fixture.h"
 
@@ -34,6 +36,22 @@ class CachedBlocks : public testing::Test {
         make_disk_blob_store(directory.path() + "/files", 1, nullptr, kCacheBytes);
     const std::vector<uint8_t> content = random_bytes(kPages * kBlobPageBytes, 1);
 };
+
+TEST(BlockCache, does_not_keep_the_memory_of_blocks_that_another_thread_has_replaced) {
+    constexpr size_t kBytes = 32u << 20, kBlockBytes = 32u << 10;
+    BlockCache cache(kBytes);
+    cache.resize(kBytes);
+    const auto fill = [&](uint64_t blob) {
+        for (uint64_t i = 0; i < 8 * kBytes / kBlockBytes; ++i) {
+            cache.offer({blob, i / 2, 1}, std::make_shared<uint8_t[]>(kBlockBytes), kBlockBytes);
+        }
+    };
+    test::MemoryWatch memory;
+    fill(cache.add_blob());
+    std::thread(fill, cache.add_blob()).join();
+    EXPECT_GT(cache.counts().bytes, kBytes - kBytes / 10);
+    EXPECT_LT(memory.stop(), kBytes + kBytes / 2);
+}
 
 TEST_F(CachedBlocks, give_the_bytes_of_their_blob_within_the_limit) {
     const std::vector<uint8_t> contents[] = {content, random_bytes(content.size(), 2)};
