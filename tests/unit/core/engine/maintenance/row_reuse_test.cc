@@ -18,8 +18,23 @@ using base::cat;
 // The expected points: id to version.
 using Expected = std::map<uint64_t, uint64_t>;
 
+// Irregular, because a graph of points on a grid takes five times as long to build.
+std::vector<float> vector_of(uint64_t id) {
+    return {static_cast<float>(id * id % 1'000'003), static_cast<float>(id * id % 999'983)};
+}
+
+request::UpsertPoints scattered(uint64_t first, uint64_t count) {
+    request::UpsertPoints out = pairs("a", first, count);
+    for (request::PointInput& point : out.points) {
+        auto values = std::make_shared<std::vector<float>>(vector_of(point.id.as_number()));
+        point.vectors[0] = {"",
+                            request::VectorData{values->data(), vector::Datatype::f32, 2, values}};
+    }
+    return out;
+}
+
 void upsert(TestDatabase& database, Expected& expected, uint64_t first, uint64_t count) {
-    const auto reply = database.ask<reply::WriteReply>(pairs("a", first, count));
+    const auto reply = database.ask<reply::WriteReply>(scattered(first, count));
     for (uint64_t id = first; id < first + count; ++id) expected[id] = reply.version;
 }
 void remove(TestDatabase& database, Expected& expected, uint64_t first, uint64_t count) {
@@ -38,9 +53,7 @@ void expect_points(TestDatabase& database, const Expected& expected) {
         const uint64_t id = point.id.as_number();
         found[id] = point.version;
         ASSERT_EQ(point.vectors->size(), 1u);
-        const std::vector<float> vector = {static_cast<float>(id % 1000),
-                                           static_cast<float>(id / 1000)};
-        ASSERT_EQ(point.vectors->at(0).values, vector) << id;
+        ASSERT_EQ(point.vectors->at(0).values, vector_of(id)) << id;
     }
     ASSERT_TRUE(found == expected) << found.size() << " points instead of " << expected.size();
     ASSERT_EQ(database.ask<reply::CountReply>(request::CountPoints{"a"}).count, expected.size());
@@ -91,7 +104,7 @@ TEST(RowReuse, ids_and_versions_stay_right_over_many_rounds) {
                 // Stay well below rows_max: up to a quarter of a file may be deleted entries, whose
                 // rows cannot be reused before compaction.
                 if (what < 4 && expected.size() + count < 480) {
-                    const auto reply = database.run(request::Request{pairs("a", first, count), {}});
+                    const auto reply = database.run(request::Request{scattered(first, count), {}});
                     if (is_error(reply, "GRAPE_E_FULL")) {
                         database.run(R"({"optimize": {}})");
                     }
