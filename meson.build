@@ -82,6 +82,11 @@ if is_optimised_whole
     language: ['c', 'cpp'])
 endif
 
+# Builds for tests use -Doptimization=1, which compiles faster. This is for the code in which tests spend their time.
+hot_args = has_tests and get_option('optimization') == '1' ? ['-O2'] : []
+# This is for the code of the tests. With gcc, it saves a third of the time that remains.
+cold_args = has_tests and get_option('optimization') == '1' and cpp.get_id() == 'gcc' ? ['-Og'] : []
+
 root_inc = include_directories('.')
 subdir('packaging/dependencies')
 subdir('schema')

@@ -30,6 +30,7 @@ foreach name, needs : fuzz_targets
     sources += 'standalone_main.cc'
   endif
   program = executable(name, sources,
+    cpp_args: cold_args,
     link_args: flags,
     include_directories: root_inc,
     dependencies: needs,

@@ -2,9 +2,9 @@
 # `operator new` that it can see.
 failing_memory = files('support/failing_memory.cc')
 # For programs with several sources. Half of the time for a source is spent on the same headers.
-quick_build = ['unity=on', 'unity_size=8', 'optimization=1']
+quick_build = ['unity=on', 'optimization=1']
 # Many tests use 64-bit random numbers as sizes.
-test_args = unity_args + (is_32_bit ? ['-Wno-conversion'] : [])
+test_args = unity_args + cold_args + (is_32_bit ? ['-Wno-conversion'] : [])
 # For tests that follow the rules of Windows for files; see core/base/system/strict_files.h.
 strict_files = ['GRAPE_STRICT_FILES=1']
 subdir('unit')

@@ -1,7 +1,7 @@
 # Each CPU target has its own library, so that only its source is compiled with the target's flags.
 # With -fno-math-errno, sqrt compiles to an instruction instead of a function call. Most of the time of a
 # search is spent here, so -Dprofile=edge optimises for speed, too.
-vector_kernel_args = ['-fno-math-errno']
+vector_kernel_args = ['-fno-math-errno'] + hot_args
 if is_edge
   # Only loops are worth their padding.
   vector_kernel_args += cpp.get_supported_arguments('-O2', '-fexpensive-optimizations', '-fno-align-functions',

@@ -62,6 +62,6 @@ configure_demo() {
 # An optimised build with debug checks, for the tests. It also compiles the benchmarks, so that changes do
 # not break them unnoticed.
 configure_test() {
-    configure test gcc -Doptimization=2 -Ddebug=false -Ddebug_checks=true -Dtests=true -Dbench=true \
-        -Dpython=true -Dserver=true -Dsleef=enabled -Dcpp_args=-D_GLIBCXX_ASSERTIONS
+    configure test gcc -Doptimization=1 -Dunity_size=16 -Ddebug=false -Ddebug_checks=true -Dtests=true \
+        -Dbench=true -Dpython=true -Dserver=true -Dsleef=enabled -Dcpp_args=-D_GLIBCXX_ASSERTIONS
 }

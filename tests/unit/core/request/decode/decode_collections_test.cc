@@ -11,7 +11,7 @@ std::string create_error(std::string_view members) {
     return error_of(base::cat(R"({"create_collection":{"collection_name":"c",)", members, "}}"));
 }
 
-std::string vector_error(std::string_view params) {
+std::string params_error(std::string_view params) {
     return create_error(base::cat(R"("vectors":{"a":)", params, "}"));
 }
 
@@ -51,27 +51,27 @@ TEST(DecodeCollections, creates_with_named_vectors_in_order_of_names) {
 }
 
 TEST(DecodeCollections, refuses_wrong_vector_params) {
-    EXPECT_EQ(vector_error(R"({"distance":"Dot"})"),
+    EXPECT_EQ(params_error(R"({"distance":"Dot"})"),
               "GRAPE_E_INVALID: vectors.a.size: is required");
-    EXPECT_EQ(vector_error(R"({"size":4})"), "GRAPE_E_INVALID: vectors.a.distance: is required");
-    EXPECT_EQ(vector_error(R"({"size":0,"distance":"Dot"})"),
+    EXPECT_EQ(params_error(R"({"size":4})"), "GRAPE_E_INVALID: vectors.a.distance: is required");
+    EXPECT_EQ(params_error(R"({"size":0,"distance":"Dot"})"),
               "GRAPE_E_INVALID: vectors.a.size: expected an integer from 1 to 65536, got 0");
-    EXPECT_EQ(vector_error(R"({"size":65537,"distance":"Dot"})"),
+    EXPECT_EQ(params_error(R"({"size":65537,"distance":"Dot"})"),
               "GRAPE_E_LIMIT: vectors.a.size: 65537 is over the limit of 65536");
-    EXPECT_EQ(vector_error(R"({"size":4.5,"distance":"Dot"})"),
+    EXPECT_EQ(params_error(R"({"size":4.5,"distance":"Dot"})"),
               "GRAPE_E_INVALID: vectors.a.size: expected an integer from 1 to 65536, got 4.5");
-    EXPECT_EQ(vector_error(R"({"size":"4","distance":"Dot"})"),
+    EXPECT_EQ(params_error(R"({"size":"4","distance":"Dot"})"),
               "GRAPE_E_INVALID: vectors.a.size: expected an integer, got a string");
-    EXPECT_EQ(vector_error(R"({"size":4,"distance":"cosine"})"),
+    EXPECT_EQ(params_error(R"({"size":4,"distance":"cosine"})"),
               "GRAPE_E_INVALID: vectors.a.distance: expected one of Cosine, Dot, Euclid, "
               "Manhattan; got \"cosine\"");
-    EXPECT_EQ(vector_error(R"({"size":4,"distance":"Dot","memory":"warm"})"),
+    EXPECT_EQ(params_error(R"({"size":4,"distance":"Dot","memory":"warm"})"),
               "GRAPE_E_INVALID: vectors.a.memory: expected one of cached, pinned, cold; got "
               "\"warm\"");
-    EXPECT_EQ(vector_error(R"({"size":4,"distance":"Dot","sise":4})"),
+    EXPECT_EQ(params_error(R"({"size":4,"distance":"Dot","sise":4})"),
               "GRAPE_E_INVALID: vectors.a: unknown member \"sise\"; allowed: size, distance, "
               "datatype, memory, multivector_config, model, quantization_config, hnsw_config");
-    EXPECT_EQ(vector_error("7"), "GRAPE_E_INVALID: vectors.a: expected an object, got 7");
+    EXPECT_EQ(params_error("7"), "GRAPE_E_INVALID: vectors.a: expected an object, got 7");
     EXPECT_EQ(create_error(R"("vectors":[])"),
               "GRAPE_E_INVALID: vectors: expected an object, got an array");
     EXPECT_EQ(create_error(R"("vectors":{"size":"4","distance":"Dot"})"),
@@ -80,7 +80,7 @@ TEST(DecodeCollections, refuses_wrong_vector_params) {
 
 TEST(DecodeCollections, names_what_later_versions_bring) {
     const std::string_view vector = R"({"size":4,"distance":"Dot",)";
-    EXPECT_EQ(vector_error(base::cat(vector, R"("datatype":"turbo4"})")), "ok");
+    EXPECT_EQ(params_error(base::cat(vector, R"("datatype":"turbo4"})")), "ok");
     const std::string_view vectors = R"("vectors":{"size":4,"distance":"Dot"},)";
     EXPECT_EQ(create_error(base::cat(vectors, R"("payload":{"memory":"cold"})")), "ok");
     EXPECT_EQ(create_error(base::cat(vectors, R"("payload":{})")), "ok");
@@ -108,7 +108,7 @@ TEST(DecodeCollections, reads_all_kinds_of_vectors) {
         "GRAPE_E_INVALID: vectors: 'a' appears twice");
     EXPECT_EQ(create_error(R"("sparse_vectors":{"a":{"modifier":"tf"}})"),
               "GRAPE_E_INVALID: sparse_vectors.a.modifier: expected one of none, idf; got \"tf\"");
-    EXPECT_EQ(vector_error(R"({"size":4,"distance":"Dot","multivector_config":{"x":1}})"),
+    EXPECT_EQ(params_error(R"({"size":4,"distance":"Dot","multivector_config":{"x":1}})"),
               "GRAPE_E_INVALID: vectors.a.multivector_config: unknown member \"x\"; allowed: "
               "comparator");
 }
@@ -135,7 +135,7 @@ TEST(DecodeCollections, checks_names) {
               "GRAPE_E_INVALID: collection_name: is required");
     EXPECT_EQ(error_of(R"({"get_collection":{"collection_name":5}})"),
               "GRAPE_E_INVALID: collection_name: expected a string, got 5");
-    EXPECT_EQ(vector_error(R"({"size":4,"distance":"Dot"},"b/c":{"size":4,"distance":"Dot"})")
+    EXPECT_EQ(params_error(R"({"size":4,"distance":"Dot"},"b/c":{"size":4,"distance":"Dot"})")
                   .substr(0, 28),
               "GRAPE_E_INVALID: vectors.b/c");
     EXPECT_EQ(create_error(base::cat(R"("vectors":{")", std::string(201, 'v'),
@@ -196,7 +196,7 @@ TEST(DecodeCollections, reads_quantisation) {
     EXPECT_EQ(error(R"({"product":{"compression":"x3"}})"),
               at + ".product.compression: expected one of x4, x8, x16, x32, x64; got \"x3\"");
     EXPECT_EQ(
-        vector_error(R"({"size":4,"distance":"Dot","quantization_config":{"binary":{"x":1}}})"),
+        params_error(R"({"size":4,"distance":"Dot","quantization_config":{"binary":{"x":1}}})"),
         "GRAPE_E_INVALID: vectors.a.quantization_config.binary: unknown member \"x\"; allowed: "
         "encoding, query_encoding, always_ram, memory");
     const auto body = body_of<UpdateCollection>(
