@@ -1,8 +1,7 @@
 """Runs clang-tidy on the C and C++ files that are not exempt (see exempt.py), with the flags of build/test.
 
-Most of the time goes into parsing headers. So the files of one folder and one unity target are checked together,
-without the exempt files of that target, and a group that passed is checked again only if a file that it reads
-has changed.
+Most of the time goes into parsing headers. So the files of one unity target are checked together, without its exempt
+files, and a group that passed is checked again only if a file that it reads has changed.
 """
 
 import collections
@@ -88,7 +87,7 @@ def make_groups(tree: Tree, paths: list[str], build: Path) -> list[tuple[Command
     for path in sorted(paths, key=lambda path: path.endswith(HEADER_ENDINGS)):
         source = source_for(path, includers)
         command = commands.get(source) or default_command(tree, source)
-        groups[command, os.path.dirname(source) if command.is_unity else source].append(path)
+        groups[command, "" if command.is_unity else source].append(path)
     return [(command, members) for (command, _), members in groups.items()]
 
 
