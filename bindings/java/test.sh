@@ -7,6 +7,8 @@ source "$(dirname "${BASH_SOURCE[0]}")/../checks.sh"
 cd "$root/bindings/java"
 need javac 17.0
 need mvn 3.8
+# Maven ends before the optimising compiler would pay off.
+export MAVEN_OPTS="-XX:TieredStopAtLevel=1 ${MAVEN_OPTS:-}"
 
 # Maven downloads plugins and JUnit when it needs them.
 build() {

@@ -16,11 +16,9 @@ configure_sanitizer() {
         -Dtests=true -Dserver=true -Dunity_size=16)
     # Reports only need line numbers. Full debug information would take a quarter of the build time.
     local lines=-gline-tables-only hardened=-D_GLIBCXX_ASSERTIONS
-    # CI saves that time too: its reports name the functions.
-    [ -z "${CI:-}" ] || lines=-g0
     case "$1" in
         asan) configure asan clang "${common[@]}" -Db_sanitize=address "-Dcpp_args=$lines $hardened" ;;
-        # CI runs both sanitizers in one build, because building takes longer than testing.
+        # One build for both, because building takes as long as testing.
         asan+ubsan) configure asan+ubsan clang "${common[@]}" -Db_sanitize=address,undefined \
             "-Dcpp_args=$lines $hardened" ;;
         ubsan) configure ubsan clang "${common[@]}" -Db_sanitize=undefined \

@@ -18,8 +18,9 @@ usage: ./dev COMMAND [OPTION...]
   test                 build and run all tests; the last line is `N passed, N failed, N skipped`
     --filter TEXT        only tests or cases whose name contains TEXT
     --quick              leave out slow tests (suite `slow`)
+    --long               give the differential tests more cases
     --without SUITE      leave out a suite, such as `unit`
-    --jobs N             run N test programs in parallel (default: number of cores)
+    --jobs N             run N test programs in parallel (default: one more than cores)
   clients [NAME...]    test the server with Qdrant's clients for other languages, with LangChain,
                        Haystack and vectordb-bench; tests/clients/README.md lists the names
   moves                test the moves from Chroma, LanceDB and pgvector, Hugging Face's tables and
@@ -160,15 +161,22 @@ verb_cluster-faults() {
     python3 -B tests/cluster/step_faults.py "$BUILD/server/net/server/grape-server" "${options[@]}" "$@"
 }
 
-verb_test() {
-    need_packages "${TEST_PACKAGES[@]}"
+need_test_tools() {
     need_python_and_eslint
     # Qdrant's client behaves differently if it finds fastembed.
     need_python tests/examples/requirements.txt python-model
     need_texts
     need_minio
+}
+
+verb_test() {
+    need_packages "${TEST_PACKAGES[@]}"
     configure_test
+    # The installations would leave a core idle for minutes.
+    need_test_tools &
+    local installing=$!
     build test
+    wait "$installing"
     run_tests test 4 "$@"
 }
 
