@@ -234,6 +234,14 @@ def test_wrong_tables_change_no_payloads():
     assert stored(points) == POINTS
 
 
+def test_sparse_vectors_do_not_become_payloads():
+    with grapedb.open(":memory:") as db:
+        db.request({"create_collection": {"collection_name": "c", "sparse_vectors": {"words": {}}}})
+        table = pa.table({"id": [1], "words": [{"indices": [1], "values": [0.5]}]})
+        db.collection("c").upsert(table)
+        fails(grapedb.InvalidError, lambda: db.collection("c").set_payloads(table), "'words' looks like vectors")
+
+
 def test_payloads_are_set_in_parts():
     table = pa.table({"id": [1] * 8192 + [9], "n": range(8193)})
     for each in table, pl.from_arrow(table):

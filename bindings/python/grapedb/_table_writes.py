@@ -51,7 +51,7 @@ class TableWriter:
         with self._noting_progress():
             for part in tables.parts(table, _NO_TABLE):
                 source, names, dense = tables.columns_of(part, _NO_TABLE)
-                fields = _fields_to_set(columns, names, dense, key)
+                fields = _fields_to_set(columns, names, dense + tables.vector_names(self._params), key)
                 for piece in tables.slices(part, source, list(dict.fromkeys([key, *fields]))):
                     rows = tables.rows_of(piece)
                     if tables.package_of(piece) == "pandas":  # All kinds of missing values become None.
@@ -88,14 +88,14 @@ class TableWriter:
         self._written = Written(last.version, (self._written.points or 0) + (last.points or 0), False)
 
 
-def _fields_to_set(given: list[str] | None, names: list[str], dense: list[str], key: str) -> list[str]:
+def _fields_to_set(given: list[str] | None, names: list[str], vectors: list[str], key: str) -> list[str]:
     if len(set(names)) != len(names):
         raise InvalidError("table: two columns have the same name")
     fields = tables.payload_columns(given, names, [key])
     if not fields:
         raise InvalidError("columns: expected at least one column besides the ids")
     for name in fields if given is None else ():
-        if name in dense or name.partition(".")[0] == "vector":
+        if name in vectors or name.partition(".")[0] == "vector":
             raise InvalidError(f"columns: {name!r} looks like vectors; list the columns to store in the payloads")
     return fields
 

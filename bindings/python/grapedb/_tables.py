@@ -112,12 +112,16 @@ def _is_dense(value: object) -> bool:
     return isinstance(value, (list, np.ndarray)) and len(value) > 0 and isinstance(value[0], (int, float, np.number))
 
 
+def vector_names(params: Mapping[str, Any]) -> list[str]:
+    dense = [""] if isinstance(params["vectors"].get("size"), int) else params["vectors"]
+    return [*dense, *(params.get("sparse_vectors") or {})]
+
+
 def vector_columns(given: object, names: list[str], dense: list[str], params: Mapping[str, Any]) -> dict[str, str]:
     """Returns the column for each name of a vector. `params` are those of the collection."""
     if given is None or isinstance(given, Mapping):
         return dict(given or {})
-    own = [""] if isinstance(params["vectors"].get("size"), int) else list(params["vectors"])
-    own += params.get("sparse_vectors") or {}
+    own = vector_names(params)
     if isinstance(given, str):
         return {own[0] if len(own) == 1 else given: given}
     if given is not ...:
