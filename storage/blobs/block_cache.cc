@@ -93,7 +93,8 @@ bool BlockCache::was_missed(const Key& key) {
 void BlockCache::offer(const Key& key, Block block, size_t size_bytes) {
     const size_t added = add(key, std::move(block), size_bytes);
     if (added == 0) return;
-    const uint64_t least = process_bytes_, now = base::system::resident_bytes().value_or(0);
+    const uint64_t least = process_bytes_;
+    const uint64_t now = base::system::resident_bytes().value_or(UINT64_MAX);
     if (now < least) process_bytes_ = now;
     if (now < least + added / 2) return;
     base::system::release_free_memory();
