@@ -48,7 +48,8 @@ UNCALLED = {
     "Database.register_embedder": "takes a function; tests/python/embedders_test.py tests it",
     **{f"{kind}Collection.{name}": f"is made of other requests; tests/python/{test}_test.py tests it"
        for kind in ("", "Async") for name, test in [("ask", "questions"), ("upsert_texts", "questions"),
-                                                    ("to_arrow", "tables"), ("to_pandas", "tables")]},
+                                                    ("to_arrow", "tables"), ("to_pandas", "tables"),
+                                                    ("set_payloads", "tables")]},
     "Filter.__eq__": "compares filters without a database",
     "async_qdrant_client": "has the methods of the package qdrant-client",
     "qdrant_client": "has the methods of the package qdrant-client",

@@ -177,7 +177,7 @@ def the_size_of_the_library_is_roughly_right():
     with tempfile.NamedTemporaryFile() as stripped:
         run(["strip", "-o", stripped.name, find("libgrape.so.0")])
         megabytes = os.path.getsize(stripped.name) / 1e6
-    written = re.search(r"library of ([\d.]+) MB", read(os.path.join(ROOT, "README.md")))
+    written = re.search(r"library of \[([\d.]+) MB", read(os.path.join(ROOT, "README.md")))
     assert 0.7 < megabytes / float(written.group(1)) < 1.4, megabytes
 
 
