@@ -76,7 +76,7 @@ whole_database_test = executable('whole_database_test',
   dependencies: [grape_dep, base_dep, dependency('threads')],
   implicit_include_directories: false,
 )
-test('whole_database', whole_database_test, suite: ['integration', 'slow'], timeout: 300, is_parallel: false)
+test('whole_database', whole_database_test, suite: ['integration', 'slow'], timeout: 300)
 
 many_collections = executable('many_collections', 'many_collections.cc',
   include_directories: root_inc,

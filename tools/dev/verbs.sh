@@ -172,11 +172,11 @@ need_test_tools() {
 verb_test() {
     need_packages "${TEST_PACKAGES[@]}"
     configure_test
-    # The installations would leave a core idle for minutes.
-    need_test_tools &
+    # The installations would leave a core idle for minutes. They continue if the build fails, hence the lock.
+    { flock 9; need_test_tools 9>&-; } 9>"$BUILD/test-tools.lock" &
     local installing=$!
     build test
-    wait "$installing"
+    wait "$installing" || fail "an installation failed; its message is among those of the build"
     run_tests test 4 "$@"
 }
 
