@@ -103,6 +103,11 @@ class ClangTidy(InFolder):
         files = {"tests/x.c": "int f(int class) {\n    return class == class;\n}\n", "b/y.cc": '#include "gone.h"\n'}
         self.assertEqual(self.tidy(files), ["b/y.cc:1", "tests/x.c:2"])
 
+    def test_checks_the_use_of_locks(self):
+        source = ('struct __attribute__((capability("mutex"))) Mutex {};\nMutex mutex;\n'
+                  "int count __attribute__((guarded_by(mutex)));\nint f() { return count; }\n")
+        self.assertEqual(self.tidy({"a/old.cc": "", "a/new.cc": source}), ["a/new.cc:4"])
+
     def test_checks_again_after_a_header_has_changed(self):
         self.assertEqual(self.tidy({"a/old.h": "using T = int;\n", "a/new.cc": '#include "a/old.h"\nT t = 0;\n'}), [])
         self.assertEqual(len(os.listdir(self.root / "build/tidy")), 1)
