@@ -54,8 +54,7 @@ def options():
     length = parser.add_mutually_exclusive_group()
     length.add_argument("--quick", action="store_true", help="leave out slow tests (suite `slow`)")
     length.add_argument("--long", action="store_true", help="give the differential tests more cases")
-    # Many tests wait for timers or for the disk.
-    parser.add_argument("--jobs", type=int, default=(os.cpu_count() or 1) + 1)
+    parser.add_argument("--jobs", type=int, default=os.cpu_count() or 1)
     return parser.parse_args()
 
 

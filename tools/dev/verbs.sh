@@ -177,7 +177,8 @@ verb_test() {
     local installing=$!
     build test
     wait "$installing" || fail "an installation failed; its message is among those of the build"
-    run_tests test 4 "$@"
+    # Many tests wait for timers or for the disk.
+    run_tests test 4 --jobs $(($(nproc) + 1)) "$@"
 }
 
 verb_openapi() {
