@@ -48,7 +48,7 @@ def use_python_with_the_oracle():
 
 
 def options():
-    quick = os.environ.get("GRAPE_TEST_LONG") != "1" or "--client" in sys.argv
+    quick = os.environ.get("GRAPE_TEST_QUICK") == "1" or "--client" in sys.argv
     parser = argparse.ArgumentParser(description=__doc__.split("\n\n")[0])
     parser.add_argument("shared_object", metavar="library")
     parser.add_argument("--seed", type=int, default=1)

@@ -21,7 +21,7 @@ import time
 from differential_test import finish, use_python_with_the_oracle
 
 HERE = os.path.dirname(os.path.abspath(__file__))
-CASES, LONG = 60, 300
+CASES, QUICK = 300, 60
 # The least share of requests whose answer does not depend on the order of points with equal scores, and
 # of these requests the least share that finds points.
 CLEAR, TELLING = 0.5, 0.5
@@ -31,8 +31,8 @@ REFUSED = {"Grape", "Grape's", "both"}
 
 def options():
     parser = argparse.ArgumentParser(description=__doc__.split("\n\n")[0])
-    is_long = os.environ.get("GRAPE_TEST_LONG") == "1"
-    parser.add_argument("--cases", type=int, default=LONG if is_long else CASES, help="requests of each kind")
+    quick = os.environ.get("GRAPE_TEST_QUICK") == "1"
+    parser.add_argument("--cases", type=int, default=QUICK if quick else CASES, help="requests of each kind")
     parser.add_argument("--seed", type=int, default=1)
     parser.add_argument("--kind", default="", help="only kinds whose name contains this text")
     parser.add_argument("--server", help="the path of grape-server")

@@ -51,9 +51,7 @@ def options():
     parser.add_argument("--without", metavar="SUITE", action="append", default=[],
                         help="leave out a suite, such as `unit`; can be repeated")
     parser.add_argument("--filter", default="", help="run only tests or cases whose name contains this text")
-    length = parser.add_mutually_exclusive_group()
-    length.add_argument("--quick", action="store_true", help="leave out slow tests (suite `slow`)")
-    length.add_argument("--long", action="store_true", help="give the differential tests more cases")
+    parser.add_argument("--quick", action="store_true", help="leave out slow tests (suite `slow`)")
     parser.add_argument("--jobs", type=int, default=os.cpu_count() or 1)
     return parser.parse_args()
 
@@ -133,8 +131,6 @@ def environment(test, args, json_path):
         result["TMPDIR"] = MEMORY_FOLDER
     if args.quick:
         result["GRAPE_TEST_QUICK"] = "1"
-    if args.long:
-        result["GRAPE_TEST_LONG"] = "1"
     if args.filter and args.filter not in test["name"]:
         result["GTEST_FILTER"] = f"*{args.filter}*"
     if args.emulator:

@@ -18,7 +18,6 @@ usage: ./dev COMMAND [OPTION...]
   test                 build and run all tests; the last line is `N passed, N failed, N skipped`
     --filter TEXT        only tests or cases whose name contains TEXT
     --quick              leave out slow tests (suite `slow`)
-    --long               give the differential tests more cases
     --without SUITE      leave out a suite, such as `unit`
     --jobs N             run N test programs in parallel (default: one more than cores)
   clients [NAME...]    test the server with Qdrant's clients for other languages, with LangChain,
