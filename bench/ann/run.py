@@ -188,6 +188,7 @@ def run_set(name, others, arguments):
         "qps_at": {engine: {str(target): speed_at(points.values(), target) for target in TARGETS}
                    for engine, points in measured.items()},
         "build_cpu_s": {engine: engines[engine].costs["build_cpu_s"] for engine in engines},
+        "memory_bytes": {engine: engines[engine].costs["memory_bytes"] for engine in engines},
         "default": {"recall": round(recall, 5), "qps": round(qps, 1),
                     "wall_qps_by_threads": by_threads,
                     "qps_of_others": {engine: speed_at(measured[engine].values(), recall)
@@ -207,14 +208,14 @@ def print_table(header, rows):
 def print_tables(result):
     def cell(summary, engine):
         speeds = " / ".join(map(thousands, summary["qps_at"][engine].values()))
-        return f"{speeds}; {summary['build_cpu_s'][engine]:.1f}"
+        return f"{speeds}; {summary['build_cpu_s'][engine]:.1f}; {summary['memory_bytes'][engine] / 1e6:.0f}"
 
     def default_cells(default):
         one, two = default["wall_qps_by_threads"].values()
         return f"{default['recall']:.3f}", thousands(one), thousands(two), f"{two / one:.2f}"
 
     summaries = result["summary"]
-    title = f"QPS at recall {' / '.join(map(str, TARGETS))}; build CPU seconds"
+    title = f"QPS at recall {' / '.join(map(str, TARGETS))}; build CPU seconds; memory, MB"
     print_table([title, *(summary["set"] for summary in summaries)],
                 [[engine, *(cell(summary, engine) for summary in summaries)]
                  for engine in summaries[0]["qps_at"]])

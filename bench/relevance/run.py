@@ -20,11 +20,11 @@ import grapedb
 import numpy as np
 import Stemmer
 from bm25s.stopwords import STOPWORDS_EN
-from fastembed import TextEmbedding
+from grapedb.embedders import local_model
 from qdrant_client import models
 
 NAME, LIMIT, CANDIDATES = "abstracts", 10, 50
-MODEL = "sentence-transformers/all-MiniLM-L6-v2"
+MODEL = "Xenova/all-MiniLM-L6-v2"  # the model "local"
 K1, B = 1.2, 0.75
 # Payload fields, each with its own text index, and whether words are stemmed and stop words left out.
 FIELDS = {"words": False, "stems": True}
@@ -92,7 +92,7 @@ def embed(texts, questions, options):
     if options.vectors and os.path.exists(options.vectors):
         vectors = np.load(options.vectors)
     else:
-        model = TextEmbedding(MODEL, specific_model_path=options.model_folder)
+        model = local_model(MODEL, options.model_folder, pooling="mean")
         vectors = np.array([*model.embed(texts), *model.query_embed(questions)])
         if options.vectors:
             np.save(options.vectors, vectors)
@@ -109,7 +109,7 @@ def index_texts(client):
 
 def main():
     parser = argparse.ArgumentParser(description="Measures nDCG@10 on the Cranfield collection.")
-    parser.add_argument("--folder", default="../shared/data/cranfield", help="folder of the collection")
+    parser.add_argument("--folder", default="build/data/cranfield", help="folder of the collection (default: %(default)s)")
     parser.add_argument("--parts", default="dense,text,hybrid", help="default: %(default)s")
     parser.add_argument("--model-folder", help=f"folder with the ONNX files of {MODEL}")
     parser.add_argument("--vectors", metavar="FILE.npy", help="keep the embeddings there for later runs")
