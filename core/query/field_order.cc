@@ -134,16 +134,8 @@ Status visit_in_order(const FieldRows& of, bool descending, std::optional<std::s
 }
 
 Result<uint64_t> count_rows_with_values(const FieldRows& of) {
-    index::field::RowBitset found(of.rows.high());
     const index::field::KeySet any_key{{}, true};
-    for (const auto& source : of.field.sources) {
-        GRAPE_TRY(source->find(
-            any_key, [&](std::span<const uint32_t> rows, index::field::VersionInterval interval) {
-                for (const uint32_t row : rows) {
-                    if (is_wanted(of, row, interval)) found.set(row);
-                }
-            }));
-    }
+    GRAPE_ASSIGN(index::field::RowBitset found, find_entries(of.field, any_key, of.rows));
     constexpr uint32_t kPayloadReadsMax = 50'000;
     const uint64_t after = of.field.covered_after;
     if (after != 0 && of.rows.written_in({0, after}).count() <= kPayloadReadsMax) {

@@ -35,7 +35,7 @@ base::Status visit_values(const FieldRows& of, bool descending, std::optional<st
                           const ValueVisit& visit);
 
 // Counts the rows that have an indexed value. Rows that the index does not cover yet are left out
-// if there are too many to read their payloads quickly.
+// if there are too many to read their payloads quickly. `of.filter` must be null.
 base::Result<uint64_t> count_rows_with_values(const FieldRows& of);
 
 }  // namespace grape::query

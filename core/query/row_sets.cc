@@ -42,6 +42,8 @@ class Finder {
     explicit Finder(const ShardSource& rows) : rows_(rows) {}
 
     Result<RowSets> find(const Filter& filter) const;
+    Status add_entries(const FieldIndex& field, const index::field::FieldLookup& lookup,
+                       RowSets& out) const;
 
     // FieldCondition, IsEmpty and IsNull.
     template <typename OnField>
@@ -101,8 +103,6 @@ class Finder {
     Result<RowSets> answer(const FieldIndex& field, const FieldQuestion& question) const;
     Result<std::optional<RowBitset>> open_rows(const FieldIndex& field,
                                                const FieldQuestion& question) const;
-    Status add_entries(const FieldIndex& field, const index::field::FieldLookup& lookup,
-                       RowSets& out) const;
     Status add_source(const index::field::FieldSource& source,
                       const index::field::FieldLookup& lookup, RowSets& out) const;
     Result<std::shared_ptr<const RowBitset>> answer_of_segment(
@@ -347,6 +347,13 @@ void RowSets::widen(const RowSets& by) {
 
 Result<RowSets> find_rows(const Filter& filter, const ShardSource& rows) {
     return Finder(rows).find(filter);
+}
+
+Result<RowBitset> find_entries(const FieldIndex& field, const index::field::FieldLookup& lookup,
+                               const ShardSource& rows) {
+    RowSets out{RowBitset(rows.high()), std::nullopt};
+    GRAPE_TRY(Finder(rows).add_entries(field, lookup, out));
+    return std::move(out.possible);
 }
 
 }  // namespace grape::query

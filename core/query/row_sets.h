@@ -34,5 +34,9 @@ struct RowSets {
 };
 
 base::Result<RowSets> find_rows(const Filter& filter, const ShardSource& rows);
+// The rows whose current entry in the index matches the lookup. Large answers of files are cached.
+base::Result<index::field::RowBitset> find_entries(const FieldIndex& field,
+                                                   const index::field::FieldLookup& lookup,
+                                                   const ShardSource& rows);
 
 }  // namespace grape::query

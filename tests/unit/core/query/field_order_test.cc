@@ -2,6 +2,8 @@
 #include "core/query/field_order.h"
 
 #include <algorithm>
+#include <random>
+#include <set>
 
 #include "core/query/facet/facet.h"
 #include "core/request/decode/json_filter.h"
@@ -177,6 +179,29 @@ TEST(FieldOrder, reads_only_payloads_that_the_index_does_not_cover) {
     EXPECT_EQ(visited(covered, true), (Entries{{3, 2}, {3, 0}, {3, 1}, {1, 1}}));
     EXPECT_EQ(count_rows_with_values(covered).value(), 3u);
     EXPECT_EQ(rows.reads, 0u);
+}
+
+TEST(FieldOrder, counts_of_rows_use_cached_answers_and_follow_changes) {
+    index::field::BitsetCache cache(1 << 20);
+    PlainShard rows;
+    rows.cache = &cache;
+    rows.add_index("n", index::field::type_of(FieldKind::integer));
+    const payload::JsonPath path = index::field::path_of("n");
+    std::mt19937 random(1);
+    std::set<uint32_t> with_value;
+    for (int step = 1; step <= 1000; ++step) {
+        const auto row = static_cast<uint32_t>(random() % 200);
+        const auto kind = random() % 4;
+        rows.put(row, payload::PointId::number(row), kind == 0 ? R"({"n":[]})" : R"({"n":[1,2]})");
+        if (kind == 1) rows.remove(row);
+        with_value.erase(row);
+        if (kind > 1) with_value.insert(row);
+        if (step % 300 == 0) rows.seal("n", true);
+        rows.publish();
+        ASSERT_EQ(count_rows_with_values({rows, path, *rows.field(path)}).value(),
+                  with_value.size());
+    }
+    EXPECT_GT(cache.bytes(), 0u);
 }
 
 TEST(FieldOrder, a_payload_that_cannot_be_read_is_an_error) {

@@ -87,8 +87,9 @@ class PlainShard final : public ShardSource {
     // --- counters and injected errors ---
 
     uint64_t commit() const { return commit_; }
-    mutable uint64_t reads = 0;  // number of payloads read
-    base::Status failure;        // if set, every payload read fails
+    mutable uint64_t reads = 0;                  // number of payloads read
+    base::Status failure;                        // if set, every payload read fails
+    index::field::BitsetCache* cache = nullptr;  // for answers()
 
     // --- ShardSource ---
 
@@ -127,6 +128,7 @@ class PlainShard final : public ShardSource {
         const auto found = fields_.find(path.to_string());
         return found == fields_.end() ? nullptr : &found->second;
     }
+    index::field::BitsetCache* answers() const override { return cache; }
     const Row& row(uint32_t number) const { return rows_[number]; }
 
   private:
