@@ -86,7 +86,7 @@ install_relevance_peers() {
     "$1/bin/pip" install --quiet -r bench/relevance/requirements.txt
 }
 
-# `./dev bench relevance`
+# `./dev bench relevance --folder FOLDER`
 bench_relevance() {
     run_with_wheel relevance "$@"
 }

@@ -51,7 +51,8 @@ usage: ./dev COMMAND [OPTION...]
                        compare the search of a tenant with that of a collection of its size
   bench calls          measure the time of a search call in each language
   bench python         compare the Python package with those of other embedded databases
-  bench relevance      measure how well searches by text and by vectors find relevant texts
+  bench relevance --folder FOLDER
+                       measure how well searches by text and by vectors find relevant texts
   bench cluster [cost] measure requests, failover and idle shards in a cluster of three processes, or
                        its CPU time next to that of a single server
   bench cluster placement [--data FOLDER]
