@@ -4,7 +4,7 @@
 - The median time of a small search: embedded, over REST and over gRPC, one request at a time.
 - How many of these searches the server answers in a second, and its CPU time for each. nginx, which sends the same
   reply as a fixed text, is the baseline. The three take turns, and the best round counts.
-- The resident memory of an idle server with an empty database.
+- The resident memory of an idle server with an empty database, and how far one large write over REST raises it.
 - The CPU time of the client and of the server during an upload through qdrant-client, and of the same import in the library.
 
 wrk sends the searches over REST, and h2load the others; they share the cores with the server. The embedded time includes
@@ -43,9 +43,9 @@ def connect(server, **options):
                         timeout=120, **options)
 
 
-def resident_mb(server):
+def resident_mb(server, field="VmRSS"):
     with open(f"/proc/{server.process.pid}/status", encoding="ascii") as file:
-        return next(int(line.split()[1]) for line in file if line.startswith("VmRSS")) * 1024 / 1e6
+        return next(int(line.split()[1]) for line in file if line.startswith(field)) * 1024 / 1e6
 
 
 def cpu_s(server):
@@ -186,6 +186,26 @@ def upload(server, api, vectors):
     print(f"  {api:8} {wall:6.2f} s, CPU of the client {own:.2f} s, CPU of the server {other:.2f} s")
 
 
+def large_writes(command):
+    """Prints the peak memory of a new server for an upsert of 8 MB, as a multiple of that size."""
+    shapes = {"vectors": (RANDOM.random(UPLOAD_DIM).tolist(), {}),
+              "vectors of single digits": ([1] * UPLOAD_DIM, {}),
+              "payloads of single digits": ([1], {"list": [1] * 1000}),
+              "tiny points": ([1], {})}
+    for name, (vector, payload) in shapes.items():
+        rest = json.dumps({"vector": vector, "payload": payload}, separators=(",", ":"))[1:]
+        points = ",".join(f'{{"id":{i},{rest}' for i in range(8_000_000 // (len(rest) + 13)))
+        body = f'{{"points":[{points}]}}'.encode()
+        with tempfile.TemporaryDirectory(prefix="grape-bench-") as folder, Server(folder, command=command) as server:
+            connect(server).create_collection("large", models.VectorParams(size=len(vector), distance="Dot"),
+                                              optimizers_config=models.OptimizersConfigDiff(indexing_threshold=0))
+            before_mb = resident_mb(server)
+            reply = server.send("PUT", "/collections/large/points?wait=true", body)
+            if reply.status != 200:
+                sys.exit(f"the write of {name} failed: {reply.body}")
+            print(f"  {name}: {(resident_mb(server, 'VmHWM') - before_mb) * 1e6 / len(body):.1f}")
+
+
 def main():
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("--server", required=True, help="the program grape-server")
@@ -218,6 +238,8 @@ def main():
             for api in ("REST", "gRPC"):
                 upload(server, api, vectors)
         print(f"  embedded CPU {import_s(library, folder, vectors):.2f} s")
+    print("peak memory of a large write / size of its body:")
+    large_writes(command)
 
 
 if __name__ == "__main__":
