@@ -10,6 +10,15 @@
 #include "net/transport/listener.h"
 #include "net/transport/loop.h"
 
+#if defined(__has_feature)
+#if __has_feature(thread_sanitizer)
+#include <sanitizer/linux_syscall_hooks.h>
+#define GRAPE_THREAD_SANITIZER 1
+extern "C" void AnnotateIgnoreReadsBegin(const char* file, int line);
+extern "C" void AnnotateIgnoreReadsEnd(const char* file, int line);
+#endif
+#endif
+
 namespace grape::net::transport {
 
 namespace {
@@ -25,6 +34,20 @@ thread_local const Connection* acting = nullptr;  // on its loop
 thread_local bool has_turn = false;
 
 }  // namespace
+
+void close_once(uv_handle_t* handle, uv_close_cb closed) {
+    if (uv_is_closing(handle) != 0) return;
+#ifdef GRAPE_THREAD_SANITIZER
+    // The sanitizer sees neither libuv's raw system call that closes a socket, nor openat(). It
+    // would take a file that gets the same descriptor for the socket, and report a race.
+    if (int socket = -1; uv_fileno(handle, &socket) == 0) __sanitizer_syscall_pre_close(socket);
+    AnnotateIgnoreReadsBegin(__FILE__, __LINE__);  // libuv's last use of the descriptor
+    uv_close(handle, closed);
+    AnnotateIgnoreReadsEnd(__FILE__, __LINE__);
+#else
+    uv_close(handle, closed);
+#endif
+}
 
 bool claim_turn() {
     return std::exchange(has_turn, false);
@@ -108,8 +131,7 @@ void Connection::check_deadline() {
 
 void Connection::close() {
     protocol_.reset();
-    if (uv_is_closing(handle()) != 0) return;
-    uv_close(handle(), [](uv_handle_t* closed) {
+    close_once(handle(), [](uv_handle_t* closed) {
         // A copy, because the call destroys the original.
         const std::function<void()> destroy = static_cast<Connection*>(closed->data)->closed_;
         destroy();

@@ -18,6 +18,9 @@
 
 namespace grape::net::transport {
 
+// Calls uv_close(), unless the handle is already closing.
+void close_once(uv_handle_t* handle, uv_close_cb closed);
+
 class Connection {
   public:
     // All connections of a loop read into the same `buffer`. `closed` must destroy this object.

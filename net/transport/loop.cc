@@ -37,7 +37,7 @@ Status uv_status(int error) {
 template <typename Handle>
 void close_handle(Handle& handle) {
     auto* common = reinterpret_cast<uv_handle_t*>(&handle);
-    if (common->loop != nullptr && uv_is_closing(common) == 0) uv_close(common, nullptr);
+    if (common->loop != nullptr) close_once(common, nullptr);
 }
 
 class UvLoop final : public Loop {

@@ -5,7 +5,7 @@ SANITIZER_ENVIRONMENT=(
     "ASAN_OPTIONS=detect_stack_use_after_return=1:strict_string_checks=1:check_initialization_order=1"
     "UBSAN_OPTIONS=print_stacktrace=1:halt_on_error=1"
     # Some tests open a database in a forked child, which starts threads there.
-    "TSAN_OPTIONS=halt_on_error=1:second_deadlock_stack=1:die_after_fork=0:suppressions=$ROOT/tools/dev/tsan_suppressions.txt"
+    "TSAN_OPTIONS=halt_on_error=1:second_deadlock_stack=1:die_after_fork=0"
     "ASAN_SYMBOLIZER_PATH=/usr/bin/llvm-symbolizer-14"
     "UBSAN_SYMBOLIZER_PATH=/usr/bin/llvm-symbolizer-14"
     "TSAN_SYMBOLIZER_PATH=/usr/bin/llvm-symbolizer-14")
