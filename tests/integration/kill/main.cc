@@ -5,6 +5,9 @@
 //   kill_test --kills 200 --seed 7
 //
 // Forks, so no other thread may run.
+#include <sys/syscall.h>
+#include <unistd.h>
+
 #include <charconv>
 #include <chrono>
 #include <cstdio>
@@ -105,8 +108,9 @@ int check(const std::string& path, uint64_t variant, Plan plan, bool close,
     failed = client.compare(plan);
     if (failed.empty()) failed = client.verify();
     if (!failed.empty()) return fail(failed);
-    // Without a close, the next import starts from the files that the kill left.
-    if (!close) ::_exit(0);
+    // Without a close, the next import starts from the files that the kill left. In _exit(),
+    // ThreadSanitizer would report the threads that the close joins as leaks.
+    if (!close) ::syscall(SYS_exit_group, 0);
     failed = client.close();
     return failed.empty() ? 0 : fail(failed);
 }
