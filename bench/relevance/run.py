@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """Measures how well searches find relevant texts: nDCG@10 on the Cranfield collection.
 
-usage: run.py --folder FOLDER [--parts dense,text,hybrid] [--model-folder FOLDER] [--vectors FILE]
+usage: run.py [--folder FOLDER] [--parts dense,text,hybrid] [--model-folder FOLDER] [--vectors FILE]
 
 FOLDER has cran.all.1400.xml, cran.qry.xml and cranqrel.trec.txt: 1,400 abstracts, 225 questions and
 the abstracts that answer them. The parts search by embeddings, by BM25, and by both. The package bm25s
@@ -109,7 +109,7 @@ def index_texts(client):
 
 def main():
     parser = argparse.ArgumentParser(description="Measures nDCG@10 on the Cranfield collection.")
-    parser.add_argument("--folder", required=True, help="folder of the collection")
+    parser.add_argument("--folder", default="build/data/cranfield", help="folder of the collection (default: %(default)s)")
     parser.add_argument("--parts", default="dense,text,hybrid", help="default: %(default)s")
     parser.add_argument("--model-folder", help=f"folder with the ONNX files of {MODEL}")
     parser.add_argument("--vectors", metavar="FILE.npy", help="keep the embeddings there for later runs")
