@@ -8,7 +8,7 @@ capi_sources = files(
   'shared/connection.cc', 'shared/operation.cc', 'shared/protocol.cc', 'shared/server.cc',
   'shared/session.cc', 'shared/wire.cc',
 )
-capi_sources += is_edge ? files('arrow/without_arrow.cc') : files('arrow/column.cc', 'arrow/read.cc',
+capi_sources += files('arrow/column.cc', 'arrow/read.cc',
   'arrow/table_builder.cc', 'arrow/upsert.cc')
 assert(capi_sources.length() % 8 != 0,
   'Meson 1.0 cannot extract the objects of a unity build from a multiple of 8 files; split one, or join two')
@@ -54,20 +54,12 @@ else
     elf_args += '-Wl,-z,max-page-size=16384'
     library_version = {}
   endif
-  if is_optimised_whole
-    # Merges functions with the same code, which GNU's usual linker cannot do. mold can also pack the relocations,
-    # which glibc reads from version 2.36 on.
-    mergings = [['-Wl,--icf=all'], ['-fuse-ld=gold', '-Wl,--icf=all'], ['-fuse-ld=lld', '-Wl,--icf=all']]
+  if is_edge
+    # The stemmers' tables have many pointers. glibc reads packed relocations from version 2.36 on.
     glibc = cpp.get_define('__GLIBC_MINOR__', prefix: '#include <cstdlib>')
-    if glibc != '' and glibc.to_int() >= 36 and find_program('mold', version: '>=2', required: false).found()
-      mergings = [['-fuse-ld=mold', '-Wl,--icf=all', '-Wl,-z,pack-relative-relocs']] + mergings
+    if glibc != '' and glibc.to_int() >= 36
+      elf_args += cpp.get_supported_link_arguments('-Wl,-z,pack-relative-relocs')
     endif
-    foreach merging : mergings
-      if cpp.has_multi_link_arguments(merging)
-        elf_args += merging + ['-ffunction-sections']
-        break
-      endif
-    endforeach
   endif
   shared_grape += {'link_args': elf_args, 'link_depends': files('grape.map')}
 endif

@@ -89,10 +89,6 @@ HttpReply change_key(decltype(create_key) change, const Match& match, const Resu
 
 }  // namespace
 
-bool has_shard_keys() {
-    return true;
-}
-
 HttpReply create_shard_key(const Match& match, const Execute& execute) {
     return change_key(create_key, match, base::parse_json(match.body), execute);
 }

@@ -1,5 +1,4 @@
-// The routes that create, delete and list shard keys. In the profile `edge`, which has no shard
-// keys, without_shard_keys.cc implements this header. Thread-safe: no shared state.
+// The routes that create, delete and list shard keys. Thread-safe: no shared state.
 #pragma once
 
 #include <optional>
@@ -7,8 +6,6 @@
 #include "core/rest/routes.h"
 
 namespace grape::rest {
-
-bool has_shard_keys();
 
 HttpReply create_shard_key(const Match& match, const Execute& execute);
 HttpReply delete_shard_key(const Match& match, const Execute& execute);

@@ -1,6 +1,6 @@
 // Runs requests on collections with shard keys: changes their ids, payloads and filters to the
-// stored form (core/request/shard_keys.h), and their replies back. In the profile `edge`,
-// without_shard_keys.cc implements the first two functions. Thread-safe: no shared state.
+// stored form (core/request/shard_keys.h), and their replies back.
+// Thread-safe: no shared state.
 #pragma once
 
 #include "core/rest/search_extras.h"

@@ -229,8 +229,7 @@ Status convert_new_collection(Call& call) {
     }
     // The decoder refuses all methods but `auto`.
     const JsonValue* method = call.body.find("sharding_method");
-    if (has_shard_keys() && method != nullptr && is_word(*method, "custom"))
-        take(call.body, "sharding_method");
+    if (method != nullptr && is_word(*method, "custom")) take(call.body, "sharding_method");
     JsonValue* vectors = call.body.find("vectors");
     if (vectors != nullptr && request::is_unnamed_vector(*vectors)) {
         return convert_vector(call, "", *vectors, kVectorRules, FieldPath(root, "vectors"));

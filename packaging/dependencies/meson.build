@@ -43,13 +43,13 @@ if flatc.found()
 endif
 libraries += {'flatbuffers': {'header': 'flatbuffers/base.h', 'package': 'flatbuffers', 'condition': fits_flatc}}
 
-# Other versions give other tokens, so the wraps come first unless the system has the same ones. They are also smaller.
-prefers_wrap = {'utf8proc': is_edge or not cpp.has_header('utf8proc.h',
+# Other versions give other tokens, so the wraps come first unless the system has the same ones.
+prefers_wrap = {'utf8proc': not cpp.has_header('utf8proc.h',
   prefix: '#include <utf8proc.h>\n#if UTF8PROC_VERSION_MAJOR != 2 || UTF8PROC_VERSION_MINOR != 8\n#error\n#endif')}
 if has_stemmers
   # Snowball has no version in its header. 2.1, whose stems are those of 2.2, added Yiddish, and 3.0 Estonian.
   stemmer = cpp.find_library('stemmer', static: true, required: false)
-  prefers_wrap += {'snowball': (is_edge or not stemmer.found() or
+  prefers_wrap += {'snowball': (not stemmer.found() or
     not cpp.has_function('yiddish_UTF_8_stem', dependencies: stemmer) or
     cpp.has_function('estonian_UTF_8_stem', dependencies: stemmer))}
 endif
@@ -120,10 +120,9 @@ foreach name, library : libraries
       wrap_args = ['-w', '-ffunction-sections', '-fdata-sections'] + wrap.get_variable('args', [])
       # As fast as Debian's builds, except in builds for debugging or for size.
       optimization = get_option('optimization') in ['0', 'g', 's'] ? get_option('optimization') : '2'
-      sources = wrap.get_variable('sources')
       result = declare_dependency(dependencies: result,
         link_with: static_library('grape_' + name.underscorify(),
-          is_edge ? wrap.get_variable('small_sources', sources) : sources,
+          wrap.get_variable('sources'),
           c_args: wrap_args + wrap.get_variable('header_args', []),
           cpp_args: wrap_args,
           include_directories: wrap.get_variable('includes', []),

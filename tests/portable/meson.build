@@ -12,8 +12,3 @@ executable('conformance_c', '../conformance/runner.c', '../conformance/cases.c',
   include_directories: root_inc,
   dependencies: [grape_dep, json_c_dep, meson.get_compiler('c').find_library('m', required: false)],
   override_options: 'unity=off', implicit_include_directories: false)
-
-if is_edge and not meson.is_cross_build()
-  test('packed_tables', find_program('python3'), args: ['-B', files('packed_tables_test.py'), meson.project_build_root()],
-    timeout: 120)
-endif

@@ -19,7 +19,7 @@ configure() {
     local -a environment=("CC=ccache gcc" "CXX=ccache g++")
     [ "$compiler" = clang ] && environment=("CC=ccache clang-14" "CXX=ccache clang++-14")
     local wanted="$compiler $*"
-    if [[ $wanted == *profile=edge* ]]; then need_wraps leveldb snowball utf8proc; else need_wraps leveldb; fi
+    need_wraps leveldb
     if [ -f "$folder/build.ninja" ] && [ "$(cat "$folder/.dev-options" 2>/dev/null)" = "$wanted" ]; then
         return
     fi

@@ -5,7 +5,7 @@
 
 PLATFORMS=(glibc-x64 glibc-arm64 musl-x64 musl-arm64 armhf windows macos edge web)
 KITS=$BUILD/platforms # toolchains, and parts of the other systems
-EDGE_BYTES_MAX=3000000
+EDGE_BYTES_MAX=4000000
 
 # Debian's Meson does not know zig.
 need_platform_tools() {
@@ -214,15 +214,10 @@ run_on_macos() {
 
 run_on_edge() {
     local bytes
-    from_conda mold linux-64 mold
-    mkdir -p "$KITS/linker"
-    ln -sf "$KITS/mold/bin/mold" "$KITS/mold/bin/ld.mold" "$KITS/linker"
-    PATH=$KITS/linker:$PATH
     configure edge gcc "${RELEASE[@]}" -Dprofile=edge -Dportable_tests=true -Dcommand=disabled
     build edge
     python3 -B tests/conformance/run.py capi/include/grape/grape.h "$BUILD/edge/tests/portable/conformance_c" \
         tests/conformance/*.json | grep -v '^not called: '
-    meson test -C "$BUILD/edge" --no-rebuild --print-errorlogs packed_tables
     strip -o "$BUILD/edge/libgrape.stripped" "$BUILD/edge/capi/libgrape.so"
     bytes=$(stat -c %s "$BUILD/edge/libgrape.stripped")
     say "the library of the profile edge has $bytes bytes"

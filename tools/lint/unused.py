@@ -64,9 +64,6 @@ def is_named(path, builds):
 def check_headers(tree):
     included = {layers.find_own(tree, name, path) for path in tree.cpp()
                 for _, _, name in layers.includes(tree, path)}
-    # A script may write C that includes a header from the script's folder.
-    included |= {os.path.join(os.path.dirname(path), name) for path in tree.having(".py")
-                 for name in re.findall(r'#include "(\w+\.h)"', tree.text(path))}
     for path in tree.having(HEADER_ENDINGS):
         if path not in included and not layers.is_public(path) \
                 and not path.startswith(FOREIGN_BUILDS):

@@ -21,17 +21,13 @@ compiler = executable('snowball', compiler_sources,
   override_options: ['c_std=gnu11', 'unity=off', 'b_sanitize=none', 'b_lto=false'],
 )
 
-pack = find_program('pack.py')
 sources = files(upstream / 'runtime/api.c', upstream / 'runtime/utilities.c')
 entries = []
 foreach language : languages
-  generated = custom_target('stem_' + language,
+  sources += custom_target('stem_' + language,
     input: upstream / 'algorithms' / language + '.sbl',
     output: [language + '.c', language + '.h'],
     command: [compiler, '@INPUT@', '-utf8', '-eprefix', language + '_', '-o', '@OUTDIR@' / language],
-  )
-  sources += custom_target('pack_' + language, input: generated[0], output: language + '_packed.c',
-    command: [pack, '@INPUT@', '@OUTPUT@'],
   )
   entries += 'X(' + language + ')'
 endforeach
@@ -40,4 +36,4 @@ sources += configure_file(input: upstream / 'libstemmer/libstemmer_c.in', output
   configuration: {'MODULES_H': 'modules.h'})
 
 headers = include_directories(upstream / 'include', is_system: true)
-includes = include_directories('.', upstream / 'runtime')
+includes = include_directories(upstream / 'runtime')
