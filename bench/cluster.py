@@ -115,10 +115,11 @@ def measure_spread(folder):
 
 def main():
     parser = argparse.ArgumentParser(description=__doc__)
-    parser.add_argument("server", help="the program grape-server; it must be the first argument")
+    parser.add_argument("server", help="the program grape-server")
     parser.add_argument("--requests", type=int, default=2000)
     parser.add_argument("--shards", type=int, default=1000, help="`ulimit -Hn` must be 16 times as high")
     arguments = parser.parse_args()
+    os.environ["GRAPE_SERVER"] = arguments.server
     for measure in (lambda folder: measure_requests(folder, arguments.requests), measure_spread,
                     lambda folder: measure_idle(folder, arguments.shards)):
         with tempfile.TemporaryDirectory(prefix="grape-bench-") as folder:

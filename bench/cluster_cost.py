@@ -101,9 +101,11 @@ def measure_gateway(cluster: Any) -> None:
 
 def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__)
-    parser.add_argument("server", help="the program grape-server; it must be the first argument")
+    parser.add_argument("server", help="the program grape-server")
     parser.add_argument("--points", type=int, default=50000)
-    points = parser.parse_args().points
+    arguments = parser.parse_args()
+    os.environ["GRAPE_SERVER"] = arguments.server
+    points = arguments.points
     with contextlib.ExitStack() as stack:
         folders = [stack.enter_context(tempfile.TemporaryDirectory(prefix="grape-bench-")) for _ in range(3)]
         setups = {"single server": ([stack.enter_context(support.Server(folders[0]))], 1)}

@@ -1,4 +1,4 @@
-"""Shared helpers of the attacks: the C ABI, forked child processes, and test cases.
+"""Shared helpers of the attacks: the C ABI, forked child processes, and random rounds.
 
 GRAPE_LIB is the path of libgrape.so. Databases are created in temporary folders (TMPDIR).
 """
@@ -6,7 +6,6 @@ GRAPE_LIB is the path of libgrape.so. Databases are created in temporary folders
 import argparse
 import contextlib
 import ctypes as c
-import inspect
 import json
 import os
 import random
@@ -17,6 +16,9 @@ import sys
 import tempfile
 import time
 import traceback
+
+sys.path.append(os.path.join(os.path.dirname(os.path.dirname(os.path.abspath(__file__))), "support"))
+from programs import built  # noqa: E402
 
 STATUS_NAMES = {
     0: "OK", -1: "INVALID", -2: "NOT_FOUND", -3: "EXISTS", -4: "UNSUPPORTED", -5: "LIMIT",
@@ -64,9 +66,7 @@ class Blob(c.Structure):
 
 
 def load_library():
-    if "GRAPE_LIB" not in os.environ:
-        sys.exit("set GRAPE_LIB to the path of libgrape.so")
-    library = c.CDLL(os.environ["GRAPE_LIB"])
+    library = c.CDLL(built("GRAPE_LIB"))
     pointer, size, text, u32 = c.c_void_p, c.c_size_t, c.c_char_p, c.c_uint32
     library.grape_open.argtypes = [text, pointer, pointer, pointer]
     library.grape_close.argtypes = [pointer, pointer]
@@ -286,22 +286,3 @@ def run_rounds(options, work):
             failed += 1
             print(f"FAILED seed {seed}:", *answer[1:], flush=True)
     finish(options.rounds - failed, failed)
-
-
-def run_cases(module):
-    """Runs all functions of the module whose only parameter is `folder`, each in a child process."""
-    options = parse_options(module.__doc__, only="")
-    cases = [value for name, value in vars(module).items()
-             if inspect.isfunction(value) and value.__module__ == module.__name__
-             and options.only in name and list(inspect.signature(value).parameters) == ["folder"]]
-    failed = 0
-    for case in cases:
-        random.seed(options.seed)
-        started = time.monotonic()
-        with temporary_folder() as folder:
-            answer = in_child(lambda: case(folder), 300)  # pylint: disable=cell-var-from-loop
-        if answer != ["ok", None]:
-            failed += 1
-            print(f"FAILED {case.__name__}: {answer[0]}: " + "\n".join(map(str, answer[1:])))
-        print(f"{case.__name__}: {time.monotonic() - started:.1f} s", flush=True)
-    finish(len(cases) - failed, failed)

@@ -1,4 +1,3 @@
-#!/usr/bin/env python3
 """Misuses the functions of the C ABI: invalid handles, structs of any size, huge counts, forks.
 
 The tests in tests/capi/ cover single invalid arguments.
@@ -10,11 +9,10 @@ import mmap
 import os
 import random
 import resource
-import sys
 import threading
 
 from attack_support import (API_VERSION, Blob, Database, Error, F32, IN_MEMORY, JSON, Options, U64,
-                            expect, in_child, lib, run_cases, status_of)
+                            expect, in_child, lib, status_of)
 
 FLATBUFFERS = 2
 TOP = 2**64 - 1
@@ -190,7 +188,3 @@ def nested_filters_need_little_stack(folder):
         for thread in run_threads(1, lambda _: statuses.append(status_of(lambda: db.raw(text)))):
             thread.join()
         assert statuses[0] in ("OK", "LIMIT"), f"{depth} levels: {statuses[0]}"
-
-
-if __name__ == "__main__":
-    run_cases(sys.modules[__name__])

@@ -1,4 +1,3 @@
-#!/usr/bin/env python3
 """Steals, forges and copies the files of encrypted databases, and opens them with wrong keys.
 
 It reads KEYS as docs/formats/encryption.md describes it, without Grape's code.
@@ -14,10 +13,10 @@ import random
 import shutil
 import struct
 import subprocess
-import sys
 
+import pytest
 from attack_support import (IN_MEMORY, NO_BACKGROUND, SHARED, Database, Refused, change_key, checksum,
-                            expect, files_below, run_cases, salvage, status_of)
+                            expect, files_below, salvage, status_of)
 
 DIM = 16
 TEXT = "canary7Qx"
@@ -269,6 +268,7 @@ def a_collection_without_its_key_keeps_its_data(folder):
     assert db.count("a") == db.count("b") == 2000
 
 
+@pytest.mark.extra
 def a_token_keeps_the_key(folder):
     pathlib.Path(folder, "softhsm.conf").write_text(f"directories.tokendir = {folder}\n", encoding="ascii")
     os.environ["SOFTHSM2_CONF"] = folder + "/softhsm.conf"
@@ -301,7 +301,3 @@ def a_token_keeps_the_key(folder):
     assert module.C_Initialize(None) == 0
     assert Database(path, key=uri(pin=f"pin-source=file:{folder}/pin")).count("c") == 0
     assert module.C_Finalize(None) == 0
-
-
-if __name__ == "__main__":
-    run_cases(sys.modules[__name__])

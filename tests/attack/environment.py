@@ -1,4 +1,3 @@
-#!/usr/bin/env python3
 """Uses a database with few descriptors, little disk space, no environment, or without its directory.
 
 faults.c makes single system calls fail.
@@ -9,9 +8,8 @@ import resource
 import shutil
 import signal
 import subprocess
-import sys
 
-from attack_support import Database, Refused, expect, files_below, run_cases, status_of
+from attack_support import Database, Refused, expect, files_below, status_of
 
 DIM = 16
 
@@ -98,7 +96,3 @@ def a_read_only_directory_is_refused_and_unchanged(folder):
     assert files_below(folder) == before
     # Other users than root could not delete the folder otherwise.
     subprocess.run(["chmod", "-R", "u+w", folder], check=False, stderr=subprocess.DEVNULL)
-
-
-if __name__ == "__main__":
-    run_cases(sys.modules[__name__])

@@ -1,4 +1,3 @@
-#!/usr/bin/env python3
 """Replaces, cuts and copies files of a database, and opens its directory in unusual ways.
 
 flip.py damages files at random positions.
@@ -7,9 +6,8 @@ flip.py damages files at random positions.
 import os
 import shutil
 import subprocess
-import sys
 
-from attack_support import (Database, expect, files_below, in_child, run_cases, status_of,
+from attack_support import (Database, expect, files_below, in_child, status_of,
                             temporary_folder)
 
 DIM = 16
@@ -150,7 +148,3 @@ def copies_of_a_closed_database_are_independent(folder):
     second.close()
     assert read_database(folder + "/db") == [2001, 10, 0]
     assert read_database(folder + "/copy") == [2002, 10, 0]
-
-
-if __name__ == "__main__":
-    run_cases(sys.modules[__name__])

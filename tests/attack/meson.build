@@ -1,5 +1,5 @@
 # Programs that try to break the database through the C ABI. The tests run them with small parameters;
-# docs/testing.md shows how to run them at length. Each prints its own summary line.
+# docs/testing.md shows how to run them at length.
 threads = executable('attack_threads',
   'threads.c', '../capi/describe.c', '../capi/support.c',
   override_options: ['c_std=gnu11', 'unity=off'],
@@ -24,21 +24,18 @@ if not (sanitizers.contains('address') or sanitizers.contains('thread') or sanit
 
   python = find_program('python3')
   attacks = {
-    'calls': [files('calls.py')],
-    'encryption': [files('encryption.py')],
-    'environment': [files('environment.py')],
-    'files': [files('files.py')],
     'flip': [files('flip.py'), '--cases', '20'],
     'growth': [files('growth.py'), '--reopens', '50', '--requests', '5000', '--points', '6000'],
     'kill': [files('kill.py'), '--cycles', '6'],
     'mutate': [files('mutate.py'), '--rounds', '4'],
-    'queries': [files('queries.py')],
-    'repair': [files('repair.py')],
     'twins': [files('twins.py'), '--rounds', '1'],
-    'values': [files('values.py')],
   }
   foreach name, command : attacks
     test('attack_' + name, python, args: ['-B'] + command, depends: grape_lib,
+      env: {'GRAPE_LIB': grape_lib.full_path()}, suite: 'attack', timeout: 60)
+  endforeach
+  foreach file : ['calls.py', 'encryption.py', 'environment.py', 'files.py', 'queries.py', 'repair.py', 'values.py']
+    test('attack_' + file.split('.')[0], find_program('env'), args: ['pytest', files(file)], depends: grape_lib,
       env: {'GRAPE_LIB': grape_lib.full_path()}, suite: 'attack', timeout: 60)
   endforeach
 endif

@@ -1,11 +1,9 @@
-#!/usr/bin/env python3
 """Runs valid searches that are unusually expensive, or that search unusual data."""
 
 import random
-import sys
 import time
 
-from attack_support import Database, MULTI, NO_BACKGROUND, expect, run_cases
+from attack_support import Database, MULTI, NO_BACKGROUND, expect
 
 NAME = {"collection_name": "a"}
 
@@ -92,7 +90,3 @@ def long_texts_are_not_compared_in_quadratic_time(folder):
             seconds = time.process_time() - started
             assert found["count"] == count and seconds < 1, f"{kind}: {found}, {seconds:.1f} s"
         db.ask("optimize")
-
-
-if __name__ == "__main__":
-    run_cases(sys.modules[__name__])

@@ -1,4 +1,3 @@
-#!/usr/bin/env python3
 """Damages the store of a database with two collections, and checks what still works.
 
 `./dev soak` damages every byte of a small database; this one is large enough for compactions.
@@ -9,10 +8,9 @@ import pathlib
 import random
 import shutil
 import struct
-import sys
 import threading
 
-from attack_support import (DURABILITY_FULL, NO_BACKGROUND, Database, checksum, expect, files_below, run_cases,
+from attack_support import (DURABILITY_FULL, NO_BACKGROUND, Database, checksum, expect, files_below,
                             salvage, status_of)
 
 DIM, POINTS = 8, 4000
@@ -295,7 +293,3 @@ def salvage_keeps_the_commits_after_damage_in_the_log(folder):
         assert [each["name"] for each in report["collections"]] == ["a", "unchanged", "a.later"], report
         assert scroll(Database(path + ".copy", key=key), "a.later.suspect") == [
             point(number, int(number > 3000)) for number in range(3600) if number != 3000]
-
-
-if __name__ == "__main__":
-    run_cases(sys.modules[__name__])

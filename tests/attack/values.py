@@ -1,4 +1,3 @@
-#!/usr/bin/env python3
 """Stores unusual vectors, names, ids and payloads. Each must be refused or come back unchanged.
 
 The tests in tests/capi/ cover single invalid values of requests.
@@ -9,11 +8,10 @@ import json
 import math
 import os
 import random
-import sys
 import threading
 import time
 
-from attack_support import Database, IN_MEMORY, Refused, expect, lib, run_cases
+from attack_support import Database, IN_MEMORY, Refused, expect, lib
 
 DISTANCES = ("Cosine", "Dot", "Euclid", "Manhattan")
 FLOAT_MAX = 3.4028234663852886e38
@@ -185,7 +183,3 @@ def payload_values_come_back_unchanged(folder):
         upsert_payload(db, b'{"a":%s}' % text.encode())
         stored = db.ask("get_points", {"collection_name": "a", "ids": [1]})[0]["payload"]["a"]
         assert repr(stored) == repr(json.loads(text)), f"{text} became {stored!r}"
-
-
-if __name__ == "__main__":
-    run_cases(sys.modules[__name__])

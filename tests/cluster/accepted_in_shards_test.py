@@ -1,14 +1,7 @@
-#!/usr/bin/env python3
 """Tests large limits, zero vectors and clamped bytes in a collection with several shards."""
 
-import importlib
-import sys
-
+import accepted_test as accepted
 from cluster_support import Cluster
-from server_support import run_cases
-
-# Its folder is in the path only after cluster_support has been imported.
-accepted = importlib.import_module("accepted_test")
 
 
 def shards_accept_what_one_server_accepts(folder):
@@ -20,7 +13,3 @@ def shards_accept_what_one_server_accepts(folder):
             cluster.check_agreement()
             client.delete_collection("c")
         client.close()
-
-
-if __name__ == "__main__":
-    run_cases(sys.modules[__name__])

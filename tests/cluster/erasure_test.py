@@ -1,4 +1,3 @@
-#!/usr/bin/env python3
 """Tests that POST /erase_deleted removes deleted data from the files of all nodes, or says why it cannot."""
 
 import base64
@@ -7,10 +6,9 @@ import os
 import pathlib
 import random
 import struct
-import sys
 
 from cluster_support import Cluster, Load
-from server_support import run_cases, wait_until
+from server_support import wait_until
 
 
 def make_point(rng, number):
@@ -83,7 +81,3 @@ def test_a_node_that_is_down_is_named(folder):
         assert not on_disk(folder, deleted)
         assert cluster.ids("notes", cluster[3]) == set(range(20, 59))
         cluster.check_agreement("notes")
-
-
-if __name__ == "__main__":
-    run_cases(sys.modules[__name__])

@@ -10,6 +10,7 @@ be equal. The test is skipped if it cannot create namespaces.
 
 import argparse
 import collections
+import os
 import random
 import tempfile
 import time
@@ -61,6 +62,7 @@ def main():
     parser.add_argument("--faults", type=int, default=8)
     parser.add_argument("--seed", type=int, default=random.randrange(1 << 32))
     arguments = parser.parse_args()
+    os.environ["GRAPE_SERVER"] = arguments.server
     if not isolate():
         return
     create_network(arguments.nodes)

@@ -1,14 +1,12 @@
-#!/usr/bin/env python3
 """Checks splits, changes of the replication factor, shard keys, zones, gateways, feeds and encryption."""
 
 import os
 import pathlib
 import random
-import sys
 import time
 
 from cluster_support import Cluster, Load
-from server_support import Server, run_cases, wait_until
+from server_support import Server, wait_until
 from shard_keys_test import QdrantClient, check_clients, check_keys, check_promotion, m
 
 SPLIT = {"start_resharding": {"direction": "up"}}
@@ -182,7 +180,3 @@ def words_and_indexes_span_the_shards(folder):
         wait_until(lambda: cluster[2].send("GET", "/collections/c").result["payload_schema"].get("kind"))
         wait_until(lambda: cluster[2].send("GET", "/collections/c").result["indexed_vectors_count"])
         cluster.check_agreement()
-
-
-if __name__ == "__main__":
-    run_cases(sys.modules[__name__])

@@ -2,11 +2,11 @@
 cluster_tests = {
   'accepted': files('accepted_in_shards_test.py'),
   'erasure': files('erasure_test.py'),
-  'faults': files('faults_test.py'),
   'growing': files('growing_test.py'),
   'nodes': files('nodes_test.py'),
   'old': files('old_clusters_test.py'),
   'operators': files('operators_test.py'),
+  'page': files('page_test.py'),
   'paging': files('paging_test.py'),
   'peers': files('peers_test.py'),
   'placement': files('placement_test.py'),
@@ -19,23 +19,25 @@ cluster_tests = {
 # These send very large writes. With ThreadSanitizer, the requests time out if other tests share the cores.
 runs_alone = get_option('b_sanitize') == 'thread' ? ['nodes', 'resources'] : []
 foreach name, script : cluster_tests
-  test('cluster_' + name, python, args: ['-B', script, grape_server], is_parallel: name not in runs_alone,
-    suite: name in ['peers', 'shards'] ? 'server' : ['server', 'slow'], timeout: 200)
+  suites = name in ['peers', 'shards'] ? ['server'] : ['server', 'slow', 'extra']
+  test('cluster_' + name, find_program('env'), args: ['pytest', script], kwargs: with_server,
+    is_parallel: name not in runs_alone, suite: suites, timeout: 200)
 endforeach
+test('cluster_faults', python, args: ['-B', files('faults_test.py'), grape_server],
+  suite: ['server', 'slow', 'extra'], timeout: 200)
 test('cluster_layouts', python, args: ['-B', files('layouts_test.py')], suite: 'tree')
-test('cluster_planted_faults', python, args: ['-B', files('planted_faults.py'), '--check'], suite: 'tree')
+test('cluster_planted_faults', python, args: ['-B', files('planted_faults.py'), '--check'],
+  suite: ['tree', 'extra'])
 test('cluster_example', python,
   args: ['-B', files('example_test.py'), grape_server, grape_program], suite: ['server', 'slow'], timeout: 120)
-test('cluster_page', python, args: ['-B', files('page_test.py'), grape_server],
-  env: {'GRAPE_PROGRAM': grape_program.full_path()}, depends: grape_program, suite: ['server', 'slow'], timeout: 120)
 test('conformance cluster', python,
   args: ['-B', files('../conformance/server_runner.py'), grape_server, 'cluster', conformance_cases],
-  suite: ['server', 'slow'], timeout: 120)
+  suite: ['server', 'slow', 'extra'], timeout: 120)
 # Python cannot load a library that contains a sanitizer.
 if get_option('python')
   log_bytes = executable('log_bytes', 'log_bytes.cc',
     include_directories: root_inc, dependencies: host_dep, implicit_include_directories: false)
   test('recorded', python,
     args: ['-B', files('../conformance/recorded.py'), grape_lib, log_bytes, flatc.full_path()],
-    suite: 'integration', timeout: 60)
+    suite: ['integration', 'extra'], timeout: 60)
 endif

@@ -1,4 +1,3 @@
-#!/usr/bin/env python3
 """Tests the life of a cluster: founding, failures, joining, moving, leaving, and the levels of consistency."""
 
 import concurrent.futures
@@ -9,12 +8,11 @@ import random
 import shutil
 import signal
 import subprocess
-import sys
 import time
 
 from cluster_support import TOKEN, Cluster, Load
 from access_test import KEYS, token
-from server_support import Server, program, run_cases, wait_until
+from server_support import Server, program, wait_until
 
 SMALL_LOG = {"cluster__max_log_kb": 64}
 POINT = {"points": [{"id": 1, "vector": [1, 1]}]}
@@ -273,7 +271,3 @@ def wrong_starts_are_refused(folder):
         assert "waiting for other nodes" in waiting.stderr.readline()
         waiting.send_signal(signal.SIGTERM)
         waiting.wait(60)
-
-
-if __name__ == "__main__":
-    run_cases(sys.modules[__name__])

@@ -1,10 +1,10 @@
 #!/usr/bin/env python3
-"""Tests that the directories of clusters of earlier versions still work: old_clusters_test.py SERVER.
+"""Tests that the directories of clusters of earlier versions still work.
 
 old_clusters/ has an archive for each version, which never changes. It contains three killed nodes, one of which lags,
 and requests with the results that this version gave. To add the version of SERVER:
 
-    old_clusters_test.py SERVER --add 0.5
+    GRAPE_SERVER=PROGRAM old_clusters_test.py --add 0.5
 """
 
 import json
@@ -15,7 +15,7 @@ import tarfile
 import tempfile
 
 from cluster_support import Cluster
-from server_support import run_cases, wait_until
+from server_support import wait_until
 
 ARCHIVES = pathlib.Path(__file__).resolve().with_name("old_clusters")
 DENSE = {"size": 2, "distance": "Dot"}
@@ -106,8 +106,8 @@ def add_archive(version, work):
 
 
 if __name__ == "__main__":
-    if sys.argv[2:3] == ["--add"]:
+    if sys.argv[1:2] == ["--add"]:
         with tempfile.TemporaryDirectory() as temporary:
-            add_archive(sys.argv[3], pathlib.Path(temporary))
+            add_archive(sys.argv[2], pathlib.Path(temporary))
     else:
-        run_cases(sys.modules[__name__])
+        sys.exit(__doc__)

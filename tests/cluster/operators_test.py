@@ -1,13 +1,11 @@
-#!/usr/bin/env python3
 """Checks what a cluster tells its operators, and how it behaves when nodes stop or lack memory."""
 
 import os
 import resource
 import subprocess
-import sys
 
 from cluster_support import PEER_PORT, TOKEN, Cluster, Load
-from server_support import HAS_SANITIZER, program, run_cases, wait_until
+from server_support import HAS_SANITIZER, program, wait_until
 
 
 def is_ready(node):
@@ -93,7 +91,3 @@ def memory_limits_writes_and_leaderships(folder):
         assert refused.status == 400 and b"free memory or disk space" in refused.body, refused
         large["filter"] = {"must": [{"has_id": [0]}]}
         assert cluster[1].send("POST", "/collections/c/points/payload", large).result
-
-
-if __name__ == "__main__":
-    run_cases(sys.modules[__name__])

@@ -1,14 +1,13 @@
-#!/usr/bin/env python3
 """Runs the commands of docs/cluster.md. Only the names of the machines and the directory are replaced."""
 
 import os
 import random
 import re
 import subprocess
-import sys
 
 from cluster_support import Cluster
-from server_support import ROOT, Server, program, run_cases, wait_until
+from programs import built
+from server_support import ROOT, Server, program, wait_until
 
 with open(os.path.join(ROOT, "docs", "cluster.md"), encoding="utf-8") as page:
     BLOCKS = re.findall(r"^```\w*\n(.*?)^```", page.read(), re.M | re.S)
@@ -19,7 +18,7 @@ _, MAKE_KEYS, BOOTSTRAP, STATUS, BY_RANGE, BY_CENTROID, SPLIT, JOIN, REMOVE, MOV
 class PageCluster(Cluster):
     def __init__(self, folder):
         super().__init__(folder)
-        programs = [program(), os.path.abspath(os.environ["GRAPE_PROGRAM"])]
+        programs = [program(), built("GRAPE_PROGRAM")]
         self.environment = {"PATH": ":".join([*map(os.path.dirname, programs), os.environ["PATH"]]), "no_proxy": "*"}
 
     def with_addresses(self, text):
@@ -79,7 +78,3 @@ def the_commands_of_the_page_work(folder):
         for shards, body in ((3, BY_RANGE), (16, BY_CENTROID)):
             assert cluster[1].send("PUT", f"/collections/c{shards}", body.encode()).result
             assert cluster[1].send("GET", f"/collections/c{shards}/cluster").result["shard_count"] == shards
-
-
-if __name__ == "__main__":
-    run_cases(sys.modules[__name__])

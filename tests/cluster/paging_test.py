@@ -1,12 +1,10 @@
-#!/usr/bin/env python3
 """Seeded property tests of pages and groups over several shards. GRAPE_SEED repeats a run."""
 
 import os
 import random
-import sys
 
 from cluster_support import Cluster
-from server_support import Server, run_cases, wait_until
+from server_support import Server, wait_until
 
 SEED = int(os.environ.get("GRAPE_SEED", random.SystemRandom().randrange(1 << 32)))
 VECTORS = {"size": 48, "distance": "Euclid"}
@@ -62,8 +60,3 @@ def hybrid_pages_and_groups_are_those_of_one_database(folder):
                 expected, got = ([(group["id"], hits_of(group["hits"])) for group in each.send(
                     "POST", "/collections/c/points/query/groups", body).result["groups"]] for each in nodes)
                 assert got == expected and [len(hits) for _, hits in got] == [2] * min(limit, 14)
-
-
-if __name__ == "__main__":
-    print(f"GRAPE_SEED={SEED}")
-    run_cases(sys.modules[__name__])

@@ -1,4 +1,3 @@
-#!/usr/bin/env python3
 """Attacks the port for other nodes: without the key, with that of another cluster, and with bad frames.
 
 Each attack carries a command that creates an alias. The same command in a correct frame must have an effect."""
@@ -14,10 +13,9 @@ import socket
 import ssl
 import struct
 import subprocess
-import sys
 
 from cluster_support import PEER_PORT, TOKEN, Cluster
-from server_support import ROOT, program, read_to_end, run_cases, wait_until
+from server_support import ROOT, program, read_to_end, wait_until
 
 OTHER_TOKEN = "the secret of another cluster"
 PKCS8_ED25519 = bytes.fromhex("302e020100300506032b657004220420")  # precedes the private key
@@ -205,7 +203,3 @@ def a_server_with_another_token_cannot_join(folder):
         assert list(cluster[1].send("GET", "/cluster").result["peers"]) == ["1"]
         cluster.start(2)
         assert list(cluster[1].send("GET", "/cluster").result["peers"]) == ["1", "2"]
-
-
-if __name__ == "__main__":
-    run_cases(sys.modules[__name__])

@@ -1,12 +1,10 @@
-#!/usr/bin/env python3
 """Tests collections whose points are placed by the range of a field, or by the nearest centroid."""
 
 import concurrent.futures
 import random
-import sys
 
 from cluster_support import Client, Cluster
-from server_support import Server, run_cases, wait_until
+from server_support import Server, wait_until
 from snapshots_test import restore, take_snapshot
 
 BY_YEAR = {"by": "range", "key": "book.year", "bounds": [10, 20.5, 30]}
@@ -169,7 +167,3 @@ def centroids_spare_shards_and_keep_the_recall(folder):
         check_searches("d")
         measured = node.send("GET", "/collections/d/cluster").result["placement"]["searches"][0]
         assert measured["limit"] == 10 and measured["recall"] >= 0.96, measured
-
-
-if __name__ == "__main__":
-    run_cases(sys.modules[__name__])

@@ -2,10 +2,11 @@
 """Shows that the tests with real processes find bugs in the protocols that the simulator does not run. For each fault,
 this script links a server with a changed copy of one file, and runs one test up to three times.
 
-  planted_faults.py BUILD [NAME...]   BUILD is build/test, after ./dev test; takes about a minute per fault
+  planted_faults.py BUILD [NAME...]   BUILD is build/test, after ./dev test --all; takes about a minute per fault
   planted_faults.py --check           only checks that each text to replace exists once
 """
 
+import os
 import shlex
 import subprocess
 import sys
@@ -58,9 +59,10 @@ def is_found(build, test, path, correct, faulty):
         source, program = Path(folder, "faulty.cc"), Path(folder, "grape-server")
         source.write_text((ROOT / path).read_text().replace(correct, faulty))
         link_server(build, source, program)
-        command = [Path(build).resolve().parent / "python/bin/python3", "-B", ROOT / "tests" / test[0], program,
-                   test[1]]
-        runs = (subprocess.run(command, capture_output=True, check=False) for _ in range(3))
+        command = [Path(build).resolve().parent / "python/bin/pytest", "--tb=native",
+                   ROOT / "tests" / "::".join(test)]
+        variables = os.environ | {"GRAPE_SERVER": str(program)}
+        runs = (subprocess.run(command, env=variables, capture_output=True, check=False) for _ in range(3))
         return any(b"AssertionError" in each.stdout + each.stderr for each in runs)
 
 

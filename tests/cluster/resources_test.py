@@ -1,4 +1,3 @@
-#!/usr/bin/env python3
 """Tests writes that need more memory or disk space than the nodes have, and the health of nodes."""
 
 import glob
@@ -7,15 +6,13 @@ import os
 import random
 import resource
 import subprocess
-import sys
-import unittest
 
+import pytest
 from cluster_support import Cluster
-from server_support import HAS_SANITIZER, run_cases, wait_until
+from server_support import HAS_SANITIZER, wait_until
 from snapshots_test import restore, take_snapshot
 
 POINT = {"points": [{"id": 1, "vector": [1, 1]}]}
-ISOLATE = ["unshare", "--map-root-user", "--mount"]
 
 
 def health(node):
@@ -145,9 +142,8 @@ def leave_free(folder, size):
     mount(folder, f"remount,size={(used.f_blocks - used.f_bfree) * used.f_frsize + size}")
 
 
+@pytest.mark.mounts
 def a_follower_with_too_little_room_stays_up_and_fetches_a_copy(folder):
-    if "GRAPE_IS_ISOLATED" not in os.environ:
-        raise unittest.SkipTest("cannot mount a file system")
     os.mkdir(disk := f"{folder}/node3")
     mount(disk, "size=4g")
     try:
@@ -177,12 +173,11 @@ def a_follower_with_too_little_room_stays_up_and_fetches_a_copy(folder):
         subprocess.run(["umount", "--lazy", disk], check=True)
 
 
+@pytest.mark.mounts
 def copies_and_snapshots_leave_room_for_the_log(folder):
     def is_refused(reply, cause):
         return reply.status == 507 and cause in reply.body
 
-    if "GRAPE_IS_ISOLATED" not in os.environ:
-        raise unittest.SkipTest("cannot mount a file system")
     os.makedirs(snapshots := f"{folder}/node2/db-snapshots")
     os.mkdir(disk := f"{folder}/node1")
     try:
@@ -206,9 +201,8 @@ def copies_and_snapshots_leave_room_for_the_log(folder):
         subprocess.run(["umount", "--lazy", disk, snapshots], check=True)
 
 
+@pytest.mark.mounts
 def a_full_disk_refuses_writes_until_it_has_room(folder):
-    if "GRAPE_IS_ISOLATED" not in os.environ:
-        raise unittest.SkipTest("cannot mount a file system")
     mount(folder, "size=4g")
     try:
         with Cluster(folder) as cluster:
@@ -230,15 +224,3 @@ def a_full_disk_refuses_writes_until_it_has_room(folder):
             assert len(glob.glob(f"{folder}/node*/db/ballast")) < 3
     finally:
         subprocess.run(["umount", "--lazy", folder], check=True)
-
-
-def run_isolated(module):
-    """Runs the cases where they can mount file systems, if that is possible."""
-    probe = " ".join(ISOLATE) + " mount -t tmpfs none /tmp"
-    if "GRAPE_IS_ISOLATED" not in os.environ and subprocess.run(probe, shell=True, check=False).returncode == 0:
-        os.execvpe("unshare", [*ISOLATE, sys.executable, "-B", *sys.argv], {**os.environ, "GRAPE_IS_ISOLATED": "1"})
-    run_cases(module)
-
-
-if __name__ == "__main__":
-    run_isolated(sys.modules[__name__])

@@ -1,17 +1,14 @@
-#!/usr/bin/env python3
 """Tests that writes which would exhaust the nodes are refused, instead of stalling a shard."""
 
-import os
 import random
 import resource
 import subprocess
-import sys
 import time
-import unittest
 from concurrent.futures import ThreadPoolExecutor
 
+import pytest
 from cluster_support import Cluster
-from resources_test import POINT, leave_free, mount, run_isolated, set_payload
+from resources_test import POINT, leave_free, mount, set_payload
 from server_support import HAS_SANITIZER, wait_until
 
 PREFIXES = {"field_name": "text", "field_schema": {"type": "text", "tokenizer": "prefix"}}
@@ -19,7 +16,7 @@ PREFIXES = {"field_name": "text", "field_schema": {"type": "text", "tokenizer": 
 
 def leave_memory(cluster, size):
     if HAS_SANITIZER:
-        raise unittest.SkipTest("sanitizers need more address space")
+        pytest.skip("sanitizers need more address space")
     for node in cluster.nodes.values():
         with open(f"/proc/{node.process.pid}/statm", encoding="ascii") as file:
             used = int(file.read().split()[5]) * resource.getpagesize()
@@ -87,13 +84,12 @@ def many_points_and_shards_count_for_the_cost_of_a_write(folder):
         assert_nothing_stalled(cluster)
 
 
+@pytest.mark.mounts
 def large_writes_take_turns(folder):
     def fill(name):
         body = {"payload": {"text": random.randbytes(90_000).hex()}, "filter": {}}
         return cluster[1].send("POST", f"/collections/{name}/points/payload?timeout=60", body).status
 
-    if "GRAPE_IS_ISOLATED" not in os.environ:
-        raise unittest.SkipTest("cannot mount a file system")
     mount(folder, "size=4g")
     names = "abcdefgh"
     try:
@@ -108,7 +104,3 @@ def large_writes_take_turns(folder):
             assert_nothing_stalled(cluster)
     finally:
         subprocess.run(["umount", "--lazy", folder], check=True)
-
-
-if __name__ == "__main__":
-    run_isolated(sys.modules[__name__])

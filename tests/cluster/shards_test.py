@@ -1,13 +1,11 @@
-#!/usr/bin/env python3
 """Sends the same random requests to a single server and to a cluster with five shards, and compares the replies."""
 
 import json
 import os
 import random
-import sys
 
 from cluster_support import Cluster
-from server_support import Server, run_cases
+from server_support import Server
 
 SEED = int(os.environ.get("GRAPE_SEED", random.SystemRandom().randrange(1 << 32)))
 RANDOM = random.Random(SEED)
@@ -248,7 +246,3 @@ def unusual_writes_have_the_same_effect_through_the_log(folder):
         assert len(got["points"]) > 6
         for name in ("id", "vector", "payload"):  # as text, because 1 == 1.0
             assert repr([each[name] for each in expected["points"]]) == repr([each[name] for each in got["points"]])
-
-
-if __name__ == "__main__":
-    run_cases(sys.modules[__name__])

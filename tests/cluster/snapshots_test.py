@@ -1,14 +1,12 @@
-#!/usr/bin/env python3
 """Tests snapshots in a cluster, and between a cluster and a single server."""
 
 import concurrent.futures
 import contextlib
 import os
 import signal
-import sys
 
 from cluster_support import Cluster, Load
-from server_support import Server, run_cases, wait_until
+from server_support import Server, wait_until
 
 CONFIG = {"vectors": {"one": {"size": 2, "distance": "Dot"},
                       "many": {"size": 2, "distance": "Dot", "multivector_config": {"comparator": "max_sim"}}},
@@ -162,7 +160,3 @@ def only_a_few_snapshots_wait_for_their_turn(folder):
             calls = [pool.submit(cluster[1].send, "POST", "/snapshots") for _ in range(6)]
             assert b"other snapshots" in next(concurrent.futures.as_completed(calls)).result().body
         assert sorted(each.result().status for each in calls) == [200] * 5 + [503]
-
-
-if __name__ == "__main__":
-    run_cases(sys.modules[__name__])

@@ -395,6 +395,7 @@ def main():
     parser.add_argument("--old", type=os.path.abspath, action="append", default=[], help="an earlier server")
     parser.add_argument("--only", default="", help="a regular expression for the names of the cases")
     arguments = parser.parse_args()
+    os.environ["GRAPE_SERVER"] = arguments.server
     if not isolate():
         return 0
     create_network(4)

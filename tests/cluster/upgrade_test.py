@@ -1,12 +1,10 @@
-#!/usr/bin/env python3
 """Upgrades a cluster node by node under load. GRAPE_OLD_SERVER is the grape-server of an earlier version."""
 
 import os
-import sys
-import unittest
 
+import pytest
 from cluster_support import Cluster, Load
-from server_support import Server, run_cases, wait_until
+from server_support import Server, wait_until
 
 SEARCHES = [{"query": [1, 2], "with_payload": True}, {"query": {"text": "word"}, "using": "text"},
             {"prefetch": [{"query": [1, 2]}, {"query": [2, 1]}], "query": {"fusion": "dbsf"}}]
@@ -36,7 +34,7 @@ def use_everywhere(cluster, name):
 
 def a_cluster_upgrades_node_by_node(folder):
     if "GRAPE_OLD_SERVER" not in os.environ:
-        raise unittest.SkipTest("needs the server of version 0.3; ./dev upgrade-cluster builds it")
+        pytest.skip("needs the server of version 0.3; ./dev upgrade-cluster builds it")
     split, stored = {"start_resharding": {"direction": "up"}}, set()
     with Mixed(folder) as cluster:
         cluster.create(shard_number=3)
@@ -61,7 +59,3 @@ def a_cluster_upgrades_node_by_node(folder):
         wait_until(lambda: cluster[1].send("GET", "/collections/c/cluster").result["shard_count"] == 4)
         cluster.check_agreement()
         assert cluster.ids() == stored
-
-
-if __name__ == "__main__":
-    run_cases(sys.modules[__name__])

@@ -20,12 +20,13 @@ foreach language, parts : conformance_runners
 endforeach
 # Other languages cannot load a library that contains a sanitizer. Builds with sanitizers have python=false.
 if get_option('python')
-  test('conformance python', python,
-    args: ['-B', files('runner.py'), package_parent, conformance_cases],
+  test('conformance python', find_program('env'),
+    args: ['python3', files('runner.py'), package_parent, conformance_cases],
     depends: [package_lib, package_module, package_files], suite: 'integration', timeout: 60)
   # Each script runs all tests of its language.
   foreach language : ['go', 'java', 'node', 'rust']
     test('conformance ' + language, files('../../bindings' / language / 'test.sh'),
-      args: meson.project_build_root() / 'capi', depends: grape_lib, suite: ['integration', 'slow'], timeout: 300)
+      args: meson.project_build_root() / 'capi', depends: grape_lib,
+      suite: ['integration', 'slow', 'extra'], timeout: 300)
   endforeach
 endif

@@ -7,31 +7,13 @@ Each case runs with a Database and with an AsyncDatabase. python_calls.py maps c
 """
 
 import functools
-import importlib.util
 import inspect
 import json
 import operator
-import os
 import sys
 import tempfile
 
-HERE = os.path.dirname(os.path.abspath(__file__))
-
-
-def use_package():
-    """Restarts in the Python environment of ./dev test, which has NumPy. Ends the program if it is not
-    installed there."""
-    build = os.environ.get("GRAPE_BUILD", os.path.join(HERE, "..", "..", "build"))
-    python = os.path.join(os.path.abspath(build), "python", "bin", "python3")
-    if sys.executable != python and os.path.exists(python):
-        os.execv(python, [python, "-B", *sys.argv])
-    if importlib.util.find_spec("numpy") is None:
-        print("skipped: packages: pip could not install NumPy\n0 passed, 0 failed, 1 skipped")
-        sys.exit(0)
-    sys.path.insert(0, sys.argv[1])
-
-
-use_package()
+sys.path.insert(0, sys.argv[1])
 import grapedb  # noqa: E402
 from comparison import Comparison  # noqa: E402
 from python_calls import Calls  # noqa: E402

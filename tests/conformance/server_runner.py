@@ -22,7 +22,7 @@ from server_rules import DIFFERENCES, GAPS, TRANSLATIONS, find_gap, for_cluster
 TESTS = os.path.dirname(os.path.dirname(os.path.abspath(__file__)))
 sys.path += [os.path.join(TESTS, "server"), os.path.join(TESTS, "differential"), os.path.join(TESTS, "cluster")]
 from cluster_support import Cluster  # noqa: E402
-from differential_test import finish, use_python_with_the_oracle  # noqa: E402
+from differential_test import finish, has_oracle  # noqa: E402
 from server_support import Server  # noqa: E402
 
 
@@ -55,7 +55,7 @@ class Run:
 
     def __init__(self, api, calls):
         self.api, self.calls = api, calls
-        self.passed, self.failed, self.skipped = 0, [], {}
+        self.passed, self.failed, self.not_applicable = 0, [], 0
         self.uses = collections.Counter()  # of gaps and differences, by reason
 
     def run_case(self, short_name, name, steps, needs_one_node):
@@ -67,7 +67,8 @@ class Run:
         if can_run and not self.run_steps([step for step, each in zip(steps, gaps) if each is None]):
             self.failed.append(f"{short_name}: {name}")
         elif gap:
-            self.skipped[f"inexpressible/{gap.name}/{short_name}"] = name
+            print(f"not applicable: {gap.name}/{short_name}: {name}")
+            self.not_applicable += 1
             self.uses[gap.reason] += 1
         else:
             self.passed += 1
@@ -117,12 +118,13 @@ class Run:
 
     def report(self):
         """Returns the exit code."""
-        for title, rules in (("cases skipped", GAPS), ("steps differ", DIFFERENCES)):
+        for title, rules in (("cases are not applicable", GAPS), ("steps differ", DIFFERENCES)):
             for rule in rules:
                 if self.api in rule.apis:
                     print(f"{self.uses[rule.reason]:4} {title}: {rule.reason}")
-        print(f"conformance {self.api}: {self.passed} passed, {len(self.failed)} failed")
-        return finish(self.passed, self.failed, self.skipped)
+        print(f"conformance {self.api}: {self.passed} passed, {len(self.failed)} failed, "
+              f"{self.not_applicable} not applicable")
+        return finish(self.passed, self.failed, {})
 
 
 class ClusterCalls:
@@ -136,10 +138,10 @@ class ClusterCalls:
 
 
 def main():
-    api = sys.argv[2]
+    os.environ["GRAPE_SERVER"], api = sys.argv[1:3]
     calls_class, server_class = (ClusterCalls, Cluster) if api == "cluster" else (RestCalls, Server)
     if api == "grpc":
-        if not use_python_with_the_oracle():
+        if not has_oracle():
             return finish(0, [], {"packages": "the Python package qdrant-client is not installed"})
         from grpc_calls import GrpcCalls as calls_class
     with tempfile.TemporaryDirectory(prefix="grape-server-") as folder, server_class(folder) as server:

@@ -14,14 +14,13 @@ library.
 """
 
 import argparse
+import importlib.util
 import os
 import sys
 import tempfile
 import time
 import traceback
 
-HERE = os.path.dirname(os.path.abspath(__file__))
-ROOT = os.path.dirname(os.path.dirname(HERE))
 QUESTIONS_IN_A_ROUND = 250
 QUICK = 500
 # A run of FULL_RUN queries must use each kind of condition in at least EACH_KIND of them. In a
@@ -31,20 +30,8 @@ QUESTIONS = {"search": "searches_agree", "scroll": "scrolls_agree", "count": "co
              "facet": "facets_agree", "ordered": "ordered_scrolls_agree", "get": "points_agree"}
 
 
-def use_python_with_the_oracle():
-    """Restarts in the Python environment of ./dev test if qdrant-client is not installed."""
-    try:
-        import qdrant_client  # noqa: F401
-        return True
-    except ImportError:
-        pass
-    other = os.path.join(os.environ.get("GRAPE_BUILD", os.path.join(ROOT, "build")), "python",
-                         "bin", "python3")
-    if os.environ.get("GRAPE_TEST_PYTHON") != other and os.path.exists(other):
-        os.environ["GRAPE_TEST_PYTHON"] = other
-        sys.stdout.flush()
-        os.execv(other, [other, "-B", *sys.argv])
-    return False
+def has_oracle():
+    return importlib.util.find_spec("qdrant_client") is not None
 
 
 def options():
@@ -147,7 +134,7 @@ def finish(passed, failed, skipped):
 def main():
     args = options()
     args.shared_object = os.path.abspath(args.shared_object)
-    if not use_python_with_the_oracle():
+    if not has_oracle():
         return finish(0, [], {"oracle": "the Python package qdrant-client is not installed"})
     if args.differences:
         from differences import DIFFERENCES

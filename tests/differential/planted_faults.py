@@ -20,6 +20,7 @@ import time
 
 HERE = os.path.dirname(os.path.abspath(__file__))
 ROOT = os.path.dirname(os.path.dirname(HERE))
+PYTHON = os.path.join(os.environ.get("GRAPE_BUILD", os.path.join(ROOT, "build")), "python", "bin", "python3")
 SOURCE = os.path.join(os.environ.get("GRAPE_BUILD", os.path.join(ROOT, "build")), "planted", "source")
 BUILD = os.path.join(SOURCE, "build", "test")
 CONFIGURE = ["-Doptimization=2", "-Ddebug=false", "-Ddebug_checks=true", "-Dtests=false",
@@ -147,7 +148,7 @@ def build_and_ask(path, args, operations):
     """Builds the copy as it is now and runs the differential test with it."""
     must(["ninja", "-C", BUILD, os.path.relpath(path, BUILD)])
     test = os.path.join(HERE, "differential_test.py")
-    return run([sys.executable, "-B", test, path, "--operations", str(operations), "--seed",
+    return run([PYTHON, "-B", test, path, "--operations", str(operations), "--seed",
                 str(args.seed)])
 
 

@@ -18,7 +18,7 @@ import sys
 import tempfile
 import time
 
-from differential_test import finish, use_python_with_the_oracle
+from differential_test import finish, has_oracle
 
 HERE = os.path.dirname(os.path.abspath(__file__))
 CASES, QUICK = 300, 60
@@ -108,7 +108,7 @@ def describe(world, kind, args, fault, route, body):
 
 
 def main():
-    if not use_python_with_the_oracle():
+    if not has_oracle():
         return finish(0, [], {"oracle": "the Python package qdrant-client is not installed"})
     from query_cases import KINDS
     from query_world import World

@@ -1,23 +1,14 @@
-#!/usr/bin/env python3
-"""Runs the demo on a terminal and with redirected output, and checks what it prints.
-
-Usage: demo_test.py DEMO
-"""
+"""Runs the demo on a terminal and with redirected output, and checks what it prints."""
 
 import os
 import re
 import shutil
 import subprocess
-import sys
-import tempfile
 
-from cases import run_cases
+from programs import built
+from terminal import open_terminal, read_terminal
 
-sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), "..", "support"))
-
-from terminal import open_terminal, read_terminal  # noqa: E402
-
-DEMO = os.path.abspath(sys.argv[1])
+DEMO = built("GRAPE_DEMO")
 ANY_ESCAPE = "\x1b"
 COLOUR = re.compile(r"\x1b\[[0-9;]+m")
 CLEAR_LINE = "\x1b[K"
@@ -114,19 +105,3 @@ def damaged_data_is_named(folder):
         done = run(folder, "--data", data)
         assert done.returncode == 1 and "definitions.npy" in done.stderr, done.stderr
         assert reason in done.stderr, done.stderr
-
-
-CASES = [in_a_log_it_shows_everything_and_leaves_nothing,
-         at_a_terminal_it_has_colour_and_keeps_to_the_width,
-         no_color_is_heeded_and_kept_databases_stay,
-         wrong_options_are_refused_with_the_usage,
-         damaged_data_is_named]
-
-
-def in_a_folder(case):
-    with tempfile.TemporaryDirectory() as folder:
-        case(folder)
-
-
-if __name__ == "__main__":
-    sys.exit(run_cases(CASES, in_a_folder))

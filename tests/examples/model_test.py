@@ -1,28 +1,22 @@
-"""Runs the examples that use a model as they are written, with fastembed and the real model, which they download.
-
-usage: model_test.py PACKAGE_PARENT
-"""
+"""Runs the examples that use a model as they are written, with fastembed and the real model, which they download."""
 
 import os
 import re
 import subprocess
-import sys
 import tempfile
 import unittest
 from pathlib import Path
 
-ROOT = Path(__file__).resolve().parents[2]
-ENVIRONMENT = Path(os.environ.get("GRAPE_BUILD", ROOT / "build"), "python-model").resolve()
-sys.path.insert(0, str(ROOT / "tests/lint"))
+from programs import ROOT, built
 
-import summary
+ENVIRONMENT = Path(os.environ.get("GRAPE_BUILD", ROOT / "build"), "python-model").resolve()
 
 
 class RealModel(unittest.TestCase):
     def output_of(self, program):
         if not any(ENVIRONMENT.glob("lib/*/site-packages/fastembed")):
             self.skipTest("fastembed is not installed")
-        variables = {"PYTHONPATH": os.path.abspath(sys.argv[1]), "FASTEMBED_CACHE_PATH": ENVIRONMENT / "models"}
+        variables = {"PYTHONPATH": Path(built("GRAPE_PACKAGE")).parent, "FASTEMBED_CACHE_PATH": ENVIRONMENT / "models"}
         with tempfile.TemporaryDirectory() as folder:
             done = subprocess.run([ENVIRONMENT / "bin/python", "-c", program], cwd=folder, env=os.environ | variables,
                                   capture_output=True, text=True, check=False)
@@ -50,7 +44,3 @@ from grapedb.embedders import local_model
                          for each in ("mean", "cls"))
 assert abs(mean @ mean - 1) < 1e-4 and 0 < mean @ first < 0.99
 """)
-
-
-if __name__ == "__main__":
-    summary.run("__main__")

@@ -1,9 +1,5 @@
-#!/usr/bin/env python3
 """Installs Grape in a temporary folder and tests the examples, commands and numbers of README.md,
-docs/c.md and docs/languages.md.
-
-Usage: readme_test.py BUILD FIRST_C FIRST_CC TRANSACTION_CC HYBRID_CC PLUGIN_CC
-"""
+docs/c.md and docs/languages.md."""
 
 import atexit
 import functools
@@ -12,13 +8,14 @@ import os
 import re
 import shutil
 import subprocess
-import sys
 import tempfile
 
-from cases import run_cases
+import programs
 
-BUILD, FIRST_C, FIRST_CC, TRANSACTION, HYBRID, PLUGIN = (os.path.abspath(each) for each in sys.argv[1:7])
+BUILD = os.path.abspath(programs.BUILD)
 ROOT = os.path.dirname(os.path.dirname(os.path.dirname(os.path.abspath(__file__))))
+FIRST_C, FIRST_CC, TRANSACTION, HYBRID, PLUGIN = (os.path.join(ROOT, "examples", each) for each in (
+    "c/first.c", "cpp/first.cc", "cpp/transaction.cc", "cpp/hybrid.cc", "plugin/host.cc"))
 STRICT = ["-pedantic", "-Wall", "-Wextra", "-Wconversion", "-Wshadow", "-Werror"]
 EXPECTED_C = "1 0.993884\n2 0.110432\n"
 EXPECTED_CPP = '1 0.993884 {"name":"east","year":1995}\n'
@@ -86,17 +83,17 @@ def header_example(name, comment):
     return "\n".join(line[len(comment) + 4:] for line in lines[begin:end + 1]) + "\n"
 
 
-def the_c_example_is_the_file():
+def test_the_c_example_is_the_file():
     assert blocks_of("docs/c.md", "c") == [read(FIRST_C)], "copy examples/c/first.c into docs/c.md"
     assert blocks_of("docs/c.md", "text") == [EXPECTED_C, EXPECTED_CPP]
 
 
-def the_cpp_examples_are_the_files():
+def test_the_cpp_examples_are_the_files():
     assert blocks_of("docs/c.md", "cpp") == [read(FIRST_CC), read(HYBRID)], \
         "copy examples/cpp/first.cc and hybrid.cc into docs/c.md"
 
 
-def the_examples_of_all_languages_are_in_their_pages():
+def test_the_examples_of_all_languages_are_in_their_pages():
     """Their own tests run the programs there. Lines may have another indentation."""
     pages = {"c": "docs/c.md", "cpp": "docs/c.md", "go": "bindings/go/README.md",
              "java": "bindings/java/README.md", "js": "bindings/node/README.md",
@@ -110,28 +107,28 @@ def unindented(text):
     return "\n".join(line.strip() for line in text.splitlines())
 
 
-def the_c_example_compiles_and_runs_twice():
+def test_the_c_example_compiles_and_runs_twice():
     compile_and_run_twice(["gcc", "-std=c99"], FIRST_C, shared(), EXPECTED_C)
 
 
-def the_cpp_example_compiles_and_runs_twice():
+def test_the_cpp_example_compiles_and_runs_twice():
     compile_and_run_twice(["g++", "-std=c++17"], FIRST_CC, shared(), EXPECTED_CPP)
 
 
-def the_example_of_transactions_compiles_and_runs():
+def test_the_example_of_transactions_compiles_and_runs():
     assert read(TRANSACTION) in read(os.path.join(ROOT, "docs", "transactions.md")), \
         "copy examples/cpp/transaction.cc into docs/transactions.md"
     compile_and_run_twice(["g++", "-std=c++17"], TRANSACTION, shared(), '{"state":"paid"} 0\n')
 
 
-def the_example_of_a_hybrid_search_compiles_and_runs():
+def test_the_example_of_a_hybrid_search_compiles_and_runs():
     with tempfile.TemporaryDirectory() as folder:
         program = os.path.join(folder, "hybrid")
         run(["g++", "-std=c++17", *STRICT, HYBRID, *shared(), "-o", program])
         assert '"points":[{"id":1,' in run([program])  # the reply also contains the time
 
 
-def a_program_with_its_own_leveldb_loads_the_library():
+def test_a_program_with_its_own_leveldb_loads_the_library():
     with tempfile.TemporaryDirectory() as folder:
         program = os.path.join(folder, "host")
         run(["g++", "-std=c++17", *STRICT, PLUGIN, *flags("--cflags"), "-lleveldb", "-ldl", "-o", program])
@@ -139,14 +136,14 @@ def a_program_with_its_own_leveldb_loads_the_library():
             assert run([program, folder, find("libgrape.so.0")]) == "Ships\n"
 
 
-def the_examples_of_the_headers_are_the_files():
+def test_the_examples_of_the_headers_are_the_files():
     for name, comment, path in (("grape.h", " * ", FIRST_C), ("grape.hpp", "// ", FIRST_CC)):
         program = read(path)
         program = program[program.index("#include"):]
         assert header_example(name, comment) == program, f"copy {path} into {name}"
 
 
-def the_static_library_contains_everything():
+def test_the_static_library_contains_everything():
     link = [*flags("--cflags"), "-L" + os.path.dirname(find("libgrape.a")), "-l:libgrape.a",
             "-lsleef", "-lstdc++", "-lm"]
     assert "libgrape" not in compile_and_run_twice(["gcc", "-std=c99"], FIRST_C, link, EXPECTED_C)
@@ -156,7 +153,7 @@ def the_static_library_contains_everything():
     assert exported and all(name.startswith("grape_") for name in exported), exported
 
 
-def the_installed_command_starts():
+def test_the_installed_command_starts():
     command = find("grape.1").replace(os.path.join("share", "man", "man1", "grape.1"),
                                       os.path.join("bin", "grape"))
     # The test runner sets LD_LIBRARY_PATH to the library in the build folder.
@@ -165,14 +162,14 @@ def the_installed_command_starts():
     assert installed() in run(["ldd", command], env=clean), "it finds another libgrape.so"
 
 
-def what_the_headers_refer_to_is_installed():
+def test_what_the_headers_refer_to_is_installed():
     for name in re.findall(r"\b(?:docs|schema)/(\w+\.\w+)", read(find("grape.h"))):
         find(name)
     with tempfile.TemporaryDirectory() as folder:
         run(["flatc", "--cpp", "-o", folder, find("request.fbs"), find("reply.fbs")])
 
 
-def the_size_of_the_library_is_roughly_right():
+def test_the_size_of_the_library_is_roughly_right():
     """README.md states the size of a release build; this build may contain more checks."""
     with tempfile.NamedTemporaryFile() as stripped:
         run(["strip", "-o", stripped.name, find("libgrape.so.0")])
@@ -181,7 +178,7 @@ def the_size_of_the_library_is_roughly_right():
     assert 0.7 < megabytes / float(written.group(1)) < 1.4, megabytes
 
 
-def the_packages_for_installing_are_those_of_dev():
+def test_the_packages_for_installing_are_those_of_dev():
     block = next(text for text in blocks_of("docs/c.md", "") if "apt-get install g++" in text)
     named = set(re.search(r"install ((?:.|\\\n)*?)\n(?! )", block).group(1).replace("\\", "").split())
     script = 'source tools/dev/packages.sh; echo "${BUILD_PACKAGES[@]}"'
@@ -189,7 +186,7 @@ def the_packages_for_installing_are_those_of_dev():
     assert named == needed - {"ccache", "libbenchmark-dev", "python3-minimal"}, named ^ needed
 
 
-def the_shell_commands_find_what_the_readme_shows():
+def test_the_shell_commands_find_what_the_readme_shows():
     block = next(text for text in blocks_of("examples/demo/README.md", "") if text.startswith("grape "))
     with tempfile.TemporaryDirectory() as folder:
         os.symlink(os.path.join(ROOT, "examples"), os.path.join(folder, "examples"))
@@ -202,26 +199,10 @@ def the_shell_commands_find_what_the_readme_shows():
     assert found == re.findall(r"^0\.\d+  \d+", table, re.M), printed
 
 
-def every_command_is_a_verb_of_dev():
+def test_every_command_is_a_verb_of_dev():
     verbs = set(re.findall(r"\./dev ([a-z]+)", read(os.path.join(ROOT, "README.md"))))
     known = subprocess.run([os.path.join(ROOT, "dev"), "help"], stdout=subprocess.PIPE, text=True,
                            check=True).stdout
     assert {"demo", "test"} <= verbs
     for verb in verbs:
         assert re.search(rf"^  {verb}\b", known, re.M), verb
-
-
-CASES = [the_c_example_is_the_file, the_cpp_examples_are_the_files,
-         the_examples_of_all_languages_are_in_their_pages,
-         the_c_example_compiles_and_runs_twice, the_cpp_example_compiles_and_runs_twice,
-         the_example_of_transactions_compiles_and_runs,
-         the_example_of_a_hybrid_search_compiles_and_runs,
-         a_program_with_its_own_leveldb_loads_the_library,
-         the_examples_of_the_headers_are_the_files, the_static_library_contains_everything,
-         the_installed_command_starts, what_the_headers_refer_to_is_installed,
-         the_size_of_the_library_is_roughly_right, the_packages_for_installing_are_those_of_dev,
-         the_shell_commands_find_what_the_readme_shows, every_command_is_a_verb_of_dev]
-
-
-if __name__ == "__main__":
-    sys.exit(run_cases(CASES, lambda case: case()))

@@ -91,8 +91,8 @@ class Skips(unittest.TestCase):
 
     def test_ci_does_not_excuse_missing_tools(self):
         found = test_results.Outcome()
-        found.skipped = ["differential.oracle", "python_documentation.packages", "langchain-qdrant.package",
-                         "conformance go.tools", "lint.mypy", "real_model.a", "conformance rest.inexpressible/a"]
+        found.skipped = ["differential.oracle", "python_tokens.a", "langchain-qdrant.package",
+                         "conformance go.tools", "lint.mypy", "real_model.a", "GraphData.a"]
         for ci, errors in (("", 0), ("true", 6)):
             with mock.patch.dict(os.environ, CI=ci):
                 self.assertEqual(len(run_tests.unlisted_skips([found])), errors)

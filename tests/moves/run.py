@@ -1,34 +1,36 @@
-#!/usr/bin/env python3
 """Runs the commands of docs/import.md that move data from Chroma, LanceDB and pgvector, and tries Hugging Face's
-tables and the real local models: run.py POSTGRES_PROGRAMS. `./dev moves` installs these packages."""
+tables and the real local models. `./dev moves` installs these packages. GRAPE_POSTGRES is the folder with
+PostgreSQL's programs."""
 
-import contextlib
 import os
 import re
 import shutil
 import subprocess
 import sys
-import tempfile
 
 import chromadb
 import datasets
 import grapedb
 import lancedb
 import numpy as np
+import pytest
 
 ROOT = os.path.dirname(os.path.dirname(os.path.dirname(os.path.abspath(__file__))))
-sys.path.append(os.path.join(ROOT, "tests", "examples"))
-from cases import run_cases
-
+POSTGRES = os.environ["GRAPE_POSTGRES"]
 VECTORS = np.random.default_rng(1).standard_normal((3000, 4), np.float32)
 ROWS = [{"id": i, "embedding": each.tolist(), "code": f"{i}.10", "even": i % 2 == 0} for i, each in enumerate(VECTORS)]
 FIELDS = [{"code": each["code"], "even": each["even"]} for each in ROWS]
 
 
+@pytest.fixture(autouse=True)
+def in_folder(folder, monkeypatch):
+    monkeypatch.chdir(folder)
+
+
 def run_command_for(source):
     with open(os.path.join(ROOT, "docs", "import.md"), encoding="utf-8") as file:
         command = re.search(rf"^\| {source} \| `(.*)` \|$", file.read(), re.M)[1].replace("\\|", "|")
-    path = os.pathsep.join([os.path.dirname(grapedb.__file__), sys.argv[1], os.environ["PATH"]])
+    path = os.pathsep.join([os.path.dirname(grapedb.__file__), POSTGRES, os.environ["PATH"]])
     subprocess.run(["bash", "-eo", "pipefail", "-c", command], check=True,
                    env=os.environ | {"PATH": path, "GRAPE_PYTHON": sys.executable})
 
@@ -41,7 +43,7 @@ def check(ids, payloads, distance):
         assert [each.payload for each in found] == payloads and np.array_equal([each.vector for each in found], VECTORS)
 
 
-def chroma():
+def test_chroma():
     ids = [str(each["id"]) for each in ROWS]
     items = chromadb.PersistentClient("chroma", chromadb.Settings(anonymized_telemetry=False)).create_collection(
         "items", embedding_function=None, configuration={"hnsw": {"space": "ip"}})
@@ -50,21 +52,21 @@ def chroma():
     check(ids, [each | {"document": point} for each, point in zip(FIELDS, ids, strict=True)], "Dot")
 
 
-def lance():
+def test_lance():
     table = lancedb.connect("lancedb").create_table("items", [*ROWS, ROWS[0] | {"id": -1}])
     table.delete("id = -1")
     run_command_for("LanceDB")
     check(range(len(ROWS)), FIELDS, "Euclid")
 
 
-def pgvector():
+def test_pgvector():
     user = "nobody" if os.geteuid() == 0 else None  # PostgreSQL refuses to run as root
     if user:
         shutil.chown(".", user)
     os.environ.update(PGHOST=os.getcwd(), PGUSER="postgres")
 
     def run(program, *words, **options):
-        subprocess.run([f"{sys.argv[1]}/{program}", *words], check=True, user=user, stdout=subprocess.DEVNULL,
+        subprocess.run([f"{POSTGRES}/{program}", *words], check=True, user=user, stdout=subprocess.DEVNULL,
                        **options)
 
     run("initdb", "--auth=trust", "--username=postgres", "db")
@@ -80,7 +82,7 @@ def pgvector():
     check(range(len(ROWS)), FIELDS, "Euclid")
 
 
-def hugging_face():
+def test_hugging_face():
     table = datasets.Dataset.from_list(ROWS).shuffle(1)
     for arguments in [(table,), (table.to_iterable_dataset(),),
                       (table["id"], table["embedding"], table.select_columns(["code", "even"]))]:
@@ -90,16 +92,7 @@ def hugging_face():
         check(range(len(ROWS)), FIELDS, "Dot")
 
 
-def local_models():
+def test_local_models():
     notes = grapedb.open("my.grape").create_collection("notes", model="local", text_field="text", language="english")
     notes.upsert_texts([1, 2, 3], ["The ferry leaves at nine.", "Bread needs salt.", "Oaks grow slowly."])
     assert [notes.ask(each)[0].id for each in ("When does the ship sail?", "baking", "trees")] == [1, 2, 3]
-
-
-def call(case):
-    with tempfile.TemporaryDirectory(prefix="grape-moves-") as folder, contextlib.chdir(folder):
-        case()
-
-
-if __name__ == "__main__":
-    sys.exit(run_cases([chroma, lance, pgvector, hugging_face, local_models], call))

@@ -9,6 +9,7 @@ import subprocess
 import sys
 
 import grapedb
+import pytest
 
 HERE = os.path.dirname(os.path.abspath(__file__))
 ROOT = os.path.dirname(os.path.dirname(HERE))
@@ -76,6 +77,7 @@ def search_files(question):
                        path=MODELS)
 
 
+@pytest.mark.extra
 def test_langchain_example():
     output = run_program(os.path.join(ROOT, "examples", "python", "langchain_search.py"))
     assert output.startswith("0.81  wedding:"), output
@@ -89,6 +91,7 @@ def run_program(*arguments, folder=".", path=""):
     return done.stdout
 
 
+@pytest.mark.extra
 def test_types():
     environment = dict(os.environ, MYPYPATH=os.path.dirname(PACKAGE))
     for target in (["--package", "grapedb"], [os.path.join(HERE, "typed_program.py")]):

@@ -1,16 +1,18 @@
 # Tests the Python package in the build folder. Builds with sanitizers skip them, because Python cannot load
 # their library.
-python = find_program('python3')
 upsert_memory = executable('upsert_memory', 'upsert_memory.c', dependencies: grape_dep,
   implicit_include_directories: false)
+# These need more packages than tests/requirements.txt has.
+extra_files = ['formats_test.py', 'pages_test.py', 'qdrant_test.py', 'questions_test.py', 'tables_test.py',
+  'tokens_test.py']
 foreach name : ['aio_test.py', 'arguments_test.py', 'batches_test.py', 'paging_test.py', 'deleting_test.py',
                 'collection_test.py', 'database_test.py', 'directory_test.py', 'readonly_test.py',
                 'documentation_test.py', 'embedders_test.py', 'pages_test.py', 'process_test.py',
                 'indexes_test.py', 'multi_index_test.py', 'qdrant_test.py', 'recall_test.py',
                 'languages_test.py', 'tokens_test.py', 'tables_test.py', 'formats_test.py', 'questions_test.py',
                 'calls_test.py', 'datatypes_test.py', 'searches_test.py', 'values_test.py', 'zero_vectors_test.py']
-  test('python_' + name.split('_')[0], python,
-    args: ['-B', files('run.py'), package_parent, files(name)],
-    env: {'UPSERT_MEMORY': upsert_memory.full_path()},
-    depends: [package_lib, package_module, package_program, upsert_memory], suite: 'integration', timeout: 120)
+  test('python_' + name.split('_')[0], find_program('env'), args: ['pytest', files(name)],
+    env: {'GRAPE_PACKAGE': package_parent / 'grapedb', 'GRAPE_UPSERT_MEMORY': upsert_memory.full_path()},
+    depends: [package_lib, package_module, package_program, package_files, upsert_memory],
+    suite: ['integration'] + (name in extra_files ? ['extra'] : []), timeout: 120)
 endforeach

@@ -18,6 +18,7 @@ import sys
 
 import grapedb
 import numpy as np
+import pytest
 
 from documentation_test import MODELS, PACKAGE, ROOT
 
@@ -85,7 +86,9 @@ def compile_fragment(language, text):
         "-I", ROOT + "/bindings/cpp", "-", text=PROGRAMS[language].format(text))
 
 
-def run_page(page):
+@pytest.mark.parametrize("page", ["README.md", "bindings/python/README.md",
+                                  *sorted(glob.glob("docs/*.md", root_dir=ROOT))])
+def test_page(page):
     with open(os.path.join(ROOT, page), encoding="utf-8") as file:
         blocks = re.findall(r"^```(\w*)\n(.*?)^```$", file.read(), re.M | re.S)
     left = {"python", "sh", "json", *PROGRAMS} - set(NOT_HERE.get(page, [""])[0].split())
@@ -110,15 +113,3 @@ def test_the_embedder_for_the_command_line():
         [program] = re.findall(r"^```python\n(.*?)^```$", file.read(), re.M | re.S)
     vectors = json.loads(run(sys.executable, "-c", program, text='["a ship", "a bee"]'))
     assert [len(vector) for vector in vectors] == [384, 384]
-
-
-def add_test(page):
-    def test():
-        run_page(page)
-
-    test.__name__ = "test_" + re.sub(r"\W", "_", page)
-    globals()[test.__name__] = test
-
-
-for path in ["README.md", "bindings/python/README.md", *sorted(glob.glob("docs/*.md", root_dir=ROOT))]:
-    add_test(path)

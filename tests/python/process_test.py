@@ -11,6 +11,7 @@ import grapedb
 import numpy as np
 
 from collection_test import words
+from programs import built
 
 
 def run(program, *options):
@@ -183,7 +184,7 @@ with grapedb.open("python.grape", background=False) as db:
     # With a fixed threshold, glibc returns each large buffer to the system. Otherwise the peak depends on
     # the layout of the heap, and differs by up to 18 MiB between runs.
     with unittest.mock.patch.dict(os.environ, MALLOC_MMAP_THRESHOLD_="131072"):
-        in_c = int(subprocess.check_output([os.environ["UPSERT_MEMORY"], "c.grape"]))
+        in_c = int(subprocess.check_output([built("GRAPE_UPSERT_MEMORY"), "c.grape"]))
         in_python = int(run(program))
     print(f"upserts of 4096 x 768 floats: {in_c} KiB in C, {in_python} KiB in Python")
     assert in_python <= in_c + 4096, (in_python, in_c)

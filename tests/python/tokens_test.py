@@ -6,12 +6,12 @@ import random
 import re
 import tempfile
 import unicodedata
-import unittest
 from pathlib import Path
 
 import grapedb
 import numpy as np
 import qdrant_edge as edge
+import pytest
 
 TEXTS = Path(os.environ.get("GRAPE_BUILD", Path(__file__).resolve().parents[2] / "build"), "texts")
 LANGUAGES = {"ca": "catalan", "da": "danish", "de": "german", "el": "greek", "en": "english", "es": "spanish",
@@ -22,7 +22,7 @@ PARAGRAPHS = 1000
 
 def paragraphs(code):
     if not TEXTS.exists():
-        raise unittest.SkipTest("packages: installation-guide-amd64 could not be downloaded")
+        pytest.skip("packages: installation-guide-amd64 could not be downloaded")
     packed = (TEXTS / f"install.{code}.txt.gz").read_bytes()
     text = gzip.decompress(packed).decode("koi8-r" if code == "ru" else "utf-8")
     found = [" ".join(each.split()) for each in text.split("\n\n") if len(each.split()) >= 5]

@@ -1,13 +1,11 @@
-#!/usr/bin/env python3
-"""Sends unusual requests that a single Qdrant accepts, over REST and gRPC: accepted_test.py GRAPE_SERVER [CASE]."""
+"""Sends unusual requests that a single Qdrant accepts, over REST and gRPC."""
 
 import math
 import pathlib
 import shutil
-import sys
 
 from client_test import QdrantClient, grpc, m, messages
-from server_support import Server, run_cases, wait_until
+from server_support import Server, wait_until
 
 VECTORS = m.VectorParams(size=2, distance="Cosine")
 
@@ -221,7 +219,3 @@ def erasing_needs_full_access(folder):
         assert server.send("POST", "/collections/c/points/delete", {"points": [1]}, full).result
         assert server.send("POST", "/erase_deleted", None, reader).status == 403 and has_secret()
         assert server.send("POST", "/erase_deleted", None, full).result is True and not has_secret()
-
-
-if __name__ == "__main__":
-    run_cases(sys.modules[__name__])

@@ -1,5 +1,4 @@
-#!/usr/bin/env python3
-"""Tests keys, tokens, TLS and the audit log: access_test.py GRAPE_SERVER [CASE]."""
+"""Tests keys, tokens, TLS and the audit log."""
 
 import base64
 import contextlib
@@ -12,11 +11,10 @@ import re
 import signal
 import ssl
 import subprocess
-import sys
 import time
 import urllib.parse
 
-from server_support import ROOT, Server, run_cases, wait_until
+from server_support import ROOT, Server, wait_until
 
 KEYS = {"service__api_key": "full", "service__read_only_api_key": "reader", "service__jwt_rbac": True}
 PUBLIC = {"/", "/healthz", "/livez", "/readyz"}
@@ -310,7 +308,3 @@ def strangers_cannot_fill_the_audit_log(folder):
             server.send("GET", "/collections")
     text = "".join(pathlib.Path(name).read_text(encoding="utf-8") for name in glob.glob(folder + "/db-audit/*"))
     assert text.count('"status":200') == 200 and 60 <= text.count('"status":401') <= 120
-
-
-if __name__ == "__main__":
-    run_cases(sys.modules[__name__])

@@ -1,5 +1,4 @@
-#!/usr/bin/env python3
-"""Tests the change feed as server-sent events: changes_test.py GRAPE_SERVER [CASE]. client_test.py tests gRPC."""
+"""Tests the change feed as server-sent events. client_test.py tests gRPC."""
 
 import contextlib
 import functools
@@ -9,12 +8,11 @@ import json
 import os
 import resource
 import socket
-import sys
 import threading
 import time
 
 from access_test import token
-from server_support import Server, run_cases, wait_until
+from server_support import Server, wait_until
 
 STREAM = "/collections/c/changes/stream"
 
@@ -199,6 +197,5 @@ def a_slow_client_delays_only_itself_and_learns_what_it_has_missed(folder):
         assert f"version {len(versions) + 1} is not kept" in commits
 
 
-if __name__ == "__main__":
+def setup_module():
     resource.setrlimit(resource.RLIMIT_NOFILE, (resource.getrlimit(resource.RLIMIT_NOFILE)[1],) * 2)
-    run_cases(sys.modules[__name__])

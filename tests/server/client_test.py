@@ -1,5 +1,4 @@
-#!/usr/bin/env python3
-"""Tests the server with Qdrant's Python client, over REST and gRPC: client_test.py GRAPE_SERVER [CASE]."""
+"""Tests the server with Qdrant's Python client, over REST and gRPC."""
 
 import datetime
 import glob
@@ -9,20 +8,12 @@ import queue
 import re
 import signal
 import subprocess
-import sys
 import warnings
 
-from server_support import ROOT, Server, run_cases
-
-sys.path.insert(0, os.path.join(ROOT, "tests", "differential"))
-from differential_test import finish, use_python_with_the_oracle  # noqa: E402
-
-if not use_python_with_the_oracle():
-    sys.exit(finish(0, [], {"packages": "the Python package qdrant-client is not installed"}))
-
-import grpc  # noqa: E402
-from google.protobuf import descriptor_pb2, descriptor_pool, json_format, message_factory  # noqa: E402
-from qdrant_client import QdrantClient, grpc as messages, models as m  # noqa: E402
+import grpc
+from google.protobuf import descriptor_pb2, descriptor_pool, json_format, message_factory
+from qdrant_client import QdrantClient, grpc as messages, models as m
+from server_support import ROOT, Server
 
 warnings.simplefilter("ignore")
 UUID = "6f9619ff-8b86-d011-b42d-00c04fc964ff"
@@ -432,7 +423,3 @@ def large_messages_pass_flow_control(folder):
             client.upsert("c", [m.PointStruct(id=i, vector=[1, 1], payload=payload) for i in range(8)])
             assert [point.payload for point in client.scroll("c")[0]] == [payload] * 8
             client.close()
-
-
-if __name__ == "__main__":
-    run_cases(sys.modules[__name__])

@@ -1,5 +1,4 @@
-#!/usr/bin/env python3
-"""Tests the dashboard in Chromium, through WebDriver: dashboard_test.py GRAPE_SERVER [CASE]."""
+"""Tests the dashboard in Chromium, through WebDriver."""
 
 import hashlib
 import json
@@ -7,10 +6,10 @@ import os
 import pathlib
 import random
 import sys
-import unittest
 
+import pytest
 from dashboard_support import open_page, wait_for
-from server_support import ROOT, Server, program, run_cases
+from server_support import ROOT, Server, program
 
 sys.path.append(os.path.join(ROOT, "tests", "cluster"))
 from cluster_support import Cluster
@@ -291,7 +290,7 @@ def collections_can_have_any_name(folder):
 
 def a_cluster_is_shown_even_without_a_majority(folder):
     if b"built without cluster mode" in pathlib.Path(program()).read_bytes():
-        raise unittest.SkipTest("the server has no cluster mode")
+        pytest.skip("the server has no cluster mode")
     with Cluster(folder, size=2) as cluster:
         cluster.create()
         cluster.wait_for_replicas([1, 2])
@@ -323,7 +322,3 @@ def a_directory_can_replace_the_page(folder):
         assert all(server.send("GET", "/dashboard/" + name).status == 404 for name in ("link", "../log", "page.js"))
     with Server(folder, service__enable_static_content=False) as server:
         assert server.send("GET", "/dashboard").status == 404
-
-
-if __name__ == "__main__":
-    run_cases(sys.modules[__name__])

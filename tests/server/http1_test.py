@@ -1,15 +1,13 @@
-#!/usr/bin/env python3
-"""Tests HTTP/1.1, mostly with hostile clients: http1_test.py GRAPE_SERVER [CASE]."""
+"""Tests HTTP/1.1, mostly with hostile clients."""
 
 import contextlib
 import gzip
 import json
 import re
 import select
-import sys
 import zlib
 
-from server_support import Server, read_to_end, run_cases, wait_until
+from server_support import Server, read_to_end, wait_until
 
 COUNT = b"POST /collections/c/points/count HTTP/1.1\r\n"
 UPSERT = b"PUT /collections/c/points HTTP/1.1\r\n"
@@ -228,7 +226,3 @@ def connections_are_limited(folder):
             with contextlib.suppress(OSError):
                 return server.send("GET", "/").status == 200
         wait_until(answers)
-
-
-if __name__ == "__main__":
-    run_cases(sys.modules[__name__])

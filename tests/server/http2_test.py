@@ -1,12 +1,10 @@
-#!/usr/bin/env python3
-"""Tests HTTP/2 and the framing of gRPC with hostile clients: http2_test.py GRAPE_SERVER [CASE]."""
+"""Tests HTTP/2 and the framing of gRPC with hostile clients."""
 
 import contextlib
 import gzip
 import struct
-import sys
 
-from server_support import Server, read_to_end, run_cases, wait_until
+from server_support import Server, read_to_end, wait_until
 
 DATA, HEADERS, RESET, SETTINGS, PING, GOAWAY, CONTINUATION = 0, 1, 3, 4, 6, 7, 9
 END_STREAM, ACKNOWLEDGE, END_HEADERS = 1, 1, 4
@@ -203,7 +201,3 @@ def a_write_does_not_start_after_its_grpc_timeout(folder):
                                         content_type="application/grpc", grpc_timeout=timeout))
                 bodies(connection, 1)
             assert (server.metric(late), server.count()) == (min(point, 2), 9 - max(point - 2, 0)), timeout
-
-
-if __name__ == "__main__":
-    run_cases(sys.modules[__name__])

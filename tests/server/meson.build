@@ -19,21 +19,29 @@ server_tests = {
   'storage': files('storage_test.py'),
   'transfer': files('transfer_test.py'),
 }
+with_server = {
+  'env': {'GRAPE_SERVER': grape_server.full_path(), 'GRAPE_PROGRAM': grape_program.full_path()},
+  'depends': [grape_server, grape_program],
+}
+# These need a browser, or more packages than tests/requirements.txt has.
+extra_names = ['accepted', 'client', 'dashboard', 'openapi', 'queries', 'reads', 'shard_keys']
 foreach name, script : server_tests
-  test('server_' + name, python, args: ['-B', script, grape_server],
-    env: {'GRAPE_PROGRAM': grape_program.full_path()}, depends: grape_program,
-    suite: name in ['dashboard', 'transfer'] ? ['server', 'slow'] : 'server', timeout: 120)
+  suites = name in ['dashboard', 'transfer'] ? ['server', 'slow'] : ['server']
+  test('server_' + name, find_program('env'), args: ['pytest', script], kwargs: with_server,
+    suite: suites + (name in extra_names ? ['extra'] : []), timeout: 120)
 endforeach
 if get_option('python')
-  test('server_package', python, args: ['-B', files('package_test.py'), grape_server],
-    env: {'GRAPE_PACKAGE': package_parent / 'grapedb', 'GRAPE_SYSTEM_CURL': system_curl_lib.full_path()},
-    depends: [package_program, package_files, system_curl_lib], suite: 'server', timeout: 120)
-endif
-foreach api : ['rest', 'grpc']
-  test('conformance ' + api, python,
-    args: ['-B', files('../conformance/server_runner.py'), grape_server, api, conformance_cases],
+  test('server_package', find_program('env'), args: ['pytest', files('package_test.py')],
+    env: {'GRAPE_SERVER': grape_server.full_path(), 'GRAPE_PACKAGE': package_parent / 'grapedb',
+          'GRAPE_SYSTEM_CURL': system_curl_lib.full_path()},
+    depends: [grape_server, package_program, package_files, get_variable('package_server', []), system_curl_lib],
     suite: 'server', timeout: 120)
+endif
+foreach api, suites : {'rest': ['server'], 'grpc': ['server', 'extra']}
+  test('conformance ' + api, find_program('env'),
+    args: ['python3', files('../conformance/server_runner.py'), grape_server, api, conformance_cases],
+    suite: suites, timeout: 120)
 endforeach
-test('differential_grpc', python,
-  args: ['-B', files('../differential/queries_test.py'), '--cases', '30', '--server', grape_server],
-  suite: ['server', 'slow'], timeout: 120)
+test('differential_grpc', find_program('env'),
+  args: ['python3', files('../differential/queries_test.py'), '--cases', '30', '--server', grape_server],
+  suite: ['server', 'slow', 'extra'], timeout: 120)

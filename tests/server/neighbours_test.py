@@ -1,5 +1,4 @@
-#!/usr/bin/env python3
-"""Tests that strangers and single clients cannot stop other clients: neighbours_test.py GRAPE_SERVER [CASE]."""
+"""Tests that strangers and single clients cannot stop other clients."""
 
 import contextlib
 import itertools
@@ -7,13 +6,12 @@ import json
 import resource
 import select
 import struct
-import sys
 import tempfile
 
 from access_test import KEYS, token
 from changes_test import STREAM, Events, create
 from http2_test import COUNT, END_HEADERS, END_STREAM, HEADERS, RESET, bodies, connect, frames, head, post
-from server_support import Server, read_to_end, run_cases, wait_until
+from server_support import Server, read_to_end, wait_until
 
 READER = {"api-key": "reader"}
 NO_WINDOW = struct.pack(">HI", 4, 0)  # a setting of HTTP/2: the server cannot send bodies
@@ -201,6 +199,5 @@ def one_client_leaves_streams_of_changes_for_others(folder):
         assert Events(server, headers=tenant("a")).next() == []
 
 
-if __name__ == "__main__":
+def setup_module():
     resource.setrlimit(resource.RLIMIT_NOFILE, (resource.getrlimit(resource.RLIMIT_NOFILE)[1],) * 2)
-    run_cases(sys.modules[__name__])

@@ -1,26 +1,16 @@
-#!/usr/bin/env python3
-"""Tests that /openapi.json is valid and describes the server: openapi_test.py GRAPE_SERVER [CASE].
+"""Tests that /openapi.json is valid and describes the server.
 
 `./dev openapi` sends far more requests, which schemathesis generates from the document.
 """
 
 import contextlib
 import json
-import os
-import sys
-
-from server_support import ROOT, Server, run_cases
-
-sys.path[:0] = [os.path.join(ROOT, "tests", each) for each in ("differential", "cluster")]
-from differential_test import finish, use_python_with_the_oracle
-
-if not use_python_with_the_oracle():
-    sys.exit(finish(0, [], {"packages": "the Python packages of the tests are not installed"}))
 
 import openapi_spec_validator
 from cluster_support import Cluster
 from openapi_requests import ONLY_ON_ONE_SERVER, PLAIN, READS, SERVICES, WRITES
 from openapi_support import COLLECTIONS, DENSE, Document, filling
+from server_support import Server
 
 KEY = "a key for all tests"
 
@@ -118,7 +108,3 @@ def errors_agree_with_the_document(folder):
                 ("POST", f"{PLAIN}/facet", {}, 400),
                 ("PUT", "/collections/new", {"vectors": {"size": 65537, "distance": "Dot"}}, 422)]:
             checked.send(method, url, body, status=status, is_valid=False)
-
-
-if __name__ == "__main__":
-    run_cases(sys.modules[__name__])

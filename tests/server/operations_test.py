@@ -1,5 +1,4 @@
-#!/usr/bin/env python3
-"""Tests settings, logs, metrics, snapshots, shutdown and crashes: operations_test.py GRAPE_SERVER [CASE].
+"""Tests settings, logs, metrics, snapshots, shutdown and crashes.
 
 The variable GRAPE_PROGRAM names the program `grape`; GRAPE_SEED repeats the random choices.
 """
@@ -17,11 +16,11 @@ import shutil
 import signal
 import socket
 import subprocess
-import sys
 import tarfile
 import threading
 
-from server_support import HAS_SANITIZER, ROOT, Server, program, read_to_end, run_cases, wait_until
+from programs import built
+from server_support import HAS_SANITIZER, ROOT, Server, program, read_to_end, wait_until
 
 
 def run(*words, code=0, stdin="", **environment):
@@ -123,7 +122,7 @@ def the_documentation_lists_all_settings(folder):
 def the_commands_of_the_documentation_work(folder):
     with open(os.path.join(ROOT, "docs", "server.md"), encoding="utf-8") as file:
         script = "".join(re.findall(r"^```sh\n(.*?)^```", file.read(), re.M | re.S))
-    path = os.path.dirname(os.path.abspath(os.environ["GRAPE_PROGRAM"])) + ":" + os.environ["PATH"]
+    path = os.path.dirname(built("GRAPE_PROGRAM")) + ":" + os.environ["PATH"]
     with Server(folder) as server:
         server.fill("words", 6038)
         done = subprocess.run(["bash", "-ec", script.replace("6333", str(server.port))], cwd=folder, text=True,
@@ -147,7 +146,7 @@ def grape_serve_starts_the_server(folder):
     path = os.environ["PATH"]
     os.environ["PATH"] = os.path.dirname(program())
     try:
-        with Server(folder, command=[os.path.abspath(os.environ["GRAPE_PROGRAM"]), "serve"]) as server:
+        with Server(folder, command=[built("GRAPE_PROGRAM"), "serve"]) as server:
             server.fill()
     finally:
         os.environ["PATH"] = path
@@ -322,7 +321,3 @@ def the_server_belongs_to_its_directory(folder):
         assert refused.status >= 400 and b"deleted or replaced" in refused.body, refused
         assert server.send("GET", "/health").status == 503
     assert os.listdir(path) == []
-
-
-if __name__ == "__main__":
-    run_cases(sys.modules[__name__])

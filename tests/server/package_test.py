@@ -6,12 +6,13 @@ import signal
 import subprocess
 import sys
 
-from server_support import ROOT, Server, program, run_cases, wait_until
+from programs import built
+from server_support import ROOT, Server, program, wait_until
 
 
 def install(folder: str, *names: str) -> list[str]:
     """Installs the launcher and these files of the package. Returns `grape serve`, without a server in PATH."""
-    package = os.environ["GRAPE_PACKAGE"]
+    package = built("GRAPE_PACKAGE")
     os.mkdir(f"{folder}/grapedb")
     shutil.copy(f"{ROOT}/bindings/python/grapedb_command.py", folder)
     for name in names:
@@ -57,9 +58,5 @@ def the_wheel_forwards_all_used_functions_of_libcurl(folder: str) -> None:
         return {word.partition("@")[0] for word in run("nm", option, path)[1].split() if word.startswith("curl_")}
 
     used = functions("--undefined-only", program())
-    missing = used - functions("--defined-only", os.environ["GRAPE_SYSTEM_CURL"])
+    missing = used - functions("--defined-only", built("GRAPE_SYSTEM_CURL"))
     assert used and not missing, f"add {missing} to packaging/server/system_curl.cc"
-
-
-if __name__ == "__main__":
-    run_cases(sys.modules[__name__])

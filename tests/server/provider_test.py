@@ -1,11 +1,10 @@
-#!/usr/bin/env python3
 """Tests a server that lets a provider compute the vectors of texts."""
 
 import os
 import sys
 from unittest import mock
 
-from server_support import ROOT, Server, run_cases
+from server_support import ROOT, Server
 
 sys.path.append(os.path.join(ROOT, "tests", "support"))
 from providers import KEY, MODEL, PROVIDERS, Provider
@@ -56,7 +55,3 @@ def failures_change_nothing_and_do_not_show_the_key(folder):
                 assert reply.status == 400 and cause in reply.body and server.count() == 0, reply
             provider.first_statuses, provider.texts_max = [429, 500], 2
             assert upsert(server, list("abcde")).result and server.count() == 5
-
-
-if __name__ == "__main__":
-    run_cases(sys.modules[__name__])

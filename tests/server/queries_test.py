@@ -1,15 +1,13 @@
-#!/usr/bin/env python3
-"""Tests members and corners of Qdrant's searches, over REST and gRPC: queries_test.py GRAPE_SERVER [CASE]."""
+"""Tests members and corners of Qdrant's searches, over REST and gRPC."""
 
 import math
 import random
 import statistics
-import sys
 import warnings
 
 from accepted_test import connect, with_both_apis
 from client_test import QdrantClient, m
-from server_support import Server, run_cases
+from server_support import Server
 
 dice = random.Random(44)
 
@@ -162,7 +160,3 @@ def only_searches_without_prefetches_cost_credits(folder):
             first, second = (server.send("POST", "/collections/c/points/query/batch", {"searches": [search] * 2})
                              for _ in range(2))
             assert first.status == 200 and f"requires {2 * cost} tokens".encode() in second.body, second
-
-
-if __name__ == "__main__":
-    run_cases(sys.modules[__name__])

@@ -1,14 +1,12 @@
-#!/usr/bin/env python3
-"""Tests the short ways through the server, and its reports: reads_test.py GRAPE_SERVER [CASE]."""
+"""Tests the short ways through the server, and its reports."""
 
 import contextlib
 import json
 import math
 import random
-import sys
 
 from client_test import connect, grpc, messages
-from server_support import Server, run_cases
+from server_support import Server
 
 ROUTE = "/collections/c/points/count"
 
@@ -63,7 +61,3 @@ def telemetry_has_only_measurements(folder):
         assert local["num_points"] == 3 and local["status"] == "green"
         assert not {"segments", "optimizations"} & set(local) and local["update_queue"] == {"length": 0, "op_num": 1}
         assert not {"memory", "hardware"} & set(telemetry)
-
-
-if __name__ == "__main__":
-    run_cases(sys.modules[__name__])

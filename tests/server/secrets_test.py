@@ -1,15 +1,15 @@
-"""Tests that no variable becomes a secret, and that names cannot forge logs: secrets_test.py GRAPE_SERVER [CASE]."""
+"""Tests that no variable becomes a secret, and that names cannot forge logs."""
 
 import json
 import os
 import signal
 import subprocess
-import sys
 from pathlib import Path
 from urllib.parse import quote
 
 from operations_test import run, write
-from server_support import Server, run_cases, wait_until
+from programs import built
+from server_support import Server, wait_until
 
 SECRETS = {"service.api_key": "", "service.alt_api_key": "", "service.read_only_api_key": "", "cluster.token": "",
            "storage.encryption_key": "passphrase:"}
@@ -50,7 +50,7 @@ def a_reload_with_a_variable_keeps_the_old_key(folder):
 
 def a_database_that_is_encrypted_with_a_variable_still_opens(folder):
     key = "passphrase:${KEY}"
-    subprocess.run([os.environ["GRAPE_PROGRAM"], "create", folder + "/db", "c", "--dim", "2"], check=True,
+    subprocess.run([built("GRAPE_PROGRAM"), "create", folder + "/db", "c", "--dim", "2"], check=True,
                    env={**os.environ, "GRAPE_KEY": key})
     with Server(folder, storage__encryption_key=key) as server:
         assert server.count() == 0 and "grape change-key" in server.log()
@@ -73,7 +73,3 @@ def names_are_escaped_in_logs_and_metrics(folder):
     warning, *_, error = run(file, "--config", file, "--port", "0", "--grpc-port", "0", code=1).splitlines()
     for text in (Path(server.log_path).read_text("utf-8"), audit, warning, error, metrics.replace("\\\\", "\\")):
         assert escaped in text and not set(text) & set(UNSAFE + "\x7f\x1b"), text
-
-
-if __name__ == "__main__":
-    run_cases(sys.modules[__name__])

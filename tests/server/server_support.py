@@ -1,8 +1,4 @@
-"""Shared helpers of the server's tests: starting the server, sending requests, running cases.
-
-The first argument of a test program is the path of `grape-server`, and an optional second one selects
-the cases whose name contains it. A case is a function whose only parameter is `folder`, a new directory.
-"""
+"""Shared helpers of the server's tests: starting the server that GRAPE_SERVER names, and sending requests."""
 
 import collections
 import contextlib
@@ -14,10 +10,10 @@ import signal
 import socket
 import subprocess
 import sys
-import tempfile
 import time
-import traceback
-import unittest
+
+sys.path.append(os.path.join(os.path.dirname(os.path.dirname(os.path.abspath(__file__))), "support"))
+from programs import built  # noqa: E402
 
 ROOT = os.path.dirname(os.path.dirname(os.path.dirname(os.path.abspath(__file__))))
 # Sanitizers need much memory of their own.
@@ -32,7 +28,7 @@ class Reply(collections.namedtuple("Reply", "status headers body")):
 
 
 def program():
-    return os.path.abspath(sys.argv[1])
+    return built("GRAPE_SERVER")
 
 
 def wait_until(condition, seconds=120):
@@ -131,26 +127,3 @@ def read_to_end(connection):
         while part := connection.recv(1 << 20):
             parts.append(part)
     return b"".join(parts)
-
-
-def run_cases(module):
-    wanted = sys.argv[2] if len(sys.argv) > 2 else ""
-    cases = [value for value in vars(module).values()
-             if inspect.isfunction(value) and value.__module__ == module.__name__
-             and list(inspect.signature(value).parameters) == ["folder"] and wanted in value.__name__]
-    failed = skipped = 0
-    for case in cases:
-        started = time.monotonic()
-        with tempfile.TemporaryDirectory(prefix="grape-server-") as folder:
-            try:
-                case(folder)
-            except unittest.SkipTest as reason:
-                print(f"skipped: {case.__name__}: {reason}")
-                skipped += 1
-            except Exception:  # pylint: disable=broad-except
-                traceback.print_exc(file=sys.stdout)
-                print(f"FAILED {case.__name__}")
-                failed += 1
-        print(f"{case.__name__}: {time.monotonic() - started:.1f} s", flush=True)
-    print(f"{len(cases) - failed - skipped} passed, {failed} failed, {skipped} skipped")
-    sys.exit(1 if failed else 0)

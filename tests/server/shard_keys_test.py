@@ -1,14 +1,12 @@
-#!/usr/bin/env python3
 """Checks collections with shard keys against one ordinary collection for each key."""
 
 import concurrent.futures
 import os
 import random
-import sys
 import threading
 
 from client_test import QdrantClient, m
-from server_support import Server, run_cases, wait_until
+from server_support import Server, wait_until
 
 SEED = int(os.environ.get("GRAPE_SEED", random.SystemRandom().randrange(1 << 32)))
 KEYS = ["eu", 7, "7", "a@b#%0", ""]
@@ -206,7 +204,3 @@ def mistakes_are_named(folder):
             assert reply.status == status and text.encode() in reply.body, (path, body, reply)
         assert server.send("PUT", "/collections/c/points/stream?shard_key=a", b'{"id": 1, "vector": [1, 2]}').result
         assert server.count() == 1
-
-
-if __name__ == "__main__":
-    run_cases(sys.modules[__name__])

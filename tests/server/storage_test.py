@@ -1,5 +1,4 @@
-#!/usr/bin/env python3
-"""Tests sharing, quotas and snapshots in S3: storage_test.py GRAPE_SERVER [CASE].
+"""Tests sharing, quotas and snapshots in S3.
 
 The variable GRAPE_PROGRAM names the program `grape`.
 """
@@ -13,18 +12,18 @@ import os
 import random
 import socket
 import subprocess
-import sys
 import time
-import unittest
 
-from server_support import ROOT, Server, run_cases, wait_until
+import pytest
+from programs import built
+from server_support import ROOT, Server, wait_until
 
 MINIO = os.path.join(os.environ.get("GRAPE_BUILD", os.path.join(ROOT, "build")), "minio", "bin", "minio")
 POINT = {"points": [{"id": 9, "vector": [1, 1]}]}
 
 
 def grape(folder, verb, *words, **variables):
-    return subprocess.run([os.environ["GRAPE_PROGRAM"], verb, folder + "/db", *words], capture_output=True, text=True,
+    return subprocess.run([built("GRAPE_PROGRAM"), verb, folder + "/db", *words], capture_output=True, text=True,
                           env={**os.environ, **variables}, check=False)
 
 
@@ -54,13 +53,14 @@ def responses_have_a_date(folder):
         assert before - 1 <= date.timestamp() <= time.time()
 
 
+@pytest.mark.extra
 def a_quota_allows_only_deletions(folder):
     with Server(folder) as server:
         server.fill()
         state = server.send("GET", "/quotas").result
         used = state["usage"]["disk_usage_percent"]
         if not 2 <= used <= 97:
-            raise unittest.SkipTest("the disk is nearly empty or full")
+            pytest.skip("the disk is nearly empty or full")
         assert state["config"] == {"enabled": False}
         for wrong in ({"max_disk_usage_percent": 0}, {"enabled": 1}, [], b"{"):
             assert server.send("PUT", "/quotas", wrong).status in (400, 422)
@@ -82,7 +82,7 @@ def a_quota_allows_only_deletions(folder):
 def minio(parent):
     """Starts a store with the bucket `backups`, and yields the settings of a server for it."""
     if not os.path.exists(MINIO):
-        raise unittest.SkipTest("MinIO is installed only with micromamba")
+        pytest.skip("MinIO is installed only with micromamba")
     with socket.create_server(("127.0.0.1", 0)) as probe:
         port = probe.getsockname()[1]
     os.makedirs(parent + "/minio/backups")
@@ -107,6 +107,7 @@ def minio(parent):
             process.kill()
 
 
+@pytest.mark.extra
 def snapshots_go_to_a_bucket(folder):
     text = random.Random(44).randbytes(1 << 20).hex()
     os.mkdir(folder + "/other")
@@ -130,7 +131,3 @@ def snapshots_go_to_a_bucket(folder):
         for name, cause in (("secret_key", b"SignatureDoesNotMatch"), ("bucket", b"NoSuchBucket")):
             with Server(folder, **{**settings, f"storage__snapshots_config__s3_config__{name}": "wrong"}) as server:
                 assert cause in server.send("POST", "/snapshots").body
-
-
-if __name__ == "__main__":
-    run_cases(sys.modules[__name__])

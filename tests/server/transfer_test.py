@@ -1,7 +1,6 @@
-#!/usr/bin/env python3
 """Tests how many points get into a database: from snapshots, from streams, and from another server.
 
-Usage: transfer_test.py GRAPE_SERVER [CASE]. The variable GRAPE_PROGRAM names the program `grape`.
+The variable GRAPE_PROGRAM names the program `grape`.
 """
 
 import contextlib
@@ -11,13 +10,13 @@ import io
 import json
 import os
 import subprocess
-import sys
 import tarfile
 import threading
 import time
 
 from access_test import KEYS, token
-from server_support import Server, run_cases, wait_until
+from programs import built
+from server_support import Server, wait_until
 
 FORM = {"content-type": "multipart/form-data; boundary=edge"}
 
@@ -187,7 +186,7 @@ def a_crash_during_a_recovery_leaves_the_old_or_the_new_collection(folder):
         assert not os.path.exists(folder + "/db-snapshots/incomplete-restore")
         assert server.count("d") in (3, 100_000)
         assert recover(server, "file:///" + name, "d").result and server.count("d") == 100_000
-    subprocess.run([os.environ["GRAPE_PROGRAM"], "verify", folder + "/db"], check=True, capture_output=True)
+    subprocess.run([built("GRAPE_PROGRAM"), "verify", folder + "/db"], check=True, capture_output=True)
 
 
 def lines_of(ids):
@@ -229,7 +228,7 @@ def a_stream_of_lines_ends_when_its_token_is_revoked(folder):
 
 def import_copies_a_running_server(folder):
     def grape_import(*words, key="secret"):
-        done = subprocess.run([os.environ["GRAPE_PROGRAM"], "import", folder + "/copy/db", *words, "--from-qdrant",
+        done = subprocess.run([built("GRAPE_PROGRAM"), "import", folder + "/copy/db", *words, "--from-qdrant",
                                f"http://127.0.0.1:{source.port}/"], env={**os.environ, "QDRANT_API_KEY": key},
                               capture_output=True, text=True, timeout=100, check=False)
         print(done.stdout + done.stderr)
@@ -263,7 +262,3 @@ def import_copies_a_running_server(folder):
                 for server in (source, copy):
                     server.send("PATCH", "/collections/" + each, {"strict_mode_config": {"enabled": False}})
                 assert all_points(copy, each) == all_points(source, each)
-
-
-if __name__ == "__main__":
-    run_cases(sys.modules[__name__])

@@ -1,8 +1,7 @@
-#!/usr/bin/env python3
-"""Tests the databases and commands of version 0.1: upgrade_test.py GRAPE [LIBINTERRUPT [--all]].
+"""Tests the databases and commands of version 0.1.
 
-make_databases.py has written the databases. With --all, the upgrade is interrupted at every call that changes a
-file, instead of a sample. tests/integration/cli must be in PYTHONPATH.
+make_databases.py has written the databases. With GRAPE_ALL_CALLS=1, the upgrade is interrupted at every call that
+changes a file, instead of a sample.
 """
 
 import fcntl
@@ -11,12 +10,13 @@ import os
 import random
 import re
 import shutil
-import sys
 import tarfile
 from pathlib import Path
 
-from cli_support import files_of, fill, flip_byte, grape, run_cases, start
+import pytest
+from cli_support import files_of, fill, flip_byte, grape, start
 from old_databases_test import expect_same
+from programs import built
 from sample_database import request
 
 DAMAGED, BUSY = 7, 6
@@ -34,7 +34,7 @@ def unpack(folder, name):
 
 
 def preloaded(**variables):
-    return {**os.environ, "LD_PRELOAD": os.path.abspath(sys.argv[2]), **variables}
+    return {**os.environ, "LD_PRELOAD": built("GRAPE_INTERRUPT"), **variables}
 
 
 def expect_whole(work):
@@ -63,6 +63,7 @@ def databases_give_the_answers_of_0_1(folder):
         expect_whole(unpack(folder, name))
 
 
+@pytest.mark.preloads
 def idempotency_keys_stay_valid(folder):
     """Keys expire after a day, so the clock is set back to when the database was written."""
     work = unpack(folder, "killed")
@@ -84,6 +85,7 @@ def versions_stay_valid(folder):
     grape(work, "verify", "db")
 
 
+@pytest.mark.preloads
 def an_interrupted_upgrade_loses_nothing(folder):
     def open_with(work, **variables):
         with start(work, "count", "db", "small", env=preloaded(**variables)) as process:
@@ -96,7 +98,7 @@ def an_interrupted_upgrade_loses_nothing(folder):
     assert len(renames) == 2, calls
     sample = random.Random(1).sample(range(renames[0]), 4) + [at + step for at in renames for step in (-3, 0, 1)]
     for variable in ("KILL_AT", "FAIL_AT"):
-        for at in range(len(calls)) if "--all" in sys.argv else sample:
+        for at in range(len(calls)) if "GRAPE_ALL_CALLS" in os.environ else sample:
             work = unpack(folder, "killed")
             open_with(work, **{variable: str(at)})
             (work / "db/socket").unlink(missing_ok=True)
@@ -175,9 +177,3 @@ def old_commands_and_members_work(folder):
     info = request(folder, {"database_info": {}})[0]
     assert info["recovered_tail_bytes"] == 0
     assert {"merges_started", "merges_done", "vectors_merged"} <= info["background"].keys()
-
-
-if __name__ == "__main__":
-    if len(sys.argv) < 3:  # builds with sanitizers or for another machine have no library to preload
-        del an_interrupted_upgrade_loses_nothing, idempotency_keys_stay_valid
-    run_cases(sys.modules[__name__])

@@ -1,14 +1,17 @@
 #!/usr/bin/env python3
-"""Runs all tests of a build folder and counts the test cases.
+"""Runs the tests of a build folder and counts the test cases.
 
 `./dev test` and the sanitizer commands call this. It gets the list of test programs from Meson, runs
 them in parallel, and prints the total as its last line: `N passed, N failed, N skipped`. It fails if
 no case passed, a case failed, a program crashed or printed no result, or a skipped case is not listed
 in tests/skips.txt.
+
+The second tier consists of the suite `extra`, and of the cases with pytest's marker `extra`.
 """
 
 import argparse
 import concurrent.futures
+import contextlib
 import fnmatch
 import json
 import os
@@ -20,12 +23,18 @@ import sys
 import tempfile
 import threading
 import time
+from pathlib import Path
 
+import selection
 from test_results import Outcome, read_headlines, read_outcome, read_skips
 
 ROOT = os.path.dirname(os.path.dirname(os.path.dirname(os.path.abspath(__file__))))
 SKIPS = os.path.join("tests", "skips.txt")
 TAIL_LINES = 60
+# The file in the build folder with the wall and CPU time of each program's last complete run.
+TIMES = "test-times.json"
+# Suite of tests that run `meson install`, and therefore need all installed targets.
+INSTALLS_SUITE = "installs"
 # Suite of tests that check the repository, not the library. Sanitizer runs leave it out.
 TREE_SUITE = "tree"
 # Suite of tests that would mostly wait for the disk. Their temporary files are in memory if there is room.
@@ -48,58 +57,98 @@ def options():
     parser.add_argument("--sanitizer", action="store_true", help=argparse.SUPPRESS)
     parser.add_argument("--emulator", help=argparse.SUPPRESS)
     parser.add_argument("--print-targets", action="store_true", help=argparse.SUPPRESS)
+    parser.add_argument("--print-suites", action="store_true", help=argparse.SUPPRESS)
+    tiers = parser.add_mutually_exclusive_group()
+    tiers.add_argument("--all", action="store_true", help="also run the second tier, which needs more tools and time")
+    tiers.add_argument("--extra", action="store_true", help="run only the second tier")
+    parser.add_argument("--only", metavar="SUITE", action="append", default=[],
+                        help="run only this suite, such as `server`; can be repeated")
     parser.add_argument("--without", metavar="SUITE", action="append", default=[],
                         help="leave out a suite, such as `unit`; can be repeated")
-    parser.add_argument("--filter", default="", help="run only tests or cases whose name contains this text")
+    parser.add_argument("--filter", metavar="TEXT", default="",
+                        help="run only programs, source files or cases of both tiers whose name contains this text")
     parser.add_argument("--quick", action="store_true", help="leave out slow tests (suite `slow`)")
     parser.add_argument("--jobs", type=int, default=os.cpu_count() or 1)
     return parser.parse_args()
 
 
 def ask_meson(what, args):
-    return json.loads(subprocess.run(["meson", "introspect", what, args.build], check=True,
-                                     stdout=subprocess.PIPE, text=True).stdout)
+    """Returns what `meson introspect` prints, without the time that Meson needs to start."""
+    return json.loads(Path(args.build, "meson-info", f"intro-{what}.json").read_bytes())
 
 
-def list_tests(args):
+def list_tests(args, targets):
+    tiers = {2} if args.extra else {1, 2} if args.all or args.filter else {1}
+    left_out = {*args.without, *["slow"] * args.quick, *[TREE_SUITE] * args.sanitizer}
+    if selection.EXTRA_SUITE in left_out:
+        tiers.discard(2)
     tests = []
-    for test in ask_meson("--tests", args):
+    for test in ask_meson("tests", args):
         # Meson prefixes suites with the project: `grape:unit`.
-        test["suites"] = {suite.rpartition(":")[2] for suite in test["suite"]}
-        if (args.quick and "slow" in test["suites"]) or set(args.without) & set(test["suites"]):
+        test["suites"] = {suite.partition(":")[2] for suite in test["suite"]} - {""}
+        if selection.needs_packages(test):
+            test["suites"].add("pytest")
+        if left_out & test["suites"] or (args.only and test["suites"].isdisjoint(args.only)):
             continue
-        if args.sanitizer and TREE_SUITE in test["suites"]:
+        if not selection.choose(test, tiers, args.filter, targets, Path(args.build)):
             continue
-        if args.emulator and not emulate(test, args):
+        if args.emulator and not emulate(test, args, targets):
             continue
         tests.append(test)
-    # Start long tests first, so that all cores finish at about the same time. Tests that must run
-    # alone come last.
-    tests.sort(key=lambda test: (not test["is_parallel"], -test["priority"], -test["timeout"]))
     return tests
 
 
-def targets_of(tests, args):
+def key_of(test):
+    """Returns the name of the test in TIMES. The tiers of one program have separate times."""
+    return test["name"] + test.get("part", "")
+
+
+def read_times(args):
+    try:
+        return json.loads(Path(args.build, TIMES).read_bytes())
+    except (OSError, ValueError):
+        return {}
+
+
+def save_times(tests, args):
+    times = read_times(args) | {key_of(test): test["times"] for test in tests if "times" in test}
+    Path(args.build, TIMES).write_text(json.dumps(times, indent=1, sort_keys=True), encoding="utf-8")
+
+
+def longest_first(tests, times):
+    """In this order, all cores finish at about the same time. Tests without a known time come first."""
+    return sorted(tests, reverse=True, key=lambda test: (
+        times.get(key_of(test), {}).get("wall_s", float("inf")), test["priority"], test["timeout"]))
+
+
+def targets_of(tests, args, targets):
     """Returns the files that ninja must build for the tests."""
     needed = {target for test in tests for target in test["depends"]}
-    return [os.path.relpath(path, args.build) for target in ask_meson("--targets", args)
-            if target["id"] in needed for path in target["filename"]]
+    installs = any(INSTALLS_SUITE in test["suites"] for test in tests)
+    return [os.path.relpath(path, args.build) for target in targets
+            if target["id"] in needed or (installs and target["installed"]) for path in target["filename"]]
 
 
-def emulate(test, args):
+def emulate(test, args, targets):
     """Lets the emulator run the programs of a test. Returns False if the test cannot run this way: tests that
     check the repository start no program, and Python cannot load a library for another CPU."""
-    if test["name"] in UNEMULATED:
+    kinds = {path: target["type"] for target in targets for path in target["filename"]}
+
+    def path_of(word):
+        # Meson gives the paths of some built files relative to the build folder.
+        return os.path.normpath(os.path.join(args.build, word))
+
+    def wrapped(word):
+        return emulated(path_of(word), args) if kinds.get(path_of(word)) == "executable" else word
+
+    used = [kinds.get(path_of(word)) for word in [*test["cmd"], *test["env"].values()]]
+    loads_library = "shared library" in used or "GRAPE_PACKAGE" in test["env"]
+    if test["name"] in UNEMULATED or "executable" not in used or (loads_library and used[0] != "executable"):
         return False
-    # Meson gives the paths of some built files relative to the build folder.
-    paths = [os.path.normpath(os.path.join(args.build, word)) for word in test["cmd"]]
-    built = [path for path in paths if path.startswith(args.build + os.sep) and os.path.isfile(path)
-             and os.access(path, os.X_OK)]
-    programs = [path for path in built if not path.endswith(".so") and ".so." not in path]
-    if not programs or (programs != built and paths[0] not in programs):
-        return False
-    test["cmd"] = [emulated(path, args) if path in programs else word
-                   for word, path in zip(test["cmd"], paths)]
+    test["cmd"] = [wrapped(word) for word in test["cmd"]]
+    test["env"] = {name: wrapped(value) for name, value in test["env"].items()}
+    positive, negative = selection.google_filter(test)
+    selection.set_google_filter(test, positive, negative + UNEMULATED_CASES)
     return True
 
 
@@ -113,73 +162,77 @@ def emulated(program, args):
     return script
 
 
-def is_program_chosen(test, wanted):
-    """Whether to run the program. GoogleTest programs always run, and filter their own cases."""
-    is_google_test = "unit" in test["suites"] and not test["name"].startswith("fuzz_")
-    return not wanted or wanted in test["name"] or is_google_test
-
-
 def has_memory_folder():
     return os.access(MEMORY_FOLDER, os.W_OK) and shutil.disk_usage(MEMORY_FOLDER).free >= MEMORY_FREE_BYTES_MIN
 
 
-def environment(test, args, json_path):
+def environment(test, args, report_path):
     result = dict(os.environ, **test["env"])
-    result["GTEST_OUTPUT"] = "json:" + json_path
+    result["GTEST_OUTPUT"] = "json:" + report_path
     result["GTEST_COLOR"] = "no"
     if MANY_SYNCS_SUITE in test["suites"] and has_memory_folder():
         result["TMPDIR"] = MEMORY_FOLDER
     if args.quick:
         result["GRAPE_TEST_QUICK"] = "1"
-    if args.filter and args.filter not in test["name"]:
-        result["GTEST_FILTER"] = f"*{args.filter}*"
-    if args.emulator:
-        result["GTEST_FILTER"] = result.get("GTEST_FILTER", "*") + "-" + ":".join(UNEMULATED_CASES)
     return result
 
 
-def run_program(test, args, log_path, json_path):
-    """Returns the exit code and whether the program timed out.
+def run_program(test, args, log_path, report_path):
+    """Returns the exit code, whether the program timed out, and its CPU time with that of the children it waited for.
 
     The program gets its own process group, so that a timeout also kills its child processes.
     """
     timeout = test["timeout"] * args.timeout_factor if test["timeout"] > 0 else None
+    # With --verbose, the log names the case that crashes or hangs.
+    more = ["--verbose", "--junitxml=" + report_path] if selection.uses_pytest(test) else []
     with open(log_path, "wb") as log:
-        process = subprocess.Popen(test["cmd"], env=environment(test, args, json_path),
+        process = subprocess.Popen(test["cmd"] + more, env=environment(test, args, report_path),
                                    cwd=test["workdir"] or args.build, stdin=subprocess.DEVNULL,
                                    stdout=log, stderr=subprocess.STDOUT, start_new_session=True)
-        try:
-            return process.wait(timeout), False
-        except subprocess.TimeoutExpired:
+    timed_out = threading.Event()
+
+    def kill():
+        timed_out.set()
+        with contextlib.suppress(ProcessLookupError):
             os.killpg(process.pid, signal.SIGKILL)
-            return process.wait(), True
+
+    timer = threading.Timer(timeout, kill)
+    timer.daemon = True
+    timer.start()
+    _, status, usage = os.wait4(process.pid, 0)
+    timer.cancel()
+    process.returncode = os.waitstatus_to_exitcode(status)
+    return process.returncode, timed_out.is_set(), usage.ru_utime + usage.ru_stime
 
 
 def run_test(test, args, folder):
     base = os.path.join(folder, str(id(test)))
     started = time.monotonic()
-    json_path, log_path = base + ".json", base + ".txt"
+    report_path, log_path = base + (".xml" if selection.uses_pytest(test) else ".json"), base + ".txt"
     try:
-        exit_code, timed_out = run_program(test, args, log_path, json_path)
+        exit_code, timed_out, cpu_s = run_program(test, args, log_path, report_path)
     except OSError as error:
         outcome = Outcome()
         outcome.fail(f"cannot start: {error}")
-        report(test, outcome, 0, "")
+        report(test, outcome, 0, 0, "")
         return outcome
     with open(log_path, encoding="utf-8", errors="replace") as log:
         output = log.read()
-    outcome = read_outcome(test["name"], exit_code, timed_out, output, json_path)
+    outcome = read_outcome(test["name"], exit_code, timed_out, output, report_path)
     if args.filter and outcome.problems == ["ran no test case"]:
-        return Outcome()  # the filter matches no case of this program
-    report(test, outcome, time.monotonic() - started, output)
+        return Outcome()  # this build leaves out the matching cases
+    wall_s = time.monotonic() - started
+    if not (outcome.failed or args.quick) and args.filter in test["name"]:
+        test["times"] = {"wall_s": round(wall_s, 2), "cpu_s": round(cpu_s, 2)}
+    report(test, outcome, wall_s, cpu_s, output)
     return outcome
 
 
-def report(test, outcome, seconds, output):
+def report(test, outcome, wall_s, cpu_s, output):
     with print_lock:
         word = "FAILED" if outcome.failed else "ok"
         print(f"{word:6} {test['name']:40} {outcome.passed:5} passed {outcome.failed:3} failed "
-              f"{len(outcome.skipped):3} skipped {seconds:7.1f} s", flush=True)
+              f"{len(outcome.skipped):3} skipped {wall_s:7.1f} s {cpu_s:7.1f} s CPU", flush=True)
         for line in read_headlines(test["name"], output):
             print(line, flush=True)
         if outcome.failed:
@@ -222,15 +275,20 @@ def unlisted_skips(outcomes):
 
 def main():
     args = options()
-    args.build = os.path.abspath(args.build)
-    tests = [test for test in list_tests(args) if is_program_chosen(test, args.filter)]
+    args.build = os.path.realpath(args.build)
+    targets = ask_meson("targets", args)
+    tests = longest_first(list_tests(args, targets), read_times(args))
     if args.print_targets:
-        print(*targets_of(tests, args))
+        print(*targets_of(tests, args, targets))
+    if args.print_suites:
+        print(*sorted({suite for test in tests for suite in test["suites"]}))
+    if args.print_targets or args.print_suites:
         return 0
     folder = os.path.join(args.build, "results")
     os.makedirs(folder, exist_ok=True)
     with tempfile.TemporaryDirectory(dir=folder) as results:
         outcomes = run_all(tests, args, results)
+    save_times(tests, args)
     problems = unlisted_skips(outcomes)
     for problem in problems:
         print("FAILED " + problem)

@@ -1,13 +1,14 @@
 """Reads the results of one test program.
 
-GoogleTest programs write a JSON file. Other test programs (C, Python, shell) must end their output
+GoogleTest programs write a JSON file, and pytest an XML file. Other test programs must end their output
 with a line `N passed, N failed, N skipped`, and print a line `skipped: CASE: REASON` for each skipped
-case. The full name of such a case is PROGRAM.CASE, with the program's name in meson.build.
+case. The full name of a case without GoogleTest is PROGRAM.CASE, with the program's name in meson.build.
 """
 
 import json
 import re
 import signal
+from xml.etree import ElementTree
 
 SUMMARY = re.compile(r"^(\d+) passed, (\d+) failed, (\d+) skipped\s*$", re.M)
 SKIPPED = re.compile(r"^skipped: ([^:\n]+):? *(.*)$", re.M)
@@ -28,17 +29,20 @@ class Outcome:
         self.problems.append(problem)
 
 
-def read_outcome(name, exit_code, timed_out, output, json_path):
+def read_outcome(name, exit_code, timed_out, output, report_path):
     """Returns the outcome of a program. `exit_code` is negative if a signal ended it."""
     outcome = Outcome()
     summary = False
     try:
-        with open(json_path, encoding="utf-8", errors="replace") as file:
-            add_gtest(outcome, json.load(file))
+        with open(report_path, encoding="utf-8", errors="replace") as file:
+            if report_path.endswith(".xml"):
+                add_pytest(outcome, name, ElementTree.parse(file))
+            else:
+                add_gtest(outcome, json.load(file))
         summary = True
     except FileNotFoundError:
         summary = add_printed(outcome, name, output)
-    except (ValueError, KeyError, TypeError) as error:
+    except (ValueError, KeyError, TypeError, ElementTree.ParseError) as error:
         outcome.fail(f"cannot read its result file: {error}")
     judge_end(outcome, exit_code, timed_out, summary)
     return outcome
@@ -78,6 +82,16 @@ def add_gtest(outcome, report):
             # Disabled cases count as skipped; cases that the filter excludes do not.
             elif "DISABLED_" in name:
                 outcome.skipped.append(name)
+
+
+def add_pytest(outcome, name, report):
+    for case in report.iter("testcase"):
+        if problems := case.findall("failure") + case.findall("error"):
+            outcome.fail(case.get("name") + ": " + problems[0].get("message", "").partition("\n")[0][:200])
+        elif case.find("skipped") is not None:
+            outcome.skipped.append(f"{name}.{case.get('name')}")
+        else:
+            outcome.passed += 1
 
 
 def add_printed(outcome, name, output):

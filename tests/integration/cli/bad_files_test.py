@@ -1,14 +1,12 @@
-#!/usr/bin/env python3
 """Tests the import of invalid files. The error must name the file, the position and the reason, and
-points that were already imported must stay: bad_files_test.py GRAPE."""
+points that were already imported must stay."""
 
 import gzip
 import json
 import os
 import struct
-import sys
 
-from cli_support import (count, grape, make, npy_bytes, rows, run_cases, write, write_lines,
+from cli_support import (count, grape, make, npy_bytes, rows, write, write_lines,
                          write_npy)
 
 GOOD = "{'descr': '<f4', 'fortran_order': False, 'shape': (2, 3), }"
@@ -279,7 +277,3 @@ def options_that_do_not_go_together(folder):
     grape(folder, *base, lines, "--vector-field", "vector", "--id-field", "v", code=4,
           text="line 1: v: is required")
     assert count(folder) == 0
-
-
-if __name__ == "__main__":
-    run_cases(sys.modules[__name__])

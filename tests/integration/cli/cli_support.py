@@ -1,28 +1,17 @@
-"""Shared helpers of the command line tests: running grape, writing vector files, running cases.
+"""Shared helpers of the command line tests: running grape, which GRAPE_PROGRAM names, and writing vector files."""
 
-The first argument of a test program is the path of `grape`. Its cases are functions with one
-parameter, `folder`: a new directory, in which grape runs.
-"""
-
-import inspect
 import json
 import os
-import shutil
 import struct
 import subprocess
 import sys
-import tempfile
-import traceback
 
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), "..", "..", "support"))
 
+from programs import built  # noqa: E402
 from terminal import open_terminal, read_terminal  # noqa: E402
 
-GRAPE = os.path.abspath(sys.argv[1])
-
-
-class Skip(Exception):
-    """The case cannot run here; the message says why."""
+GRAPE = built("GRAPE_PROGRAM")
 
 
 class Ran:
@@ -149,29 +138,3 @@ def flip_byte(path, offset):
         byte = file.read(1)[0]
         file.seek(offset)
         file.write(bytes([byte ^ 0xFF]))
-
-
-def run_case(case):
-    folder = tempfile.mkdtemp(prefix="grape-cli-")
-    try:
-        case(folder)
-        return "passed"
-    except Skip as skip:
-        print(f"skipped: {case.__name__}: {skip}")
-        return "skipped"
-    except Exception:  # pylint: disable=broad-except
-        print(f"FAILED {case.__name__}")
-        traceback.print_exc(file=sys.stdout)
-        return "failed"
-    finally:
-        shutil.rmtree(folder, ignore_errors=True)
-
-
-def run_cases(module):
-    """Runs all functions of the module whose only parameter is `folder`."""
-    cases = [value for value in vars(module).values()
-             if inspect.isfunction(value) and value.__module__ == module.__name__
-             and list(inspect.signature(value).parameters) == ["folder"]]
-    results = [run_case(case) for case in cases]
-    print(", ".join(f"{results.count(word)} {word}" for word in ("passed", "failed", "skipped")))
-    sys.exit(1 if "failed" in results else 0)

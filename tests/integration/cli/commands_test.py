@@ -1,15 +1,13 @@
-#!/usr/bin/env python3
-"""Tests all commands except import, with their exit codes: commands_test.py GRAPE."""
+"""Tests all commands except import, with their exit codes."""
 
 import json
 import os
 import pathlib
 import socket
 import subprocess
-import sys
 from unittest import mock
 
-from cli_support import (GRAPE, count, fill, grape, make, on_terminal, rows, run_cases, start,
+from cli_support import (GRAPE, count, fill, grape, make, on_terminal, rows, start,
                          write, write_lines, write_npy)
 
 def create_makes_database_and_collection(folder):
@@ -493,7 +491,3 @@ def errors_of_a_server_name_the_argument_with_its_url(folder):
         for words, name in ((["cluster", "status"], "URL"), (["import", "db", "--from-qdrant"], "--from-qdrant")):
             grape(folder, *words, url, code=8, text=f"grape: {name}: curl could not read")
             grape(folder, *words, url + "/a\nb", code=4, text=f"grape: {name}: the url has a line break")
-
-
-if __name__ == "__main__":
-    run_cases(sys.modules[__name__])

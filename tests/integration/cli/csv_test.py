@@ -1,5 +1,4 @@
-#!/usr/bin/env python3
-"""Tests the import of CSV files: csv_test.py GRAPE."""
+"""Tests the import of CSV files."""
 
 import csv
 import gzip
@@ -7,9 +6,8 @@ import io
 import json
 import os
 import random
-import sys
 
-from cli_support import count, grape, make, rows, run_cases, write, write_npy
+from cli_support import count, grape, make, rows, write, write_npy
 
 SEED = int(os.environ.get("GRAPE_SEED", random.randrange(2**32)))
 
@@ -130,7 +128,3 @@ def types_are_those_of_the_whole_file_after_a_resume(folder):
     payloads = import_payloads(folder, text, "--limit", 1)
     assert payloads == [{"a": "1"}]
     assert json.dumps(import_payloads(folder, text, "--skip", 1)[1]) == '{"a": "2"}'
-
-
-if __name__ == "__main__":
-    run_cases(sys.modules[__name__])

@@ -1,19 +1,18 @@
-#!/usr/bin/env python3
-"""Tests that computers with different CPUs can exchange databases: exchange_test.py GRAPE.
+"""Tests that computers with different CPUs can exchange databases.
 
 GRAPE is built for another CPU and runs in an emulator. The environment variable GRAPE_NATIVE is the path of
 `grape` for this computer. `./dev cross` sets it. GRAPE_LACKS_SLEEF leaves out the functions in scores.
 """
 
 import os
-import sys
 
 import cli_support
-from cli_support import grape, run_cases
+from cli_support import grape
+from programs import built
 from sample_database import change, create, request, searches
 
 EMULATED = cli_support.GRAPE
-NATIVE = os.environ["GRAPE_NATIVE"]
+NATIVE = built("GRAPE_NATIVE")
 
 
 def use(program):
@@ -74,7 +73,3 @@ def databases_from_both_computers_open_on_the_other_and_are_equal(folder):
         os.mkdir(os.path.join(folder, name))
         results.append(exchange(os.path.join(folder, name), *programs))
     assert results[0] == results[1], "the same requests gave different databases"
-
-
-if __name__ == "__main__":
-    run_cases(sys.modules[__name__])

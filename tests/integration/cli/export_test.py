@@ -1,14 +1,12 @@
-#!/usr/bin/env python3
-"""Tests that grape import restores what grape export writes: export_test.py GRAPE."""
+"""Tests that grape import restores what grape export writes."""
 
 import gzip
 import json
 import os
 import random
 import signal
-import sys
 
-from cli_support import count, fill, grape, make, rows, run_cases, start, write, write_lines, write_npy
+from cli_support import count, fill, grape, make, rows, start, write, write_lines, write_npy
 
 SEED = int(os.environ.get("GRAPE_SEED", random.randrange(2**32)))
 IDS = [0, 7, 2**63, 2**64 - 1, "text", "17", "\u00fc/\n\u009b\"", "x" * 255,
@@ -202,7 +200,3 @@ def ctrl_c_leaves_no_file(folder):
     process.send_signal(signal.SIGINT)
     assert b"interrupted" in process.communicate()[1] and process.returncode == 130
     assert not [name for name in os.listdir(folder) if "jsonl" in name]
-
-
-if __name__ == "__main__":
-    run_cases(sys.modules[__name__])

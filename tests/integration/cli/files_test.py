@@ -1,11 +1,9 @@
-#!/usr/bin/env python3
-"""Tests inspect and verify, and damaged, missing and busy databases: files_test.py GRAPE."""
+"""Tests inspect and verify, and damaged, missing and busy databases."""
 
 import json
 import os
-import sys
 
-from cli_support import (count, files_of, flip_byte, grape, make, rows, run_cases, start, write,
+from cli_support import (count, files_of, flip_byte, grape, make, rows, start, write,
                          write_npy)
 
 
@@ -114,7 +112,3 @@ def a_database_in_use_is_shared(folder):
     done = process.communicate(b'{"id": 2, "vector": [1, 2, 3]}\n')[0]
     assert done.startswith(b"imported 2 points") and process.returncode == 0
     assert count(folder) == 2
-
-
-if __name__ == "__main__":
-    run_cases(sys.modules[__name__])

@@ -1,11 +1,10 @@
-#!/usr/bin/env python3
-"""Tests the import of texts with --embedder: folders_test.py GRAPE."""
+"""Tests the import of texts with --embedder."""
 
 import os
 import random
 import sys
 
-from cli_support import grape, run_cases, write
+from cli_support import grape, write
 
 SEED = int(os.environ.get("GRAPE_SEED", random.randrange(2**32)))
 MODEL = """import json, sys
@@ -98,7 +97,3 @@ def a_column_of_texts_becomes_vectors(folder):
     assert grape(folder, "search", "db", "c", "--text", "ship", *EMBEDDER).points()[0]["payload"] == {"note": "a ferry"}
     grape(folder, "delete-index", "db", "c", "note")
     assert grape(folder, "search", "db", "c", "--text", "bread", *EMBEDDER).points()[0]["id"] == 1
-
-
-if __name__ == "__main__":
-    run_cases(sys.modules[__name__])

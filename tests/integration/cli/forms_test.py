@@ -1,5 +1,4 @@
-#!/usr/bin/env python3
-"""Tests that files give the same points in the forms in which programs and people save them: forms_test.py GRAPE."""
+"""Tests that files give the same points in the forms in which programs and people save them."""
 
 import base64
 import csv
@@ -8,9 +7,8 @@ import json
 import os
 import random
 import struct
-import sys
 
-from cli_support import count, grape, npy_bytes, rows, run_cases, write, write_lines, write_npy
+from cli_support import count, grape, npy_bytes, rows, write, write_lines, write_npy
 
 SEED = int(os.environ.get("GRAPE_SEED", random.randrange(2**32)))
 FIELDS = ["--vector-field", "v", "--id-field", "id", "--distance", "dot"]
@@ -201,7 +199,3 @@ def payloads_have_the_same_forms(folder):
 def a_hint_shows_the_quotes_of_a_key(folder):
     imported(folder, "a.csv", "id,author.name,v\n1,Ann,[1]\n")
     grape(folder, "count", "db", "c", "--where", "author.name = Ann", text='did you mean "author.name"')
-
-
-if __name__ == "__main__":
-    run_cases(sys.modules[__name__])

@@ -1,5 +1,4 @@
-#!/usr/bin/env python3
-"""Tests grape import with valid files, its progress output and signals: import_test.py GRAPE."""
+"""Tests grape import with valid files, its progress output and signals."""
 
 import gzip
 import json
@@ -8,10 +7,9 @@ import re
 import signal
 import struct
 import subprocess
-import sys
 import time
 
-from cli_support import (GRAPE, count, grape, make, npy_bytes, open_terminal, read_terminal, rows, run_cases,
+from cli_support import (GRAPE, count, grape, make, npy_bytes, open_terminal, read_terminal, rows,
                          start, write, write_lines, write_npy)
 
 UUID = "6f9619ff-8b86-d011-b42d-00c04fc964ff"
@@ -412,7 +410,3 @@ def a_killed_import_leaves_whole_requests(folder):
     assert there % 10 == 0 and 10000 <= there < 40000, there
     assert [p["id"] for p in points(folder)] == list(range(there))
     grape(folder, "verify", "db")
-
-
-if __name__ == "__main__":
-    run_cases(sys.modules[__name__])

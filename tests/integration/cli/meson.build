@@ -1,6 +1,5 @@
 # Tests of the command line tool.
-python = find_program('python3')
-cli_page = files('../../../docs/cli.md')
+cli_variables = ['GRAPE_PROGRAM=' + grape_program.full_path()]
 cli_tests = {
   'bad_files': files('bad_files_test.py'),
   'commands': files('commands_test.py'),
@@ -19,13 +18,13 @@ cli_tests = {
   'where': files('where_test.py'),
 }
 foreach name, script : cli_tests
-  test('cli_' + name, python, args: ['-B', script, grape_program, cli_page],
+  test('cli_' + name, find_program('env'), args: ['pytest', script], env: cli_variables, depends: grape_program,
     suite: ['integration', 'programs'], timeout: 120)
 endforeach
-test('cli_portable', python, args: ['-B', files('portable_test.py'), grape_program], env: strict_files,
-  suite: ['integration', 'programs'], timeout: 120)
+test('cli_portable', find_program('env'), args: ['pytest', files('portable_test.py')],
+  env: cli_variables + strict_files, depends: grape_program, suite: ['integration', 'programs'], timeout: 120)
 # Compares with a build for this machine, which ./dev cross provides.
 if meson.is_cross_build()
-  test('cli_exchange', python, args: ['-B', files('exchange_test.py'), grape_program], suite: 'integration',
-    timeout: 60)
+  test('cli_exchange', find_program('env'), args: ['pytest', files('exchange_test.py')],
+    env: cli_variables, depends: grape_program, suite: 'integration', timeout: 60)
 endif

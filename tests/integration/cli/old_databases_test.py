@@ -1,11 +1,11 @@
 #!/usr/bin/env python3
-"""Tests that databases of earlier versions still work: old_databases_test.py GRAPE.
+"""Tests that databases of earlier versions still work.
 
 old_databases/ has archives for each version, which never change. Each contains the same database twice,
 `closed` and `killed`, and requests with the results that this version gave. Since 0.3, a second archive has
 an encrypted database. To add the current version:
 
-    old_databases_test.py GRAPE --add 0.5
+    GRAPE_PROGRAM=PROGRAM old_databases_test.py --add 0.5
 """
 
 import json
@@ -19,7 +19,7 @@ import tarfile
 import tempfile
 
 import sample_database
-from cli_support import grape, run_cases, start
+from cli_support import grape, start
 from sample_database import request, upsert
 
 ARCHIVES = pathlib.Path(__file__).resolve().with_name("old_databases")
@@ -145,10 +145,10 @@ def add_archive(path, work, many_points):
 
 
 if __name__ == "__main__":
-    if sys.argv[2:3] == ["--add"]:
+    if sys.argv[1:2] == ["--add"]:
         # Encrypted files cannot be compressed, so that database is too small for a graph.
         for ending, points in (("", sample_database.GRAPH_POINTS), ("-encrypted", 600)):
             with tempfile.TemporaryDirectory() as temporary:
-                add_archive(ARCHIVES / f"{sys.argv[3]}{ending}.tar.xz", pathlib.Path(temporary), points)
+                add_archive(ARCHIVES / f"{sys.argv[2]}{ending}.tar.xz", pathlib.Path(temporary), points)
     else:
-        run_cases(sys.modules[__name__])
+        sys.exit(__doc__)

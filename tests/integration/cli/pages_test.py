@@ -1,16 +1,15 @@
-#!/usr/bin/env python3
-"""Tests the help, man page and completions, and runs the examples of docs/cli.md:
-pages_test.py GRAPE DOCS_CLI_MD."""
+"""Tests the help, man page and completions, and runs the examples of docs/cli.md."""
 
 import os
 import re
 import shutil
 import subprocess
-import sys
 
-from cli_support import GRAPE, Skip, grape, rows, run_cases, write, write_lines, write_npy
+import pytest
+from cli_support import GRAPE, grape, rows, write, write_lines, write_npy
+from programs import ROOT
 
-PAGE = os.path.abspath(sys.argv[2])
+PAGE = ROOT / "docs/cli.md"
 COMMANDS = ["create", "import", "export", "optimize", "search", "get", "scroll", "count", "facet",
             "explain", "set-payload", "delete", "create-index", "delete-index", "info", "verify",
             "inspect", "backup", "request", "serve", "cluster", "help"]
@@ -40,9 +39,10 @@ def the_version_is_said(folder):
     assert list(grape(folder, "--version", "--json").json()) == ["version"]
 
 
+@pytest.mark.extra
 def the_man_page_is_clean(folder):
     if shutil.which("mandoc") is None:
-        raise Skip("mandoc is not installed")
+        pytest.skip("mandoc is not installed")
     page = grape(folder, "man").out
     done = subprocess.run(["mandoc", "-Tlint"], input=page, stdout=subprocess.PIPE, text=True,
                           check=False)
@@ -72,6 +72,7 @@ def bash_completes(folder):
     assert complete(folder, "search", "db", "c", "--limit", "") == []
 
 
+@pytest.mark.extra
 def the_completions_of_other_shells_are_well_formed(folder):
     for shell in ("zsh", "fish"):
         text = grape(folder, "completions", shell).out
@@ -81,7 +82,7 @@ def the_completions_of_other_shells_are_well_formed(folder):
             subprocess.run([shell, "-n"], input=text, text=True, check=True)
     grape(folder, "completions", "csh", code=2, text="bash, zsh or fish")
     if not (shutil.which("zsh") and shutil.which("fish")):
-        raise Skip("zsh or fish is not installed")
+        pytest.skip("zsh or fish is not installed")
 
 
 def prepare(folder):
@@ -120,7 +121,3 @@ def the_page_lists_the_exit_codes_and_commands(folder):
         assert re.search(rf"^\| {code} \| `\w+` \| {re.escape(meaning)}", page, re.M), code
     for command in COMMANDS:
         assert f"`grape {command}" in page, command
-
-
-if __name__ == "__main__":
-    run_cases(sys.modules[__name__])

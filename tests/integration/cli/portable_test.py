@@ -1,5 +1,4 @@
-#!/usr/bin/env python3
-"""Tests what depends on the operating system, on every platform: portable_test.py GRAPE.
+"""Tests what depends on the operating system, on every platform.
 
 GRAPE may be a script that starts the command in an emulator or under Wine. In the strict file mode, no case may cause
 a refusal.
@@ -11,12 +10,12 @@ import random
 import re
 import socket
 import subprocess
-import sys
 import time
 from unittest import mock
 
 import cli_support
-from cli_support import Skip, rows, run_cases, start, write, write_npy
+import pytest
+from cli_support import rows, start, write, write_npy
 from sample_database import change, create, request, searches
 
 # LevelDB tries again to delete a table that was being checked.
@@ -124,13 +123,9 @@ def keys_can_be_changed(folder):
     with mock.patch.dict(os.environ, GRAPE_KEY=old, GRAPE_NEW_KEY=new):
         made = grape(folder, "create", "db", "c", "--dim", 3, code=None)
         if "encryption: " in made.err:
-            raise Skip(made.err.strip())
+            pytest.skip(made.err.strip())
         grape(folder, "import", "db", "c", write_npy(folder, rows(5, 3)))
         grape(folder, "change-key", "db")
         grape(folder, "count", "db", "c", code=None, text="wrong")
         os.environ["GRAPE_KEY"] = new
         assert grape(folder, "count", "db", "c").out == "5\n"
-
-
-if __name__ == "__main__":
-    run_cases(sys.modules[__name__])

@@ -1,14 +1,12 @@
-#!/usr/bin/env python3
-"""Tests `grape import --from-qdrant` against a stand-in for Qdrant: qdrant_test.py GRAPE."""
+"""Tests `grape import --from-qdrant` against a stand-in for Qdrant."""
 
 import itertools
 import json
 import os
 import signal
-import sys
 import uuid
 
-from cli_support import grape, run_cases, start
+from cli_support import grape, start
 from qdrant_stand_in import Collection, StandIn, order
 
 os.environ.update(no_proxy="*", QDRANT_API_KEY="")
@@ -271,7 +269,3 @@ def wrong_options_name_their_cause(folder):
                         (["--from-qdrant", "local", "--shard-key-field", "a.b"], "must consist of letters"),
                         (["c", "a.npy", "--skip-refused"], "requires --from-qdrant")]:
         grape(folder, "import", "db", *words, code=2, text=text)
-
-
-if __name__ == "__main__":
-    run_cases(sys.modules[__name__])

@@ -1,12 +1,10 @@
-#!/usr/bin/env python3
-"""Tests `grape recall` and the option --recall: recall_test.py GRAPE."""
+"""Tests `grape recall` and the option --recall."""
 
 import json
 import random
-import sys
 from xml.etree import ElementTree
 
-from cli_support import grape, make, run_cases, write_npy
+from cli_support import grape, make, write_npy
 
 
 def random_rows(generator, number):
@@ -43,7 +41,3 @@ def recall_keeps_all_its_digits(folder):
         words = [command, "db", "all", "--vector", "[1, 0]", "--recall"]
         grape(folder, *words, 1e-7)
         grape(folder, *words, 1.0000004, code=4, text="at most 1")
-
-
-if __name__ == "__main__":
-    run_cases(sys.modules[__name__])

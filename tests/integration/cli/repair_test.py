@@ -1,12 +1,10 @@
-#!/usr/bin/env python3
-"""Tests keys, `grape health` and `grape salvage`: repair_test.py GRAPE."""
+"""Tests keys, `grape health` and `grape salvage`."""
 
 import os
 import pathlib
-import sys
 from unittest import mock
 
-from cli_support import count, grape, rows, run_cases, write, write_npy
+from cli_support import count, grape, rows, write, write_npy
 
 
 def create(folder):
@@ -48,7 +46,3 @@ def health_lists_its_checks(folder):
     assert [line.split()[0] for line in grape(folder, "health", "db").out.splitlines()[-5:]] == [
         "store", "background", "memory", "disk", "search"]
     assert grape(folder, "health", "db", "--json").json()["checks"]["store"]["level"] == "healthy"
-
-
-if __name__ == "__main__":
-    run_cases(sys.modules[__name__])

@@ -1,11 +1,9 @@
-#!/usr/bin/env python3
-"""Tests tables on a terminal, and the commands facet, set-payload and delete: tables_test.py GRAPE."""
+"""Tests tables on a terminal, and the commands facet, set-payload and delete."""
 
 import json
-import sys
 import unicodedata
 
-from cli_support import count, fill, grape, make, on_terminal, run_cases, write_lines
+from cli_support import count, fill, grape, make, on_terminal, write_lines
 
 OAK = '{"must": {"key": "word", "match": {"value": "oak"}}}'
 
@@ -130,7 +128,3 @@ def deleting_all_points_requires_an_option(folder):
     assert grape(folder, "delete", "db", "c", "--filter", OAK).out == "deleted 1 point\n"
     assert grape(folder, "delete", "db", "c", "--all").out == "deleted 3 points\n"
     assert count(folder) == 0
-
-
-if __name__ == "__main__":
-    run_cases(sys.modules[__name__])

@@ -1,14 +1,12 @@
-#!/usr/bin/env python3
-"""Tests the language of --where: where_test.py GRAPE.
+"""Tests the language of --where.
 
 Compares random expressions with an evaluator in Python, on points with random payloads. GRAPE_SEED repeats a run.
 """
 
 import os
 import random
-import sys
 
-from cli_support import grape, make, on_terminal, run_cases, write_lines
+from cli_support import grape, make, on_terminal, write_lines
 
 SEED = int(os.environ.get("GRAPE_SEED", random.randrange(2**32)))
 VALUES = [None, [], True, False, 0, 1, -7, 2.0, 2.5, 1e300, 2**53 + 1, 2**53 + 2, "", "oak", "Oak tree",
@@ -220,7 +218,3 @@ def plans_explain_expressions(folder):
     grape(folder, "create-index", "db", "c", "height", "--type", "integer")
     shown = on_terminal(folder, "explain", "db", "c", "-w", "height = 3 and kind = tree")
     assert "must[1]" in "".join(shown) and "integer" in "".join(shown), shown
-
-
-if __name__ == "__main__":
-    run_cases(sys.modules[__name__])

@@ -40,6 +40,7 @@ def main():
     parser.add_argument("--cluster", action="store_true", help="test a cluster of three nodes")
     parser.add_argument("--document", type=Path, help="use this file instead of the server's /openapi.json")
     args, options = parser.parse_known_args()
+    os.environ["GRAPE_SERVER"] = args.server
     with tempfile.TemporaryDirectory(prefix="grape-openapi-") as folder, started(folder, args.cluster) as server:
         document = Path(folder, "openapi.json")
         document.write_bytes(args.document.read_bytes() if args.document else server.send("GET", "/openapi.json").body)
