@@ -77,8 +77,8 @@ class Cluster:
         body = {"vectors": {"size": 2, "distance": "Dot"}, **settings}
         assert self.any().send("PUT", f"/collections/{name}", body).result
 
-    def replicas(self, name="c", shard=None):
-        info = self.any().send("GET", f"/collections/{name}/cluster").result
+    def replicas(self, name="c", shard=None, node=None):
+        info = (node or self.any()).send("GET", f"/collections/{name}/cluster").result
         return [each for each in info["local_shards"] + info["remote_shards"] if shard in (None, each["shard_id"])]
 
     def leader(self, name="c", shard=0):
@@ -99,8 +99,19 @@ class Cluster:
             states = {(each["shard_id"], each["applied_index"], each["points_count"])
                       for each in self.replicas(name) if each["peer_id"] in self.nodes}
             return len(states) == len({each[0] for each in states})
+
+        def are_measured():
+            """Nodes compare the hashes of replicas only if these were measured at the same entry."""
+            reports = [each for node in self.nodes.values() for each in self.replicas(name, node=node)
+                       if each["peer_id"] in self.nodes]
+            if not all("measured_index" in each for each in reports):
+                time.sleep(2.1)  # older servers do not show it; they measure and report once a second
+                return True
+            states = {(each["shard_id"], each[key]) for each in reports for key in ("applied_index", "measured_index")}
+            return len(states) == len({each[0] for each in states})
+
         wait_until(agree)
-        time.sleep(2.1)  # until each replica has been measured and reported
+        wait_until(are_measured)
         assert all(each.send("GET", "/cluster").result["shards"]["diverged"] == 0 for each in self.nodes.values())
 
     def ids(self, name="c", node=None, headers=None):

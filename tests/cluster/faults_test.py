@@ -48,7 +48,7 @@ def run(arguments, folder):
             for _ in range(arguments.faults):
                 moves += chooser.random() < 0.5 and try_to_move(cluster, chooser)
                 faults[make_fault(cluster, chooser)] += 1
-            time.sleep(1)
+            clients.wait_for_progress()
         print(f"faults: {dict(faults)}; moves: {moves}; statuses: {dict(clients.statuses)}")
         clients.check()
         print(f"{len(clients.acknowledged)} acknowledged points exist; "

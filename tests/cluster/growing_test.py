@@ -112,7 +112,7 @@ def a_key_encrypts_logs_replicas_and_copies(folder):
         for first in range(0, 2000, 100):
             points = [{"id": each, "vector": [1, 2], "payload": {"text": secret}} for each in range(first, first + 100)]
             assert cluster[1].send("PUT", "/collections/c/points", {"points": points}).result
-        time.sleep(1)
+        wait_until(lambda: cluster[cluster.leader()].send("GET", "/cluster").result["peers"]["3"]["state"] == "silent")
         cluster.start(3)
         wait_until(lambda: "fetched the data" in cluster[3].log())
         assert cluster[1].send("POST", "/collections/c/cluster", SPLIT).result

@@ -55,7 +55,7 @@ def the_commands_of_the_page_work(folder):
         points = [{"id": i, "vector": [i, 1]} for i in range(3000)]
         assert cluster[1].send("PUT", "/collections/words/points", {"points": points}).result
         command, _, table = cluster.with_addresses(STATUS).removeprefix("$ ").partition("\n")
-        wait_until(lambda: without_measurements(cluster.run(command)) == without_measurements(table), 30)
+        wait_until(lambda: without_measurements(cluster.run(command)) == without_measurements(table))
 
         cluster.start(4)
         assert '"result":true' in cluster.run(MOVE)

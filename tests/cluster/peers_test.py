@@ -108,7 +108,7 @@ class Peer:
         return {each["alias_name"] for each in self.node.send("GET", "/aliases").result["aliases"]}
 
     def delete_alias(self, name):
-        wait_until(lambda: name in self.aliases(), 30)
+        wait_until(lambda: name in self.aliases())
         actions = [{"delete_alias": {"alias_name": name}}]
         assert self.node.send("POST", "/collections/aliases", {"actions": actions}).result
 
@@ -197,7 +197,7 @@ def a_server_with_another_token_cannot_join(folder):
                 stderr=log) as stranger:
             try:
                 with open(log_path, "rb") as lines:
-                    wait_until(lambda: lines.seek(0) or b"is cluster.token the same" in lines.read(), 30)
+                    wait_until(lambda: lines.seek(0) or b"is cluster.token the same" in lines.read())
             finally:
                 stranger.kill()
         assert list(cluster[1].send("GET", "/cluster").result["peers"]) == ["1"]

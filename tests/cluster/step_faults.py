@@ -349,7 +349,8 @@ def key_copy(folder, fault):
                     send_until_done(Client(), cluster, "PUT", "shards", new_key, [3])
                     wait_until(lambda: copy() == 200)
                     TOTALS["repeated copies to a key"] += 1
-                time.sleep(1)
+                wanted = len(acknowledged) + 20
+                wait_until(lambda wanted=wanted: len(acknowledged) > wanted)
             found = send_until_done(Client(), cluster, "POST", "points/scroll", {"shard_key": "own", "limit": 99999})
             assert {each["id"] for each in found["points"]} == acknowledged
 

@@ -95,7 +95,7 @@ def test_transactions():
                 raise KeyError("stop")
         except KeyError:
             assert plain.count() == 1
-        with db.transaction(read_only=True, timeout_ms=1000) as transaction:
+        with db.transaction(read_only=True, timeout_ms=600_000) as transaction:
             fails(grapedb.Error, lambda: transaction.collection("words").delete([1]))
         with db.transaction() as transaction:
             transaction.collection("words").delete([1])

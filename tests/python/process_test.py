@@ -89,7 +89,7 @@ words = db.create_collection("words", dim=2, if_not_exists=True)
 words.upsert(range(20_000), [[1, 0]] * 20_000)
 thread = threading.Thread(target=lambda: [words.count() for _ in range(10**9)], daemon=True)
 thread.start()
-print(words.count())
+print(words.count(), flush=True)
 """
     assert run(program).startswith("20000")
     assert run(program).startswith("20000")

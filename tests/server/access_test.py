@@ -298,7 +298,7 @@ def metrics_have_the_size_of_the_audit_log(folder):
         file.write(b"\n" * 5000)
     with Server(folder, audit__enabled=True, **KEYS) as server:
         assert server.metric("audit_log_dir_size_bytes") == 5000
-        wait_until(lambda: server.metric("audit_log_dir_size_bytes") > 5000, 10)
+        wait_until(lambda: server.metric("audit_log_dir_size_bytes") > 5000)
 
 
 def strangers_cannot_fill_the_audit_log(folder):

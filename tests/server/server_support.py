@@ -33,10 +33,11 @@ def program():
 
 def wait_until(condition, seconds=120):
     """Returns the first true result of `condition`."""
-    end = time.monotonic() + seconds
+    end, pause = time.monotonic() + seconds, 0.005
     while not (result := condition()):
         assert time.monotonic() < end, f"timeout while waiting in {inspect.stack()[1].function}"
-        time.sleep(0.01)
+        time.sleep(pause)
+        pause = min(pause * 1.1, 0.05)  # most conditions send requests, which take CPU time from other tests
     return result
 
 

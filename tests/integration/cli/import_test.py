@@ -363,13 +363,17 @@ def fill_pipe(descriptor):
 
 
 def wait_until_blocked(process):
-    """Waits until the main thread of the process stops using CPU time."""
-    def ticks():
-        with open(f"/proc/{process.pid}/task/{process.pid}/stat", encoding="utf-8") as file:
-            return file.read().rsplit(")", 1)[1].split()[11:13]
+    """Waits until no thread of the process runs or waits for a core or the disk, and the main one has stopped."""
+    def status(thread):
+        try:
+            with open(f"/proc/{process.pid}/task/{thread}/status", encoding="utf-8") as file:
+                return re.findall(r"(?:State|ctxt_switches):\s+(\w+)", file.read())
+        except OSError:  # the thread has ended
+            return ["X"]
     before = None
-    while before != (before := ticks()):
-        time.sleep(0.3)
+    while (any(status(each)[0] in "RD" for each in os.listdir(f"/proc/{process.pid}/task"))
+           or before != (before := status(process.pid))):
+        time.sleep(0.1)
 
 
 def wait_for_a_quarter(stream):
@@ -387,7 +391,8 @@ def a_later_signal_ends_the_program(folder):
     fill_pipe(into)
     wait_until_blocked(process)
     process.send_signal(signal.SIGINT)
-    time.sleep(1)
+    wait_until_blocked(process)
+    time.sleep(1)  # signals in quick succession count as one
     assert process.poll() is None
     process.send_signal(signal.SIGTERM)
     assert process.wait(60) == -signal.SIGTERM, process.returncode
