@@ -76,6 +76,7 @@ def read_keys(path, master_of_salt):
     return keys[:32], dict(struct.iter_unpack("<I32s", keys[32:]))
 
 
+@pytest.mark.extra
 def no_file_contains_a_canary(folder):
     plain = Database(folder + "/plain", NO_BACKGROUND)
     fill(plain)

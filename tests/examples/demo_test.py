@@ -5,6 +5,7 @@ import re
 import shutil
 import subprocess
 
+import pytest
 from programs import built
 from terminal import open_terminal, read_terminal
 
@@ -64,6 +65,7 @@ def in_a_log_it_shows_everything_and_leaves_nothing(folder):
     assert os.listdir(folder) == []
 
 
+@pytest.mark.extra
 def at_a_terminal_it_has_colour_and_keeps_to_the_width(folder):
     code, text = run_on_terminal(folder)
     assert code == 0, text
@@ -75,6 +77,7 @@ def at_a_terminal_it_has_colour_and_keeps_to_the_width(folder):
             assert len(line) <= COLUMNS, line
 
 
+@pytest.mark.extra
 def no_color_is_heeded_and_kept_databases_stay(folder):
     kept = os.path.join(folder, "kept")
     code, text = run_on_terminal(folder, "--keep", kept, NO_COLOR="1")

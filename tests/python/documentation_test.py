@@ -33,6 +33,7 @@ def run_examples(module):
     return runner.tries
 
 
+@pytest.mark.extra
 def test_examples_in_docstrings():
     names = sorted(name[:-3] for name in os.listdir(PACKAGE) if name.endswith(".py"))
     tries = [run_examples(importlib.import_module("grapedb." + name)) for name in names]

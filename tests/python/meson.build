@@ -5,6 +5,8 @@ upsert_memory = executable('upsert_memory', 'upsert_memory.c', dependencies: gra
 # These need more packages than tests/requirements.txt has.
 extra_files = ['formats_test.py', 'pages_test.py', 'qdrant_test.py', 'questions_test.py', 'tables_test.py',
   'tokens_test.py']
+# These take long.
+extra_files += ['datatypes_test.py', 'deleting_test.py', 'indexes_test.py', 'multi_index_test.py', 'recall_test.py']
 foreach name : ['aio_test.py', 'arguments_test.py', 'batches_test.py', 'paging_test.py', 'deleting_test.py',
                 'collection_test.py', 'database_test.py', 'directory_test.py', 'readonly_test.py',
                 'documentation_test.py', 'embedders_test.py', 'pages_test.py', 'process_test.py',

@@ -9,6 +9,7 @@ import unittest.mock
 
 import grapedb
 import numpy as np
+import pytest
 
 from collection_test import words
 from programs import built
@@ -111,6 +112,7 @@ logged.wait()
     assert run(program) == ""
 
 
+@pytest.mark.extra
 def test_memory_does_not_grow():
     with words() as collection:
         vectors = np.ones((100, 2), np.float32)

@@ -23,8 +23,8 @@ with_server = {
   'env': {'GRAPE_SERVER': grape_server.full_path(), 'GRAPE_PROGRAM': grape_program.full_path()},
   'depends': [grape_server, grape_program],
 }
-# These need a browser, or more packages than tests/requirements.txt has.
-extra_names = ['accepted', 'client', 'dashboard', 'openapi', 'queries', 'reads', 'shard_keys']
+# These need much time, a browser, or more packages than tests/requirements.txt has.
+extra_names = ['accepted', 'client', 'dashboard', 'openapi', 'queries', 'reads', 'shard_keys', 'transfer']
 foreach name, script : server_tests
   suites = name in ['dashboard', 'transfer'] ? ['server', 'slow'] : ['server']
   test('server_' + name, find_program('env'), args: ['pytest', script], kwargs: with_server,
@@ -34,7 +34,7 @@ if get_option('python')
   test('server_package', find_program('env'), args: ['pytest', files('package_test.py')],
     env: {'GRAPE_SERVER': grape_server.full_path(), 'GRAPE_PACKAGE': package_parent / 'grapedb',
           'GRAPE_SYSTEM_CURL': system_curl_lib.full_path()},
-    depends: [grape_server, package_program, package_files, get_variable('package_server', []), system_curl_lib],
+    depends: [grape_server, package_program, package_files, package_server, system_curl_lib],
     suite: 'server', timeout: 120)
 endif
 foreach api, suites : {'rest': ['server'], 'grpc': ['server', 'extra']}

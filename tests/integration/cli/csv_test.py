@@ -7,6 +7,7 @@ import json
 import os
 import random
 
+import pytest
 from cli_support import count, grape, make, rows, write, write_npy
 
 SEED = int(os.environ.get("GRAPE_SEED", random.randrange(2**32)))
@@ -48,6 +49,7 @@ def numbers_that_become_text_cause_a_warning(folder):
         assert done.err.count("warning") == 1, done.err
 
 
+@pytest.mark.extra
 def random_text_comes_back(folder):
     print(f"seed {SEED}")
     random_ = random.Random(SEED)

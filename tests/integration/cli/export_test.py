@@ -6,6 +6,7 @@ import os
 import random
 import signal
 
+import pytest
 from cli_support import count, fill, grape, make, rows, start, write, write_lines, write_npy
 
 SEED = int(os.environ.get("GRAPE_SEED", random.randrange(2**32)))
@@ -104,6 +105,7 @@ def an_existing_index_keeps_its_settings(folder):
     grape(folder, "create-index", "db", "c", "a", "--type", "keyword", text="replaced the index")
 
 
+@pytest.mark.extra
 def import_restores_an_export(folder):
     print(f"seed {SEED}")
     random_ = random.Random(SEED)

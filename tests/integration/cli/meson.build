@@ -19,7 +19,7 @@ cli_tests = {
 }
 foreach name, script : cli_tests
   test('cli_' + name, find_program('env'), args: ['pytest', script], env: cli_variables, depends: grape_program,
-    suite: ['integration', 'programs'], timeout: 120)
+    suite: ['integration', 'programs'] + (name in ['old_databases', 'qdrant'] ? ['extra'] : []), timeout: 120)
 endforeach
 test('cli_portable', find_program('env'), args: ['pytest', files('portable_test.py')],
   env: cli_variables + strict_files, depends: grape_program, suite: ['integration', 'programs'], timeout: 120)
