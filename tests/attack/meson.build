@@ -32,7 +32,7 @@ if not (sanitizers.contains('address') or sanitizers.contains('thread') or sanit
   }
   foreach name, command : attacks
     test('attack_' + name, python, args: ['-B'] + command, depends: grape_lib,
-      env: {'GRAPE_LIB': grape_lib.full_path()}, suite: name in ['flip', 'kill'] ? 'attack' : ['attack', 'extra'],
+      env: {'GRAPE_LIB': grape_lib.full_path()}, suite: name == 'kill' ? 'attack' : ['attack', 'extra'],
       timeout: 60)
   endforeach
   foreach file : ['calls.py', 'encryption.py', 'environment.py', 'files.py', 'queries.py', 'repair.py', 'values.py']

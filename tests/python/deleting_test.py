@@ -46,6 +46,9 @@ def on_disk(path, marks):
             continue
         if file.suffix == ".ldb":
             data = b"".join(data[at + 64:at + 4096] for at in range(0, len(data), 4096))
+        if len(marks) <= 2:  # much faster than the table
+            found |= {mark for mark in marks if mark in data}
+            continue
         octets = np.frombuffer(data, np.uint8).astype(np.uint32)
         starts = np.flatnonzero(is_start[octets[:-2] | octets[1:-1] << 8 | octets[2:] << 16])
         found |= {data[at:at + MARK] for at in starts.tolist()}
