@@ -24,6 +24,7 @@ ROOTS = ["request::Request", "net::raft::Entry", "net::raft::Header", "net::clus
          "net::cluster::gateway::RegionRule", "net::cluster::SplitStep",
          "net::cluster::Ownership", "net::cluster::host::CopiedFile",
          "base::Cause"]
+DERIVED_VARIANT = r"struct (\w+) : (std::variant<.*>)"
 NAME = r"[A-Za-z_][\w:]*"
 
 
@@ -59,7 +60,7 @@ def parse(text, scope, types):
     for head, body, tail in statements(text):
         if found := re.fullmatch(f"namespace ({NAME})", head):
             parse(body, f"{scope}::{found[1]}", types)
-        elif found := re.fullmatch(r"using (\w+) = (.*)", head):
+        elif found := re.fullmatch(r"using (\w+) = (.*)", head) or re.fullmatch(DERIVED_VARIANT, head):
             variant = re.fullmatch("std::variant<(.*)>", found[2])
             types[f"{scope}::{found[1]}"] = (split(variant[1]) if variant else None, found[2])
         elif found := re.fullmatch(r"(struct|enum class) (\w+)( : .*)?", head):
