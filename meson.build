@@ -3,20 +3,26 @@ project('grape', 'cpp', 'c',
   license: 'Apache-2.0',
   meson_version: '>=1.0.1',
   default_options: ['cpp_std=c++20', 'c_std=c99', 'buildtype=release', 'warning_level=2', 'b_ndebug=false',
-    # Compiles files in groups of eight, which halves the time of a full build.
-    'unity=on', 'unity_size=8'],
+    # Compiles each target as one unit, so that its headers and templates are compiled once.
+    'unity=on', 'unity_size=100'],
 )
 
 cpp = meson.get_compiler('cpp')
 add_project_arguments('-Wall', '-Wextra', '-Wconversion', '-Wshadow', '-ffp-contract=off', language: ['c', 'cpp'])
 if cpp.get_id() == 'clang'
   add_project_arguments('-Wthread-safety', language: 'cpp')
+elif cpp.get_id() == 'gcc'
+  # gcc then collects its garbage less often, and compiles faster. The code is the same.
+  add_project_arguments('--param=ggc-min-heapsize=524288', language: 'cpp')
 endif
 # A unity build compiles several sources as one, so names in different files can shadow each other.
 unity_args = cpp.get_supported_arguments('-Wno-shadow', '-Wno-subobject-linkage', '-Wno-maybe-uninitialized')
 if get_option('unity') != 'off'
   add_project_arguments(unity_args, language: 'cpp')
 endif
+# Unity files name their sources by absolute paths, which must not reach __FILE__.
+add_project_arguments(cpp.get_supported_arguments('-fmacro-prefix-map=@0@/='.format(meson.project_source_root())),
+  language: ['c', 'cpp'])
 is_32_bit = host_machine.cpu_family() in ['arm', 'x86']
 if is_32_bit
   # Times after 2038, which glibc's default time_t cannot store on 32-bit systems. Notes about parameters that
@@ -82,36 +88,27 @@ if is_optimised_whole
     language: ['c', 'cpp'])
 endif
 
-# Builds for tests use -Doptimization=1, which compiles faster. This is for the code in which tests spend their time.
-hot_args = has_tests and get_option('optimization') == '1' ? ['-O2'] : []
-# This is for the code of the tests. With gcc, it saves a third of the time that remains.
-cold_args = has_tests and get_option('optimization') == '1' and cpp.get_id() == 'gcc' ? ['-Og'] : []
+# hot_args are for the inner loops of searches and imports, warm_args for the rest of a request, and cold_args for code
+# whose speed does not matter. -Doptimization=g is the quick build for the demo and the tests.
+hot_args = []
+warm_args = []
+cold_args = []
+if get_option('optimization') == 'g'
+  hot_args = ['-O2']
+elif get_option('optimization') == '3' and not is_edge
+  # Vectorises the same loops as -O3.
+  warm_args = ['-O2'] + (cpp.get_id() == 'gcc' ? ['-ftree-vectorize', '-fvect-cost-model=dynamic'] : [])
+  cold_args = ['-O1']
+endif
+version_args = ['-DGRAPE_VERSION="@0@"'.format(meson.project_version())]
 
 root_inc = include_directories('.')
+unit = {'include_directories': root_inc, 'implicit_include_directories': false}
+library_unit = unit + {'gnu_symbol_visibility': 'hidden', 'pic': true}
 subdir('packaging/dependencies')
 subdir('schema')
-subdir('core/base')
-subdir('core/payload')
-subdir('core/vector')
-subdir('core/index/text')
-subdir('core/index/field')
-subdir('core/where')
-subdir('core/request')
-subdir('core/embed')
-subdir('core/reply')
-subdir('core/rest')
 subdir('storage')
-subdir('core/index')
-subdir('core/index/packing')
-subdir('core/index/graph')
-subdir('core/index/recall')
-subdir('core/index/partition')
-subdir('core/index/tenant')
-subdir('core/index/unindexed')
-subdir('core/index/sparse')
-subdir('core/query')
-subdir('core/query/formula')
-subdir('core/engine')
+subdir('core')
 subdir('capi')
 meson.override_dependency('grape', grape_dep)
 # A disabler leaves out the tests that use it.
@@ -127,12 +124,7 @@ if has_server or get_option('python_server') == 'auto'
   subdir('packaging/server')
 endif
 if has_server
-  subdir('net/transport')
-  if libraft.found()
-    subdir('net/raft')
-    subdir('net/cluster')
-  endif
-  subdir('net/server')
+  subdir('net')
 endif
 if get_option('python')
   subdir('bindings/python')

@@ -7,24 +7,18 @@ capi_sources = files(
   'deprecated_functions.cc', 'deprecated/old_error.cc',
   'shared/connection.cc', 'shared/operation.cc', 'shared/protocol.cc', 'shared/server.cc',
   'shared/session.cc', 'shared/wire.cc',
+  'arrow/column.cc', 'arrow/read.cc', 'arrow/table_builder.cc', 'arrow/upsert.cc',
 )
-capi_sources += files('arrow/column.cc', 'arrow/read.cc',
-  'arrow/table_builder.cc', 'arrow/upsert.cc')
-assert(capi_sources.length() % 8 != 0,
-  'Meson 1.0 cannot extract the objects of a unity build from a multiple of 8 files; split one, or join two')
 # What grape_build_info() says about the options.
 lacking = ''
 foreach name, is_there : {'SLEEF': has_sleef, 'stemmers': has_stemmers, 'sharing': has_sharing,
                           'encryption': has_encryption, 'the port of LevelDB': has_leveldb_port}
   lacking += is_there ? '' : ', without ' + name
 endforeach
-capi_parts = [engine_dep, embed_dep, request_dep, reply_dep, rest_dep]
 capi_lib = static_library('grape_capi', capi_sources,
-  cpp_args: ['-DGRAPE_LACKING="' + lacking + '"', '-DGRAPE_SHARED', '-DGRAPE_BUILDING'],
-  include_directories: root_inc,
-  dependencies: [base_dep, capi_parts],
-  implicit_include_directories: false,
-  gnu_symbol_visibility: 'hidden', pic: true,
+  cpp_args: warm_args + ['-DGRAPE_LACKING="' + lacking + '"', '-DGRAPE_SHARED', '-DGRAPE_BUILDING'],
+  dependencies: core_dep,
+  kwargs: library_unit,
 )
 
 if system == 'emscripten'
@@ -37,7 +31,7 @@ endif
 # threads may still be running.
 shared_grape = {
   'objects': capi_lib.extract_all_objects(recursive: false),
-  'dependencies': [capi_parts, sleef_dep],
+  'dependencies': [core_dep, sleef_dep],
   'gnu_symbol_visibility': 'hidden',
 }
 library_version = {'soversion': '0', 'version': meson.project_version()}
@@ -68,7 +62,7 @@ grape_inc = include_directories('include', '../bindings/cpp')
 grape_dep = declare_dependency(link_with: grape_lib, include_directories: grape_inc)
 # For the native code of a binding that has the library inside, and does not export it.
 grape_inside_dep = declare_dependency(link_with: capi_lib, include_directories: grape_inc,
-  dependencies: [capi_parts, sleef_dep],
+  dependencies: [core_dep, sleef_dep],
   link_args: [system in ['linux', 'android'] ? ['-Wl,--exclude-libs,ALL', '-Wl,--gc-sections', '-Wl,-z,nodelete'] : [],
     is_optimised_whole ? ['-flto'] : []],
 )
@@ -82,7 +76,7 @@ endif
 if get_option('b_sanitize') in ['none', ''] and system == 'linux' and cpp.get_linker_id() == 'ld.bfd'
   grape_linked = executable('grape_linked', name_suffix: 'o',
     objects: capi_lib.extract_all_objects(recursive: false),
-    dependencies: capi_parts,
+    dependencies: core_dep,
     link_args: ['-r', '-nostdlib', '-Wl,--force-group-allocation'] + sleef_partial_link_args +
       (is_optimised_whole ? cpp.get_supported_link_arguments('-flinker-output=nolto-rel') : []),
   )
@@ -101,7 +95,7 @@ if get_option('b_sanitize') in ['none', ''] and system == 'linux' and cpp.get_li
 elif get_option('b_sanitize') in ['none', ''] and meson.version().version_compare('>=1.3')
   # Other linkers cannot hide symbols in this way, so they get an ordinary archive. Meson adds the objects of all
   # libraries that are not installed; older versions miscount them in unity builds.
-  static_library('grape', objects: capi_lib.extract_all_objects(recursive: false), dependencies: capi_parts,
+  static_library('grape', objects: capi_lib.extract_all_objects(recursive: false), dependencies: core_dep,
     install: true)
 endif
 

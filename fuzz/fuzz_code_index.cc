@@ -132,7 +132,7 @@ void try_input(const uint8_t* data, size_t size) {
 }  // namespace
 }  // namespace grape::index
 
-int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
+GRAPE_FUZZ_TARGET(code_index)(const uint8_t* data, size_t size) {
     if (size != 0) grape::index::try_input(data, size);
     return 0;
 }

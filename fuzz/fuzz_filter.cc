@@ -57,7 +57,7 @@ void check_rows(const Filter& filter, const PlainShard& rows) {
 
 }  // namespace
 
-int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
+GRAPE_FUZZ_TARGET(filter)(const uint8_t* data, size_t size) {
     const std::string_view bytes(reinterpret_cast<const char*>(data), size);
     const auto filter = read_json(bytes);
     if (!filter.ok()) {

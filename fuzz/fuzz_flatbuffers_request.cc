@@ -51,7 +51,7 @@ struct Toucher {
 
 }  // namespace
 
-int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
+GRAPE_FUZZ_TARGET(flatbuffers_request)(const uint8_t* data, size_t size) {
     static const float vectors[6] = {1, 2, 3, 4, 5, 6};
     static const uint64_t ids[2] = {7, 8};
     const RequestBlob blobs[2] = {{ids, grape::request::BlobType::u64, 2, 1, 8},

@@ -62,7 +62,7 @@ void send(std::string_view input) {
 }  // namespace
 }  // namespace grape::net::server::grpc
 
-int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
+GRAPE_FUZZ_TARGET(grpc)(const uint8_t* data, size_t size) {
     grape::net::server::grpc::send({reinterpret_cast<const char*>(data), size});
     return 0;
 }

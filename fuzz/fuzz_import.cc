@@ -27,7 +27,7 @@ void read_objects(const std::string& path, input::FileFormat format) {
 
 }  // namespace
 
-extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
+GRAPE_FUZZ_TARGET(import)(const uint8_t* data, size_t size) {
     using enum input::FileFormat;
     static const int file = ::memfd_create("import", 0);
     fuzz_check(::ftruncate(file, 0) == 0 &&

@@ -45,7 +45,7 @@ void check_parts(const grape::base::JsonParts& parts, const grape::base::JsonVal
 
 }  // namespace
 
-int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
+GRAPE_FUZZ_TARGET(json)(const uint8_t* data, size_t size) {
     const std::string_view text(reinterpret_cast<const char*>(data), size);
     const auto value = grape::base::parse_json(text);
     const auto parts = grape::base::split_json(text);

@@ -26,7 +26,7 @@ constexpr std::array<uint64_t, 3> kIds = {1, 2, 3};
 constexpr std::array<uint8_t, 10> kBytes = {1, 2, 3, 4, 5, 6, 7, 8, 9, 10};
 
 // Reads the first and the last byte, so that AddressSanitizer detects a vector out of bounds.
-void touch(const VectorData& vector) {
+void read_through(const VectorData& vector) {
     const size_t bytes = std::max<size_t>(vector.vectors, 1) * vector.dim *
                          grape::vector::element_bytes(vector.type);
     fuzz_check(bytes > 0);
@@ -34,11 +34,11 @@ void touch(const VectorData& vector) {
     fuzz_check(first[0] + first[bytes - 1] >= 0);
 }
 
-void touch(const std::vector<PointInput>& points) {
+void read_through(const std::vector<PointInput>& points) {
     for (const PointInput& point : points) {
         fuzz_check(point.id.kind() != grape::payload::IdKind::none);
         for (const NamedVector& vector : point.vectors) {
-            if (const auto* data = std::get_if<VectorData>(&vector.data)) touch(*data);
+            if (const auto* data = std::get_if<VectorData>(&vector.data)) read_through(*data);
         }
         if (!point.payload.empty()) {
             fuzz_check(grape::payload::validate_payload(point.payload).ok());
@@ -48,7 +48,7 @@ void touch(const std::vector<PointInput>& points) {
 
 }  // namespace
 
-int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
+GRAPE_FUZZ_TARGET(json_request)(const uint8_t* data, size_t size) {
     const RequestBlob blobs[] = {
         {kVectors.data(), BlobType::f32, 3, 4, 16},
         {kIds.data(), BlobType::u64, 3, 1, 8},
@@ -60,11 +60,13 @@ int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
         fuzz_check(!request.status().message().empty());
         return 0;
     }
-    if (const auto* upsert = std::get_if<UpsertPoints>(&request->body)) touch(upsert->points);
-    if (const auto* update = std::get_if<UpdateVectors>(&request->body)) touch(update->points);
+    if (const auto* upsert = std::get_if<UpsertPoints>(&request->body))
+        read_through(upsert->points);
+    if (const auto* update = std::get_if<UpdateVectors>(&request->body))
+        read_through(update->points);
     if (const auto* query = std::get_if<QueryPoints>(&request->body)) {
         grape::request::for_each_example(*query, [](const grape::request::Example& example) {
-            if (const auto* vector = std::get_if<VectorData>(&example)) touch(*vector);
+            if (const auto* vector = std::get_if<VectorData>(&example)) read_through(*vector);
         });
     }
     return 0;

@@ -49,7 +49,7 @@ void check_stream(const std::string& bytes) {
 
 }  // namespace
 
-int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
+GRAPE_FUZZ_TARGET(peer)(const uint8_t* data, size_t size) {
     const std::string bytes(reinterpret_cast<const char*>(data), size);
     fuzz_check(count_frames(bytes, size) == count_frames(bytes, 5));
     check_stream(bytes);

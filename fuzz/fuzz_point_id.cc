@@ -18,7 +18,7 @@ std::string key_of(const PointId& id) {
 
 }  // namespace
 
-int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
+GRAPE_FUZZ_TARGET(point_id)(const uint8_t* data, size_t size) {
     const std::string_view bytes(reinterpret_cast<const char*>(data), size);
     const auto from_text = PointId::from_text(bytes);
     if (from_text.ok()) {

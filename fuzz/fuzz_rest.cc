@@ -31,7 +31,7 @@ void send(std::string_view line, grape::engine::Database& database) {
 
 }  // namespace
 
-int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
+GRAPE_FUZZ_TARGET(rest)(const uint8_t* data, size_t size) {
     grape::engine::OpenOptions options;
     options.background = false;
     auto database = grape::engine::Database::open(options);

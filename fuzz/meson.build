@@ -3,41 +3,38 @@
 # put inputs into corpus/.
 fuzz_gtest_dep = dependency('gtest')  # fuzz_filter uses test data from tests/unit/core/query
 fuzz_targets = {
-  'fuzz_code_index': [tenant_dep, storage_dep],
-  'fuzz_filter': [query_dep, request_dep, storage_dep, fuzz_gtest_dep],
-  'fuzz_flatbuffers_request': [request_dep, storage_dep],
-  'fuzz_json': payload_dep,
-  'fuzz_json_request': [request_dep, storage_dep],
-  'fuzz_payload': payload_dep,
-  'fuzz_point_id': payload_dep,
-  'fuzz_rest': [rest_dep, engine_dep],
+  'fuzz_code_index': core_dep,
+  'fuzz_filter': [core_dep, fuzz_gtest_dep],
+  'fuzz_flatbuffers_request': core_dep,
+  'fuzz_json': core_dep,
+  'fuzz_json_request': core_dep,
+  'fuzz_payload': core_dep,
+  'fuzz_point_id': core_dep,
+  'fuzz_rest': core_dep,
 }
 if has_command
   fuzz_targets += {'fuzz_import': [readers_dep, grape_dep]}
 endif
 if get_option('server')
-  fuzz_targets += {'fuzz_grpc': grpc_dep, 'fuzz_http1': http_dep, 'fuzz_http2': http_dep}
+  fuzz_targets += {'fuzz_grpc': server_dep, 'fuzz_http1': http_dep, 'fuzz_http2': http_dep}
   if libraft.found()
     fuzz_targets += {'fuzz_peer': host_dep}
   endif
 endif
+all_sources = []
+all_needs = []
 foreach name, needs : fuzz_targets
-  sources = [name + '.cc']
-  flags = []
+  all_sources += name + '.cc'
+  all_needs += needs
   if get_option('fuzz')
-    flags = ['-fsanitize=fuzzer']
-  else
-    sources += 'standalone_main.cc'
-  endif
-  program = executable(name, sources,
-    cpp_args: cold_args,
-    link_args: flags,
-    include_directories: root_inc,
-    dependencies: needs,
-    implicit_include_directories: false,
-    gnu_symbol_visibility: 'hidden',
-  )
-  if not get_option('fuzz')
-    test(name, program, args: meson.current_source_dir() / 'corpus' / name.substring(5), suite: 'unit', timeout: 60)
+    executable(name, name + '.cc',
+      cpp_args: '-DGRAPE_LIBFUZZER', link_args: '-fsanitize=fuzzer', dependencies: needs, kwargs: unit)
   endif
 endforeach
+if not get_option('fuzz')
+  fuzz_replay = executable('fuzz_replay', all_sources, 'standalone_main.cc', dependencies: all_needs, kwargs: test_unit)
+  foreach name, needs : fuzz_targets
+    test(name, fuzz_replay, args: [name.substring(5), meson.current_source_dir() / 'corpus' / name.substring(5)],
+      suite: ['unit', 'extra'], timeout: 60)
+  endforeach
+endif

@@ -7,8 +7,25 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <map>
+#include <string_view>
 
-extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size);
+using FuzzTarget = int (*)(const uint8_t* data, size_t size);
+
+// GRAPE_FUZZ_TARGET(name)(const uint8_t* data, size_t size) { ... } defines a target. Without
+// libFuzzer, all targets are in one program, which finds them by their names.
+#ifdef GRAPE_LIBFUZZER
+#define GRAPE_FUZZ_TARGET(name) extern "C" int LLVMFuzzerTestOneInput
+#else
+inline std::map<std::string_view, FuzzTarget>& fuzz_targets() {
+    static std::map<std::string_view, FuzzTarget> targets;
+    return targets;
+}
+#define GRAPE_FUZZ_TARGET(name)                                                      \
+    int fuzz_##name(const uint8_t*, size_t);                                         \
+    const bool is_listed_##name = fuzz_targets().emplace(#name, fuzz_##name).second; \
+    int fuzz_##name
+#endif
 
 inline void fuzz_check(bool holds) {
     if (!holds) __builtin_trap();

@@ -1,23 +1,29 @@
-subdir('crypto')
-subdir('env')
-
-storage_lib = static_library('grape_storage',
+# libcrypto and PKCS#11 modules are loaded at run time, so they are not dependencies. leveldb_cache.cc is not in env/,
+# because UndefinedBehaviorSanitizer needs the type information of its base class.
+storage_sources = files(
   'blob.cc', 'key_format.cc', 'memory_block.cc', 'record_codec.cc', 'row_set.cc', 'scratch.cc', 'store.cc',
-  'directory/directory.cc', 'directory/directory_format.cc', 'directory/directory_keys.cc',
-  'directory/directory_lock.cc',
-  # leveldb_cache.cc is not in env/, because UndefinedBehaviorSanitizer needs the type information of its
-  # base class.
-  'stores/encrypted_store.cc', 'stores/leveldb_cache.cc', 'stores/leveldb_store.cc', 'stores/memory_store.cc',
   'blobs/blob_cached.cc', 'blobs/blob_file.cc', 'blobs/blob_format.cc', 'blobs/blob_memory.cc',
-  'blobs/blob_placements.cc', 'blobs/blob_store.cc', 'blobs/blob_writer.cc', 'blobs/block_cache.cc',
-  'vlog/checksum_stream.cc', 'vlog/direct_writer.cc', 'vlog/log_disk.cc', 'vlog/log_format.cc',
-  'vlog/log_memory.cc', 'vlog/log_scan.cc',
-  'salvage/leveldb_records.cc', 'salvage/store_remains.cc',
-  'upgrade/old_directory.cc', 'upgrade/old_records.cc',
-  include_directories: root_inc,
-  dependencies: [payload_dep, schema_dep, storage_env_dep, xxhash_dep],
-  implicit_include_directories: false,
-  gnu_symbol_visibility: 'hidden', pic: true,
+  'blobs/blob_placements.cc', 'blobs/blob_store.cc', 'blobs/blob_writer.cc', 'blobs/block_cache.cc', 'crypto/key.cc',
+  'crypto/keyring.cc', 'crypto/keys_file.cc', 'crypto/libcrypto.cc', 'crypto/master_key.cc', 'crypto/pkcs11.cc',
+  'directory/directory.cc', 'directory/directory_format.cc', 'directory/directory_keys.cc',
+  'directory/directory_lock.cc', 'salvage/leveldb_records.cc', 'salvage/store_remains.cc',
+  'stores/encrypted_store.cc', 'stores/leveldb_cache.cc', 'stores/leveldb_store.cc', 'stores/memory_store.cc',
+  'upgrade/old_directory.cc', 'upgrade/old_records.cc', 'vlog/checksum_stream.cc', 'vlog/direct_writer.cc',
+  'vlog/log_disk.cc', 'vlog/log_format.cc', 'vlog/log_memory.cc', 'vlog/log_scan.cc',
 )
-storage_dep = declare_dependency(link_with: storage_lib, include_directories: root_inc,
-  dependencies: [payload_dep, storage_env_dep])
+storage_env_sources = files(
+  'env/background.cc', 'env/current_file.cc', 'env/env_context.cc', 'env/file_kind.cc', 'env/frame_codec.cc',
+  'env/frame_file.cc', 'env/frame_reader.cc', 'env/leveldb_mutex.cc', 'env/lost_ranges.cc', 'env/page_codec.cc',
+  'env/page_file.cc', 'env/read_only_env.cc', 'env/recovery.cc', 'env/store_env.cc', 'env/table_blocks.cc',
+  'env/table_survey.cc',
+)
+# gcc cannot inline xxHash's functions with -Og.
+xxhash_args = get_option('optimization') == 'g' ? ['-DXXH_NO_INLINE_HINTS=1'] : []
+storage_libs = [
+  static_library('grape_storage', storage_sources,
+    cpp_args: warm_args + xxhash_args, dependencies: [schema_dep, leveldb_dep, xxhash_dep], kwargs: library_unit),
+  # The file system interface that LevelDB uses. It derives from LevelDB's classes, so it is compiled without
+  # RTTI: some builds of LevelDB have none, and linking would fail.
+  static_library('grape_storage_env', storage_env_sources,
+    cpp_args: warm_args + ['-fno-rtti'], dependencies: leveldb_dep, kwargs: library_unit),
+]

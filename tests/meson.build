@@ -1,13 +1,9 @@
-# For tests that make memory allocations fail. They must not use unity builds: gcc would warn about an
-# `operator new` that it can see.
 failing_memory = files('support/failing_memory.cc')
-# For programs with several sources. Half of the time for a source is spent on the same headers.
-quick_build = ['unity=on', 'optimization=1']
 # Many tests use 64-bit random numbers as sizes.
-test_args = unity_args + cold_args + (is_32_bit ? ['-Wno-conversion'] : [])
+test_unit = unit + {'cpp_args': cold_args + (is_32_bit ? ['-Wno-conversion'] : [])}
+gtest_dep = dependency('gtest', main: true)
 # For tests that follow the rules of Windows for files; see core/base/system/strict_files.h.
 strict_files = ['GRAPE_STRICT_FILES=1']
-subdir('unit')
 subdir('lint')
 subdir('capi')
 subdir('abi')
@@ -24,9 +20,9 @@ if get_option('server')
   if libraft.found()
     subdir('cluster')
     subdir('simulation')
-    subdir('unit/net')
   endif
 endif
+subdir('unit')
 if get_option('python')
   subdir('frameworks')
   subdir('python')

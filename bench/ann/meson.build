@@ -1,6 +1,6 @@
 executable('graph_curve', 'graph_curve.cc',
   link_with: bench_support,
-  dependencies: [base_dep, vector_dep, index_dep, graph_dep, unindexed_dep, storage_dep],
+  dependencies: core_dep,
   include_directories: root_inc,
   implicit_include_directories: false,
   override_options: bench_build,

@@ -2,34 +2,25 @@
 // no std::format. Thread-safe: pure functions.
 #pragma once
 
-#include <charconv>
+#include <concepts>
+#include <cstdint>
 #include <string>
 #include <string_view>
 #include <type_traits>
 
 namespace grape::base {
 
-inline void cat_append(std::string& out, std::string_view part) {
-    out.append(part);
-}
-inline void cat_append(std::string& out, const char* part) {
-    out.append(part);
-}
-inline void cat_append(std::string& out, char part) {
-    out.push_back(part);
-}
-inline void cat_append(std::string& out, bool part) {
-    out.append(part ? "true" : "false");
-}
-
-template <typename T>
-concept CatNumber = std::is_arithmetic_v<T> && !std::is_same_v<T, char> && !std::is_same_v<T, bool>;
-
-template <CatNumber Number>
+void cat_append(std::string& out, std::string_view part);
+void cat_append(std::string& out, const char* part);
+void cat_append(std::string& out, char part);
+void cat_append(std::string& out, bool part);
+void cat_append(std::string& out, int64_t part);
+void cat_append(std::string& out, uint64_t part);
+void cat_append(std::string& out, float part);
+void cat_append(std::string& out, double part);
+template <std::integral Number>
 void cat_append(std::string& out, Number part) {
-    char digits[32];
-    const auto result = std::to_chars(digits, digits + sizeof(digits), part);
-    out.append(digits, result.ptr);
+    cat_append(out, std::conditional_t<std::is_signed_v<Number>, int64_t, uint64_t>{part});
 }
 
 template <typename... Parts>

@@ -1,4 +1,5 @@
 // The strict JSON parser: builds JsonValue trees from the events of RapidJSON's reader.
+#include <charconv>
 #include <iterator>
 #include <unordered_map>
 

@@ -1,6 +1,7 @@
 #include "core/base/real.h"
 
 #include <algorithm>
+#include <charconv>
 #include <cmath>
 #include <cstdint>
 #include <cstdlib>

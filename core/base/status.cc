@@ -1,7 +1,10 @@
 #include "core/base/status.h"
 
 #include <algorithm>
+#include <atomic>
 #include <new>
+
+#include "core/base/check.h"
 
 namespace grape::base {
 
@@ -131,20 +134,32 @@ void Sentence::add(const Sentence& first) {
 struct Status::Texts {
     std::string message;
     std::vector<std::string> arguments;
+    mutable std::atomic<size_t> references = 1;
 };
+
+Status::SharedTexts::SharedTexts(const SharedTexts& other) noexcept : texts(other.texts) {
+    if (texts != nullptr) texts->references.fetch_add(1, std::memory_order_relaxed);
+}
+
+void Status::release(const Texts* texts) noexcept {
+    const size_t before = texts->references.fetch_sub(1, std::memory_order_acq_rel);
+    GRAPE_DCHECK(before != 0);
+    if (before == 1) delete texts;
+}
 
 Status::Status(Code code, std::string message) noexcept : code_(code) {
     if (message.empty()) return;
     try {
-        texts_ = std::make_shared<const Texts>(Texts{std::move(message), {}});
+        shared_.texts = new Texts{std::move(message), {}};
     } catch (const std::bad_alloc&) {
         static const Texts short_enough{"out of memory", {}};  // to need no allocation
-        texts_ = {std::shared_ptr<void>(), &short_enough};
+        ++short_enough.references;  // its first reference is never released
+        shared_.texts = &short_enough;
     }
 }
 
 // Other codes are not about a part of the request.
-Status::Status(Code code, Sentence sentence) noexcept : Status(code, std::move(sentence.text)) {
+Status::Status(Code code, Sentence&& sentence) noexcept : Status(code, std::move(sentence.text)) {
     constexpr Code kWithField[] = {Code::invalid, Code::not_found, Code::exists, Code::unsupported,
                                    Code::limit,   Code::conflict,  Code::busy,   Code::key};
     if (sentence.field_bytes < std::min<size_t>(message().size(), UINT16_MAX) &&
@@ -155,12 +170,12 @@ Status::Status(Code code, Sentence sentence) noexcept : Status(code, std::move(s
 
 const std::string& Status::message() const {
     static const std::string none;
-    return texts_ == nullptr ? none : texts_->message;
+    return shared_.texts == nullptr ? none : shared_.texts->message;
 }
 
 const std::vector<std::string>& Status::arguments() const {
     static const std::vector<std::string> none;
-    return texts_ == nullptr ? none : texts_->arguments;
+    return shared_.texts == nullptr ? none : shared_.texts->arguments;
 }
 
 std::string Status::field() const {
@@ -178,8 +193,11 @@ Status Status::with_detail(Detail detail) && {
 
 Status Status::with_cause(Cause cause, std::vector<std::string> arguments) && {
     cause_ = cause;
-    if (!arguments.empty())
-        texts_ = std::make_shared<const Texts>(Texts{message(), std::move(arguments)});
+    if (!arguments.empty()) {
+        SharedTexts extended;
+        extended.texts = new Texts{message(), std::move(arguments)};
+        shared_ = std::move(extended);
+    }
     return std::move(*this);
 }
 

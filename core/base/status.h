@@ -135,8 +135,7 @@ class [[nodiscard]] Status {
     Status() = default;
     // Without memory to keep the message, it becomes "out of memory".
     [[gnu::cold]] Status(Code code, std::string message) noexcept;
-
-    [[gnu::cold]] Status(Code code, Sentence sentence) noexcept;
+    [[gnu::cold]] Status(Code code, Sentence&& sentence) noexcept;
 
     bool ok() const { return code_ == Code::ok; }
     Code code() const { return code_; }
@@ -175,10 +174,27 @@ class [[nodiscard]] Status {
 
   private:
     struct Texts;
+    // A counted reference. Unlike std::shared_ptr, it adds only a test and a call to each of the
+    // thousands of places that pass a Status on.
+    struct SharedTexts {
+        const Texts* texts = nullptr;  // null: empty
+
+        SharedTexts() = default;
+        SharedTexts(const SharedTexts& other) noexcept;
+        SharedTexts(SharedTexts&& other) noexcept : texts(other.texts) { other.texts = nullptr; }
+        SharedTexts& operator=(SharedTexts other) noexcept {
+            std::swap(texts, other.texts);
+            return *this;
+        }
+        ~SharedTexts() {
+            if (texts != nullptr) release(texts);
+        }
+    };
+    static void release(const Texts* texts) noexcept;
 
     Code code_ = Code::ok;
     Cause cause_;
-    std::shared_ptr<const Texts> texts_;  // null: empty
+    SharedTexts shared_;
 };
 
 }  // namespace grape::base

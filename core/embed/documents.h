@@ -10,7 +10,7 @@
 #include <vector>
 
 #include "core/embed/models.h"
-#include "core/request/messages.h"
+#include "core/request/operations.h"
 
 namespace grape::embed {
 

@@ -4,7 +4,7 @@
 
 #include "core/engine/maintenance/background.h"
 #include "core/engine/maintenance/graph_worker.h"
-#include "core/reply/reply.h"
+#include "core/reply/replies.h"
 
 namespace grape::engine {
 

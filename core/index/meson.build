@@ -1,11 +1,33 @@
-index_lib = static_library('grape_index',
-  'flat_search.cc', 'max_sim.cc', 'stop_token.cc', 'top_k.cc', 'vector_file.cc', 'vector_memory_segment.cc',
-  'vector_segment.cc',
-  cpp_args: hot_args,
-  include_directories: root_inc,
-  dependencies: [base_dep, vector_dep],
-  implicit_include_directories: false,
-  gnu_symbol_visibility: 'hidden', pic: true,
+graph_sources = files(
+  'graph/block_encoder.cc', 'graph/connect.cc', 'graph/entry_points.cc', 'graph/graph_blocks.cc',
+  'graph/graph_builder.cc', 'graph/graph_code.cc', 'graph/graph_header.cc', 'graph/graph_reuse.cc',
+  'graph/graph_search.cc', 'graph/graph_section.cc', 'graph/graph_segment.cc', 'graph/link_choice.cc',
+  'graph/link_filler.cc', 'graph/neighbour_codes.cc', 'graph/projection.cc', 'graph/projection_training.cc',
+  'graph/query_sample.cc', 'graph/scale_training.cc', 'graph/search_limits.cc', 'graph/tuning.cc', 'graph/workers.cc',
+  'packing/bits_packer.cc', 'packing/code_packer.cc', 'packing/product_packer.cc', 'packing/regions.cc',
+  'packing/sketches.cc', 'recall/equal_vectors.cc', 'recall/exact_sample.cc', 'recall/recall_measure.cc',
+  'recall/scale_choice.cc',
 )
-index_dep = declare_dependency(link_with: index_lib,
-  dependencies: [base_dep, vector_dep, index_text_dep, index_field_dep])
+list_sources = files(
+  'flat_search.cc', 'max_sim.cc', 'stop_token.cc', 'top_k.cc', 'vector_file.cc', 'vector_memory_segment.cc',
+  'vector_segment.cc', 'partition/candidates.cc', 'partition/centres.cc', 'partition/code_list.cc',
+  'partition/list_scanner.cc', 'partition/partition_builder.cc', 'partition/partition_index.cc',
+  'partition/partition_measure.cc', 'partition/partition_search.cc', 'partition/token_measure.cc',
+  'partition/token_search.cc', 'tenant/tenant_builder.cc', 'tenant/tenant_index.cc', 'tenant/tenant_search.cc',
+  'unindexed/unindexed_search.cc',
+)
+posting_sources = files(
+  'field/bitset_cache.cc', 'field/field_entries.cc', 'field/field_key.cc', 'field/field_layout.cc',
+  'field/field_lookup.cc', 'field/field_memory_segment.cc', 'field/field_merge.cc', 'field/field_overlay.cc',
+  'field/field_scan.cc', 'field/field_section.cc', 'field/field_segment.cc', 'field/field_segment_find.cc',
+  'field/field_values.cc', 'field/field_verify.cc', 'field/field_writer.cc', 'field/geo.cc', 'field/row_bitset.cc',
+  'field/text_totals.cc', 'field/token_postings.cc', 'field/uuid_spellings.cc', 'field/z_order.cc',
+  'sparse/segment_indexes.cc', 'sparse/sparse_index.cc', 'sparse/sparse_memory_index.cc', 'sparse/sparse_search.cc',
+  'sparse/sparse_writer.cc', 'text/bm25_vector.cc', 'text/languages.cc', 'text/letters.cc', 'text/multilingual.cc',
+  'text/qdrant_stems.cc', 'text/stopwords.cc', 'text/tokenizer.cc', 'text/unicode.cc',
+)
+
+# A library of its own, so that a test can replace it by stemmer_absent.cc.
+stemmer_absent = files('text/stemmer_absent.cc')
+core_libs += static_library('grape_stemmer', has_stemmers ? files('text/stemmer.cc') : stemmer_absent,
+  cpp_args: warm_args, dependencies: snowball_dep, kwargs: library_unit)

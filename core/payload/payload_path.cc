@@ -1,5 +1,7 @@
 // JsonPath: parses and formats paths.
 #include "core/base/limits.h"
+
+#include <charconv>
 #include "core/base/utf8.h"
 #include "core/payload/payload.h"
 

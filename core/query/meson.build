@@ -1,11 +1,7 @@
-query_lib = static_library('grape_query',
-  'diversity.cc', 'example_scores.cc', 'example_search.cc', 'examples.cc', 'multi_search.cc', 'nearest_search.cc',
-  'field_condition.cc', 'field_order.cc', 'explain_filter.cc', 'fusion.cc', 'payload_check.cc', 'posting_ranking.cc',
-  'row_counts.cc', 'row_filter.cc', 'row_sets.cc', 'run_stage.cc', 'slice.cc', 'text_check.cc',
-  'text_ranking.cc', 'value_check.cc', 'facet/facet.cc', 'scalars.cc',
-  include_directories: root_inc,
-  dependencies: [base_dep, payload_dep, index_dep, graph_dep, partition_dep, tenant_dep, unindexed_dep, sparse_dep],
-  implicit_include_directories: false,
-  gnu_symbol_visibility: 'hidden', pic: true,
+query_sources = files(
+  'diversity.cc', 'example_scores.cc', 'example_search.cc', 'examples.cc', 'explain_filter.cc', 'field_condition.cc',
+  'field_order.cc', 'filter.cc', 'fusion.cc', 'multi_search.cc', 'nearest_search.cc', 'payload_check.cc',
+  'posting_ranking.cc', 'row_counts.cc', 'row_filter.cc', 'row_sets.cc', 'run_stage.cc', 'scalars.cc', 'slice.cc',
+  'text_check.cc', 'text_ranking.cc', 'value_check.cc', 'facet/facet.cc', 'formula/block_inputs.cc',
+  'formula/column.cc', 'formula/evaluate.cc', 'formula/payload_number.cc',
 )
-query_dep = declare_dependency(link_with: query_lib, dependencies: [base_dep, payload_dep, index_dep, graph_dep, partition_dep, tenant_dep, unindexed_dep, sparse_dep])

@@ -3,7 +3,7 @@
 #pragma once
 
 #include "core/base/result.h"
-#include "core/reply/reply.h"
+#include "core/reply/replies.h"
 #include "schema/reply_generated.h"
 
 namespace grape::reply {

@@ -3,7 +3,7 @@
 #pragma once
 
 #include "core/base/json.h"
-#include "core/reply/reply.h"
+#include "core/reply/replies.h"
 
 namespace grape::reply {
 

@@ -1,8 +1,6 @@
 // Generated from schema/reply.fbs by tools/generate/messages.py. Do not edit.
 #pragma once
 
-#include <tuple>
-
 #include "core/reply/values.h"
 
 namespace grape::reply {
@@ -296,23 +294,6 @@ struct ChangesReply {
     // for the next request
     std::string position = {};
 };
-
-using ReplyBody =
-    std::variant<WriteReply, PointsReply, ScrollReply, CountReply, QueryReply, QueryBatchReply,
-                 FacetReply, ExplainReply, CollectionInfo, CollectionNames, ExistsReply,
-                 AliasesReply, DatabaseInfoReply, VerifyReply, TransactionReply, GroupsReply,
-                 MatrixReply, ChangesReply>;
-
-// The reply to each alternative of request::RequestBody.
-using RepliesOfRequests =
-    std::tuple<WriteReply, WriteReply, WriteReply, CollectionInfo, CollectionNames, ExistsReply,
-               WriteReply, AliasesReply, WriteReply, WriteReply, WriteReply, WriteReply, WriteReply,
-               WriteReply, WriteReply, WriteReply, WriteReply, PointsReply, ScrollReply, CountReply,
-               QueryReply, QueryBatchReply, FacetReply, ExplainReply, WriteReply, WriteReply,
-               DatabaseInfoReply, WriteReply, WriteReply, WriteReply, WriteReply, VerifyReply,
-               TransactionReply, WriteReply, TransactionReply, TransactionReply, TransactionReply,
-               GroupsReply, MatrixReply, WriteReply, WriteReply, ChangesReply, WriteReply,
-               WriteReply>;
 
 void write_json(const WriteReply& in, base::JsonWriter& out);
 void write_json(const PointsReply& in, base::JsonWriter& out);

@@ -2,6 +2,8 @@
 
 namespace grape::reply {
 
+GRAPE_DEFINE_VARIANT(ReplyBody);
+
 std::optional<uint64_t> payload_reads(const ReplyBody& body) {
     std::optional<uint64_t> sum;
     const auto add = [&sum](const auto& reply) {

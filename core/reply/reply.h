@@ -2,7 +2,8 @@
 // FlatBuffers. Not thread-safe: belongs to one call.
 #pragma once
 
-#include "core/reply/replies.h"
+#include "core/reply/reply_body.h"
+#include "core/request/request.h"
 
 namespace grape::reply {
 

@@ -13,7 +13,7 @@
 #include "core/base/memory_budget.h"
 #include "core/payload/payload.h"
 #include "core/payload/point_id.h"
-#include "core/request/request.h"
+#include "core/request/messages.h"
 
 namespace grape::reply {
 

@@ -6,7 +6,7 @@
 #include "core/base/json.h"
 #include "core/base/result.h"
 #include "core/request/field_path.h"
-#include "core/request/request.h"
+#include "core/request/messages.h"
 
 namespace grape::request {
 

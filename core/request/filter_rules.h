@@ -8,7 +8,7 @@
 
 #include "core/base/limits.h"
 #include "core/base/result.h"
-#include "core/request/request.h"
+#include "core/request/messages.h"
 
 namespace grape::request {
 

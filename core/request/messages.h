@@ -586,15 +586,4 @@ struct RenameCollection {
     bool replace = false;
 };
 
-using RequestBody =
-    std::variant<CreateCollection, UpdateCollection, DeleteCollection, GetCollection,
-                 GetCollections, CollectionExists, UpdateAliases, GetAliases, UpsertPoints,
-                 DeletePoints, UpdateVectors, DeleteVectors, SetPayload, OverwritePayload,
-                 DeletePayload, ClearPayload, BatchUpdate, GetPoints, ScrollPoints, CountPoints,
-                 QueryPoints, QueryBatch, FacetPoints, ExplainQuery, CreateFieldIndex,
-                 DeleteFieldIndex, DatabaseInfo, Flush, Optimize, PauseBackground, ResumeBackground,
-                 VerifyDatabase, BeginTransaction, CommitTransaction, RollbackTransaction,
-                 SetSavepoint, RollbackToSavepoint, QueryGroups, SearchMatrix, CreateVectorName,
-                 DeleteVectorName, GetChanges, EraseDeleted, RenameCollection>;
-
 }  // namespace grape::request

@@ -1,9 +1,23 @@
 // Generated from schema/request.fbs by tools/generate/messages.py. Do not edit.
 #pragma once
 
+#include "core/request/messages.h"
 #include "core/request/operation.h"
 
 namespace grape::request {
+
+struct RequestBody
+    : std::variant<
+          CreateCollection, UpdateCollection, DeleteCollection, GetCollection, GetCollections,
+          CollectionExists, UpdateAliases, GetAliases, UpsertPoints, DeletePoints, UpdateVectors,
+          DeleteVectors, SetPayload, OverwritePayload, DeletePayload, ClearPayload, BatchUpdate,
+          GetPoints, ScrollPoints, CountPoints, QueryPoints, QueryBatch, FacetPoints, ExplainQuery,
+          CreateFieldIndex, DeleteFieldIndex, DatabaseInfo, Flush, Optimize, PauseBackground,
+          ResumeBackground, VerifyDatabase, BeginTransaction, CommitTransaction,
+          RollbackTransaction, SetSavepoint, RollbackToSavepoint, QueryGroups, SearchMatrix,
+          CreateVectorName, DeleteVectorName, GetChanges, EraseDeleted, RenameCollection> {
+    GRAPE_DECLARE_VARIANT(RequestBody);
+};
 
 // In the order of RequestBody.
 inline constexpr Operation kOperations[] = {

@@ -16,7 +16,8 @@ namespace grape::request {
 // The position of a type of request in RequestBody.
 template <typename Body, size_t kFrom = 0>
 constexpr size_t index_of() {
-    if constexpr (std::is_same_v<Body, std::variant_alternative_t<kFrom, RequestBody>>) {
+    if constexpr (std::is_same_v<Body,
+                                 std::variant_alternative_t<kFrom, RequestBody::Alternatives>>) {
         return kFrom;
     } else {
         return index_of<Body, kFrom + 1>();

@@ -56,6 +56,10 @@ class KeyWriter {
         std::visit([&](const auto& each) { add_all(static_cast<uint8_t>(value.index()), each); },
                    value);
     }
+    template <base::LargeVariant Value>
+    void add(const Value& value) {
+        add(static_cast<const typename Value::Alternatives&>(value));
+    }
     template <typename Value>
     void add(const Value& value) {
         if constexpr (std::is_arithmetic_v<Value> || std::is_enum_v<Value>) {

@@ -1,7 +1,7 @@
 // Converts a search to bytes that are equal only for equal searches. Thread-safe: a pure function.
 #pragma once
 
-#include "core/request/request.h"
+#include "core/request/messages.h"
 
 namespace grape::request {
 

@@ -14,6 +14,7 @@
 #include <vector>
 
 #include "core/base/json.h"
+#include "core/base/large_variant.h"
 #include "core/index/field/field_kind.h"
 #include "core/index/text/tokenizer.h"
 #include "core/payload/payload.h"
@@ -155,9 +156,11 @@ struct FormulaQuery {
     std::shared_ptr<const query::formula::Expression> expression;
 };
 // Without a query, points are sorted by id.
-using Query =
-    std::variant<std::monostate, Nearest, Recommend, Discover, ContextSearch, RelevanceFeedback,
-                 OrderBy, Fusion, RandomSample, TextRanking, FormulaQuery>;
+struct Query
+    : std::variant<std::monostate, Nearest, Recommend, Discover, ContextSearch, RelevanceFeedback,
+                   OrderBy, Fusion, RandomSample, TextRanking, FormulaQuery> {
+    GRAPE_DECLARE_VARIANT(Query);
+};
 
 struct WithPayload {
     enum class Kind : uint8_t { none, all, include, exclude } kind = Kind::none;

@@ -34,9 +34,7 @@ foreach target, flags : vector_targets
   vector_target_libs += static_library('grape_vector_' + target,
     'distance_' + target + '.cc',
     cpp_args: vector_kernel_args + flags,
-    include_directories: root_inc,
-    implicit_include_directories: false,
-    gnu_symbol_visibility: 'hidden', pic: true,
+    kwargs: library_unit,
   )
 endforeach
 
@@ -65,21 +63,15 @@ foreach target, flags : vector_code_targets
   vector_target_libs += static_library('grape_vector_code_' + target,
     'codes/code_' + target + '.cc',
     cpp_args: vector_kernel_args + flags,
-    include_directories: root_inc,
-    implicit_include_directories: false,
-    gnu_symbol_visibility: 'hidden', pic: true,
+    kwargs: library_unit,
   )
 endforeach
 
-vector_lib = static_library('grape_vector',
+core_libs += static_library('grape_vector',
   'convert.cc', 'datatype.cc', 'dispatch.cc', 'distance_scalar.cc', 'packed.cc', 'sparse.cc',
   'codes/code_dispatch.cc', 'codes/code_scalar.cc', 'codes/rotation.cc',
   'codes/wide_codes.cc',
   cpp_args: vector_kernel_args,
-  include_directories: root_inc,
-  dependencies: base_dep,
   link_with: vector_target_libs,
-  implicit_include_directories: false,
-  gnu_symbol_visibility: 'hidden', pic: true,
+  kwargs: library_unit,
 )
-vector_dep = declare_dependency(link_with: vector_lib, include_directories: root_inc, dependencies: base_dep)

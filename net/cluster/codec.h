@@ -70,6 +70,10 @@ class Reader {
         uint64_t left = bytes.varint();
         if (!((left-- == 0 && (get(value.template emplace<T>(T{})), true)) || ...)) bytes.fail();
     }
+    template <base::LargeVariant T>
+    void get(T& value) {
+        get(static_cast<typename T::Alternatives&>(value));
+    }
 
   private:
     static constexpr size_t kDepthMax = 512;  // more than any valid request has

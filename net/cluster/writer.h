@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "core/base/bytes.h"
+#include "core/base/large_variant.h"
 #include "net/cluster/catalogue.h"
 
 namespace grape::net::cluster {
@@ -88,12 +89,20 @@ class Writer {
     }
     template <typename... T>
     void put(const std::variant<T...>& value) {
-        check_known<std::variant<T...>>(value.index());
-        std::visit([&](const auto& each) { put_all(value.index(), each); }, value);
+        put_alternative(value);
+    }
+    template <base::LargeVariant T>
+    void put(const T& value) {
+        put_alternative(value);
     }
     void put_all(const auto&... values) { (put(values), ...); }
 
   private:
+    template <typename Variant>
+    void put_alternative(const Variant& value) {
+        check_known<Variant>(value.index());
+        std::visit([&](const auto& each) { put_all(value.index(), each); }, value);
+    }
     // Late members count only up to the last one that is set, so that logs and catalogues
     // without them keep their bytes.
     template <typename T>

@@ -1,6 +1,4 @@
-# The program grape-server, built with -Dserver=true.
 embed_file = [find_program('python3'), '-B', files('../../tools/generate/embed_file.py')]
-subdir('http')
 
 # Each file becomes a constant, such as embedded::page_js. own_files.cc gets the table of all of them.
 dashboard_files = [
@@ -26,24 +24,6 @@ openapi_json = custom_target('openapi_json', output: 'openapi.json', depfile: 'o
 openapi_source = custom_target('openapi_source', input: openapi_json, output: 'openapi.cc',
   command: embed_file + ['grape::net::server::kOpenApi', '@INPUT@', '@OUTPUT@'])
 
-call_needs = [http_dep, engine_dep, embed_dep, rest_dep, dependency('libarchive'), dependency('libcurl'),
-  dependency('yaml-cpp', include_type: 'system')]
-call_lib = static_library('grape_call',
-  'access/keys.cc', 'access/rights.cc', 'access/token.cc',
-  'call/call.cc', 'call/change_stream.cc', 'call/feeds.cc', 'call/key_copy.cc',
-  'call/own_routes.cc', 'call/provider.cc', 'call/quotas.cc', 'call/shares.cc', 'call/snapshot_routes.cc',
-  'call/workers.cc',
-  'dashboard/files.cc', dashboard_sources,
-  'report/audit_log.cc', 'report/collection_costs.cc', 'report/log.cc', 'report/statistics.cc',
-  'settings/placeholder.cc', 'settings/settings.cc',
-  'snapshots/archive.cc', 'snapshots/bucket.cc', 'snapshots/bucket_shelf.cc', 'snapshots/directory_shelf.cc',
-  'snapshots/download.cc', 'snapshots/form.cc', 'snapshots/store.cc',
-  include_directories: root_inc,
-  dependencies: call_needs,
-  implicit_include_directories: false,
-)
-call_dep = declare_dependency(link_with: call_lib, dependencies: call_needs)
-
 descriptor_set = custom_target('descriptor_set',
   input: ['grpc/proto/collections_service.proto', 'grpc/proto/health.proto', 'grpc/proto/points_service.proto',
     'grpc/proto/qdrant.proto', 'grpc/proto/snapshots_service.proto'],
@@ -56,33 +36,31 @@ descriptor_set = custom_target('descriptor_set',
 descriptor_source = custom_target('descriptor_source', input: descriptor_set, output: 'descriptor_set.cc',
   command: embed_file + ['grape::net::server::grpc::kDescriptorSet', '@INPUT@', '@OUTPUT@'],
 )
-grpc_needs = [call_dep, dependency('protobuf', include_type: 'system')]
-grpc_lib = static_library('grape_grpc',
-  'grpc/adapters.cc', 'grpc/calls.cc', 'grpc/from_json.cc', 'grpc/methods.cc', 'grpc/points_reply.cc',
-  'grpc/reflection.cc', 'grpc/route_call.cc', 'grpc/route_streams.cc', 'grpc/rules.cc', 'grpc/schema.cc',
-  'grpc/to_json.cc', 'grpc/wire.cc',
-  descriptor_source,
-  include_directories: root_inc,
-  dependencies: grpc_needs,
-  implicit_include_directories: false,
-)
-grpc_dep = declare_dependency(link_with: grpc_lib, dependencies: grpc_needs)
+
+call_needs = [http_dep, dependency('libarchive'), dependency('libcurl'), dependency('yaml-cpp', include_type: 'system')]
+call_lib = static_library('grape_call', dashboard_sources,
+  'access/keys.cc', 'access/rights.cc', 'access/token.cc', 'call/call.cc', 'call/change_stream.cc', 'call/feeds.cc',
+  'call/key_copy.cc', 'call/own_routes.cc', 'call/provider.cc', 'call/quotas.cc', 'call/shares.cc',
+  'call/snapshot_routes.cc', 'call/workers.cc', 'dashboard/files.cc', 'report/audit_log.cc',
+  'report/collection_costs.cc', 'report/log.cc', 'report/statistics.cc', 'settings/placeholder.cc',
+  'settings/settings.cc', 'snapshots/archive.cc', 'snapshots/bucket.cc', 'snapshots/bucket_shelf.cc',
+  'snapshots/directory_shelf.cc', 'snapshots/download.cc', 'snapshots/form.cc', 'snapshots/store.cc',
+  cpp_args: warm_args, dependencies: call_needs, kwargs: unit)
 
 # The C ABI brings the calls that other processes send to a shared database.
-server_needs = [grpc_dep, declare_dependency(link_with: capi_lib)] + (libraft.found() ? [gateway_dep] : [])
-server_lib = static_library('grape_server', 'browsers.cc', 'point_lines.cc', 'rest_call.cc', 'server.cc',
-  openapi_source,
+server_needs = [declare_dependency(link_with: [call_lib, capi_lib]), call_needs,
+  dependency('protobuf', include_type: 'system'), libraft.found() ? gateway_dep : []]
+server_lib = static_library('grape_server', descriptor_source, openapi_source,
+  'browsers.cc', 'point_lines.cc', 'rest_call.cc', 'server.cc', 'grpc/adapters.cc', 'grpc/calls.cc',
+  'grpc/from_json.cc', 'grpc/methods.cc', 'grpc/points_reply.cc', 'grpc/reflection.cc', 'grpc/route_call.cc',
+  'grpc/route_streams.cc', 'grpc/rules.cc', 'grpc/schema.cc', 'grpc/to_json.cc', 'grpc/wire.cc',
   libraft.found() ? ['cluster/node.cc', 'cluster/routes.cc', 'cluster/shard_routes.cc'] : ['cluster/without_raft.cc'],
-  include_directories: root_inc,
-  dependencies: server_needs,
-  implicit_include_directories: false,
-)
+  cpp_args: warm_args, dependencies: server_needs, kwargs: unit)
 server_dep = declare_dependency(link_with: server_lib, dependencies: server_needs)
 grape_server = executable('grape-server', 'main.cc',
-  cpp_args: '-DGRAPE_VERSION="@0@"'.format(meson.project_version()),
+  cpp_args: warm_args + version_args,
   link_args: ['-Wl,-z,relro', '-Wl,-z,now'],
-  include_directories: root_inc,
   dependencies: server_dep,
-  implicit_include_directories: false,
   install: true,
+  kwargs: unit,
 )

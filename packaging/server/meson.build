@@ -20,7 +20,7 @@ endif
 if has_server
   system_curl_lib = static_library('grape_system_curl', 'system_curl.cc',
     include_directories: root_inc,
-    dependencies: base_dep,
+    dependencies: core_dep,
     implicit_include_directories: false,
   )
 endif

@@ -9,4 +9,5 @@ foreach name, header : {'binary': '0.1-first', 'source': '../../capi/include'}
     override_options: 'unity=off', implicit_include_directories: false), suite: 'capi', timeout: 60)
 endforeach
 test('abi_interface', python,
-  args: ['-B', files('interface_test.py'), meson.project_source_root(), flatc.full_path()], suite: 'tree', timeout: 60)
+  args: ['-B', files('interface_test.py'), meson.project_source_root(), flatc.full_path()],
+  suite: ['tree', 'extra'], timeout: 60)

@@ -10,106 +10,76 @@ model_lib = static_library('grape_model',
   'model/transaction.cc', 'model/world.cc', 'model/world_filter.cc',
   'model/world_payload.cc',
   'model/world_points.cc', 'model/world_reads.cc',
-  cpp_args: test_args,
-  override_options: quick_build,
-  include_directories: root_inc,
-  dependencies: [engine_dep, dependency('threads')],
-  implicit_include_directories: false,
+  dependencies: core_dep,
+  kwargs: test_unit,
 )
-model_dep = declare_dependency(link_with: model_lib, dependencies: [engine_dep, dependency('threads')])
+model_dep = declare_dependency(link_with: model_lib, dependencies: core_dep)
 model_test = executable('model_test', 'model/main.cc',
-  cpp_args: test_args,
-  override_options: quick_build,
-  include_directories: root_inc,
   dependencies: model_dep,
-  implicit_include_directories: false,
+  kwargs: test_unit,
 )
 test('model', model_test, env: strict_files, suite: 'integration', timeout: 120)
 
 # Uses the C ABI with size limits that grape_open() does not offer, so it links the parts directly.
 capi_parts_dep = declare_dependency(link_with: capi_lib,
-  dependencies: [engine_dep, request_dep, reply_dep, dependency('threads')])
+  dependencies: core_dep)
 kill_test = executable('kill_test',
   'kill/client.cc', 'kill/main.cc', 'kill/plan.cc',
-  cpp_args: test_args,
-  override_options: quick_build,
-  include_directories: root_inc,
   dependencies: capi_parts_dep,
-  implicit_include_directories: false,
+  kwargs: test_unit,
 )
 test('kill', kill_test, env: strict_files, suite: 'integration', timeout: 120)
 
-# Databases that several processes share. Some tests send damaged messages, so they use internal headers.
-shared_test = executable('shared_test',
-  'shared/calls_test.cc', 'shared/hostile_test.cc', 'shared/interrupted_test.cc',
-  'shared/ownership_test.cc',
-  cpp_args: test_args,
-  override_options: quick_build,
-  include_directories: root_inc,
-  dependencies: [capi_parts_dep, rest_dep, dependency('gtest', main: true)],
-  implicit_include_directories: false,
+# Some tests of shared databases send damaged messages, so they use internal headers.
+integration_test = executable('integration_test',
+  'backup_test.cc', 'pause_test.cc', 'shared/calls_test.cc', 'shared/hostile_test.cc', 'shared/interrupted_test.cc',
+  'shared/ownership_test.cc', 'transactions/crash_test.cc', 'transactions/history_test.cc',
+  dependencies: [capi_parts_dep, gtest_dep],
+  kwargs: test_unit,
 )
-test('shared', shared_test, args: '--gtest_filter=-*stopped*', suite: 'integration', timeout: 180)
-test('shared_stopped', shared_test, args: '--gtest_filter=*stopped*', suite: ['integration', 'slow'],
+integration_parts = {
+  'backup': {'cases': 'Backup.*', 'env': strict_files},
+  'transactions': {'cases': 'Crashes.*:Histories.*', 'env': strict_files},
+  'pause': {'cases': 'Pause.*', 'suites': ['slow']},
+  'shared_stopped': {'cases': '*stopped*', 'suites': ['slow']},
+}
+named_cases = []
+foreach name, part : integration_parts
+  named_cases += part['cases']
+  test(name, integration_test, args: '--gtest_filter=' + part['cases'], env: part.get('env', []),
+    suite: ['integration', 'extra'] + part.get('suites', []), timeout: 300)
+endforeach
+test('shared', integration_test, args: '--gtest_filter=-' + ':'.join(named_cases), suite: ['integration', 'extra'],
   timeout: 180)
 
 shared_kill_test = executable('shared_kill_test', 'shared/kill.cc',
-  include_directories: root_inc,
-  dependencies: [capi_parts_dep, rest_dep],
-  implicit_include_directories: false,
+  dependencies: [capi_parts_dep],
+  kwargs: test_unit,
 )
-test('shared_kill', shared_kill_test, suite: 'integration', timeout: 120)
+test('shared_kill', shared_kill_test, suite: ['integration', 'extra'], timeout: 120)
 
 budget_test = executable('budget_test',
   'budget/large_requests.cc', 'budget/main.cc',
-  cpp_args: test_args,
-  include_directories: root_inc,
-  dependencies: [grape_dep, base_dep, dependency('threads')],
-  implicit_include_directories: false,
+  dependencies: [grape_dep, core_dep],
+  kwargs: test_unit,
 )
-test('budget', budget_test, suite: ['integration', 'slow'], timeout: 180, is_parallel: false)
+test('budget', budget_test, suite: ['integration', 'slow', 'extra'], timeout: 180, is_parallel: false)
 
 whole_database_test = executable('whole_database_test',
   'budget/whole_database.cc',
-  cpp_args: test_args,
-  include_directories: root_inc,
-  dependencies: [grape_dep, base_dep, dependency('threads')],
-  implicit_include_directories: false,
+  dependencies: [grape_dep, core_dep],
+  kwargs: test_unit,
 )
-test('whole_database', whole_database_test, suite: ['integration', 'slow'], timeout: 300)
+test('whole_database', whole_database_test, suite: ['integration', 'slow', 'extra'], timeout: 300)
 
 many_collections = executable('many_collections', 'many_collections.cc',
-  include_directories: root_inc,
   dependencies: grape_dep,
-  implicit_include_directories: false,
+  kwargs: test_unit,
 )
-test('many_collections', many_collections, suite: 'integration', timeout: 120)
+test('many_collections', many_collections, suite: ['integration', 'extra'], timeout: 120)
 
 readers = executable('readers', 'readers.cc',
-  include_directories: root_inc,
-  dependencies: [engine_dep, dependency('threads')],
-  implicit_include_directories: false,
+  dependencies: core_dep,
+  kwargs: test_unit,
 )
-test('readers', readers, suite: 'integration', timeout: 120)
-
-transactions_test = executable('transactions_test',
-  'transactions/crash_test.cc', 'transactions/history_test.cc',
-  include_directories: root_inc,
-  dependencies: [engine_dep, dependency('gtest', main: true), dependency('threads')],
-  implicit_include_directories: false,
-)
-test('transactions', transactions_test, env: strict_files, suite: 'integration', timeout: 180)
-
-pause_test = executable('pause_test', 'pause_test.cc',
-  include_directories: root_inc,
-  dependencies: [engine_dep, dependency('gtest', main: true), dependency('threads')],
-  implicit_include_directories: false,
-)
-test('pause', pause_test, suite: ['integration', 'slow'], timeout: 300)
-
-backup_test = executable('backup_test', 'backup_test.cc',
-  include_directories: root_inc,
-  dependencies: [engine_dep, dependency('gtest', main: true), dependency('threads')],
-  implicit_include_directories: false,
-)
-test('backup', backup_test, env: strict_files, suite: 'integration', timeout: 300)
+test('readers', readers, suite: ['integration', 'extra'], timeout: 120)

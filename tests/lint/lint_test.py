@@ -80,19 +80,6 @@ class Layers(LintCase):
         files = {**self.BASE, "core/base/b.cc": '/*\n#include "core/query/q.h"\n*/\n'}
         self.assert_clean(layers.check, files)
 
-    def test_finds_an_edge_in_meson_that_the_table_forbids(self):
-        files = {"core/base/meson.build": "base_dep = declare_dependency()\nx = [query_dep]\n",
-                 "core/query/meson.build": "query_dep = declare_dependency()\n"}
-        self.assert_found(layers.check, files, "core/base/meson.build", 2, "query_dep")
-
-    def test_finds_an_include_that_meson_does_not_know(self):
-        files = {**self.BASE, "core/base/meson.build": "base_dep = declare_dependency()\n",
-                 "core/query/meson.build": "query_dep = declare_dependency()\n",
-                 "core/query/a.cc": '#include "core/base/a.h"\n'}
-        self.assert_found(layers.check, files, "core/query/a.cc", 1, "does not name core/base")
-        files["core/query/meson.build"] = "x = base_dep\nquery_dep = declare_dependency()\n"
-        self.assert_clean(layers.check, files)
-
 
 class Includes(LintCase):
     def test_finds_a_header_without_pragma_once(self):

@@ -6,5 +6,6 @@ test('lint_rules', python, args: files('lint_test.py'), suite: ['tree', 'extra']
 test('test_runner', python, args: files('runner_test.py'), suite: ['tree', 'extra'], timeout: 60)
 test('test_selection', find_program('env'), args: ['pytest', files('selection_test.py')], suite: ['tree', 'extra'],
   timeout: 60)
+test('dev', find_program('env'), args: ['pytest', files('dev_test.py')], suite: ['tree', 'extra'], timeout: 60)
 test('linters', python, args: files('linters_test.py'), suite: ['tree', 'extra'], timeout: 60)
 test('systems', python, args: ['-B', files('systems_test.py')], suite: ['tree', 'extra'], timeout: 120)

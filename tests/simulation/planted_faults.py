@@ -17,7 +17,10 @@ from pathlib import Path
 ROOT = Path(__file__).resolve().parents[2]
 COPIED = ["net/raft", "net/cluster", "tests/simulation"]
 OTHER_PROGRAM = "tests/simulation/simulate_at_scale.cc"
-BASE = ["bytes.cc", "check.cc", "checksum.cc", "status.cc", "system/cpu.cc"]
+BASE = ["bytes.cc", "cat.cc", "check.cc", "checksum.cc", "status.cc", "system/cpu.cc"]
+# ./dev test builds these.
+RAFT_FLAGS = [f"-I{each}" for each in ROOT.glob("build/test/subprojects/*raft*/include")]
+RAFT_LIBRARY = ROOT / "build/test/packaging/server/libgrape_libraft.a"
 
 # The name, the file, the correct text, and the faulty one.
 FAULTS = [
@@ -70,16 +73,12 @@ def check():
     return not missing
 
 
-def libraft(option):
-    return subprocess.check_output(["pkg-config", option, "raft"], text=True).split()
-
-
 def compile_source(folder, source):
     """Returns the object file. Headers are taken from the copy if it has them."""
     output = folder / (source.name + ".o")
     command = [os.environ.get("CC", "cc")] if source.suffix == ".c" else [
         os.environ.get("CXX", "c++"), "-std=c++20"]
-    subprocess.run([*command, "-O1", "-w", f"-I{folder}", f"-I{ROOT}", *libraft("--cflags"),
+    subprocess.run([*command, "-O1", "-w", f"-I{folder}", f"-I{ROOT}", *RAFT_FLAGS,
                     "-c", source, "-o", output], check=True)
     return output
 
@@ -121,7 +120,7 @@ def find_faults(folder, faults, seeds):
         source.write_text((folder / path).read_text().replace(correct, faulty))
         linked = {**objects, path: compile_source(folder, source)}
         program = folder / "simulate"
-        subprocess.run([os.environ.get("CXX", "c++"), *linked.values(), *libraft("--libs"),
+        subprocess.run([os.environ.get("CXX", "c++"), *linked.values(), RAFT_LIBRARY,
                         "-o", program], check=True)
         failure = first_failure(program, seeds)
         print(f"{name}: {failure or f'NOT FOUND with {seeds} seeds'}", flush=True)

@@ -13,16 +13,14 @@ endforeach
 soak = executable('soak',
   'client.cc', 'crashes.cc', 'disk.cc', 'faults.cc', 'flips.cc', 'fuzzing.cc', 'image.cc', 'journal.cc',
   'main.cc', 'operations.cc', 'tally.cc', '../attack/failing_calls.c',
-  cpp_args: test_args,
   link_args: wrapped,
-  override_options: ['unity=on', 'unity_size=12', 'optimization=1', 'c_std=gnu11'],
-  include_directories: root_inc,
-  dependencies: [model_dep, capi_parts_dep, embed_dep, rest_dep, cc.find_library('dl', required: false)],
-  implicit_include_directories: false,
+  override_options: 'c_std=gnu11',
+  dependencies: [model_dep, capi_parts_dep, cc.find_library('dl', required: false)],
+  kwargs: test_unit,
 )
-test('soak', soak, args: ['--minutes', '0.12', '--step', '37'], suite: 'attack', timeout: 120)
+test('soak', soak, args: ['--minutes', '0.12', '--step', '37'], suite: ['attack', 'extra'], timeout: 120)
 # A process is killed before it has synced that its new database is encrypted.
 test('soak_creation', soak, args: ['--part', 'crashes', '--seed', '153', '--seeds', '1', '--count', '120'],
   env: strict_files,
-  suite: 'attack', timeout: 120)
+  suite: ['attack', 'extra'], timeout: 120)
 test('soak_planted_faults', find_program('python3'), args: [files('planted_faults.py'), '--check'], suite: 'tree')

@@ -151,7 +151,8 @@ class Types:
         kinds = [kind for kind, number in enum.values if number != 0]
         for kind in kinds:
             self.add(self.schema.by_name[kind])
-        self.texts.append(f"using {name} = std::variant<{', '.join(kinds)}>;")
+        if name != "RequestBody":  # operations.py writes that one
+            self.texts.append(f"using {name} = std::variant<{', '.join(kinds)}>;")
         self.unions[name] = kinds
 
     def add(self, message):
@@ -270,7 +271,7 @@ def fields_header(types):
 #pragma once
 
 #include "core/request/decode/message_type.h"
-#include "core/request/messages.h"
+#include "core/request/operations.h"
 
 namespace grape::request::decode {{
 

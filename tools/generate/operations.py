@@ -1,4 +1,4 @@
-"""Writes the table of operations and that of their routes. schema/common.fbs explains the attributes."""
+"""Writes RequestBody, and the tables of operations and routes. schema/common.fbs explains the attributes."""
 
 from compiled_schema import Message
 
@@ -25,9 +25,14 @@ def files(requests: dict[str, Message]) -> dict[str, str]:
                        if "route" in each.attributes)
     return {"core/request/operations.h": f"""{NOTE}#pragma once
 
+#include "core/request/messages.h"
 #include "core/request/operation.h"
 
 namespace grape::request {{
+
+struct RequestBody : std::variant<{", ".join(each.name for each in requests.values())}> {{
+    GRAPE_DECLARE_VARIANT(RequestBody);
+}};
 
 // In the order of RequestBody.
 inline constexpr Operation kOperations[] = {{

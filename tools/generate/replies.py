@@ -141,11 +141,12 @@ def files(schema: Schema, text: str, requests: list[Message]) -> dict[str, str]:
     flat_heads = [f"Offset<fb::{each.name}> to_flat(const {names[each.name]}& in, FlatWriter& out);"
                   for each in replies.tables if each.name in replies.in_flatbuffers]
     return {
-        "core/reply/replies.h": file('#pragma once\n\n#include <tuple>\n\n#include "core/reply/values.h"', [
-            *structs, f"using ReplyBody = std::variant<{', '.join(replies.bodies)}>;",
+        "core/reply/replies.h": file('#pragma once\n\n#include "core/reply/values.h"',
+                                     [*structs, "\n".join(json_heads)]),
+        "core/reply/reply_body.h": file('#pragma once\n\n#include <tuple>\n\n#include "core/reply/replies.h"', [
+            f"struct ReplyBody : std::variant<{', '.join(replies.bodies)}> {{ GRAPE_DECLARE_VARIANT(ReplyBody); }};",
             "// The reply to each alternative of request::RequestBody.\n"
-            f"using RepliesOfRequests = std::tuple<{', '.join(each.attributes['reply'] for each in requests)}>;",
-            "\n".join(json_heads)]),
+            f"using RepliesOfRequests = std::tuple<{', '.join(each.attributes['reply'] for each in requests)}>;"]),
         "core/reply/replies_json.cc": file('#include "core/reply/json_parts.h"', [
             "using base::JsonWriter;", *("\n".join(replies.json_writer(each)) for each in replies.generated("json"))]),
         "core/reply/replies_flat.h": file('#pragma once\n\n#include "core/reply/flat_parts.h"',

@@ -6,7 +6,7 @@ import layers
 from tree import Problem
 
 # Headers that Meson generates in the build folder.
-CONFIGURED = ("tests/unit/source_root.h", "data_folder.h")
+CONFIGURED = ("data_folder.h",)
 # Public headers and code written like a user's program. These may use #ifndef guards.
 GUARDED = ("capi/include/",) + layers.USERS
 

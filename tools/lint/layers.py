@@ -1,4 +1,4 @@
-"""Checks that includes and the dependencies in meson.build files follow layers.txt."""
+"""Checks that includes follow layers.txt."""
 
 import fnmatch
 import os
@@ -82,7 +82,6 @@ def check(tree):
     for path in tree.cpp():
         for line, _, name in includes(tree, path):
             yield from check_include(tree, layers, path, line, name)
-    yield from check_meson(tree, layers)
 
 
 def check_include(tree, layers, path, line, name):
@@ -108,80 +107,3 @@ def check_foreign(layers, path, line, name):
     elif "/" in name and not name.startswith(SYSTEM_FOLDERS):
         yield Problem(path, line, f"{name} is neither in the repository nor in {TABLE}; "
                                   "correct the path, or add a `use` line")
-
-
-# Dependencies between libraries in meson.build files: base_dep, vector_dep, ...
-DECLARED = re.compile(r"^\s*(\w+_dep)\s*=\s*declare_dependency\(", re.M)
-NAMED = re.compile(r"\b(\w+_dep)\b")
-
-
-def meson_graph(tree):
-    """Returns the folder that declares each *_dep variable, and (folder, line, variable) of each use."""
-    homes, uses = {}, []
-    for path in tree.paths:
-        if os.path.basename(path) != "meson.build":
-            continue
-        text = re.sub(r"#[^\n]*", "", tree.text(path))
-        folder = os.path.dirname(path)
-        own = set(DECLARED.findall(text))
-        homes.update({name: folder for name in own})
-        uses += [(folder, line_of(text, found.start()), found.group(1))
-                 for found in NAMED.finditer(text) if found.group(1) not in own]
-    return homes, uses
-
-
-def reach(edges, folder):
-    seen, todo = set(), [folder]
-    while todo:
-        for target in edges.get(todo.pop(), ()):
-            if target not in seen:
-                seen.add(target)
-                todo.append(target)
-    return seen
-
-
-def check_meson(tree, layers):
-    homes, uses = meson_graph(tree)
-    edges = {}
-    for folder, line, variable in uses:
-        target = homes.get(variable)
-        source = layers.folder_of(folder + "/")
-        if target is None or source is None:
-            continue
-        edges.setdefault(source, set()).add(layers.folder_of(target + "/") or target)
-        if not edge_allowed(layers, source, layers.folder_of(target + "/")):
-            yield Problem(folder + "/meson.build", line,
-                          f"{source} must not depend on {target} ({variable}); see {TABLE}")
-    yield from missing_edges(tree, layers, edges, set(homes.values()))
-
-
-def edge_allowed(layers, source, target):
-    """A folder may link a library if it may include any of the library's headers."""
-    if source == target or target is None or "all" in layers.folders[source]:
-        return True
-    return any(allowed == target or allowed.startswith(target + "/") or
-               allowed == PUBLIC and target in ("capi", "bindings")
-               for allowed in layers.folders[source])
-
-
-def missing_edges(tree, layers, edges, libraries):
-    """Reports includes whose library is missing in the dependencies of the folder's meson.build.
-
-    Folders that may include only single headers of a layer need not link it.
-    """
-    told = set()
-    homes = {layers.folder_of(library + "/") for library in libraries}
-    for path in tree.cpp():
-        source = layers.folder_of(path)
-        if source is None or source not in homes:
-            continue
-        for line, _, name in includes(tree, path):
-            target = layers.folder_of(find_own(tree, name, path) or "")
-            if target in (None, source) or target not in layers.folders[source]:
-                continue
-            if target.startswith(source + "/") and target not in homes:
-                continue  # part of the same library
-            if target not in reach(edges, source) and (source, target) not in told:
-                told.add((source, target))
-                yield Problem(path, line, f"{source}/meson.build does not name {target} in its "
-                                          "dependencies; add the _dep variable")

@@ -30,12 +30,13 @@ foreach name : ['__init__.py', '_arguments.py', '_connection.py', '_convert.py',
                 'embedders.py', 'errors.py', 'filters.py', 'qdrant.py', 'results.py', 'py.typed']
   package_files += fs.copyfile(name, kwargs: package_file)
 endforeach
+package_server = []
 if has_server
   # `grape serve` finds the server next to `grape`.
-  package_files += custom_target('package_server', input: grape_server, output: 'grape-server',
+  package_server += custom_target('package_server', input: grape_server, output: 'grape-server',
     command: ['cp', '-f', '@INPUT@', '@OUTPUT@'], kwargs: package_file)
 endif
-alias_target('python_package', package_lib, package_program, package_module, package_files)
+alias_target('python_package', package_lib, package_program, package_module, package_files, package_server)
 # The pages that docstrings mention.
 install_data('../../../docs/changes.md', '../../../docs/embeddings.md', '../../../docs/encryption.md',
   '../../../docs/filters.md', '../../../docs/import.md',

@@ -11,10 +11,8 @@ if has_sleef and host_machine.cpu_family() == 'x86_64' and host_machine.system()
   math_args += '-DGRAPE_MATH_AVX'
   math_target_libs += static_library('grape_math_avx', 'avx.cc',
     cpp_args: '-mavx',
-    include_directories: root_inc,
     dependencies: sleef_headers,
-    implicit_include_directories: false,
-    gnu_symbol_visibility: 'hidden', pic: true,
+    kwargs: library_unit,
   )
 endif
 
@@ -28,11 +26,9 @@ if has_sleef and host_machine.system() not in ['darwin', 'windows']
   sleef_partial_link_args += '-L' + meson.current_build_dir()
 endif
 
-math_lib = static_library('grape_math', has_sleef ? 'functions_sleef.cc' : 'functions_libc.cc',
+core_libs += static_library('grape_math', has_sleef ? 'functions_sleef.cc' : 'functions_libc.cc',
   cpp_args: math_args,
-  include_directories: root_inc,
   dependencies: sleef_link,
   link_with: math_target_libs,
-  implicit_include_directories: false,
-  gnu_symbol_visibility: 'hidden', pic: true,
+  kwargs: library_unit,
 )

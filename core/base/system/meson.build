@@ -1,5 +1,4 @@
-# The calls of the operating system. Their objects become a part of base_lib. They are not compiled in
-# groups, so that the system's macros reach no other code.
+# The calls of the operating system. They are a unit of their own, so that the system's macros reach no other code.
 system_sources = files('cpu.cc', 'machine.cc', 'strict_files.cc',
   has_sharing ? 'sockets/socket_linux.cc' : 'sockets/socket_none.cc')
 system_libs = [system_threads]
@@ -13,10 +12,7 @@ else
   system_libs += dl_dep
 endif
 has_strict_files = get_option('strict_files').disable_auto_if(not has_tests).allowed()
-system_lib = static_library('grape_system', system_sources,
-  include_directories: root_inc,
-  cpp_args: has_strict_files ? '-DGRAPE_WITH_STRICT_FILES' : [],
-  override_options: 'unity=off',
-  implicit_include_directories: false,
-  gnu_symbol_visibility: 'hidden', pic: true,
+core_libs += static_library('grape_system', system_sources,
+  cpp_args: warm_args + (has_strict_files ? ['-DGRAPE_WITH_STRICT_FILES'] : []),
+  kwargs: library_unit,
 )

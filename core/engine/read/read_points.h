@@ -4,7 +4,7 @@
 
 #include "core/engine/read/read_view.h"
 #include "core/engine/snapshot/services.h"
-#include "core/reply/reply.h"
+#include "core/reply/replies.h"
 
 namespace grape::engine::read {
 

@@ -6,7 +6,7 @@
 // one more part, when a reply is refused. Not thread-safe: belongs to one request.
 #pragma once
 
-#include "core/reply/reply.h"
+#include "core/reply/replies.h"
 
 namespace grape::engine::read {
 

@@ -9,7 +9,7 @@
 #include <vector>
 
 #include "core/base/limits.h"
-#include "core/request/request.h"
+#include "core/request/messages.h"
 
 namespace grape::engine::read {
 

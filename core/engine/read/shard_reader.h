@@ -7,7 +7,7 @@
 #include "core/engine/read/read_view.h"
 #include "core/engine/snapshot/shard_snapshot.h"
 #include "core/query/row_filter.h"
-#include "core/reply/reply.h"
+#include "core/reply/replies.h"
 
 namespace grape::engine::read {
 

@@ -4,8 +4,8 @@
 
 #include <optional>
 
-#include "core/reply/reply.h"
-#include "core/request/request.h"
+#include "core/reply/replies.h"
+#include "core/request/messages.h"
 #include "storage/record_codec.h"
 
 namespace grape::engine::read {

@@ -12,7 +12,7 @@
 #include "core/index/flat_search.h"
 #include "core/index/graph/graph_code.h"
 #include "core/index/vector_file.h"
-#include "core/request/request.h"
+#include "core/request/messages.h"
 #include "core/request/shard_keys.h"
 #include "core/request/strict_mode.h"
 #include "core/vector/codes/packing.h"

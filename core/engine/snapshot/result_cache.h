@@ -9,7 +9,7 @@
 #include <unordered_map>
 
 #include "core/base/mutex.h"
-#include "core/reply/reply.h"
+#include "core/reply/replies.h"
 
 namespace grape::engine::snapshot {
 

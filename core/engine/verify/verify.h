@@ -3,7 +3,7 @@
 
 #include "core/engine/snapshot/services.h"
 #include "core/index/stop_token.h"
-#include "core/reply/reply.h"
+#include "core/reply/replies.h"
 
 namespace grape::engine::verify {
 

@@ -4,7 +4,7 @@
 #pragma once
 
 #include "core/engine/snapshot/shard_state.h"
-#include "core/reply/reply.h"
+#include "core/reply/replies.h"
 
 namespace grape::engine::verify {
 

@@ -3,7 +3,7 @@
 #pragma once
 
 #include "core/payload/path_tree.h"
-#include "core/request/request.h"
+#include "core/request/messages.h"
 
 namespace grape::engine::write {
 

@@ -5,7 +5,7 @@
 #include <string>
 #include <vector>
 
-#include "core/request/request.h"
+#include "core/request/messages.h"
 #include "storage/record_codec.h"
 
 namespace grape::engine::write {

@@ -4,7 +4,7 @@
 #pragma once
 
 #include "core/request/decode/message_type.h"
-#include "core/request/messages.h"
+#include "core/request/operations.h"
 
 namespace grape::request::decode {
 

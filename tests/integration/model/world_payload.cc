@@ -5,7 +5,7 @@ namespace grape::model {
 
 using base::JsonKind;
 using base::JsonValue;
-using Kind = payload::JsonPath::Step::Kind;
+using StepKind = payload::JsonPath::Step::Kind;
 
 void merge(JsonValue& object, const JsonValue& values) {
     std::map<std::string, JsonValue> members;
@@ -25,13 +25,13 @@ void merge(JsonValue& object, const JsonValue& values) {
 namespace {
 
 bool names_item(const payload::JsonPath::Step& step, size_t index) {
-    return step.kind == Kind::every || step.index == index;
+    return step.kind == StepKind::every || step.index == index;
 }
 
 }  // namespace
 
 void set_at(JsonValue& target, const Path& path, size_t step, const JsonValue& values) {
-    const bool wants_array = step < path.size() && path[step].kind != Kind::key;
+    const bool wants_array = step < path.size() && path[step].kind != StepKind::key;
     if (wants_array) {
         JsonValue out = JsonValue::make_array();
         if (target.is(JsonKind::array)) out.items() = std::as_const(target).items();
@@ -59,7 +59,7 @@ void set_at(JsonValue& target, const Path& path, size_t step, const JsonValue& v
 
 void remove_at(JsonValue& target, const Path& path, size_t step) {
     const bool last = step + 1 == path.size();
-    if (path[step].kind == Kind::key) {
+    if (path[step].kind == StepKind::key) {
         if (!target.is(JsonKind::object)) return;
         JsonValue out = JsonValue::make_object();
         for (const auto& [key, value] : std::as_const(target).members()) {
@@ -74,7 +74,7 @@ void remove_at(JsonValue& target, const Path& path, size_t step) {
     if (!target.is(JsonKind::array)) return;
     if (last) {
         // An index at the end of a path removes nothing.
-        if (path[step].kind == Kind::every) target = JsonValue::make_array();
+        if (path[step].kind == StepKind::every) target = JsonValue::make_array();
         return;
     }
     JsonValue out = target;

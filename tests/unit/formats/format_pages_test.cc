@@ -20,7 +20,7 @@ using testing_support::expect_dump;
 constexpr ShardKey kWords{1, 0};
 
 std::string page(const std::string& name) {
-    return std::string(GRAPE_SOURCE_ROOT) + "/docs/formats/" + name;
+    return source_root() + "/docs/formats/" + name;
 }
 
 const ExampleDatabase& example() {

@@ -4,10 +4,9 @@ foreach name : ['environment_', 'interrupts_', 'programs_', 'streams_', 'user_fi
   command_system_sources += name + (host_machine.system() == 'windows' ? 'windows' : 'posix') + '.cc'
 endforeach
 command_system_lib = static_library('grape_command_system', command_system_sources,
-  include_directories: root_inc,
-  dependencies: base_dep,
-  implicit_include_directories: false,
-  gnu_symbol_visibility: 'hidden',
+  cpp_args: cold_args,
+  dependencies: core_dep,
+  kwargs: library_unit,
 )
-command_system_dep = declare_dependency(link_with: command_system_lib, dependencies: base_dep,
+command_system_dep = declare_dependency(link_with: command_system_lib, dependencies: core_dep,
   link_args: host_machine.system() == 'windows' ? ['-lshell32'] : [])

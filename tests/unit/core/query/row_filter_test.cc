@@ -14,7 +14,7 @@ namespace {
 using index::field::FieldKind;
 using index::field::RowBitset;
 
-std::shared_ptr<const Filter> filter_of(std::string_view json) {
+std::shared_ptr<const Filter> decoded_filter(std::string_view json) {
     const auto tree = base::parse_json(json);
     EXPECT_TRUE(tree.ok()) << json;
     request::decode::Context context;
@@ -31,7 +31,7 @@ std::vector<uint32_t> listed(const RowBitset& rows) {
 
 void check_one(const std::string& json, const PlainShard& rows) {
     SCOPED_TRACE(json);
-    const auto filter = filter_of(json);
+    const auto filter = decoded_filter(json);
     const auto matching = plain_matches(*filter, rows);
     ASSERT_TRUE(matching.ok()) << matching.status().to_string();
     const RowBitset& wanted = *matching;
@@ -81,7 +81,7 @@ struct Said {
     std::vector<uint32_t> sure, possible;
 };
 Said said(std::string_view filter, const PlainShard& rows) {
-    const auto sets = find_rows(*filter_of(filter), rows);
+    const auto sets = find_rows(*decoded_filter(filter), rows);
     EXPECT_TRUE(sets.ok());
     return {listed(sets->surely()), listed(sets->possible)};
 }
@@ -239,7 +239,7 @@ TEST(RowFilter, a_payload_that_cannot_be_read_is_an_error) {
     PlainShard rows;
     make_states(rows);
     rows.failure = base::Status::make_corrupt("damaged");
-    const auto filter = filter_of(R"({"must":{"key":"k","match":{"value":"red"}}})");
+    const auto filter = decoded_filter(R"({"must":{"key":"k","match":{"value":"red"}}})");
     auto made = RowFilter::make(*filter, rows);
     ASSERT_TRUE(made.ok());
     EXPECT_EQ((*made)->matches(1).value(), true);

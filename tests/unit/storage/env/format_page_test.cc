@@ -12,7 +12,7 @@ namespace {
 using testing_support::expect_dump;
 
 std::string page(const std::string& name) {
-    return std::string(GRAPE_SOURCE_ROOT) + "/docs/formats/" + name;
+    return source_root() + "/docs/formats/" + name;
 }
 
 TEST(FormatPages, show_the_identity_of_a_database) {

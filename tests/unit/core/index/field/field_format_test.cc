@@ -20,7 +20,7 @@ TEST(FieldFormat, shows_a_section) {
     ASSERT_NE(files.open(section, type), nullptr);
     const auto view = section.blob->read(section.location.offset, section.location.length);
     ASSERT_TRUE(view.ok());
-    const std::string page = std::string(GRAPE_SOURCE_ROOT) + "/docs/formats/field_section.md";
+    const std::string page = source_root() + "/docs/formats/field_section.md";
     testing_support::expect_dump(page, "field section", std::string(base::as_text(view->bytes())));
 }
 

@@ -17,7 +17,7 @@ std::string read_file(const std::string& path) {
 }
 
 TEST(GraphData, finds_most_of_the_nearest_among_real_vectors) {
-    const std::string folder = std::string(GRAPE_SOURCE_ROOT) + "/../shared/data/";
+    const std::string folder = source_root() + "/../shared/data/";
     const std::string base = read_file(folder + "lsi100-base-f16.npy");
     const std::string queries = read_file(folder + "lsi100-query.npy");
     if (base.size() < kNpyHeader + kRows * kDim * 2 ||

@@ -246,8 +246,7 @@ TEST(GraphSegment, the_page_shows_a_section) {
     options.degree = 16;
     GraphFiles files;
     const auto section = files.write(build_graph(vectors, options));
-    testing_support::expect_dump(std::string(GRAPE_SOURCE_ROOT) + "/docs/formats/graph_section.md",
-                                 "graph",
+    testing_support::expect_dump(source_root() + "/docs/formats/graph_section.md", "graph",
                                  content_of(*files.blob(section, storage::Placement::pinned)));
 }
 

@@ -17,7 +17,7 @@ TestSource example() {
 
 TEST(SparseIndex, format_page_shows_a_section) {
     SparseFiles files;
-    const std::string page = std::string(GRAPE_SOURCE_ROOT) + "/docs/formats/sparse_section.md";
+    const std::string page = source_root() + "/docs/formats/sparse_section.md";
     testing_support::expect_dump(page, "sparse section", files.write(example(), 2).content());
 }
 

@@ -147,7 +147,7 @@ TEST(DecodeFormula, limits_depth_and_size) {
 
 // Every JSON example in docs/formulas.md is a valid formula.
 TEST(DecodeFormula, accepts_the_examples_of_the_page) {
-    const std::vector<std::string> examples = examples_of(GRAPE_SOURCE_ROOT "/docs/formulas.md");
+    const std::vector<std::string> examples = examples_of(source_root() + "/docs/formulas.md");
     ASSERT_GE(examples.size(), 5u);
     for (const std::string& example : examples) {
         const base::Result<Expression> made = read(example);

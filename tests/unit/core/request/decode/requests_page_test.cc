@@ -9,7 +9,7 @@ namespace grape::request::decode {
 namespace {
 
 TEST(RequestsPage, every_example_is_decoded) {
-    const std::vector<std::string> examples = examples_of(GRAPE_SOURCE_ROOT "/docs/requests.md");
+    const std::vector<std::string> examples = examples_of(source_root() + "/docs/requests.md");
     ASSERT_GE(examples.size(), 30u);
     for (const std::string& example : examples) EXPECT_EQ(error_of(example), "ok") << example;
 }
@@ -17,7 +17,7 @@ TEST(RequestsPage, every_example_is_decoded) {
 // The error message for an unknown operation lists all operations. Each must have an example.
 TEST(RequestsPage, every_operation_has_an_example) {
     std::set<std::string> shown;
-    for (const std::string& example : examples_of(GRAPE_SOURCE_ROOT "/docs/requests.md")) {
+    for (const std::string& example : examples_of(source_root() + "/docs/requests.md")) {
         const base::Result<base::JsonValue> root = base::parse_json(example);
         ASSERT_TRUE(root.ok()) << example;
         for (const auto& member : root->members()) shown.insert(member.first);
