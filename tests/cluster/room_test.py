@@ -3,7 +3,6 @@
 import random
 import resource
 import subprocess
-import time
 from concurrent.futures import ThreadPoolExecutor
 
 import pytest
@@ -14,6 +13,13 @@ from server_support import HAS_SANITIZER, wait_until
 PREFIXES = {"field_name": "text", "field_schema": {"type": "text", "tokenizer": "prefix"}}
 
 
+def wait_for_reports(cluster, free_bytes):
+    """Waits until all nodes know of the new limit. A write may take a quarter of what is free, which varies."""
+    wait_until(lambda: all(free_bytes / 8 < peer["room_bytes"] < free_bytes / 4 + (32 << 20)
+                           for node in cluster.nodes.values()
+                           for peer in node.send("GET", "/cluster").result["peers"].values()))
+
+
 def leave_memory(cluster, size):
     if HAS_SANITIZER:
         pytest.skip("sanitizers need more address space")
@@ -21,7 +27,7 @@ def leave_memory(cluster, size):
         with open(f"/proc/{node.process.pid}/statm", encoding="ascii") as file:
             used = int(file.read().split()[5]) * resource.getpagesize()
         resource.prlimit(node.process.pid, resource.RLIMIT_DATA, (used + size, resource.RLIM_INFINITY))
-    time.sleep(3)  # until all nodes have reported this
+    wait_for_reports(cluster, size)
 
 
 def long_words(count):
@@ -97,7 +103,7 @@ def large_writes_take_turns(folder):
             for name in names:
                 cluster[1].fill(name, count=1000)
             leave_free(folder, 900 << 20)  # enough for each write alone
-            time.sleep(3)
+            wait_for_reports(cluster, 900 << 20)
             with ThreadPoolExecutor(len(names)) as pool:
                 statuses = list(pool.map(fill, names))
             assert {200} < set(statuses) <= {200, 400, 507}, statuses

@@ -46,10 +46,11 @@ COMPONENTS: dict[str, Json] = {
         vectors=REQUEST_TYPES["[VectorParams]"], sparse_vectors=REQUEST_TYPES["[SparseVectorParams]"],
         shard_number=IGNORED["shard_number"], sharding_method=IGNORED["sharding_method"], **LAYOUT),
     "ShardReplica": about("Only `shard_id`, `state` and `points_count` exist on a single server.", record(
-        "shard_key region peer_id replica_id is_leader is_stalled applied_index", shard_id=COUNT,
+        "shard_key region peer_id replica_id is_leader is_stalled applied_index measured_index", shard_id=COUNT,
         shard_key=ref("ShardKey"), region=about("with a `placement`: the range or part of the space", COUNT),
         state=words("Active Partial Dead"), points_count=COUNT, peer_id=COUNT, replica_id=COUNT, is_leader=FLAG,
-        is_stalled=FLAG, applied_index=COUNT)),
+        is_stalled=FLAG, applied_index=COUNT,
+        measured_index=about("the entry after which the points were counted and compared", COUNT))),
 }
 
 # The types of fields in replies, by the attribute `as` or the name of the table.

@@ -60,6 +60,7 @@ COMPONENTS: dict[str, Json] = {
         status=words("enabled"), peer_id=about("the id of this node", COUNT),
         peers=about("the nodes by their ids", by_name(record(
             uri=TEXT, state=words("up silent unreachable leaving"), zone=TEXT, is_gateway=FLAG,
+            room_bytes=about("the most that one write may take on this node", COUNT),
             **counts("replicas leaders points bytes format cpu_percent memory_percent")))),
         format=about("what all nodes can read", COUNT),
         raft_info=about("of the metadata group", record(

@@ -66,6 +66,7 @@ JsonValue describe_node(const View& view, NodeId id, const net::cluster::NodeRec
                       {"format", number(report.format)},
                       {"zone", text(node.zone)},
                       {"is_gateway", JsonValue::of(node.is_gateway)},
+                      {"room_bytes", number(report.usage.room_bytes)},
                       {"cpu_percent", number(report.usage.cpu_percent)},
                       {"memory_percent", number(report.usage.memory_percent)}});
 }

@@ -231,6 +231,7 @@ Result<JsonValue> describe_shards(const View& view, const std::string& name) {
                                {"is_leader", JsonValue::of(leads)},
                                {"is_stalled", JsonValue::of(report && report->is_stalled)},
                                {"points_count", number(report ? report->measured.points : 0)},
+                               {"measured_index", number(report ? report->measured.index : 0)},
                                {"applied_index", number(report ? report->applied : 0)}}),
                     *view.catalogue, shard));
         }
