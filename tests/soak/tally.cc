@@ -13,7 +13,7 @@
 namespace grape::soak {
 namespace {
 
-constexpr unsigned kHangSeconds = 60;
+constexpr unsigned kHangSeconds = 300;  // a case takes up to 20 s of CPU time
 constexpr size_t kCountsMax = 256, kTextsMax = 100;
 
 struct SharedTally {

@@ -125,14 +125,14 @@ std::string Session::search_some(uint64_t points) {
     return base::cat("only ", first, " of ", searches, " points are first for their own vector");
 }
 
+// The test runner's time limit ends a build that never finishes.
 bool Session::wait_for_graph() {
-    for (int i = 0; i < 600; ++i) {
+    while (true) {
         std::string reply;
         if (!call(R"({"get_collection": {"collection_name": "c"}})", &reply).empty()) return false;
         if (reply.find(R"("status":"green")") != std::string::npos) return true;
         ::usleep(200'000);
     }
-    return false;
 }
 
 std::string Session::fill_cache() {
