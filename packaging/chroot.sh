@@ -1,4 +1,4 @@
-# Tests packages in a temporary Debian 12 system. Sourced by ./dev packages.
+# Tests packages in a temporary Debian system. Sourced by ./dev.
 
 # block PAGE LANGUAGE [N]: prints the first block in this language on a Markdown page, or the Nth one.
 block() {
@@ -10,12 +10,13 @@ block() {
 
 # in_debian PACKAGES [HOOK...]: creates a minimal Debian 12 system with these Debian packages (separated by
 # commas), copies $STAGE/test to /test, and runs the shell script on stdin there, as root. HOOKs are hooks of
-# mmdebstrap, such as `copy-in FILE... FOLDER`.
+# mmdebstrap, such as `copy-in FILE... FOLDER`. The variable DEBIAN can name another release, and AFTERWARDS a hook that
+# runs after the script, also if that fails.
 #
 # mmdebstrap uses separate namespaces for mounts and processes, so nothing stays mounted or running after an
 # interruption. It deletes the system at the end.
 in_debian() {
-    local packages=$1 mirror file
+    local packages=$1 release=${DEBIAN:-bookworm} mirror file
     local keyring=/usr/share/keyrings/debian-archive-keyring.gpg
     local -a hooks=('mkdir -p "$1/etc/ssl" "$1/test"' 'copy-in /etc/ssl/certs /etc/ssl')
     shift
@@ -39,8 +40,9 @@ cd
 END
         cat
     } > "$STAGE/test/test.sh"
-    hooks+=("sync-in '$STAGE/test' /test" "$@" 'chroot "$1" /bin/bash /test/test.sh')
+    hooks+=("sync-in '$STAGE/test' /test" "$@" 'chroot "$1" /bin/bash /test/test.sh || touch "$1/failed"'
+        "${AFTERWARDS:-true}" 'test ! -e "$1/failed"')
     mmdebstrap --mode=unshare --variant=apt --include="$packages" --aptopt="$STAGE/apt.conf" \
-        "${hooks[@]/#/--customize-hook=}" bookworm /dev/null \
-        "deb [signed-by=$keyring] ${mirror:-http://deb.debian.org/debian} bookworm main"
+        "${hooks[@]/#/--customize-hook=}" "$release" /dev/null \
+        "deb [signed-by=$keyring] ${mirror:-http://deb.debian.org/debian} $release main"
 }

@@ -62,7 +62,8 @@ pip_with_server() {
 }
 
 pip-server_from_git() {
-    with_package "$(block /test/docs/server.md '' | tr -d '\\\n' | sed 's/^sudo apt-get install //')" pip_with_server
+    with_package "$(block /test/docs/server.md '' | tr -d '\\\n' |
+        sed 's/^sudo apt-get install //; s/libboost-dev/libboost1.81-dev/')" pip_with_server
 }
 
 # The program must also run without the files of its build.

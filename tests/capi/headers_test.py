@@ -16,7 +16,7 @@ FLAGS = ["-pedantic", "-Wall", "-Wextra", "-Wconversion", "-Wshadow", "-Wstrict-
          "-Werror", "-fsyntax-only"]
 C = ["c99", "c11"]
 CXX = ["c++11", "c++17", "c++20"]
-COMPILERS = [("gcc", "c", C), ("clang-14", "c", C), ("g++", "c++", CXX), ("clang++-14", "c++", CXX)]
+COMPILERS = [("gcc", "c", C), ("clang", "c", C), ("g++", "c++", CXX), ("clang++", "c++", CXX)]
 
 passed = failed = 0
 skipped = []

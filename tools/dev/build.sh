@@ -1,12 +1,33 @@
 # Configures build folders with Meson and builds them with ninja. Sourced by ./dev.
 
-# Lets build/server, where warnings are not errors, share compiled files with the other release builds. The flag
-# does not change the code.
-export CCACHE_IGNOREOPTIONS=-Werror
+# Lets all checkouts share ccache's files. meson.build keeps the path of the checkout out of the code.
+export CCACHE_BASEDIR=$ROOT CCACHE_NOHASHDIR=1
+
+# Warnings are errors only on request, because another compiler may have new ones. ccache keeps separate files for both
+# settings, so it cannot hide a warning.
+WERROR=-Dwerror=false
+[ -z "${GRAPE_WERROR:-}" ] || WERROR=-Dwerror=true
 
 # need_wraps [NAME...]: downloads and unpacks the wraps subprojects/grape-NAME.wrap, or all of them.
 need_wraps() {
     python3 -B tools/dev/wraps.py "$CACHE/wraps" "$@" || fail "the sources of a library are missing, see above"
+}
+
+# with_compiler gcc|clang COMMAND...: runs the command with CC and CXX. A system without gcc uses its own compiler.
+with_compiler() {
+    local c=gcc cpp=g++ cache=""
+    if [ "$1" = clang ]; then c=clang cpp=clang++; elif ! has g++; then c=cc cpp=c++; fi
+    # ccache is named here because Meson looks for it only when CC and CXX are unset.
+    if has ccache; then cache="ccache "; fi
+    CC=$cache$c CXX=$cache$cpp "${@:2}"
+}
+
+# meson_setup NAME OPTION...: shows Meson's output only if it fails.
+meson_setup() {
+    meson setup "$BUILD/$1" "${@:2}" >"$BUILD/$1.configure.txt" 2>&1 || {
+        tail -n 30 "$BUILD/$1.configure.txt" >&2
+        fail "meson failed; its full output is in build/$1.configure.txt"
+    }
 }
 
 # configure NAME COMPILER OPTION...: creates build/NAME, or creates it again if COMPILER (gcc or clang)
@@ -14,13 +35,9 @@ need_wraps() {
 configure() {
     local name=$1 compiler=$2
     shift 2
-    local folder="$BUILD/$name"
-    # ccache is named here because Meson looks for it only when CC and CXX are unset.
-    local -a environment=("CC=ccache gcc" "CXX=ccache g++")
-    [ "$compiler" = clang ] && environment=("CC=ccache clang-14" "CXX=ccache clang++-14")
-    local wanted="$compiler $*"
-    need_wraps leveldb
-    if [ -f "$folder/build.ninja" ] && [ "$(cat "$folder/.dev-options" 2>/dev/null)" = "$wanted" ]; then
+    local folder="$BUILD/$name" wanted="$compiler $WERROR $*"
+    need_wraps leveldb snowball utf8proc raft
+    if [ -f "$folder/build.ninja" ] && [ "$(head -n 1 "$folder/.dev-options" 2>/dev/null)" = "$wanted" ]; then
         return
     fi
     mkdir -p "$BUILD"
@@ -30,11 +47,17 @@ configure() {
     else
         say "configuring build/$name"
     fi
-    env "${environment[@]}" meson setup "$folder" -Dwerror=true "$@" >"$BUILD/$name.configure.txt" 2>&1 || {
-        tail -n 30 "$BUILD/$name.configure.txt" >&2
-        fail "meson failed; its full output is in build/$name.configure.txt"
-    }
-    printf '%s' "$wanted" >"$folder/.dev-options"
+    with_compiler "$compiler" meson_setup "$name" "$WERROR" "$@"
+    echo "$wanted" >"$folder/.dev-options"
+}
+
+# extend NAME OPTION...: turns on further parts of build/NAME, and keeps what it has compiled.
+extend() {
+    local record=$BUILD/$1/.dev-options
+    grep -qxF -- "${*:2}" "$record" && return
+    say "configuring further parts of build/$1"
+    meson_setup "$1" --reconfigure "${@:2}"
+    echo "${*:2}" >>"$record"
 }
 
 # build NAME TARGET...: builds the given targets in build/NAME, or all of them if none is given.
@@ -42,26 +65,25 @@ build() {
     local name=$1
     shift
     say "building build/$name"
-    # Lets checkouts share the files that are not compiled in groups. A group contains absolute paths.
-    CCACHE_NOHASHDIR=1 ninja -C "$BUILD/$name" -j "$JOBS" "$@" >&2 ||
-        fail "building build/$name failed, see above"
+    ninja -C "$BUILD/$name" -j "$JOBS" "$@" >&2 || fail "building build/$name failed, see above"
 }
 
 # The code as it is shipped.
 RELEASE=(-Dbuildtype=release -Ddebug_checks=false -Dtests=false -Dsleef=enabled)
-# A server that is shipped contains libraft, because Debian 12 has only an older version.
+# The server contains libraft, because many systems have only an older version.
 WITH_CLUSTER=(-Dcluster=enabled -Dforce_fallback_for=raft)
 
 configure_release() {
     configure release gcc "${RELEASE[@]}" -Dbench=true
 }
+
+# The library of the demo and the tests. It has debug checks, and only its inner loops are fully optimised.
 configure_demo() {
-    configure demo gcc "${RELEASE[@]}"
+    configure test gcc -Doptimization=g -Ddebug=false -Ddebug_checks=true -Dstrict_files=enabled -Dtests=false \
+        "${WITH_CLUSTER[@]}" -Dcpp_args=-D_GLIBCXX_ASSERTIONS
 }
 
-# An optimised build with debug checks, for the tests. It also compiles the benchmarks, so that changes do
-# not break them unnoticed.
 configure_test() {
-    configure test gcc -Doptimization=1 -Dunity_size=16 -Ddebug=false -Ddebug_checks=true -Dtests=true \
-        -Dbench=true -Dpython=true -Dserver=true -Dsleef=enabled -Dcpp_args=-D_GLIBCXX_ASSERTIONS
+    configure_demo
+    extend test -Dtests=true -Dpython=true -Dserver=true
 }

@@ -3,7 +3,17 @@
 # Contains the archives of the wraps and the results of clang-tidy, which all checkouts share.
 CACHE=${GRAPE_CACHE:-${XDG_CACHE_HOME:-$HOME/.cache}/grape}
 BUILD=${GRAPE_BUILD:-$ROOT/build}
-JOBS=${GRAPE_JOBS:-$(nproc)}
+CORES=$(nproc 2>/dev/null || getconf _NPROCESSORS_ONLN)
+
+# A compiler takes up to 1.5 GB.
+default_jobs() {
+    local kib jobs=$CORES
+    if [ -r /proc/meminfo ] && read -r _ kib _ </proc/meminfo; then jobs=$((kib / 1500000)); fi
+    echo $((jobs < 1 ? 1 : jobs < CORES ? jobs : CORES))
+}
+JOBS=${GRAPE_JOBS:-$(default_jobs)}
+
+has() { command -v "$1" >/dev/null; }
 
 say() { printf 'dev: %s\n' "$*" >&2; }
 

@@ -23,13 +23,13 @@ verb_cross() {
         *) fail "usage: ./dev cross arm64|armhf [OPTION...]" ;;
     esac
     shift
-    need_cross "$architecture"
+    need_cross "$architecture" python3-venv
     configure "$architecture" gcc --cross-file "packaging/cross/$architecture.txt" \
         -Dprofile="$profile" -Doptimization=2 -Ddebug=false -Ddebug_checks=true -Dtests=true \
         -Dsleef=enabled -Dcpp_args=-D_GLIBCXX_ASSERTIONS
-    build "$architecture"
+    prepare_tests "$architecture" --emulator "$emulator" "$@"
     # A test exchanges databases with this program.
     configure_demo
-    build demo tools/grape/grape
-    GRAPE_NATIVE="$BUILD/demo/tools/grape/grape" run_tests "$architecture" 40 --emulator "$emulator" "$@"
+    build test tools/grape/grape
+    GRAPE_NATIVE="$BUILD/test/tools/grape/grape" run_tests "$architecture" 40 --emulator "$emulator" "$@"
 }

@@ -34,7 +34,7 @@ verb_packages() {
 
     rm -rf "$STAGE"
     if [[ $parts =~ tarball|debian ]]; then
-        need_packages "${WHEEL_PACKAGES[@]}" debhelper dpkg-dev lintian patchelf
+        need_packages "${SERVER_PACKAGES[@]}" debhelper dpkg-dev lintian patchelf
         configure package-objects gcc "${RELEASE[@]}" --prefix=/usr
     fi
     for name in "${ALL_PACKAGES[@]}"; do

@@ -2,6 +2,7 @@
 
 # Installs the Python packages of the linters and of the tests, whose types mypy reads, and ESLint.
 need_python_and_eslint() {
+    need_python tests/requirements.txt
     need_python tests/differential/requirements.txt
     need_python tests/python/requirements.txt
     need_python tools/lint/requirements.txt
@@ -17,10 +18,12 @@ need_python_and_eslint() {
 
 verb_lint() {
     need_packages "${LINT_PACKAGES[@]}"
+    need_pinned_linters
     need_python_and_eslint
     if [[ $* != *--only* || $* == *clang-tidy* ]]; then
         # clang-tidy needs the compiler's flags and the generated headers, but nothing that is compiled.
-        [ -f "$BUILD/test/build.ninja" ] || configure_test
+        configure_test
+        extend test -Dbench=true
         local -a headers
         mapfile -t headers < <(ninja -C "$BUILD/test" -t targets all | sed -n 's/\.h: CUSTOM_COMMAND.*/.h/p')
         build test build.ninja "${headers[@]}"

@@ -1,61 +1,71 @@
-# Lists the Debian 12 packages that each command needs, and installs missing ones. Sourced by ./dev.
+# Lists the Debian packages that each command needs, and installs missing ones. Sourced by ./dev.
 #
-# If all packages are installed, this only runs dpkg-query and does not use the network.
+# If all packages are installed, this only runs dpkg-query and does not use the network. Where releases differ, an entry
+# has alternatives and versions, in the form of `apt-get satisfy`.
 
-BUILD_PACKAGES=(g++ ccache meson ninja-build pkg-config python3-minimal python3
+BUILD_PACKAGES=(g++ ccache meson ninja-build pkg-config python3 ca-certificates
     libsnappy-dev libxxhash-dev rapidjson-dev
     libutf8proc-dev libstemmer-dev libsleef-dev
-    libflatbuffers-dev flatbuffers-compiler libcli11-dev libbenchmark-dev zlib1g-dev)
-# Packages for distribution take libraft from its wrap.
-WHEEL_PACKAGES=("${BUILD_PACKAGES[@]}" libuv1-dev libnghttp2-dev libboost1.81-dev libssl-dev libprotobuf-dev
-    protobuf-compiler libyaml-cpp-dev libarchive-dev libcurl4-openssl-dev libzstd-dev)
-SERVER_PACKAGES=("${WHEEL_PACKAGES[@]}" libraft-dev)
-FORMAT_PACKAGES=(git clang-format-14)
+    libflatbuffers-dev flatbuffers-compiler libcli11-dev zlib1g-dev)
+SERVER_PACKAGES=("${BUILD_PACKAGES[@]}" libuv1-dev libnghttp2-dev "libboost-dev (>= 1.81) | libboost1.81-dev" libssl-dev
+    libprotobuf-dev protobuf-compiler libyaml-cpp-dev libarchive-dev libcurl4-openssl-dev libzstd-dev)
+TEST_PACKAGES=("${SERVER_PACKAGES[@]}" libgtest-dev libjson-c-dev python3-venv python3-dev curl openssl)
 # clang-tidy reads the headers of all libraries.
-LINT_PACKAGES=("${SERVER_PACKAGES[@]}" "${FORMAT_PACKAGES[@]}" clang-tidy-22 shellcheck libgtest-dev libjson-c-dev
-    libleveldb-dev python3-venv python3-dev g++-mingw-w64-x86-64-posix)
-TEST_PACKAGES=("${LINT_PACKAGES[@]}" binutils mandoc abigail-tools curl openssl softhsm2 iproute2 nftables
-    chromium-driver)
-# Without these, some tests are skipped.
-[ -z "${CI:-}" ] || TEST_PACKAGES+=(clang-14 zsh fish)
+LINT_PACKAGES=("${TEST_PACKAGES[@]}" git shellcheck libbenchmark-dev libleveldb-dev g++-mingw-w64-x86-64-posix)
+# Other versions give other results. A release that lacks them skips their checks.
+PINNED_LINTERS=(clang-format-14 clang-tidy-22)
+EXTRA_TEST_PACKAGES=("${LINT_PACKAGES[@]}" mandoc abigail-tools softhsm2 iproute2 nftables chromium-driver clang zsh fish)
 # The engines that Grape is compared with are compiled in a Python virtual environment.
-BENCH_PACKAGES=("${BUILD_PACKAGES[@]}" python3-venv python3-dev)
-CLANG_PACKAGES=(clang-14 libclang-rt-14-dev llvm-14)
-FUZZ_PACKAGES=("${SERVER_PACKAGES[@]}" "${CLANG_PACKAGES[@]}" libgtest-dev)
-SANITIZER_PACKAGES=("${TEST_PACKAGES[@]}" "${CLANG_PACKAGES[@]}")
+BENCH_PACKAGES=("${BUILD_PACKAGES[@]}" libbenchmark-dev python3-venv python3-dev)
+SANITIZER_PACKAGES=("${TEST_PACKAGES[@]}" clang libclang-rt-dev llvm)
 
-# Debian 12 itself has libraft 0.15, which can lose committed entries.
-has_safe_libraft() {
-    dpkg --compare-versions "$(dpkg-query -W -f '${Version}' libraft-dev 2>/dev/null)" ge 0.22.1~
+# How a system without apt shows that it has a package: by a program, a module of pkg-config or a header. The other
+# packages are optional, or Meson compiles them from their wraps.
+declare -A PROGRAM_OF=([g++]=c++ [meson]=meson [ninja-build]=ninja [pkg-config]=pkg-config [python3]=python3
+    [protobuf-compiler]=protoc [curl]=curl [openssl]=openssl [git]=git [clang]=clang++ [mandoc]=mandoc
+    [abigail-tools]=abidiff [softhsm2]=softhsm2-util [chromium-driver]=chromedriver [mmdebstrap]=mmdebstrap)
+declare -A MODULE_OF=([libuv1-dev]=libuv [libnghttp2-dev]=libnghttp2 [libssl-dev]=openssl [libprotobuf-dev]=protobuf
+    [libyaml-cpp-dev]=yaml-cpp [libarchive-dev]=libarchive [libcurl4-openssl-dev]=libcurl [libzstd-dev]=libzstd
+    [libgtest-dev]=gtest [libbenchmark-dev]=benchmark)
+declare -A HEADER_OF=([libboost-dev]=boost/pfr/core.hpp)
+
+has_apt() { has apt-get && has dpkg-query; }
+
+# Fails with a list of all that a system without apt lacks.
+check_equivalents() {
+    local name missing=""
+    for name in "${@%% *}"; do
+        if [ -n "${PROGRAM_OF[$name]:-}" ]; then
+            has "${PROGRAM_OF[$name]}" || missing+=$'\n'"  the program ${PROGRAM_OF[$name]} (Debian: $name)"
+        elif [ -n "${MODULE_OF[$name]:-}" ] && has pkg-config; then
+            pkg-config --exists "${MODULE_OF[$name]}" || missing+=$'\n'"  the library ${MODULE_OF[$name]} (Debian: $name)"
+        elif [ -n "${HEADER_OF[$name]:-}" ] && has c++; then
+            c++ -std=c++20 -E -x c++ - <<<"#include <${HEADER_OF[$name]}>" &>/dev/null ||
+                missing+=$'\n'"  the header ${HEADER_OF[$name]} (Debian: $name)"
+        fi
+    done
+    [ -z "$missing" ] || fail "this system has no apt; install these with its package manager:$missing"
 }
 
-# Installs libraft from bookworm-backports, and adds that source to apt if necessary. apt takes nothing else
-# from there unless it is asked to.
-install_libraft() {
-    if ! apt-cache policy | grep -q 'n=bookworm-backports'; then
-        local mirror
-        mirror=$(apt-get indextargets --format '$(REPO_URI)' 'Release: bookworm' 'Origin: Debian' | head -n 1)
-        [ -n "$mirror" ] || return 1
-        say "adding bookworm-backports to /etc/apt/sources.list.d/grape-backports.list"
-        echo "deb [signed-by=/usr/share/keyrings/debian-archive-keyring.gpg] $mirror bookworm-backports main" |
-            as_root tee /etc/apt/sources.list.d/grape-backports.list >/dev/null
-        as_root apt-get update -qq
-    fi
-    apt_install -t bookworm-backports libraft-dev
-}
-
-# missing_packages NAME...: prints the packages that are not installed, one per line. NAME:ARCHITECTURE is
+# missing_packages ENTRY...: prints the entries that no installed package satisfies, one per line. NAME:ARCHITECTURE is
 # a package of another architecture.
 missing_packages() {
-    local name state native installed=" "
+    local name state version native entry choice
+    local -a choices
+    local -A installed=()
     native=$(dpkg --print-architecture)
-    while read -r state name; do
+    while read -r state name version; do
         name=${name%:all}
-        [ "$state" = installed ] && installed+="${name%:"$native"} "
-    done < <(dpkg-query -W -f '${db:Status-Status} ${Package}:${Architecture}\n' "$@" 2>/dev/null)
-    has_safe_libraft || installed=${installed/ libraft-dev / }
-    for name in "$@"; do
-        [[ $installed == *" $name "* ]] || printf '%s\n' "$name"
+        [ "$state" != installed ] || installed[${name%:"$native"}]=$version
+    done < <(dpkg-query -W -f '${db:Status-Status} ${Package}:${Architecture} ${Version}\n')
+    for entry in "$@"; do
+        IFS='|' read -r -a choices <<<"$entry"
+        for choice in "${choices[@]}"; do
+            read -r name _ version <<<"${choice/)/}"
+            [ -n "${installed[$name]:-}" ] || continue
+            if [ -z "$version" ] || dpkg --compare-versions "${installed[$name]}" ge "$version"; then continue 2; fi
+        done
+        printf '%s\n' "$entry"
     done | sort -u
 }
 
@@ -71,23 +81,18 @@ as_root() {
     fi
 }
 
+# Waits if another program uses apt.
 apt_install() {
-    as_root env DEBIAN_FRONTEND=noninteractive \
-        apt-get install -y --no-install-recommends -o Dpkg::Use-Pty=0 "$@"
+    as_root env DEBIAN_FRONTEND=noninteractive apt-get satisfy -y --no-install-recommends -o Dpkg::Use-Pty=0 \
+        -o DPkg::Lock::Timeout=600 "$@" >&2
 }
 
-# need_packages NAME...: installs those of the packages that are missing.
+# need_packages ENTRY...: installs those of the packages that are missing.
 need_packages() {
-    if ! command -v dpkg-query >/dev/null; then
-        say "this is not a Debian system; install the equivalents of these packages yourself: $*"
+    if ! has_apt; then
+        check_equivalents "$@"
         return
     fi
-    # apt fails if another ./dev is using it.
-    mkdir -p "$BUILD"
-    { flock 9 && install_missing "$@" 9>&-; } 9>"$BUILD/packages.lock"
-}
-
-install_missing() {
     local -a missing
     mapfile -t missing < <(missing_packages "$@")
     [ ${#missing[@]} -eq 0 ] && return
@@ -95,7 +100,28 @@ install_missing() {
     # apt's package lists may be missing or out of date.
     as_root apt-get update -qq || say "apt-get update failed; continuing with the existing package lists"
     apt_install "${missing[@]}" || fail "apt-get could not install: ${missing[*]}"
-    if [[ " ${missing[*]} " == *" libraft-dev "* ]] && ! has_safe_libraft; then
-        install_libraft || not_installed "the server will have no cluster mode, because libraft 0.22.1 is not available"
+}
+
+need_pinned_linters() {
+    local name
+    for name in "${PINNED_LINTERS[@]}"; do
+        has "$name" || (need_packages "$name" && has "$name") || not_installed "$name is not available"
+    done
+}
+
+# For old versions of the server, which have no wrap of libraft. Debian 12 has a safe version only in its backports,
+# from which apt takes nothing unless it is asked to.
+need_system_libraft() {
+    local wanted="libraft-dev (>= 0.22.1~)" release mirror
+    (need_packages "$wanted") && return
+    release=$(sed -n 's/^VERSION_CODENAME=//p' /etc/os-release)
+    if [[ $(apt-cache policy) != *"n=$release-backports"* ]]; then
+        mirror=$(apt-get indextargets --format '$(REPO_URI)' "Release: $release" 'Origin: Debian' | sed -n 1p)
+        [ -n "$mirror" ] || fail "this system offers no $wanted"
+        say "adding $release-backports to /etc/apt/sources.list.d/grape-backports.list"
+        echo "deb [signed-by=/usr/share/keyrings/debian-archive-keyring.gpg] $mirror $release-backports main" |
+            as_root tee /etc/apt/sources.list.d/grape-backports.list >/dev/null
+        as_root apt-get update -qq
     fi
+    apt_install -t "$release-backports" "$wanted" || fail "apt-get could not install $wanted"
 }

@@ -18,6 +18,6 @@ run_on_web() {
     need_packages chromium-driver
     build_web
     configure_demo
-    build demo tools/grape/grape
-    PATH=$PATH:$KITS/web/bin bindings/web/test.sh "$BUILD/web" "$BUILD/demo/tools/grape/grape"
+    build test tools/grape/grape
+    PATH=$PATH:$KITS/web/bin bindings/web/test.sh "$BUILD/web" "$BUILD/test/tools/grape/grape"
 }

@@ -75,16 +75,16 @@ cross_build() {
 # test_through NAME WRAPPER [SUFFIX]: runs the portable tests. WRAPPER is the command that starts a program of the
 # platform, and SUFFIX ends the names of programs.
 test_through() {
-    local folder=$BUILD/$1 wrapper=$2 suffix=${3:-} test
+    local folder=$BUILD/$1 wrapper=$2 suffix=${3:-}
     GRAPE_TEST_WRAPPER=$wrapper python3 -B tests/conformance/run.py capi/include/grape/grape.h \
         "$folder/tests/portable/conformance_c$suffix" tests/conformance/*.json | grep -v '^not called: '
     printf '#!/bin/sh\nexec %s "%s" "$@"\n' "$wrapper" "$folder/tools/grape/grape$suffix" >"$folder/grape"
     chmod +x "$folder/grape"
     configure_demo
-    build demo tools/grape/grape
-    for test in exchange portable; do
-        GRAPE_NATIVE=$BUILD/demo/tools/grape/grape python3 -B "tests/integration/cli/${test}_test.py" "$folder/grape"
-    done
+    build test tools/grape/grape
+    need_python tests/requirements.txt
+    GRAPE_NATIVE=$BUILD/test/tools/grape/grape GRAPE_PROGRAM=$folder/grape "$BUILD/python/bin/pytest" \
+        tests/integration/cli/{exchange,portable}_test.py
 }
 
 # make_wheel NAME TAG [LIBRARY...]: packs the Python package of build/NAME, with further libraries, into build/wheels.
@@ -126,11 +126,9 @@ test_musl_wheel() {
 # same on all 64-bit Linux systems.
 linux_build() {
     local sleef=$KITS/sleef-$2/flat
-    need_packages python3.11-dev
+    from_conda python linux-64 python=3.11
     need_sleef "$2"
-    mkdir -p "$KITS/python-include"
-    cp -pr /usr/include/python3.11/. /usr/include/*/python3.11/pyconfig.h "$KITS/python-include"
-    cross_build "$1" "pkg_config_libdir = '$sleef'"$'\n'"python_include = '$KITS/python-include'" \
+    cross_build "$1" "pkg_config_libdir = '$sleef'"$'\n'"python_include = '$KITS/python/include/python3.11'" \
         -Dsleef=enabled -Dpython=true
     make_wheel "$1" "$3" "$sleef/libsleef.so.3"
 }

@@ -1,19 +1,15 @@
-# The commands asan, tsan, ubsan, asan+ubsan and fuzz, which build with clang 14. Sourced by ./dev.
+# The commands asan, tsan, ubsan, asan+ubsan and fuzz, which build with clang. Sourced by ./dev.
 
 # A program stops at the first error with a nonzero exit code, so that the test runner reports a failure.
 SANITIZER_ENVIRONMENT=(
     "ASAN_OPTIONS=detect_stack_use_after_return=1:strict_string_checks=1:check_initialization_order=1"
     "UBSAN_OPTIONS=print_stacktrace=1:halt_on_error=1"
     # Some tests open a database in a forked child, which starts threads there.
-    "TSAN_OPTIONS=halt_on_error=1:second_deadlock_stack=1:die_after_fork=0"
-    "ASAN_SYMBOLIZER_PATH=/usr/bin/llvm-symbolizer-14"
-    "UBSAN_SYMBOLIZER_PATH=/usr/bin/llvm-symbolizer-14"
-    "TSAN_SYMBOLIZER_PATH=/usr/bin/llvm-symbolizer-14")
+    "TSAN_OPTIONS=halt_on_error=1:second_deadlock_stack=1:die_after_fork=0")
 
 configure_sanitizer() {
-    # These builds are usually complete ones, which larger groups make faster.
     local -a common=(-Doptimization=1 -Ddebug=false -Db_lundef=false -Ddebug_checks=true
-        -Dtests=true -Dserver=true -Dunity_size=16)
+        -Dtests=true -Dserver=true "${WITH_CLUSTER[@]}")
     # Reports only need line numbers. Full debug information would take a quarter of the build time.
     local lines=-gline-tables-only hardened=-D_GLIBCXX_ASSERTIONS
     case "$1" in
@@ -37,9 +33,7 @@ verb_sanitizer() {
     fi
     need_packages "${SANITIZER_PACKAGES[@]}"
     configure_sanitizer "$name"
-    local -a targets
-    read -r -a targets < <(run_tests "$name" 1 --sanitizer --print-targets "$@")
-    build "$name" "${targets[@]}"
+    prepare_tests "$name" --sanitizer "$@"
     if $build_only; then return; fi
     export "${SANITIZER_ENVIRONMENT[@]}"
     run_tests "$name" 20 --sanitizer "$@"
@@ -48,7 +42,7 @@ verb_sanitizer() {
 configure_fuzz() {
     configure fuzz clang -Doptimization=1 -Ddebug=false -Db_lundef=false \
         -Db_sanitize=address,undefined -Ddebug_checks=true -Dtests=false -Dfuzz=true -Dserver=true \
-        "-Dcpp_args=-gline-tables-only -fsanitize=fuzzer-no-link"
+        "${WITH_CLUSTER[@]}" "-Dcpp_args=-gline-tables-only -fsanitize=fuzzer-no-link"
 }
 
 # verb_fuzz [TARGET] [SECONDS]: runs one fuzz target, or all of them, for SECONDS each.
@@ -57,7 +51,7 @@ verb_fuzz() {
     for argument in "$@"; do
         if [[ $argument =~ ^[0-9]+$ ]]; then seconds=$argument; else wanted=$argument; fi
     done
-    need_packages "${FUZZ_PACKAGES[@]}"
+    need_packages "${SANITIZER_PACKAGES[@]}"
     configure_fuzz
     export "${SANITIZER_ENVIRONMENT[@]}"
     for target in fuzz/fuzz_*.cc; do

@@ -13,7 +13,7 @@ verb_soak() {
     build test tests/soak/soak
     if [ ${#options[@]} -ne $# ] || [ -d "$BUILD/fuzz/fuzz" ]; then
         for source in fuzz/fuzz_*.cc; do targets+=("${source%.cc}"); done
-        need_packages "${FUZZ_PACKAGES[@]}"
+        need_packages "${SANITIZER_PACKAGES[@]}"
         configure_fuzz
         build fuzz "${targets[@]}"
         export "${SANITIZER_ENVIRONMENT[@]}"

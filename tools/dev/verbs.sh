@@ -1,4 +1,4 @@
-# The commands of ./dev, except the sanitizers and fuzz (sanitizers.sh). Sourced by ./dev.
+# The help of ./dev, and the commands that have no file of their own. Sourced by ./dev.
 
 # The program that `./dev demo` runs; also the name of its ninja target.
 DEMO_TARGET=${GRAPE_DEMO_TARGET:-examples/demo/grape-demo}
@@ -15,11 +15,22 @@ usage: ./dev COMMAND [OPTION...]
   cluster-faults [--only PATTERN]
                        kill, pause and partition nodes at each step of a move, a split and an
                        upgrade; needs the git history
-  test                 build and run all tests; the last line is `N passed, N failed, N skipped`
-    --filter TEXT        only tests or cases whose name contains TEXT
+  test                 build and run the first tier of tests; the last line is
+                       `N passed, N failed, N skipped`
+    --all                also the second tier: lint, other languages, longer tests
+    --extra              only the second tier
+    --filter TEXT        only build and run the tests, cases or files whose name contains TEXT
+    --only SUITE         only this suite, such as `unit`
     --quick              leave out slow tests (suite `slow`)
     --without SUITE      leave out a suite, such as `unit`
     --jobs N             run N test programs in parallel (default: one more than cores)
+  check-release [PART...] [--status] [--again]
+                       run all that CI leaves out, or these parts; continues after an interruption,
+                       and prints which part last passed on which commit
+  systems [NAME...] [-- STEP...]
+                       run demo, test, serve, wheel and pip in empty systems: debian-12-root,
+                       debian-12-user, debian-13-root, debian-13-user
+  simulate [SEEDS]     simulate clusters with faults (default: 1000 seeds), and one of 100 nodes
   clients [NAME...]    test the server with Qdrant's clients for other languages, with LangChain,
                        Haystack and vectordb-bench; tests/clients/README.md lists the names
   moves                test the moves from Chroma, LanceDB and pgvector, Hugging Face's tables and
@@ -81,21 +92,21 @@ usage: ./dev COMMAND [OPTION...]
   clean [--all]        delete build/; with --all, also the cache in ~/.cache/grape
   help                 print this text
 
-Each command installs missing packages (on Debian 12, with sudo if you are not root) and builds what
-has changed. Build folders: build/demo, build/test, build/asan, ...
+Each command installs missing packages (with apt, and with sudo if you are not root) and builds what
+has changed, in build/. GRAPE_WERROR=1 makes warnings errors; GRAPE_JOBS limits the compilers.
 END
 }
 
 verb_demo() {
     need_packages "${BUILD_PACKAGES[@]}"
     configure_demo
-    build demo "$DEMO_TARGET"
-    "$BUILD/demo/$DEMO_TARGET" "$@"
+    build test "$DEMO_TARGET"
+    "$BUILD/test/$DEMO_TARGET" "$@"
 }
 
 configure_server() {
     need_packages "${SERVER_PACKAGES[@]}"
-    configure server gcc "${RELEASE[@]}" -Dserver=true -Dwerror=false
+    configure server gcc "${RELEASE[@]}" "${WITH_CLUSTER[@]}" -Dserver=true -Dsleef=auto
 }
 
 verb_serve() {
@@ -139,7 +150,9 @@ build_old_server() {
 }
 
 prepare_cluster_tests() {
-    need_packages libleveldb-dev iproute2 nftables
+    need_packages libleveldb-dev iproute2 nftables python3-venv
+    need_python tests/requirements.txt
+    need_system_libraft
     configure_server
     build server net/server/grape-server
 }
@@ -148,7 +161,8 @@ verb_upgrade-cluster() {
     local old
     prepare_cluster_tests
     old=$(build_old_server "${OLD_CLUSTERS[0]}")
-    GRAPE_OLD_SERVER=$old python3 -B tests/cluster/upgrade_test.py "$BUILD/server/net/server/grape-server"
+    GRAPE_OLD_SERVER=$old GRAPE_SERVER=$BUILD/server/net/server/grape-server "$BUILD/python/bin/pytest" \
+        tests/cluster/upgrade_test.py
 }
 
 verb_cluster-faults() {
@@ -158,27 +172,7 @@ verb_cluster-faults() {
         old=$(build_old_server "$commit")
         options+=(--old "$old")
     done
-    python3 -B tests/cluster/step_faults.py "$BUILD/server/net/server/grape-server" "${options[@]}" "$@"
-}
-
-need_test_tools() {
-    need_python_and_eslint
-    # Qdrant's client behaves differently if it finds fastembed.
-    need_python tests/examples/requirements.txt python-model
-    need_texts
-    need_minio
-}
-
-verb_test() {
-    need_packages "${TEST_PACKAGES[@]}"
-    configure_test
-    # The installations would leave a core idle for minutes. They continue if the build fails, hence the lock.
-    { flock 9; need_test_tools 9>&-; } 9>"$BUILD/test-tools.lock" &
-    local installing=$!
-    build test
-    wait "$installing" || fail "an installation failed; its message is among those of the build"
-    # Many tests wait for timers or for the disk.
-    run_tests test 4 --jobs $(($(nproc) + 1)) "$@"
+    "$BUILD/python/bin/python3" -B tests/cluster/step_faults.py "$BUILD/server/net/server/grape-server" "${options[@]}" "$@"
 }
 
 verb_openapi() {
@@ -195,7 +189,8 @@ verb_moves() {
     from_conda postgres linux-64 postgresql=18 pgvector=0.8.1
     configure_test
     build test python_package
-    PYTHONPATH=$BUILD/test/bindings/python "$BUILD/python-moves/bin/python3" -B tests/moves/run.py "$KITS/postgres/bin"
+    PYTHONPATH=$BUILD/test/bindings/python GRAPE_POSTGRES=$KITS/postgres/bin "$BUILD/python-moves/bin/pytest" \
+        tests/moves/run.py
 }
 
 verb_clients() {
@@ -203,14 +198,6 @@ verb_clients() {
     configure_test
     build test net/server/grape-server python_package
     /usr/bin/env python3 tests/clients/run.py "$BUILD/test/net/server/grape-server" "$@"
-}
-
-# run_tests NAME TIMEOUT_FACTOR OPTION...: runs the tests in build/NAME. TIMEOUT_FACTOR multiplies the
-# timeouts in the meson.build files.
-run_tests() {
-    local name=$1 factor=$2
-    shift 2
-    /usr/bin/env python3 tools/dev/run_tests.py --build "$BUILD/$name" --timeout-factor "$factor" "$@"
 }
 
 verb_bench() {
@@ -243,7 +230,7 @@ verb_bench() {
 }
 
 verb_format() {
-    need_packages "${FORMAT_PACKAGES[@]}"
+    need_packages git clang-format-14
     git ls-files -z --cached --others --exclude-standard -- \
         '*.h' '*.hpp' '*.c' '*.cc' | xargs -0 -r ls -d 2>/dev/null | xargs -d '\n' -r clang-format-14 -i
     say "formatted all C and C++ files"

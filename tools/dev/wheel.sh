@@ -3,23 +3,21 @@
 WHEEL_TOOLS=$BUILD/wheel-tools
 
 need_wheel_tools() {
-    need_packages "${BUILD_PACKAGES[@]}" python3.11-venv python3-dev
-    [ -x "$WHEEL_TOOLS/bin/pip" ] || python3.11 -m venv "$WHEEL_TOOLS" || fail "python3.11 -m venv failed"
+    need_packages "${BUILD_PACKAGES[@]}" python3-venv python3-dev
+    [ -x "$WHEEL_TOOLS/bin/pip" ] || python3 -m venv "$WHEEL_TOOLS" || fail "python3 -m venv failed"
     "$WHEEL_TOOLS/bin/pip" install --quiet --disable-pip-version-check --requirement tools/dev/wheel.txt ||
         fail "pip could not install tools/dev/wheel.txt"
 }
 
-# One wheel serves all versions of CPython from 3.11 on. Its tag names the version that builds it, which
-# must therefore be 3.11.
+# The wheel serves the version of CPython that builds it, and all later ones.
 verb_wheel() {
     need_wheel_tools
-    need_packages "${WHEEL_PACKAGES[@]}"
-    need_wraps leveldb raft
+    need_packages "${SERVER_PACKAGES[@]}"
+    need_wraps leveldb snowball utf8proc raft
     local tools=$WHEEL_TOOLS out="$BUILD/wheel" built
     rm -rf "$out"
-    # With the options of `configure_demo`, ccache compiles only the server for the wheel.
-    local -a options=(-Dwerror=true "${RELEASE[@]}" "${WITH_CLUSTER[@]}" -Dpython_server=static)
-    CCACHE_NOHASHDIR=1 CC="ccache gcc" CXX="ccache g++" PATH="$tools/bin:$PATH" \
+    local -a options=("$WERROR" "${RELEASE[@]}" "${WITH_CLUSTER[@]}" -Dpython_server=static)
+    PATH="$tools/bin:$PATH" with_compiler gcc \
         "$tools/bin/pip" wheel --quiet --disable-pip-version-check --no-deps --no-build-isolation \
         --wheel-dir "$out/unstripped" --config-settings=build-dir="$BUILD/wheel-objects" \
         "${options[@]/#/--config-settings=setup-args=}" \

@@ -4,6 +4,7 @@ import re
 import shutil
 import subprocess
 
+from linters import NotInstalledError
 from tree import Problem
 
 PROGRAM = "clang-format-14"
@@ -15,8 +16,7 @@ def check(tree):
     if not paths or not tree.exists(".clang-format"):
         return
     if shutil.which(PROGRAM) is None:
-        yield Problem(".clang-format", 1, f"{PROGRAM} is not installed; ./dev lint installs it")
-        return
+        raise NotInstalledError(f"{PROGRAM} is not installed")
     run = subprocess.run([PROGRAM, "--dry-run", "-Werror", *paths], cwd=tree.root, check=False,
                          stdout=subprocess.DEVNULL, stderr=subprocess.PIPE)
     told = set()

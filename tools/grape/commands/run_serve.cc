@@ -26,9 +26,10 @@ support::Exit run_serve(const syntax::Arguments& arguments, support::Output&) {
         support::Exit::not_found,
         "cannot start grape-server: it must be next to grape or in PATH; install the Debian "
         "package grape-server, or install its libraries and then run pip install --force-reinstall "
-        "--no-deps --no-cache-dir on Grape's sources; on Debian 12: apt-get install pkg-config "
-        "protobuf-compiler libprotobuf-dev libuv1-dev libssl-dev libnghttp2-dev libboost1.81-dev "
-        "libyaml-cpp-dev libarchive-dev libcurl4-openssl-dev zlib1g-dev libzstd-dev");
+        "--no-deps --no-cache-dir on Grape's sources; on Debian: apt-get install pkg-config "
+        "protobuf-compiler libprotobuf-dev libuv1-dev libssl-dev libnghttp2-dev libboost-dev "
+        "libyaml-cpp-dev libarchive-dev libcurl4-openssl-dev zlib1g-dev libzstd-dev "
+        "(on Debian 12, libboost1.81-dev instead of libboost-dev)");
 }
 
 }  // namespace grape::cli::commands
