@@ -30,6 +30,7 @@ if is_32_bit
   add_project_arguments('-D_TIME_BITS=64', '-Wno-psabi', language: ['c', 'cpp'])
 endif
 system = host_machine.system()
+has_sanitizer = get_option('b_sanitize') not in ['none', '']
 is_edge = get_option('profile') == 'edge'
 if is_edge
   add_project_arguments('-Os', '-ffunction-sections', '-fdata-sections', language: ['c', 'cpp'])
@@ -88,16 +89,15 @@ if is_optimised_whole
     language: ['c', 'cpp'])
 endif
 
-# hot_args are for the inner loops of searches and imports, warm_args for the rest of a request, and cold_args for code
-# whose speed does not matter. -Doptimization=g is the quick build for the demo and the tests.
+# The inner loops of searches and imports get hot_args, so that they are fast in the quick builds for tests, too. Code
+# whose speed does not matter gets cold_args. docs/design/0026-builds.md has the reasons.
 hot_args = []
-warm_args = []
 cold_args = []
 if get_option('optimization') == 'g'
   hot_args = ['-O2']
+elif get_option('optimization') == '0' and has_sanitizer
+  hot_args = ['-O1']
 elif get_option('optimization') == '3' and not is_edge
-  # Vectorises the same loops as -O3.
-  warm_args = ['-O2'] + (cpp.get_id() == 'gcc' ? ['-ftree-vectorize', '-fvect-cost-model=dynamic'] : [])
   cold_args = ['-O1']
 endif
 version_args = ['-DGRAPE_VERSION="@0@"'.format(meson.project_version())]

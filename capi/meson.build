@@ -16,7 +16,7 @@ foreach name, is_there : {'SLEEF': has_sleef, 'stemmers': has_stemmers, 'sharing
   lacking += is_there ? '' : ', without ' + name
 endforeach
 capi_lib = static_library('grape_capi', capi_sources,
-  cpp_args: warm_args + ['-DGRAPE_LACKING="' + lacking + '"', '-DGRAPE_SHARED', '-DGRAPE_BUILDING'],
+  cpp_args: ['-DGRAPE_LACKING="' + lacking + '"', '-DGRAPE_SHARED', '-DGRAPE_BUILDING'],
   dependencies: core_dep,
   kwargs: library_unit,
 )
@@ -73,7 +73,7 @@ endif
 
 # The static library consists of one object that exports the same symbols as the shared library. Its copy
 # of LevelDB therefore cannot conflict with another one in the program. Sanitizers do not support this.
-if get_option('b_sanitize') in ['none', ''] and system == 'linux' and cpp.get_linker_id() == 'ld.bfd'
+if not has_sanitizer and system == 'linux' and cpp.get_linker_id() == 'ld.bfd'
   grape_linked = executable('grape_linked', name_suffix: 'o',
     objects: capi_lib.extract_all_objects(recursive: false),
     dependencies: core_dep,
@@ -92,7 +92,7 @@ if get_option('b_sanitize') in ['none', ''] and system == 'linux' and cpp.get_li
     command: [find_program('ar'), 'rcs', '@OUTPUT@', '@INPUT@'],
     build_by_default: true, install: true, install_dir: get_option('libdir'),
   )
-elif get_option('b_sanitize') in ['none', ''] and meson.version().version_compare('>=1.3')
+elif not has_sanitizer and meson.version().version_compare('>=1.3')
   # Other linkers cannot hide symbols in this way, so they get an ordinary archive. Meson adds the objects of all
   # libraries that are not installed; older versions miscount them in unity builds.
   static_library('grape', objects: capi_lib.extract_all_objects(recursive: false), dependencies: core_dep,

@@ -1,4 +1,5 @@
-# The engine, as a few units of compilation; HACKING.md explains their sizes. Sets core_dep, which includes storage/.
+# The engine, as a few units of compilation; docs/design/0026-builds.md explains their sizes. Sets core_dep, which
+# includes storage/.
 core_libs = storage_libs
 foreach folder : ['base', 'payload', 'vector', 'index', 'query', 'where', 'request', 'embed', 'reply', 'rest', 'engine']
   subdir(folder)
@@ -13,13 +14,13 @@ core_units = {
   'query': {'sources': query_sources},
   'request': {'sources': request_sources, 'needs': schema_dep},
   'rest': {'sources': embed_sources + reply_sources + rest_sources, 'needs': schema_dep},
-  'engine_read': {'sources': engine_read_sources, 'args': warm_args + version_args},
+  'engine_read': {'sources': engine_read_sources, 'args': version_args},
   'engine_write': {'sources': engine_write_sources},
   'engine_upkeep': {'sources': engine_upkeep_sources},
 }
 foreach name, parts : core_units
   core_libs += static_library('grape_' + name, parts['sources'],
-    cpp_args: parts.get('args', warm_args), dependencies: parts.get('needs', []), kwargs: library_unit)
+    cpp_args: parts.get('args', []), dependencies: parts.get('needs', []), kwargs: library_unit)
 endforeach
 core_dep = declare_dependency(link_with: core_libs, include_directories: root_inc,
   dependencies: [system_libs, schema_dep, leveldb_dep])

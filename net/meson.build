@@ -5,7 +5,7 @@ http_lib = static_library('grape_http',
   'transport/connection.cc', 'transport/dial.cc', 'transport/listener.cc', 'transport/loop.cc', 'transport/tls.cc',
   'server/http/any_version.cc', 'server/http/compression.cc', 'server/http/exchange.cc', 'server/http/http1.cc',
   'server/http/http2.cc', 'server/http/request_parser.cc',
-  cpp_args: warm_args, dependencies: http_needs, kwargs: unit)
+  dependencies: http_needs, kwargs: unit)
 http_dep = declare_dependency(link_with: http_lib, dependencies: http_needs)
 
 if libraft.found()

@@ -16,7 +16,7 @@ block() {
 # mmdebstrap uses separate namespaces for mounts and processes, so nothing stays mounted or running after an
 # interruption. It deletes the system at the end.
 in_debian() {
-    local packages=$1 release=${DEBIAN:-bookworm} mirror file
+    local packages=$1 codename=${DEBIAN:-bookworm} mirror file
     local keyring=/usr/share/keyrings/debian-archive-keyring.gpg
     local -a hooks=('mkdir -p "$1/etc/ssl" "$1/test"' 'copy-in /etc/ssl/certs /etc/ssl')
     shift
@@ -43,6 +43,6 @@ END
     hooks+=("sync-in '$STAGE/test' /test" "$@" 'chroot "$1" /bin/bash /test/test.sh || touch "$1/failed"'
         "${AFTERWARDS:-true}" 'test ! -e "$1/failed"')
     mmdebstrap --mode=unshare --variant=apt --include="$packages" --aptopt="$STAGE/apt.conf" \
-        "${hooks[@]/#/--customize-hook=}" "$release" /dev/null \
-        "deb [signed-by=$keyring] ${mirror:-http://deb.debian.org/debian} $release main"
+        "${hooks[@]/#/--customize-hook=}" "$codename" /dev/null \
+        "deb [signed-by=$keyring] ${mirror:-http://deb.debian.org/debian} $codename main"
 }

@@ -21,9 +21,9 @@ storage_env_sources = files(
 xxhash_args = get_option('optimization') == 'g' ? ['-DXXH_NO_INLINE_HINTS=1'] : []
 storage_libs = [
   static_library('grape_storage', storage_sources,
-    cpp_args: warm_args + xxhash_args, dependencies: [schema_dep, leveldb_dep, xxhash_dep], kwargs: library_unit),
+    cpp_args: xxhash_args, dependencies: [schema_dep, leveldb_dep, xxhash_dep], kwargs: library_unit),
   # The file system interface that LevelDB uses. It derives from LevelDB's classes, so it is compiled without
   # RTTI: some builds of LevelDB have none, and linking would fail.
   static_library('grape_storage_env', storage_env_sources,
-    cpp_args: warm_args + ['-fno-rtti'], dependencies: leveldb_dep, kwargs: library_unit),
+    cpp_args: ['-fno-rtti'], dependencies: leveldb_dep, kwargs: library_unit),
 ]

@@ -4,6 +4,8 @@ test_unit = unit + {'cpp_args': cold_args + (is_32_bit ? ['-Wno-conversion'] : [
 gtest_dep = dependency('gtest', main: true)
 # For tests that follow the rules of Windows for files; see core/base/system/strict_files.h.
 strict_files = ['GRAPE_STRICT_FILES=1']
+# Finds a program when the test runs. ./dev may install pytest after Meson has configured the build.
+from_path = find_program('env')
 subdir('lint')
 subdir('capi')
 subdir('abi')

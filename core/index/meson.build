@@ -30,4 +30,4 @@ posting_sources = files(
 # A library of its own, so that a test can replace it by stemmer_absent.cc.
 stemmer_absent = files('text/stemmer_absent.cc')
 core_libs += static_library('grape_stemmer', has_stemmers ? files('text/stemmer.cc') : stemmer_absent,
-  cpp_args: warm_args, dependencies: snowball_dep, kwargs: library_unit)
+  dependencies: snowball_dep, kwargs: library_unit)

@@ -13,7 +13,7 @@
 #include <variant>
 #include <vector>
 
-#include "core/base/large_variant.h"
+#include "core/base/macros/large_variant.h"
 #include "core/index/field/geo.h"
 #include "core/payload/number.h"
 #include "core/payload/payload.h"

@@ -56,9 +56,9 @@ class KeyWriter {
         std::visit([&](const auto& each) { add_all(static_cast<uint8_t>(value.index()), each); },
                    value);
     }
-    template <base::LargeVariant Value>
-    void add(const Value& value) {
-        add(static_cast<const typename Value::Alternatives&>(value));
+    void add(const Query& value) { add(static_cast<const Query::Alternatives&>(value)); }
+    void add(const query::Condition& value) {
+        add(static_cast<const query::Condition::Alternatives&>(value));
     }
     template <typename Value>
     void add(const Value& value) {

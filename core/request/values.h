@@ -14,7 +14,7 @@
 #include <vector>
 
 #include "core/base/json.h"
-#include "core/base/large_variant.h"
+#include "core/base/macros/large_variant.h"
 #include "core/index/field/field_kind.h"
 #include "core/index/text/tokenizer.h"
 #include "core/payload/payload.h"

@@ -70,7 +70,7 @@ class Reader {
         uint64_t left = bytes.varint();
         if (!((left-- == 0 && (get(value.template emplace<T>(T{})), true)) || ...)) bytes.fail();
     }
-    template <base::LargeVariant T>
+    template <LargeVariant T>
     void get(T& value) {
         get(static_cast<typename T::Alternatives&>(value));
     }

@@ -10,7 +10,6 @@
 #include <vector>
 
 #include "core/base/bytes.h"
-#include "core/base/large_variant.h"
 #include "net/cluster/catalogue.h"
 
 namespace grape::net::cluster {
@@ -29,6 +28,10 @@ template <typename T>
 concept HasForm = requires {
     sizeof(Form<T>);
 };
+
+// See core/base/macros/large_variant.h.
+template <typename T>
+concept LargeVariant = std::is_base_of_v<typename T::Alternatives, T>;
 
 class Writer {
   public:
@@ -91,7 +94,7 @@ class Writer {
     void put(const std::variant<T...>& value) {
         put_alternative(value);
     }
-    template <base::LargeVariant T>
+    template <LargeVariant T>
     void put(const T& value) {
         put_alternative(value);
     }

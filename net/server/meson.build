@@ -45,7 +45,7 @@ call_lib = static_library('grape_call', dashboard_sources,
   'report/collection_costs.cc', 'report/log.cc', 'report/statistics.cc', 'settings/placeholder.cc',
   'settings/settings.cc', 'snapshots/archive.cc', 'snapshots/bucket.cc', 'snapshots/bucket_shelf.cc',
   'snapshots/directory_shelf.cc', 'snapshots/download.cc', 'snapshots/form.cc', 'snapshots/store.cc',
-  cpp_args: warm_args, dependencies: call_needs, kwargs: unit)
+  dependencies: call_needs, kwargs: unit)
 
 # The C ABI brings the calls that other processes send to a shared database.
 server_needs = [declare_dependency(link_with: [call_lib, capi_lib]), call_needs,
@@ -55,10 +55,10 @@ server_lib = static_library('grape_server', descriptor_source, openapi_source,
   'grpc/from_json.cc', 'grpc/methods.cc', 'grpc/points_reply.cc', 'grpc/reflection.cc', 'grpc/route_call.cc',
   'grpc/route_streams.cc', 'grpc/rules.cc', 'grpc/schema.cc', 'grpc/to_json.cc', 'grpc/wire.cc',
   libraft.found() ? ['cluster/node.cc', 'cluster/routes.cc', 'cluster/shard_routes.cc'] : ['cluster/without_raft.cc'],
-  cpp_args: warm_args, dependencies: server_needs, kwargs: unit)
+  dependencies: server_needs, kwargs: unit)
 server_dep = declare_dependency(link_with: server_lib, dependencies: server_needs)
 grape_server = executable('grape-server', 'main.cc',
-  cpp_args: warm_args + version_args,
+  cpp_args: version_args,
   link_args: ['-Wl,-z,relro', '-Wl,-z,now'],
   dependencies: server_dep,
   install: true,

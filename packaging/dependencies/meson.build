@@ -119,7 +119,7 @@ foreach name, library : libraries
     if 'library' in library
       wrap_args = ['-w', '-ffunction-sections', '-fdata-sections'] + wrap.get_variable('args', [])
       # As fast as Debian's builds, except in builds for debugging or for size.
-      optimization = get_option('optimization') in ['0', 's'] ? get_option('optimization') : '2'
+      optimization = get_option('optimization') in ['0', 's'] and not has_sanitizer ? get_option('optimization') : '2'
       result = declare_dependency(dependencies: result,
         link_with: static_library('grape_' + name.underscorify(),
           wrap.get_variable('sources'),

@@ -36,7 +36,7 @@ if not (sanitizers.contains('address') or sanitizers.contains('thread') or sanit
       timeout: 60)
   endforeach
   foreach file : ['calls.py', 'encryption.py', 'environment.py', 'files.py', 'queries.py', 'repair.py', 'values.py']
-    test('attack_' + file.split('.')[0], find_program('env'), args: ['pytest', files(file)], depends: grape_lib,
+    test('attack_' + file.split('.')[0], from_path, args: ['pytest', files(file)], depends: grape_lib,
       env: {'GRAPE_LIB': grape_lib.full_path()}, suite: 'attack', timeout: 60)
   endforeach
 endif

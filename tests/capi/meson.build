@@ -60,7 +60,7 @@ test('capi_symbols', python,
   args: ['-B', files('symbols_test.py', '../../capi/include/grape/grape.h', '../../capi/grape.map'),
          grape_lib],
   suite: 'tree', timeout: 60)
-test('capi_headers', find_program('env'),
+test('capi_headers', from_path,
   args: ['python3', '-B', files('headers_test.py'), meson.project_source_root() / 'capi/include',
          meson.project_source_root() / 'bindings/cpp', files('uses_hpp.cc')],
   suite: ['tree', 'extra'], timeout: 60)

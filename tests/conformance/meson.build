@@ -20,7 +20,7 @@ foreach language, parts : conformance_runners
 endforeach
 # Other languages cannot load a library that contains a sanitizer. Builds with sanitizers have python=false.
 if get_option('python')
-  test('conformance python', find_program('env'),
+  test('conformance python', from_path,
     args: ['python3', files('runner.py'), package_parent, conformance_cases],
     depends: [package_lib, package_module, package_files], suite: 'integration', timeout: 60)
   # Each script runs all tests of its language.

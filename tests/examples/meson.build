@@ -1,12 +1,12 @@
 # Runs the demo, and the examples and commands in the README.
-test('demo', find_program('env'), args: ['pytest', files('demo_test.py')],
+test('demo', from_path, args: ['pytest', files('demo_test.py')],
   env: {'GRAPE_DEMO': grape_demo.full_path()}, depends: grape_demo, suite: ['integration', 'programs'], timeout: 60)
 # In suite `tree` because it compiles and installs, which need not be repeated with sanitizers.
-test('readme', find_program('env'), args: ['pytest', files('readme_test.py')],
+test('readme', from_path, args: ['pytest', files('readme_test.py')],
   env: {'GRAPE_TEST_BUILD': meson.project_build_root()},
   depends: [grape_lib, grape_program], suite: ['tree', 'installs', 'extra'], timeout: 120)
 if get_option('python')
-  test('real_model', find_program('env'), args: ['pytest', files('model_test.py')],
+  test('real_model', from_path, args: ['pytest', files('model_test.py')],
     env: {'GRAPE_PACKAGE': package_parent / 'grapedb'},
     depends: [package_lib, package_module, package_files], suite: ['integration', 'slow', 'extra'], timeout: 120)
 endif

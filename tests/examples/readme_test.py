@@ -183,7 +183,7 @@ def test_the_packages_for_installing_are_those_of_dev():
     named = set(re.search(r"install ((?:.|\\\n)*?)\n(?! )", block).group(1).replace("\\", "").split())
     script = 'source tools/dev/packages.sh; echo "${BUILD_PACKAGES[@]}"'
     needed = set(run(["bash", "-c", script], cwd=ROOT).split())
-    assert named == needed - {"ccache", "libbenchmark-dev", "python3-minimal"}, named ^ needed
+    assert named == needed - {"ccache", "ca-certificates"}, named ^ needed
 
 
 def test_the_shell_commands_find_what_the_readme_shows():

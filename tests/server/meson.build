@@ -27,21 +27,21 @@ with_server = {
 extra_names = ['accepted', 'client', 'dashboard', 'openapi', 'queries', 'reads', 'shard_keys', 'transfer']
 foreach name, script : server_tests
   suites = name in ['dashboard', 'transfer'] ? ['server', 'slow'] : ['server']
-  test('server_' + name, find_program('env'), args: ['pytest', script], kwargs: with_server,
+  test('server_' + name, from_path, args: ['pytest', script], kwargs: with_server,
     suite: suites + (name in extra_names ? ['extra'] : []), timeout: 120)
 endforeach
 if get_option('python')
-  test('server_package', find_program('env'), args: ['pytest', files('package_test.py')],
+  test('server_package', from_path, args: ['pytest', files('package_test.py')],
     env: {'GRAPE_SERVER': grape_server.full_path(), 'GRAPE_PACKAGE': package_parent / 'grapedb',
           'GRAPE_SYSTEM_CURL': system_curl_lib.full_path()},
     depends: [grape_server, package_program, package_files, package_server, system_curl_lib],
     suite: 'server', timeout: 120)
 endif
 foreach api, suites : {'rest': ['server'], 'grpc': ['server', 'extra']}
-  test('conformance ' + api, find_program('env'),
+  test('conformance ' + api, from_path,
     args: ['python3', files('../conformance/server_runner.py'), grape_server, api, conformance_cases],
     suite: suites, timeout: 120)
 endforeach
-test('differential_grpc', find_program('env'),
+test('differential_grpc', from_path,
   args: ['python3', files('../differential/queries_test.py'), '--cases', '30', '--server', grape_server],
   suite: ['server', 'slow', 'extra'], timeout: 120)

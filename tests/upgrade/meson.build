@@ -10,5 +10,5 @@ if get_option('b_sanitize') == 'none' and not meson.is_cross_build()
 else
   upgrade_args += ['-m', 'not preloads']
 endif
-test('upgrade', find_program('env'), args: upgrade_args, env: upgrade_variables, depends: [grape_program, interrupt],
+test('upgrade', from_path, args: upgrade_args, env: upgrade_variables, depends: [grape_program, interrupt],
   suite: 'integration', timeout: 120)

@@ -22,9 +22,9 @@ with_compiler() {
     CC=$cache$c CXX=$cache$cpp "${@:2}"
 }
 
-# meson_setup NAME OPTION...: shows Meson's output only if it fails.
-meson_setup() {
-    meson setup "$BUILD/$1" "${@:2}" >"$BUILD/$1.configure.txt" 2>&1 || {
+# quietly NAME COMMAND...: runs a command that configures build/NAME, and shows its output only if it fails.
+quietly() {
+    "${@:2}" >"$BUILD/$1.configure.txt" 2>&1 || {
         tail -n 30 "$BUILD/$1.configure.txt" >&2
         fail "meson failed; its full output is in build/$1.configure.txt"
     }
@@ -47,7 +47,7 @@ configure() {
     else
         say "configuring build/$name"
     fi
-    with_compiler "$compiler" meson_setup "$name" "$WERROR" "$@"
+    with_compiler "$compiler" quietly "$name" meson setup "$folder" "$WERROR" "$@"
     echo "$wanted" >"$folder/.dev-options"
 }
 
@@ -56,7 +56,8 @@ extend() {
     local record=$BUILD/$1/.dev-options
     grep -qxF -- "${*:2}" "$record" && return
     say "configuring further parts of build/$1"
-    meson_setup "$1" --reconfigure "${@:2}"
+    quietly "$1" meson configure "$BUILD/$1" "${@:2}"
+    quietly "$1" ninja -C "$BUILD/$1" build.ninja
     echo "${*:2}" >>"$record"
 }
 

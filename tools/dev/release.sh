@@ -45,8 +45,8 @@ verb_simulate() {
 try_system() {
     local version account run="bash newcomer.sh ${*:2}" installed=git
     IFS=- read -r _ version account <<<"$1"
-    local cache=$CACHE/systems/debian-$version
-    mkdir -p "$cache"
+    local kept=$CACHE/systems/debian-$version
+    mkdir -p "$kept"
     if [ "$account" = user ]; then
         installed+=,sudo
         run="useradd --home-dir /test user
@@ -55,8 +55,8 @@ try_system() {
             setpriv --reuid user --regid user --init-groups $run"
     fi
     # shellcheck disable=SC2016 # mmdebstrap sets $1
-    DEBIAN=${DEBIAN_CODENAMES[$version]} AFTERWARDS="sync-out /test/.cache/ccache '$cache'" \
-        in_debian "$installed" 'mkdir -p "$1/test/.cache/ccache"' "sync-in '$cache' /test/.cache/ccache" \
+    DEBIAN=${DEBIAN_CODENAMES[$version]} AFTERWARDS="sync-out /test/.cache/ccache '$kept'" \
+        in_debian "$installed" 'mkdir -p "$1/test/.cache/ccache"' "sync-in '$kept' /test/.cache/ccache" \
         <<<"chown -R root: /test; $run"
 }
 

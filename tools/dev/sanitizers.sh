@@ -1,4 +1,4 @@
-# The commands asan, tsan, ubsan, asan+ubsan and fuzz, which build with clang. Sourced by ./dev.
+# The commands asan, tsan, ubsan, asan+ubsan, sanitize-library and fuzz, which build with clang. Sourced by ./dev.
 
 # A program stops at the first error with a nonzero exit code, so that the test runner reports a failure.
 SANITIZER_ENVIRONMENT=(
@@ -37,6 +37,16 @@ verb_sanitizer() {
     if $build_only; then return; fi
     export "${SANITIZER_ENVIRONMENT[@]}"
     run_tests "$name" 20 --sanitizer "$@"
+}
+
+# The library's tests of the first tier, for CI. Without optimisation, sanitizers compile in 40 % of the time.
+verb_sanitize-library() {
+    need_packages "${SANITIZER_PACKAGES[@]}"
+    configure sanitize-library clang -Doptimization=0 -Ddebug=false -Db_lundef=false -Ddebug_checks=true -Dtests=true \
+        -Dcommand=disabled -Db_sanitize=address,undefined "-Dcpp_args=-gline-tables-only -D_GLIBCXX_ASSERTIONS"
+    prepare_tests sanitize-library --sanitizer --quick "$@"
+    export "${SANITIZER_ENVIRONMENT[@]}"
+    run_tests sanitize-library 20 --sanitizer --quick "$@"
 }
 
 configure_fuzz() {

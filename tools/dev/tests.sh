@@ -20,7 +20,7 @@ prepare_tests() {
     local name=$1 suites targets installing
     shift
     # Brings Meson's list of tests up to date.
-    ninja -C "$BUILD/$name" build.ninja >/dev/null || build "$name" build.ninja
+    quietly "$name" ninja -C "$BUILD/$name" build.ninja
     suites=" $(run_tests "$name" 1 --print-suites "$@") "
     if [[ $suites == *" extra "* ]]; then
         need_packages "${EXTRA_TEST_PACKAGES[@]}"

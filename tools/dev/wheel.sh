@@ -16,6 +16,7 @@ verb_wheel() {
     need_wraps leveldb snowball utf8proc raft
     local tools=$WHEEL_TOOLS out="$BUILD/wheel" built
     rm -rf "$out"
+    say "compiling the wheel, which takes some minutes"
     local -a options=("$WERROR" "${RELEASE[@]}" "${WITH_CLUSTER[@]}" -Dpython_server=static)
     PATH="$tools/bin:$PATH" with_compiler gcc \
         "$tools/bin/pip" wheel --quiet --disable-pip-version-check --no-deps --no-build-isolation \

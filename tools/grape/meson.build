@@ -1,6 +1,13 @@
 # The command line tool. It links libgrape.so like any other program.
 
-# The code that reads arguments, and reads and writes users' files. A fuzz target also uses it.
+syntax_lib = static_library('grape_syntax', 'syntax/arguments.cc', 'syntax/command.cc',
+  cpp_args: cold_args + (is_optimised_whole ? ['-frtti'] : []), # for CLI11
+  include_directories: [root_inc, grape_inc],
+  dependencies: cli11_dep,
+  implicit_include_directories: false,
+)
+
+# The code that reads and writes users' files. A fuzz target also uses it.
 readers_lib = static_library('grape_readers',
   'input/cell_types.cc', 'input/csv_cells.cc', 'input/csv_dialect.cc', 'input/csv_reader.cc', 'input/encoding.cc',
   'input/file_format.cc', 'input/input_file.cc', 'input/json_reader.cc', 'input/line_reader.cc',
@@ -8,13 +15,12 @@ readers_lib = static_library('grape_readers',
   'input/text_file.cc', 'input/vector_file.cc', 'requests/filter_option.cc', 'requests/payload_fields.cc',
   'requests/search_query.cc', 'requests/session.cc', 'requests/vector_params.cc', 'support/embedder.cc',
   'support/failure.cc', 'support/json.cc', 'support/output.cc', 'support/program.cc', 'support/progress.cc',
-  'support/similar.cc', 'support/terminal.cc', 'syntax/arguments.cc', 'syntax/command.cc',
-  'transfer/column_source.cc', 'transfer/documents.cc', 'transfer/export_file.cc', 'transfer/export_header.cc',
-  'transfer/file_list.cc', 'transfer/import_ids.cc', 'transfer/line_source.cc', 'transfer/point_maker.cc',
-  'transfer/point_source.cc', 'transfer/target.cc',
-  cpp_args: warm_args + (is_optimised_whole ? ['-frtti'] : []), # for CLI11
+  'support/similar.cc', 'support/terminal.cc', 'transfer/column_source.cc', 'transfer/documents.cc',
+  'transfer/export_file.cc', 'transfer/export_header.cc', 'transfer/file_list.cc', 'transfer/import_ids.cc',
+  'transfer/line_source.cc', 'transfer/point_maker.cc', 'transfer/point_source.cc', 'transfer/target.cc',
+  link_with: syntax_lib,
   include_directories: [root_inc, grape_inc],
-  dependencies: [command_system_dep, zlib_dep, utf8proc_dep, cli11_dep],
+  dependencies: [command_system_dep, zlib_dep, utf8proc_dep],
   implicit_include_directories: false,
 )
 readers_dep = declare_dependency(link_with: readers_lib, include_directories: grape_inc,

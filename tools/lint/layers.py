@@ -107,3 +107,13 @@ def check_foreign(layers, path, line, name):
     elif "/" in name and not name.startswith(SYSTEM_FOLDERS):
         yield Problem(path, line, f"{name} is neither in the repository nor in {TABLE}; "
                                   "correct the path, or add a `use` line")
+
+
+def reach(edges, folder):
+    seen, todo = set(), [folder]
+    while todo:
+        for target in edges.get(todo.pop(), ()):
+            if target not in seen:
+                seen.add(target)
+                todo.append(target)
+    return seen

@@ -13,6 +13,6 @@ else
 endif
 has_strict_files = get_option('strict_files').disable_auto_if(not has_tests).allowed()
 core_libs += static_library('grape_system', system_sources,
-  cpp_args: warm_args + (has_strict_files ? ['-DGRAPE_WITH_STRICT_FILES'] : []),
+  cpp_args: has_strict_files ? ['-DGRAPE_WITH_STRICT_FILES'] : [],
   kwargs: library_unit,
 )

@@ -52,11 +52,10 @@ Result<reply::QueryReply> reply_with(const snapshot::Services& services, const S
                       .add(hits.size() * ReplySize::bytes_of({})));
         out.points.reserve(hits.size());
         for (const query::Hit& hit : hits) {
-            reply::ScoredPoint each;
+            reply::ScoredPoint& each = out.points.emplace_back();
             each.point.id = rows.id(hit.row);
             each.point.version = rows.version(hit.row);
             each.score = hit.score;
-            out.points.push_back(std::move(each));
         }
         return out;
     }

@@ -18,13 +18,13 @@ cli_tests = {
   'where': files('where_test.py'),
 }
 foreach name, script : cli_tests
-  test('cli_' + name, find_program('env'), args: ['pytest', script], env: cli_variables, depends: grape_program,
+  test('cli_' + name, from_path, args: ['pytest', script], env: cli_variables, depends: grape_program,
     suite: ['integration', 'programs'] + (name in ['old_databases', 'qdrant'] ? ['extra'] : []), timeout: 120)
 endforeach
-test('cli_portable', find_program('env'), args: ['pytest', files('portable_test.py')],
+test('cli_portable', from_path, args: ['pytest', files('portable_test.py')],
   env: cli_variables + strict_files, depends: grape_program, suite: ['integration', 'programs'], timeout: 120)
 # Compares with a build for this machine, which ./dev cross provides.
 if meson.is_cross_build()
-  test('cli_exchange', find_program('env'), args: ['pytest', files('exchange_test.py')],
+  test('cli_exchange', from_path, args: ['pytest', files('exchange_test.py')],
     env: cli_variables, depends: grape_program, suite: 'integration', timeout: 60)
 endif

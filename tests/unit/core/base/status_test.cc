@@ -106,6 +106,22 @@ Status check_quarter(int value) {
     return {};
 }
 
+TEST(Status, copies_keep_their_texts_when_the_original_changes_or_ends) {
+    const std::string text(100, 'x');
+    Status copy = Status::make_io("replaced"), extended;
+    {
+        Status original = Status::make_invalid(text);
+        copy = original;
+        extended = std::move(original).because(Reason::too_large, 7);
+    }
+    const Status& same = copy;
+    copy = same;
+    EXPECT_EQ(copy.message(), text);
+    EXPECT_TRUE(copy.arguments().empty());
+    EXPECT_EQ(extended.message(), text);
+    EXPECT_EQ(extended.arguments(), std::vector<std::string>{"7"});
+}
+
 TEST(Result, assign_gives_the_value_or_returns_the_failure) {
     ASSERT_TRUE(quarter(12).ok());
     EXPECT_EQ(*quarter(12), 3);

@@ -4,7 +4,7 @@
 //   struct Shape : std::variant<Circle, Square> { GRAPE_DECLARE_VARIANT(Shape); };  // in a header
 //   GRAPE_DEFINE_VARIANT(Shape);                                                    // in a source
 //
-// std::visit() and std::get() accept such a struct, and headers can declare it without defining it.
+// std::visit() and std::get() accept such a struct, and its type `Alternatives` is the variant.
 #pragma once
 
 #include <type_traits>
@@ -30,10 +30,3 @@
     Name::~Name() = default;                          \
     static_assert(std::is_nothrow_move_assignable_v<Name::Alternatives>)
 // NOLINTEND(bugprone-macro-parentheses)
-
-namespace grape::base {
-
-template <typename T>
-concept LargeVariant = std::is_base_of_v<typename T::Alternatives, T>;
-
-}  // namespace grape::base
