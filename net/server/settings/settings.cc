@@ -335,7 +335,7 @@ Status read_environment(const std::vector<std::string>& variables, std::string_v
         if (!value.starts_with(prefix)) continue;
         const std::string_view name = base::take_until('=', value);
         std::string key = in_lower_case(name.substr(prefix.size()));
-        for (size_t at = 0; (at = key.find("__", at)) != key.npos;) key.replace(at, 2, ".");
+        for (size_t at = 0; (at = key.find("__", at)) != key.npos;) key.replace(at, 2, 1, '.');
         const Status status =
             prefix == "GRAPE__" ? set(key, value, out.settings) : set_or_ignore(key, value, out);
         if (!status.ok()) return status.with_context(name);
