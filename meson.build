@@ -31,6 +31,8 @@ if is_32_bit
 endif
 system = host_machine.system()
 has_sanitizer = get_option('b_sanitize') not in ['none', '']
+# The build of ./dev sanitize-library, which compiles quickly and runs slowly.
+is_slow_build = has_sanitizer and get_option('optimization') == '0'
 is_edge = get_option('profile') == 'edge'
 if is_edge
   add_project_arguments('-Os', '-ffunction-sections', '-fdata-sections', language: ['c', 'cpp'])
@@ -95,7 +97,7 @@ hot_args = []
 cold_args = []
 if get_option('optimization') == 'g'
   hot_args = ['-O2']
-elif get_option('optimization') == '0' and has_sanitizer
+elif is_slow_build
   hot_args = ['-O1']
 elif get_option('optimization') == '3' and not is_edge
   cold_args = ['-O1']

@@ -28,7 +28,9 @@ endif
 # For the wheel. Copies of shared libraries would bring 31 further ones, and their symbols would replace those that
 # the system's libcurl expects. From an archive, the linker takes only what the server calls, and exports nothing.
 if get_option('python_server') == 'static'
-  foreach name, archives : {'libuv': ['uv_a'], 'openssl': ['ssl', 'crypto'], 'libnghttp2': ['nghttp2'],
+  # Its name before libuv 1.45.
+  uv = cpp.find_library('uv_a', static: true, required: false).found() ? 'uv_a' : 'uv'
+  foreach name, archives : {'libuv': [uv], 'openssl': ['ssl', 'crypto'], 'libnghttp2': ['nghttp2'],
                             'libarchive': ['archive'], 'yaml-cpp': ['yaml-cpp'], 'protobuf': ['protobuf'],
                             'libzstd': ['zstd']}
     parts = []

@@ -15,6 +15,6 @@ if not (sanitizers.contains('address') or sanitizers.contains('thread') or sanit
       suite: ['integration', 'extra'], timeout: 240)
     test('differential_queries', from_path, args: ['python3', files('queries_test.py')],
       env: {'PYTHONPATH': package_parent}, depends: [package_lib, package_module, package_files],
-      suite: ['integration', 'extra'], timeout: 240)
+      suite: ['integration', 'extra', 'release'], timeout: 240)
   endif
 endif

@@ -6,5 +6,6 @@ tests_here = {
 foreach package, more : tests_here
   test(package, find_program('python3'),
     args: ['-B', files('frameworks_test.py'), package_parent, package, more],
-    depends: [package_lib, package_module, package_files], suite: ['integration', 'slow', 'extra'], timeout: 150)
+    depends: [package_lib, package_module, package_files],
+    suite: ['integration', 'slow', 'extra', 'release'], timeout: 150)
 endforeach

@@ -18,7 +18,8 @@ model_test = executable('model_test', 'model/main.cc',
   dependencies: model_dep,
   kwargs: test_unit,
 )
-test('model', model_test, env: strict_files, suite: 'integration', timeout: 120)
+crash_suites = is_slow_build ? ['integration', 'extra'] : ['integration']
+test('model', model_test, env: strict_files, suite: crash_suites, timeout: 120)
 
 # Uses the C ABI with size limits that grape_open() does not offer, so it links the parts directly.
 capi_parts_dep = declare_dependency(link_with: capi_lib,
@@ -28,7 +29,7 @@ kill_test = executable('kill_test',
   dependencies: capi_parts_dep,
   kwargs: test_unit,
 )
-test('kill', kill_test, env: strict_files, suite: 'integration', timeout: 120)
+test('kill', kill_test, env: strict_files, suite: crash_suites, timeout: 120)
 
 # Some tests of shared databases send damaged messages, so they use internal headers.
 integration_test = executable('integration_test',
@@ -70,7 +71,7 @@ whole_database_test = executable('whole_database_test',
   dependencies: [grape_dep, core_dep],
   kwargs: test_unit,
 )
-test('whole_database', whole_database_test, suite: ['integration', 'slow', 'extra'], timeout: 300)
+test('whole_database', whole_database_test, suite: ['integration', 'slow', 'extra', 'release'], timeout: 300)
 
 many_collections = executable('many_collections', 'many_collections.cc',
   dependencies: grape_dep,

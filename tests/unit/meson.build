@@ -120,6 +120,10 @@ long_cases = {
   'storage': ['Recovery.a_flip_in_a_synced_log_*'],
   'storage_files': ['BlobDamage.is_found_for_a_flip_*'],
 }
+slow_cases = []
+foreach line : is_slow_build ? import('fs').read('slow_cases.txt').strip().split('\n') : []
+  slow_cases += line.startswith('#') ? [] : [line]
+endforeach
 
 # The only code with the path of the checkout, so that ccache can share the rest between checkouts.
 source_root = static_library('source_root', 'source_root.cc',
@@ -130,7 +134,7 @@ foreach name, parts : unit_tests
     link_with: source_root, dependencies: [core_dep, gtest_dep, parts.get('needs', [])], kwargs: test_unit)
   unit_programs += {name: program}
   suites = ['unit'] + parts.get('suites', [])
-  long = ':'.join(long_cases.get(name, []))
+  long = ':'.join(long_cases.get(name, []) + slow_cases)
   test(name, program, args: long == '' ? [] : ['--gtest_filter=-' + long], env: parts.get('env', []), suite: suites,
     timeout: 300)
   if long != ''

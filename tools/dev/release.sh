@@ -8,6 +8,7 @@ declare -A DEBIAN_CODENAMES=([12]=bookworm [13]=trixie)
 release_parts() {
     local name
     cat <<'END'
+tests             ./dev test --all --only release
 asan              ./dev asan+ubsan --all
 tsan              ./dev tsan --all
 soak              ./dev soak --minutes 60

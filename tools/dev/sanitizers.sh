@@ -39,7 +39,7 @@ verb_sanitizer() {
     run_tests "$name" 20 --sanitizer "$@"
 }
 
-# The library's tests of the first tier, for CI. Without optimisation, sanitizers compile in 40 % of the time.
+# The library's short tests, for CI. Without optimisation, sanitizers compile in 40 % of the time.
 verb_sanitize-library() {
     need_packages "${SANITIZER_PACKAGES[@]}"
     configure sanitize-library clang -Doptimization=0 -Ddebug=false -Db_lundef=false -Ddebug_checks=true -Dtests=true \
