@@ -49,7 +49,7 @@ try_system() {
     local kept=$CACHE/systems/debian-$version
     mkdir -p "$kept"
     if [ "$account" = user ]; then
-        installed+=,sudo
+        installed+=,sudo,passwd
         run="useradd --home-dir /test user
             echo 'user ALL=(ALL) NOPASSWD: ALL' >/etc/sudoers.d/user
             chown -R user: /test
