@@ -3,6 +3,7 @@
 #pragma once
 
 #include "core/engine/snapshot/snapshot.h"
+#include "core/reply/reply.h"
 
 namespace grape::engine::read {
 

@@ -14,6 +14,7 @@
 #include <vector>
 
 #include "core/engine/salvage/collection_remains.h"
+#include "core/request/operations.h"
 #include "storage/directory/directory_lock.h"
 
 namespace grape::engine::salvage {
