@@ -21,9 +21,12 @@ inline std::map<std::string_view, FuzzTarget>& fuzz_targets() {
     static std::map<std::string_view, FuzzTarget> targets;
     return targets;
 }
-#define GRAPE_FUZZ_TARGET(name)                                                      \
-    int fuzz_##name(const uint8_t*, size_t);                                         \
-    const bool is_listed_##name = fuzz_targets().emplace(#name, fuzz_##name).second; \
+inline bool list_fuzz_target(const char* name, FuzzTarget target) noexcept {
+    return fuzz_targets().emplace(name, target).second;
+}
+#define GRAPE_FUZZ_TARGET(name)                                         \
+    int fuzz_##name(const uint8_t*, size_t);                            \
+    const bool is_listed_##name = list_fuzz_target(#name, fuzz_##name); \
     int fuzz_##name
 #endif
 
