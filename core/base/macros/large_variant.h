@@ -25,7 +25,9 @@
     Name::Name() = default;                           \
     Name::Name(const Name&) = default;                \
     Name::Name(Name&&) noexcept = default;            \
-    Name& Name::operator=(const Name&) = default;     \
+    Name& Name::operator=(const Name& other) {        \
+        return *this = Name(other);                   \
+    }                                                 \
     Name& Name::operator=(Name&&) noexcept = default; \
     Name::~Name() = default;                          \
     static_assert(std::is_nothrow_move_assignable_v<Name::Alternatives>)

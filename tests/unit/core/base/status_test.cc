@@ -141,6 +141,23 @@ TEST(Result, holds_what_cannot_be_copied) {
     EXPECT_EQ(*taken, 5);
 }
 
+TEST(Result, copies_and_assignments_own_each_value_once) {
+    using Shared = Result<std::shared_ptr<int>>;
+    const auto value = std::make_shared<int>(5);
+    const auto make = [&](bool ok) { return ok ? Shared(value) : Status::make_io("lost"); };
+    for (const bool was_ok : {false, true}) {
+        for (const bool is_ok : {false, true}) {
+            const Shared source = make(is_ok);
+            Shared copied = make(was_ok), moved = make(was_ok);
+            copied = source;
+            moved = std::move(copied);
+            EXPECT_EQ(moved.ok(), is_ok);
+            EXPECT_EQ(moved.status().message(), is_ok ? "" : "lost");
+            EXPECT_EQ(value.use_count(), is_ok ? 3 : 1);
+        }
+    }
+}
+
 TEST(Result, without_a_value_is_not_ok) {
     const Result<int> result = Status::make_not_found("x");
     EXPECT_FALSE(result.ok());
