@@ -44,11 +44,12 @@ def search(node: Any, queries: Any, limit: int) -> tuple[Any, float, float]:
 
 def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__)
-    parser.add_argument("server", help="the program grape-server; it must be the first argument")
+    parser.add_argument("server", help="the program grape-server")
     parser.add_argument("--data", default=os.path.join(HERE, "..", "build", "data"))
     parser.add_argument("--set", default="gloss")
     parser.add_argument("--sample", type=int, default=40_000)
     options = parser.parse_args()
+    os.environ["GRAPE_SERVER"] = options.server
     vectors, queries, distance = sets.load(options.data, options.set, None, QUERIES)
     config = {"vectors": {"size": vectors.shape[1], "distance": distance}}
     with tempfile.TemporaryDirectory(prefix="grape-bench-") as folder, support.Cluster(folder, size=1) as cluster:

@@ -36,7 +36,7 @@ def started(folder, is_cluster):
 
 def main():
     parser = argparse.ArgumentParser(description=__doc__, allow_abbrev=False)
-    parser.add_argument("server", help="the program; must be the first argument")
+    parser.add_argument("server", help="the program")
     parser.add_argument("--cluster", action="store_true", help="test a cluster of three nodes")
     parser.add_argument("--document", type=Path, help="use this file instead of the server's /openapi.json")
     args, options = parser.parse_known_args()
