@@ -426,8 +426,11 @@ test('log messages are passed on', async () => {
   const messages = [];
   const db = await open(join(folder, 'logged'), { log: (...message) => messages.push(message) });
   await db.optimize();
+  for (let polls = 0; messages.length === 0; polls++) {
+    assert.ok(polls < 6000, 'no message has arrived');
+    await sleep(10);
+  }
   await db.close();
-  await sleep(10);
   for (const [level, text] of messages) assert.equal(`${typeof level} ${typeof text}`, 'string string');
 });
 
