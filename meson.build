@@ -95,7 +95,7 @@ endif
 # whose speed does not matter gets cold_args. docs/design/0026-builds.md has the reasons.
 hot_args = []
 cold_args = []
-if get_option('optimization') == 'g'
+if get_option('optimization') in ['g', '1']
   hot_args = ['-O2']
 elif is_slow_build
   hot_args = ['-O1']

@@ -20,8 +20,8 @@ cluster_tests = {
 runs_alone = get_option('b_sanitize') == 'thread' ? ['nodes', 'resources'] : []
 foreach name, script : cluster_tests
   suites = name in ['peers', 'shards'] ? ['server'] : ['server', 'slow', 'extra']
-  test('cluster_' + name, from_path, args: ['pytest', script], kwargs: with_server,
-    is_parallel: name not in runs_alone, suite: suites, timeout: 200)
+  test('cluster_' + name, from_path, args: ['pytest', script, has_sanitizer ? ['-m', 'not limits_memory'] : []],
+    kwargs: with_server, is_parallel: name not in runs_alone, suite: suites, timeout: 200)
 endforeach
 test('cluster_faults', python, args: ['-B', files('faults_test.py'), grape_server],
   suite: ['server', 'slow', 'extra'], timeout: 200)

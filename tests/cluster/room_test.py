@@ -8,7 +8,7 @@ from concurrent.futures import ThreadPoolExecutor
 import pytest
 from cluster_support import Cluster
 from resources_test import POINT, leave_free, mount, set_payload
-from server_support import HAS_SANITIZER, wait_until
+from server_support import wait_until
 
 PREFIXES = {"field_name": "text", "field_schema": {"type": "text", "tokenizer": "prefix"}}
 
@@ -21,8 +21,6 @@ def wait_for_reports(cluster, free_bytes):
 
 
 def leave_memory(cluster, size):
-    if HAS_SANITIZER:
-        pytest.skip("sanitizers need more address space")
     for node in cluster.nodes.values():
         with open(f"/proc/{node.process.pid}/statm", encoding="ascii") as file:
             used = int(file.read().split()[5]) * resource.getpagesize()
@@ -43,6 +41,7 @@ def assert_nothing_stalled(cluster):
     assert not any("cannot apply the entries" in each.log() for each in cluster.nodes.values())
 
 
+@pytest.mark.limits_memory
 def payload_indexes_count_for_the_cost_of_a_write(folder):
     large = [{"id": i, "vector": [1, 1], "payload": {"text": long_words(8000)}} for i in range(1, 4)]
     with Cluster(folder) as cluster:
@@ -64,6 +63,7 @@ def payload_indexes_count_for_the_cost_of_a_write(folder):
         assert_nothing_stalled(cluster)
 
 
+@pytest.mark.limits_memory
 def many_points_and_shards_count_for_the_cost_of_a_write(folder):
     def upsert(name, ids, payload):
         batch = {"ids": [*ids], "vectors": [[1, 1]] * len(ids), "payloads": [payload] * len(ids)}
