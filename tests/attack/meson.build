@@ -32,8 +32,8 @@ if not (sanitizers.contains('address') or sanitizers.contains('thread') or sanit
   }
   foreach name, command : attacks
     test('attack_' + name, python, args: ['-B'] + command, depends: grape_lib,
-      env: {'GRAPE_LIB': grape_lib.full_path()}, suite: name == 'kill' ? 'attack' : ['attack', 'extra'],
-      timeout: 60)
+      env: {'GRAPE_LIB': grape_lib.full_path()},
+      suite: ['attack'] + {'kill': [], 'flip': ['extra', 'release']}.get(name, ['extra']), timeout: 60)
   endforeach
   foreach file : ['calls.py', 'encryption.py', 'environment.py', 'files.py', 'queries.py', 'repair.py', 'values.py']
     test('attack_' + file.split('.')[0], from_path, args: ['pytest', files(file)], depends: grape_lib,

@@ -12,7 +12,7 @@ if not (sanitizers.contains('address') or sanitizers.contains('thread') or sanit
     test('differential_client', from_path,
       args: ['python3', files('differential_test.py'), grape_lib, '--client'],
       env: {'PYTHONPATH': package_parent}, depends: [package_lib, package_module, package_files],
-      suite: ['integration', 'extra'], timeout: 240)
+      suite: ['integration', 'extra', 'release'], timeout: 240)
     test('differential_queries', from_path, args: ['python3', files('queries_test.py')],
       env: {'PYTHONPATH': package_parent}, depends: [package_lib, package_module, package_files],
       suite: ['integration', 'extra', 'release'], timeout: 240)

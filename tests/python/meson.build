@@ -7,6 +7,7 @@ extra_files = ['formats_test.py', 'pages_test.py', 'qdrant_test.py', 'questions_
   'tokens_test.py']
 # These take long.
 extra_files += ['datatypes_test.py', 'deleting_test.py', 'indexes_test.py', 'multi_index_test.py', 'recall_test.py']
+release_files = ['deleting_test.py', 'multi_index_test.py', 'recall_test.py']
 foreach name : ['aio_test.py', 'arguments_test.py', 'batches_test.py', 'paging_test.py', 'deleting_test.py',
                 'collection_test.py', 'database_test.py', 'directory_test.py', 'readonly_test.py',
                 'documentation_test.py', 'embedders_test.py', 'pages_test.py', 'process_test.py',
@@ -16,5 +17,6 @@ foreach name : ['aio_test.py', 'arguments_test.py', 'batches_test.py', 'paging_t
   test('python_' + name.split('_')[0], from_path, args: ['pytest', files(name)],
     env: {'GRAPE_PACKAGE': package_parent / 'grapedb', 'GRAPE_UPSERT_MEMORY': upsert_memory.full_path()},
     depends: [package_lib, package_module, package_program, package_files, upsert_memory],
-    suite: ['integration'] + (name in extra_files ? ['extra'] : []), timeout: 120)
+    suite: ['integration'] + (name in extra_files ? ['extra'] : []) + (name in release_files ? ['release'] : []),
+    timeout: 120)
 endforeach
