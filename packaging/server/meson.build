@@ -54,7 +54,7 @@ if has_server and dependency('libzstd', required: get_option('cluster')).found()
   tries_wrap = not libraft.found() and get_option('wrap_mode') != 'nofallback'
   if tries_wrap and subproject('grape-raft', required: false).found()
     wrap = subproject('grape-raft')
-    # Without assertions, like Debian's build, which the tests use.
+    # Without assertions, like Debian's build.
     libraft = declare_dependency(include_directories: wrap.get_variable('headers'),
       link_with: static_library('grape_libraft', wrap.get_variable('sources'),
         c_args: ['-w'] + wrap.get_variable('args'),

@@ -8,5 +8,6 @@ test('readme', from_path, args: ['pytest', files('readme_test.py')],
 if get_option('python')
   test('real_model', from_path, args: ['pytest', files('model_test.py')],
     env: {'GRAPE_PACKAGE': package_parent / 'grapedb'},
-    depends: [package_lib, package_module, package_files], suite: ['integration', 'slow', 'extra'], timeout: 120)
+    depends: [package_lib, package_module, package_files],
+    suite: ['integration', 'slow', 'extra', 'model'], timeout: 120)
 endif

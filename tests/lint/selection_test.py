@@ -83,7 +83,8 @@ def headlines(output):
     ("--only unit --only installs --extra", "trees tool shipped", "extra installs unit"),
     ("--filter grows", "trees", "unit"),
     ("--filter sings", "tool", "birds pytest"),
-    ("--filter migrates", "tool", "birds extra pytest"),
+    ("--filter migrates", "tool", "birds extra pytest scripts"),
+    ("--filter falls", "trees", "extra unit"),
     ("--filter saws", "tool shipped", "extra installs"),
     ("--filter helper", "", ""),
 ])
@@ -97,6 +98,8 @@ def test_only_the_needs_of_the_chosen_cases_are_printed(build, options, targets,
     ("--filter birds_test.py", ["mixed: migrates", "mixed: sings tool"]),
     ("--filter storm", ["storm: *falls*"]),
     ("--filter grows", ["plain: Ages/Elm.grows/*:Oak.grows-*falls*"]),
+    ("--filter Oak.g*s", ["plain: Oak.grows-*falls*"]),
+    ("--filter Elm.grows/old", ["plain: Ages/Elm.grows/*-*falls*"]),
     ("--filter oak.c", ["plain: Oak.grows-*falls*", "storm: Oak.falls-"]),
 ])
 def test_only_the_chosen_cases_run(build, options, expected):

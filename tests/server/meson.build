@@ -26,7 +26,7 @@ with_server = {
 # These need much time, a browser, or more packages than tests/requirements.txt has.
 extra_names = ['accepted', 'client', 'dashboard', 'openapi', 'queries', 'reads', 'shard_keys', 'transfer']
 foreach name, script : server_tests
-  suites = name in ['dashboard', 'transfer'] ? ['server', 'slow'] : ['server']
+  suites = ['server'] + {'dashboard': ['slow', 'browser'], 'transfer': ['slow']}.get(name, [])
   test('server_' + name, from_path, args: ['pytest', script], kwargs: with_server,
     suite: suites + (name in extra_names ? ['extra'] : []), timeout: 120)
 endforeach
@@ -44,4 +44,4 @@ foreach api, suites : {'rest': ['server'], 'grpc': ['server', 'extra']}
 endforeach
 test('differential_grpc', from_path,
   args: ['python3', files('../differential/queries_test.py'), '--cases', '30', '--server', grape_server],
-  suite: ['server', 'slow', 'extra'], timeout: 120)
+  suite: ['server', 'slow', 'extra', 'release'], timeout: 120)

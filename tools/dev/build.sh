@@ -71,6 +71,7 @@ build() {
 
 # The code as it is shipped.
 RELEASE=(-Dbuildtype=release -Ddebug_checks=false -Dtests=false -Dsleef=enabled)
+has_apt || RELEASE+=(-Dsleef=auto)
 # The server contains libraft, because many systems have only an older version.
 WITH_CLUSTER=(-Dcluster=enabled -Dforce_fallback_for=raft)
 

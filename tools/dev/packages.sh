@@ -14,7 +14,6 @@ TEST_PACKAGES=("${SERVER_PACKAGES[@]}" libgtest-dev libjson-c-dev python3-venv p
 LINT_PACKAGES=("${TEST_PACKAGES[@]}" git shellcheck libbenchmark-dev libleveldb-dev g++-mingw-w64-x86-64-posix)
 # Other versions give other results. A release that lacks them skips their checks.
 PINNED_LINTERS=(clang-format-14 clang-tidy-22)
-EXTRA_TEST_PACKAGES=("${LINT_PACKAGES[@]}" mandoc abigail-tools softhsm2 iproute2 nftables chromium-driver clang zsh fish)
 # The engines that Grape is compared with are compiled in a Python virtual environment.
 BENCH_PACKAGES=("${BUILD_PACKAGES[@]}" libbenchmark-dev python3-venv python3-dev)
 SANITIZER_PACKAGES=("${TEST_PACKAGES[@]}" clang libclang-rt-dev llvm)
@@ -28,12 +27,16 @@ declare -A MODULE_OF=([libuv1-dev]=libuv [libnghttp2-dev]=libnghttp2 [libssl-dev
     [libyaml-cpp-dev]=yaml-cpp [libarchive-dev]=libarchive [libcurl4-openssl-dev]=libcurl [libzstd-dev]=libzstd
     [libgtest-dev]=gtest [libbenchmark-dev]=benchmark)
 declare -A HEADER_OF=([libboost-dev]=boost/pfr/core.hpp)
+declare -A PYTHON_CHECK_OF=([python3-venv]='import ensurepip, venv'
+    [python3-dev]='import sysconfig; open(sysconfig.get_path("include") + "/Python.h")')
 
 has_apt() { has apt-get && has dpkg-query; }
 
 # Fails with a list of all that a system without apt lacks.
 check_equivalents() {
     local name missing=""
+    # The server cannot use the wrap of zlib.
+    [[ $* != *libuv1-dev* ]] || MODULE_OF["zlib1g-dev"]=zlib
     for name in "${@%% *}"; do
         if [ -n "${PROGRAM_OF[$name]:-}" ]; then
             has "${PROGRAM_OF[$name]}" || missing+=$'\n'"  the program ${PROGRAM_OF[$name]} (Debian: $name)"
@@ -42,6 +45,8 @@ check_equivalents() {
         elif [ -n "${HEADER_OF[$name]:-}" ] && has c++; then
             c++ -std=c++20 -E -x c++ - <<<"#include <${HEADER_OF[$name]}>" &>/dev/null ||
                 missing+=$'\n'"  the header ${HEADER_OF[$name]} (Debian: $name)"
+        elif [ -n "${PYTHON_CHECK_OF[$name]:-}" ] && has python3; then
+            python3 -c "${PYTHON_CHECK_OF[$name]}" 2>/dev/null || missing+=$'\n'"  a part of Python (Debian: $name)"
         fi
     done
     [ -z "$missing" ] || fail "this system has no apt; install these with its package manager:$missing"

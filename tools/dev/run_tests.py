@@ -62,7 +62,7 @@ def options():
     tiers.add_argument("--all", action="store_true", help="also run the second tier, which needs more tools and time")
     tiers.add_argument("--extra", action="store_true", help="run only the second tier")
     parser.add_argument("--only", metavar="SUITE", action="append", default=[],
-                        help="run only this suite, such as `server`; can be repeated")
+                        help="run only this suite of the chosen tiers, such as `server`; can be repeated")
     parser.add_argument("--without", metavar="SUITE", action="append", default=[],
                         help="leave out a suite, such as `unit`; can be repeated")
     parser.add_argument("--filter", metavar="TEXT", default="",
@@ -90,10 +90,14 @@ def list_tests(args, targets):
             test["suites"].add("pytest")
         if left_out & test["suites"] or (args.only and test["suites"].isdisjoint(args.only)):
             continue
+        is_script = selection.script_of(test, Path(args.build)) is not None
         if not selection.choose(test, tiers, args.filter, targets, Path(args.build)):
             continue
         if args.emulator and not emulate(test, args, targets):
             continue
+        # The compiled tests of the second tier need only time.
+        if selection.EXTRA_SUITE in test["suites"] and is_script:
+            test["suites"].add("linters" if TREE_SUITE in test["suites"] else "scripts")
         tests.append(test)
     return tests
 

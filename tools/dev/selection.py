@@ -44,7 +44,10 @@ def path_matches(source: Path, text: str) -> bool:
 
 
 def matching(cases: list[Case], text: str) -> list[Case]:
-    return [each for each in cases if text in each.name or path_matches(each.source, text)]
+    """The names of parameters are not known before a program is built, so `A.b/disk` matches `A.b/*`."""
+    whole_case = text.rpartition("/")[0] + "/*" if "." in text.rpartition("/")[0] else text
+    return [each for each in cases if fnmatchcase(each.name, f"*{text}*") or each.name.endswith(whole_case)
+            or path_matches(each.source, text)]
 
 
 def google_filter(test: Entry) -> tuple[list[str], list[str]]:
