@@ -5,6 +5,7 @@ import resource
 import subprocess
 
 from cluster_support import PEER_PORT, TOKEN, Cluster, Load
+from room_test import wait_for_reports
 from server_support import HAS_SANITIZER, program, wait_until
 
 
@@ -84,6 +85,7 @@ def memory_limits_writes_and_leaderships(folder):
         wait_until(lambda: cluster.leader() != leader)
         for node in cluster.nodes.values():
             limit_memory(node, 200 << 20)
+        wait_for_reports(cluster, 200 << 20)
         wait_until(lambda: "memory or disk space is short" in cluster[leader].log())
         cluster.check_agreement()
         large = {"payload": {"text": "x" * (1 << 20)}, "filter": {"must_not": [{"has_id": [0]}]}}
