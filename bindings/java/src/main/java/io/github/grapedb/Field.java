@@ -1,5 +1,6 @@
 package io.github.grapedb;
 
+import java.math.BigDecimal;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -23,7 +24,7 @@ public final class Field {
     /** Matches a string, an integer, a boolean or a number. Types must be the same: 1 does not equal
      *  {@code true} or {@code "1"}. */
     public Filter eq(Object value) {
-        if (value instanceof Double || value instanceof Float) {
+        if (value instanceof Double || value instanceof Float || value instanceof BigDecimal) {
             return range(Map.of("gte", value, "lte", value));
         }
         return check("match", Map.of("value", value));

@@ -84,6 +84,8 @@ final class Json {
             out.append(value);
         } else if (value instanceof Number) {
             out.append(value);
+        } else if (ForeignValues.isTree(value.getClass())) {
+            tree(value);
         } else if (value instanceof Iterable<?> items && !(value instanceof Path)) {
             String comma = "[";
             for (Object item : items) {
@@ -94,11 +96,17 @@ final class Json {
             out.append(comma.equals("[") ? "[]" : "]");
         } else if (value.getClass().isArray()) {
             array(value);
-        } else if (value.toString().startsWith(value.getClass().getName() + "@")) { // Object.toString()
-            throw GrapeException.invalid("cannot be converted to JSON: " + value.getClass().getName());
         } else {
-            string(value.toString()); // dates, UUIDs, paths, enums
+            write(ForeignValues.plain(value));
         }
+    }
+
+    private void tree(Object value) {
+        String text = value.toString();
+        if (text == null || text.isEmpty() || !StandardCharsets.UTF_8.newEncoder().canEncode(text)) {
+            throw ForeignValues.refusal(value);
+        }
+        out.append(text);
     }
 
     /** Writes a message that is part of another one. The library refuses write options in it. */
