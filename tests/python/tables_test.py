@@ -129,6 +129,16 @@ def test_all_types_of_arrow_become_their_json():
             each[1] for each in values[first:]], kind
 
 
+def test_a_number_equals_itself_from_a_table_and_from_a_dictionary():
+    points, x = fresh(), grapedb.Field("x")
+    for number in np.random.default_rng(66).normal(0, 50, 20):
+        for value in (np.float32(number), np.float16(number), decimal.Decimal(f"{number:.2f}")):
+            points.upsert(pa.table({"id": [1], "vector": [[1.0, 0.0]], "x": np.array([value])}))
+            points.upsert([2], [[1, 0]], [{"x": value}])
+            filters = [x == value, x <= value, x >= value, x.range(gte=value, lte=value), x < value, x > value]
+            assert [points.count(each) for each in filters] == [2, 2, 2, 2, 0, 0], repr(value)
+
+
 def test_missing_values_become_none():
     frame = pd.DataFrame({"at": pd.to_datetime(["2024-03-01", None]), "word": ["a", None], "x": [0.5, np.nan]})
     points, odd = fresh(), {"a": pd.NA, "b": [np.float32("nan")], "c": decimal.Decimal("1.50"),

@@ -20,10 +20,13 @@ string is an id, as in `delete()`, write `Filter("kind = noun")`.
 from __future__ import annotations
 
 import datetime
+import decimal
 import numbers
 import reprlib
 from collections.abc import Iterable, Mapping, Sequence
 from typing import Any, NoReturn, TypeAlias, TypedDict
+
+import numpy as np
 
 from ._arguments import as_list
 from ._types import PointId
@@ -150,8 +153,8 @@ class Field:
         equal True or "1"."""
         if value is None:
             raise TypeError("use Field.is_null() or Field.is_empty() instead of == None")
-        if isinstance(value, numbers.Real) and not isinstance(value, numbers.Integral):  # also NumPy's float32
-            return self.range(gte=value, lte=value)
+        if _is_stored_as_float(value):
+            return self._check("range", {name: _with_both_forms(name, value) for name in ("gte", "lte")})
         return self._check("match", {"value": value})
 
     def __ne__(self, value: Scalar) -> Filter:  # type: ignore[override]
@@ -178,7 +181,7 @@ class Field:
     def _compare(self, name: str, value: Ordered | None) -> Filter:
         if value is None or value != value:  # NaT would become null, which means no bound.
             raise InvalidError(f"{self.path}: expected a number or a date, got {value!r}")
-        return self._check("range", {name: value})
+        return self._check("range", {name: _with_both_forms(name, value)})
 
     def range(self, *, gt: Ordered | None = None, gte: Ordered | None = None,
               lt: Ordered | None = None, lte: Ordered | None = None) -> Filter:
@@ -187,7 +190,8 @@ class Field:
         >>> Field("year").range(gte=1990, lt=2000)
         Filter({'key': 'year', 'range': {'gte': 1990, 'lt': 2000}})
         """
-        return self._check("range", _bounds(gt, gte, lt, lte))
+        bounds = _bounds(gt, gte, lt, lte)
+        return self._check("range", {name: _with_both_forms(name, value) for name, value in bounds.items()})
 
     def isin(self, values: Iterable[str | int]) -> Filter:
         """Matches values in the list."""
@@ -289,3 +293,17 @@ def _bounds(gt: Ordered | None, gte: Ordered | None, lt: Ordered | None,
             lte: Ordered | None) -> dict[str, Ordered]:
     bounds = {"gt": gt, "gte": gte, "lt": lt, "lte": lte}
     return {name: bound for name, bound in bounds.items() if bound is not None}
+
+
+def _is_stored_as_float(value: object) -> bool:
+    if isinstance(value, decimal.Decimal):  # Others are stored as integers or texts.
+        return value != value.to_integral_value() and decimal.Decimal(str(float(value))) == value
+    return isinstance(value, numbers.Real) and not isinstance(value, numbers.Integral)
+
+
+def _with_both_forms(name: str, bound: object) -> object:
+    """A table stores the shortest digits of a float32, and a dictionary all digits. Both count as equal to it."""
+    if not isinstance(bound, (np.float32, np.float16)):
+        return bound
+    forms = float(bound), float(str(np.float32(bound)))
+    return min(forms) if name in ("lt", "gte") else max(forms)

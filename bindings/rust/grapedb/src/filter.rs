@@ -179,11 +179,11 @@ impl Field {
     /// Matches a string, an integer, a boolean or a number. Types must be the same: 1 does not equal
     /// true or "1".
     pub fn eq(&self, value: impl Into<Value>) -> Filter {
-        let value = value.into();
-        if value.is_f64() {
-            return self.check("range", json!({"gte": value, "lte": value}));
+        let [low, high] = stored_forms(value);
+        if low.is_f64() {
+            return self.check("range", json!({"gte": low, "lte": high}));
         }
-        self.matches("value", value)
+        self.matches("value", low)
     }
 
     /// The opposite of `eq`. Also matches points without the field.
@@ -193,22 +193,22 @@ impl Field {
 
     /// Matches lower numbers, or earlier dates.
     pub fn lt(&self, value: impl Into<Value>) -> Filter {
-        self.check("range", json!({"lt": limit(value)}))
+        self.check("range", json!({"lt": limit("lt", value)}))
     }
 
     /// Matches equal or lower numbers, or earlier dates.
     pub fn le(&self, value: impl Into<Value>) -> Filter {
-        self.check("range", json!({"lte": limit(value)}))
+        self.check("range", json!({"lte": limit("lte", value)}))
     }
 
     /// Matches higher numbers, or later dates.
     pub fn gt(&self, value: impl Into<Value>) -> Filter {
-        self.check("range", json!({"gt": limit(value)}))
+        self.check("range", json!({"gt": limit("gt", value)}))
     }
 
     /// Matches equal or higher numbers, or later dates.
     pub fn ge(&self, value: impl Into<Value>) -> Filter {
-        self.check("range", json!({"gte": limit(value)}))
+        self.check("range", json!({"gte": limit("gte", value)}))
     }
 
     /// Matches numbers or dates in a range: `Field::new("year").range(1990..2000)`. Dates are strings
@@ -302,8 +302,12 @@ impl Field {
 fn bounds<T: Into<Value> + Clone>(range: impl RangeBounds<T>) -> Value {
     let mut found = Map::new();
     let mut add = |bound: Bound<&T>, included: &str, excluded: &str| match bound {
-        Bound::Included(value) => drop(found.insert(included.into(), limit(value.clone()))),
-        Bound::Excluded(value) => drop(found.insert(excluded.into(), limit(value.clone()))),
+        Bound::Included(value) => {
+            drop(found.insert(included.into(), limit(included, value.clone())))
+        }
+        Bound::Excluded(value) => {
+            drop(found.insert(excluded.into(), limit(excluded, value.clone())))
+        }
         Bound::Unbounded => (),
     };
     add(range.start_bound(), "gte", "gt");
@@ -313,9 +317,24 @@ fn bounds<T: Into<Value> + Clone>(range: impl RangeBounds<T>) -> Value {
 
 /// Returns the value of a bound. serde_json converts NaN and infinity to null, which would mean no
 /// bound, so null becomes a text that the library refuses.
-fn limit(value: impl Into<Value>) -> Value {
-    match value.into() {
+fn limit(kind: &str, value: impl Into<Value>) -> Value {
+    let [low, high] = stored_forms(value);
+    match if kind == "lt" || kind == "gte" { low } else { high } {
         Value::Null => "NaN, infinity or null".into(),
         value => value,
+    }
+}
+
+/// Returns the lower and the higher form that a value can have in a payload. They differ only for an
+/// `f32`: a struct stores its shortest digits, such as 19.99, but `json!` widens it to 19.98999977.
+fn stored_forms<T: Into<Value>>(value: T) -> [Value; 2] {
+    let value = value.into();
+    match value.as_f64() {
+        Some(wide) if value.is_f64() && size_of::<T>() == size_of::<f32>() => {
+            let text = serde_json::to_string(&(wide as f32)).unwrap_or_default();
+            let short = text.parse().unwrap_or(wide);
+            [wide.min(short).into(), wide.max(short).into()]
+        }
+        _ => [value.clone(), value],
     }
 }

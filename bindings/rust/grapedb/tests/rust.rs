@@ -512,3 +512,19 @@ fn plain_searches_are_like_others() {
         }
     }
 }
+
+#[test]
+fn an_f32_equals_itself_in_filters() -> Result<()> {
+    let db = Database::open_in_memory()?;
+    let (words, x) = (words(&db), Field::new("x"));
+    for value in (-50..50).map(|n| n as f32 * 19.99) {
+        let short = std::collections::BTreeMap::from([("x", value)]);
+        words.upsert(1, [[1.0, 0.0]]).payloads([short]).run()?;
+        words.upsert(2, [[1.0, 0.0]]).payloads([json!({"x": value})]).run()?;
+        for filter in [x.eq(value), x.le(value), x.ge(value), x.range(value..=value)] {
+            assert_eq!(words.count().filter(filter).run()?, 2, "{value}");
+        }
+        assert_eq!(words.count().filter(x.lt(value) | x.gt(value)).run()?, 0, "{value}");
+    }
+    Ok(())
+}
