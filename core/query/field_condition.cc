@@ -122,6 +122,14 @@ class Asker {
         if (wanted.kind == Kind::phrase && !type_.phrase_matching) return no_help();
         wanted.tokens = wanted.kind == Kind::phrase ? type_.tokenizer->phrase(match.text)
                                                     : type_.tokenizer->query(match.text);
+        if (wanted.kind == Kind::phrase && type_.tokenizer->drops_words()) {
+            if (wanted.tokens.empty()) return no_help();
+            size_t words = 0;
+            type_.tokenizer->all_tokens(match.text, false, [&](std::string_view) { ++words; });
+            Answer out = question(std::move(wanted));
+            if (words > 1) out->sure_if = KeySet{};  // only the payloads have the dropped words
+            return out;
+        }
         const bool one_is_enough = wanted.kind == Kind::any || wanted.tokens.size() <= 1;
         Answer out = question(std::move(wanted));
         if (!one_is_enough) out->sure_if = index::field::CountRange{0, 1};

@@ -56,10 +56,10 @@ TextCheck has_tokens(const SharedTokenizer& tokenizer, std::string_view text, bo
 // Uses the Knuth-Morris-Pratt algorithm to read each value only once.
 class Phrase {
   public:
-    Phrase(SharedTokenizer tokenizer, std::string_view text)
-        : tokenizer_(std::move(tokenizer)),
-          wanted_(tokenizer_->phrase(text)),
-          fallback_(wanted_.size()) {
+    Phrase(SharedTokenizer tokenizer, std::string_view text) : tokenizer_(std::move(tokenizer)) {
+        tokenizer_->all_tokens(text, false,
+                               [&](std::string_view token) { wanted_.emplace_back(token); });
+        fallback_.resize(wanted_.size());
         for (size_t i = 1; i < wanted_.size(); ++i) {
             fallback_[i] = advance(fallback_[i - 1], wanted_[i]);
         }
@@ -67,7 +67,7 @@ class Phrase {
     bool operator()(std::string_view value) const {
         if (wanted_.empty()) return false;
         size_t matched = 0;
-        tokenizer_->document(value, [&](std::string_view token) {
+        tokenizer_->all_tokens(value, true, [&](std::string_view token) {
             if (matched < wanted_.size()) matched = advance(matched, token);
         });
         return matched == wanted_.size();

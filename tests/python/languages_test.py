@@ -30,6 +30,19 @@ def ask(db, operation, name="c", **members):
     return db.request({operation: {"collection_name": name, **members}})
 
 
+def test_a_phrase_keeps_the_words_that_the_index_drops():
+    dice, words = random.Random(66), ["not", "the", "d", "pump", "works", "extraordinary"]
+    texts = [" ".join(dice.choices(words, k=dice.randint(1, 6))) for _ in range(150)]
+    for settings in ({"language": "english"}, {"min_token_len": 4}, {"max_token_len": 5}, {"stopwords": "english"}):
+        with grapedb.open(":memory:") as db:
+            points = fill(db, texts, phrase_matching=True, **settings)
+            for _ in range(60):
+                phrase = " ".join(dice.choices(words, k=dice.randint(1, 3)))
+                right = [i for i, text in enumerate(texts) if f" {phrase} " in f" {text} "]
+                assert ids(points, Field("t").phrase(phrase)) == right, (settings, phrase)
+                assert points.count(~Field("t").phrase(phrase)) == len(texts) - len(right)
+
+
 def test_a_phrase_without_spaces_is_found_as_a_substring():
     dice = random.Random(44)
     for language, letters in SCRIPTS.items():

@@ -137,6 +137,22 @@ class Words : public Tokenizer {
     std::vector<std::string> phrase(std::string_view text) const override {
         return tokens_of(text, true);
     }
+    bool drops_words() const override {
+        return options_.tokenizer != Kind::prefix &&
+               (!stopwords_.empty() || options_.min_token_len > 1u || options_.max_token_len);
+    }
+    void all_tokens(std::string_view text, bool is_document, const Visit& visit) const override {
+        if (!drops_words()) {
+            if (is_document) return document(text, visit);
+            for (const std::string& token : phrase(text)) visit(token);
+            return;
+        }
+        each_word(text, is_document, [&](std::string& token, Piece piece) {
+            if (token.empty()) return;
+            const std::string dropped = '\xff' + token;  // UTF-8 does not have this byte
+            visit(make_token(token, piece, true) && has_length(token, piece) ? token : dropped);
+        });
+    }
 
     // In Qdrant, a stop word with an accent has no effect on tokens without accents.
     void add_stopword(std::string_view word, bool is_custom) {

@@ -57,6 +57,11 @@ class Tokenizer {
     virtual std::vector<std::string> query(std::string_view text) const = 0;
     // Returns the tokens that follow each other in a document that contains the text.
     virtual std::vector<std::string> phrase(std::string_view text) const = 0;
+    // Whether phrase() can lack words: stop words, and those that are too short or too long.
+    virtual bool drops_words() const = 0;
+    // As document() or phrase(), but each dropped word gives a token that equals no other word's.
+    virtual void all_tokens(std::string_view text, bool is_document,
+                            const std::function<void(std::string_view token)>& visit) const = 0;
 };
 
 }  // namespace grape::index::text
