@@ -229,7 +229,9 @@ def a_repeated_import_continues_unless_the_source_has_changed(folder):
         for change, more, first, text in [(lambda: None, [], 20, "continues after 20 points"),
                                           (lambda: None, ["--restart"], None, None),
                                           (lambda: source.points[3].update(payload={}), [], None, "begins again"),
-                                          (lambda: source.indexes.update(n={"data_type": "integer"}), [], None, None)]:
+                                          (lambda: source.indexes.update(n={"data_type": "integer"}), [], None, None),
+                                          (lambda: source.indexes.update(k={"data_type": "keyword"}), [], None, None),
+                                          (lambda: source.indexes.update(n=source.indexes.pop("n")), [], 20, None)]:
             assert stopped_at(folder, server, words, lambda *sent: sent[2].get("offset") == 20, signal.SIGINT) == 130
             change()
             server.requests.clear()

@@ -121,7 +121,10 @@ class QdrantImport {
         return copy;
     }
 
-    std::string settings_of(const qdrant::Target& target) const {
+    std::string settings_of(qdrant::Target target) const {
+        // Qdrant lists these in another order each time.
+        std::ranges::sort(target.indexes);
+        std::ranges::sort(target.shard_keys);
         return qdrant::hash_of(cat(options_.origin, target.source, target.creation,
                                    support::join(target.indexes, ""),
                                    support::join(target.shard_keys, ","), target.key_field));
