@@ -1,8 +1,8 @@
 // guard() wraps the body of every function of the C ABI: it copies the returned Status to the
 // caller's grape_error and turns exceptions into status codes. Thread-safe: no shared state.
 //
-// Invariants: no exception reaches the caller. Code that may allocate must therefore run inside the
-// guarded body.
+// Invariants: no exception reaches the caller. Code that may allocate or that computes with floats
+// must therefore run inside the guarded body.
 #pragma once
 
 #include <exception>
@@ -12,6 +12,7 @@
 
 #include "capi/include/grape/grape.h"
 #include "core/base/status.h"
+#include "core/base/system/float_mode.h"
 
 namespace grape::capi {
 
@@ -22,6 +23,7 @@ void write_error(grape_error* error, base::Code code, std::string_view message,
 
 template <typename Body>
 grape_status guard(grape_error* error, Body&& body) noexcept {
+    const base::system::DefaultFloatMode float_mode;
     try {
         const base::Status status = std::forward<Body>(body)();
         write_error(error, status.code(), status.message(), status.cause());

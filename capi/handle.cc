@@ -46,12 +46,17 @@ constexpr unsigned kTagBits = 4;
 constexpr unsigned kSlotBits = 12;
 constexpr unsigned kGenerationBits = kWide ? 32 : 16;
 constexpr uint64_t kTag = 9;
-constexpr uint64_t kMagic = kWide ? uint64_t{0x4744} << 48 : 0;
 constexpr uint64_t kGenerationMask = (uint64_t{1} << kGenerationBits) - 1;
 static_assert(kSlotCount == 1u << kSlotBits);
 
+// It depends on an address, so that another copy of the library refuses the handles of this one.
+uint64_t magic_bits() {
+    const uint64_t place = reinterpret_cast<uintptr_t>(slots) / sizeof(slots);
+    return kWide ? (0x4000 | (place & 0x3fff)) << 48 : 0;
+}
+
 uint64_t handle_bits(uint32_t slot, uint32_t generation) {
-    return kMagic | uint64_t{slot} << (kTagBits + kGenerationBits) |
+    return magic_bits() | uint64_t{slot} << (kTagBits + kGenerationBits) |
            (generation & kGenerationMask) << kTagBits | kTag;
 }
 

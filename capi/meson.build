@@ -43,6 +43,8 @@ elif system in ['darwin', 'ios']
 else
   elf_args = ['-Wl,--version-script=' + meson.current_source_dir() / 'grape.map', '-Wl,--gc-sections',
     '-Wl,-z,nodelete', '-Wl,-z,relro', '-Wl,-z,now']
+  # Calls between its own functions must not reach another copy of the library.
+  elf_args += '-Wl,-Bsymbolic'
   if system == 'android'
     # Newer phones have pages of 16 KiB, and an app can contain no library with a version in its name.
     elf_args += '-Wl,-z,max-page-size=16384'

@@ -11,6 +11,7 @@
 #include <filesystem>
 
 #include "core/base/split.h"
+#include "core/base/system/descriptors_posix.h"
 #include "core/base/utf8.h"
 #include "net/server/server.h"
 
@@ -205,5 +206,6 @@ int run_program(int count, char** words) {
 }  // namespace grape::net::server
 
 int main(int count, char** words) {
+    grape::base::system::occupy_closed_streams();  // for the descriptors of libuv
     return grape::net::server::run_program(count, words);
 }

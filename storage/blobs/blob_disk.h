@@ -17,6 +17,7 @@
 #include "core/base/file.h"
 #include "core/base/mutex.h"
 #include "core/base/result.h"
+#include "core/base/system/machine.h"
 #include "storage/blob.h"
 #include "storage/blobs/blob_format.h"
 #include "storage/blobs/blob_store.h"
@@ -35,8 +36,9 @@ struct DiskBlobOptions {
     // When one of these limits is reached, further cached blobs are treated as cold.
     size_t maps_max = 4096;
     uint64_t mapped_bytes_max = kMappedBytesMax;
-    size_t descriptors_max = 256;  // number of cold blobs whose files stay open
-    size_t cache_bytes = 0;        // for blocks of cold blobs
+    // The number of cold blobs whose files stay open.
+    size_t descriptors_max = base::system::usable_machine().cached_files_max;
+    size_t cache_bytes = 0;  // for blocks of cold blobs
     base::FileFaults* faults = nullptr;
 };
 

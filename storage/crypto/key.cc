@@ -47,7 +47,7 @@ Result<Key> Key::of_passphrase(std::string_view passphrase, Bytes salt) {
     // These are part of the file format.
     constexpr uint64_t kCost = 1u << 15, kBlockSize = 8, kRuns = 3;
     constexpr uint64_t kMemoryMax = 64u << 20;
-    GRAPE_ASSIGN(const Libcrypto* library, load_libcrypto());
+    GRAPE_ASSIGN(const LibcryptoUse library, load_libcrypto());
     Key key;
     const int done =
         library->EVP_PBE_scrypt(passphrase.data(), passphrase.size(), salt.data(), salt.size(),
@@ -58,7 +58,7 @@ Result<Key> Key::of_passphrase(std::string_view passphrase, Bytes salt) {
 }
 
 Result<Key> Key::derive(std::string_view label, std::initializer_list<uint64_t> numbers) const {
-    GRAPE_ASSIGN(const Libcrypto* library, load_libcrypto());
+    GRAPE_ASSIGN(const LibcryptoUse library, load_libcrypto());
     std::string message(label);
     for (const uint64_t number : numbers) base::append_le(message, number);
     Key key;
@@ -72,7 +72,7 @@ Result<Key> Key::derive(std::string_view label, std::initializer_list<uint64_t> 
 // With valid arguments, libcrypto fails only if it has no memory.
 Status Key::run_gcm(bool encrypts, Bytes context, MutableBytes data, Seal& seal) const {
     constexpr size_t kPieceBytes = 1u << 30;  // libcrypto's sizes have the type int
-    GRAPE_ASSIGN(const Libcrypto* library, load_libcrypto());
+    GRAPE_ASSIGN(const LibcryptoUse library, load_libcrypto());
     const std::unique_ptr<Libcrypto::Context, void (*)(Libcrypto::Context*)> owner(
         library->EVP_CIPHER_CTX_new(), library->EVP_CIPHER_CTX_free);
     Libcrypto::Context* const gcm = owner.get();

@@ -4,6 +4,7 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <memory>
 
 #include "core/base/result.h"
 
@@ -39,7 +40,14 @@ struct Libcrypto {
     const Digest* sha_256;
 };
 
-// Returns Code::unsupported if libcrypto is not installed, or without kHasEncryption.
-base::Result<const Libcrypto*> load_libcrypto();
+// The program may have told libcrypto to free its data in exit(). That waits while a use exists.
+struct EndUse {
+    void operator()(const Libcrypto* library) const;
+};
+using LibcryptoUse = std::unique_ptr<const Libcrypto, EndUse>;
+
+// Returns Code::unsupported if libcrypto is not installed, or without kHasEncryption, and Code::io
+// after libcrypto has freed its data.
+base::Result<LibcryptoUse> load_libcrypto();
 
 }  // namespace grape::storage::crypto

@@ -34,6 +34,7 @@
 #include "core/base/check.h"
 #include "core/base/mutex.h"
 #include "core/base/nomem.h"
+#include "core/base/system/machine.h"
 #include "core/base/system/process.h"
 #include "storage/env/current_file.h"
 #include "storage/env/env_status.h"
@@ -55,7 +56,6 @@ constexpr int kBloomBitsPerKey = 10;
 constexpr size_t kTableBytes = 8u << 20;
 // A read-only store cannot empty its memtable, so LevelDB must never find it full.
 constexpr size_t kReadOnlyBytesMax = 512u << 20;
-constexpr int kOpenFilesMax = 256;
 // The index and filter of an open table stay in memory. They take about 1/32 of the table's size.
 constexpr uint64_t kTableOverheadDivisor = 32;
 
@@ -263,7 +263,7 @@ Result<uint64_t> LevelDbStore::open(const StoreOptions& options) {
     settings.env = env_->env();
     settings.info_log = env_->logger();
     settings.write_buffer_size = is_read_only_ ? 2 * kReadOnlyBytesMax : options.write_buffer_bytes;
-    settings.max_open_files = kOpenFilesMax;
+    settings.max_open_files = static_cast<int>(base::system::usable_machine().cached_files_max);
     settings.max_file_size = kTableBytes;
     settings.block_cache = cache_.get();
     settings.filter_policy = filter_.get();

@@ -17,6 +17,7 @@
 #include <cstring>
 #include <memory>
 
+#include "core/base/system/descriptors_posix.h"
 #include "core/base/system/files.h"
 
 namespace grape::base::system {
@@ -46,8 +47,10 @@ auto repeated(const Call& call) {
 }
 
 int open_with(Name name, int flags, Handle& out, mode_t mode = 0) {
-    out =
-        repeated([&] { return ::openat(directory_of(name), name.path, flags | O_CLOEXEC, mode); });
+    out = new_descriptor([&] {
+        return repeated(
+            [&] { return ::openat(directory_of(name), name.path, flags | O_CLOEXEC, mode); });
+    });
     if (out >= 0) return 0;
     const int error = errno;
     return error != 0 ? error : EIO;

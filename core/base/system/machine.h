@@ -12,6 +12,8 @@ namespace grape::base::system {
 struct Machine {
     uint32_t cores = 1;
     uint64_t memory_bytes = 0;
+    // For each cache of open files: at most a quarter of the descriptors of the process.
+    uint32_t cached_files_max = 256;
 };
 
 // Reads some small files at each call, because limits can change.

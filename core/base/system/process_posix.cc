@@ -2,8 +2,10 @@
 #include <dlfcn.h>
 #include <pthread.h>
 #include <sched.h>
+#include <sys/resource.h>
 #include <unistd.h>
 #ifdef __GLIBC__
+#include <link.h>
 #include <malloc.h>
 #endif
 #if defined(__aarch64__) && defined(__linux__)
@@ -14,6 +16,7 @@
 #endif
 
 #include <algorithm>
+#include <atomic>
 #include <bit>
 #include <cerrno>
 #include <charconv>
@@ -38,6 +41,23 @@ uint64_t read_us(clockid_t id) {
            static_cast<uint64_t>(now.tv_nsec) / 1000;
 }
 
+// glibc takes the program's thread-local data from the stack of each thread.
+size_t stack_bytes() {
+    static constinit std::atomic<size_t> known = 0;  // a forked child could inherit a lock
+    if (known != 0) return known;
+    size_t bytes = kStackBytes;
+#ifdef __GLIBC__
+    const auto add = [](dl_phdr_info* library, size_t, void* sum) {
+        for (const auto& part : std::span(library->dlpi_phdr, library->dlpi_phnum)) {
+            if (part.p_type == PT_TLS) *static_cast<size_t*>(sum) += part.p_memsz + part.p_align;
+        }
+        return 0;
+    };
+    ::dl_iterate_phdr(add, &bytes);
+#endif
+    return known = (bytes + page_bytes() - 1) / page_bytes() * page_bytes();
+}
+
 extern "C" void* grape_thread_main(void* argument) {
     const std::unique_ptr<ThreadStart> start(static_cast<ThreadStart*>(argument));
 #if defined(__APPLE__)
@@ -55,7 +75,7 @@ extern "C" void* grape_thread_main(void* argument) {
 bool start_thread(std::unique_ptr<ThreadStart> start, uintptr_t& thread) {
     pthread_attr_t attributes;
     pthread_attr_init(&attributes);
-    pthread_attr_setstacksize(&attributes, kStackBytes);
+    pthread_attr_setstacksize(&attributes, stack_bytes());
     sigset_t all, before;
     sigfillset(&all);
     pthread_sigmask(SIG_SETMASK, &all, &before);
@@ -128,6 +148,9 @@ Machine usable_machine() {
     Machine machine;
     machine.cores = static_cast<uint32_t>(std::max(1L, ::sysconf(_SC_NPROCESSORS_ONLN)));
     machine.memory_bytes = static_cast<uint64_t>(::sysconf(_SC_PHYS_PAGES)) * page_bytes();
+    if (rlimit files = {}; ::getrlimit(RLIMIT_NOFILE, &files) == 0)
+        machine.cached_files_max =
+            static_cast<uint32_t>(std::min<rlim_t>(machine.cached_files_max, files.rlim_cur / 4));
 #ifdef __linux__
     cpu_set_t allowed;
     if (::sched_getaffinity(::getpid(), sizeof(allowed), &allowed) == 0)

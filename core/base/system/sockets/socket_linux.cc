@@ -12,6 +12,7 @@
 #include "core/base/clock.h"
 #include "core/base/file.h"
 #include "core/base/nomem.h"
+#include "core/base/system/descriptors_posix.h"
 #include "core/base/system/process.h"
 
 namespace grape::base::system::sockets {
@@ -172,7 +173,8 @@ bool has_sockets() {
 }
 
 Result<Socket> make_socket() {
-    const int descriptor = ::socket(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0);
+    const int descriptor =
+        new_descriptor([&] { return ::socket(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0); });
     if (descriptor < 0) return errno_status(errno, "socket", "AF_UNIX");
     return Socket(descriptor);
 }
@@ -198,7 +200,8 @@ Result<Socket> listen_in(const Path& directory) {
 }
 
 Result<Socket> accept_from(const Socket& listener) {
-    const int descriptor = ::accept4(listener.descriptor(), nullptr, nullptr, SOCK_CLOEXEC);
+    const int descriptor = new_descriptor(
+        [&] { return ::accept4(listener.descriptor(), nullptr, nullptr, SOCK_CLOEXEC); });
     if (descriptor < 0) return errno_status(errno, "accept", "socket");
     return Socket(descriptor);
 }
