@@ -78,6 +78,7 @@ struct EnvContext {
     WrittenChecksum of_current, of_log;
     // Where the torn tails start, by file number, if the directory is read-only. Set by recovery.
     std::map<uint64_t, uint64_t> torn_tails;
+    std::set<uint64_t> unnamed_logs;  // see rule 4 in recovery.h
     std::atomic<uint64_t> open_table_bytes{0};
     // Set when memory ran out inside LevelDB, which is compiled without exceptions and may have
     // left a change unfinished. No LevelDB function may be called after that, not even a

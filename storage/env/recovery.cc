@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <map>
+#include <set>
 
 #include "storage/env/current_file.h"
 #include "storage/env/frame_reader.h"
@@ -51,10 +52,11 @@ Result<Scanned> scan_manifest(const EnvContext& context, const StoreRoot& root) 
     return file;
 }
 
-// Checks rules 2 and 3.
-Status check_logs(const EnvContext& context, const StoreRoot& root, const Logs& logs) {
+// Checks rules 2 to 4.
+Status check_logs(EnvContext& context, const StoreRoot& root, const Logs& logs) {
     const Scanned* last = nullptr;
     uint64_t last_number = 0;
+    std::set<uint64_t> named;
     for (uint64_t number = root.first_log; number > last_number; number = last->scan.next_log) {
         const auto found = logs.find(number);
         if (found == logs.end() || !found->second.scan.has_header) {
@@ -63,12 +65,19 @@ Status check_logs(const EnvContext& context, const StoreRoot& root, const Logs& 
         }
         last = &found->second;
         last_number = number;
+        named.insert(number);
+    }
+    for (const auto& [number, log] : logs) {
+        const bool has_data = log.scan.frames > (log.scan.sealed ? 1 : 0);
+        if (has_data && !named.contains(number) && (root.closed || last != nullptr))
+            context.unnamed_logs.insert(number);
     }
     if (last == nullptr || last->scan.sealed) return {};
     if (root.closed) return end_is_missing(*last, "the store was closed cleanly");
     for (const auto& [number, log] : logs) {
         if (number > last_number && log.scan.frames > 0) {
-            return end_is_missing(*last, "a later log contains data");
+            return end_is_missing(*last, base::cat("a later log contains data: ",
+                                                   base::numbered_name(number, ".log")));
         }
     }
     return {};
@@ -122,6 +131,7 @@ Result<uint64_t> recover_append_files(EnvContext& context, bool must_exist) {
     uint64_t cut = manifest.scan.torn_bytes;
     GRAPE_TRY(cut_tail(context, manifest));
     for (const auto& [number, log] : logs) {
+        if (context.unnamed_logs.contains(number)) continue;
         GRAPE_TRY(cut_tail(context, log));
         cut += log.scan.torn_bytes;
     }

@@ -8,7 +8,9 @@
 //  3. A log without a seal has lost its end. This is accepted as an interrupted write only if the
 //     store was not closed cleanly and no later log has data, because a log is sealed before the
 //     next one gets its first frame.
-//  4. No file is changed until all files have been checked.
+//  4. No other log with data is replayed. It is obsolete, or from another state, such as the one
+//     that a backup was copied over. Only LevelDB knows which, so opening fails when it reads one.
+//  5. No file is changed until all files have been checked.
 //
 // Not thread-safe: call this before any other use of the store.
 #pragma once

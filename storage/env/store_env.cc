@@ -69,6 +69,12 @@ class StoreEnv::Impl final : public leveldb::Env {
             const FileKind kind = parse_file_name(path).kind;
             if (kind == FileKind::current) return open_current_sequence(context, path);
             if (kind != FileKind::log && kind != FileKind::manifest) return not_ours(path);
+            if (kind == FileKind::log &&
+                context.unnamed_logs.contains(parse_file_name(path).number)) {
+                return Status::make_corrupt(path,
+                                            ": belongs to another state of the database; restore a "
+                                            "copy into an empty directory");
+            }
             return open_frame_sequence(context, path);
         });
     }
