@@ -399,7 +399,7 @@ typedef struct grape_open_options {
 GRAPE_API void grape_open_options_init(grape_open_options* options,
                                        uint32_t struct_size) GRAPE_NOEXCEPT;
 
-/** Opens the database in a directory and creates it if necessary. Parent directories must exist.
+/** Opens the database in a directory and creates it if necessary, with its parent directories.
  *
  *  Damage is never hidden: a database with missing or damaged files returns GRAPE_E_CORRUPT,
  *  either here or in the requests that need these files. Opening never deletes data.

@@ -35,7 +35,7 @@ bool has_identity(const base::Path& directory) {
 // Checks that a directory without GRAPE may become a database: it must be empty or contain only the
 // remains of an interrupted creation.
 Status check_empty(const base::Path& directory) {
-    GRAPE_ASSIGN(const std::vector<std::string> names, base::list_directory(directory, nullptr));
+    GRAPE_ASSIGN(const std::vector<std::string> names, list_visible(directory, nullptr));
     for (const std::string& name : names) {
         const base::Path path = directory / name;
         const bool folder = name == kFolders[0] || name == kFolders[1];
@@ -102,14 +102,37 @@ Status make_identity(const base::Path& directory) {
     return written.ok() ? remove_leftovers(directory) : Status();
 }
 
+Status make_with_parents(const base::Path& directory) {
+    const base::Path parent = directory.parent();
+    if (parent.text().size() < directory.text().size() && !base::exists(parent)) {
+        if (directory.text().find("://") != std::string::npos)
+            return Status::make_not_found(directory, ": is a URL, but a path is needed");
+        if (("/" + parent.text()).ends_with("/~"))
+            return Status::make_not_found(directory,
+                                          ": only a shell expands ~; give the full path");
+        GRAPE_TRY(make_with_parents(parent));
+    }
+    return base::make_directory(directory, nullptr);
+}
+
 }  // namespace
+
+Result<std::vector<std::string>> list_visible(const base::Path& directory,
+                                              base::FileFaults* faults) {
+    GRAPE_ASSIGN(std::vector<std::string> names, base::list_directory(directory, faults));
+    std::erase_if(names, [](const std::string& name) { return name.starts_with('.'); });
+    for (const char* name :
+         {"lost+found", "System Volume Information", "$RECYCLE.BIN", "desktop.ini", "Thumbs.db"})
+        std::erase(names, name);
+    return names;
+}
 
 Status prepare_directory(const base::Path& directory, bool create) {
     Attributes attributes;
     if (const int error = read_attributes(directory.name(), attributes)) {
         if (error != ENOENT || !create)
             return base::errno_status(error, "open database", directory.text());
-        GRAPE_TRY(base::make_directory(directory, nullptr));
+        GRAPE_TRY(make_with_parents(directory));
     } else if (attributes.kind != Attributes::Kind::directory) {
         return Status::make_invalid(directory, ": not a directory");
     }
@@ -175,7 +198,7 @@ Result<std::unique_ptr<NewDirectory>> NewDirectory::create(const base::Path& pat
             return Status::make_exists(path, ": exists and is not a directory")
                 .with_detail(base::Detail::database);
         }
-        GRAPE_ASSIGN(const std::vector<std::string> names, base::list_directory(path, faults));
+        GRAPE_ASSIGN(const std::vector<std::string> names, list_visible(path, faults));
         if (!names.empty()) {
             return Status::make_exists(path, ": the directory is not empty (contains '", names[0],
                                        "')")

@@ -19,6 +19,10 @@
 
 namespace grape::storage::directory {
 
+// Leaves out hidden files and those of a new volume. A directory with only these counts as empty.
+base::Result<std::vector<std::string>> list_visible(const base::Path& directory,
+                                                    base::FileFaults* faults);
+
 // Checks that `directory` contains a database. If it does not and `create` is true, creates one, or
 // returns Code::invalid if the directory is not empty. If `create` is false, returns
 // Code::not_found.

@@ -23,7 +23,7 @@ mkdirSync(join(folder, 'dist'));
 writeFileSync(join(folder, 'index.js'), 'module.exports = forRunner.api;');
 writeFileSync(join(folder, 'dist/json.js'), 'module.exports = forRunner.json;');
 
-const applies = ({ needs, name }) => needs !== 'sharing' && name !== 'The parent directory must exist';
+const applies = ({ needs, name }) => needs !== 'sharing' && name !== 'Missing parent directories are created';
 const files = process.argv.slice(2).map((path) => {
   const text = readFileSync(path, 'utf8');
   const { cases, ...others } = json.parse(text);

@@ -10,6 +10,7 @@
 #include "net/cluster/host/founding.h"
 #include "net/cluster/host/shard_codec.h"
 #include "net/cluster/host/transfer.h"
+#include "storage/directory/directory.h"
 
 namespace grape::net::cluster::host {
 
@@ -180,8 +181,7 @@ bool Host::is_node_directory(const base::Path& directory) {
 }
 
 Status Host::open_directory() {
-    GRAPE_ASSIGN(auto names, base::list_directory(options_.directory, nullptr));
-    std::erase(names, "lost+found");
+    GRAPE_ASSIGN(const auto names, storage::directory::list_visible(options_.directory, nullptr));
     if (!names.empty() && std::ranges::count(names, "log") == 0) {
         return Status::make_invalid(options_.directory,
                                     ": is not empty and not the directory of a node");

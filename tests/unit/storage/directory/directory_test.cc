@@ -62,7 +62,7 @@ TEST(PrepareDirectory, refuses_a_directory_with_other_things) {
     EXPECT_EQ(files_with(path, "").size(), 1u);
     EXPECT_EQ(prepare_directory(path, false).code(), Code::not_found);
     EXPECT_EQ(prepare_directory(path + "/letter.txt", true).code(), Code::invalid);
-    EXPECT_EQ(prepare_directory(directory.file("no/where"), true).code(), Code::not_found);
+    EXPECT_EQ(prepare_directory(directory.file("s3://no/where"), true).code(), Code::not_found);
 }
 
 TEST(PrepareDirectory, refuses_a_database_that_lost_its_identity) {
