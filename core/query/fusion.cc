@@ -60,11 +60,11 @@ std::vector<Hit> fuse_ranks(std::span<const Ranking> rankings, uint32_t k,
 }
 
 std::vector<Hit> fuse_scores(std::span<const Ranking> rankings, const index::RowOrder& order,
-                             std::span<const float> weights, bool prefers_larger) {
+                             std::span<const float> weights) {
     Scores scores;
     for (size_t i = 0; i < rankings.size(); ++i) {
         if (rankings[i].hits.empty()) continue;
-        add_scaled(rankings[i], rankings[i].lower_is_better && !prefers_larger ? -1 : 1,
+        add_scaled(rankings[i], rankings[i].lower_is_better ? -1 : 1,
                    weights.empty() ? 1 : double{weights[i]}, scores);
     }
     return sorted(scores, order);

@@ -21,9 +21,9 @@ std::vector<Hit> fuse_ranks(std::span<const Ranking> rankings, uint32_t k,
                             std::span<const float> weights, const index::RowOrder& order);
 // Distribution-based score fusion: the scores of each ranking are scaled so that three standard
 // deviations below and above their mean become 0 and 1, and then weighted and added. Smaller
-// distances count more, unless `prefers_larger` is set.
+// distances count more.
 std::vector<Hit> fuse_scores(std::span<const Ranking> rankings, const index::RowOrder& order,
-                             std::span<const float> weights = {}, bool prefers_larger = false);
+                             std::span<const float> weights = {});
 
 // Sorts hits by score, the highest first, and then by `order`. Vectors with huge elements can have
 // infinite scores, or scores that are not numbers. These are made finite, as in all searches.

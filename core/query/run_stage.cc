@@ -109,7 +109,7 @@ class Runner {
         return fused(fuse_ranks(inputs_, order.k, order.weights, source_.shard));
     }
     Result<StageResult> operator()(const ByScaledScore& order) const {
-        return fused(fuse_scores(inputs_, source_.shard, order.weights, order.prefers_larger));
+        return fused(fuse_scores(inputs_, source_.shard, order.weights));
     }
     Result<StageResult> operator()(const ByFunction& order) const;
 

@@ -58,7 +58,6 @@ struct ByRank {
 };
 struct ByScaledScore {
     std::vector<float> weights = {};
-    bool prefers_larger = false;
 };
 // Scores that are computed from the results of the inputs. `rows` are all rows that they found.
 struct ByFunction {

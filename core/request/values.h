@@ -142,7 +142,7 @@ struct Fusion {
     uint32_t k = 2;                          // rrf only
     std::vector<float> weights;              // one for each prefetch, or empty
     static constexpr size_t first_late = 3;  // see net/cluster/codec.h
-    // dbsf only: larger distances count more, as in Qdrant. Only its API sets this.
+    // Has no effect. Nodes of version 0.4 send it.
     std::optional<bool> prefers_larger = std::nullopt;
 };
 struct RandomSample {};

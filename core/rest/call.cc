@@ -1,8 +1,11 @@
 #include "core/rest/call.h"
 
+#include <algorithm>
 #include <charconv>
 #include <cstdint>
 #include <utility>
+
+#include "core/request/messages.h"
 
 namespace grape::rest {
 
@@ -80,6 +83,18 @@ Status convert_each(Call& call, Status (*convert)(JsonValue& search)) {
     return {};
 }
 
+// A single member stays, so that the decoder's error names it.
+void remove_unknown_members(JsonValue& operation) {
+    constexpr std::string_view kKnown[] = {
+        "upsert",         "delete",        "set_payload",    "overwrite_payload",
+        "delete_payload", "clear_payload", "update_vectors", "delete_vectors"};
+    static_assert(std::size(kKnown) == std::variant_size_v<request::PointOperation>);
+    if (!operation.is(JsonKind::object) || operation.members().size() < 2) return;
+    std::erase_if(operation.members(), [&](const JsonValue::Member& member) {
+        return std::ranges::count(kKnown, member.first) == 0;
+    });
+}
+
 void remove_payloads(JsonValue& update) {
     JsonValue* points = update.find("points");
     if (points == nullptr || !points->is(JsonKind::array)) return;
@@ -97,6 +112,7 @@ Status convert_batch(Call& call) {
     JsonValue* operations = call.body.find("operations");
     if (operations == nullptr || !operations->is(JsonKind::array)) return {};
     for (JsonValue& operation : operations->items()) {
+        remove_unknown_members(operation);
         if (JsonValue* update = operation.find("update_vectors")) remove_payloads(*update);
         if (JsonValue* overwrite = operation.find("overwrite_payload")) take(*overwrite, "key");
         if (JsonValue* names = operation.find("delete_vectors"))
@@ -117,6 +133,8 @@ Status convert_vector_deletion(Call& call) {
 
 // As in Qdrant, the options of other types of index have no effect.
 Status convert_new_index(Call& call) {
+    if (find_value(call.body, "field_schema") == nullptr)
+        rename(call.body, "field_type", "field_schema");  // its old name
     JsonValue* schema = find_value(call.body, "field_schema");
     const JsonValue* type = schema == nullptr ? nullptr : schema->find("type");
     if (type == nullptr) return {};

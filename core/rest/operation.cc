@@ -10,6 +10,7 @@
 #include "core/rest/errors.h"
 #include "core/rest/key_routes.h"
 #include "core/rest/keyed_request.h"
+#include "core/rest/missing_vectors.h"
 #include "core/rest/parameters.h"
 #include "core/rest/qdrant_rules.h"
 #include "core/rest/qdrant_settings.h"
@@ -69,6 +70,17 @@ Result<reply::Reply> change_aliases(request::Request request, const Execute& exe
     if (kept.size() == actions.size()) return first;
     actions = std::move(kept);
     return run();
+}
+
+// Replaces the errors for which Qdrant has an empty result.
+Result<reply::Reply> tolerate(const Status& status, const Match& match, const Execute& execute) {
+    const std::string_view operation = match.route->operation;
+    if (operation == "get_collection_aliases" && status.reason() == base::Reason::no_collection)
+        return reply::Reply{reply::AliasesReply{}};
+    if (operation == "delete_collection" && status.code() == Code::invalid &&
+        is_alias(match.parts.front().second, execute))
+        return reply::Reply{reply::WriteReply{.existed = false, .boolean_result = true}};
+    return status;
 }
 
 // Describes an error in Qdrant's words where applications compare them.
@@ -133,16 +145,19 @@ Outcome run_route(const Match& match, JsonValue body, const Execute& execute) {
     const Result<SearchExtras> wanted = SearchExtras::take_from(*call);
     if (!wanted.ok()) return decoding_error(wanted.status());
     const KeySelectors selectors = KeySelectors::take_from(*call);
+    MissingVectors missing(*call);
     Result<request::Request> request = decode(*call);
     if (!request.ok()) return decoding_error(request.status());
     if (std::optional<HttpReply> wrong = check_qdrant_rules(request->body))
         return *std::move(wrong);
-    fuse_as_qdrant(request->body);
+    missing.find_ids(request->body);
+    read_as_qdrant(request->body);
     attach_settings(*call, request->body);
     const auto* batch = std::get_if<request::BatchUpdate>(&request->body);
     const size_t operations = batch == nullptr ? 0 : batch->operations.size();
     std::vector<SearchExtra> extras;
-    const auto run = [&](request::Request&& each) {
+    const auto run = [&](request::Request&& each) -> Result<reply::Reply> {
+        GRAPE_TRY(missing.check(each.body, execute));
         if (std::holds_alternative<request::UpdateAliases>(each.body))
             return change_aliases(std::move(each), execute);
         return wanted->empty() ? execute_with_clamping(std::move(each), execute)
@@ -150,6 +165,7 @@ Outcome run_route(const Match& match, JsonValue body, const Execute& execute) {
     };
     Result<reply::Reply> reply =
         run_with_keys(std::move(request).value(), selectors, execute, std::cref(run), extras);
+    if (!reply.ok()) reply = tolerate(reply.status(), match, execute);
     if (!reply.ok()) return explain(reply.status(), match, execute);
 
     if (call->result == ResultForm::shards) {

@@ -1,5 +1,7 @@
 #include "core/rest/qdrant_rules.h"
 
+#include <unordered_set>
+
 #include "core/rest/errors.h"
 
 namespace grape::rest {
@@ -73,11 +75,14 @@ struct QdrantRules {
     Refusal operator()(const auto&) const { return std::nullopt; }
 };
 
-void prefer_larger(auto& search) {
-    auto* fusion = std::get_if<request::Fusion>(&search.query);
-    if (fusion != nullptr && fusion->kind == request::Fusion::Kind::dbsf)
-        fusion->prefers_larger = true;
-    for (request::Prefetch& each : search.prefetch) prefer_larger(each);
+void ignore_offset_of_sample(request::QueryPoints& search) {
+    if (std::holds_alternative<request::RandomSample>(search.query)) search.offset = 0;
+}
+
+void remove_repeated(std::vector<payload::PointId>& ids) {
+    if (ids.size() < 2) return;
+    std::unordered_set<payload::PointId> seen(ids.size());
+    std::erase_if(ids, [&seen](const payload::PointId& id) { return !seen.insert(id).second; });
 }
 
 }  // namespace
@@ -95,11 +100,11 @@ std::optional<HttpReply> check_lone_fusion(const base::JsonValue& body) {
                        "Bad request: Fusion queries cannot be combined with the 'using' field.");
 }
 
-void fuse_as_qdrant(request::RequestBody& body) {
-    if (auto* search = std::get_if<request::QueryPoints>(&body)) prefer_larger(*search);
-    if (auto* groups = std::get_if<request::QueryGroups>(&body)) prefer_larger(groups->search);
+void read_as_qdrant(request::RequestBody& body) {
+    if (auto* get = std::get_if<request::GetPoints>(&body)) remove_repeated(get->ids);
+    if (auto* search = std::get_if<request::QueryPoints>(&body)) ignore_offset_of_sample(*search);
     if (auto* batch = std::get_if<request::QueryBatch>(&body)) {
-        for (request::QueryPoints& each : batch->searches) prefer_larger(each);
+        for (request::QueryPoints& each : batch->searches) ignore_offset_of_sample(each);
     }
 }
 

@@ -11,7 +11,7 @@ namespace grape::rest {
 std::optional<HttpReply> check_qdrant_rules(const request::RequestBody& body);
 // A fusion without prefetches is an error. With `using`, Qdrant names that as the cause.
 std::optional<HttpReply> check_lone_fusion(const base::JsonValue& body);
-// In Qdrant, `dbsf` gives larger distances better scores.
-void fuse_as_qdrant(request::RequestBody& body);
+// In Qdrant, a repeated id gives one point, and a random sample has no offset.
+void read_as_qdrant(request::RequestBody& body);
 
 }  // namespace grape::rest

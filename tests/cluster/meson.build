@@ -1,6 +1,7 @@
 # Tests of clusters of real processes. tests/simulation/ tests the same decisions with far more faults.
 cluster_tests = {
   'accepted': files('accepted_in_shards_test.py'),
+  'corners': files('corners_test.py'),
   'erasure': files('erasure_test.py'),
   'growing': files('growing_test.py'),
   'nodes': files('nodes_test.py'),
@@ -19,7 +20,7 @@ cluster_tests = {
 # These send very large writes. With ThreadSanitizer, the requests time out if other tests share the cores.
 runs_alone = get_option('b_sanitize') == 'thread' ? ['nodes', 'resources'] : []
 foreach name, script : cluster_tests
-  suites = name in ['peers', 'shards'] ? ['server'] : ['server', 'slow', 'extra']
+  suites = name in ['corners', 'peers', 'shards'] ? ['server'] : ['server', 'slow', 'extra']
   test('cluster_' + name, from_path, args: ['pytest', script, has_sanitizer ? ['-m', 'not limits_memory'] : []],
     kwargs: with_server, is_parallel: name not in runs_alone, suite: suites, timeout: 200)
 endforeach

@@ -129,6 +129,12 @@ def name_of_alias(step, earlier):
     return with_error(step, status="GRAPE_E_INVALID") if is_alias and "error" in step else None
 
 
+def deletion_by_alias(step, earlier):
+    if step["call"] == "delete_collection" and name_of_alias({**step, "call": "create_collection"}, earlier):
+        return {"call": step["call"], "arguments": step["arguments"], "result": False}
+    return None
+
+
 def unknown_member(step, earlier):
     """The collection of this step does not exist, which the server finds after it has read the body."""
     if step["call"] == "count_points" and "colour" in step["arguments"]:
@@ -160,6 +166,7 @@ DIFFERENCES = [
     Difference(BOTH, "as in Qdrant, get_collection omits a datatype or memory that was not given", default_settings),
     Difference(REST, "as in Qdrant, get_collection has no model of a vector", model_of_vector),
     Difference(BOTH, "as in Qdrant, the name of an alias is invalid for a new collection", name_of_alias),
+    Difference(BOTH, "as in Qdrant, deleting a collection by its alias has no effect", deletion_by_alias),
     Difference(REST, "as in Qdrant, unknown members of a body are ignored", unknown_member),
     Difference(BOTH, "as in Qdrant, the elements of uint8 vectors are clamped", clamped_bytes),
     Difference(GRPC, "the result of a write has no number of points", count_of_points),

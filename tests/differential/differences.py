@@ -19,8 +19,6 @@ DIFFERENCES = [
     ("several checks in one condition", "2.8",
      "looks at the first one only; 2.8: they are OR-ed, but values_count, is_empty and is_null win",
      "gives local mode a `should` of one condition for each check"),
-    ("min_should without conditions", "2.8", "matches nothing; 2.8: an empty list matches everything",
-     "leaves that part out"),
     ("places off the globe", "2.8", "takes any finite lon and lat; 2.8: a geo value is a place",
      "has none in its data"),
     ("edges of polygons", "2.8", "rounds when it tests for them, so that a point on one may be inside",
@@ -76,7 +74,7 @@ def translate(tree, text_indexes, prefix=""):
         if name in tree:
             made[name] = [condition_of(one, text_indexes, prefix) for one in listed(tree[name])]
     part = tree.get("min_should")
-    if part and part["conditions"]:
+    if part:
         conditions = [condition_of(one, text_indexes, prefix) for one in part["conditions"]]
         made["min_should"] = models.MinShould(conditions=conditions, min_count=part["min_count"])
     return models.Filter(**made)

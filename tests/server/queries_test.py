@@ -39,7 +39,7 @@ def older_clients_get_their_version(folder):
             assert f'"version":"{version}"'.encode() in server.send("GET", "/", headers={"user-agent": agent}).body
 
 
-def dbsf_has_weights_and_prefers_larger_scores(folder):
+def dbsf_has_weights_and_prefers_smaller_distances(folder):
     def check(client):
         fill(client, "Euclid")
         vectors, weights, right = ([0, 1], [1, 0]), [3, 0.5], {}
@@ -47,7 +47,7 @@ def dbsf_has_weights_and_prefers_larger_scores(folder):
             found = scores(client, query=vector, limit=8)
             mean, deviation = statistics.mean(found.values()), statistics.stdev(found.values())
             for point, score in found.items():
-                right[point] = right.get(point, 0) + weight * (0.5 + (score - mean) / (6 * deviation))
+                right[point] = right.get(point, 0) + weight * (0.5 + (mean - score) / (6 * deviation))
         fused = scores(client, prefetch=[m.Prefetch(query=each, limit=8) for each in vectors], limit=30,
                        query=m.DbsfQuery(dbsf=m.Dbsf(weights=weights)))
         assert fused.keys() == right.keys()

@@ -49,7 +49,8 @@ request::QueryPoints first_group_round(const request::QueryGroups& request) {
     request::QueryPoints round = request.search;
     uint64_t candidates = 0;
     for (request::Prefetch& each : round.prefetch) {
-        each.limit = grown_limit(each.limit, request.group_size);
+        for_each_stage(
+            each, [&](auto& stage) { stage.limit = grown_limit(stage.limit, request.group_size); });
         candidates = std::min(candidates + each.limit, base::limits::result_count_max);
     }
     round.limit = std::max(kLimitMin, grown_limit(round.limit, request.group_size));

@@ -262,7 +262,7 @@ Status QueryPlanner::plan_order(const Request& request, const FieldPath& at, que
         if (fusion->kind == request::Fusion::Kind::rrf) {
             stage.order = query::ByRank{fusion->k, fusion->weights};
         } else {
-            stage.order = query::ByScaledScore{fusion->weights, fusion->prefers_larger.has_value()};
+            stage.order = query::ByScaledScore{fusion->weights};
         }
         return {};
     }

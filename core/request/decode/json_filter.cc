@@ -45,6 +45,12 @@ class FilterReader {
         GRAPE_ASSIGN(out->should, part(value, "should", at));
         GRAPE_ASSIGN(out->must_not, part(value, "must_not", at));
         GRAPE_ASSIGN(out->min_should, min_should(value, at));
+        // It matches nothing. A Filter ignores an empty clause, and the logs of clusters rely on
+        // that.
+        if (out->min_should && out->min_should->conditions.empty()) {
+            out->min_should.reset();
+            out->must_not.emplace_back(query::SubFilter{std::make_shared<query::Filter>()});
+        }
         --budget_.depth;
         return FilterPtr(std::move(out));
     }

@@ -83,7 +83,11 @@ Status read(const Json& value, const Place& place, std::vector<PointInput>& out,
 }
 
 Status read(const Json& value, const Place& place, std::vector<PointInput>& out, as::Columns) {
-    GRAPE_TRY(check_members(value, place.at, {"ids", "vectors", "payloads", "if_versions"}));
+    // To ignore these two slips would erase payloads, or drop a condition.
+    const bool has_slip = value.find("payload") != nullptr || value.find("if_version") != nullptr;
+    GRAPE_TRY(place.context.ignores_unknown && !has_slip
+                  ? expect_kind(value, JsonKind::object, place.at)
+                  : check_members(value, place.at, {"ids", "vectors", "payloads", "if_versions"}));
     GRAPE_ASSIGN(const Json* ids, require_member(value, "ids", place.at));
     const auto with = [&](std::string_view name, const auto& read) -> Status {
         const Json* column = find_member(value, name);

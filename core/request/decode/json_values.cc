@@ -205,7 +205,9 @@ Status read(const Json& value, const Place& place, std::vector<NamedVector>& out
 Status read(const Json& value, const Place& place, OrderBy& out) {
     if (value.is(JsonKind::string))
         return from_text(value.as_string(), place.at, out.key, as::Path{});
-    GRAPE_TRY(check_members(value, place.at, {"key", "direction", "start_from"}));
+    GRAPE_TRY(place.context.ignores_unknown
+                  ? expect_kind(value, JsonKind::object, place.at)
+                  : check_members(value, place.at, {"key", "direction", "start_from"}));
     GRAPE_ASSIGN(const Json* key, require_member(value, "key", place.at));
     GRAPE_TRY(read(*key, {FieldPath(place.at, "key"), place.context}, out.key, as::Path{}));
     if (const Json* direction = find_member(value, "direction")) {

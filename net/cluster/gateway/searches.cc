@@ -194,8 +194,7 @@ Result<Found> fuse(const Sharded& shards, const QueryPoints& request,
     for (const query::Hit& hit :
          fusion.kind == request::Fusion::Kind::rrf
              ? query::fuse_ranks(inputs.rankings, fusion.k, fusion.weights, inputs)
-             : query::fuse_scores(inputs.rankings, inputs, fusion.weights,
-                                  fusion.prefers_larger.has_value())) {
+             : query::fuse_scores(inputs.rankings, inputs, fusion.weights)) {
         if (request.score_threshold && hit.score < *request.score_threshold) break;
         out.points.emplace_back().point.id = inputs.ids[hit.row];
         out.points.back().score = hit.score;

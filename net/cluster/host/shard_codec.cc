@@ -178,16 +178,6 @@ namespace {
 
 // Restores the defaults of version 0.3, which apply until the upgrade is finished.
 void use_old_defaults(request::RequestBody& body) {
-    const auto restore = [](auto& search, const auto& again) -> void {
-        if (auto* fusion = std::get_if<request::Fusion>(&search.query))
-            fusion->prefers_larger.reset();
-        for (request::Prefetch& each : search.prefetch) again(each, again);
-    };
-    if (auto* search = std::get_if<request::QueryPoints>(&body)) restore(*search, restore);
-    if (auto* groups = std::get_if<request::QueryGroups>(&body)) restore(groups->search, restore);
-    if (auto* batch = std::get_if<request::QueryBatch>(&body)) {
-        for (request::QueryPoints& each : batch->searches) restore(each, restore);
-    }
     auto* index = std::get_if<request::CreateFieldIndex>(&body);
     if (index != nullptr && std::exchange(index->schema.keeps_token_version, std::nullopt))
         index->schema.text.version.reset();

@@ -296,7 +296,7 @@ TEST(PayloadCheck, joins_conditions) {
     using base::cat;
     EXPECT_TRUE(matches("{}", payload));
     EXPECT_TRUE(matches(R"({"must":[],"should":[],"must_not":[]})", payload));
-    EXPECT_TRUE(matches(R"({"min_should":{"conditions":[],"min_count":2}})", payload));
+    EXPECT_FALSE(matches(R"({"min_should":{"conditions":[],"min_count":2}})", payload));
     EXPECT_TRUE(matches(cat(R"({"must":[)", yes, "]}"), payload));
     EXPECT_FALSE(matches(cat(R"({"must":[)", yes, ",", no, "]}"), payload));
     EXPECT_TRUE(matches(cat(R"({"should":[)", no, ",", yes, "]}"), payload));

@@ -9,7 +9,7 @@ constexpr std::string_view kVectors = R"({"vectors":{"size":2,"distance":"Dot"}}
 TEST_F(Rest, a_missing_collection_is_named_in_qdrants_words) {
     const std::string text = "404 Not found: Collection `none` doesn't exist!";
     EXPECT_EQ(error("GET", "/collections/none"), text);
-    EXPECT_EQ(error("GET", "/collections/none/aliases"), text);
+    EXPECT_EQ(result("GET", "/collections/none/aliases"), R"({"aliases":[]})");
     EXPECT_EQ(error("PUT", "/collections/none/points", R"({"points":[]})"), text);
     EXPECT_EQ(error("POST", "/collections/none/points/query", R"({"query":[1]})"), text);
     EXPECT_EQ(result("GET", "/collections/none/exists"), R"({"exists":false})");

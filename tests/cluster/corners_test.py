@@ -1,0 +1,85 @@
+"""Tests unusual requests of Qdrant's REST API, on a single server and on a cluster with several shards."""
+
+import itertools
+
+import pytest
+from cluster_support import Cluster
+from server_support import Server
+
+IDS = range(12)
+
+
+@pytest.fixture(scope="module", params=["single", "cluster"])
+def server(request, tmp_path_factory):
+    folder = str(tmp_path_factory.mktemp("corners"))
+    with Server(folder) if request.param == "single" else Cluster(folder, 1) as started:
+        yield started if request.param == "single" else started[1]
+
+
+@pytest.fixture
+def send(server):
+    def to_collection(method, path, body=None):
+        return server.send(method, f"/collections/c/{path}".rstrip("/"), body)
+
+    assert to_collection("PUT", "", {"vectors": {"size": 1, "distance": "Dot"}, "shard_number": 2}).result
+    points = [{"id": i, "vector": [i], "payload": {"n": i, "pair": i // 2, "parts": [{}]}} for i in IDS]
+    assert to_collection("PUT", "points", {"points": points}).result
+    yield to_collection
+    assert to_collection("DELETE", "").result
+
+
+def test_min_should_without_conditions_matches_nothing(send):
+    none = {"min_should": {"conditions": [], "min_count": 1}}
+    for condition, count in ((none, 0), ({"must_not": none}, len(IDS)), ({"should": [none, {"has_id": [1]}]}, 1),
+                             ({"must": {"nested": {"key": "parts", "filter": none}}}, 0)):
+        assert send("POST", "points/count", {"filter": condition}).result["count"] == count
+    assert send("POST", "points/delete", {"filter": none}).result["points"] == 0
+
+
+def test_a_missing_vector_erases_none(send):
+    upserts = [{"points": [{"id": 1, **more}]} for more in ({}, {"vector": None}, {"vectors": [2]})]
+    upserts += [{"batch": {"ids": [1], **more}} for more in ({}, {"vectors": None}, {"vector": [[2]]})]
+    for upsert, in_batch in itertools.product(upserts, (False, True)):
+        reply = (send("POST", "points/batch", {"operations": [{"upsert": upsert}]}) if in_batch
+                 else send("PUT", "points", upsert))
+        assert reply.status == 400 and b"erase that of point 1" in reply.body
+    for skips in ({"update_mode": "insert_only"}, {"update_filter": {"must": {"has_id": [2]}}}):
+        assert send("PUT", "points", upserts[0] | skips).result["points"] == 0
+    assert send("GET", "points/1").result["vector"] == [1]
+    for points in ([{"id": 50}], [{"id": 50}, {"id": 1, "vector": {}}]):
+        assert send("PUT", "points", {"points": points}).result["points"] == len(points)
+    assert send("GET", "points/1").result["vector"] == {}
+
+
+def test_a_repeated_id_gives_one_point(send):
+    assert [each["id"] for each in send("POST", "points", {"ids": [7, 2, 7, 5, 2]}).result] == [7, 2, 5]
+
+
+def test_a_sample_has_no_offset(send):
+    search = {"query": {"sample": "random"}, "limit": len(IDS), "offset": 5}
+    assert len(send("POST", "points/query", search).result["points"]) == len(IDS)
+    assert len(send("POST", "points/query/batch", {"searches": [search]}).result[0]["points"]) == len(IDS)
+
+
+def test_groups_enlarge_prefetches_at_each_depth(send):
+    inner = {"query": [1], "limit": 6}
+    search = {"query": [-1], "prefetch": {"query": [-1], "prefetch": inner}, "group_by": "pair", "group_size": 2}
+    assert send("POST", "points/query/groups", search | {"limit": 1}).result["groups"][0]["id"] == 0
+
+
+def test_unknown_members_are_ignored_and_old_names_work(send):
+    assert send("PUT", "index", {"field_name": "n", "field_type": "integer"}).result
+    upsert = {"batch": {"ids": [20], "vectors": [[1]], "payloads": [{"n": -1}], "x": 1}}
+    assert send("POST", "points/batch", {"operations": [{"x": 1, "upsert": upsert}]}).result
+    assert send("POST", "points/scroll", {"order_by": {"key": "n", "x": 1}}).result["points"][0]["id"] == 20
+    for wrong in ({"x": 1}, {"x": 1, "y": 2}, {"upsert": {"batch": upsert["batch"] | {"payload": [{}]}}},
+                  {"upsert": upsert, "delete": {"points": [20]}}):
+        assert send("POST", "points/batch", {"operations": [wrong]}).status == 400
+
+
+def test_aliases_of_nothing_and_deletions_by_alias_are_no_errors(server, send):
+    assert server.send("GET", "/collections/missing/aliases").result == {"aliases": []}
+    actions = [{"create_alias": {"collection_name": "c", "alias_name": "other"}}]
+    assert server.send("POST", "/collections/aliases", {"actions": actions}).result
+    assert server.send("DELETE", "/collections/other").result is False
+    assert send("GET", "aliases").result["aliases"][0]["alias_name"] == "other"
