@@ -23,6 +23,8 @@ in_debian() {
     # Package managers reach their registries as they do here: with the same settings, certificates and proxies.
     mirror=$(apt-get indextargets --format '$(ORIGIN) $(SITE)' 'Created-By: Packages' |
         awk '$1 == "Debian" && !/security/ && !mirror { mirror = $2 } END { print mirror }')
+    # An installation of ca-certificates makes /etc/ssl/certs again, with the local certificates.
+    [ ! -d /usr/local/share/ca-certificates ] || hooks+=('copy-in /usr/local/share/ca-certificates /usr/local/share')
     apt-config dump Acquire > "$STAGE/apt.conf"
     for file in .npmrc .cargo/config.toml .m2/settings.xml .config/go/env .config/pip/pip.conf; do
         if [ -f "$HOME/$file" ]; then
