@@ -18,7 +18,8 @@ block() {
 in_debian() {
     local packages=$1 codename=${DEBIAN:-bookworm} mirror file
     local keyring=/usr/share/keyrings/debian-archive-keyring.gpg
-    local -a hooks=('mkdir -p "$1/etc/ssl" "$1/test"' 'copy-in /etc/ssl/certs /etc/ssl')
+    local -a hooks=('mkdir -p "$1/etc/ssl" "$1/test"' 'copy-in /etc/ssl/certs /etc/ssl'
+        'echo "127.0.0.1 localhost $(uname -n)" >>"$1/etc/hosts"')
     shift
     # Package managers reach their registries as they do here: with the same settings, certificates and proxies.
     mirror=$(apt-get indextargets --format '$(ORIGIN) $(SITE)' 'Created-By: Packages' |
