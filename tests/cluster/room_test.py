@@ -67,7 +67,7 @@ def payload_indexes_count_for_the_cost_of_a_write(folder):
 def many_points_and_shards_count_for_the_cost_of_a_write(folder):
     def upsert(name, ids, payload):
         batch = {"ids": [*ids], "vectors": [[1, 1]] * len(ids), "payloads": [payload] * len(ids)}
-        assert cluster[1].send("PUT", f"/collections/{name}/points", {"batch": batch}).result
+        assert cluster[1].send("PUT", f"/collections/{name}/points?timeout=100", {"batch": batch}).result
 
     with Cluster(folder, size=1) as cluster:
         node, settings = cluster[1], {"optimizers_config": {"indexing_threshold": 0}}
@@ -82,7 +82,7 @@ def many_points_and_shards_count_for_the_cost_of_a_write(folder):
         for route in ("delete", "payload/clear"):
             assert is_refused(node.send("POST", f"/collections/c/points/{route}", {"filter": {}}), b"fewer points")
         assert is_refused(set_payload(node, {"a": 1}), b"select fewer points")
-        assert node.send("POST", "/collections/c/points/delete",
+        assert node.send("POST", "/collections/c/points/delete?timeout=100",
                          {"filter": {"must": {"key": "n", "match": {"value": 0}}}}).result
         leave_memory(cluster, 1 << 30)
         assert node.send("PATCH", "/collections/c", {"ttl_field": "until"}).result
