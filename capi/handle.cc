@@ -49,7 +49,7 @@ constexpr uint64_t kTag = 9;
 constexpr uint64_t kGenerationMask = (uint64_t{1} << kGenerationBits) - 1;
 static_assert(kSlotCount == 1u << kSlotBits);
 
-// It depends on an address, so that another copy of the library refuses the handles of this one.
+// The magic number depends on an address, so that other copies of the library refuse our handles.
 uint64_t magic_bits() {
     const uint64_t place = reinterpret_cast<uintptr_t>(slots) / sizeof(slots);
     return kWide ? (0x4000 | (place & 0x3fff)) << 48 : 0;

@@ -40,7 +40,7 @@ struct Libcrypto {
     const Digest* sha_256;
 };
 
-// The program may have told libcrypto to free its data in exit(). That waits while a use exists.
+// OpenSSL's cleanup, which exit() may run, waits up to two seconds for all LibcryptoUse objects.
 struct EndUse {
     void operator()(const Libcrypto* library) const;
 };

@@ -10,7 +10,7 @@
 //     next one gets its first frame.
 //  4. No other log with data is replayed. It is obsolete, or from another state, such as the one
 //     that a backup was copied over. Only LevelDB knows which, so opening fails when it reads one.
-//  5. No file is changed until all files have been checked.
+//  5. No file is changed until rules 1 to 3 have been checked for all files.
 //
 // Not thread-safe: call this before any other use of the store.
 #pragma once

@@ -45,8 +45,8 @@ class FilterReader {
         GRAPE_ASSIGN(out->should, part(value, "should", at));
         GRAPE_ASSIGN(out->must_not, part(value, "must_not", at));
         GRAPE_ASSIGN(out->min_should, min_should(value, at));
-        // It matches nothing. A Filter ignores an empty clause, and the logs of clusters rely on
-        // that.
+        // An empty min_should matches nothing. query::Filter must go on ignoring an empty clause,
+        // because a cluster replays old logs. So this adds a condition that is never true.
         if (out->min_should && out->min_should->conditions.empty()) {
             out->min_should.reset();
             out->must_not.emplace_back(query::SubFilter{std::make_shared<query::Filter>()});
