@@ -16,6 +16,7 @@ import re
 import subprocess
 import sys
 import tempfile
+import time
 import urllib.parse
 
 from comparison import Comparison
@@ -53,6 +54,12 @@ class Database:
         return self.call(self.grape.grape_request, encoding, text, ctypes.c_size_t(len(text)), None,
                          ctypes.c_size_t(0))
 
+    def request_until_error(self, encoding, request):
+        end = time.monotonic() + 60
+        while isinstance(reply := self.request(encoding, request), bytes):
+            assert time.monotonic() < end, f"{request} does not fail"
+        return reply
+
     def rest(self, call, arguments):
         method, path = route_of(call)
         body = dict(arguments)
@@ -88,7 +95,8 @@ def run_case(library, steps):
         found = {"rest": databases["rest"].rest(call, arguments)} if call in ROUTES else {}
         if call not in ("open", "close", "backup", "get_point"):
             for form, encoding in (("flatbuffers", JSON if call == "begin_transaction" else MIXED), ("json", JSON)):
-                reply = databases[form].request(encoding, request_of(step, arguments, transactions[form]))
+                send = databases[form].request_until_error if step.get("until_error") else databases[form].request
+                reply = send(encoding, request_of(step, arguments, transactions[form]))
                 found[form] = reply.decode() if encoding == JSON and isinstance(reply, bytes) else reply
                 if call == "begin_transaction" and isinstance(reply, bytes):
                     transactions[form][step.get("transaction")] = json.loads(reply)["result"]["transaction"]
