@@ -62,8 +62,8 @@ Status show_keys(reply::ScrollReply& page, request::ScrollPoints scroll, const E
             if (shower.show(each)) page.points.push_back(std::move(each));
         }
         if (page.points.size() > scroll.limit) {
-            next = page.points[scroll.limit].id;
-            page.points.resize(scroll.limit);
+            next = page.points[static_cast<size_t>(scroll.limit)].id;
+            page.points.resize(static_cast<size_t>(scroll.limit));
             return {};
         }
         if (!next || (page.points.size() == scroll.limit && *next >= *scroll.offset)) break;
