@@ -35,10 +35,12 @@ Status back_up(const grape_db* db, const char* path, const grape_backup_options*
     }
     GRAPE_ASSIGN(const std::string absolute, absolute_path(path));
     GRAPE_ASSIGN(const std::string key, read_key(known.key));
-    OperationOf<BackUp> operation(absolute.c_str(), known.collection,
-                                  key.empty() ? nullptr : key.c_str(), known.progress != nullptr,
-                                  known.progress, known.progress_ctx);
-    return perform(db, operation);
+    GRAPE_ASSIGN(const Call call, Call::enter(db));
+    shared::Stopper stopper(call.session());
+    OperationOf<BackUp> operation(
+        absolute.c_str(), known.collection, key.empty() ? nullptr : key.c_str(),
+        known.progress != nullptr || stopper.can_stop(), known.progress, known.progress_ctx);
+    return call.session().run(operation, stopper);
 }
 
 }  // namespace

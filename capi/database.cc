@@ -57,6 +57,8 @@ Result<engine::OpenOptions> engine_options(const char* path, const grape_open_op
     options.memory_bytes_max = given.memory_bytes_max;
     if (given.group_delay_ms != 0) options.group_delay_ms = given.group_delay_ms;
     GRAPE_ASSIGN(options.key, read_key(given.key));
+    options.has_low_priority = (given.flags & GRAPE_OPEN_LOW_PRIORITY) != 0;
+    options.build_threads_max = given.build_threads_max;
     options.warm_up = (given.flags & GRAPE_OPEN_WARM_UP) != 0;
     if (given.on_state == nullptr) return options;
     options.on_state = [on_state = given.on_state, ctx = given.log_ctx](engine::State state) {
@@ -70,14 +72,19 @@ uint32_t submit_waiting_max(const grape_open_options& given) {
 }
 
 // The pool starts its threads when requests are submitted, so an unused pool costs nothing.
-std::unique_ptr<base::ThreadPool> make_pool(const grape_open_options& given) {
+void make_pools(const grape_open_options& given, OpenDatabase& opened) {
     base::ThreadPool::Options options;
     options.threads_max =
         given.submit_threads_max != 0
             ? given.submit_threads_max
             : std::min(base::system::usable_machine().cores, base::limits::submit_threads_max);
     options.waiting_max = submit_waiting_max(given);
-    return std::make_unique<base::ThreadPool>(std::move(options));
+    opened.pool = std::make_unique<base::ThreadPool>(options);
+    if (given.submit_threads_max != 0 || !base::system::kHasThreads) return;
+    constexpr uint32_t kSlowThreadsMin = 64;  // embedders often wait for a service
+    options.threads_max = std::max(options.threads_max, kSlowThreadsMin);
+    options.ticket_offset = uint64_t{1} << 52;  // exact in JavaScript
+    opened.slow_pool = std::make_unique<base::ThreadPool>(options);
 }
 
 Status open(const char* path, const grape_open_options* given, const grape_open_options& copy,
@@ -91,7 +98,7 @@ Status open(const char* path, const grape_open_options* given, const grape_open_
     opened->process = base::system::process_id();
     opened->close_timeout_ms = copy.close_timeout_ms;
     opened->completions = std::make_unique<CompletionQueue>(submit_waiting_max(copy));
-    opened->pool = make_pool(copy);
+    make_pools(copy, *opened);
     GRAPE_ASSIGN(opened->session, shared::Session::open(std::move(options), make_operation));
     *out = claim.publish(std::move(opened));
     return {};
@@ -132,5 +139,15 @@ grape_status grape_close(grape_db* db, grape_error* error) noexcept {
         if (db == nullptr) return {};
         GRAPE_ASSIGN(grape::capi::Call call, grape::capi::Call::enter(db));
         return call.close();
+    });
+}
+
+grape_status grape_release_memory(grape_db* db, grape_error* error) noexcept {
+    return grape::capi::guard(error, [&]() -> Status {
+        GRAPE_ASSIGN(const grape::capi::Call call, grape::capi::Call::enter(db));
+        grape::engine::Database* const database = call.session().database();
+        Status released = database == nullptr ? Status() : database->release_memory();
+        grape::base::system::release_free_memory();
+        return released;
     });
 }

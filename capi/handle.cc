@@ -204,21 +204,30 @@ base::ThreadPool& Call::pool() const {
     return *slots[slot_].open->pool;
 }
 
+base::ThreadPool& Call::slow_pool() const {
+    const OpenDatabase& open = *slots[slot_].open;
+    return open.slow_pool != nullptr ? *open.slow_pool : *open.pool;
+}
+
 Status Call::close() {
     Slot& slot = slots[slot_];
-    if (pool().is_own_thread()) {
+    if (pool().is_own_thread() || slow_pool().is_own_thread()) {
         return Status::make_invalid("db: a completion callback must not close its own database");
     }
     if (slot.open->close_timeout_ms != 0 && session().database() != nullptr) {
         session().stop_reads();
         GRAPE_TRY(session().database()->wait_for_requests(slot.open->close_timeout_ms));
     }
+    if (shared::Stopper::is_inside(session()))
+        return Status::make_invalid("db: a callback must not close its own database");
     if (!start_closing(slot)) return closed();
     completions().close();
     // Requests that run in the pool use the database but are not counted as calls, so wait for
     // both. Close the pool first, because that cancels the queued requests.
     session().stop_reads();
+    slow_pool().refuse();
     pool().close();
+    slow_pool().close();
     wait_for_last(slot);
     const std::unique_ptr<OpenDatabase> open(std::exchange(slot.open, nullptr));
     const uint32_t current = generation(slot.word.load(std::memory_order_relaxed));

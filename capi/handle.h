@@ -46,8 +46,10 @@ struct OpenDatabase {
     std::unique_ptr<shared::Session> session;
     std::unique_ptr<CompletionQueue> completions;  // results for grape_poll()
     std::unique_ptr<base::ThreadPool> pool;        // runs requests of grape_submit()
-    int process = 0;                               // process id of the opener
-    uint64_t close_timeout_ms = 0;                 // 0: no limit
+    // For those with texts, and for long maintenance. Null if the program has limited the pool.
+    std::unique_ptr<base::ThreadPool> slow_pool;
+    int process = 0;                // process id of the opener
+    uint64_t close_timeout_ms = 0;  // 0: no limit
 };
 
 // A slot reserved for a database that is being opened. The destructor frees the slot unless
@@ -79,9 +81,10 @@ class Call {
     embed::Models& models() const;
     CompletionQueue& completions() const;
     base::ThreadPool& pool() const;
+    base::ThreadPool& slow_pool() const;
     // Rejects new calls, ends waiting calls of grape_poll(), cancels submitted requests that
     // have not started, ends running reads, waits for other calls and closes the database. The
-    // object must not be used afterwards. Returns Code::invalid if called from a task of the pool,
+    // object must not be used afterwards. Returns Code::invalid if called from a callback,
     // which would wait for itself, and Code::busy if requests still run after `close_timeout_ms`.
     base::Status close();
 

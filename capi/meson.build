@@ -6,7 +6,7 @@ capi_sources = files(
   'rest.cc', 'simple_read.cc', 'simple_write.cc', 'submit.cc', 'texts.cc', 'version.cc',
   'deprecated_functions.cc', 'deprecated/old_error.cc',
   'shared/connection.cc', 'shared/operation.cc', 'shared/protocol.cc', 'shared/server.cc',
-  'shared/session.cc', 'shared/wire.cc',
+  'shared/session.cc', 'shared/stopper.cc', 'shared/wire.cc',
   'arrow/column.cc', 'arrow/read.cc', 'arrow/table_builder.cc', 'arrow/upsert.cc',
 )
 # What grape_build_info() says about the options.

@@ -69,7 +69,16 @@ class OperationOf final : public shared::Operation {
         if constexpr (requires { call.may_write(); }) return call.may_write();
         return false;
     }
+    bool can_be_left() const override {
+        if constexpr (requires { call.can_be_left(); }) return call.can_be_left();
+        return !may_write();
+    }
     base::Status run(shared::Runner& runner) override { return call.run(runner); }
+    bool has_progress() const override {
+        return requires {
+            call.progress(0, 0);
+        };
+    }
     bool report(uint64_t done, uint64_t total) override {
         if constexpr (requires { call.progress(done, total); }) return call.progress(done, total);
         return true;
@@ -88,7 +97,8 @@ class OperationOf final : public shared::Operation {
 // Runs the operation on the database of the handle.
 inline base::Status perform(const grape_db* db, shared::Operation& operation) {
     GRAPE_ASSIGN(const Call call, Call::enter(db));
-    return call.session().run(operation);
+    shared::Stopper stopper(call.session());
+    return call.session().run(operation, stopper);
 }
 
 // Creates the operation with this number, without arguments. Returns null if there is none.

@@ -12,7 +12,8 @@ using base::Status;
 
 constexpr uint64_t kFlags = GRAPE_OPEN_MUST_EXIST | GRAPE_OPEN_IN_MEMORY |
                             GRAPE_OPEN_NO_BACKGROUND | GRAPE_OPEN_NO_AUTOMATIC_INDEXES |
-                            GRAPE_OPEN_SHARED | GRAPE_OPEN_WARM_UP | GRAPE_OPEN_READ_ONLY;
+                            GRAPE_OPEN_SHARED | GRAPE_OPEN_WARM_UP | GRAPE_OPEN_READ_ONLY |
+                            GRAPE_OPEN_LOW_PRIORITY;
 
 Status check_limit(uint32_t value, uint64_t max, std::string_view field) {
     if (value <= max) return {};

@@ -45,6 +45,14 @@ bool SendRequest::may_write() const {
     return decode(message, MessageLife::outlives_request, decoded).ok() && writes(decoded.request);
 }
 
+bool SendRequest::can_be_left() const {
+    Decoded decoded;
+    if (!decode(message, MessageLife::outlives_request, decoded).ok()) return true;
+    // A transaction would stay in use.
+    return decoded.request.transaction == 0 &&
+           (engine::is_read(decoded.request) || engine::is_long_maintenance(decoded.request));
+}
+
 // Sends the rows without the gaps between them.
 void SendRequest::pass_blobs(shared::Writer& out) const {
     out.number(message.blob_count);

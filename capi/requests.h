@@ -24,6 +24,7 @@ struct SendRequest {
     base::Status run(shared::Runner& runner);
     base::Result<bool> compute_vectors();
     bool may_write() const;
+    bool can_be_left() const;
     void arguments(auto& wire) {
         wire.number(message.encoding);
         wire.number(message.size);
@@ -83,7 +84,7 @@ struct BackUp {
     base::Status run(shared::Runner& runner) const;
     bool may_write() const { return true; }  // the copy
     bool progress(uint64_t done, uint64_t total) const {
-        return report(report_ctx, done, total) == 0;
+        return report == nullptr || report(report_ctx, done, total) == 0;
     }
     void arguments(auto& wire) {
         wire.text(path);

@@ -82,16 +82,19 @@ class SubmittedRequest final : public base::ThreadPool::Task {
         if (database != nullptr) {
             decoded_->memory = database->hold_memory();
             GRAPE_TRY(decode(message, MessageLife::may_end_first, *decoded_));
-            is_read_ = is_stoppable_ = engine::is_read(decoded_->request);
+            classify(decoded_->request);
             return {};
         }
         GRAPE_TRY(decode(message, MessageLife::outlives_request, *decoded_));
+        classify(decoded_->request);
         decoded_.reset();
         text_.assign(message.data, message.size);
         blobs_.assign(message.blobs, message.blobs + message.blob_count);
         message_ = {message.encoding, text_.data(), text_.size(), blobs_.data(), blobs_.size()};
         return {};
     }
+
+    bool is_slow() const { return is_slow_; }
 
     void run() noexcept override {
         grape_error error = GRAPE_ERROR_INIT;
@@ -121,18 +124,26 @@ class SubmittedRequest final : public base::ThreadPool::Task {
     }
 
   private:
+    void classify(request::Request& request) {
+        const bool is_long = engine::is_long_maintenance(request);
+        is_read_ = is_stoppable_ = is_long || engine::is_read(request);
+        is_slow_ = is_long || !embed::Documents(request.body).empty();
+    }
+
     Status run_decoded(grape_buffer* out) {
+        shared::Stopper stopper(session_, &is_cancelled_);
         TextVectors texts{&models_};
         GRAPE_TRY(
             texts.fill(decoded_->request.body, *session_.database(), decoded_->memory).status());
         GRAPE_ASSIGN(const reply::Reply reply,
-                     session_.database()->execute(decoded_->request, &is_cancelled_));
+                     session_.database()->execute(decoded_->request, &is_cancelled_,
+                                                  is_read_ && is_slow_ ? &stopper : nullptr));
         return encode_or_say_done(reply, message_.encoding, out);
     }
 
     Status run_message(grape_buffer* out) {
         OperationOf<SendRequest> operation(message_, true);
-        GRAPE_TRY(run_with_texts(session_, models_, operation));
+        GRAPE_TRY(run_with_texts(session_, models_, operation, &is_cancelled_));
         operation.call.reply.move_to(out);
         return {};
     }
@@ -147,7 +158,8 @@ class SubmittedRequest final : public base::ThreadPool::Task {
     const embed::Models& models_;
     Completion completion_;
     std::optional<Decoded> decoded_;
-    bool is_read_ = false;                   // and runs in this process
+    bool is_read_ = false;  // or maintenance that can end early
+    bool is_slow_ = false;
     std::atomic<bool> is_stoppable_{false};  // a read without a result
     std::atomic<bool> is_cancelled_{false};
     Message message_;  // to be sent to another process; points to the next two members
@@ -162,12 +174,13 @@ Status submit(grape_db* db, const Message& message, Completion&& completion, uin
         std::make_unique<SubmittedRequest>(call.session(), call.models(), std::move(completion));
     GRAPE_TRY(task->read(message));
     uint64_t unwanted = 0;
-    return call.pool().submit(std::move(task), ticket == nullptr ? &unwanted : ticket);
+    base::ThreadPool& pool = task->is_slow() ? call.slow_pool() : call.pool();
+    return pool.submit(std::move(task), ticket == nullptr ? &unwanted : ticket);
 }
 
 Status cancel(grape_db* db, uint64_t ticket) {
     GRAPE_ASSIGN(const Call call, Call::enter(db));
-    if (call.pool().cancel(ticket)) return {};
+    if (call.pool().cancel(ticket) || call.slow_pool().cancel(ticket)) return {};
     return Status::make_not_found("ticket: request ", ticket,
                                   " cannot be cancelled (finished, or a running write)")
         .with_detail(base::Detail::request);

@@ -35,14 +35,15 @@ struct TextVectors {
 // call has its result already.
 template <typename Operation>
 base::Status run_with_texts(shared::Session& session, const embed::Models& models,
-                            Operation& operation) {
+                            Operation& operation, const std::atomic<bool>* cancelled = nullptr) {
+    shared::Stopper stopper(session, cancelled);
     TextVectors& texts = operation.call.texts;
     texts.models = &models;
-    GRAPE_TRY(session.run(operation));
+    GRAPE_TRY(session.run(operation, stopper));
     if (!texts.are_missing) return {};
     texts.are_missing = false;
     GRAPE_ASSIGN(const bool is_ready, operation.call.compute_vectors());
-    return is_ready ? session.run(operation) : base::Status();
+    return is_ready ? session.run(operation, stopper) : base::Status();
 }
 
 }  // namespace grape::capi

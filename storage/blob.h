@@ -110,6 +110,7 @@ class BlobStore {
     // Whether blobs can be `cached`. Encrypted ones cannot; open() treats that placement as `cold`.
     virtual bool can_map() const { return true; }
     virtual CacheCounts cache_counts() const { return {}; }
+    virtual void clear_cache() {}
     // Returns the bytes that have left the cache.
     virtual size_t resize_cache(size_t /*bytes_max*/) noexcept { return 0; }
     virtual base::Result<std::shared_ptr<Blob>> open(const BlobIdentity& identity, BlobKind kind,

@@ -6,16 +6,16 @@ storage_sources = files(
   'blobs/blob_placements.cc', 'blobs/blob_store.cc', 'blobs/blob_writer.cc', 'blobs/block_cache.cc', 'crypto/key.cc',
   'crypto/keyring.cc', 'crypto/keys_file.cc', 'crypto/libcrypto.cc', 'crypto/master_key.cc', 'crypto/pkcs11.cc',
   'directory/directory.cc', 'directory/directory_format.cc', 'directory/directory_keys.cc',
-  'directory/directory_lock.cc', 'salvage/leveldb_records.cc', 'salvage/store_remains.cc',
+  'directory/directory_lock.cc', 'salvage/store_remains.cc', 'stores/disk_reserve.cc', 'stores/leveldb_instance.cc',
   'stores/encrypted_store.cc', 'stores/leveldb_cache.cc', 'stores/leveldb_store.cc', 'stores/memory_store.cc',
   'upgrade/old_directory.cc', 'upgrade/old_records.cc', 'vlog/checksum_stream.cc', 'vlog/direct_writer.cc',
-  'vlog/log_disk.cc', 'vlog/log_format.cc', 'vlog/log_memory.cc', 'vlog/log_scan.cc',
+  'vlog/log_disk.cc', 'vlog/log_format.cc', 'vlog/log_memory.cc', 'vlog/log_scan.cc', 'heap_trimmer.cc',
 )
 storage_env_sources = files(
   'env/background.cc', 'env/current_file.cc', 'env/env_context.cc', 'env/file_kind.cc', 'env/frame_codec.cc',
   'env/frame_file.cc', 'env/frame_reader.cc', 'env/leveldb_mutex.cc', 'env/lost_ranges.cc', 'env/page_codec.cc',
   'env/page_file.cc', 'env/read_only_env.cc', 'env/recovery.cc', 'env/store_env.cc', 'env/table_blocks.cc',
-  'env/table_survey.cc',
+  'env/table_survey.cc', 'env/file_numbers.cc', 'env/leveldb_records.cc',
 )
 # gcc cannot inline xxHash's functions with -Og.
 xxhash_args = get_option('optimization') == 'g' ? ['-DXXH_NO_INLINE_HINTS=1'] : []

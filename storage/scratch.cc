@@ -34,6 +34,15 @@ Result<std::unique_ptr<ScratchMemory>> ScratchMemory::create(const base::Path& d
     return made;
 }
 
+void ScratchMemory::remove_leftovers(const base::Path& directory) {
+    const auto names = base::list_directory(directory, nullptr);
+    if (!names.ok()) return;
+    for (const std::string& name : *names) {
+        if (name.starts_with("scratch-"))
+            static_cast<void>(base::remove_file(directory / name, nullptr));
+    }
+}
+
 Result<std::unique_ptr<ScratchMemory>> ScratchMemory::create_without_file(size_t size_bytes) {
     std::unique_ptr<ScratchMemory> made(new ScratchMemory(size_bytes));
     made->data_ = base::system::allocate_pages(size_bytes, false);

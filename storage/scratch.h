@@ -23,6 +23,8 @@ class ScratchMemory {
                                                                size_t size_bytes);
     // Uses ordinary memory instead, for data that must not reach the disk.
     static base::Result<std::unique_ptr<ScratchMemory>> create_without_file(size_t size_bytes);
+    // Deletes the files that a power failure has left.
+    static void remove_leftovers(const base::Path& directory);
     ~ScratchMemory();
     ScratchMemory(const ScratchMemory&) = delete;
     ScratchMemory& operator=(const ScratchMemory&) = delete;

@@ -52,6 +52,7 @@ void WriteBatch::append(const WriteBatch& other) {
     // `other` may be this batch: std::string::append() allows its own contents as the source.
     data_.append(other.data_);
     count_ += other.count_;
+    adds_data = adds_data || other.adds_data;
 }
 
 void WriteBatch::for_each(const std::function<void(std::string_view, std::string_view)>& put,

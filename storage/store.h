@@ -42,6 +42,9 @@ class WriteBatch {
                   const std::function<void(std::string_view)>& remove) const;
     void append(const WriteBatch& other);
 
+    // On a full disk, such a batch is refused first, so that deletions still have room.
+    bool adds_data = false;
+
   private:
     std::string data_;  // per entry: kind, key length, key, value length, value
     size_t count_ = 0;
@@ -79,7 +82,7 @@ class Store {
     // size, without the most recent writes and with deleted entries that are not compacted yet.
     virtual base::Result<uint64_t> estimate_bytes(std::string_view prefix) const = 0;
     // After Code::unknown_outcome, the batch may or may not be present when the store is reopened.
-    // After Code::nomem, nothing was written.
+    // After Code::nomem or a shortage, nothing was written, and later writes can succeed.
     virtual base::Status write(const WriteBatch& batch, Sync sync) = 0;
     // Makes all earlier writes durable, including those written with Sync::no.
     virtual base::Status sync() = 0;
@@ -102,9 +105,9 @@ class Store {
     virtual base::Result<std::vector<uint64_t>> unused_files() { return std::vector<uint64_t>(); }
     // Returns ok, or the failure that stopped all writes.
     virtual base::Status health() const = 0;
-    // Returns Code::readonly, like all later writes, if another program has overwritten the files.
-    // write() checks this too.
-    virtual base::Status check_not_overwritten() { return {}; }
+    // Call this before new data goes to other files. Fails if a batch that `adds_data` would, for
+    // example because the disk is full or another program has overwritten the files.
+    virtual base::Status prepare_for_data() { return {}; }
     // Returns Code::corrupt if keys with the prefix are known to be lost. Reads nothing.
     virtual base::Status check_intact(std::string_view) const { return {}; }
     // Call this when all keys with the prefix were removed, and none will be read again.

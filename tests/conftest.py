@@ -3,10 +3,15 @@
 import inspect
 import os
 import random
+import shlex
+import subprocess
+import sys
 import tempfile
 from unittest import mock
 
 import pytest
+
+ISOLATE = ["unshare", "--map-root-user", "--mount"]
 
 
 @pytest.fixture
@@ -36,3 +41,15 @@ def pytest_configure():
 def pytest_terminal_summary(terminalreporter, exitstatus):
     if exitstatus == pytest.ExitCode.TESTS_FAILED:
         terminalreporter.write_line(f"GRAPE_SEED={os.environ['GRAPE_SEED']} repeats random cases")
+
+
+def pytest_pyfunc_call(pyfuncitem):
+    """Runs each case with the marker `mounts` in a namespace in which it can mount file systems."""
+    if not pyfuncitem.get_closest_marker("mounts") or "GRAPE_IS_ISOLATED" in os.environ:
+        return None
+    probe = [*ISOLATE, "mount", "-t", "tmpfs", "none", pyfuncitem.funcargs["folder"]]
+    if subprocess.run(shlex.join(probe), shell=True, check=False).returncode != 0:
+        pytest.skip("cannot mount a file system")
+    subprocess.run([*ISOLATE, sys.executable, "-m", "pytest", f"{pyfuncitem.path}::{pyfuncitem.name}"],
+                   env=os.environ | {"GRAPE_IS_ISOLATED": "1"}, check=True)
+    return True

@@ -468,6 +468,10 @@ class Database {
         Failure failure;
         return failure.status(grape_flush(db_, failure.out()));
     }
+    Status release_memory() const {
+ Failure failure;
+ return failure.status(grape_release_memory(db_, failure.out()));
+}
     Result<Health> health() const {
         Failure failure;
         Health out;

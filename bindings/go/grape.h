@@ -8,7 +8,7 @@
  *    4  Versions             grape_version, grape_abi_version, grape_build_info
  *    5  Status codes         grape_status_name, grape_status_text, grape_status_retryable
  *    6  Errors and buffers   grape_error_reason, grape_error_field, grape_buffer_release
- *    7  Databases            grape_open, grape_close, grape_flush
+ *    7  Databases            grape_open, grape_close, grape_flush, grape_set_stop
  *    8  Simple calls         collections, points and searches with plain C arrays
  *    9  Requests             grape_request: everything else, as JSON or FlatBuffers
  *   10  Asynchronous calls   grape_submit, grape_cancel, grape_poll
@@ -99,6 +99,9 @@
  *
  * Calls return when their work is done, except grape_submit(). Threads of the library block all
  * signals and inherit the priority of the thread that started them.
+ *
+ * A call needs at most 128 KiB of stack, not counting callbacks. To end one early, use
+ * grape_set_stop(); pthread_cancel() would abort the process.
  *
  * Opening a directory that is already open, in any process, returns GRAPE_E_BUSY, unless all
  * handles use GRAPE_OPEN_SHARED (see grape_open_options). After fork(), a child process cannot use
@@ -301,7 +304,8 @@ enum {
     GRAPE_OPEN_SHARED = 16, /* several processes use the directory at the same time; see below */
     /* Read all collections before grape_open() returns, so that the first searches are fast. */
     GRAPE_OPEN_WARM_UP = 32,
-    GRAPE_OPEN_READ_ONLY = 64 /* write nothing; see below */
+    GRAPE_OPEN_READ_ONLY = 64,    /* write nothing; see below */
+    GRAPE_OPEN_LOW_PRIORITY = 128 /* background work gives way to other threads */
 };
 
 /* The states of a database, in their order. */
@@ -344,8 +348,8 @@ typedef void (*grape_log_fn)(void* ctx, int32_t level, const char* message);
  *   - A write that was interrupted also returns GRAPE_E_UNKNOWN_OUTCOME if it cannot be repeated,
  *     for example because another process has opened the database without the flag. A backup does
  *     if the interrupted one has left a copy; delete that copy.
- *   - grape_close() of the owner first finishes the calls that other processes have sent, which may
- *     take minutes for `optimize` or a backup.
+ *   - grape_close() of the owner first finishes the writes and backups that other processes have
+ *     sent.
  *   - `pause_background` ends with the owner.
  *   - A request with its blobs, or a reply, can have at most 4 GiB.
  *   - Where the file system has no sockets, the first handle uses the database alone and logs a
@@ -386,12 +390,13 @@ typedef struct grape_open_options {
     const char* key;             /* NULL: no encryption */
     /* Called with log_ctx; may be NULL. With GRAPE_OPEN_SHARED, only the owner has states. */
     grape_state_fn on_state;
+    uint64_t build_threads_max; /* that build an index for `optimize`; default: one per core */
 } grape_open_options;
 
 #define GRAPE_OPEN_OPTIONS_INIT                                                                   \
     {                                                                                             \
         (uint32_t)sizeof(grape_open_options), GRAPE_API_VERSION, 0, 0, 0, NULL, NULL, NULL, 0, 0, \
-            0, 0, NULL, NULL                                                                      \
+            0, 0, NULL, NULL, 0                                                                   \
     }
 
 /** Sets all options to their defaults, like GRAPE_OPEN_OPTIONS_INIT, for languages without C
@@ -417,8 +422,8 @@ GRAPE_API GRAPE_CHECKED grape_status grape_open(const char* path, const grape_op
 /** Closes a database and releases the directory. Afterwards the handle is closed, even if an error
  *  is returned. `db` may be NULL. Acknowledged writes are also safe without this call.
  *
- *  Ends reads that other threads are running (GRAPE_E_CLOSED). Cancels submitted requests, except
- *  running writes (GRAPE_E_CANCELLED). Waits for all other running calls.
+ *  Ends reads, `optimize` and `erase_deleted` in other threads (GRAPE_E_CLOSED). Cancels submitted
+ *  requests, except running writes (GRAPE_E_CANCELLED). Waits for all other running calls.
  *
  *  There is one exception. If requests or backups are still running after `close_timeout_ms`, it
  *  returns GRAPE_E_BUSY, and the message names them. The handle then works only for grape_health()
@@ -430,6 +435,45 @@ GRAPE_API grape_status grape_close(grape_db* db, grape_error* error) GRAPE_NOEXC
 
 /** Makes all writes so far durable and moves vectors from memory to their files. */
 GRAPE_API GRAPE_CHECKED grape_status grape_flush(grape_db* db, grape_error* error) GRAPE_NOEXCEPT;
+
+/** Gives memory back to the system: moves recent writes to their files, empties caches and, with
+ *  glibc, trims the heap of the program. Later calls are slower for a while. */
+GRAPE_API grape_status grape_release_memory(grape_db* db, grape_error* error) GRAPE_NOEXCEPT;
+
+/** Returns a value other than 0 to stop a call. It must not use a database. */
+typedef int32_t (*grape_stop_fn)(void* ctx);
+
+/** A token that ends calls early, also those that run in another process:
+ *
+ *      grape_stop stop = GRAPE_STOP_INIT;
+ *      stop.timeout_ms = 250;
+ *      grape_stop* before = grape_set_stop(&stop);
+ *      status = grape_search(db, ...);
+ *      grape_set_stop(before);
+ *
+ *  A call that is stopped returns GRAPE_E_CANCELLED, and has changed no data. A write that is too
+ *  far along completes. docs/threading.md lists the steps that cannot end early.
+ *  Several threads may use the same token. Change its members only while no call uses it. */
+typedef struct grape_stop {
+    uint32_t struct_size; /* sizeof(grape_stop) */
+    uint32_t requested;   /* set by grape_request_stop(); 0 lets calls run again */
+    uint64_t timeout_ms;  /* for each call; 0: no limit */
+    grape_stop_fn poll;   /* NULL, or called on the thread of the call about every 50 ms */
+    void* poll_ctx;
+} grape_stop;
+
+#define GRAPE_STOP_INIT \
+    { (uint32_t)sizeof(grape_stop), 0, 0, NULL, NULL }
+
+/** Sets the token for the calling thread's later calls, except grape_open(), grape_close() and
+ *  grape_submit(). The token must exist until it is replaced; NULL removes it.
+ *
+ *  @return the token that the thread had before, or NULL */
+GRAPE_API grape_stop* grape_set_stop(grape_stop* stop) GRAPE_NOEXCEPT;
+
+/** Stops the running and later calls that use the token, and does not wait for them. Any thread or
+ *  signal handler may call this. */
+GRAPE_API void grape_request_stop(grape_stop* stop) GRAPE_NOEXCEPT;
 
 /* 8  Simple calls
  * ---------------
@@ -594,7 +638,8 @@ GRAPE_API GRAPE_CHECKED grape_status grape_request(grape_db* db, uint32_t encodi
  *
  * If grape_submit() succeeds, exactly one result follows, possibly before the call has returned. If
  * it fails, none does. Requests start in the order in which they were submitted, but several run at
- * the same time and may finish in any order. */
+ * the same time and may finish in any order. Unless `submit_threads_max` is set, requests with
+ * texts, `optimize` and `erase_deleted` have a queue of their own, with at least 64 threads. */
 
 /** Receives the result of a submitted request.
  *
@@ -626,11 +671,10 @@ GRAPE_API GRAPE_CHECKED grape_status grape_submit(grape_db* db, uint32_t encodin
                                                   void (*ctx_free)(void* ctx), uint64_t* ticket,
                                                   grape_error* error) GRAPE_NOEXCEPT;
 
-/** Cancels a submitted request that is waiting or a running read, which ends after some
- *  milliseconds. If this call succeeds, the result of the request is GRAPE_E_CANCELLED.
+/** Cancels a submitted request that is waiting, or a running read, `optimize` or `erase_deleted`.
+ *  If this call succeeds, the result of the request is GRAPE_E_CANCELLED.
  *
- *  @return GRAPE_E_NOT_FOUND if the request is finished, is a running write or maintenance, or runs
- *          in another process (GRAPE_OPEN_SHARED) */
+ *  @return GRAPE_E_NOT_FOUND if the request is finished, or is running and of another kind */
 GRAPE_API grape_status grape_cancel(grape_db* db, uint64_t ticket,
                                     grape_error* error) GRAPE_NOEXCEPT;
 

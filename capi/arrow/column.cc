@@ -23,7 +23,7 @@ int64_t take_integer(std::string_view& text) {
 }
 
 // Metadata is a count, and that many keys and values, each after its size.
-std::string_view extension_of(const ArrowSchema& schema) {
+std::string_view metadata_of(const ArrowSchema& schema, std::string_view wanted) {
     const char* next = schema.metadata;
     const auto take_size = [&next] {
         int32_t size = 0;
@@ -36,7 +36,7 @@ std::string_view extension_of(const ArrowSchema& schema) {
     };
     for (size_t left = next == nullptr ? 0 : take_size(); left != 0; --left) {
         const std::string_view key = take_text(), value = take_text();
-        if (key == "ARROW:extension:name") return value;
+        if (key == wanted) return value;
     }
     return {};
 }
@@ -76,6 +76,7 @@ void Column::read_format(std::string_view format) {
         {"tsm:", Kind::timestamp, 8, kMs}, {"tsu:", Kind::timestamp, 8, kUs},
         {"tsn:", Kind::timestamp, 8, kNs}, {"d:", Kind::decimal, 16},
         {"+l", Kind::list, 4}, {"+L", Kind::list, 8}, {"+w:", Kind::fixed_list, 0},
+        {"+vl", Kind::list_view, 4}, {"+vL", Kind::list_view, 8}, {"+r", Kind::runs, 0},
         {"+m", Kind::map, 4}, {"+s", Kind::record, 0}};
     // clang-format on
     const Known* known = std::ranges::find_if(kKnown, [format](const Known& each) {
@@ -87,12 +88,18 @@ void Column::read_format(std::string_view format) {
     parameter_ = known->parameter;
     format.remove_prefix(known->format.size());
     has_zone_ = !format.empty();
-    const std::string_view extension = extension_of(*schema_);
+    const std::string_view extension = metadata_of(*schema_, "ARROW:extension:name");
     is_json_ = extension == "arrow.json";
     // The integers of an extension stand for something else, such as the periods of pandas.
     if (!extension.empty() && schema_->dictionary == nullptr &&
         (kind_ == Kind::integer || kind_ == Kind::unsigned_integer))
         kind_ = extension == "arrow.bool8" ? Kind::boolean : Kind::other;
+    if (kind_ == Kind::uuid && !extension.empty() && !extension.ends_with("uuid")) {
+        const std::string_view about = metadata_of(*schema_, "ARROW:extension:metadata");
+        const bool is_integer =
+            extension == "duckdb.hugeint" || about.find("\"hugeint\"") != about.npos;
+        kind_ = is_integer ? Kind::decimal : Kind::other;
+    }
     if (kind_ == Kind::fixed_list) parameter_ = take_integer(format);
     if (kind_ != Kind::decimal) return;
     take_integer(format);  // the precision
@@ -104,10 +111,12 @@ void Column::read_format(std::string_view format) {
 bool Column::has_its_parts() const {
     if (kind_ == Kind::null) return true;
     if (kind_ == Kind::other) return array_->n_buffers == 0 || array_->buffers != nullptr;
+    if (kind_ == Kind::runs) return children_.size() == 2 && children_[0].kind_ == Kind::integer;
     const bool is_nested = kind_ >= Kind::list;
-    const int64_t buffers = kind_ == Kind::text || kind_ == Kind::text_view ? 3
-                            : is_nested && width_ == 0                      ? 1
-                                                                            : 2;
+    const int64_t buffers =
+        kind_ == Kind::text || kind_ == Kind::text_view || kind_ == Kind::list_view ? 3
+        : is_nested && width_ == 0                                                  ? 1
+                                                                                    : 2;
     if (array_->n_buffers < buffers || array_->buffers == nullptr) return false;
     if (schema_->dictionary != nullptr)
         return kind_ == Kind::integer || kind_ == Kind::unsigned_integer;
@@ -134,8 +143,39 @@ Result<Column> Column::open(const ArrowSchema* schema, const ArrowArray* array, 
         GRAPE_ASSIGN(out.children_.emplace_back(),
                      open(schema->dictionary, array->dictionary, depth + 1));
     }
-    if (out.has_its_parts()) return out;
-    return Status::make_invalid("batch: the column '", out.name(), "' does not match its type");
+    if (!out.has_its_parts())
+        return Status::make_invalid("batch: the column '", out.name(), "' does not match its type");
+    out.are_decimals_texts_ = out.has_huge_integer();
+    return out;
+}
+
+// A fraction may be rounded, but a whole number may be an id.
+bool Column::has_huge_integer() const {
+    for (int64_t row = 0; kind_ == Kind::decimal && parameter_ <= 0 && row < array_->length;
+         ++row) {
+        const std::string digits = is_null(row) ? "0" : decimal(row);
+        const auto fits = [&digits](auto number) {
+            return std::from_chars(digits.data(), digits.data() + digits.size(), number).ec ==
+                   std::errc();
+        };
+        if (!fits(int64_t{}) && !fits(uint64_t{})) return true;
+    }
+    return false;
+}
+
+std::string Column::decimal(int64_t row) const {
+    return decimal_text({static_cast<const uint8_t*>(address(row)), static_cast<size_t>(width_)},
+                        parameter_);
+}
+
+// The first child has the ends of the runs, and the second their values.
+int64_t Column::run_of(int64_t row) const {
+    int64_t low = 0, high = children_[0].array_->length - 1;
+    while (low < high) {
+        const int64_t middle = (low + high) / 2;
+        children_[0].integer(middle) <= array_->offset + row ? low = middle + 1 : high = middle;
+    }
+    return low;
 }
 
 Result<std::vector<Column>> Column::of_batch(const ArrowSchema* schema, const ArrowArray* batch) {
@@ -157,6 +197,7 @@ Result<std::vector<Column>> Column::of_batch(const ArrowSchema* schema, const Ar
 
 bool Column::is_null(int64_t row) const {
     if (kind_ == Kind::null) return true;
+    if (kind_ == Kind::runs) return children_[1].is_null(run_of(row));
     // These have no bitmap, and write() refuses them.
     if (array_->n_buffers == 0 || std::string_view(schema_->format).starts_with("+u")) return false;
     return may_have_nulls() && !bit_at(array_->buffers[0], array_->offset + row);
@@ -183,6 +224,13 @@ double Column::real(int64_t row) const {
 }
 
 std::pair<int64_t, int64_t> Column::range(int64_t row) const {
+    if (kind_ == Kind::list_view) {
+        int64_t size = 0;  // little-endian
+        std::memcpy(&size,
+                    static_cast<const char*>(array_->buffers[2]) + (array_->offset + row) * width_,
+                    static_cast<size_t>(width_));
+        return {integer(row), integer(row) + size};
+    }
     if (kind_ != Kind::fixed_list) return {integer(row), integer(row + 1)};
     return {(array_->offset + row) * parameter_, (array_->offset + row + 1) * parameter_};
 }
@@ -243,8 +291,7 @@ Status Column::write_scalar(int64_t row, base::JsonWriter& out) const {
         if (std::isinf(real(row))) return Status::make_invalid("JSON has no infinite numbers");
         width_ == 8 ? out.value(real(row)) : out.value(static_cast<float>(real(row)));
     } else if (kind_ == Kind::decimal) {
-        out.raw(decimal_json(
-            {static_cast<const uint8_t*>(address(row)), static_cast<size_t>(width_)}, parameter_));
+        are_decimals_texts_ ? out.value(decimal(row)) : out.raw(decimal(row));
     } else if (kind_ == Kind::uuid) {
         out.value(uuid_text(static_cast<const uint8_t*>(address(row))));
     } else if (kind_ == Kind::date) {
@@ -284,6 +331,8 @@ Status Column::write_value(int64_t row, base::JsonWriter& out) const {
         return children_[0].write_value(integer(row), out);
     } else if (kind_ == Kind::text || kind_ == Kind::text_view) {
         return write_text(row, out);
+    } else if (kind_ == Kind::runs) {
+        return children_[1].write_value(run_of(row), out);
     } else if (kind_ == Kind::map) {
         return write_map(row, out);
     } else if (kind_ == Kind::record) {
@@ -299,6 +348,15 @@ Status Column::write_value(int64_t row, base::JsonWriter& out) const {
     } else {
         return write_scalar(row, out);
     }
+    return {};
+}
+
+// An id must not depend on other rows.
+Status Column::write_id(int64_t row, base::JsonWriter& out) const {
+    constexpr size_t kNumberDigitsMax = 18;
+    if (kind_ != Kind::decimal || is_null(row)) return write(row, out);
+    const std::string digits = decimal(row);
+    digits.size() <= kNumberDigitsMax ? out.raw(digits) : out.value(digits);
     return {};
 }
 

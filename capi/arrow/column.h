@@ -23,6 +23,8 @@ class Column {
     // Errors name the column and the row.
     base::Status write(int64_t row, base::JsonWriter& out) const;
 
+    base::Status write_id(int64_t row, base::JsonWriter& out) const;
+
     // Returns null unless the values are lists of numbers.
     const Column* numbers() const;
     // Returns the rows of numbers() that belong to a list.
@@ -48,9 +50,11 @@ class Column {
         time,
         timestamp,
         list,
+        list_view,
         fixed_list,
         map,
         record,
+        runs,
         other
     };
 
@@ -64,6 +68,9 @@ class Column {
         return value;
     }
     int64_t integer(int64_t row) const;
+    std::string decimal(int64_t row) const;
+    bool has_huge_integer() const;
+    int64_t run_of(int64_t row) const;
     std::string_view text(int64_t row) const;
     base::Status write_value(int64_t row, base::JsonWriter& out) const;
     base::Status write_scalar(int64_t row, base::JsonWriter& out) const;
@@ -76,6 +83,7 @@ class Column {
     int64_t width_ = 0;      // the bytes of a value or an offset
     int64_t parameter_ = 0;  // the size of a list, the scale of a decimal, or units per second
     bool has_zone_ = false, is_json_ = false;
+    bool are_decimals_texts_ = false;
     std::vector<Column> children_;  // or the values of a dictionary
 };
 

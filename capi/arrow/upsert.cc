@@ -152,7 +152,7 @@ Status UpsertRequest::choose_columns(const JsonValue& options) {
 // This form is decoded faster, but each point needs all vectors.
 Status UpsertRequest::write_columns() {
     out_.key("batch").begin_object().key("ids").begin_array();
-    for (int64_t row = first_row_; row < end_row_; ++row) GRAPE_TRY(ids_->write(row, out_));
+    for (int64_t row = first_row_; row < end_row_; ++row) GRAPE_TRY(ids_->write_id(row, out_));
     out_.end_array().key("vectors").begin_object();
     for (const VectorColumn& each : vectors_)
         out_.key(each.name).begin_object().key("blob").value(each.blob).end_object();
@@ -191,7 +191,7 @@ bool UpsertRequest::decode_in_parts(Decoded& out) const {
 Status UpsertRequest::write_points() {
     out_.key("points").begin_array();
     for (int64_t row = first_row_; row < end_row_; ++row) {
-        GRAPE_TRY(ids_->write(row, out_.begin_object().key("id")));
+        GRAPE_TRY(ids_->write_id(row, out_.begin_object().key("id")));
         out_.key("vector").begin_object();
         for (const VectorColumn& each : vectors_) {
             if (each.column.is_null(row)) continue;

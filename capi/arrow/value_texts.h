@@ -60,8 +60,8 @@ inline std::string uuid_text(const uint8_t* bytes) {
     return out;
 }
 
-// Returns a number if that keeps the value, and otherwise a string. The bytes are little-endian.
-inline std::string decimal_json(std::span<const uint8_t> bytes, int64_t scale) {
+// The bytes are little-endian.
+inline std::string decimal_text(std::span<const uint8_t> bytes, int64_t scale) {
     const bool is_negative = bytes.back() >= 128;
     std::vector<unsigned> rest(bytes.rbegin(), bytes.rend());
     for (unsigned carry = 1, i = static_cast<unsigned>(rest.size()); is_negative && i-- != 0;) {
@@ -80,14 +80,12 @@ inline std::string decimal_json(std::span<const uint8_t> bytes, int64_t scale) {
         digits.insert(digits.begin(), static_cast<char>('0' + remainder));
     }
     if (digits.empty()) return "0";
-    const bool fits_double = digits.find_last_not_of('0') < 15;
     if (scale < 0) digits.append(static_cast<size_t>(-scale), '0');
-    const bool fits = scale > 0 ? fits_double : digits.size() <= 18;
     if (const auto decimals = static_cast<size_t>(scale); scale > 0) {
         digits.insert(0, decimals + 1 - std::min(decimals + 1, digits.size()), '0');
         digits.insert(digits.size() - decimals, 1, '.');
     }
-    return base::cat(fits ? "" : "\"", is_negative ? "-" : "", digits, fits ? "" : "\"");
+    return base::cat(is_negative ? "-" : "", digits);
 }
 
 }  // namespace grape::capi::arrow

@@ -52,13 +52,23 @@ Result<Connection> Connection::open(const base::Path& directory) {
                                  " has too many connections; try again later");
     }
     // From here on, operations have no time limit. The timeout only sets how often the client
-    // checks that the owner is alive.
-    constexpr uint32_t kCheckAfterMs = 2000;
+    // checks whether to go on waiting.
+    constexpr auto kCheckAfterMs = static_cast<uint32_t>(index::kStopCheckTime.count());
     socket.set_timeouts(kCheckAfterMs, kCheckAfterMs);
     return Connection(std::move(socket), directory);
 }
 
-Status Connection::run(Operation& operation, const request::WriteOptions& options) {
+// The owner stops an operation when its client ends sending, also by closing the connection.
+Status Connection::pass_on(const Operation& operation, const Waiting& stop) {
+    if (!stopped_.ok() || operation.has_progress()) return {};
+    stopped_ = stop();
+    if (stopped_.ok() || state_ == State::sending || operation.can_be_left()) return stopped_;
+    socket_.end_sending();
+    return {};
+}
+
+Status Connection::run(Operation& operation, const request::WriteOptions& options,
+                       const Waiting& stop) {
     Writer message;
     message.number(options.durability.value_or(request::Durability::full));
     message.number(options.group_delay_ms);
@@ -69,26 +79,33 @@ Status Connection::run(Operation& operation, const request::WriteOptions& option
                                   " bytes are too many for another process (maximum ",
                                   kMessageBytesMax, "); split it");
     }
-    const Waiting waiting = [this] { return check_alive(directory_); };
+    int waits = 0;
+    const Waiting waiting = [&]() -> Status {
+        constexpr auto kWaitsPerCheck = std::chrono::seconds(2) / index::kStopCheckTime;
+        GRAPE_TRY(pass_on(operation, stop));
+        return ++waits % kWaitsPerCheck == 0 ? check_alive(directory_) : Status();
+    };
     state_ = State::sending;
     GRAPE_TRY(send_message(socket_, operation.number(), message, waiting));
     state_ = State::waiting;
-    return receive_reply(operation, waiting);
+    const Status status = receive_reply(operation, waiting, stop);
+    return status.code() == Code::cancelled && !stopped_.ok() ? stopped_ : status;
 }
 
-Status Connection::receive_reply(Operation& operation, const Waiting& waiting) {
+Status Connection::receive_reply(Operation& operation, const Waiting& waiting,
+                                 const Waiting& stop) {
     while (true) {
         MessageHeader header;
         GRAPE_TRY(socket_.receive(&header, sizeof(header), waiting));
         if (header.bytes > kMessageBytesMax) return Status::make_internal("reply: too large");
         if (header.kind == kResult) return receive_result(operation, header, waiting);
         if (header.kind != kProgress) return Status::make_internal("reply: damaged");
-        GRAPE_TRY(report_progress(operation, header, waiting));
+        GRAPE_TRY(report_progress(operation, header, waiting, stop));
     }
 }
 
 Status Connection::report_progress(Operation& operation, const MessageHeader& header,
-                                   const Waiting& waiting) {
+                                   const Waiting& waiting, const Waiting& stop) {
     Body body(header.bytes);
     GRAPE_TRY(body.receive(socket_, waiting));
     Reader reader = body.reader();
@@ -96,8 +113,8 @@ Status Connection::report_progress(Operation& operation, const MessageHeader& he
     reader.number(done);
     reader.number(total);
     Writer answer;
-    return send_message(socket_, operation.report(done, total) ? kContinue : kCancel, answer,
-                        waiting);
+    return send_message(socket_, stop().ok() && operation.report(done, total) ? kContinue : kCancel,
+                        answer, waiting);
 }
 
 Status Connection::receive_result(Operation& operation, const MessageHeader& header,

@@ -21,9 +21,13 @@ class Runner {
     // Receives the progress of a backup. Returns false to cancel it.
     using Progress = std::function<bool(uint64_t done, uint64_t total)>;
 
-    // `defaults` apply to writes that do not set these options themselves.
-    Runner(engine::Database& database, request::WriteOptions defaults, Progress progress)
-        : database_(database), defaults_(std::move(defaults)), progress_(std::move(progress)) {}
+    // `defaults` apply to writes that do not set these options themselves. `interrupt` may be null.
+    Runner(engine::Database& database, request::WriteOptions defaults, Progress progress,
+           index::Interrupt* interrupt = nullptr)
+        : database_(database),
+          defaults_(std::move(defaults)),
+          progress_(std::move(progress)),
+          interrupt_(interrupt) {}
 
     // Runs the operation. If memory runs out after a write was committed, returns
     // Code::unknown_outcome.
@@ -41,6 +45,8 @@ class Runner {
     engine::Database& database_;
     const request::WriteOptions defaults_;
     const Progress progress_;
+    index::Interrupt* const interrupt_;
+    base::Status interruption_;
     bool has_written_ = false;
     bool was_stopped_ = false;
 };
@@ -52,7 +58,10 @@ class Operation {
     // Returns an error if the arguments cannot be sent, for example because a pointer is NULL.
     virtual base::Status check() const = 0;
     virtual bool may_write() const = 0;
+    // Whether the caller can leave it running, because that has no visible effect.
+    virtual bool can_be_left() const = 0;
     virtual base::Status run(Runner& runner) = 0;
+    virtual bool has_progress() const = 0;                   // then it is stopped through report()
     virtual bool report(uint64_t done, uint64_t total) = 0;  // passes the progress to the caller
 
     virtual void write_arguments(Writer& out) = 0;

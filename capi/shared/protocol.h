@@ -8,7 +8,8 @@
 //   owner:  kind = kProgress, any number of times; the client answers with kContinue or kCancel
 //   owner:  kind = kResult; status, results
 //
-// Both sides end the connection after any other message.
+// Both sides end the connection after any other message. A client stops its operation by shutting
+// down its sending side.
 //
 // Everything else is the same as in memory (wire.h): both sides run the same version on the same
 // machine. Thread-safe: no shared state.

@@ -105,11 +105,30 @@ bool report(const Socket& socket, uint64_t done, uint64_t total) {
     return answered && answer.kind == kContinue;
 }
 
+// Stops an operation whose client has ended sending. Short ones need no system call for that.
+class ClientStop final : public index::Interrupt {
+  public:
+    explicit ClientStop(const Socket& socket) : socket_(socket) {}
+    Status check() override {
+        constexpr uint64_t kLookEveryUs = 2000;
+        const uint64_t now_us = base::Clock::system().monotonic_us();
+        if (!has_ended_ && now_us - looked_us_ >= kLookEveryUs) {
+            looked_us_ = now_us;
+            has_ended_ = socket_.has_ended_sending();
+        }
+        return has_ended_ ? Status::make_cancelled("the call was cancelled") : Status();
+    }
+
+  private:
+    const Socket& socket_;
+    uint64_t looked_us_ = base::Clock::system().monotonic_us();
+    bool has_ended_ = false;
+};
+
 }  // namespace
 
 Status Server::start(const base::Path& directory) {
     directory_ = directory;
-    GRAPE_ASSIGN(spare_, sockets::make_socket());
     GRAPE_ASSIGN(listener_, sockets::listen_in(directory));
     return thread_.start("grape-share", [this] { accept_clients(); });
 }
@@ -148,7 +167,9 @@ void Server::accept_clients() {
     }
 }
 
+// Most databases never have a client, so the spare descriptor is taken only for the first.
 Result<Socket> Server::accept_socket() {
+    sockets::wait_for_client(*listener_);
     if (!spare_) {
         Result<Socket> spare = sockets::make_socket();
         if (spare.ok()) spare_ = std::move(*spare);
@@ -278,9 +299,11 @@ Status Server::run(const Socket& socket, Operation& operation, Reader arguments)
         request::WriteOptions options;
         status = read_operation(arguments, options, operation);
         if (status.ok()) {
-            Runner runner(database_, std::move(options), [&](uint64_t done, uint64_t total) {
+            ClientStop stop(socket);
+            const auto progress = [&](uint64_t done, uint64_t total) {
                 return report(socket, done, total);
-            });
+            };
+            Runner runner(database_, std::move(options), progress, &stop);
             status = runner.run(operation);
             has_written = runner.has_written();
             // Without a reply, the client repeats the read on the next owner.

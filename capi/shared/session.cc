@@ -83,45 +83,60 @@ Result<std::unique_ptr<Session>> Session::open(engine::OpenOptions options,
     return session;
 }
 
-Status Session::run(Operation& operation) {
-    return database() != nullptr ? run_here(operation, {}) : run_elsewhere(operation);
+Status Session::run(Operation& operation, Stopper& stopper) {
+    GRAPE_TRY(stopper.check());
+    if (database() == nullptr) return run_elsewhere(operation, stopper);
+    return run_here(operation, {}, stopper.can_stop() ? &stopper : nullptr);
 }
 
-Status Session::run_here(Operation& operation, request::WriteOptions options) const {
+Status Session::run_here(Operation& operation, request::WriteOptions options,
+                         Stopper* stopper) const {
     const auto progress = [&](uint64_t done, uint64_t total) {
-        return operation.report(done, total);
+        return (stopper == nullptr || stopper->check().ok()) && operation.report(done, total);
     };
-    return Runner(*database(), std::move(options), progress).run(operation);
+    return Runner(*database(), std::move(options), progress, stopper).run(operation);
 }
 
-Status Session::run_elsewhere(Operation& operation) {
+Status Session::run_elsewhere(Operation& operation, Stopper& stopper) {
     GRAPE_TRY(operation.check());
     request::WriteOptions options;
     options.durability = options_.durability;
     options.group_delay_ms = options_.group_delay_ms;
     options.idempotency_key = base::cat("shared-", key_prefix_, "-", ++last_key_);
     bool is_unanswered = false;
-    const Status status =
-        base::catch_nomem([&] { return run_until_answered(operation, options, is_unanswered); });
+    const Status status = base::catch_nomem(
+        [&] { return run_until_answered(operation, options, stopper, is_unanswered); });
     if (!is_unanswered || is_certain(status) || !may_write(operation)) return status;
     return Status::make_unknown_outcome("the request was sent, but its reply is missing: ",
                                         status.message());
 }
 
 Status Session::run_until_answered(Operation& operation, const request::WriteOptions& options,
-                                   bool& is_unanswered) {
+                                   Stopper& stopper, bool& is_unanswered) {
+    std::optional<bool> known;  // finding it out decodes the request
+    const auto writes = [&] { return known ? *known : known.emplace(may_write(operation)); };
+    // Only the answer tells whether an earlier attempt has written.
+    const auto can_stop = [&] { return !is_unanswered || !writes(); };
+    const Waiting stop = [&]() -> Status {
+        if (stops_reads_ && !writes()) return Status::make_closed("the database is being closed");
+        return can_stop() ? stopper.check() : Status();
+    };
     while (true) {
-        GRAPE_ASSIGN(std::optional<Connection> owner, find_owner());
-        if (!owner) return run_here(operation, options);
-        const Status status = base::catch_nomem([&] { return owner->run(operation, options); });
+        GRAPE_ASSIGN(std::optional<Connection> owner, find_owner(stop));
+        if (!owner) return run_here(operation, options, can_stop() ? &stopper : nullptr);
+        const Status status =
+            base::catch_nomem([&] { return owner->run(operation, options, stop); });
         if (owner->is_unanswered()) is_unanswered = true;
-        if (status.code() == Code::closed) continue;
+        if (status.code() == Code::closed) {
+            GRAPE_TRY(stop());
+            continue;
+        }
         if (owner->usable()) keep_connection(*std::move(owner));
         return status;
     }
 }
 
-Result<std::optional<Connection>> Session::find_owner() {
+Result<std::optional<Connection>> Session::find_owner(const Waiting& stop) {
     if (std::optional<Connection> idle = take_connection()) return idle;
     // After a crash during a very large write, opening the database can take some seconds.
     constexpr uint64_t kOpeningMsMax = 30'000;
@@ -129,6 +144,7 @@ Result<std::optional<Connection>> Session::find_owner() {
     uint64_t begin_us = clock.monotonic_us();
     uint32_t wait_ms = 1;
     while (database() == nullptr) {
+        if (stop) GRAPE_TRY(stop());
         Result<Connection> connected = Connection::open(options_.path);
         if (connected.ok()) return std::optional<Connection>(std::move(connected).value());
         const Code code = connected.status().code();

@@ -15,6 +15,7 @@
 #include "capi/shared/connection.h"
 #include "capi/shared/operation.h"
 #include "capi/shared/server.h"
+#include "capi/shared/stopper.h"
 #include "core/base/mutex.h"
 
 namespace grape::capi::shared {
@@ -28,7 +29,7 @@ class Session {
     Session(const Session&) = delete;
     Session& operator=(const Session&) = delete;
 
-    base::Status run(Operation& operation);
+    base::Status run(Operation& operation, Stopper& stopper);
     // The database, or null while another process has it open.
     engine::Database* database() const { return opened_.load(std::memory_order_acquire); }
     // Ends running reads, so that close() does not wait for them, and accepts no more operations of
@@ -39,14 +40,16 @@ class Session {
   private:
     Session(engine::OpenOptions options, MakeOperation make_operation)
         : options_(std::move(options)), make_operation_(make_operation) {}
-    base::Status run_here(Operation& operation, request::WriteOptions options) const;
-    base::Status run_elsewhere(Operation& operation) GRAPE_EXCLUDES(mutex_);
+    base::Status run_here(Operation& operation, request::WriteOptions options,
+                          Stopper* stopper) const;
+    base::Status run_elsewhere(Operation& operation, Stopper& stopper) GRAPE_EXCLUDES(mutex_);
     // Sets `is_unanswered` if an earlier attempt may have been run.
     base::Status run_until_answered(Operation& operation, const request::WriteOptions& options,
-                                    bool& is_unanswered) GRAPE_EXCLUDES(mutex_);
+                                    Stopper& stopper, bool& is_unanswered) GRAPE_EXCLUDES(mutex_);
     // Returns a connection to the process that has the database open, or nothing if this session
     // has opened it. Waits while ownership changes.
-    base::Result<std::optional<Connection>> find_owner() GRAPE_EXCLUDES(mutex_);
+    base::Result<std::optional<Connection>> find_owner(const Waiting& stop = {})
+        GRAPE_EXCLUDES(mutex_);
     // Opens the database, unless another process has it open and shares it.
     base::Status try_to_open() GRAPE_EXCLUDES(mutex_);
     std::optional<Connection> take_connection() GRAPE_EXCLUDES(mutex_);

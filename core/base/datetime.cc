@@ -130,6 +130,7 @@ class Reader {
 struct Moment {
     Date date{};
     int64_t time_us = 0;  // since 00:00 UTC on the date; a time zone can move it to another day
+    bool lacks_zone = false;
 };
 
 // Parses an offset such as `+02`, `+0200`, `-02:00` or `+00:53:28`, and converts the time to UTC.
@@ -171,6 +172,7 @@ bool take_zone(Reader& in, Moment& out) {
         }
     }
     in.take_blanks();
+    out.lacks_zone = false;
     while (in.take_enclosed('[', ']') || in.take_enclosed('(', ')')) in.take_blanks();
     return true;
 }
@@ -184,6 +186,7 @@ bool take_time(Reader& in, Moment& out, bool compact = false) {
     if (!in.take_number(digits, 2, 0, 23, hour) || !goes_on()) return false;
     if (!in.take_number(digits, 2, 0, 59, minute)) return false;
     out.time_us = (hour * 60 + minute) * kMinuteUs;
+    out.lacks_zone = true;
     if (!goes_on()) return true;
     if (!in.take_number(digits, 2, 0, 60, second)) return false;
     out.time_us += second * kSecondUs;
@@ -239,9 +242,7 @@ bool take_english_form(Reader& in, Moment& out) {
     return true;
 }
 
-}  // namespace
-
-std::optional<int64_t> parse_datetime_us(std::string_view text) {
+std::optional<Moment> parse_moment(std::string_view text) {
     for (const auto take_form : {take_iso_form, take_english_form}) {
         Reader in(text);
         in.take_blanks();
@@ -249,9 +250,23 @@ std::optional<int64_t> parse_datetime_us(std::string_view text) {
         if (!take_form(in, moment) || !in.done()) continue;
         const Date& date = moment.date;
         if (date.day > days_in(date.year, date.month)) break;
-        return days_of(date.year, date.month, date.day) * kDayUs + moment.time_us;
+        return moment;
     }
     return std::nullopt;
+}
+
+}  // namespace
+
+std::optional<int64_t> parse_datetime_us(std::string_view text) {
+    const std::optional<Moment> moment = parse_moment(text);
+    if (!moment) return std::nullopt;
+    const Date& date = moment->date;
+    return days_of(date.year, date.month, date.day) * kDayUs + moment->time_us;
+}
+
+bool is_time_without_zone(std::string_view text) {
+    const std::optional<Moment> moment = parse_moment(text);
+    return moment && moment->lacks_zone;
 }
 
 }  // namespace grape::base

@@ -12,5 +12,7 @@ namespace grape::base {
 
 // Truncates to microseconds. Returns nullopt if the text is not a date.
 std::optional<int64_t> parse_datetime_us(std::string_view text);
+// Whether the text is a date with a time of day, but without a zone.
+bool is_time_without_zone(std::string_view text);
 
 }  // namespace grape::base

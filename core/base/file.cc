@@ -41,6 +41,19 @@ Status status_of(int error, const char* context, const std::string& path) {
     return error == 0 ? Status() : errno_status(error, context, path);
 }
 
+Reason shortage_of(int error) {
+#ifdef EDQUOT
+    if (error == EDQUOT) return Reason::no_space;
+#endif
+    if (error == ENOSPC || error == EFBIG) return Reason::no_space;
+    return error == EMFILE || error == ENFILE ? Reason::no_descriptors : Reason::none;
+}
+
+// A sync that lacks space may have lost data, so it is more than a shortage.
+Status after_sync(Status status) {
+    return status.reason() == Reason::no_space ? std::move(status).because(Reason::none) : status;
+}
+
 // The position within a write of several pieces.
 struct Cursor {
     std::span<const Bytes> pieces;  // pieces that are not completely written
@@ -71,7 +84,7 @@ Status errno_status(int error, const char* context, const std::string& path) {
     std::string message = base::cat(context, ": ", path, ": ", system::error_text(error));
     if (error == ENOENT) return Status(Code::not_found, std::move(message));
     if (error == ENOMEM) return Status(Code::nomem, std::move(message));
-    return Status(Code::io, std::move(message));
+    return Status(Code::io, std::move(message)).because(shortage_of(error));
 }
 
 File::File(File&& other) noexcept
@@ -192,8 +205,8 @@ Status File::truncate(uint64_t size_bytes) {
 }
 
 Status File::sync() {
-    GRAPE_TRY(fault(FileOperation::sync, "sync", nullptr));
-    return status_of(system::sync(descriptor_), "sync", path_);
+    GRAPE_TRY(after_sync(fault(FileOperation::sync, "sync", nullptr)));
+    return after_sync(status_of(system::sync(descriptor_), "sync", path_));
 }
 
 bool File::can_begin_writing() const {
@@ -296,8 +309,9 @@ void remove_tree(const Path& path) noexcept {
 }
 
 Status sync_directory(const Path& path, FileFaults* faults) {
-    GRAPE_TRY(allow(faults, FileOperation::sync_directory, "sync directory", path));
-    return status_of(system::sync_directory(path.name()), "sync directory", path.text());
+    GRAPE_TRY(after_sync(allow(faults, FileOperation::sync_directory, "sync directory", path)));
+    return after_sync(
+        status_of(system::sync_directory(path.name()), "sync directory", path.text()));
 }
 
 Status make_new_directory(const Path& path, FileFaults* faults) {

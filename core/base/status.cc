@@ -101,7 +101,9 @@ std::string_view reason_name(Reason reason) {
                                            "strict_exact",
                                            "strict_tenant",
                                            "key_required",
-                                           "not_writable"};
+                                           "not_writable",
+                                           "no_space",
+                                           "no_descriptors"};
     static_assert(std::size(kNames) == static_cast<size_t>(kLastReason) + 1);
     return kNames[reason <= kLastReason ? static_cast<size_t>(reason) : 0];
 }

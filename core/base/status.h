@@ -95,9 +95,11 @@ enum class Reason : uint8_t {
     strict_exact,
     strict_tenant,
     key_required,
-    not_writable
+    not_writable,
+    no_space,
+    no_descriptors
 };
-inline constexpr Reason kLastReason = Reason::not_writable;
+inline constexpr Reason kLastReason = Reason::no_descriptors;
 // Returns "" for Reason::none and unknown values. The text ends with a zero byte.
 std::string_view reason_name(Reason reason);
 
@@ -142,6 +144,10 @@ class [[nodiscard]] Status {
     Cause cause() const { return cause_; }
     Detail detail() const { return cause_.detail; }
     Reason reason() const { return cause_.reason; }
+    // Whether disk space or descriptors were lacking, which damages nothing and can pass.
+    bool is_shortage() const {
+        return reason() == Reason::no_space || reason() == Reason::no_descriptors;
+    }
     // Where the error is in the request, such as "points[3].id", or "".
     std::string field() const;
     const std::vector<std::string>& arguments() const;

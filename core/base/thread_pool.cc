@@ -57,14 +57,19 @@ bool ThreadPool::cancel(uint64_t ticket) {
     return true;
 }
 
+void ThreadPool::refuse() {
+    const MutexLock lock(mutex_);
+    closed_ = true;
+    cancelled_.merge(waiting_);
+    wake_.notify_all();
+}
+
 void ThreadPool::close() {
+    refuse();
     std::vector<std::unique_ptr<Thread>> threads;
     {
         const MutexLock lock(mutex_);
-        closed_ = true;
-        cancelled_.merge(waiting_);
         threads.swap(threads_);
-        wake_.notify_all();
     }
     for (const auto& thread : threads) thread->join();
 }

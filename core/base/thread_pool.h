@@ -37,7 +37,8 @@ class ThreadPool {
     struct Options {
         std::string name = "grape-pool";  // name of each thread
         uint32_t threads_max = 1;
-        size_t waiting_max = 1;  // queued tasks, without the running ones
+        size_t waiting_max = 1;      // queued tasks, without the running ones
+        uint64_t ticket_offset = 0;  // tickets are greater than this
     };
 
     explicit ThreadPool(Options options);
@@ -53,7 +54,9 @@ class ThreadPool {
     // Cancels a task. If it is queued, a thread of the pool will call its cancel() instead of
     // run(). If it is running, calls its stop(). Returns false if neither is possible.
     bool cancel(uint64_t ticket) GRAPE_EXCLUDES(mutex_);
-    // Rejects new tasks, cancels queued ones, and returns when all threads have ended.
+    // Rejects new tasks, and cancels queued ones.
+    void refuse() GRAPE_EXCLUDES(mutex_);
+    // The same, and returns when all threads have ended.
     void close() GRAPE_EXCLUDES(mutex_);
 
     // Returns whether the caller runs inside a task of this pool. Always false after close() was
@@ -77,7 +80,7 @@ class ThreadPool {
     Tasks running_ GRAPE_GUARDED_BY(mutex_);
     std::vector<std::unique_ptr<Thread>> threads_ GRAPE_GUARDED_BY(mutex_);
     size_t idle_ GRAPE_GUARDED_BY(mutex_) = 0;  // threads without a task, also while they start
-    uint64_t last_ticket_ GRAPE_GUARDED_BY(mutex_) = 0;
+    uint64_t last_ticket_ GRAPE_GUARDED_BY(mutex_) = options_.ticket_offset;
     bool closed_ GRAPE_GUARDED_BY(mutex_) = false;
 };
 

@@ -22,13 +22,14 @@ base::Result<std::unique_ptr<Database>> Database::open(const OpenOptions& option
 }
 
 base::Result<reply::Reply> Database::execute(const request::Request& request,
-                                             const std::atomic<bool>* cancelled) {
-    return impl_->execute(request, cancelled);
+                                             const std::atomic<bool>* cancelled,
+                                             index::Interrupt* interrupt) {
+    return impl_->execute(request, {.cancelled = cancelled, .interrupt = interrupt});
 }
 
 base::Result<reply::Reply> Database::try_short_read(const request::Request& request,
                                                     uint64_t budget_us) {
-    return impl_->execute(request, nullptr, budget_us);
+    return impl_->execute(request, {.budget_us = budget_us});
 }
 
 void Database::stop_reads() {
@@ -41,6 +42,10 @@ base::Status Database::wait_for_requests(uint64_t timeout_ms) {
 
 base::Result<Health> Database::health() const {
     return impl_->health();
+}
+
+base::Status Database::release_memory() {
+    return impl_->release_memory();
 }
 
 base::MemoryHold Database::hold_memory() const {

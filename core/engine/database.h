@@ -20,6 +20,7 @@
 #include "core/engine/backup/backup.h"
 #include "core/engine/health.h"
 #include "core/engine/snapshot/sizes.h"
+#include "core/index/stop_token.h"
 #include "core/reply/reply.h"
 #include "core/request/request.h"
 #include "core/request/shard_keys.h"
@@ -52,6 +53,8 @@ struct OpenOptions {
     // For the databases of one node: requests and replies use this instead of their part of
     // `memory_bytes_max`, and each at most half of it. It must outlive all replies.
     base::MemoryBudget* request_memory = nullptr;
+    bool has_low_priority = false;   // of the threads for background work
+    uint64_t build_threads_max = 0;  // 0: one for each core
 };
 
 struct RestoreOptions {
@@ -62,6 +65,8 @@ struct RestoreOptions {
 
 // Whether the request only reads data: execute() can then end it early.
 bool is_read(const request::Request& request);
+// Whether it is `optimize` or `erase_deleted`, which change no data and can also end early.
+bool is_long_maintenance(const request::Request& request);
 
 // Copies what is intact in a closed database to a new one, and returns a report in JSON. If `to` is
 // empty, only lists the damage.
@@ -78,20 +83,23 @@ class Database {
     Database& operator=(const Database&) = delete;
 
     // If another thread sets `cancelled`, a running read ends with Code::cancelled. Other requests
-    // ignore it.
+    // ignore it. `interrupt` also ends maintenance, and writes of points before they are logged.
     base::Result<reply::Reply> execute(const request::Request& request,
-                                       const std::atomic<bool>* cancelled = nullptr);
+                                       const std::atomic<bool>* cancelled = nullptr,
+                                       index::Interrupt* interrupt = nullptr);
     // For a thread that must not wait. Runs a simple read for about `budget_us`. Returns
     // Code::cancelled, without any effect, if that is not enough or the collection has `cold`
     // vectors. Payloads and mapped files may still be read from the disk.
     base::Result<reply::Reply> try_short_read(const request::Request& request, uint64_t budget_us);
-    // Ends all running reads, and later ones, with Code::closed. The only call that can follow is
-    // close().
+    // Ends running and later reads and maintenance with Code::closed. The only call that can follow
+    // is close().
     void stop_reads();
     // Also refuses new requests, and waits for running ones. After `timeout_ms`, returns Code::busy
     // with a list of them. Only health(), close() and this function can follow.
     base::Status wait_for_requests(uint64_t timeout_ms);
     base::Result<Health> health() const;
+    // Moves data from memory to files, and empties caches.
+    base::Status release_memory();
     // Returns an empty memory reservation, which the caller grows to the size of one request and
     // its reply. The reserved memory counts towards `memory_bytes_max`.
     base::MemoryHold hold_memory() const;

@@ -11,6 +11,7 @@
 #include "storage/directory/directory.h"
 #include "storage/directory/directory_keys.h"
 #include "storage/directory/directory_lock.h"
+#include "storage/scratch.h"
 #include "storage/stores/leveldb_store.h"
 #include "storage/stores/memory_store.h"
 #include "storage/vlog/log.h"
@@ -28,6 +29,9 @@ DatabaseImpl::DatabaseImpl(const OpenOptions& options)
     services_.is_in_memory = options.path.empty();
     services_.clock = options.clock == nullptr ? &base::Clock::system() : options.clock;
     services_.logger = options.logger;
+    services_.is_replica = options.is_replica;
+    services_.has_low_priority = options.has_low_priority;
+    services_.build_threads_max = options.build_threads_max;
 }
 
 // If opening has failed, threads may be running.
@@ -99,7 +103,10 @@ Status DatabaseImpl::open_directory(storage::stores::StoreOptions& store) {
             .with_detail(base::Detail::database);
     }
     GRAPE_ASSIGN(services_.keys, storage::directory::open_keys(path, identity, options_.key));
-    GRAPE_ASSIGN(store.directory, storage::directory::bind_folder(path / "store"));
+    store.directory = path / "store";
+    // A node has one reserve for all its replicas, and a browser has no disk of its own.
+    if (writes && !options_.is_replica && base::system::kHasThreads)
+        store.reserve = path / "RESERVE";
     store.database_id = identity.database_id;
     store.keys = services_.keys;
     store.must_exist = identity.has_store;
@@ -127,8 +134,8 @@ Status DatabaseImpl::open_stores() {
             storage::vlog::make_memory_vector_log(services_.sizes.log_file_bytes, next_file);
     } else {
         GRAPE_TRY(open_directory(store));
-        GRAPE_ASSIGN(const base::Path files,
-                     storage::directory::bind_folder(services_.directory / "files"));
+        const base::Path files = services_.directory / "files";
+        storage::ScratchMemory::remove_leftovers(files);
         services_.blobs = storage::blobs::make_disk_blob_store(
             files, store.database_id, store.keys, static_cast<size_t>(services_.sizes.cache_bytes));
         if (services_.memory_is_limited()) services_.lend_to_cache();
@@ -255,17 +262,24 @@ Status DatabaseImpl::check_opener() const {
 }
 
 Result<reply::Reply> DatabaseImpl::execute(const request::Request& request,
-                                           const std::atomic<bool>* cancelled, uint64_t budget_us) {
+                                           index::StopSource::Reasons reasons) {
     GRAPE_TRY(check_opener());
     const RunningCalls::Call call(calls_, call_kind(request), collection_of(request.body));
     GRAPE_TRY(call.status());
-    if (budget_us != 0 && !may_be_short(*services_.snapshots.current(), request))
+    if (reasons.budget_us != 0 && !may_be_short(*services_.snapshots.current(), request))
         return Status::make_cancelled();
     transactions_->expire(call.begin_us());
-    const uint64_t timeout_s =
+    reasons.closing = &stops_reads_;
+    reasons.timeout_s =
         request.server_timeout_s != 0 ? request.server_timeout_s : request.timeout_s;
-    index::StopSource stop({&stops_reads_, cancelled, timeout_s, budget_us}, *services_.clock);
-    Result<reply::ReplyBody> body = run_if_allowed(request, index::StopToken(stop));
+    if (!is_read(request)) {
+        const bool is_long = is_long_maintenance(request);
+        reasons = {.closing = is_long ? &stops_reads_ : nullptr, .interrupt = reasons.interrupt};
+    }
+    index::StopSource source(reasons, *services_.clock);
+    const bool can_stop = reasons.closing != nullptr || reasons.interrupt != nullptr;
+    Result<reply::ReplyBody> body =
+        run_if_allowed(request, can_stop ? index::StopToken(source) : index::StopToken());
     if (!body.ok()) {
         if (body.status().code() == base::Code::corrupt) calls_.note_damage(body.status());
         return body.status();
@@ -398,9 +412,11 @@ Status DatabaseImpl::close() {
         if (services_.is_read_only()) return {};
         GRAPE_TRY(commit_queue_->health());
         GRAPE_TRY(services_.store->sync());
-        GRAPE_TRY(background_->drain(false));
-        GRAPE_TRY(services_.store->sync());
-        return services_.store->settle();
+        Status tidied = background_->drain(false);
+        if (tidied.ok()) tidied = services_.store->sync();
+        if (tidied.ok()) tidied = services_.store->settle();
+        static_cast<void>(services_.store->prepare_for_data());  // takes the reserve again
+        return tidied.is_shortage() ? Status() : tidied;
     });
     if (!outcome.ok() && services_.directory.is_deleted()) outcome = {};  // nothing is left to save
     services_.snapshots.clear();

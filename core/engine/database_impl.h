@@ -41,11 +41,11 @@ class DatabaseImpl {
     ~DatabaseImpl();
 
     base::Result<reply::Reply> execute(const request::Request& request,
-                                       const std::atomic<bool>* cancelled = nullptr,
-                                       uint64_t budget_us = 0);
+                                       index::StopSource::Reasons reasons = {});
     void stop_reads() { stops_reads_ = true; }
     base::Status wait_for_requests(uint64_t timeout_ms);
     base::Result<Health> health();
+    base::Status release_memory();
     base::MemoryHold hold_memory() const;
     base::Status back_up(const backup::BackupOptions& options);
     base::Status restore_collection(DatabaseImpl& source, const RestoreOptions& options);
@@ -76,7 +76,6 @@ class DatabaseImpl {
 
     base::Result<reply::ReplyBody> run_if_allowed(const request::Request& request,
                                                   index::StopToken stop);
-    // `stop` ends reads early. Writes ignore it.
     base::Result<reply::ReplyBody> dispatch(const request::Request& request, index::StopToken stop);
     base::Result<reply::ReplyBody> read(const read::ReadView& view,
                                         const request::RequestBody& body);
@@ -94,7 +93,8 @@ class DatabaseImpl {
     base::Result<CheckedPoints> check_points(const std::vector<write::OperationRef>& operations,
                                              bool batch) const;
     base::Result<reply::WriteReply> write_points(const std::vector<write::OperationRef>& operations,
-                                                 bool batch, const request::WriteOptions& options);
+                                                 bool batch, const request::WriteOptions& options,
+                                                 index::StopToken stop = {});
     base::Result<reply::WriteReply> write_catalogue(const request::RequestBody& body,
                                                     const request::WriteOptions& options);
     base::Result<reply::WriteReply> write_field_index(const request::RequestBody& body,
@@ -109,11 +109,15 @@ class DatabaseImpl {
                     const reply::ReplyBody& reply);
     base::Status cover_index(const std::string& collection);
     base::Status delete_expired(const request::DeletePoints& points, const std::string& ttl_field);
-    base::Status maintain(request::PauseBackground);
-    base::Status maintain(request::ResumeBackground);
-    base::Status maintain(request::Flush);
-    base::Status maintain(const request::Optimize& request) { return optimize(request.collection); }
-    base::Status maintain(request::EraseDeleted) { return erase_deleted(); }
+    base::Status maintain(request::PauseBackground, index::StopToken stop);
+    base::Status maintain(request::ResumeBackground, index::StopToken stop);
+    base::Status maintain(request::Flush, index::StopToken stop);
+    base::Status maintain(const request::Optimize& request, index::StopToken stop) {
+        return optimize(request.collection, stop);
+    }
+    base::Status maintain(request::EraseDeleted, index::StopToken stop) {
+        return erase_deleted(stop);
+    }
     // `points`: the memory for changed points; absent for catalogue changes.
     base::Result<reply::WriteReply> commit(commit::Change& change,
                                            const request::WriteOptions& options,
@@ -127,10 +131,12 @@ class DatabaseImpl {
     bool counts_all() const { return options_.memory_bytes_max != 0 && options_.path.empty(); }
     base::Status check_memory(uint64_t bytes) const;
     base::Status load(std::optional<uint32_t> only) const;
-    base::Status optimize(const std::string& collection);
-    base::Status erase_deleted();
+    base::Status optimize(const std::string& collection, index::StopToken stop = {});
+    base::Status build_indexes(std::optional<uint32_t> only, index::StopToken stop);
+    base::Status erase_deleted(index::StopToken stop);
     // Returns Code::busy if `are_gone` does not become true in time.
-    base::Status wait_for_readers(const std::function<base::Result<bool>()>& are_gone);
+    base::Status wait_for_readers(index::StopToken stop,
+                                  const std::function<base::Result<bool>()>& are_gone);
     base::Status fill_and_replace(DatabaseImpl& source, const RestoreOptions& options);
     base::Status copy_points(DatabaseImpl& source, const RestoreOptions& options);
     base::Status delete_staging();

@@ -125,6 +125,11 @@ bool is_read(const request::Request& request) {
     return is_read(request::kind_of(request.body));
 }
 
+bool is_long_maintenance(const request::Request& request) {
+    return std::holds_alternative<request::Optimize>(request.body) ||
+           std::holds_alternative<request::EraseDeleted>(request.body);
+}
+
 CallKind call_kind(const request::Request& request) {
     const Kind kind = request::kind_of(request.body);
     if (kind == Kind::maintenance || kind == Kind::check) return CallKind::maintenance;
@@ -149,9 +154,10 @@ Result<reply::ReplyBody> DatabaseImpl::dispatch(const request::Request& request,
         if constexpr (is_read(kKind)) {
             return read_current(request, stop);
         } else if constexpr (kKind == Kind::points) {
-            return wrap(write_points(point_operations(request.body), kIsBatch, request.write));
+            return wrap(
+                write_points(point_operations(request.body), kIsBatch, request.write, stop));
         } else if constexpr (kKind == Kind::maintenance) {
-            GRAPE_TRY(maintain(body));
+            GRAPE_TRY(maintain(body, stop));
             return reply::ReplyBody(reply::WriteReply{
                 .commit = services_.snapshots.current()->commit(), .boolean_result = true});
         } else if constexpr (kIsOneOf<Body, request::CreateFieldIndex, request::DeleteFieldIndex>) {
@@ -177,14 +183,17 @@ Result<reply::ReplyBody> DatabaseImpl::read_current(const request::Request& requ
                                                     index::StopToken stop) {
     const request::RequestBody& body = request.body;
     const std::shared_ptr<const snapshot::Snapshot> snapshot = services_.snapshots.current();
+    read::ReadView view(*snapshot, stop, request.part.get());
+    view.ignores_memory_limit = request.ignores_memory_limit;
+    // Replicas must agree on what their own reads find, and a write must find all its points.
+    view.hides_expired = !request.ignores_memory_limit && request.room_bytes == 0;
     // The result of a part also depends on other shards.
-    read::CachedSearches cached =
-        request.part == nullptr ? read::CachedSearches(*snapshot, body) : read::CachedSearches();
+    read::CachedSearches cached = request.part == nullptr
+                                      ? read::CachedSearches(services_, view, body)
+                                      : read::CachedSearches();
     const uint64_t bytes_max =
         std::min(services_.sizes.reply_bytes_max, services_.request_bytes_max);
     if (std::optional<reply::ReplyBody> found = cached.find(bytes_max)) return *std::move(found);
-    read::ReadView view(*snapshot, stop, request.part.get());
-    view.ignores_memory_limit = request.ignores_memory_limit;
     Result<reply::ReplyBody> reply = read(view, body);
     if (reply.ok()) cached.insert(*reply);
     if (automatic_fields_ != nullptr && reply.ok()) note_reads(*snapshot, body, *reply);

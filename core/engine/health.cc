@@ -68,7 +68,7 @@ Health::Check check_memory_use(const snapshot::Services& services) {
 }
 
 // A flush needs up to 128 MiB, and a compaction as much as the files that it replaces.
-Health::Check check_disk(const snapshot::Services& services) {
+Health::Check check_disk(const snapshot::Services& services, const Status& shortage) {
     constexpr uint64_t kCriticalBytes = 128u << 20, kWarningBytes = 1u << 30;
     if (services.is_in_memory) return {HealthLevel::healthy, "the database is in memory"};
     if (services.is_read_only()) return {HealthLevel::healthy, "the database is read-only"};
@@ -79,7 +79,9 @@ Health::Check check_disk(const snapshot::Services& services) {
     if (free_bytes < std::max(kWarningBytes, services.files->totals().file_bytes / 4)) {
         check.level = free_bytes < kCriticalBytes ? HealthLevel::critical : HealthLevel::warning;
     }
-    return check;
+    if (shortage.ok()) return check;
+    return {std::max(check.level, HealthLevel::warning),
+            cat(check.message, "; the last write has failed: ", shortage.message())};
 }
 
 // Looks only at collections that are loaded.
@@ -158,7 +160,7 @@ Result<Health> DatabaseImpl::health() {
                   check_store(services_, commit_queue_->health(), calls_.recent_damage()),
                   check_background(*background_),
                   check_memory_use(services_),
-                  check_disk(services_),
+                  check_disk(services_, commit_queue_->shortage()),
                   check_search(services_),
                   calls_.latencies()};
 }

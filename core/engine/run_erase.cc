@@ -96,7 +96,8 @@ Result<bool> narrow(std::optional<FileNumbers>& files, const Result<Numbers>& cu
 }  // namespace
 
 // Nothing signals the end of a read, so this polls.
-Status DatabaseImpl::wait_for_readers(const std::function<Result<bool>()>& are_gone) {
+Status DatabaseImpl::wait_for_readers(index::StopToken stop,
+                                      const std::function<Result<bool>()>& are_gone) {
     constexpr uint64_t kPauseMs = 50;
     base::Mutex mutex;
     base::Condition never;
@@ -109,6 +110,7 @@ Status DatabaseImpl::wait_for_readers(const std::function<Result<bool>()>& are_g
         GRAPE_ASSIGN(const bool done, are_gone());
         if (done) return {};
         if (stops_reads_ || clock.monotonic_us() >= end_us) break;
+        GRAPE_TRY(stop.check_now());
         const base::MutexLock lock(mutex);
         never.wait_for(mutex, std::chrono::milliseconds(kPauseMs));
     }
@@ -117,22 +119,20 @@ Status DatabaseImpl::wait_for_readers(const std::function<Result<bool>()>& are_g
         "when it has ended");
 }
 
-Status DatabaseImpl::erase_deleted() {
+Status DatabaseImpl::erase_deleted(index::StopToken stop) {
     GRAPE_TRY(commit_queue_->health());
     GRAPE_TRY(check_all_intact(*services_.snapshots.current()));
     if (!options_.is_replica) GRAPE_TRY(expiry_->delete_all({}));
     const uint64_t commit = services_.snapshots.current()->commit();
-    GRAPE_TRY(wait_for_readers([&] { return services_.pins->min_pinned() >= commit; }));
+    GRAPE_TRY(wait_for_readers(stop, [&] { return services_.pins->min_pinned() >= commit; }));
     GRAPE_ASSIGN(const uint64_t last_log, end_log_file(services_, *commit_queue_));
-    GRAPE_TRY(background_->drain(true));
+    GRAPE_TRY(background_->drain(true, {}, stop));
     if (garbage_collector_->has_failed()) {
         return Status::make_io(
             "erase_deleted: garbage collection has failed; open the database again");
     }
     const FileNumbers graphs = graphs_with_deleted_nodes(*services_.snapshots.current());
-    const Status rebuilt = graphs_->optimize({}, [this] { return stops_reads_.load(); });
-    if (stops_reads_) return Status::make_closed("erase_deleted: the database is being closed");
-    GRAPE_TRY(rebuilt);
+    GRAPE_TRY(build_indexes({}, stop));
     for (const uint64_t file : graphs_with_deleted_nodes(*services_.snapshots.current())) {
         if (!graphs.contains(file)) continue;
         return Status::make_nomem("erase_deleted: a graph could not be rebuilt: ",
@@ -140,10 +140,13 @@ Status DatabaseImpl::erase_deleted() {
     }
     std::optional<FileNumbers> logs, files, tables;
     // The compaction sees only the deletions that have left the store's log.
-    GRAPE_TRY(wait_for_readers([&] { return narrow(logs, services_.store->unused_files()); }));
+    GRAPE_TRY(
+        wait_for_readers(stop, [&] { return narrow(logs, services_.store->unused_files()); }));
     GRAPE_TRY(background_->compact_store({}));
-    GRAPE_TRY(wait_for_readers([&] { return narrow(files, old_files(services_, last_log)); }));
-    GRAPE_TRY(wait_for_readers([&] { return narrow(tables, services_.store->unused_files()); }));
+    GRAPE_TRY(
+        wait_for_readers(stop, [&] { return narrow(files, old_files(services_, last_log)); }));
+    GRAPE_TRY(
+        wait_for_readers(stop, [&] { return narrow(tables, services_.store->unused_files()); }));
     GRAPE_TRY(services_.blobs->sync_removals());
     GRAPE_ASSIGN(const std::vector<std::string> unnamed, services_.blobs->unnamed());
     if (unnamed.empty()) return {};

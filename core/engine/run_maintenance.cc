@@ -69,7 +69,13 @@ Status DatabaseImpl::load(std::optional<uint32_t> only) const {
     return failed;
 }
 
-Status DatabaseImpl::optimize(const std::string& collection) {
+Status DatabaseImpl::build_indexes(std::optional<uint32_t> only, index::StopToken stop) {
+    Status built = graphs_->optimize(only, [stop] { return !stop.check_now().ok(); });
+    GRAPE_TRY(stop.check_now());
+    return built;
+}
+
+Status DatabaseImpl::optimize(const std::string& collection, index::StopToken stop) {
     if (services_.is_read_only()) return commit_queue_->health();
     std::optional<uint32_t> only;
     if (!collection.empty()) {
@@ -80,8 +86,8 @@ Status DatabaseImpl::optimize(const std::string& collection) {
     GRAPE_TRY(load(only));
     look_for_damaged_fields(*services_.snapshots.current(), only);
     if (!options_.is_replica) GRAPE_TRY(expiry_->delete_all(only));
-    GRAPE_TRY(background_->drain(true, only));
-    GRAPE_TRY(graphs_->optimize(only, [] { return false; }));
+    GRAPE_TRY(background_->drain(true, only, stop));
+    GRAPE_TRY(build_indexes(only, stop));
     services_.snapshots.reclaim();
     // The database works without this step, so damage or a lack of resources is only logged.
     Status compacted = background_->compact_store(only);
@@ -93,22 +99,36 @@ Status DatabaseImpl::optimize(const std::string& collection) {
     return {};
 }
 
-Status DatabaseImpl::maintain(request::PauseBackground) {
+Status DatabaseImpl::release_memory() {
+    const RunningCalls::Call call(calls_, CallKind::maintenance);
+    GRAPE_TRY(call.status());
+    Status moved;
+    if (commit_queue_->health().ok()) {
+        moved = background_->drain(false);
+        if (moved.ok()) moved = services_.store->settle();
+    }
+    services_.snapshots.reclaim();
+    services_.blobs->clear_cache();
+    services_.field_answers.clear();
+    return moved;
+}
+
+Status DatabaseImpl::maintain(request::PauseBackground, index::StopToken) {
     background_->pause();
     graphs_->pause();
     return {};
 }
 
-Status DatabaseImpl::maintain(request::ResumeBackground) {
+Status DatabaseImpl::maintain(request::ResumeBackground, index::StopToken) {
     background_->resume();
     graphs_->resume();
     return {};
 }
 
-Status DatabaseImpl::maintain(request::Flush) {
+Status DatabaseImpl::maintain(request::Flush, index::StopToken stop) {
     if (services_.is_read_only()) return {};
     GRAPE_TRY(load({}));
-    GRAPE_TRY(background_->drain(false));
+    GRAPE_TRY(background_->drain(false, {}, stop));
     return services_.store->sync();
 }
 

@@ -70,11 +70,13 @@ Result<reply::WriteReply> DatabaseImpl::commit(commit::Change& change,
     change.sync = durability == request::Durability::full;
     change.idempotency_key = options.idempotency_key;
     const write::WrittenBytes bytes = points.value_or(write::WrittenBytes());
+    change.adds_data = change.adds_data || bytes.adds_data;
     if (points) change.alone = bytes.keys > 2 * services_.sizes.batch_bytes;
     Status room = check_memory(bytes.vectors + bytes.keys + bytes.payloads);
     // Catalogue changes must not wait here: the background thread creates payload indexes itself,
     // and would wait for its own flush.
-    if (room.ok() && points) room = background_->admit(bytes.vectors);
+    if (room.ok() && points) room = background_->admit(bytes.vectors, change.stop);
+    if (room.code() == base::Code::cancelled) return room;
     if (!room.ok()) return repeat_or_refuse(room, options);
     const Admitted admitted(*background_, bytes.vectors);
     GRAPE_TRY(commit_queue_->run(change));
@@ -121,12 +123,13 @@ Result<DatabaseImpl::CheckedPoints> DatabaseImpl::check_points(
 
 Result<reply::WriteReply> DatabaseImpl::write_points(
     const std::vector<write::OperationRef>& operations, bool batch,
-    const request::WriteOptions& options) {
+    const request::WriteOptions& options, index::StopToken stop) {
     // The snapshot is released before the commit: the commit may wait for garbage collection, which
     // cannot delete anything that a snapshot still uses.
     const Result<CheckedPoints> checked = check_points(operations, batch);
     if (!checked.ok()) return repeat_or_refuse(checked.status(), options);
     commit::Change change;
+    change.stop = stop;
     uint64_t points = 0;
     change.apply = [&](commit::StagedCommit& staged) -> Status {
         for (size_t i = 0; i < operations.size(); ++i) {
@@ -136,7 +139,11 @@ Result<reply::WriteReply> DatabaseImpl::write_points(
         points = staged.changed_points();
         return {};
     };
-    GRAPE_ASSIGN(reply::WriteReply reply, commit(change, options, checked->bytes));
+    Result<reply::WriteReply> outcome = commit(change, options, checked->bytes);
+    // A filter that finds damage in an index marks it, and does without it the next time.
+    if (outcome.status().code() == base::Code::corrupt)
+        outcome = commit(change, options, checked->bytes);
+    GRAPE_ASSIGN(reply::WriteReply reply, std::move(outcome));
     if (!reply.repeated) reply.points = points;
     for (size_t i = 0; checked->bytes.vectors != 0 && i < operations.size(); ++i) {
         const auto& each = checked->collections[i];
@@ -168,6 +175,8 @@ Result<reply::WriteReply> DatabaseImpl::write_catalogue(const request::RequestBo
         return write::apply_delete(staged, std::get<request::DeleteCollection>(body), &existed);
     };
     const auto* const created = std::get_if<request::CreateCollection>(&body);
+    change.adds_data =
+        created != nullptr && !services_.snapshots.current()->find(created->collection).ok();
     const bool only_checks =
         services_.is_read_only() && created != nullptr && created->if_not_exists;
     GRAPE_ASSIGN(reply::WriteReply reply,

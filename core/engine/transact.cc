@@ -55,7 +55,10 @@ Result<reply::ReplyBody> DatabaseImpl::read_in(transaction::Transaction& transac
                                                index::StopToken stop) {
     GRAPE_TRY(transaction.note_read(body));
     GRAPE_ASSIGN(const snapshot::Snapshot* snapshot, transaction.read_snapshot());
-    GRAPE_ASSIGN(reply::ReplyBody reply, read({*snapshot, stop}, body));
+    read::ReadView view(*snapshot, stop);
+    view.hides_expired = true;
+    view.wall_ms = transaction.first_read_ms();
+    GRAPE_ASSIGN(reply::ReplyBody reply, read(view, body));
     if (const auto* scroll = std::get_if<request::ScrollPoints>(&body)) {
         transaction.note_scroll(*scroll, std::get<reply::ScrollReply>(reply));
     }

@@ -1,5 +1,7 @@
 #include "core/index/stop_token.h"
 
+#include "core/base/result.h"
+
 namespace grape::index {
 
 using base::Status;
@@ -21,7 +23,8 @@ StopSource::StopSource(const Reasons& reasons, const base::Clock& clock)
 bool StopSource::is_late() {
     constexpr uint32_t kChecksPerReading = 16;
     if (!is_late_ && checks_++ % kChecksPerReading == 0) {
-        is_late_ = clock_.monotonic_us() >= deadline_us_;
+        is_late_ = (deadline_us_ != kNever && clock_.monotonic_us() >= deadline_us_) ||
+                   (reasons_.interrupt != nullptr && !reasons_.interrupt->check().ok());
     }
     return is_late_;
 }
@@ -29,6 +32,7 @@ bool StopSource::is_late() {
 Status StopSource::reason() const {
     if (is_set(reasons_.closing)) return Status::make_closed("the database is being closed");
     if (is_set(reasons_.cancelled)) return Status::make_cancelled("the request was cancelled");
+    if (reasons_.interrupt != nullptr) GRAPE_TRY(reasons_.interrupt->check());
     return Status::make_cancelled("the request took longer than its timeout of ",
                                   reasons_.timeout_s, " s");
 }

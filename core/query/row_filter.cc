@@ -77,6 +77,13 @@ Result<bool> RowFilter::matches(uint32_t row) {
     return matches;
 }
 
+void RowFilter::exclude(const index::field::RowBitset& rows) {
+    sets_.possible.and_not(rows);
+    if (sets_.sure) sets_.sure->and_not(rows);
+    if (sets_.few) std::erase_if(*sets_.few, [&rows](uint32_t row) { return rows.test(row); });
+    count_ = sets_.possible.count();
+}
+
 Status RowFilter::settle() {
     if (sets_.exact()) return {};
     index::field::RowBitset open = sets_.possible;

@@ -55,6 +55,7 @@ class RowFilter final : public index::RowTest {
     // keeps the rows that matches() rejects later.
     const std::optional<std::vector<uint32_t>>& few_rows() const { return sets_.few; }
     const index::field::RowBitset& sure() const { return sets_.surely(); }
+    void exclude(const index::field::RowBitset& rows);
     // Checks all undecided rows. Afterwards, possible() is the exact result.
     base::Status settle();
     // The number of payloads read so far.

@@ -85,7 +85,7 @@ HttpReply decoding_error(const Status& status) {
 
 HttpReply operation_error(const Status& status) {
     if (std::optional<HttpReply> reply = reworded(status)) return *std::move(reply);
-    const Kind kind = kind_of(status.code());
+    const Kind kind = kind_of(status.is_shortage() ? Code::full : status.code());
     return error_reply(kind.status, cat(kind.prefix, status.message()));
 }
 

@@ -49,6 +49,7 @@ const KeySelectors& part_of(const KeySelectors& selectors, size_t number) {
 // An empty list asks for nothing.
 bool selects(const JsonValue& selector) {
     return !selector.is(JsonKind::null) &&
+           (!selector.is(JsonKind::object) || !selector.members().empty()) &&
            (!selector.is(JsonKind::array) || !selector.items().empty());
 }
 

@@ -6,6 +6,7 @@
 
 #include "core/base/utf8.h"
 #include "core/request/decode/request_json.h"
+#include "core/request/filter_rules.h"
 #include "core/rest/byte_vectors.h"
 #include "core/rest/errors.h"
 #include "core/rest/key_routes.h"
@@ -72,6 +73,28 @@ Result<reply::Reply> change_aliases(request::Request request, const Execute& exe
     return run();
 }
 
+request::PointSelection* payload_selection(request::RequestBody& body) {
+    if (auto* set = std::get_if<request::SetPayload>(&body)) return &set->selection;
+    if (auto* all = std::get_if<request::OverwritePayload>(&body)) return &all->selection;
+    auto* const deletion = std::get_if<request::DeletePayload>(&body);
+    return deletion == nullptr ? nullptr : &deletion->selection;
+}
+
+// Without `wait`, Qdrant reports no missing points, and changes some of the others. This changes
+// all of them.
+Result<reply::Reply> change_existing_points(request::Request request, const Execute& execute) {
+    const auto run = [&] { return execute(std::move(request)); };  // does not move; see Execute
+    Result<reply::Reply> first = run();
+    request::PointSelection& selection = *payload_selection(request.body);
+    if (first.status().reason() != base::Reason::no_point || selection.if_version) return first;
+    query::HasId ids{std::exchange(selection.ids, {})};
+    request::finish_ids(ids);
+    const auto filter = std::make_shared<query::Filter>();
+    filter->must.emplace_back(std::move(ids));
+    selection.filter = filter;
+    return run();
+}
+
 // Replaces the errors for which Qdrant has an empty result.
 Result<reply::Reply> tolerate(const Status& status, const Match& match, const Execute& execute) {
     const std::string_view operation = match.route->operation;
@@ -124,8 +147,8 @@ std::string Answer::json() const {
     std::string text;
     text.reserve(1024);
     base::JsonWriter out(text);
-    extras.empty() ? write_reply(reply, form, operations, out)
-                   : static_cast<void>(out.value(tree()));
+    extras.empty() && !is_unawaited ? write_reply(reply, form, operations, out)
+                                    : static_cast<void>(out.value(tree()));
     return text;
 }
 
@@ -133,7 +156,13 @@ JsonValue Answer::tree() const {
     JsonValue root;
     base::JsonWriter out(root);
     write_reply(reply, form, operations, out);
-    add_extras(extras, *root.find("result"));
+    JsonValue& result = *root.find("result");
+    add_extras(extras, result);
+    if (!is_unawaited) return root;
+    for (JsonValue& each :
+         result.is(base::JsonKind::array) ? std::span(result.items()) : std::span(&result, 1)) {
+        if (JsonValue* status = each.find("status")) *status = JsonValue::of_string("acknowledged");
+    }
     return root;
 }
 
@@ -160,6 +189,8 @@ Outcome run_route(const Match& match, JsonValue body, const Execute& execute) {
         GRAPE_TRY(missing.check(each.body, execute));
         if (std::holds_alternative<request::UpdateAliases>(each.body))
             return change_aliases(std::move(each), execute);
+        if (payload_selection(each.body) != nullptr && parameter(match.query, "wait") != "true")
+            return change_existing_points(std::move(each), execute);
         return wanted->empty() ? execute_with_clamping(std::move(each), execute)
                                : wanted->run(std::move(each), execute, extras);
     };
@@ -178,7 +209,12 @@ Outcome run_route(const Match& match, JsonValue body, const Execute& execute) {
                                                       " does not exists!"));
     }
     if (parameter(match.query, "with_version") != "true") remove_versions(reply->body);
-    return Answer{std::move(reply).value(), call->result, operations, std::move(extras)};
+    auto* const written = std::get_if<reply::WriteReply>(&reply->body);
+    if (written != nullptr && call->operation.ends_with("_field_index"))
+        written->version = written->commit;
+    const bool is_unawaited = written != nullptr && parameter(match.query, "wait") == "false";
+    return Answer{std::move(reply).value(), call->result, operations, std::move(extras),
+                  is_unawaited};
 }
 
 }  // namespace grape::rest

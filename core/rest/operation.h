@@ -17,6 +17,7 @@ struct Answer {
     ResultForm form = ResultForm::unchanged;
     size_t operations = 0;                 // of a batch of writes
     std::vector<SearchExtra> extras = {};  // one for each search, or none
+    bool is_unawaited = false;             // a write with `wait=false`
 
     // These return the body of the route's response.
     std::string json() const;

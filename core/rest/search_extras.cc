@@ -69,9 +69,10 @@ Status SearchExtras::take_scores(JsonValue& search, size_t number) {
 
 Result<SearchExtras> SearchExtras::take_from(Call& call) {
     SearchExtras out;
-    if (call.result != ResultForm::unchanged) return out;
+    // The results of older routes have no place for these options, so they have no effect there.
+    const auto taken = [&] { return call.result == ResultForm::unchanged ? out : SearchExtras(); };
     if (call.operation == "query_points") GRAPE_TRY(out.take_scores(call.body, 0));
-    if (call.operation != "query_batch_points") return out;
+    if (call.operation != "query_batch_points") return taken();
     if (const JsonValue mode = take(call.body, "on_error"); !mode.is(JsonKind::null)) {
         GRAPE_ASSIGN(const size_t index,
                      request::read_word(mode, request::FieldPath({}, "on_error"),
@@ -85,7 +86,7 @@ Result<SearchExtras> SearchExtras::take_from(Call& call) {
         if (searches->items()[i].is(JsonKind::object))
             GRAPE_TRY(out.take_scores(searches->items()[i], i));
     }
-    return out;
+    return taken();
 }
 
 Result<reply::Reply> SearchExtras::run(request::Request request, const Execute& execute,

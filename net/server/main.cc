@@ -159,10 +159,7 @@ Status serve(const settings::Loaded& loaded, const settings::Sources& sources) {
     for (const std::string& key : loaded.ignored) {
         log.write(LogLevel::warning, "unknown setting ignored", {{"key", key}});
     }
-    if (loaded.has_guessable_key) {
-        log.write(LogLevel::warning,
-                  "the encryption key is an unexpanded variable; replace it with grape change-key");
-    }
+    for (const std::string& each : loaded.warnings) log.write(LogLevel::warning, each);
     Server server(loaded.settings);
     GRAPE_TRY(server.start());
     announce_to_systemd();

@@ -37,7 +37,7 @@ struct DiskBlobOptions {
     size_t maps_max = 4096;
     uint64_t mapped_bytes_max = kMappedBytesMax;
     // The number of cold blobs whose files stay open.
-    size_t descriptors_max = base::system::usable_machine().cached_files_max;
+    size_t descriptors_max = base::system::cached_files_max();
     size_t cache_bytes = 0;  // for blocks of cold blobs
     base::FileFaults* faults = nullptr;
 };
@@ -79,6 +79,7 @@ struct BlobDirectory {
     base::Path path_of(uint64_t file_number, BlobKind kind) const;
 
     const DiskBlobOptions options;
+    const bool has_existed = base::exists(options.directory);
     DescriptorCache descriptors;
     BlockCache cache;
     std::atomic<size_t> maps{0};

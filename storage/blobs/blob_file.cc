@@ -45,6 +45,7 @@ Result<std::shared_ptr<const base::File>> DescriptorCache::open(const base::Path
     if (Entry kept = find(path.text())) return kept;
     GRAPE_ASSIGN(base::File file, base::File::open(path, base::File::Mode::read, faults_));
     auto opened = std::make_shared<const base::File>(std::move(file));
+    if (!base::system::has_spare_descriptors(opened->descriptor())) return opened;
     const base::MutexLock lock(mutex_);
     // If another thread has opened the same file in the meantime, keep that entry.
     entries_.push_front(opened);

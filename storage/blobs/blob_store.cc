@@ -22,6 +22,7 @@ class DiskBlobStore final : public BlobStore {
     }
     bool can_map() const override { return !is_encrypted(); }
     CacheCounts cache_counts() const override { return directory_->cache.counts(); }
+    void clear_cache() override { directory_->cache.clear(); }
     size_t resize_cache(size_t bytes_max) noexcept override {
         return directory_->cache.resize(bytes_max);
     }

@@ -205,6 +205,8 @@ Result<std::unique_ptr<BlobWriter>> create_blob_writer(std::shared_ptr<BlobDirec
                                                        uint32_t collection) {
     if (file_number == 0) return Status::make_invalid("file number: must be at least 1");
     const DiskBlobOptions& options = directory->options;
+    // A new folder would hide that the other files are lost.
+    if (directory->has_existed) GRAPE_TRY(base::check_not_deleted(options.directory));
     std::optional<crypto::Key> key;
     if (options.keys != nullptr) {
         GRAPE_ASSIGN(key, options.keys->file_key(collection, file_number));

@@ -4,7 +4,6 @@
 #include <utility>
 
 #include "core/base/check.h"
-#include "core/base/system/machine.h"
 
 namespace grape::storage::blobs {
 namespace {
@@ -32,6 +31,13 @@ size_t BlockCache::resize(size_t bytes_max) noexcept {
     shrink();
     added_bytes_ = added_bytes_.value_or(0);
     return before - bytes();
+}
+
+void BlockCache::clear() {
+    const base::MutexLock lock(mutex_);
+    const size_t bytes_max = std::exchange(bytes_max_, 0);
+    shrink();
+    bytes_max_ = bytes_max;
 }
 
 uint64_t BlockCache::add_blob() {
@@ -92,13 +98,7 @@ bool BlockCache::was_missed(const Key& key) {
 // grow even if it replaces another one, or takes the place of a finished build.
 void BlockCache::offer(const Key& key, Block block, size_t size_bytes) {
     const size_t added = add(key, std::move(block), size_bytes);
-    if (added == 0) return;
-    const uint64_t least = process_bytes_;
-    const uint64_t now = base::system::resident_bytes().value_or(UINT64_MAX);
-    if (now < least) process_bytes_ = now;
-    if (now < least + added / 2) return;
-    base::system::release_free_memory();
-    process_bytes_ = base::system::resident_bytes().value_or(0);
+    if (added != 0) trimmer_.trim_if_grown(added / 2);
 }
 
 // Returns the bytes that have entered if it is time to look at the process, or else 0.
@@ -107,6 +107,8 @@ size_t BlockCache::add(const Key& key, Block block, size_t size_bytes) {
     const base::MutexLock lock(mutex_);
     if (size > std::min<size_t>(bytes_max_ / kBlocksMin, UINT32_MAX)) return 0;
     if (key.pages != 0 && !was_missed(key)) return 0;
+    // Replacing more blocks would let the process grow faster than it is trimmed.
+    if (key.pages != 0 && bytes() + size > bytes_max_ && trimmer_.is_behind()) return 0;
     if (2 * count_ >= entries_.size()) rehash(2 * entries_.size());
     if (8 * count_ + kBlocksMin < entries_.size()) rehash(entries_.size() / 2);
     Entry& entry = entries_[place_of(key)];

@@ -9,7 +9,6 @@
 // Thread-safe.
 #pragma once
 
-#include <atomic>
 #include <memory>
 #include <optional>
 #include <unordered_map>
@@ -17,6 +16,7 @@
 
 #include "core/base/mutex.h"
 #include "storage/blob.h"
+#include "storage/heap_trimmer.h"
 
 namespace grape::storage::blobs {
 
@@ -34,6 +34,7 @@ class BlockCache {
 
     // Returns the bytes that have left. From then on, the cache is part of a limit on memory.
     size_t resize(size_t bytes_max) noexcept GRAPE_EXCLUDES(mutex_);
+    void clear() GRAPE_EXCLUDES(mutex_);
     uint64_t add_blob() GRAPE_EXCLUDES(mutex_);
     void remove_blob(uint64_t blob) GRAPE_EXCLUDES(mutex_);
     // Returns null for a miss.
@@ -75,10 +76,10 @@ class BlockCache {
     std::unordered_map<uint64_t, size_t> counts_ GRAPE_GUARDED_BY(mutex_);  // by blob
     // The bytes that have entered since offer() looked at the process. Counted after a resize().
     std::optional<size_t> added_bytes_ GRAPE_GUARDED_BY(mutex_);
-    std::atomic<uint64_t> process_bytes_{0};  // its least size since free memory was released
     std::vector<uint32_t> missed_ GRAPE_GUARDED_BY(mutex_);  // hashes of recent misses
     uint64_t blobs_ GRAPE_GUARDED_BY(mutex_) = 0;
     uint64_t hits_ GRAPE_GUARDED_BY(mutex_) = 0, misses_ GRAPE_GUARDED_BY(mutex_) = 0;
+    HeapTrimmer trimmer_;
 };
 
 }  // namespace grape::storage::blobs

@@ -36,9 +36,24 @@ void Background::submit(Function function, void* argument) {
     }
     MutexLock lock(mutex_);
     GRAPE_DCHECK(job_.function == nullptr);
-    job_ = {function, argument};
+    (is_held_ ? held_job_ : job_) = {function, argument};
+    if (is_held_) return;
     start();
-    changed_.notify_one();
+    changed_.notify_all();
+}
+
+void Background::set_held(bool is_held) {
+    MutexLock lock(mutex_);
+    if (std::exchange(is_held_, is_held) == is_held) return;
+    std::swap(job_, held_job_);
+    if (job_.function == nullptr) return;
+    start();
+    changed_.notify_all();
+}
+
+void Background::wait_for_jobs() {
+    MutexLock lock(mutex_);
+    while (is_running_ && !context_.abandoned) changed_.wait(mutex_);
 }
 
 bool Background::ensure_thread() {
@@ -80,9 +95,12 @@ void Background::work() {
         if (stopping_ || has_ended_) break;
         is_wanted_ = true;
         const Job job = std::exchange(job_, {});
+        is_running_ = true;
         mutex_.unlock();
         const bool done = run(job);
         mutex_.lock();
+        is_running_ = false;
+        changed_.notify_all();
         if (done) continue;
         if (job_.function == nullptr) job_ = job;
         changed_.wait_for(mutex_, kRetryPause);

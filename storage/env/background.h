@@ -26,6 +26,10 @@ class Background {
     void run_without_thread() GRAPE_EXCLUDES(mutex_);
     // Starts the thread unless it is running. Returns false if it cannot be started.
     bool ensure_thread() GRAPE_EXCLUDES(mutex_);
+    // While it is held, no job starts.
+    void set_held(bool is_held) GRAPE_EXCLUDES(mutex_);
+    // Waits until the thread has no job, except one that is held.
+    void wait_for_jobs() GRAPE_EXCLUDES(mutex_);
     // Stops the thread after its current job. A job that has not started is discarded.
     void stop() GRAPE_EXCLUDES(mutex_);
 
@@ -43,6 +47,9 @@ class Background {
     base::Mutex mutex_;
     base::Condition changed_;
     Job job_ GRAPE_GUARDED_BY(mutex_);  // the waiting job, if any
+    Job held_job_ GRAPE_GUARDED_BY(mutex_);
+    bool is_held_ GRAPE_GUARDED_BY(mutex_) = false;
+    bool is_running_ GRAPE_GUARDED_BY(mutex_) = false;
     bool stopping_ GRAPE_GUARDED_BY(mutex_) = false;
     bool is_wanted_ GRAPE_GUARDED_BY(mutex_) = false;  // the thread was needed since its last wait
     bool has_ended_ GRAPE_GUARDED_BY(mutex_) = false;  // but is not joined yet

@@ -73,8 +73,19 @@ struct EnvContext {
     FailureLatch latch;
     LogTracker logs;
     ManifestEnd manifest_end;
-    StoreRoot root;            // as last written; manifest is 0 before that
-    bool had_current = false;  // whether recovery found the file CURRENT
+    StoreRoot root;                 // as last written; manifest is 0 before that
+    bool had_current = false;       // whether recovery found the file CURRENT
+    bool skips_numbers = true;      // see file_numbers.h
+    uint64_t first_number = 0;      // of the files that were created since the opening
+    bool follows_shortage = false;  // recovery then deletes unfinished files
+    uint64_t previous_log = 0;      // but not this one, of the previous opening
+    bool has_old_readers = false;   // nor tables that compactions have replaced
+    // Each opening of this store has a copy. Earlier ones may still read older tables.
+    std::shared_ptr<const void> openings;
+    // The newest log, and its number in the file system. Only writers of the store use these.
+    std::shared_ptr<base::File> log;
+    uint64_t log_inode = 0;
+    bool spares_space = false;  // the log gets no zeros in advance
     WrittenChecksum of_current, of_log;
     // Where the torn tails start, by file number, if the directory is read-only. Set by recovery.
     std::map<uint64_t, uint64_t> torn_tails;
@@ -91,6 +102,11 @@ struct EnvContext {
         static_cast<void>(latch.keep(base::out_of_memory()));
         abandoned = true;
         release_leveldb_mutex();
+    }
+
+    // For reads. LevelDB stops writing if one of its own fails, and does not tell the reason.
+    base::Status note_shortage(const base::Status& status) {
+        return status.is_shortage() && !directory.is_read_only() ? latch.keep(status) : status;
     }
 
     // Also takes the paths of LevelDB, which start with the text of `directory`.

@@ -1,6 +1,7 @@
 // FailureLatch: records the first write failure of a store. After that, nothing more is written.
 // The state of the file after a failed write or fsync is unknown, and a retried fsync may report
-// success without having written the data.
+// success without having written the data. Only after a shortage (Status::is_shortage()) is it
+// known, so that the store can open its files again.
 //
 // Thread-safe.
 #pragma once
@@ -21,11 +22,15 @@ class FailureLatch {
         base::MutexLock lock(mutex_);
         return first_;
     }
-    // Records `status` if it is the first failure. Returns `status`.
+    base::Status unless_shortage() const {
+        base::Status failure = status();
+        return failure.is_shortage() ? base::Status() : failure;
+    }
+    // Records `status` if it is the first failure, or worse than a shortage. Returns `status`.
     base::Status keep(const base::Status& status) GRAPE_EXCLUDES(mutex_) {
         if (status.ok()) return status;
         base::MutexLock lock(mutex_);
-        if (first_.ok()) first_ = status;
+        if (first_.ok() || (first_.is_shortage() && !status.is_shortage())) first_ = status;
         failed_.store(true, std::memory_order_release);
         return status;
     }

@@ -33,6 +33,7 @@ FrameWriter::FrameWriter(EnvContext& context, base::File file, const FileIdentit
       frame_(kStoreFrameHeaderBytes),
       previous_(checksum) {
     note_checksum(kAppendHeaderBytes);
+    if (identity.kind == FileKind::log) context.log = file_;
 }
 
 // All headers end with their checksum. A log is sealed after the next one was created.
@@ -74,8 +75,8 @@ leveldb::Status FrameWriter::Flush() {
 leveldb::Status FrameWriter::Sync() {
     return guard(
         [&] {
-            GRAPE_TRY(flush());
-            make_room();
+            if (frame_.size() != kStoreFrameHeaderBytes) GRAPE_TRY(flush());
+            if (!context_.latch.failed()) make_room();
             return sync();
         },
         &context_.latch);
@@ -102,14 +103,18 @@ Status FrameWriter::flush() {
     return write_frame(0);
 }
 
+// A shortage does not prevent the sync of frames that were written before it.
 Status FrameWriter::sync() {
-    GRAPE_TRY(flush());
-    if (durable_frames_ == frames_) return {};
+    Status flushed = frame_.size() == kStoreFrameHeaderBytes ? Status() : flush();
+    GRAPE_TRY(context_.latch.unless_shortage());
+    if (durable_frames_ == frames_) return flushed;
     GRAPE_TRY(context_.latch.keep(file_->sync()));
     durable_frames_ = frames_;
     synced_ = offset_;
-    if (identity_.kind == FileKind::manifest) context_.manifest_end = {identity_.number, offset_};
-    return {};
+    if (identity_.kind != FileKind::manifest) return flushed;
+    context_.manifest_end = {identity_.number, offset_};
+    file_->close();
+    return flushed;
 }
 
 // Writes 256 KiB of zeros after the frames that are about to be synced. The sync then also
@@ -117,7 +122,9 @@ Status FrameWriter::sync() {
 // fails, for example because the disk is full, frees the space and never tries again for this file.
 void FrameWriter::make_room() {
     const bool small = offset_ > synced_ && offset_ - synced_ <= kSmallSync;
-    if (identity_.kind != FileKind::log || !small || offset_ <= room_ || room_refused_) return;
+    if (identity_.kind != FileKind::log || !small || offset_ <= room_ || room_refused_ ||
+        context_.spares_space)
+        return;
     const std::vector<Bytes> zeros(kRoomPieces, Bytes(zero_bytes));
     room_refused_ = !file_->write_at(offset_, zeros).ok();
     if (room_refused_) {
@@ -160,7 +167,7 @@ Status FrameWriter::try_write_frame(uint8_t flags) {
     if (identity_.key) {
         GRAPE_ASSIGN(previous_, encrypt_frame(frame_.data(), identity_));
     }
-    GRAPE_TRY(file_->write_at(offset_, Bytes(frame_)));
+    GRAPE_TRY(write_or_undo());
     note_checksum(offset_ + kStoreFrameHeaderBytes);
     offset_ += frame_.size();
     frame_.resize(kStoreFrameHeaderBytes);
@@ -168,9 +175,27 @@ Status FrameWriter::try_write_frame(uint8_t flags) {
     return {};
 }
 
+// After a shortage, callers rely on the absence of the frame. But a part of it could be valid,
+// together with the zeros that were there.
+Status FrameWriter::write_or_undo() {
+    if (!file_->is_open()) {
+        GRAPE_DCHECK(identity_.kind == FileKind::manifest);
+        GRAPE_ASSIGN(*file_, base::File::open(context_.path_of(file_->path()),
+                                              base::File::Mode::change, context_.faults));
+        GRAPE_ASSIGN(const uint64_t size_bytes, file_->size());
+        if (size_bytes != offset_)
+            return Status::make_io(file_->path(),
+                                   ": the file was replaced while the database was open");
+    }
+    Status written = file_->write_at(offset_, Bytes(frame_));
+    if (!written.is_shortage() || (file_->truncate(offset_).ok() && file_->sync().ok()))
+        return written;
+    return std::move(written).because(base::Reason::none);
+}
+
 Status FrameWriter::close() {
-    if (!file_->is_open()) return {};
     const bool log = identity_.kind == FileKind::log;
+    if (log && !file_->is_open()) return {};
     const bool empty = frames_ == 0 && frame_.size() == kStoreFrameHeaderBytes;
     const Status status = log ? seal() : sync();
     // Remove the zeros after the last frame. If that fails, recovery removes them at the next open.

@@ -18,6 +18,8 @@ namespace grape::storage::env {
 // Writes a frame for each Flush or Sync that has new data. Closing a file syncs it. A log also gets
 // a seal, a last frame that marks the log as complete and names the next one.
 //
+// A manifest is seldom written, so it has no descriptor after a sync.
+//
 // Small synced frames of a log overwrite zeros that were written in advance. The sync then changes
 // neither the file's size nor its blocks, so it writes no metadata and does not wait for the file
 // system's journal.
@@ -42,6 +44,7 @@ class FrameWriter final : public leveldb::WritableFile {
     void make_room();
     base::Status write_frame(uint8_t flags);
     base::Status try_write_frame(uint8_t flags);
+    base::Status write_or_undo();
     base::Status close();
     void note_checksum(uint64_t header_end);
 

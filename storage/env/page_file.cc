@@ -5,6 +5,7 @@
 #include <vector>
 
 #include "core/base/check.h"
+#include "core/base/system/machine.h"
 #include "storage/env/env_status.h"
 #include "storage/env/new_file.h"
 #include "storage/env/table_blocks.h"
@@ -124,7 +125,10 @@ class PageRandomFile final : public leveldb::RandomAccessFile {
                 size = n;
             }
             if (size.ok()) *result = leveldb::Slice(scratch, size.value());
-            return size.status();
+            // LevelDB would take Code::not_found for a missing key.
+            if (size.status().code() == base::Code::not_found)
+                return Status::make_corrupt(size.status().message());
+            return context_.note_shortage(size.status());
         });
     }
 
@@ -202,7 +206,21 @@ Status PageReader::verify() const {
     return {};
 }
 
+void PageReader::spare_descriptor(const base::Path& path) {
+    if (base::system::has_spare_descriptors(file_.descriptor())) return;
+    closed_path_ = path;
+    file_.close();
+}
+
 Result<size_t> PageReader::read(uint64_t offset, size_t size, char* out) const {
+    if (file_.is_open()) return read_from(file_, offset, size, out);
+    GRAPE_ASSIGN(const base::File file,
+                 base::File::open(closed_path_, base::File::Mode::read, nullptr));
+    return read_from(file, offset, size, out);
+}
+
+Result<size_t> PageReader::read_from(const base::File& file, uint64_t offset, size_t size,
+                                     char* out) const {
     if (offset >= size_bytes_) return size_t{0};
     size = static_cast<size_t>(std::min<uint64_t>(size, size_bytes_ - offset));
     uint8_t buffer[kPagesPerRead * kStorePageBytes];
@@ -211,7 +229,7 @@ Result<size_t> PageReader::read(uint64_t offset, size_t size, char* out) const {
         const uint64_t first = (offset + done) / kStorePagePayloadBytes;
         const uint64_t end = (offset + size - 1) / kStorePagePayloadBytes + 1;
         const auto count = static_cast<size_t>(std::min<uint64_t>(kPagesPerRead, end - first));
-        GRAPE_TRY(file_.read_at(first * kStorePageBytes, {buffer, count * kStorePageBytes}));
+        GRAPE_TRY(file.read_at(first * kStorePageBytes, {buffer, count * kStorePageBytes}));
         for (size_t i = 0; i < count; ++i) {
             uint8_t* const page = buffer + i * kStorePageBytes;
             GRAPE_ASSIGN(const PageHeader header,
@@ -247,6 +265,7 @@ Result<std::unique_ptr<leveldb::RandomAccessFile>> open_page_file(EnvContext& co
                                                                   const std::string& path) {
     GRAPE_ASSIGN(std::unique_ptr<PageReader> reader, open_page_reader(context, path));
     GRAPE_TRY(check_table_footer(*reader, path));
+    reader->spare_descriptor(context.path_of(path));
     return std::unique_ptr<leveldb::RandomAccessFile>(
         new PageRandomFile(context, std::move(reader)));
 }
@@ -257,8 +276,11 @@ Result<std::unique_ptr<leveldb::SequentialFile>> open_current_sequence(EnvContex
     char bytes[kStorePagePayloadBytes];
     GRAPE_ASSIGN(const size_t size, reader->read(0, sizeof(bytes), bytes));
     const std::string_view text(bytes, size);
-    return std::unique_ptr<leveldb::SequentialFile>(
-        new TextSequentialFile(text.substr(0, text.find('\n') + 1)));
+    return make_text_sequence(text.substr(0, text.find('\n') + 1));
+}
+
+std::unique_ptr<leveldb::SequentialFile> make_text_sequence(std::string_view text) {
+    return std::make_unique<TextSequentialFile>(text);
 }
 
 Status check_table_footer(const PageReader& reader, const std::string& path) {

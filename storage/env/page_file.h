@@ -28,6 +28,8 @@ class PageReader {
     const std::string& path() const { return file_.path(); }
     uint64_t file_number() const { return identity_.number; }
     uint64_t size_bytes() const { return size_bytes_; }
+    // Closes the file if the process has few descriptors left. Each read then opens it at `path`.
+    void spare_descriptor(const base::Path& path);
     // Reads and verifies every page.
     base::Status verify() const;
     // Reads up to `size` bytes, fewer at the end of the file. Returns the number of bytes read.
@@ -37,7 +39,11 @@ class PageReader {
     PageReader(base::File file, const FileIdentity& identity, uint64_t size_bytes)
         : file_(std::move(file)), identity_(identity), size_bytes_(size_bytes) {}
 
+    base::Result<size_t> read_from(const base::File& file, uint64_t offset, size_t size,
+                                   char* out) const;
+
     base::File file_;
+    base::Path closed_path_;
     FileIdentity identity_;
     uint64_t size_bytes_;
 };
@@ -48,6 +54,7 @@ base::Result<std::unique_ptr<leveldb::WritableFile>> make_page_writer(EnvContext
                                                                       const std::string& path);
 base::Result<std::unique_ptr<leveldb::RandomAccessFile>> open_page_file(EnvContext& context,
                                                                         const std::string& path);
+std::unique_ptr<leveldb::SequentialFile> make_text_sequence(std::string_view text);
 // Opens CURRENT, of which LevelDB sees only the first line.
 base::Result<std::unique_ptr<leveldb::SequentialFile>> open_current_sequence(
     EnvContext& context, const std::string& path);

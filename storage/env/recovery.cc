@@ -6,6 +6,7 @@
 
 #include "storage/env/current_file.h"
 #include "storage/env/frame_reader.h"
+#include "storage/env/leveldb_records.h"
 
 namespace grape::storage::env {
 namespace {
@@ -84,7 +85,8 @@ Status check_logs(EnvContext& context, const StoreRoot& root, const Logs& logs) 
 }
 
 Status cut_tail(EnvContext& context, const Scanned& file) {
-    if (file.scan.good_bytes == file.scan.file_bytes) return {};
+    // After a shortage, the store may have to do without new files, and rely on these.
+    if (file.scan.good_bytes == file.scan.file_bytes && !context.follows_shortage) return {};
     if (file.path.is_read_only()) {
         context.torn_tails[parse_file_name(file.path.text()).number] = file.scan.good_bytes;
         return {};
@@ -100,7 +102,33 @@ Status cut_tail(EnvContext& context, const Scanned& file) {
     return {};
 }
 
+// Deletes what failed compactions and openings have written. LevelDB does that only after it has
+// written more.
+Status remove_unfinished(const EnvContext& context, const StoreRoot& root,
+                         const std::vector<std::string>& names, const Logs& logs) {
+    const Records records = read_records(context, manifest_name(root.manifest));
+    GRAPE_TRY(records.damage);
+    GRAPE_ASSIGN(Manifest manifest, decode_manifest(records.records));
+    std::set<uint64_t> needed = {root.first_log, context.previous_log};
+    if (context.has_old_readers) needed.merge(manifest.all_tables);
+    for (const auto& [number, table] : manifest.tables) needed.insert(number);
+    for (const auto& [number, log] : logs) {
+        if (log.scan.frames != 0) needed.insert({number, log.scan.next_log});
+    }
+    for (const std::string& name : names) {
+        const uint64_t number = parse_file_name(name).number;
+        if (name.ends_with(".dbtmp") || (number > root.manifest && !needed.contains(number)))
+            static_cast<void>(base::remove_file(context.path_of(name), context.faults));
+    }
+    return {};
+}
+
 }  // namespace
+
+Status stray_file(const std::string& path) {
+    return Status::make_corrupt(
+        path, ": belongs to another state of the database; restore a copy into an empty directory");
+}
 
 Result<uint64_t> recover_append_files(EnvContext& context, bool must_exist) {
     GRAPE_ASSIGN(const std::vector<std::string> names,
@@ -135,6 +163,8 @@ Result<uint64_t> recover_append_files(EnvContext& context, bool must_exist) {
         GRAPE_TRY(cut_tail(context, log));
         cut += log.scan.torn_bytes;
     }
+    if (context.follows_shortage && context.unnamed_logs.empty())
+        GRAPE_TRY(remove_unfinished(context, root, names, logs));
     return cut;
 }
 

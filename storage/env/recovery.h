@@ -25,4 +25,7 @@ namespace grape::storage::env {
 // been created yet.
 base::Result<uint64_t> recover_append_files(EnvContext& context, bool must_exist);
 
+// The error for rule 4.
+base::Status stray_file(const std::string& path);
+
 }  // namespace grape::storage::env

@@ -11,9 +11,11 @@
 #include "core/base/system/strict_files.h"
 #include "storage/env/current_file.h"
 #include "storage/env/env_status.h"
+#include "storage/env/file_numbers.h"
 #include "storage/env/frame_file.h"
 #include "storage/env/page_file.h"
 #include "storage/env/read_only_env.h"
+#include "storage/env/recovery.h"
 
 namespace grape::storage::env {
 namespace {
@@ -42,13 +44,14 @@ class EnvLogger final : public leveldb::Logger {
 
 // Calls `make` and passes the new file to LevelDB through `out`.
 template <typename T, typename Make>
-leveldb::Status give(T** out, const Make& make, FailureLatch* writes = nullptr) {
+leveldb::Status give(EnvContext& context, T** out, const Make& make,
+                     FailureLatch* writes = nullptr) {
     *out = nullptr;
     return guard(
         [&]() -> Status {
             Result<std::unique_ptr<T>> made = make();
             if (made.ok()) *out = std::move(made).value().release();
-            return made.status();
+            return context.note_shortage(made.status());
         },
         writes);
 }
@@ -65,15 +68,17 @@ class StoreEnv::Impl final : public leveldb::Env {
 
     leveldb::Status NewSequentialFile(const std::string& path,
                                       leveldb::SequentialFile** result) override {
-        return give(result, [&]() -> Result<std::unique_ptr<leveldb::SequentialFile>> {
+        return give(context, result, [&]() -> Result<std::unique_ptr<leveldb::SequentialFile>> {
             const FileKind kind = parse_file_name(path).kind;
             if (kind == FileKind::current) return open_current_sequence(context, path);
             if (kind != FileKind::log && kind != FileKind::manifest) return not_ours(path);
             if (kind == FileKind::log &&
                 context.unnamed_logs.contains(parse_file_name(path).number)) {
-                return Status::make_corrupt(path,
-                                            ": belongs to another state of the database; restore a "
-                                            "copy into an empty directory");
+                return stray_file(path);
+            }
+            if (kind == FileKind::manifest && context.skips_numbers) {
+                GRAPE_ASSIGN(const std::string text, read_manifest_with_gap(context, path));
+                return make_text_sequence(text);
             }
             return open_frame_sequence(context, path);
         });
@@ -81,7 +86,7 @@ class StoreEnv::Impl final : public leveldb::Env {
 
     leveldb::Status NewRandomAccessFile(const std::string& path,
                                         leveldb::RandomAccessFile** result) override {
-        return give(result, [&]() -> Result<std::unique_ptr<leveldb::RandomAccessFile>> {
+        return give(context, result, [&]() -> Result<std::unique_ptr<leveldb::RandomAccessFile>> {
             if (parse_file_name(path).kind != FileKind::table) return not_ours(path);
             return open_page_file(context, path);
         });
@@ -90,7 +95,7 @@ class StoreEnv::Impl final : public leveldb::Env {
     leveldb::Status NewWritableFile(const std::string& path,
                                     leveldb::WritableFile** result) override {
         return give(
-            result, [&] { return make_writer(path); }, &context.latch);
+            context, result, [&] { return make_writer(path); }, &context.latch);
     }
 
     // LevelDB asks only for CURRENT, and creates an empty store if it is missing. This function
@@ -109,7 +114,7 @@ class StoreEnv::Impl final : public leveldb::Env {
                 std::string name = base::numbered_name(log, ".log");
                 if (std::ranges::count(*result, name) == 0) result->push_back(std::move(name));
             }
-            return names.status();
+            return context.note_shortage(names.status());
         });
     }
 
@@ -118,12 +123,16 @@ class StoreEnv::Impl final : public leveldb::Env {
         return guard(
             [&] {
                 const FileName name = parse_file_name(path);
+                const bool is_older =
+                    name.kind == FileKind::table && name.number < context.first_number;
+                if (is_older && context.openings.use_count() > 1) return Status();
                 Status status = context.latch.status();
                 if (status.ok()) status = allow_removal(context, name);
                 if (status.ok()) status = base::remove_file(context.path_of(path), context.faults);
                 // A check may be reading the table. LevelDB tries again after the next compaction.
                 const bool is_expected =
-                    name.kind == FileKind::table && base::system::has_rules_of_windows();
+                    status.is_shortage() ||
+                    (name.kind == FileKind::table && base::system::has_rules_of_windows());
                 const auto level = is_expected ? base::LogLevel::debug : base::LogLevel::warning;
                 if (!status.ok()) base::log(context.logger, level, status.message());
                 if (name.kind == FileKind::log) context.logs.removed(name.number);
@@ -156,7 +165,7 @@ class StoreEnv::Impl final : public leveldb::Env {
 
     // Does nothing: DirectoryLock already protects the whole database.
     leveldb::Status LockFile(const std::string&, leveldb::FileLock** lock) override {
-        return give(lock, []() -> Result<std::unique_ptr<leveldb::FileLock>> {
+        return give(context, lock, []() -> Result<std::unique_ptr<leveldb::FileLock>> {
             return std::make_unique<leveldb::FileLock>();
         });
     }
@@ -239,17 +248,37 @@ Background& StoreEnv::background() {
 }
 void StoreEnv::leave() {
     impl_->background.stop();
+    context.openings.reset();
     context.directory = {};  // closes its descriptors
     context.of_current.set(nullptr, 0, 0);
 }
 void StoreEnv::prepare_close() {
+    impl_->background.set_held(false);
     impl_->background.run_without_thread();
     impl_->read_only.cancel_compaction();
 }
-Status StoreEnv::check_log() const {
+// Other errors than a missing file say nothing about it.
+Status StoreEnv::check_log() {
     const uint64_t log = context.logs.newest();
     if (log == 0) return {};  // read-only
-    return base::check_not_deleted(context.path_of(base::numbered_name(log, ".log")));
+    const base::Path path = context.path_of(base::numbered_name(log, ".log"));
+    base::system::Attributes found, own;
+    if (base::system::read_attributes(path.name(), found) != 0)
+        return base::check_not_deleted(path);
+    if (found.number == context.log_inode ||
+        base::system::read_attributes(context.log->descriptor(), own) != 0)
+        return {};
+    context.log_inode = own.number;
+    if (own.number == found.number) return {};
+    return Status::make_io(path, ": the file was replaced while the database was open");
+}
+void StoreEnv::prepare_reopening() {
+    if (context.log == nullptr || !context.log->is_open()) return;
+    static_cast<void>(context.latch.keep(check_log()));
+    if (!base::system::has_rules_of_windows()) return;  // which cannot replace or delete open files
+    static_cast<void>(context.latch.keep(context.log->sync()));
+    context.log->close();
+    context.of_current.set(nullptr, 0, 0);
 }
 void StoreEnv::check_not_overwritten() {
     if (!context.of_current.is_overwritten() && !context.of_log.is_overwritten()) return;

@@ -51,8 +51,11 @@ class StoreEnv {
     // Runs a job that no thread will run, because the destructor of the DB waits for it.
     void prepare_close();
 
-    // Returns an error if another program has deleted the current log. No write may be running.
-    base::Status check_log() const;
+    // Returns an error if another program has deleted or replaced the current log. No write may be
+    // running.
+    base::Status check_log();
+    // Call this before the files are opened again. The latch tells if they are no longer the same.
+    void prepare_reopening();
     // Stops all writes if another program has overwritten the files. No write may be running.
     void check_not_overwritten();
 

@@ -5,7 +5,8 @@
 
 #include "storage/env/current_file.h"
 #include "storage/env/frame_codec.h"
-#include "storage/salvage/leveldb_records.h"
+#include "storage/env/leveldb_records.h"
+#include "storage/env/recovery.h"
 #include "storage/stores/encrypted_store.h"
 
 namespace grape::storage::salvage {
@@ -14,6 +15,8 @@ namespace {
 using base::Result;
 using base::Status;
 using env::FileKind;
+using env::Manifest;
+using env::Records;
 using env::TableBlock;
 using env::TableEntry;
 
@@ -119,7 +122,7 @@ Result<Manifest> Remains::read_manifest(const env::StoreRoot& root) {
     const std::string name = env::manifest_name(root.manifest);
     const Records file = read_records(context_, name);
     GRAPE_TRY(file.damage);
-    GRAPE_ASSIGN(Manifest manifest, decode_manifest(file.records));
+    GRAPE_ASSIGN(Manifest manifest, env::decode_manifest(file.records));
     // Only CURRENT has the size of the manifest. But an outdated manifest names a deleted log or
     // deleted tables, and the latter become gaps.
     const bool has_size = root.manifest_bytes != kUnknownSize;
@@ -166,7 +169,7 @@ void Remains::read_table(Table& table) {
 // Skips the batches that were applied before.
 Status Remains::apply(const std::vector<std::string>& batches) {
     for (const std::string& batch : batches) {
-        GRAPE_ASSIGN(const std::vector<TableEntry> entries, decode_batch(batch));
+        GRAPE_ASSIGN(const std::vector<TableEntry> entries, env::decode_batch(batch));
         for (const TableEntry& entry : entries) {
             if (entry.sequence <= last_sequence_) continue;
             last_sequence_ = entry.sequence;
@@ -181,9 +184,18 @@ Status Remains::read_logs(const env::StoreRoot& root, uint64_t first_log) {
     std::set<uint64_t> logs = files_[FileKind::log];
     if (root.first_log != 0) logs.insert(root.first_log);  // reports it if it is missing
     Status unsealed;
+    // The log that CURRENT or the last seal names. 0: none follows.
+    std::optional<uint64_t> named;
+    if (root.closed || root.first_log != 0)
+        named = root.first_log == 0 ? 0 : std::max(first_log, root.first_log);
     for (auto at = logs.lower_bound(std::max(first_log, root.first_log)); at != logs.end(); ++at) {
         const std::string name = base::numbered_name(*at, ".log");
         const Records log = read_records(context_, name);
+        if (named && *named != *at) {
+            if (!log.records.empty()) note(env::stray_file(context_.path_of(name).text()));
+            continue;
+        }
+        named = named && log.scan.sealed ? std::optional(log.scan.next_log) : std::nullopt;
         last_log_ = *at;
         if (!log.records.empty()) GRAPE_TRY(unsealed);
         GRAPE_TRY(apply(log.records));

@@ -87,6 +87,7 @@ class EncryptedStore final : public Store {
     }
     Status write(const WriteBatch& batch, Sync sync) override {
         WriteBatch encrypted;
+        encrypted.adds_data = batch.adds_data;
         GRAPE_TRY(base::catch_nomem([&] { return encrypt(batch, encrypted); }));
         return inner_->write(encrypted, sync);
     }
@@ -105,7 +106,7 @@ class EncryptedStore final : public Store {
     }
     Result<std::vector<uint64_t>> unused_files() override { return inner_->unused_files(); }
     Status health() const override { return inner_->health(); }
-    Status check_not_overwritten() override { return inner_->check_not_overwritten(); }
+    Status prepare_for_data() override { return inner_->prepare_for_data(); }
     Status check_intact(std::string_view prefix) const override {
         return inner_->check_intact(prefix);
     }

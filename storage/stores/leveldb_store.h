@@ -18,7 +18,9 @@ struct StoreOptions {
     base::Path directory;
     uint64_t database_id = 0;
     std::shared_ptr<const crypto::Keyring> keys;  // null: not encrypted
-    bool must_exist = false;  // if the store is missing, fail with Code::corrupt
+    bool must_exist = false;    // if the store is missing, fail with Code::corrupt
+    base::Path reserve;         // the file of disk_reserve.h; empty: none
+    bool skips_numbers = true;  // tests clear it to get known names (env/file_numbers.h)
     size_t write_buffer_bytes = 8u << 20;
     size_t block_cache_bytes = 8u << 20;
     std::chrono::milliseconds settle_timeout{60'000};

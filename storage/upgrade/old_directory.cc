@@ -10,7 +10,7 @@
 #include "storage/directory/directory.h"
 #include "storage/env/current_file.h"
 #include "storage/env/frame_reader.h"
-#include "storage/salvage/leveldb_records.h"
+#include "storage/env/leveldb_records.h"
 
 namespace grape::storage::upgrade {
 namespace {
@@ -61,10 +61,9 @@ Status check_old_logs(const Path& path, const Identity& identity) {
     context.directory = store;
     context.database_id = identity.database_id;
     GRAPE_ASSIGN(const env::StoreRoot root, env::read_current(context));
-    const salvage::Records edits =
-        salvage::read_records(context, env::manifest_name(root.manifest));
+    const env::Records edits = env::read_records(context, env::manifest_name(root.manifest));
     GRAPE_TRY(edits.damage);
-    GRAPE_ASSIGN(const salvage::Manifest manifest, salvage::decode_manifest(edits.records));
+    GRAPE_ASSIGN(const env::Manifest manifest, env::decode_manifest(edits.records));
     GRAPE_ASSIGN(const std::vector<uint64_t> logs, base::list_numbered(store, ".log", nullptr));
     // LevelDB writes only its first manifest before there is a log.
     if (root.manifest != 1 && !std::ranges::binary_search(logs, manifest.first_log)) {

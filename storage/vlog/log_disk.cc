@@ -30,8 +30,11 @@ class DiskVectorLog final : public VectorLog {
           keys_(std::move(keys)) {}
 
     Result<LogPosition> append(std::span<const LogFrame> frames) override;
-    void roll() override { file_.close(); }
-    uint64_t current_file() const override { return file_.is_open() ? tail_.name.file_number : 0; }
+    void roll() override {
+        is_extended_ = false;
+        file_.close();
+    }
+    uint64_t current_file() const override { return is_extended_ ? tail_.name.file_number : 0; }
     Status scan(const LogPosition& committed, const LogScan& scan) const override {
         const LogName name{database_id_, committed.file_number, keys_.get()};
         return scan_log_file(path_of(committed.file_number), name, committed, scan, faults_);
@@ -48,6 +51,7 @@ class DiskVectorLog final : public VectorLog {
         return directory_ / base::numbered_name(file_number, kSuffix);
     }
     Status open_new_file();
+    Status open_current_file();
     Status write(bool to_new_file, std::span<const LogFrame> frames, LogTail& tail);
     // Closes the file after a failed append. Deletes it if the append created it (`new_file`);
     // otherwise truncates it to its length before the append.
@@ -62,19 +66,27 @@ class DiskVectorLog final : public VectorLog {
     const std::shared_ptr<const crypto::Keyring> keys_;  // null: not encrypted
     // No mutex protects the members below: only append(), roll() and current_file() use them, and
     // the callers run these on one thread at a time.
-    base::File file_;  // closed if the next append must start a new file
-    LogTail tail_;     // the end of file_; everything before it is synced
+    base::File file_;           // open only during an append, to spare a descriptor
+    bool is_extended_ = false;  // by the next append
+    LogTail tail_;              // the end of file_; everything before it is synced
     DirectWriter writer_;
-    bool busy_ = false;  // stays true if std::bad_alloc interrupts an append
 };
 
 Status DiskVectorLog::open_new_file() {
     GRAPE_ASSIGN(const uint64_t number, next_file_number_());
     if (number == 0) return Status::make_internal("vector log: invalid file number 0");
     GRAPE_ASSIGN(file_, base::create_in(directory_, base::numbered_name(number, kSuffix), faults_));
-    file_.bypass_cache();
     tail_ = LogTail::of_new_file({database_id_, number, keys_.get()});
     return {};
+}
+
+Status DiskVectorLog::open_current_file() {
+    const base::Path path = path_of(tail_.name.file_number);
+    GRAPE_TRY(base::check_not_deleted(path));
+    GRAPE_ASSIGN(file_, base::File::open(path, base::File::Mode::change, faults_));
+    GRAPE_ASSIGN(const uint64_t size_bytes, file_.size());
+    if (size_bytes == tail_.length_bytes) return {};
+    return Status::make_io(path, ": the file was replaced while the database was open");
 }
 
 Status DiskVectorLog::write(bool to_new_file, std::span<const LogFrame> frames, LogTail& tail) {
@@ -101,24 +113,19 @@ void DiskVectorLog::abandon(bool new_file) {
 
 Result<LogPosition> DiskVectorLog::append(std::span<const LogFrame> frames) {
     GRAPE_TRY(check_frames(frames));
-    // If std::bad_alloc interrupted the last append (`busy_`), it may have written pages after the
-    // committed end. A page is never written twice, so start a new file.
-    if (busy_) file_.close();
-    busy_ = true;
-    const bool to_new_file = !file_.is_open();
-    Status status = to_new_file ? open_new_file() : Status();
-    if (status.ok()) {
-        LogTail tail = tail_;
-        status = write(to_new_file, frames, tail);
-        if (status.ok()) {
-            tail_ = tail;
-            if (tail_.length_bytes >= file_bytes_max_) file_.close();
-        } else {
-            abandon(to_new_file);
-        }
+    // An append that fails, also by std::bad_alloc, may have written pages after the committed end.
+    // A page is never written twice, so the next one starts a new file.
+    const bool to_new_file = !std::exchange(is_extended_, false);
+    GRAPE_TRY(to_new_file ? open_new_file() : open_current_file());
+    file_.bypass_cache();
+    LogTail tail = tail_;
+    if (const Status written = write(to_new_file, frames, tail); !written.ok()) {
+        abandon(to_new_file);
+        return written;
     }
-    busy_ = false;
-    if (!status.ok()) return status;
+    file_.close();
+    tail_ = tail;
+    is_extended_ = tail_.length_bytes < file_bytes_max_;
     return tail_.position();
 }
 

@@ -185,7 +185,7 @@ def deleting_a_collection_destroys_its_key(folder):
     store_key = read_keys(path, lambda salt: hmac.digest(user_key, salt, "sha256"))[0]
     name = next(name for name in files_below(path) if name.endswith(".log"))
     log, at, plain = pathlib.Path(name).read_bytes(), 64, b""
-    log_key = hmac.digest(store_key, b"store" + struct.pack("<QQ", 3, int(name[-10:-4])), "sha256")
+    log_key = hmac.digest(store_key, b"store" + struct.pack("<QQ", 3, int(pathlib.Path(name).stem)), "sha256")
     while log[at:at + 4] == b"GRFR":
         size = struct.unpack_from("<I", log, at + 8)[0]
         plain += decrypt(log_key, log[at + 40:at + 52], log[at + 56:at + 72], log[at:at + 40],

@@ -34,7 +34,10 @@ HOLDS(offsetof(grape_open_options, submit_waiting_max) == 28 + 3 * sizeof(void*)
 HOLDS(sizeof(void*) != 8 || offsetof(grape_open_options, memory_bytes_max) == 56);
 HOLDS(sizeof(void*) != 8 || offsetof(grape_open_options, close_timeout_ms) == 64);
 HOLDS(sizeof(void*) != 8 || offsetof(grape_open_options, key) == 72);
-HOLDS(sizeof(void*) != 8 || sizeof(grape_open_options) == 88);
+HOLDS(sizeof(void*) != 8 || offsetof(grape_open_options, build_threads_max) == 88);
+HOLDS(sizeof(void*) != 8 || sizeof(grape_open_options) == 96);
+HOLDS(offsetof(grape_stop, timeout_ms) == 8);
+HOLDS(sizeof(grape_stop) == 16 + 2 * sizeof(void*));
 
 HOLDS(offsetof(grape_completion, ticket) == 0);
 HOLDS(offsetof(grape_completion, ctx) == 8);

@@ -83,3 +83,32 @@ def test_aliases_of_nothing_and_deletions_by_alias_are_no_errors(server, send):
     assert server.send("POST", "/collections/aliases", {"actions": actions}).result
     assert server.send("DELETE", "/collections/other").result is False
     assert send("GET", "aliases").result["aliases"][0]["alias_name"] == "other"
+
+
+def test_a_missing_point_fails_a_change_of_payloads_only_with_wait(send):
+    assert send("POST", "points/payload?wait=true", {"payload": {"x": 1}, "points": [99]}).status == 404
+    for value, (query, status) in enumerate({"": "completed", "?wait=false": "acknowledged"}.items()):
+        reply = send("POST", "points/payload" + query, {"payload": {"x": value}, "points": [99, *IDS]})
+        assert reply.result["status"] == status
+        assert {each["payload"]["x"] for each in send("POST", "points", {"ids": [*IDS]}).result} == {value}
+    assert send("PUT", "index", {"field_name": "n", "field_schema": "integer"}).result["operation_id"] > 0
+
+
+def test_empty_selections_give_empty_objects(send):
+    nothing = {"with_payload": [], "with_vector": []}
+    for path, more in (("points/scroll", {}), ("points/query", {"query": [1]})):
+        point = send("POST", path, nothing | more).result["points"][0]
+        assert point["payload"] == point["vector"] == {}
+
+
+def test_members_that_version_0_3_has_ignored_are_accepted(send):
+    search = {"vector": [1], "limit": 1, "with_prefetch_scores": True, "shard_key": {}}
+    assert send("POST", "points/search", search).result[0]["id"] == IDS[-1]
+    assert send("POST", "points/search/batch", {"searches": [search], "on_error": "fail_query"}).result[0]
+
+
+def test_expired_points_are_hidden_at_once(send):
+    assert send("PATCH", "", {"ttl_field": "until"}).result
+    assert send("POST", "points/payload", {"payload": {"until": "2001-01-01"}, "points": [*IDS[1:]]}).result
+    assert send("POST", "points/count", {}).result["count"] == 1
+    assert [each["id"] for each in send("POST", "points/query", {"query": [1]}).result["points"]] == [0]

@@ -190,7 +190,7 @@ def a_move_can_be_aborted_and_replicas_added(folder):
         target, other = {1, 2, 3} - {source}
         assert change_shard(cluster, "drop_replica", peer_id=source).status == 400
         assert change_shard(cluster, "move_shard", from_peer_id=source, to_peer_id=9).status == 404
-        assert change_shard(cluster, "move_shard", from_peer_id=source, to_peer_id=source).status == 400
+        assert change_shard(cluster, "replicate_shard", from_peer_id=source, to_peer_id=source).status == 400
         assert change_shard(cluster, "start_resharding", direction="down").status == 501
         cluster.kill(target)
         assert change_shard(cluster, "move_shard", from_peer_id=source, to_peer_id=target).result

@@ -97,7 +97,10 @@ def method_of(call):
 def request_of(call, arguments):
     if call == "get_point":
         arguments = {"collection_name": arguments["collection_name"], "ids": [arguments["id"]], "with_vector": True}
-    return make_request(method_of(call).input_type, arguments)
+    request = make_request(method_of(call).input_type, arguments)
+    if hasattr(request, "wait"):
+        request.wait = True  # as in the library, a missing point is then an error
+    return request
 
 
 def fits_message(call, arguments):

@@ -26,6 +26,8 @@ UNCALLED = {
     "AsyncCollection.search_arrays": "is search_many() in another form; tests/python/calls_test.py tests it",
     "Collection.search_arrays": "is search_many() in another form; tests/python/calls_test.py tests it",
     "AsyncDatabase.register_embedder": "is the same as Database.register_embedder()",
+    "AsyncDatabase.release_memory": "is the same as Database.release_memory()",
+    "Database.release_memory": "changes no reply; tests/python/guest_test.py tests it",
     "Database.health": "is not a request; tests/python/database_test.py tests it",
     "Database.register_embedder": "takes a function; tests/python/embedders_test.py tests it",
     **{f"{kind}Collection.{name}": f"is made of other requests; tests/python/{test}_test.py tests it"

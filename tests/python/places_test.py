@@ -4,7 +4,9 @@ import contextlib
 import os
 import pathlib
 import random
+import re
 import shutil
+import subprocess
 
 import grapedb
 import numpy as np
@@ -49,6 +51,13 @@ def test_no_folder_is_named_after_the_home_directory(monkeypatch, folder):
     with pytest.raises(grapedb.Error, match="shell"):
         grapedb.open("~/a/b")
     assert os.listdir() == []
+
+
+def test_opening_deletes_temporary_files_that_a_power_failure_has_left():
+    grapedb.open("db").close()
+    pathlib.Path("db/files/scratch-17").touch()
+    grapedb.open("db").close()
+    assert os.listdir("db/files") == []
 
 
 def content(db):
@@ -99,4 +108,66 @@ def test_a_copy_over_a_later_state_is_whole_or_names_the_stray_logs(number):
         change(db, dice)
         saved = content(db)
     with grapedb.open("db") as db:
+        assert content(db) == saved
+
+
+def files_of(folder):
+    return {each.relative_to(folder): each.read_bytes() for each in pathlib.Path(folder).rglob("*") if each.is_file()}
+
+
+def write_files(folder, files):
+    shutil.rmtree(folder, ignore_errors=True)
+    for name, data in files.items():
+        (folder / name).parent.mkdir(parents=True, exist_ok=True)
+        (folder / name).write_bytes(data)
+
+
+def history(start, plan, dice, states):
+    """Returns the files at some moments. The same plan gives files of the same sizes, with other values."""
+    images = []
+    write_files("db", start)
+    for _ in range(2):
+        with grapedb.open("db", background=False) as db:
+            for _ in range(2):
+                ids, value = plan.sample(range(400), plan.choice([1, 300])), dice.random()
+                db.collection("c").upsert(ids, np.full((len(ids), 64), value), [{"x": value}] * len(ids))
+                plan.choice([db.flush, db.collections])()
+                states.append(content(db))
+                with contextlib.suppress(FileNotFoundError):  # during a compaction
+                    images.append(files_of("db"))
+        images.append(files_of("db"))
+    return images
+
+
+@pytest.mark.parametrize("number", range(6))
+def test_a_mixture_of_two_states_is_one_that_existed_or_names_a_file(number):
+    dice = random.Random(f"{os.environ['GRAPE_SEED']} {number}")
+    with grapedb.open("db") as db:
+        db.create_collection("c", dim=64, distance="dot")
+    start, plan, states, opened = files_of("db"), dice.random(), [{}], 0
+    one, other = (history(start, random.Random(plan), dice, states) for _ in range(2))
+    for share in [0, 1] + [0.1, 0.5] * 20:
+        first, second = dice.choice([(one[-1], other[-1]), dice.sample(one + other, 2)] if share else [(one[-1], {})])
+        write_files("mixed", first | {name: data for name, data in second.items() if dice.random() < share})
+        try:
+            with grapedb.open("mixed", background=False) as db:
+                assert states.count(content(db)) == 1
+                opened += 1
+        except grapedb.CorruptError as error:
+            assert re.search(r"\d+\.(ldb|log|vec|vlog)|MANIFEST-\d+", str(error))
+    assert opened
+
+
+def test_salvage_leaves_out_a_stray_log():
+    with grapedb.open("db") as db:
+        db.create_collection("c", dim=1, distance="dot").upsert([1], [[1]])
+        saved = content(db)
+    copy = files_of("db")
+    with grapedb.open("db") as db:
+        db.collection("c").upsert([1, 2], [[5], [6]])
+        write_files("mixed", files_of("db") | copy)
+    command = pathlib.Path(grapedb.__file__).with_name("grape")
+    report = subprocess.run([command, "salvage", "mixed", "saved"], capture_output=True, text=True, check=False)
+    assert "another state" in report.stdout
+    with grapedb.open("saved") as db:
         assert content(db) == saved

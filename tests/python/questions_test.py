@@ -73,8 +73,7 @@ def test_providers_get_requests_within_their_limits():
 def test_a_service_finds_the_text_that_is_refused():
     with Provider("openai") as provider:
         service = MAKERS["openai"](provider.url)
-        fails(grapedb.InvalidError, lambda: service.embed(["a", " "]), "text 1 is empty")
-        assert not provider.statuses
+        assert len(service.embed(["a", " "])) == 2  # some services take a blank text
         provider.first_statuses, provider.texts_max = [408], 3
         assert service.embed(["x" * each for each in range(1, 11)])[:, 0].tolist() == list(range(1, 11))
         fails(grapedb.IoError, lambda: service.embed(["a", "long" * 9000, "b"]), "too many tokens",

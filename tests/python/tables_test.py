@@ -89,7 +89,7 @@ def random_column(pick, depth=2):
 
     def amount():
         value = decimal.Decimal(pick.randrange(-10**pick.choice([2, 15, 25]), 10**15)).scaleb(-3)
-        return value, float(value) if len(value.normalize().as_tuple().digits) <= 15 else str(value)
+        return value, float(value)
 
     def word():
         return "".join(pick.choices('a"ü\n葡', k=pick.randrange(20)))
@@ -294,3 +294,25 @@ def test_results_become_tables():
     assert [json.loads(each or "null") for each in words.to_arrow()["mixed"].to_pylist()] == [1, "a", None]
     assert duckdb.sql("select id from words where city = 'Oslo'").fetchall() == [(1,)]
     assert len(words.to_arrow("n < 0")) == len(words.to_pandas("n < 0")) == 0
+
+
+def test_a_column_has_one_type_for_all_rows():
+    def stored(column):
+        points.upsert(pa.table({"id": [1, 2], "vector": pa.array([[1.0], [2.0]], pa.list_view(pa.float32())),
+                                "x": column}))
+        return [each.payload.get("x") for each in points.scroll()]
+
+    with grapedb.open(":memory:") as db:
+        points = db.create_collection("c", dim=1)
+        shares = [decimal.Decimal("0.5"), decimal.Decimal("0.666666666666666667")]
+        assert stored(pa.array(shares, pa.decimal128(38, 18))) == [0.5, 2 / 3]
+        assert [points.count(grapedb.Field("x") == each) for each in shares] == [1, 1]
+        whole = pa.decimal128(38, 0)
+        assert stored(pa.array([-2**63, 2**64 - 1], whole)) == [-2**63, 2**64 - 1]
+        assert stored(pa.array([1, 2**64], whole)) == ["1", str(2**64)]
+        halves = pa.array([each.to_bytes(16, "little", signed=True) for each in (-5, 7)], pa.binary(16))
+        assert stored(pa.ExtensionArray.from_storage(pa.opaque(halves.type, "hugeint", "DuckDB"), halves)) == [-5, 7]
+        assert stored(pa.LargeListViewArray.from_arrays([0, 2, 0], [1, 1, 3], [4, 5, 6])[1:]) == [[6], [4, 5, 6]]
+        runs = pa.RunEndEncodedArray.from_arrays([2, 3, 6], ["a", None, "c"])
+        for first in range(5):
+            assert stored(runs[first:first + 2]) == runs.to_pylist()[first:first + 2]

@@ -10,6 +10,7 @@ import http.client
 import json
 import os
 import random
+import resource
 import socket
 import subprocess
 import time
@@ -54,6 +55,26 @@ def responses_have_a_date(folder):
 
 
 @pytest.mark.extra
+def a_lack_of_space_is_reported_once_and_passes(folder):
+    large = {"points": [{"id": 9, "vector": [1, 1], "payload": {"text": "x" * 500_000}}]}
+    with Server(folder) as server:
+        server.fill()
+        usual = resource.prlimit(server.process.pid, resource.RLIMIT_FSIZE, (300_000, resource.RLIM_INFINITY))
+        assert {server.send("PUT", "/collections/c/points", large).status for _ in range(9)} == {507}
+        assert b"the last write has failed" in server.send("GET", "/health").body
+        resource.prlimit(server.process.pid, resource.RLIMIT_FSIZE, usual)
+        assert server.send("PUT", "/collections/c/points", large).result
+        wait_until(lambda: "writes work again" in server.log())
+        assert server.log().count("writes fail") == server.log().count("Insufficient storage") == 1
+
+
+def settings_that_version_0_3_has_ignored_give_warnings(folder):
+    with open(path := f"{folder}/a.yaml", "w", encoding="ascii") as file:
+        file.write("{tls: {cert_ttl: 999999999}, storage: {snapshots_config: {snapshots_storage: s3}}}")
+    with Server(folder, "--config", path) as server:
+        assert "the setting is ignored" in server.log() and "stay on the local disk" in server.log()
+
+
 def a_quota_allows_only_deletions(folder):
     with Server(folder) as server:
         server.fill()

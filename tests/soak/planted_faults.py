@@ -37,7 +37,7 @@ FAULTS = [
     ("checksum_unchecked", "flips", "storage/blobs/blob_file.cc",
      "content_page_checksum(name_, page, bytes) == expected", "true"),
     ("unknown_outcome_hidden", "faults", "storage/stores/leveldb_store.cc",
-     "Status::make_unknown_outcome(", "Status::make_io("),
+     'Status::make_unknown_outcome("write', 'Status::make_io("write'),
 ]
 
 

@@ -8,6 +8,7 @@ import contextlib
 import json
 import logging
 import os
+import warnings
 import weakref
 from collections.abc import Callable, Mapping, Sequence
 from typing import Any, ParamSpec, TypeVar
@@ -24,13 +25,14 @@ P = ParamSpec("P")
 R = TypeVar("R")
 
 _LOG_LEVELS = {1: logging.ERROR, 2: logging.WARNING, 3: logging.INFO, 4: logging.DEBUG}
+_WAITING_MAX = 1_000_000
 _logger = logging.getLogger("grapedb")
 
 
 def open_native(path: str, *, create: bool, durability: Durability, background: bool,
                 automatic_indexes: bool, shared: bool, memory_bytes_max: int, threads_max: int,
                 waiting_max: int, key: str | None, warm_up: bool,
-                read_only: bool) -> _native.Database:
+                read_only: bool, low_priority: bool, build_threads_max: int) -> _native.Database:
     """Opens a database. All databases of the package are opened here."""
     flags = 0
     if path == ":memory:":
@@ -46,11 +48,13 @@ def open_native(path: str, *, create: bool, durability: Durability, background: 
         flags |= _native.OPEN_NO_AUTOMATIC_INDEXES
     if read_only:
         flags |= _native.OPEN_READ_ONLY
+    if low_priority:
+        flags |= _native.OPEN_LOW_PRIORITY
     if warm_up:
         flags |= _native.OPEN_WARM_UP
     level, delay_ms = _durability(durability)
-    return _native.Database(os.fsencode(path), flags, level, delay_ms, threads_max, waiting_max,
-                            memory_bytes_max, checked_key(key), _log)
+    return _native.Database(os.fsencode(path), flags, level, delay_ms, threads_max, waiting_max or _WAITING_MAX,
+                            memory_bytes_max, checked_key(key), _log, build_threads_max)
 
 
 def checked_key(key: str | None) -> str | None:
@@ -75,6 +79,10 @@ def _durability(value: Durability) -> tuple[int, int]:
 
 
 def _log(level: int, message: str) -> None:
+    if message.startswith("ttl_field:"):  # a mistake of the program, not an event
+        with contextlib.suppress(Warning):  # A filter can make it an error, which cannot be raised here.
+            warnings.warn(message, stacklevel=1)
+            return
     _logger.log(_LOG_LEVELS.get(level, logging.DEBUG), "%s", message)
 
 

@@ -85,9 +85,6 @@ class Service:
         return self._embed(query, True)
 
     def _embed(self, texts: list[str], are_queries: bool) -> npt.NDArray[np.float32]:
-        for position, text in enumerate(texts):
-            if not text.strip():
-                raise InvalidError(f"text {position} is empty, which services refuse; leave out its vector")
         texts = [self._prefixes[are_queries] + text for text in texts]
         parts = [self._send_parts(texts[begin:end], are_queries) for begin, end in self._batches(texts)]
         return np.concatenate(parts) if parts else np.empty((0, 0), np.float32)

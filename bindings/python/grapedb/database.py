@@ -44,26 +44,29 @@ class Database:
         memory_bytes_max: Limits the memory that the database uses, to at least 16 MiB.
         threads_max: Threads for the requests of an AsyncDatabase. Default: one for each core.
         waiting_max: How many requests of an AsyncDatabase can wait before BusyError is raised.
-            Default: 4096.
+            Default: a million.
         key: Encrypts a new database, or opens an encrypted one: "passphrase:TEXT", "file:PATH" or
             "pkcs11:..."; see docs/encryption.md. A missing or wrong key raises EncryptionKeyError.
         warm_up: True: read all collections now, so that the first searches are fast.
         read_only: True: write nothing, so that the directory may be read-only. Many processes
             can do this at once, but none can open the database for writing meanwhile.
+        low_priority: True: background work gives way to other threads.
+        build_threads_max: Threads that build an index for `optimize()`. Default: one for each core.
     """
 
     def __init__(self, path: str | os.PathLike[str], *, create: bool = True,
                  durability: Durability = "full", background: bool = True,
                  automatic_indexes: bool = True, shared: bool = True, memory_bytes_max: int = 0,
                  threads_max: int = 0, waiting_max: int = 0, key: str | None = None,
-                 warm_up: bool = False, read_only: bool = False) -> None:
+                 warm_up: bool = False, read_only: bool = False, low_priority: bool = False,
+                 build_threads_max: int = 0) -> None:
         #: The directory, or ":memory:".
         self.path = os.fspath(path)
         self._connection = Connection(open_native(
             self.path, create=create, durability=durability, background=background,
             automatic_indexes=automatic_indexes, shared=shared, memory_bytes_max=memory_bytes_max,
             threads_max=threads_max, waiting_max=waiting_max, key=key, warm_up=warm_up,
-            read_only=read_only))
+            read_only=read_only, low_priority=low_priority, build_threads_max=build_threads_max))
 
     def __repr__(self) -> str:
         return f"<grapedb.{type(self).__name__} {self.path!r}>"
@@ -300,6 +303,13 @@ class Database:
         """Returns the version, the health and the counters of the database."""
         info: dict[str, Any] = self._send("database_info")
         return info
+
+    def release_memory(self) -> None:
+        """Gives memory back to the system. Later calls are slower for a while.
+
+        >>> db.release_memory()
+        """
+        self._connection.call(self._connection.native.release_memory)
 
     def health(self) -> dict[str, Any]:
         """Checks the store, background work, memory, disk and searches. It reads no data, so it can be

@@ -155,7 +155,11 @@ class Field:
             raise TypeError("use Field.is_null() or Field.is_empty() instead of == None")
         if _is_stored_as_float(value):
             return self._check("range", {name: _with_both_forms(name, value) for name in ("gte", "lte")})
-        return self._check("match", {"value": value})
+        exact = self._check("match", {"value": value})
+        given: object = value
+        if isinstance(given, decimal.Decimal) and given.is_finite() and given != given.to_integral_value():
+            return exact | (self == float(given))  # A dictionary stores its text, and a table rounds it.
+        return exact
 
     def __ne__(self, value: Scalar) -> Filter:  # type: ignore[override]
         """The opposite of `==`. Also matches points without the field."""

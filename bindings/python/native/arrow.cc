@@ -109,7 +109,7 @@ PyObject* upsert_arrow(grape_db* db, PyObject* arguments) {
             part.length = std::min<int64_t>(rows_max, batch.offset + batch.length - part.offset);
             grape_buffer reply = GRAPE_BUFFER_INIT;
             grape_error error;
-            const grape_status status = without_gil([&] {
+            const grape_status status = until_ctrl_c([&] {
                 return grape_upsert_arrow(db, options, &batches.schema, &part, &reply, &error);
             });
             if (PyErr_Occurred() != nullptr) return false;  // from an embedder

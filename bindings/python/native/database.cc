@@ -163,10 +163,11 @@ PyObject* create(PyTypeObject* type, PyObject* arguments, PyObject*) {
     const char* path = nullptr;
     PyObject* logger = nullptr;
     grape_open_options options = GRAPE_OPEN_OPTIONS_INIT;
-    if (!PyArg_ParseTuple(arguments, "yO&iO&O&O&O&zO", &path, read_u64, &options.flags,
+    if (!PyArg_ParseTuple(arguments, "yO&iO&O&O&O&zOO&", &path, read_u64, &options.flags,
                           &options.durability, read_u32, &options.group_delay_ms, read_u32,
                           &options.submit_threads_max, read_u32, &options.submit_waiting_max,
-                          read_u64, &options.memory_bytes_max, &options.key, &logger)) {
+                          read_u64, &options.memory_bytes_max, &options.key, &logger, read_u64,
+                          &options.build_threads_max)) {
         return nullptr;
     }
     const auto allocate = reinterpret_cast<allocfunc>(PyType_GetSlot(type, Py_tp_alloc));
@@ -231,7 +232,7 @@ PyObject* request(PyObject* self, PyObject* arguments) {
     if (!blobs.take(arrays)) return nullptr;
     grape_buffer reply = GRAPE_BUFFER_INIT;
     grape_error error;
-    const grape_status status = without_gil([&] {
+    const grape_status status = until_ctrl_c([&] {
         return grape_request(as_database(self)->db, message.encoding, message.data,
                              static_cast<size_t>(message.size), blobs.data(), blobs.size(), &reply,
                              &error);
@@ -301,6 +302,13 @@ PyObject* health(PyObject* self, PyObject*) {
     return without_gil(call) < 0 ? raise(error) : make_buffer(report).release();
 }
 
+PyObject* release_memory(PyObject* self, PyObject*) {
+    grape_error error;
+    if (without_gil([&] { return grape_release_memory(as_database(self)->db, &error); }) < 0)
+        return raise(error);
+    Py_RETURN_NONE;
+}
+
 PyObject* register_embedder(PyObject* self, PyObject* arguments) {
     const char* model = nullptr;
     PyObject* function = nullptr;
@@ -324,7 +332,7 @@ PyObject* rest(PyObject* self, PyObject* arguments) {
     int32_t http_status = 0;
     grape_buffer reply = GRAPE_BUFFER_INIT;
     grape_error error;
-    const grape_status status = without_gil([&] {
+    const grape_status status = until_ctrl_c([&] {
         return grape_rest(as_database(self)->db, method, path, query, body,
                           static_cast<size_t>(body_bytes), &http_status, &reply, &error);
     });
@@ -359,6 +367,7 @@ PyMethodDef methods[] = {
     {"cancel", cancel, METH_O, nullptr},
     {"backup", backup, METH_VARARGS, nullptr},
     {"health", health, METH_NOARGS, nullptr},
+    {"release_memory", release_memory, METH_NOARGS, nullptr},
     {"register_embedder", register_embedder, METH_VARARGS, nullptr},
     {"rest", rest, METH_VARARGS, nullptr},
     {nullptr, nullptr, 0, nullptr},

@@ -39,6 +39,7 @@ constexpr Constant kConstants[] = {
     {"OPEN_NO_AUTOMATIC_INDEXES", GRAPE_OPEN_NO_AUTOMATIC_INDEXES},
     {"OPEN_SHARED", GRAPE_OPEN_SHARED},
     {"OPEN_WARM_UP", GRAPE_OPEN_WARM_UP},
+    {"OPEN_LOW_PRIORITY", GRAPE_OPEN_LOW_PRIORITY},
     {"OPEN_READ_ONLY", GRAPE_OPEN_READ_ONLY},
 };
 
@@ -71,6 +72,12 @@ bool fill(PyObject* module) {
                      GRAPE_VERSION_STRING, grape_version());
         return false;
     }
+    const Ref threading(PyImport_ImportModule("threading"));
+    const Ref thread(threading ? PyObject_CallMethod(threading.get(), "main_thread", nullptr)
+                               : nullptr);
+    const Ref ident(thread ? PyObject_GetAttrString(thread.get(), "ident") : nullptr);
+    if (!ident) return false;
+    main_thread = PyLong_AsUnsignedLongMask(ident.get());
     if (!add_buffer_type(module) || !add_database_type(module)) return false;
     for (const Constant& constant : kConstants) {
         if (PyModule_AddIntConstant(module, constant.name, constant.value) != 0) return false;

@@ -12,6 +12,7 @@
 #include <grape/grape.h>
 
 #include <chrono>
+#include <csignal>
 #include <cstring>
 #include <thread>
 #include <utility>
@@ -92,6 +93,41 @@ auto without_gil(const Call& call) {
     return result;
 }
 
+inline unsigned long main_thread = 0;  // the only one that gets Ctrl-C
+
+// Runs no handler, because that could use the database.
+inline int32_t was_ctrl_c_pressed(void* was_pressed) {
+    const Callback callback;
+    return *static_cast<int32_t*>(was_pressed) |= PyOS_InterruptOccurred();
+}
+
+// Like without_gil(), but Ctrl-C ends the call. If its handler raises an exception, that is set
+// afterwards. Otherwise the call runs again, because a stopped one has changed nothing.
+template <typename Call>
+grape_status until_ctrl_c(const Call& call) {
+    if (PyThread_get_thread_ident() != main_thread) return without_gil(call);
+    while (true) {
+        int32_t was_pressed = 0;
+        grape_stop stop = {sizeof(stop), 0, 0, was_ctrl_c_pressed, &was_pressed};
+        grape_stop* const outer = grape_set_stop(&stop);
+        const grape_status status = without_gil(call);
+        grape_set_stop(outer);
+        if (was_pressed == 0) return status;
+        if (status != GRAPE_E_CANCELLED || PyErr_Occurred() != nullptr) {
+            PyErr_SetInterrupt();  // the interpreter calls the handler later
+            return status;
+        }
+        // The same function here would also wake an event loop a second time.
+        const Ref signals(PyImport_ImportModule("signal"));
+        const Ref handler(signals ? PyObject_CallMethod(signals.get(), "getsignal", "i", SIGINT)
+                                  : nullptr);
+        auto* const frame = reinterpret_cast<PyObject*>(PyEval_GetFrame());
+        if (!handler || !Ref(PyObject_CallFunction(handler.get(), "iO", SIGINT,
+                                                   frame != nullptr ? frame : Py_None)))
+            return status;
+    }
+}
+
 // Returns the exception that describes a failed call, or nothing if that fails.
 inline Ref make_exception(const grape_error& error) {
     const Ref errors(PyImport_ImportModule("grapedb.errors"));
@@ -106,8 +142,9 @@ inline Ref make_exception(const grape_error& error) {
                                    text.get(), grape_error_reason(&error), field));
 }
 
-// Raises the exception for a failed call. Returns nullptr.
+// Raises the exception for a failed call, unless another one is set. Returns nullptr.
 inline PyObject* raise(const grape_error& error) {
+    if (PyErr_Occurred() != nullptr) return nullptr;
     const Ref exception = make_exception(error);
     if (exception) {
         PyErr_SetObject(reinterpret_cast<PyObject*>(Py_TYPE(exception.get())), exception.get());

@@ -176,7 +176,7 @@ PyObject* run_search(grape_db* db, PyObject* const* arguments, Py_ssize_t count)
         const std::unique_ptr<grape_buffer, void (*)(grape_buffer*)> owner(&reply,
                                                                            grape_buffer_release);
         grape_error error;
-        const grape_status status = without_gil([&] {
+        const grape_status status = until_ctrl_c([&] {
             return grape_request(db, GRAPE_FLATBUFFERS, builder.GetBufferPointer(),
                                  builder.GetSize(), &blob, 1, &reply, &error);
         });

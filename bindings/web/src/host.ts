@@ -19,7 +19,6 @@ export type Request = [form: Form, json: string, arrays: readonly BlobArray[], d
 // As in grape.h.
 const IN_MEMORY = 2;
 const SHARED = 16;
-const WAITING_MAX = 4096;
 /** For so many bytes of a request, one more file is prepared. */
 const BYTES_PER_FILE = 2 ** 20;
 
@@ -130,7 +129,7 @@ export class Host {
       try {
         const { number } = await this.#withFiles(() => this.#engine.call('open',
           [path, flags & ~SHARED, durability, groupDelayMs, threadsMax, waitingMax, memoryBytesMax, key, job]));
-        this.#databases.set(number, { name, connection: job, room: waitingMax || WAITING_MAX });
+        this.#databases.set(number, { name, connection: job, room: waitingMax });
         return number;
       } catch (error) {
         if (name !== undefined) await this.#volumes.unmount(name);

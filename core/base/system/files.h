@@ -69,7 +69,7 @@ inline constexpr size_t kPiecesMax = 256;
 int read(Handle handle, uint64_t offset, MutableBytes out, size_t& count);
 int write(Handle handle, uint64_t offset, std::span<const Bytes> pieces, size_t& count);
 int truncate(Handle handle, uint64_t size_bytes);
-// Extends an empty file by zeros, for which the disk then has room.
+// Extends a file without data to this size. It has zeros, for which the disk then has room.
 int reserve(Handle handle, uint64_t size_bytes);
 // Returns when the data and the size of the file would survive a power loss.
 int sync(Handle handle);
@@ -101,6 +101,7 @@ bool is_superuser();
 
 struct DiskSpace {
     uint64_t total_bytes = 0, free_bytes = 0;  // free for this process
+    uint64_t superuser_bytes = 0;              // further free bytes, if it runs as root
 };
 int read_disk_space(Name directory, DiskSpace& out);
 

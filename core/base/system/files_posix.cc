@@ -202,13 +202,17 @@ int truncate(Handle handle, uint64_t size_bytes) {
 
 int reserve(Handle handle, uint64_t size_bytes) {
 #ifdef __APPLE__
-    fstore_t wanted = {F_ALLOCATEALL, F_PEOFPOSMODE, 0, static_cast<off_t>(size_bytes), 0};
+    Attributes before;
+    if (const int error = read_attributes(handle, before)) return error;
+    if (size_bytes <= before.size_bytes) return 0;
+    fstore_t wanted = {F_ALLOCATEALL, F_PEOFPOSMODE, 0,
+                       static_cast<off_t>(size_bytes - before.size_bytes), 0};
     if (repeated([&] { return ::fcntl(handle, F_PREALLOCATE, &wanted); }) >= 0)
         return truncate(handle, size_bytes);
     if (errno != ENOTSUP && errno != EINVAL) return errno;
     static constexpr uint8_t kZeros[16u << 10] = {};
     size_t count = 0;
-    for (uint64_t done = 0; done < size_bytes; done += count) {
+    for (uint64_t done = before.size_bytes; done < size_bytes; done += count) {
         const Bytes piece(kZeros, std::min<uint64_t>(sizeof(kZeros), size_bytes - done));
         if (const int error = write(handle, done, {&piece, 1}, count)) return error;
     }
@@ -342,6 +346,8 @@ int read_disk_space(Name directory, DiskSpace& out) {
     const int error = error_of(::fstatvfs(handle, &disk));
     ::close(handle);
     out = {uint64_t{disk.f_blocks} * disk.f_frsize, uint64_t{disk.f_bavail} * disk.f_frsize};
+    if (is_superuser() && disk.f_bfree > disk.f_bavail)
+        out.superuser_bytes = uint64_t{disk.f_bfree - disk.f_bavail} * disk.f_frsize;
     return error;
 }
 

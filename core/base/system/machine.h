@@ -12,12 +12,17 @@ namespace grape::base::system {
 struct Machine {
     uint32_t cores = 1;
     uint64_t memory_bytes = 0;
-    // For each cache of open files: at most a quarter of the descriptors of the process.
-    uint32_t cached_files_max = 256;
 };
 
 // Reads some small files at each call, because limits can change.
 Machine usable_machine();
+
+inline constexpr uint32_t kCachedFilesMax = 256;
+// For each cache of open files: at most a quarter of the descriptors of the process.
+uint32_t cached_files_max();
+// Whether a cache may keep a descriptor that was just opened. It has the lowest free number, which
+// tells whether the process uses half of its descriptors.
+bool has_spare_descriptors(int opened);
 
 // The memory that this process occupies, without mapped files. Nothing if the system does not tell.
 std::optional<uint64_t> resident_bytes();

@@ -41,12 +41,15 @@ inline constexpr size_t kStackBytes = 1u << 20;
 bool start_thread(std::unique_ptr<ThreadStart> start, uintptr_t& thread);
 void join_thread(uintptr_t thread);
 bool is_current_thread(uintptr_t thread);
+// Lets other threads go before the calling one, if the system allows it.
+void lower_thread_priority();
 // Differs for all running threads. The low bits may be the same.
 uintptr_t current_thread_number();
 
 // For core/base/clock.h.
 uint64_t wall_us();
 uint64_t monotonic_us();
+bool is_local_time_utc();
 
 // Fills `out` with bytes that are suitable for keys. Returns 0 or an errno value.
 int fill_randomly(MutableBytes out);

@@ -58,6 +58,11 @@ size_t stack_bytes() {
     return known = (bytes + page_bytes() - 1) / page_bytes() * page_bytes();
 }
 
+rlim_t descriptors_max() {
+    rlimit files = {};
+    return ::getrlimit(RLIMIT_NOFILE, &files) == 0 ? files.rlim_cur : RLIM_INFINITY;
+}
+
 extern "C" void* grape_thread_main(void* argument) {
     const std::unique_ptr<ThreadStart> start(static_cast<ThreadStart*>(argument));
 #if defined(__APPLE__)
@@ -99,6 +104,21 @@ bool is_current_thread(uintptr_t thread) {
 
 uintptr_t current_thread_number() {
     return std::bit_cast<uintptr_t>(pthread_self());
+}
+
+void lower_thread_priority() {
+#if defined(__APPLE__)
+    pthread_set_qos_class_self_np(QOS_CLASS_UTILITY, 0);
+#elif defined(__linux__)  // where each thread has its own value
+    constexpr int kNiceness = 10;
+    ::setpriority(PRIO_PROCESS, 0, std::max(kNiceness, ::getpriority(PRIO_PROCESS, 0)));
+#endif
+}
+
+bool is_local_time_utc() {
+    const time_t now = ::time(nullptr);
+    tm local = {};
+    return ::localtime_r(&now, &local) == nullptr || local.tm_gmtoff == 0;
 }
 
 uint64_t wall_us() {
@@ -144,13 +164,18 @@ void* find_function(void* library, const char* name) {
     return ::dlsym(library, name);
 }
 
+uint32_t cached_files_max() {
+    return static_cast<uint32_t>(std::min<rlim_t>(kCachedFilesMax, descriptors_max() / 4));
+}
+
+bool has_spare_descriptors(int opened) {
+    return static_cast<rlim_t>(opened) < descriptors_max() / 2;
+}
+
 Machine usable_machine() {
     Machine machine;
     machine.cores = static_cast<uint32_t>(std::max(1L, ::sysconf(_SC_NPROCESSORS_ONLN)));
     machine.memory_bytes = static_cast<uint64_t>(::sysconf(_SC_PHYS_PAGES)) * page_bytes();
-    if (rlimit files = {}; ::getrlimit(RLIMIT_NOFILE, &files) == 0)
-        machine.cached_files_max =
-            static_cast<uint32_t>(std::min<rlim_t>(machine.cached_files_max, files.rlim_cur / 4));
 #ifdef __linux__
     cpu_set_t allowed;
     if (::sched_getaffinity(::getpid(), sizeof(allowed), &allowed) == 0)

@@ -104,6 +104,21 @@ std::optional<uint64_t> resident_bytes() {
     return std::nullopt;
 }
 
+uint32_t cached_files_max() {
+    return kCachedFilesMax;
+}
+
+bool has_spare_descriptors(int) {
+    return true;
+}
+
+void lower_thread_priority() {}
+
+// JavaScript writes its dates with a zone.
+bool is_local_time_utc() {
+    return true;
+}
+
 void release_free_memory() noexcept {}
 
 }  // namespace grape::base::system

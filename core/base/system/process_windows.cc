@@ -114,6 +114,24 @@ std::optional<uint64_t> resident_bytes() {
     return std::min(used.WorkingSetSize, used.PagefileUsage);
 }
 
+uint32_t cached_files_max() {
+    return kCachedFilesMax;
+}
+
+bool has_spare_descriptors(int) {
+    return true;
+}
+
+void lower_thread_priority() {
+    SetThreadPriority(GetCurrentThread(), THREAD_PRIORITY_BELOW_NORMAL);
+}
+
+bool is_local_time_utc() {
+    TIME_ZONE_INFORMATION zone = {};
+    const bool is_summer = GetTimeZoneInformation(&zone) == TIME_ZONE_ID_DAYLIGHT;
+    return zone.Bias + (is_summer ? zone.DaylightBias : 0) == 0;
+}
+
 void release_free_memory() noexcept {}
 
 }  // namespace grape::base::system

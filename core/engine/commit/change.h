@@ -14,10 +14,13 @@ namespace grape::engine::commit {
 // nothing but the staged commit, because it may run twice and its group may fail.
 struct Change {
     std::function<base::Status(StagedCommit&)> apply;
-    bool is_commit = true;  // false for internal work, which has no commit number
-    bool alone = false;     // large: runs in its own group, in several batches
+    bool is_commit = true;   // false for internal work, which has no commit number
+    bool alone = false;      // large: runs in its own group, in several batches
+    bool adds_data = false;  // see storage::WriteBatch
     bool sync = true;
     std::string idempotency_key;
+    // Ends the change while it waits, or while its own thread applies it.
+    index::StopToken stop;
 
     // Results, valid after run().
     uint64_t commit = 0;
@@ -29,7 +32,7 @@ struct Change {
   private:
     friend class CommitQueue;
     friend class CommitGroup;
-    bool done_ = false;
+    bool done_ = false, is_stopped_ = false;
     base::Status status_;
     base::Condition turn_;
 };

@@ -55,7 +55,7 @@ Status CommitGroup::use_key(Change& change, StagedCommit& staged) {
     return {};
 }
 
-void CommitGroup::apply(Change& change) {
+void CommitGroup::apply(Change& change, index::StopToken stop) {
     auto staged =
         std::make_unique<StagedCommit>(services_, database_, &keys_, database_.commit + 1, alone_);
     if (change.is_commit) staged->make_commit();
@@ -64,7 +64,14 @@ void CommitGroup::apply(Change& change) {
     // A large change writes to the store while it is applied. Its undo record goes to `spilled_`,
     // so that undo() can delete these writes even if apply() throws.
     staged->report_spill_to(&spilled_);
+    staged->batch().adds_data = change.adds_data;
+    staged->set_stop(stop);
     change.status_ = change.apply(*staged);
+    staged->set_stop({});
+    if (change.status_.code() == base::Code::cancelled && stop.is_requested()) {
+        change.is_stopped_ = true;
+        change.status_ = stop.check();
+    }
     if (change.status_.ok()) change.status_ = staged->seal();
     if (change.status_.ok()) return take(change, std::move(staged));
     if (change.status_.code() == base::Code::cancelled) change.alone = true;
@@ -99,11 +106,6 @@ void CommitGroup::take(Change& change, std::unique_ptr<StagedCommit> staged) {
         used_keys_[change.idempotency_key] = use;
     }
     applied_.push_back({&change, std::move(staged)});
-}
-
-Status CommitGroup::undo() {
-    if (!spilled_) return {};
-    return clean_unfinished(*services_.store, *spilled_);
 }
 
 // Writes the vectors of a commit to the vector log if they take at least `pending_bytes_max` bytes,
@@ -187,10 +189,11 @@ Status CommitGroup::append_to_log(const std::vector<StagedCommit*>& commits) {
             }
         }
     }
-    GRAPE_TRY(services_.store->check_not_overwritten());
+    GRAPE_TRY(services_.store->prepare_for_data());
     const uint64_t extended = services_.log->current_file();
     GRAPE_ASSIGN(log_end_, services_.log->append(frames.frames));
-    if (log_end_.file_number != extended) {
+    has_new_log_ = log_end_.file_number != extended;
+    if (has_new_log_) {
         batch_.remove(storage::file_key(log_end_.file_number));
     }
     batch_.put(storage::log_key(log_end_.file_number), storage::encode(log_end_));
@@ -268,20 +271,15 @@ void CommitGroup::change_log_uses() {
     }
 }
 
-void CommitGroup::remove_dead_logs() {
-    for (const uint64_t file : log_use_change_.dead) {
-        // If this is the file that append() extends, make the next append start a new one.
-        if (file == services_.log->current_file()) services_.log->roll();
-        const Status removed = services_.log->remove(file);
-        if (removed.ok()) {
-            services_.files->note_removed(file);
-            continue;
-        }
-        services_.files->note_refused(file);
-        const bool may_be_read = base::system::has_rules_of_windows();
-        const auto level = may_be_read ? base::LogLevel::debug : base::LogLevel::warning;
-        base::log(services_.logger, level, removed.message());
-    }
+void CommitGroup::remove_log(uint64_t file) {
+    // If this is the file that append() extends, make the next append start a new one.
+    if (file == services_.log->current_file()) services_.log->roll();
+    const Status removed = services_.log->remove(file);
+    if (removed.ok()) return services_.files->note_removed(file);
+    services_.files->note_refused(file);
+    const bool may_be_read = base::system::has_rules_of_windows();
+    const auto level = may_be_read ? base::LogLevel::debug : base::LogLevel::warning;
+    base::log(services_.logger, level, removed.message());
 }
 
 bool CommitGroup::wants_sync() const {
@@ -302,13 +300,14 @@ Status CommitGroup::commit(bool* has_written) {
         services_.snapshots.prepare(database_, services_.pins);
     *has_written = true;
     // Once the write has started, records in the store may refer to the new files, so the files
-    // must be kept. Only Code::nomem guarantees that nothing was written.
+    // must be kept. Only Code::nomem and a shortage guarantee that nothing was written.
     keep_files(true);
     const storage::Sync sync = wants_sync() ? storage::Sync::yes : storage::Sync::no;
     Status written = batch_.empty() ? Status() : services_.store->write(batch_, sync);
-    if (written.code() == base::Code::nomem) {
+    if (written.code() == base::Code::nomem || written.is_shortage()) {
         *has_written = false;
         keep_files(false);
+        if (has_new_log_) remove_log(log_end_.file_number);
     }
     if (!written.ok()) return written;
     publish(std::move(next));
@@ -327,7 +326,7 @@ void CommitGroup::publish(std::shared_ptr<const snapshot::Snapshot> next) noexce
     services_.snapshots.publish(std::move(next));
     notify(&CommitObserver::on_published);
     try {
-        remove_dead_logs();
+        for (const uint64_t file : log_use_change_.dead) remove_log(file);
     } catch (const std::bad_alloc&) {
         // Some unused log files were not deleted. The next open of the database deletes them,
         // because they have no record in the store.

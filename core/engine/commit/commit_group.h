@@ -32,15 +32,14 @@ class CommitGroup {
           database_(state.database),
           alone_(alone) {}
 
-    void apply(Change& change);
+    void apply(Change& change, index::StopToken stop = {});
     bool full() const;
     // Commits either all changes that were applied successfully, or none. Sets `written` when the
     // batch may have reached the store; from then on the group cannot be undone.
     base::Status commit(bool* written);
-    // Deletes what a large change wrote to the store before the group failed. If this fails too,
-    // the caller must make the database read-only, because the next commit would have the same
-    // number as the keys left behind.
-    base::Status undo();
+    // What a large change wrote to the store before the group failed. The caller must delete it
+    // before the next commit, which would have the same number as the keys left behind.
+    std::optional<storage::UndoRecord> take_spilled() { return std::move(spilled_); }
 
   private:
     struct Applied {
@@ -57,7 +56,7 @@ class CommitGroup {
     void keep_files(bool kept) const;
     void publish(std::shared_ptr<const snapshot::Snapshot> next) noexcept;
     void notify(void (CommitObserver::*event)(const StagedCommit&) noexcept) const noexcept;
-    void remove_dead_logs();
+    void remove_log(uint64_t file);
     void add_records();
     bool wants_sync() const;
 
@@ -74,6 +73,7 @@ class CommitGroup {
     std::optional<storage::UndoRecord> spilled_;
     uint64_t vector_bytes_ = 0;
     storage::LogPosition log_end_;
+    bool has_new_log_ = false;
     LogUseChange log_use_change_;
     uint64_t last_hash_ = 0;
     bool repeated_sync_ = false;  // a repeated request needs a sync

@@ -1,5 +1,6 @@
 #include "core/engine/commit/commit_queue.h"
 
+#include <algorithm>
 #include <new>
 
 #include "core/base/nomem.h"
@@ -13,6 +14,7 @@ using base::Status;
 namespace {
 
 constexpr size_t kGroupChangesMax = 256;
+constexpr uint64_t kShortageGapUs = 60'000'000;  // closer failures are logged as one shortage
 
 // Allocates no memory: the text fits into the string object, as in base::out_of_memory().
 Status unknown_outcome() {
@@ -39,7 +41,8 @@ void CommitQueue::next_group() {
     for (Change* change : queue_) {
         if (group_.size() == kGroupChangesMax || (change->alone && !group_.empty())) break;
         group_.push_back(change);
-        if (change->alone) break;
+        // During a shortage, a deletion must not fail with a write that adds data.
+        if (change->alone || !shortage_.ok()) break;
     }
 }
 
@@ -47,6 +50,7 @@ void CommitQueue::next_group() {
 // group fails. If it runs out later, or if writing the batch fails, the published snapshot may be
 // older than the store, so the database becomes read-only until it is reopened.
 Status CommitQueue::lead() {
+    GRAPE_TRY(undo_unfinished());
     bool written = false;
     Status outcome;
     CommitGroup group(services_, state_, log_uses_, observers_, group_.front()->alone);
@@ -55,7 +59,7 @@ Status CommitQueue::lead() {
             if (group.full()) {
                 change->status_ = Status(Code::cancelled, "");
             } else {
-                group.apply(*change);
+                group.apply(*change, change == group_.front() ? change->stop : index::StopToken());
             }
         }
         outcome = group.commit(&written);
@@ -69,12 +73,45 @@ Status CommitQueue::lead() {
         if (!outcome.ok()) latch(outcome);
         return outcome;
     }
-    const Status undone = base::catch_nomem([&] {
-        const Status cleaned = group.undo();
-        return cleaned.ok() ? cleaned : cleaned.with_context("cannot undo a failed request");
-    });
-    if (!undone.ok()) latch(undone);
+    unfinished_ = group.take_spilled();
+    static_cast<void>(undo_unfinished());
     return outcome;
+}
+
+// After a shortage, the next group tries again.
+Status CommitQueue::undo_unfinished() {
+    if (!unfinished_) return {};
+    Status undone = base::catch_nomem([&] {
+        return clean_unfinished(*services_.store, *unfinished_)
+            .with_context("cannot undo a failed request");
+    });
+    if (undone.is_shortage()) return undone;
+    unfinished_.reset();
+    if (undone.ok()) return {};
+    latch(undone);
+    return refused();
+}
+
+Status CommitQueue::shortage() const {
+    const base::MutexLock lock(mutex_);
+    return shortage_;
+}
+
+// Logs only the beginning and the end of a shortage.
+void CommitQueue::note_outcome(const Change& change) {
+    const Status& outcome = change.status_;
+    if (!change.is_commit || !(outcome.is_shortage() || (outcome.ok() && change.adds_data))) return;
+    {
+        const base::MutexLock lock(mutex_);
+        shortage_ = outcome;
+        if (!outcome.ok()) {
+            const uint64_t now_us = services_.clock->monotonic_us();
+            if (now_us < std::exchange(quiet_until_us_, now_us + kShortageGapUs)) return;
+        }
+        if (std::exchange(is_shortage_logged_, !outcome.ok()) == !outcome.ok()) return;
+    }
+    if (outcome.ok()) return base::log(services_.logger, base::LogLevel::info, "writes work again");
+    base::log_failure(services_.logger, base::LogLevel::error, outcome, "writes fail for now");
 }
 
 void CommitQueue::latch(const Status& failure) {
@@ -91,18 +128,37 @@ Status CommitQueue::refused() {
     }
 }
 
+// The token may call the program, so it is asked without the lock.
+void CommitQueue::wait_for_turn(Change& change) {
+    if (!change.stop.can_stop()) return change.turn_.wait(mutex_);
+    if (change.turn_.wait_for(mutex_, index::kStopCheckTime)) return;
+    mutex_.unlock();
+    const Status stopped = base::catch_nomem([&] { return change.stop.check_now(); });
+    mutex_.lock();
+    if (stopped.ok() || change.done_) return;
+    const auto place = std::ranges::find(queue_, &change);
+    if (leading_ && place - queue_.begin() < std::ssize(group_)) return;
+    queue_.erase(place);
+    change.status_ = stopped;
+    change.done_ = true;
+    if (!queue_.empty()) queue_.front()->turn_.notify_one();
+}
+
 Status CommitQueue::run(Change& change) {
     {
         const base::MutexLock lock(mutex_);
+        change.done_ = false;  // it may have failed before
+        change.status_ = {};
         queue_.push_back(&change);
         while (!change.done_) {
             if (leading_ || queue_.front() != &change) {
-                change.turn_.wait(mutex_);
+                wait_for_turn(change);
             } else {
                 lead_locked();
             }
         }
     }
+    note_outcome(change);
     // Do this after leading, so that other writers do not wait: it may free much memory and delete
     // files.
     services_.snapshots.reclaim_if_many();
@@ -147,7 +203,7 @@ void CommitQueue::lead_locked() {
 void CommitQueue::settle(const Status& outcome) {
     size_t kept = 0;
     for (Change* each : group_) {
-        if (each->status_.code() == Code::cancelled) {
+        if (each->status_.code() == Code::cancelled && !each->is_stopped_) {
             each->status_ = {};
             queue_[kept++] = each;
             continue;

@@ -8,7 +8,7 @@
 //  1. Commit numbers have no gaps and follow the order of publication.
 //  2. The vector log is synced before the batch that records its new length is written.
 //  3. A failed change has no effect. If writing a batch fails, the outcome of its group is unknown
-//     and the database becomes read-only.
+//     and the database becomes read-only, unless only memory, space or descriptors were lacking.
 // Thread-safe, except observe() and add_log_use(), which are called while the database is opened.
 #pragma once
 
@@ -41,6 +41,8 @@ class CommitQueue {
         const std::function<base::Status(StagedCommit&, StagedShard&)>& apply);
     // Returns OK, or the reason why the database is read-only.
     base::Status health() const GRAPE_EXCLUDES(mutex_);
+    // The lack of space or descriptors that has made a commit fail, until data is added again.
+    base::Status shortage() const GRAPE_EXCLUDES(mutex_);
     // Records that the shard needs this vector log file, which is then not deleted. For recovery.
     void add_log_use(uint64_t file_number, storage::ShardKey shard) {
         log_uses_.add(file_number, shard);
@@ -51,6 +53,9 @@ class CommitQueue {
 
   private:
     base::Status lead() GRAPE_EXCLUDES(mutex_);
+    base::Status undo_unfinished() GRAPE_EXCLUDES(mutex_);
+    void note_outcome(const Change& change) GRAPE_EXCLUDES(mutex_);
+    void wait_for_turn(Change& change) GRAPE_REQUIRES(mutex_);
     void next_group() GRAPE_REQUIRES(mutex_);
     void lead_locked() GRAPE_REQUIRES(mutex_);
     void settle(const base::Status& outcome) GRAPE_REQUIRES(mutex_);
@@ -60,12 +65,16 @@ class CommitQueue {
     snapshot::Services& services_;
     std::vector<CommitObserver*> observers_;
     CommitQueueState state_;      // used only by the leader
-    std::vector<Change*> group_;  // used only by the leader: the current group
-    LogUseTable log_uses_;        // changed only by the leader
+    std::vector<Change*> group_;  // changed only by the leader: the current group
+    std::optional<storage::UndoRecord> unfinished_;  // used only by the leader
+    LogUseTable log_uses_;                           // changed only by the leader
 
     mutable base::Mutex mutex_;
     std::deque<Change*> queue_ GRAPE_GUARDED_BY(mutex_);
     bool leading_ GRAPE_GUARDED_BY(mutex_) = false;
+    base::Status shortage_ GRAPE_GUARDED_BY(mutex_);
+    uint64_t quiet_until_us_ GRAPE_GUARDED_BY(mutex_) = 0;
+    bool is_shortage_logged_ GRAPE_GUARDED_BY(mutex_) = false;
     base::Status health_ GRAPE_GUARDED_BY(mutex_);
 };
 

@@ -160,6 +160,7 @@ Status StagedCommit::write_point(StagedShard& shard, uint32_t row, std::string_v
     if (!readable.ok()) {
         return Status::make_internal("point ", rows.id(row).to_string(), ": ", readable.message());
     }
+    services_.warn_of_local_ttl(*shard.collection, payload);
     std::string id;
     rows.id(row).append_key(id);
     const std::string key = storage::point_key(shard.change.shard, row, shard.next_version);
@@ -251,6 +252,7 @@ void StagedCommit::remove_vector(StagedShard& shard, uint32_t vector, uint32_t r
 }
 
 Status StagedCommit::maybe_spill() {
+    GRAPE_TRY(stop_.check());
     if (private_bytes_max_) {
         private_bytes_ += kRowChangeBytes + batch_.size_bytes();
         batch_.clear();
@@ -441,9 +443,12 @@ class Cleaner {
 
   private:
     Status write_when_large() {
-        constexpr size_t kBatchBytes = 4u << 20;
-        if (batch_.size_bytes() < kBatchBytes) return {};
-        GRAPE_TRY(store_.write(batch_, storage::Sync::no));
+        constexpr size_t kSmallBytes = 16u << 10;  // the disk may be nearly full
+        if (batch_.size_bytes() < kSmallBytes) return {};
+        Status written = store_.write(batch_, storage::Sync::no);
+        if (written.is_shortage() && store_.settle().ok())
+            written = store_.write(batch_, storage::Sync::no);
+        GRAPE_TRY(written);
         batch_.clear();
         return {};
     }

@@ -42,6 +42,7 @@ class StagedCommit {
     // Marks this as a commit. Internal work is not one and has no commit number.
     void make_commit() { is_commit_ = true; }
     bool is_commit() const { return is_commit_; }
+    void set_stop(index::StopToken stop) { stop_ = stop; }
     bool alone() const { return alone_; }
     // Makes this the private state of a transaction, which is never sealed. It does not write to
     // the store or to in-memory segments that snapshots share, and its writes fail with Code::limit
@@ -73,7 +74,7 @@ class StagedCommit {
     }
     snapshot::ShardSnapshot source(const snapshot::Collection& collection,
                                    const snapshot::ShardState& state) const {
-        return {services_, collection, state, keys_};
+        return {services_, collection, state, keys_, stop_};
     }
     // Returns the row of a point, or nullopt if the point does not exist.
     base::Result<std::optional<uint32_t>> find_row(const StagedShard& shard,
@@ -158,6 +159,7 @@ class StagedCommit {
     snapshot::DatabaseState state_;
     const uint64_t commit_;
     const bool alone_;
+    index::StopToken stop_;
     const uint64_t writer_ = base::next_writer();
     bool is_commit_ = false, kept_ = false;
     std::optional<uint64_t> private_bytes_max_;

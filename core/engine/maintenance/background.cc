@@ -21,6 +21,7 @@ namespace {
 // waiting.
 constexpr std::chrono::seconds kSleepWhileCollecting{1};
 constexpr std::chrono::seconds kLongestSleep{60};
+constexpr uint64_t kRowsForTrim = 1000;
 constexpr uint64_t kRestUs = 60'000'000;  // delay before failed work is retried
 
 }  // namespace
@@ -69,6 +70,9 @@ void Background::stop() {
 
 void Background::on_published(const commit::StagedCommit& staged) noexcept {
     services_.unflushed_bytes += staged.vector_bytes();
+    deleted_rows_ += kRowsForTrim * staged.deleted_collections().size();
+    for (const storage::ShardChange& each : staged.record().changes)
+        deleted_rows_ += each.deleted.size();
     const base::MutexLock lock(mutex_);
     try {
         for (const auto& [key, shard] : staged.shards()) dirty_.insert(key.collection);
@@ -87,6 +91,11 @@ void Background::note(uint32_t collection) {
 void Background::note_all() {
     const base::MutexLock lock(mutex_);
     all_dirty_ = true;
+    wake();
+}
+
+void Background::note_replaced_files() {
+    const base::MutexLock lock(mutex_);
     wake();
 }
 
@@ -118,9 +127,11 @@ bool Background::is_failing() const {
 
 // Failed work is retried before `failing_until_us_`.
 void Background::note_failure(const Status& failure) {
+    const bool is_known = failure.is_shortage() && is_failing();
     failing_until_us_ = services_.clock->monotonic_us() + 2 * kRestUs + 1'000'000;
     ++counts_.failures;
-    base::log_failure(services_.logger, base::LogLevel::error, failure, "background work failed");
+    base::log_failure(services_.logger, is_known ? base::LogLevel::debug : base::LogLevel::error,
+                      failure, "background work failed");
     const base::MutexLock lock(mutex_);
     last_failure_ = failure;
 }
@@ -161,13 +172,19 @@ std::chrono::seconds Background::sleep_time(bool rest) const {
 }
 
 void Background::loop() {
+    if (services_.has_low_priority) base::system::lower_thread_priority();
     bool rest = false;
     while (true) {
         const base::MutexLock lock(mutex_);
         const std::chrono::seconds time = sleep_time(rest);
-        const bool may_end = ends_when_idle_ && time == kLongestSleep && set_aside_.empty();
-        if (!stopping_ && (paused_ || rest || !woken_))
+        const bool is_idle = time == kLongestSleep && set_aside_.empty();
+        const bool may_end = ends_when_idle_ && is_idle;
+        const bool sleeps = !stopping_ && (paused_ || rest || !woken_);
+        if (sleeps && is_idle && !may_end && (paused_ || !has_timed_work_)) {
+            wake_.wait(mutex_);
+        } else if (sleeps) {
             wake_.wait_for(mutex_, may_end ? base::kIdleThreadTime : time);
+        }
         has_ended_ = may_end && !woken_;
         if (stopping_ || has_ended_) return;
         if (!paused_) rest = !work();
@@ -189,7 +206,10 @@ bool Background::work() {
         const bool extra = extra_work_ && extra_work_();
         const base::MutexLock lock(work_mutex_);
         GRAPE_ASSIGN(const bool worked, unit());
-        return extra || worked;
+        if (extra || worked || awaits_idle_) return extra || worked;
+        has_timed_work_ = has_timed_work() || store_compaction_.awaits_room();
+        trim_after_deletions();
+        return false;
     });
     if (!done.ok()) note_failure(done.status());
     mutex_.lock();
@@ -210,9 +230,28 @@ Result<bool> Background::unit() {
     }
     note_rows();
     const bool compacted = compact_any();
-    GRAPE_ASSIGN(const bool collected, collect_garbage());
+    const Result<bool> collected = collect_garbage();
+    // Writers must not wait for the end of a shortage, and the next step may end it.
+    if (!collected.ok()) garbage_is_needed_ = true;
     GRAPE_ASSIGN(const bool returned, return_space());
-    return compacted || collected || returned;
+    GRAPE_TRY(collected.status());
+    return compacted || *collected || returned;
+}
+
+// Whether work can become due without anything that wakes the thread.
+bool Background::has_timed_work() const {
+    services_.snapshots.reclaim();
+    bool has_work = services_.snapshots.has_old() || services_.files->has_refused();
+    services_.snapshots.current()->state().for_each([&](const snapshot::CollectionState& each) {
+        has_work = has_work || !each.collection->record().ttl_field.empty();
+    });
+    return has_work;
+}
+
+void Background::trim_after_deletions() {
+    if (deleted_rows_ < kRowsForTrim || garbage_collector_.pending()) return;
+    deleted_rows_ = 0;
+    trimmer_.trim_soon();
 }
 
 bool Background::compact_any() {
@@ -307,7 +346,10 @@ Status Background::compact(const CompactionPlan& plan) {
 }
 
 Result<uint64_t> Background::try_compact(const CompactionPlan& plan) {
-    return base::catch_nomem([&] { return run_compaction(services_, commit_queue_, plan); });
+    Result<uint64_t> done =
+        base::catch_nomem([&] { return run_compaction(services_, commit_queue_, plan); });
+    note_replaced_files();
+    return done;
 }
 
 // Flushes the collection with the most unflushed vectors if all collections together have too many.
@@ -379,7 +421,7 @@ Result<bool> Background::trim_records() {
 
 // Flushes each collection only once, even if more commits arrive meanwhile, so that the call ends
 // even under steady writing.
-Status Background::drain(bool everything, std::optional<uint32_t> only) {
+Status Background::drain(bool everything, std::optional<uint32_t> only, index::StopToken stop) {
     const base::MutexLock work(work_mutex_);
     std::shared_ptr<const snapshot::Snapshot> snapshot = services_.snapshots.current();
     const uint64_t commit = snapshot->commit();
@@ -395,17 +437,18 @@ Status Background::drain(bool everything, std::optional<uint32_t> only) {
     for (const uint32_t number : all) {
         services_.snapshots.reclaim();
         if (everything) GRAPE_TRY(rewrite_deleted(number));
-        drain_collection(number, everything);
+        drain_collection(number, everything, stop);
+        GRAPE_TRY(stop.check_now());
     }
-    if (everything) GRAPE_TRY(drain_rest(commit));
+    if (everything) GRAPE_TRY(drain_rest(commit, stop));
     recount_unflushed();  // writers must not wait for deleted or small collections
     const base::MutexLock lock(mutex_);
     return set_aside_.empty() ? Status() : set_aside_.begin()->second.why;
 }
 
-void Background::drain_collection(uint32_t number, bool merge) {
+void Background::drain_collection(uint32_t number, bool merge, index::StopToken stop) {
     bool flushed = false;
-    while (!rests(number)) {
+    while (!rests(number) && stop.check_now().ok()) {
         const std::shared_ptr<const snapshot::Snapshot> snapshot = services_.snapshots.current();
         const auto shard = snapshot->state().loaded(number);
         if (shard == nullptr) return;
@@ -436,8 +479,9 @@ Status Background::cover_fields(const std::string& name) {
 
 // Collects the garbage of commits up to `commit`, then makes deleted rows reusable and deletes
 // commit records that are no longer needed.
-Status Background::drain_rest(uint64_t commit) {
+Status Background::drain_rest(uint64_t commit, index::StopToken stop) {
     while (true) {
+        GRAPE_TRY(stop.check_now());
         services_.snapshots.reclaim();
         GRAPE_ASSIGN(const bool collected, garbage_collector_.step(commit));
         if (!collected) break;

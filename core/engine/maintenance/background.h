@@ -41,12 +41,14 @@ class Background final : public commit::CommitObserver {
     // Schedules a check of whether the collection needs a flush or a compaction.
     void note(uint32_t collection) GRAPE_EXCLUDES(mutex_);
     void note_all() GRAPE_EXCLUDES(mutex_);
+    // Call this after work that is no commit, so that the thread frees what it has replaced.
+    void note_replaced_files() GRAPE_EXCLUDES(mutex_);
     // Called with the size of the vectors in bytes before a commit that upserts points or changes
     // vectors. Waits while flushing or garbage collection is far behind. Vectors of a collection
     // whose flush failed do not count, because they cannot be flushed now. With a memory budget,
     // returns Code::nomem if there is no room while background work is paused. Each successful
     // admit() must be followed by one leave(), after the commit.
-    base::Status admit(uint64_t bytes) GRAPE_EXCLUDES(mutex_);
+    base::Status admit(uint64_t bytes, index::StopToken stop = {}) GRAPE_EXCLUDES(mutex_);
     void leave(uint64_t bytes) GRAPE_EXCLUDES(mutex_);
 
     // Waits until the background thread has finished its current unit. It starts no other before
@@ -59,7 +61,8 @@ class Background final : public commit::CommitObserver {
     // log. With `everything`, also rewrites the files that contain deleted data, and compacts and
     // collects garbage until nothing is left to do. `only`: flushes and compacts this collection
     // alone.
-    base::Status drain(bool everything, std::optional<uint32_t> only = {});
+    base::Status drain(bool everything, std::optional<uint32_t> only = {},
+                       index::StopToken stop = {});
     // Removes deleted keys from the files of the store, or those of one collection.
     base::Status compact_store(std::optional<uint32_t> only);
     // Completes payload indexes that do not contain the collection's older points yet.
@@ -85,11 +88,14 @@ class Background final : public commit::CommitObserver {
     bool work() GRAPE_REQUIRES(mutex_);
     std::chrono::seconds sleep_time(bool rest) const GRAPE_REQUIRES(mutex_);
     base::Result<bool> unit() GRAPE_REQUIRES(work_mutex_);
+    bool has_timed_work() const;
+    void trim_after_deletions();
+    base::Status wait_a_moment(index::StopToken stop) GRAPE_REQUIRES(mutex_);
     bool compact_any();
     bool compact_one();
     base::Result<bool> collect_garbage() GRAPE_REQUIRES(work_mutex_);
-    void drain_collection(uint32_t number, bool merge);
-    base::Status drain_rest(uint64_t commit);
+    void drain_collection(uint32_t number, bool merge, index::StopToken stop);
+    base::Status drain_rest(uint64_t commit, index::StopToken stop);
     base::Result<bool> sweep() GRAPE_REQUIRES(work_mutex_);
     bool free_log(uint64_t files_max);
     base::Result<bool> return_space() GRAPE_REQUIRES(work_mutex_);
@@ -117,6 +123,10 @@ class Background final : public commit::CommitObserver {
     BackgroundCounts counts_;
     std::function<bool()> extra_work_;
     base::Thread thread_;
+    storage::HeapTrimmer trimmer_;
+    // Since the heap was last trimmed. A collection counts as many.
+    std::atomic<uint64_t> deleted_rows_{0};
+    std::atomic<bool> has_timed_work_{true};
     base::Mutex admission_mutex_;    // locked before work_mutex_
     base::Mutex work_mutex_;         // locked before mutex_
     std::atomic<uint64_t> rows_{0};  // in loaded shards; updated while there is much garbage

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <chrono>
 
+#include "core/base/nomem.h"
 #include "core/engine/maintenance/background.h"
 
 namespace grape::engine::maintenance {
@@ -47,7 +48,16 @@ void Background::note_rows() {
     rows_ = rows;
 }
 
-Status Background::admit(uint64_t bytes) {
+// The token may call the program, so it is asked without the lock.
+Status Background::wait_a_moment(index::StopToken stop) {
+    changed_.wait_for(mutex_, std::chrono::milliseconds(100));
+    mutex_.unlock();
+    Status stopped = base::catch_nomem([stop] { return stop.check_now(); });
+    mutex_.lock();
+    return stopped;
+}
+
+Status Background::admit(uint64_t bytes, index::StopToken stop) {
     // While one commit waits, later ones wait behind it, so that small commits cannot starve a
     // large one.
     const base::MutexLock first(admission_mutex_);
@@ -60,7 +70,10 @@ Status Background::admit(uint64_t bytes) {
             break;  // no other thread could make room
         }
         wake();
-        changed_.wait_for(mutex_, std::chrono::milliseconds(100));
+        if (Status stopped = wait_a_moment(stop); !stopped.ok()) {
+            wanted_bytes_ = 0;
+            return stopped;
+        }
     }
     wanted_bytes_ = 0;
     if (paused_ && services_.memory_is_limited() && is_full(bytes)) {

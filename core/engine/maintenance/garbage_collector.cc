@@ -13,6 +13,7 @@ namespace {
 
 constexpr size_t kRowsPerSlice = 1000;
 constexpr size_t kKeysPerSlice = 20000;
+constexpr size_t kShortSliceDivisor = 20;  // for a disk that is nearly full
 constexpr uint64_t kRecordsPerTrim = 10000;
 constexpr uint64_t kRecordBytes = 128;  // the least that a commit record of points takes
 
@@ -90,6 +91,11 @@ Result<bool> GarbageCollector::step(uint64_t commit) {
         item = &queue_.front();
     }
     const Result<bool> finished = item->is_collection ? delete_slice(*item) : collect_slice(*item);
+    if (finished.status().is_shortage()) {
+        GRAPE_TRY(delete_files_ahead());
+        return std::exchange(is_short_, true) ? finished : true;
+    }
+    if (finished.ok() && *finished) is_short_ = false;
     const base::MutexLock lock(mutex_);
     if (!finished.ok()) {
         // Set the item aside. trim() then keeps its commit record, from which the next open of the
@@ -212,8 +218,9 @@ class Slice {
 }  // namespace
 
 Result<bool> GarbageCollector::collect_slice(commit::Garbage& item) {
-    const size_t replaced = std::min(item.replaced.size(), kRowsPerSlice);
-    const size_t deleted = std::min(item.deleted.size(), kRowsPerSlice - replaced);
+    const size_t rows_max = kRowsPerSlice / (is_short_ ? kShortSliceDivisor : 1);
+    const size_t replaced = std::min(item.replaced.size(), rows_max);
+    const size_t deleted = std::min(item.deleted.size(), rows_max - replaced);
     Slice slice(*services_.store, item);
     for (size_t i = item.replaced.size() - replaced; i < item.replaced.size(); ++i) {
         GRAPE_TRY(slice.add(item.replaced[i], false));
@@ -231,35 +238,61 @@ Result<bool> GarbageCollector::collect_slice(commit::Garbage& item) {
     return item.replaced.empty() && item.deleted.empty();
 }
 
-// Deletes up to `kKeysPerSlice` keys of a deleted collection, and the files that the deleted
-// segment records name. Returns true when no keys are left.
-Result<bool> GarbageCollector::delete_slice(const commit::Garbage& item) {
+// Deletes the files of a deleted collection. They go before its keys, because on a full disk the
+// deletion of those needs their space.
+Status GarbageCollector::delete_files(const commit::Garbage& item) {
     storage::WriteBatch batch;
     std::vector<uint64_t> files;
-    for (const Tree tree :
-         {Tree::feed, Tree::ids, Tree::points, Tree::pending, Tree::segments, Tree::shards}) {
+    const auto add = [&](std::string_view key, std::string_view value) -> Status {
+        GRAPE_ASSIGN(const storage::SegmentRecord segment, storage::decode_segment(value));
+        files.push_back(segment.blob.file_number);
+        batch.put(storage::file_key(segment.blob.file_number), "");
+        batch.remove(key);
+        services_.removed_bytes += key.size() + value.size();
+        return {};
+    };
+    GRAPE_TRY(storage::scan_remains(*services_.store,
+                                    storage::shard_prefix(Tree::segments, item.shard), add));
+    // Sync before any file is deleted: the removal of its record must be durable.
+    if (!files.empty()) GRAPE_TRY(services_.store->write(batch, storage::Sync::yes));
+    for (const uint64_t file : files) services_.files->delete_when_unused(file);
+    return drop_logs(item);
+}
+
+// Their space may be what the first item lacks.
+Status GarbageCollector::delete_files_ahead() {
+    std::vector<commit::Garbage> collections;
+    {
+        const base::MutexLock lock(mutex_);
+        for (const commit::Garbage& each : queue_) {
+            if (each.is_collection && each.commit <= services_.pins->min_pinned())
+                collections.push_back(each);
+        }
+    }
+    for (const commit::Garbage& each : collections) GRAPE_TRY(delete_files(each));
+    return {};
+}
+
+// Deletes some keys of a deleted collection. Returns true when none are left.
+Result<bool> GarbageCollector::delete_slice(const commit::Garbage& item) {
+    GRAPE_TRY(delete_files(item));
+    const size_t keys_max = kKeysPerSlice / (is_short_ ? kShortSliceDivisor : 1);
+    storage::WriteBatch batch;
+    uint64_t bytes = 0;
+    for (const Tree tree : {Tree::feed, Tree::ids, Tree::points, Tree::pending, Tree::shards}) {
         const auto iterator =
             services_.store->iterate_remains(storage::shard_prefix(tree, item.shard));
-        for (; iterator->valid() && batch.count() < kKeysPerSlice; iterator->next()) {
-            if (tree == Tree::segments) {
-                GRAPE_ASSIGN(const storage::SegmentRecord segment,
-                             storage::decode_segment(iterator->value()));
-                files.push_back(segment.blob.file_number);
-                batch.put(storage::file_key(segment.blob.file_number), "");
-            }
+        for (; iterator->valid() && batch.count() < keys_max; iterator->next()) {
             batch.remove(iterator->key());
-            services_.removed_bytes += iterator->key().size() + iterator->value().size();
+            bytes += iterator->key().size() + iterator->value().size();
         }
         GRAPE_TRY(iterator->status());
     }
-    const bool finished = batch.count() < kKeysPerSlice;
+    const bool finished = batch.count() < keys_max;
     if (finished) batch.remove(storage::deleted_collection_key(item.shard.collection));
-    // Sync before any file is deleted: the removal of its record must be durable.
-    const bool sync = finished || !files.empty();
-    GRAPE_TRY(services_.store->write(batch, sync ? storage::Sync::yes : storage::Sync::no));
-    for (const uint64_t file : files) services_.files->delete_when_unused(file);
+    GRAPE_TRY(services_.store->write(batch, finished ? storage::Sync::yes : storage::Sync::no));
+    services_.removed_bytes += bytes;
     if (!finished) return false;
-    GRAPE_TRY(drop_logs(item));
     for (const Tree tree : storage::kDataTrees) {
         services_.store->forget_lost(storage::shard_prefix(tree, item.shard));
     }
@@ -270,6 +303,7 @@ Result<bool> GarbageCollector::delete_slice(const commit::Garbage& item) {
 // Releases the log files that the deleted collection used.
 Status GarbageCollector::drop_logs(const commit::Garbage& item) {
     const std::vector<uint64_t> files = commit_queue_.log_use_table().files_of(item.shard);
+    if (files.empty()) return {};
     return commit_queue_.run({}, [&](commit::StagedCommit& staged) -> Status {
         for (const uint64_t file : files) staged.release_log(file, item.shard);
         return {};

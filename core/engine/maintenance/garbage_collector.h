@@ -60,10 +60,13 @@ class GarbageCollector final : public commit::CommitObserver {
   private:
     base::Result<bool> collect_slice(commit::Garbage& item);
     base::Result<bool> delete_slice(const commit::Garbage& item);
+    base::Status delete_files(const commit::Garbage& item);
+    base::Status delete_files_ahead();
     base::Status drop_logs(const commit::Garbage& item);
 
     snapshot::Services& services_;
     commit::CommitQueue& commit_queue_;
+    bool is_short_ = false;  // the first item has met a shortage; only step() uses this
     mutable base::Mutex mutex_;
     std::list<commit::Garbage> staged_;  // leader only: of commits that are not durable yet
     std::list<commit::Garbage> queue_ GRAPE_GUARDED_BY(mutex_);

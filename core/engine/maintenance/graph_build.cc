@@ -4,7 +4,6 @@
 #include <utility>
 
 #include "core/base/nomem.h"
-#include "core/base/system/machine.h"
 #include "core/engine/maintenance/graph_draft.h"
 #include "core/engine/maintenance/graph_vectors.h"
 #include "core/engine/maintenance/index_file.h"
@@ -277,7 +276,7 @@ bool GraphBuild::gives_way() {
 
 // As far as there is memory for their threads.
 void GraphBuild::use_all_cores() {
-    const uint32_t cores = base::system::usable_machine().cores;
+    const uint32_t cores = services_.build_threads();
     uint32_t threads = 1;
     while (threads < cores && memory_.grow(thread_bytes_, "graph").ok()) ++threads;
     builder_->set_threads(threads);

@@ -84,7 +84,7 @@ void GraphWorker::wake() {
 void GraphWorker::schedule(uint32_t collection, bool is_import) {
     const base::MutexLock lock(mutex_);
     if (!enabled_) return;
-    if (waiting_.empty()) wake_.notify_all();
+    if (!waiting_.contains(collection)) wake_.notify_all();
     Waiting& waiting = waiting_[collection];
     waiting.changed = true;
     waiting.changed_us = services_.clock->monotonic_us();
@@ -111,6 +111,7 @@ void GraphWorker::on_published(const commit::StagedCommit& staged) noexcept {
 }
 
 void GraphWorker::loop() {
+    if (services_.has_low_priority) base::system::lower_thread_priority();
     std::optional<Task> task;
     while ((task = next_task(task ? task->collection : 0))) run_task(*task);
 }
@@ -155,12 +156,20 @@ std::optional<GraphWorker::Task> GraphWorker::next_task(uint32_t last) {
         } else if (paused_) {
             wake_.wait(mutex_);
         } else if (!woken_) {
-            wake_.wait_for(mutex_, kRoundTime);
+            wake_.wait_for(mutex_, time_to_next_task());
         }
         woken_ = false;
         last = 0;
     }
     return std::nullopt;
+}
+
+// After a failure, that is up to a minute. A clock of a test can jump.
+std::chrono::microseconds GraphWorker::time_to_next_task() const {
+    const uint64_t now_us = services_.clock->monotonic_us();
+    uint64_t first_us = services_.clock == &base::Clock::system() ? UINT64_MAX : 0;
+    for (const auto& [number, each] : waiting_) first_us = std::min(first_us, each.start_us);
+    return first_us < now_us + kIdleUs ? kRoundTime : std::chrono::microseconds(first_us - now_us);
 }
 
 std::optional<GraphWorker::Task> GraphWorker::take_task(uint32_t last) {
@@ -178,6 +187,7 @@ std::optional<GraphWorker::Task> GraphWorker::take_task(uint32_t last) {
 void GraphWorker::end_task(const Task& task, const Status& outcome) {
     const bool failed = !outcome.ok() && outcome.code() != base::Code::cancelled;
     if (failed) note_failure(task.collection, outcome);
+    background_.note_replaced_files();
     const base::MutexLock lock(mutex_);
     const auto waiting = waiting_.find(task.collection);
     if (failed) waiting->second.start_us = services_.clock->monotonic_us() + kRetryUs;
@@ -195,9 +205,20 @@ void GraphWorker::note_failure(uint32_t collection, const Status& failure) const
     }));
 }
 
+Status GraphWorker::wait_for_other_build(const std::function<bool()>& stop) {
+    while (!build_mutex_.try_lock()) {
+        if (stop()) return Status::make_cancelled("graph build: stopped");
+        const base::MutexLock lock(mutex_);
+        changed_.wait_for(mutex_, index::kStopCheckTime);
+    }
+    build_mutex_.unlock();
+    return {};
+}
+
 // Builds the graphs and partitions of the collection that are due.
 Status GraphWorker::update(GraphPlan plan, uint64_t percent, const std::function<bool()>& stop) {
     const uint32_t collection = plan.collection;
+    GRAPE_TRY(wait_for_other_build(stop));
     const base::MutexLock build(build_mutex_);
     std::vector<uint32_t> due, all;
     counts_.collection = collection;
@@ -290,6 +311,7 @@ Status GraphWorker::optimize(std::optional<uint32_t> only, const std::function<b
     const std::unique_ptr<GraphWorker, void (*)(GraphWorker*)> ends(this, [](GraphWorker* worker) {
         worker->optimized_ = 0;
         --worker->optimizing_;
+        worker->background_.note_replaced_files();
     });
     std::vector<uint32_t> all;
     services_.snapshots.current()->state().for_each([&](const snapshot::CollectionState& each) {

@@ -61,6 +61,8 @@ class GraphWorker final : public commit::CommitObserver {
     void run_task(const Task& task) GRAPE_EXCLUDES(mutex_);
     std::optional<Task> next_task(uint32_t last) GRAPE_EXCLUDES(mutex_);
     std::optional<Task> take_task(uint32_t last) GRAPE_REQUIRES(mutex_);
+    std::chrono::microseconds time_to_next_task() const GRAPE_REQUIRES(mutex_);
+    base::Status wait_for_other_build(const std::function<bool()>& stop) GRAPE_EXCLUDES(mutex_);
     void end_task(const Task& task, const base::Status& outcome) GRAPE_EXCLUDES(mutex_);
     base::Status update(GraphPlan plan, uint64_t percent, const std::function<bool()>& stop)
         GRAPE_EXCLUDES(build_mutex_);

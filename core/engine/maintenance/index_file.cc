@@ -15,6 +15,7 @@ void IndexFile::discard() {
 
 Result<storage::BlobWriter*> IndexFile::create() {
     discard();
+    GRAPE_TRY(services_.store->prepare_for_data());
     GRAPE_ASSIGN(const uint64_t number, services_.next_file_number());
     GRAPE_ASSIGN(out_, services_.blobs->create(number, storage::BlobKind::graph, plan_.collection));
     return out_.get();

@@ -1,6 +1,5 @@
 #include "core/engine/maintenance/partition_build.h"
 
-#include "core/base/system/machine.h"
 #include "core/engine/maintenance/graph_draft.h"
 #include "core/engine/maintenance/index_file.h"
 
@@ -129,7 +128,7 @@ Result<index::partition::PartitionOptions> partition_options(const snapshot::Ser
                                 budget.bytes_max() - std::min(budget.used(), budget.bytes_max()));
     GRAPE_TRY(memory.grow(out.memory_bytes, "partitions"));
     out.vector_id = plan.vector_id;
-    out.threads = [&plan, cores = base::system::usable_machine().cores] {
+    out.threads = [&plan, cores = services.build_threads()] {
         return plan.is_awaited() ? cores : 1;
     };
     out.stop = stop;

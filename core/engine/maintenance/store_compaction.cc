@@ -63,7 +63,18 @@ Result<bool> StoreCompaction::is_due(bool is_idle) {
     return has_enough();
 }
 
+// A pass that has lacked room starts again after a while.
 Result<bool> StoreCompaction::step(bool is_idle) {
+    constexpr uint64_t kRoomRetryUs = 30'000'000;
+    const uint64_t now_us = services_.clock->monotonic_us();
+    if (awaits_room() && now_us >= retry_us_) retry_bytes_ = retry_us_ = 0;
+    Result<bool> done = continue_pass(is_idle);
+    if (done.status().is_shortage() || done.status().code() == base::Code::busy)
+        retry_us_ = now_us + kRoomRetryUs;
+    return done;
+}
+
+Result<bool> StoreCompaction::continue_pass(bool is_idle) {
     if (services_.is_in_memory) return false;
     GRAPE_TRY(record_removed_bytes());
     if (!next_key_) {

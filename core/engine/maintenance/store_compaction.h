@@ -23,8 +23,10 @@ class StoreCompaction {
     base::Result<bool> step(bool is_idle);
     // Removes all deleted and overwritten entries from the tables, or those of one collection.
     base::Status run(std::optional<uint32_t> collection);
+    bool awaits_room() const { return retry_us_ != 0; }
 
   private:
+    base::Result<bool> continue_pass(bool is_idle);
     base::Status record_removed_bytes();
     base::Result<bool> is_due(bool is_idle);
     base::Status run_range(std::string first, const std::string& end);
@@ -35,6 +37,7 @@ class StoreCompaction {
     uint64_t pass_bytes_ = 0;                 // removed before the current pass began
     uint64_t store_bytes_ = 0;                // when it was last estimated
     uint64_t retry_bytes_ = 0;                // after a failure, the next pass waits for this many
+    uint64_t retry_us_ = 0;
 };
 
 }  // namespace grape::engine::maintenance

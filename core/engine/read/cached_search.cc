@@ -7,7 +7,7 @@
 
 namespace grape::engine::read {
 
-CachedSearches::CachedSearches(const snapshot::Snapshot& snapshot,
+CachedSearches::CachedSearches(const snapshot::Services& services, const ReadView& view,
                                const request::RequestBody& body) {
     std::span<const request::QueryPoints> all;
     if (const auto* one = std::get_if<request::QueryPoints>(&body)) all = {one, 1};
@@ -17,10 +17,14 @@ CachedSearches::CachedSearches(const snapshot::Snapshot& snapshot,
     }
     count_ = all.size();
     for (size_t index = 0; index < all.size(); ++index) {
-        const auto found = snapshot.find(all[index].collection);
+        const auto found = view.pinned.find(all[index].collection);
         snapshot::ResultCache* const cache =
             found.ok() ? (*found)->collection->result_cache() : nullptr;
         if (cache == nullptr) continue;
+        if ((*found)->collection->ttl_field() != nullptr) {
+            const auto reader = ShardReader::open(services, view, all[index].collection);
+            if (!reader.ok() || (*reader)->hides_rows()) continue;
+        }
         const auto shard = (*found)->shard->get();
         std::optional<std::string> key = request::search_key(all[index]);
         if (shard.ok() && key)

@@ -2,6 +2,7 @@
 // Not thread-safe: belongs to one request.
 #pragma once
 
+#include "core/engine/read/shard_reader.h"
 #include "core/engine/snapshot/snapshot.h"
 #include "core/reply/reply.h"
 
@@ -11,7 +12,8 @@ class CachedSearches {
   public:
     CachedSearches() = default;  // finds and inserts nothing
     // The snapshot must be committed: that of a transaction has versions that others will reuse.
-    CachedSearches(const snapshot::Snapshot& snapshot, const request::RequestBody& body);
+    CachedSearches(const snapshot::Services& services, const ReadView& view,
+                   const request::RequestBody& body);
 
     // Returns the reply if the request is a search or a batch of them, and all their results are
     // cached and take at most `bytes_max`.

@@ -100,7 +100,7 @@ Status ExampleReader::take(uint64_t elements, const FieldPath& at) {
 Result<ExampleReader::Plain> ExampleReader::read_point(const payload::PointId& id,
                                                        const FieldPath& at) {
     const ShardReader& source = other_ == nullptr ? reader_ : *other_;
-    GRAPE_ASSIGN(const std::optional<uint32_t> row, source.shard().find_row(id));
+    GRAPE_ASSIGN(const std::optional<uint32_t> row, source.find_row(id));
     if (!row) {
         return Status::make_not_found(at.say("there is no point ", id.to_string()))
             .because(base::Reason::no_point, id.to_string())

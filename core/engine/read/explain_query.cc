@@ -82,6 +82,8 @@ Result<reply::ExplainReply> explain_query(const snapshot::Services& services, co
     if (filter != nullptr) {
         out.matches_min = filter->sure().count();
         out.matches_max = filter->count_max();
+    }
+    if (filter != nullptr && request.filter != nullptr) {
         using Plans = std::vector<query::ConditionPlan>;
         GRAPE_ASSIGN(const Plans plans, query::plan_conditions(*request.filter, reader->shard()));
         for (const query::ConditionPlan& each : plans) {

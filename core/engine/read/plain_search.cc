@@ -75,7 +75,7 @@ std::optional<Result<reply::QueryReply>> try_plain_search(const snapshot::Servic
     if (plain_query(request) == nullptr || services.memory_is_limited()) return std::nullopt;
     GRAPE_ASSIGN(const auto reader, ShardReader::open(services, view, request.collection));
     const std::optional<uint32_t> number = reader->collection().find_vector(request.using_vector);
-    if (!number) return std::nullopt;
+    if (!number || reader->hides_rows()) return std::nullopt;
     const std::optional<query::Nearest> query =
         encode_plain(reader->collection(), *number, request);
     if (!query) return std::nullopt;

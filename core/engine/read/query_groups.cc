@@ -19,7 +19,7 @@ Status list_lookups(const std::vector<FoundGroup>& groups, PointList& list,
     for (size_t number = 0; number < groups.size(); ++number) {
         const std::optional<payload::PointId> id = id_of_group(groups[number].value);
         if (!id) continue;
-        GRAPE_ASSIGN(const std::optional<uint32_t> row, list.reader.shard().find_row(*id));
+        GRAPE_ASSIGN(const std::optional<uint32_t> row, list.reader.find_row(*id));
         if (!row) continue;
         list.rows.push_back(*row);
         owners.push_back(number);

@@ -155,7 +155,7 @@ Result<std::vector<query::Ranking>> own_hits(const ShardReader& reader,
     for (const auto& hits : part.prefetched) {
         query::Ranking& ranking = out.emplace_back();
         for (const auto& [id, score] : hits) {
-            GRAPE_ASSIGN(const std::optional<uint32_t> row, reader.shard().find_row(id));
+            GRAPE_ASSIGN(const std::optional<uint32_t> row, reader.find_row(id));
             if (row && std::ranges::binary_search(rows, *row))
                 ranking.hits.push_back({*row, score});
         }
@@ -226,7 +226,8 @@ request::FilterPtr QueryPlanner::both(const request::FilterPtr& outer,
 }
 
 Result<query::RowFilter*> QueryPlanner::prepare_filter(const request::FilterPtr& filter) {
-    if (filter == nullptr || filter->empty()) return static_cast<query::RowFilter*>(nullptr);
+    if ((filter == nullptr || filter->empty()) && !reader_.hides_rows())
+        return static_cast<query::RowFilter*>(nullptr);
     std::unique_ptr<query::RowFilter>& prepared = filters_[filter.get()];
     if (prepared == nullptr) {
         GRAPE_ASSIGN(prepared, reader_.filter(filter));
@@ -280,8 +281,10 @@ Status QueryPlanner::plan_order(const Request& request, const FieldPath& at, que
     GRAPE_ASSIGN(ExampleReader examples,
                  ExampleReader::open(services_, view_, reader_, request.using_vector,
                                      request.lookup_from, at));
-    GRAPE_ASSIGN(query::RowFilter * corpus, prepare_filter(request.params.idf));
-    examples.set_corpus(corpus);
+    if (request.params.idf != nullptr) {
+        GRAPE_ASSIGN(query::RowFilter * corpus, prepare_filter(request.params.idf));
+        examples.set_corpus(corpus);
+    }
     if (request.params.max_sparse_dims)
         examples.set_dimensions_max(*request.params.max_sparse_dims);
     examples.set_bytes(example_bytes_);

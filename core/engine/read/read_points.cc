@@ -122,7 +122,7 @@ Result<reply::PointsReply> get_points(const snapshot::Services& services, const 
     GRAPE_TRY(reader->check(request.with_vectors));
     PointList list{*reader, request.with_payload, request.with_vectors};
     for (const payload::PointId& id : request.ids) {
-        GRAPE_ASSIGN(const std::optional<uint32_t> row, reader->shard().find_row(id));
+        GRAPE_ASSIGN(const std::optional<uint32_t> row, reader->find_row(id));
         if (row) list.rows.push_back(*row);
     }
     reply::PointsReply out;

@@ -17,6 +17,8 @@ struct ReadView {
     const snapshot::Snapshot& pinned;
     const index::StopToken stop;
     request::SearchPart* const part;  // may be null
+    bool hides_expired = false;       // points whose `ttl_field` has passed
+    uint64_t wall_ms = 0;             // the time for that; 0: now
     bool ignores_memory_limit = false;
 };
 

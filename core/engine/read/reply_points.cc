@@ -42,6 +42,9 @@ class ListReader {
 
   private:
     Result<std::string> read_payload(uint32_t row) const {
+        if (list_.with_payload.kind == request::WithPayload::Kind::include &&
+            list_.with_payload.paths.empty())
+            return std::string(payload::empty_payload());
         GRAPE_ASSIGN(std::string whole, shard_.payload(row));
         if (list_.with_payload.kind == request::WithPayload::Kind::all) return whole;
         return payload::encode_payload_value(

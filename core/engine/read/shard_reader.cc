@@ -34,8 +34,43 @@ Result<std::unique_ptr<ShardReader>> ShardReader::open(const snapshot::Services&
     GRAPE_ASSIGN(const snapshot::CollectionState* found, view.pinned.find(name));
     // The snapshot keeps a loaded shard, so references to it stay valid.
     GRAPE_ASSIGN(const std::shared_ptr<const snapshot::ShardState> state, found->shard->get());
-    return std::unique_ptr<ShardReader>(
+    std::unique_ptr<ShardReader> reader(
         new ShardReader(services, view, *found->collection, *state));
+    if (view.hides_expired && found->collection->ttl_field() != nullptr)
+        GRAPE_TRY(
+            reader->find_expired(view.wall_ms != 0 ? view.wall_ms : services.clock->wall_ms()));
+    return reader;
+}
+
+// The range up to the last whole second is separate, so that its answer comes from the cache.
+Status ShardReader::find_expired_at(uint64_t time_ms) {
+    query::DatetimeRange old, recent;
+    old.lte = recent.gt = static_cast<int64_t>(time_ms / 1000) * 1'000'000;
+    recent.lte = static_cast<int64_t>(time_ms) * 1000;
+    query::Filter filter;
+    for (const query::DatetimeRange& each : {old, recent})
+        filter.should.emplace_back(query::FieldCondition{collection().ttl_field()->path, each});
+    GRAPE_ASSIGN(const auto rows, query::RowFilter::make(filter, shard_));
+    GRAPE_TRY(rows->settle());
+    expired_ = rows->count_max() == 0 ? std::nullopt : std::optional(rows->possible());
+    return {};
+}
+
+// The collection remembers a version of the shard and a second at whose end nothing has expired.
+Status ShardReader::find_expired(uint64_t now_ms) {
+    const uint64_t second = now_ms / 1000;
+    const uint64_t period = shard_.state().version.number << 32 | static_cast<uint32_t>(second);
+    std::atomic<uint64_t>& quiet = collection().ttl_notes().quiet_period;
+    if (shard_.published() && quiet == period) return {};
+    GRAPE_TRY(find_expired_at((second + 1) * 1000));
+    if (expired_) return find_expired_at(now_ms);
+    if (shard_.published()) quiet = period;
+    return {};
+}
+
+Result<std::optional<uint32_t>> ShardReader::find_row(const payload::PointId& id) const {
+    GRAPE_ASSIGN(const std::optional<uint32_t> row, shard_.find_row(id));
+    return row && expired_ && expired_->test(*row) ? std::nullopt : row;
 }
 
 ShardReader::ShardReader(const snapshot::Services& services, const ReadView& view,
@@ -47,8 +82,12 @@ ShardReader::ShardReader(const snapshot::Services& services, const ReadView& vie
 
 Result<std::unique_ptr<query::RowFilter>> ShardReader::filter(
     const request::FilterPtr& filter) const {
-    if (filter == nullptr || filter->empty()) return std::unique_ptr<query::RowFilter>();
-    return query::RowFilter::make(*filter, shard_);
+    const bool is_empty = filter == nullptr || filter->empty();
+    if (is_empty && !expired_) return std::unique_ptr<query::RowFilter>();
+    const query::Filter all;  // the result is exact, and so does not refer to it
+    GRAPE_ASSIGN(auto rows, query::RowFilter::make(is_empty ? all : *filter, shard_));
+    if (expired_) rows->exclude(*expired_);
+    return rows;
 }
 
 Status ShardReader::check(const request::WithVectors& with_vectors) const {

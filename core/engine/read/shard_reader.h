@@ -26,7 +26,10 @@ class ShardReader {
 
     const snapshot::Collection& collection() const { return shard_.collection(); }
     const snapshot::ShardSnapshot& shard() const { return shard_; }
-    // Returns null if the filter is empty, because all rows match.
+    // Whether the next two functions leave out rows that have expired.
+    bool hides_rows() const { return expired_.has_value(); }
+    base::Result<std::optional<uint32_t>> find_row(const payload::PointId& id) const;
+    // Returns null if all rows match because the filter is empty.
     base::Result<std::unique_ptr<query::RowFilter>> filter(const request::FilterPtr& filter) const;
 
     // Fails with Code::invalid if the collection has no vector with one of these names.
@@ -42,8 +45,11 @@ class ShardReader {
   private:
     ShardReader(const snapshot::Services& services, const ReadView& view,
                 const snapshot::Collection& collection, const snapshot::ShardState& state);
+    base::Status find_expired(uint64_t now_ms);
+    base::Status find_expired_at(uint64_t time_ms);
 
     const snapshot::ShardSnapshot shard_;
+    std::optional<index::field::RowBitset> expired_;
     reply::ReplyMemory memory_;  // null: no limit
 };
 

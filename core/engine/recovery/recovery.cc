@@ -58,6 +58,7 @@ class Recovery {
     std::set<uint64_t> named_files_;  // named by segment and log records
     std::vector<uint64_t> unused_logs_;
     std::set<uint64_t> damaged_logs_;
+    Status log_damage_;  // the last one
 };
 
 Result<Recovered> Recovery::run() {
@@ -273,6 +274,7 @@ Status Recovery::read_log(const storage::LogPosition& position) {
         return take_frame(position.file_number, frame);
     };
     scan.damage = [&](const storage::LogFrame& header, const Status& damage) {
+        log_damage_ = damage;
         damaged_logs_.insert(position.file_number);
         return note_damage(header, damage);
     };
@@ -349,7 +351,11 @@ Status Recovery::note_damage(const storage::LogFrame& header, const Status& dama
 void Recovery::find_losses() {
     for (auto& [key, shard] : shards_) {
         Status& damage = shard.inputs->damage;
-        if (damage.ok()) damage = check_log_complete(*shard.collection, *shard.inputs);
+        if (damage.ok()) {
+            damage = check_log_complete(*shard.collection, *shard.inputs);
+            if (!damage.ok() && !log_damage_.ok())
+                damage = Status::make_corrupt(damage.message(), "; ", log_damage_.message());
+        }
         if (damage.ok()) continue;
         for (const uint64_t file : damaged_logs_) out_.log_uses.emplace_back(file, key);
     }
@@ -366,9 +372,11 @@ Status Recovery::forget_unused_logs() {
     for (const uint64_t file : unused_logs_) {
         batch.remove(storage::log_key(file));
         batch.put(storage::file_key(file), "");
-        named_files_.erase(file);
     }
-    return store_.write(batch, storage::Sync::yes);
+    const Status written = store_.write(batch, storage::Sync::yes);
+    if (!written.ok()) return written.is_shortage() ? Status() : written;
+    for (const uint64_t file : unused_logs_) named_files_.erase(file);
+    return {};
 }
 
 // Deletes files that were replaced or that belong to an unfinished commit or compaction; the store

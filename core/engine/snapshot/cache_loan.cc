@@ -1,7 +1,5 @@
 #include "core/engine/snapshot/cache_loan.h"
 
-#include "core/base/system/machine.h"
-
 namespace grape::engine::snapshot {
 
 void CacheLoan::start(std::weak_ptr<storage::BlobStore> blobs, uint64_t own_bytes,
@@ -35,7 +33,7 @@ void CacheLoan::resize() noexcept {
     const uint64_t withheld = used_bytes_ + spare_bytes_;
     const uint64_t lent = lent_bytes_max_ - std::min(withheld, lent_bytes_max_);
     if (blobs->resize_cache(static_cast<size_t>(own_bytes_ + lent)) > spare_bytes_ / 2) {
-        base::system::release_free_memory();
+        trimmer_.trim_soon();
     }
     withheld_bytes_ = withheld;
 }

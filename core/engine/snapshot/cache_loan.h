@@ -11,6 +11,7 @@
 #include "core/base/memory_budget.h"
 #include "core/base/mutex.h"
 #include "storage/blob.h"
+#include "storage/heap_trimmer.h"
 
 namespace grape::engine::snapshot {
 
@@ -30,6 +31,7 @@ class CacheLoan final : public base::BudgetObserver {
     uint64_t spare_bytes_ = 0;  // is withheld too, so that small requests change nothing
     std::atomic<uint64_t> used_bytes_{0}, withheld_bytes_{0};
     base::Mutex mutex_;
+    storage::HeapTrimmer trimmer_;
 };
 
 }  // namespace grape::engine::snapshot

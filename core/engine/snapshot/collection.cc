@@ -148,6 +148,10 @@ base::Result<std::shared_ptr<const Collection>> Collection::make(storage::Collec
         }
         out->fields_.push_back(std::move(field).value());
     }
+    if (!out->record_.ttl_field.empty()) {
+        const auto path = payload::JsonPath::parse(out->record_.ttl_field, "ttl_field");
+        if (path.ok()) out->ttl_field_ = out->find_field(*path);
+    }
     return std::shared_ptr<const Collection>(std::move(out));
 }
 

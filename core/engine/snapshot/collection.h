@@ -3,6 +3,7 @@
 // Immutable, except for its result cache.
 #pragma once
 
+#include <atomic>
 #include <memory>
 #include <optional>
 #include <string_view>
@@ -83,6 +84,14 @@ class Collection {
     const Field* field_of_number(uint32_t number) const;
     // The first one with the option `is_tenant`, or null.
     const Field* tenant_field() const;
+    // The index of `ttl_field`, or null.
+    const Field* ttl_field() const { return ttl_field_; }
+    // What requests have found out about that field.
+    struct TtlNotes {
+        std::atomic<uint64_t> quiet_period{UINT64_MAX};  // see ShardReader::find_expired()
+        std::atomic<bool> has_lacked_zone{false};
+    };
+    TtlNotes& ttl_notes() const { return ttl_notes_; }
     // Extracts the payload from a point's stored value. Fails with Code::corrupt, naming the point,
     // if the value is missing or malformed.
     base::Result<std::string_view> payload_of(const payload::PointId& id,
@@ -99,6 +108,8 @@ class Collection {
 
     storage::CollectionRecord record_;
     std::vector<Field> fields_;
+    const Field* ttl_field_ = nullptr;
+    mutable TtlNotes ttl_notes_;
     std::vector<GraphSettings> graphs_;  // by vector
     float recall_ = 0;
     request::VectorIndex vector_index_ = request::VectorIndex::automatic;

@@ -31,6 +31,10 @@ class FileTable::Remover {
         const base::MutexLock lock(mutex_);
         return std::exchange(are_removed ? removed_ : refused_, {});
     }
+    bool has_refused() {
+        const base::MutexLock lock(mutex_);
+        return !refused_.empty();
+    }
 
   private:
     const std::shared_ptr<storage::BlobStore> blobs_;
@@ -76,6 +80,10 @@ void FileTable::note_refused(uint64_t file_number) noexcept {
 
 std::vector<uint64_t> FileTable::take_removed() {
     return remover_->take(true);
+}
+
+bool FileTable::has_refused() const {
+    return remover_->has_refused();
 }
 
 std::vector<uint64_t> FileTable::take_refused() {

@@ -34,6 +34,7 @@ class FileTable {
     void note_refused(uint64_t file_number) noexcept;
     // Returns the files whose deletion has failed since the last call.
     std::vector<uint64_t> take_refused();
+    bool has_refused() const;
     // Returns the files deleted since the last call, so that the caller can delete their records.
     std::vector<uint64_t> take_removed();
     struct Totals {

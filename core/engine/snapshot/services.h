@@ -34,6 +34,8 @@ struct Services {
     uint64_t request_bytes_max = base::MemoryBudget::kUnlimited;  // for one request
     base::MemoryBudget* node_memory = nullptr;                    // OpenOptions::request_memory
     bool is_in_memory = false;
+    bool is_replica = false, has_low_priority = false;  // as in OpenOptions
+    uint64_t build_threads_max = 0;
     base::Path directory;  // of the database, and bound to it; empty if it is in memory
     base::Clock* clock = nullptr;
     base::Logger logger;
@@ -61,6 +63,8 @@ struct Services {
     mutable index::field::BitsetCache field_answers{base::limits::field_answers_bytes};
 
     bool is_read_only() const { return directory.is_read_only(); }
+    // For a build that a request waits for.
+    uint32_t build_threads() const;
     bool memory_is_limited() const { return request_memory.limited(); }
     base::MemoryHold hold_for_request() const {
         return node_memory != nullptr ? base::MemoryHold(*node_memory, node_memory->bytes_max() / 2)
@@ -71,6 +75,8 @@ struct Services {
         base::log(logger, base::LogLevel::warning,
                   base::cat("collection '", collection.name(), "': ", parts...));
     }
+    // Warns, once for a collection, if a point may expire at another time than its writer meant.
+    void warn_of_local_ttl(const Collection& collection, std::string_view encoded) const;
     // Call it once `blobs` is set, and before the first reservation.
     void lend_to_cache();
     // Estimates the size of the payloads of a collection in the store.

@@ -173,6 +173,12 @@ void SnapshotSlots::reclaim_if_many() {
     reclaim();
 }
 
+// Each snapshot in use has a reference to the list, for its deleter.
+bool SnapshotSlots::has_old() const {
+    const base::MutexLock lock(retired_->mutex);
+    return retired_.use_count() > 2 || retired_->count != 0;
+}
+
 void SnapshotSlots::clear() {
     publish(nullptr);
     {

@@ -157,6 +157,8 @@ class SnapshotSlots {
     void reclaim();
     // Called by writers: frees unused snapshots if the background thread has fallen behind.
     void reclaim_if_many();
+    // Whether a snapshot other than the current one is in use, or waits for reclaim().
+    bool has_old() const;
     // Releases the current snapshot when the database is closed.
     void clear();
 

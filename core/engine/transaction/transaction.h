@@ -41,6 +41,10 @@ class Transaction {
     uint64_t timeout_ms() const { return options_.timeout_ms; }
     const snapshot::Snapshot& snapshot() const { return *snapshot_; }
     size_t operations() const { return operations_.size(); }
+    // The time of the first read. Points that expire later stay visible.
+    uint64_t first_read_ms() {
+        return first_read_ms_ != 0 ? first_read_ms_ : first_read_ms_ = services_.clock->wall_ms();
+    }
 
     // Buffers all of the operations or none. With `batch`, error messages contain the index of the
     // operation.
@@ -95,6 +99,7 @@ class Transaction {
     base::Status note_range(const std::string& collection, const request::FilterPtr& filter);
 
     snapshot::Services& services_;
+    uint64_t first_read_ms_ = 0;
     ConflictRing& ring_;
     const TransactionOptions options_;
     std::shared_ptr<const snapshot::Snapshot> snapshot_;

@@ -3,11 +3,13 @@
 #include <algorithm>
 #include <unordered_map>
 
+#include "core/base/datetime.h"
 #include "core/base/limits.h"
 #include "core/engine/snapshot/vector_input.h"
 #include "core/engine/snapshot/vector_model.h"
 #include "core/engine/write/keep_models.h"
 #include "core/engine/write/payload_copies.h"
+#include "core/payload/payload_values.h"
 #include "core/query/row_filter.h"
 
 namespace grape::engine::write {
@@ -80,6 +82,7 @@ class PointWriter {
     Status check_rewrite(size_t payload_bytes);
     Status change_payload(uint32_t row, const PayloadEdit& edit);
     Status upsert_one(const request::UpsertPoints& operation, size_t index, bool is_skipped);
+    Result<bool> has_expired(uint32_t row);
     void store_vector(uint32_t number, uint32_t row, const request::VectorInput& input);
     // Returns the rows of the selected points. Missing ids are an error if `must_exist` is true;
     // otherwise they are skipped.
@@ -103,15 +106,35 @@ void PointWriter::store_vector(uint32_t number, uint32_t row, const request::Vec
                            staged_.put_vector(shard_, number, row, size_bytes));
 }
 
+// Replicas have different clocks, but must agree.
+Result<bool> PointWriter::has_expired(uint32_t row) {
+    const snapshot::Collection::Field* const field = shard_.collection->ttl_field();
+    if (field == nullptr || staged_.services().is_replica) return false;
+    GRAPE_TRY(staged_.write_drafts(shard_));
+    GRAPE_ASSIGN(const std::string stored, staged_.source(shard_).payload(row));
+    const auto now_us = static_cast<int64_t>(staged_.services().clock->wall_ms()) * 1000;
+    return payload::any_element_at(
+        payload::PayloadView(stored), field->path, [now_us](payload::PayloadView value) {
+            return value.kind() == base::JsonKind::string &&
+                   base::parse_datetime_us(value.as_string()).value_or(INT64_MAX) <= now_us;
+        });
+}
+
 Status PointWriter::upsert_one(const request::UpsertPoints& operation, size_t index,
                                bool is_skipped) {
     const request::PointInput& point = operation.points[index];
     GRAPE_ASSIGN(std::optional<uint32_t> row, staged_.find_row(shard_, point.id));
-    if (point.if_version) {
-        GRAPE_TRY(check_version(shard_, row, point.id, point.if_version, point_path(path_, index)));
+    std::optional<uint32_t> visible = row;  // as reads see the point
+    if (row && (point.if_version || is_skipped || operation.mode != request::UpdateMode::upsert)) {
+        GRAPE_ASSIGN(const bool is_gone, has_expired(*row));
+        if (is_gone) visible.reset();
     }
-    if (is_skipped || (row && operation.mode == request::UpdateMode::insert_only)) return {};
-    if (!row && operation.mode == request::UpdateMode::update_only) return {};
+    if (point.if_version) {
+        GRAPE_TRY(
+            check_version(shard_, visible, point.id, point.if_version, point_path(path_, index)));
+    }
+    if (visible && (is_skipped || operation.mode == request::UpdateMode::insert_only)) return {};
+    if (!visible && operation.mode == request::UpdateMode::update_only) return {};
     staged_.count_changed(1);
     const bool inserted = !row;
     if (inserted) {
@@ -386,6 +409,8 @@ uint64_t new_payload_bytes(const Operation& operation) {
 void WrittenBytes::add(const snapshot::Collection& collection, const OperationRef& operation,
                        bool counts_payloads) {
     constexpr uint64_t kPointBytes = 96;  // keys of id and point, and overhead
+    adds_data = adds_data || !(std::holds_alternative<const request::DeletePoints*>(operation) ||
+                               std::holds_alternative<const request::DeleteVectors*>(operation));
     if (counts_payloads)
         payloads +=
             std::visit([](const auto* each) { return new_payload_bytes(*each); }, operation);

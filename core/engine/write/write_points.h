@@ -37,6 +37,7 @@ struct WrittenBytes {
     // number of selected ids, or by one for a filter.
     uint64_t payloads = 0;
     uint64_t vectors = 0;
+    bool adds_data = false;  // not all operations are deletions
 
     // Counting `payloads` encodes the payload, so it is not cheap.
     void add(const snapshot::Collection& collection, const OperationRef& operation,

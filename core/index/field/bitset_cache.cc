@@ -43,6 +43,11 @@ void BitsetCache::insert(uint64_t segment, std::string_view lookup,
     while (bytes_ > bytes_max_) remove(std::prev(entries_.end()));
 }
 
+void BitsetCache::clear() {
+    const base::MutexLock lock(mutex_);
+    while (!entries_.empty()) remove(entries_.begin());
+}
+
 size_t BitsetCache::bytes() const {
     const base::MutexLock lock(mutex_);
     return bytes_;

@@ -32,6 +32,7 @@ class BitsetCache {
     std::shared_ptr<const RowBitset> find(uint64_t segment, std::string_view lookup);
     // Does nothing if the result is already cached or is larger than the whole cache.
     void insert(uint64_t segment, std::string_view lookup, std::shared_ptr<const RowBitset> rows);
+    void clear();
     size_t bytes() const;
 
   private:

@@ -232,7 +232,8 @@ Status read(const Json& value, const Place& place, WithPayload& out) {
         return wrong_kind(value, "a boolean, an array of keys, include or exclude", place.at);
     }
     GRAPE_TRY(read(value, place, out.paths, as::Paths{}));
-    out.kind = out.paths.empty() ? Kind::none : Kind::include;
+    // Qdrant's API has an empty object for an empty list.
+    out.kind = out.paths.empty() && !place.context.ignores_unknown ? Kind::none : Kind::include;
     return {};
 }
 
@@ -246,7 +247,7 @@ Status read(const Json& value, const Place& place, WithVectors& out) {
         return wrong_kind(value, "a boolean or an array of vector names", place.at);
     }
     GRAPE_TRY(read(value, place, out.names, as::VectorNames{}));
-    out.kind = out.names.empty() ? Kind::none : Kind::some;
+    out.kind = out.names.empty() && !place.context.ignores_unknown ? Kind::none : Kind::some;
     return {};
 }
 

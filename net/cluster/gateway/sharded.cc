@@ -262,6 +262,9 @@ Sharded::Replies Sharded::send(const Parts& parts, Level level, bool is_check,
         request::Request& own = errands.back().request;
         if (!is_check && std::holds_alternative<request::QueryPoints>(body))
             ++context_.host.shard_searches();
+        // This marks a read that prepares a write, and so also finds points that have expired.
+        if (catalogue_->format >= 4 && !engine::is_read(client) && engine::is_read(own))
+            own.room_bytes = 1;
         if (is_new && part != nullptr) own.part = std::make_shared<request::SearchPart>(*part);
     }
     if (is_write(level)) {

@@ -352,7 +352,11 @@ void Call::record(int status) {
     if (read_kind_) services_.short_reads.note(*read_kind_, now_us - access_checked_us_);
     services_.statistics.add(endpoint_, status, duration_us, collection_);
     const double duration_s = static_cast<double>(duration_us) / 1e6;
-    const bool has_failed = error_status_ == 500 || error_status_ == 507;
+    // A full disk is logged once, not for each request.
+    constexpr uint64_t kMinuteUs = 60'000'000;
+    const bool has_failed = error_status_ == 500 ||
+                            (error_status_ == 507 &&
+                             services_.lacks_room_until_us.exchange(now_us + kMinuteUs) < now_us);
     const bool is_slow = duration_s > services_.settings.slow_query_s;
     const LogLevel level = has_failed ? LogLevel::error
                            : is_slow  ? LogLevel::warning

@@ -47,7 +47,8 @@ struct Services {
     dashboard::Files dashboard;
     transport::Limits limits;
     http::Site site;
-    std::atomic<uint64_t> calls = 0;  // numbers the request ids
+    std::atomic<uint64_t> calls = 0;                // numbers the request ids
+    std::atomic<uint64_t> lacks_room_until_us = 0;  // a minute after the last status 507
     std::atomic<bool> is_stopping = false;
     ShortReads short_reads;
     Feeds feeds;

@@ -123,7 +123,8 @@ Result<std::vector<NodeId>> planned_nodes(const Shard& shard, const JsonValue::M
     if (name != "replicate_shard") std::erase(nodes, from);
     if (name != "drop_replica") {
         GRAPE_ASSIGN(nodes.emplace_back(), number_in(arguments, "to_peer_id"));
-        if (nodes.back() == from) return Status::make_invalid("to_peer_id: is also the source");
+        if (nodes.back() == from && name == "replicate_shard")
+            return Status::make_invalid("to_peer_id: is also the source");
     }
     return nodes;
 }

@@ -149,6 +149,8 @@ std::optional<rest::Outcome> RouteCall::run_body(JsonValue body) {
     rest::Match match = method_.match;
     for (auto& [name, value] : match.parts) value = body.find(name)->as_string();
     if (!authorize(permission_, match.part("collection_name"))) return std::nullopt;
+    if (const JsonValue* wait = body.find("wait"))
+        match.query = wait->as_bool() ? "wait=true" : "wait=false";
     std::string text;
     if (match.route->service != nullptr) base::JsonWriter(text).value(body);
     match.body = text;

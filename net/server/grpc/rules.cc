@@ -118,7 +118,6 @@ constexpr Renamed kRenamed[] = {
     {"", "discover_points", "searches"},
 
     // Parameters of the URL in REST, which have no effect without a cluster
-    {"", "wait", kDropped},
     {"", "ordering", kDropped},
     {"", "read_consistency", kDropped},
     {"", "shard_key_selector", "shard_key"},

@@ -198,10 +198,13 @@ Status assign(const Choice& kind, std::string_view text, Settings& out) {
 
 template <typename Type>
 Status assign(const Number<Type>& kind, std::string_view text, Settings& out) {
-    Type& number = out.*kind.member;
+    Type number = 0;
     const char* end = text.data() + text.size();
     const auto [last, error] = std::from_chars(text.data(), end, number);
-    if (error == std::errc() && last == end && number >= kind.min && number <= kind.max) return {};
+    if (error == std::errc() && last == end && number >= kind.min && number <= kind.max) {
+        out.*kind.member = number;
+        return {};
+    }
     return Status::make_invalid("'", text, "' is not a number from ", kind.min, " to ", kind.max);
 }
 
@@ -238,6 +241,12 @@ Status set(std::string_view key, std::string_view text, Settings& out) {
 
 Status set_or_ignore(const std::string& key, std::string_view text, Loaded& out) {
     const Status status = set(key, text, out.settings);
+    // Version 0.3 has ignored these settings of Qdrant, whatever their value.
+    if (status.code() == base::Code::invalid &&
+        (key == "tls.cert_ttl" || key.starts_with("storage.quotas."))) {
+        out.warnings.push_back(cat(status.message(), "; the setting is ignored"));
+        return {};
+    }
     if (status.code() != base::Code::not_found || is_meant_as_key(key, text)) return status;
     out.ignored.push_back(key);
     return {};
@@ -366,7 +375,7 @@ std::string beside(const std::string& database, std::string_view suffix) {
 Status check_secrets(Loaded& out) {
     for (const Setting& setting : kSettings) {
         const Text* secret = as_secret(setting);
-        if (secret == nullptr) continue;
+        if (secret == nullptr || setting.key.starts_with("storage.snapshots_config.")) continue;
         std::string_view text = out.settings.*secret->member;
         const bool is_passphrase =
             secret->member == &Settings::encryption_key && text.starts_with("passphrase:");
@@ -375,7 +384,8 @@ Status check_secrets(Loaded& out) {
         if (std::error_code ignored;
             is_passphrase &&
             std::filesystem::exists(out.settings.storage_path + "/KEYS", ignored)) {
-            out.has_guessable_key = true;
+            out.warnings.emplace_back(
+                "the encryption key is an unexpanded variable; replace it with grape change-key");
             continue;
         }
         std::string variable = "GRAPE__";
@@ -399,6 +409,20 @@ void read_aws_keys(const std::vector<std::string>& environment, Settings& out) {
     }
 }
 
+void check_bucket(Loaded& out) {
+    Settings& given = out.settings;
+    const auto lacks = [](const std::string& text) {
+        return text.empty() || has_placeholder(text);
+    };
+    if (given.snapshots_storage != "s3" ||
+        !(lacks(given.s3_bucket) || lacks(given.s3_access_key) || lacks(given.s3_secret_key)))
+        return;
+    given.snapshots_storage = "local";
+    out.warnings.emplace_back(
+        "storage.snapshots_config.s3_config: needs bucket, access_key and secret_key; snapshots "
+        "stay on the local disk");
+}
+
 Status complete(Settings& out) {
     if (out.accept_tokens && out.api_key.empty() && out.alternative_key.empty()) {
         return Status::make_invalid("service.jwt_rbac: requires service.api_key");
@@ -411,11 +435,6 @@ Status complete(Settings& out) {
         return Status::make_invalid("cluster.join: not allowed with cluster.bootstrap");
     if (out.memory_max_mb != 0 && out.memory_max_mb < 16) {
         return Status::make_invalid("storage.max_memory_mb: must be 0 or at least 16");
-    }
-    if (out.snapshots_storage == "s3" &&
-        (out.s3_bucket.empty() || out.s3_access_key.empty() || out.s3_secret_key.empty())) {
-        return Status::make_invalid(
-            "storage.snapshots_config.s3_config: needs bucket, access_key and secret_key");
     }
     out.buffered_max_mb = std::max(out.buffered_max_mb, 2 * out.request_max_mb);
     if (out.host.empty()) out.host = out.has_key() ? "0.0.0.0" : "127.0.0.1";
@@ -445,6 +464,7 @@ Result<Loaded> load(const Sources& sources) {
     GRAPE_TRY(read_environment(sources.environment, "GRAPE__", out));
     for (const auto& [key, value] : sources.command_line) GRAPE_TRY(set(key, value, out.settings));
     read_aws_keys(sources.environment, out.settings);
+    check_bucket(out);
     GRAPE_TRY(check_secrets(out));
     GRAPE_TRY(complete(out.settings));
     return out;

@@ -78,8 +78,7 @@ struct Loaded {
     Settings settings;
     // Unknown keys in the file and in QDRANT__ variables, which may be meant for Qdrant.
     std::vector<std::string> ignored;
-    // The database was encrypted with a text such as `${KEY}`, and no other key opens it.
-    bool has_guessable_key = false;
+    std::vector<std::string> warnings;
 };
 
 base::Result<Loaded> load(const Sources& sources);

@@ -1,6 +1,6 @@
 // Injects an error into the n-th modifying file operation, for many values of n. Acknowledged
 // batches must survive, the failed batch must be applied completely or not at all, and the store
-// must refuse all later writes.
+// must refuse all later writes. After a shortage, it must go on instead.
 #include <gtest/gtest.h>
 
 #include "storage/stores/leveldb_store.h"
@@ -83,6 +83,88 @@ TEST(StoreFaults, acknowledged_batches_survive_any_one_failure) {
 
 TEST(StoreFaults, acknowledged_batches_survive_a_disk_that_stays_broken) {
     fail_every_operation(true);
+}
+
+// Space or descriptors end after a number of operations.
+class Shortage final : public base::FileFaults {
+  public:
+    int before(base::FileOperation operation, const std::string&, size_t* bytes) override {
+        using enum base::FileOperation;
+        const int failure = error;
+        const bool needs_descriptor =
+            operation == open || operation == list || operation == sync_directory;
+        const bool needs =
+            operation == create || (failure == EMFILE ? needs_descriptor : operation == write);
+        if (failure == 0 || !needs || left-- > 0) return 0;
+        if (operation == write && left % 2 == 0) *bytes /= 2;
+        return failure;
+    }
+    std::atomic<int> error{0}, left{0};
+};
+
+void run_shortages(unsigned seed, int& refusals) {
+    std::mt19937 dice(seed);
+    TemporaryDirectory directory;
+    const Workload workload{.keys_per_batch = 1 + static_cast<int>(dice() % 30),
+                            .value_bytes = 1500};
+    Shortage faults;
+    stores::StoreOptions options = small_options(directory.file("store"));
+    options.reserve = directory.file("RESERVE");
+    auto store = std::move(stores::open_leveldb_store(options, &faults)->store);
+    options.must_exist = true;
+    int written = 0;
+    for (int round = 0; round < 8; ++round) {
+        std::unique_ptr<Iterator> old = store->iterate("key-");
+        int old_keys = written * workload.keys_per_batch;
+        faults.left = static_cast<int>(dice() % 25);
+        faults.error = dice() % 2 == 0 ? ENOSPC : EMFILE;
+        for (int i = 0; i < 12; ++i) {
+            WriteBatch batch = workload.batch(written + 1);
+            batch.adds_data = dice() % 2 == 0;
+            const Status status = store->write(batch, dice() % 4 == 0 ? Sync::yes : Sync::no);
+            ASSERT_TRUE(status.ok() || status.is_shortage()) << status.to_string();
+            ++(status.ok() ? written : refusals);
+            if (dice() % 6 == 0) faults.left = static_cast<int>(dice() % 25);
+        }
+        ASSERT_TRUE(store->sync().ok());
+        if (faults.error == ENOSPC && dice() % 2 == 0) {
+            old.reset();
+            store.reset();
+            Result<stores::OpenedStore> again = stores::open_leveldb_store(options, &faults);
+            ASSERT_TRUE(again.ok()) << again.status().to_string();
+            store = std::move(again->store);
+            ASSERT_EQ(workload.check(*store).value(), written);
+        }
+        faults.error = 0;
+        // A compaction may be just about to report its failure.
+        ASSERT_TRUE(store->settle().ok() || store->settle().ok());
+        ASSERT_EQ(workload.check(*store).value(), written);
+        for (; old != nullptr && old->valid(); old->next()) --old_keys;
+        ASSERT_TRUE(old == nullptr || old_keys == 0) << old->status().to_string();
+    }
+}
+
+TEST(StoreFaults, shortages_come_and_go_and_refused_batches_are_absent) {
+    int refusals = 0;
+    for (unsigned seed = 0; seed < 12 && !HasFailure(); ++seed) {
+        SCOPED_TRACE(cat("seed ", seed));
+        run_shortages(seed, refusals);
+    }
+    EXPECT_GT(refusals, 100);
+}
+
+TEST(StoreFaults, a_sync_without_space_is_more_than_a_shortage) {
+    struct : base::FileFaults {
+        int before(base::FileOperation operation, const std::string&, size_t*) override {
+            return operation == base::FileOperation::sync && is_armed.exchange(false) ? ENOSPC : 0;
+        }
+        std::atomic<bool> is_armed{false};
+    } faults;
+    TemporaryDirectory directory;
+    Result<stores::OpenedStore> opened = open_at(directory.file("store"), &faults);
+    faults.is_armed = true;
+    EXPECT_EQ(opened->store->write(Workload().batch(1), Sync::yes).code(), Code::unknown_outcome);
+    expect_stopped(*opened->store, {}, 0);
 }
 
 // Fails every read while `broken` is true.

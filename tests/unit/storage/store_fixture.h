@@ -140,7 +140,7 @@ class NthFault final : public base::FileFaults {
         if (forever_ ? number < n_ : number != n_) return 0;
         if (operation == base::FileOperation::write) *bytes /= 2;
         hit_ = true;
-        return ENOSPC;
+        return EIO;
     }
     bool hit() const { return hit_; }
 

@@ -53,6 +53,8 @@ void read_top_file(const std::string& directory, const std::string& name,
     } else if (name == "KEYS") {
         file.kind = "keys";
         file.problem = storage::crypto::verify_keys_file(directory).message();
+    } else if (name == "RESERVE") {
+        file.kind = "reserve";
     } else if (name.starts_with("GRAPE.tmp.") || name == "KEYS.tmp") {
         file.kind = "leftover";
     }

@@ -36,6 +36,9 @@ class Socket {
     Status receive(void* data, size_t size, const Waiting& waiting) const;
     // Ends the connection and wakes threads that wait for it.
     void shut_down() const;
+    // Ends only this direction, which has_ended_sending() tells the other process.
+    void end_sending() const;
+    bool has_ended_sending() const;
     // The id of the process at the other end.
     int process() const;
     // Returns an error unless the other process belongs to the same user, to the owner of the
@@ -54,6 +57,8 @@ Result<Socket> make_socket();
 // hold the lock on the directory. Only the user of this process, and root, can connect. Returns
 // Code::unsupported if the file system has no sockets.
 Result<Socket> listen_in(const Path& directory);
+// Unlike accept_from(), this occupies no descriptor while it waits.
+void wait_for_client(const Socket& listener);
 Result<Socket> accept_from(const Socket& listener);
 Result<Socket> connect_in(const Path& directory);
 void remove_socket(const Path& directory);

@@ -1,6 +1,7 @@
 #include "core/base/system/sockets/socket.h"
 
 #include <errno.h>
+#include <poll.h>
 #include <sys/socket.h>
 #include <sys/stat.h>
 #include <sys/time.h>
@@ -155,6 +156,15 @@ void Socket::shut_down() const {
     ::shutdown(descriptor_, SHUT_RDWR);
 }
 
+void Socket::end_sending() const {
+    ::shutdown(descriptor_, SHUT_WR);
+}
+
+bool Socket::has_ended_sending() const {
+    char next = 0;
+    return ::recv(descriptor_, &next, 1, MSG_PEEK | MSG_DONTWAIT) == 0;
+}
+
 int Socket::process() const {
     return peer(descriptor_).pid;
 }
@@ -197,6 +207,11 @@ Result<Socket> listen_in(const Path& directory) {
         return errno_status(errno, "listen", (directory / kName).text());
     }
     return socket;
+}
+
+void wait_for_client(const Socket& listener) {
+    pollfd wanted = {listener.descriptor(), POLLIN, 0};
+    ::poll(&wanted, 1, -1);
 }
 
 Result<Socket> accept_from(const Socket& listener) {

@@ -14,6 +14,10 @@ Socket::Socket(int descriptor) : descriptor_(descriptor) {}
 Socket::~Socket() = default;
 void Socket::set_timeouts(uint32_t, uint32_t) const {}
 void Socket::shut_down() const {}
+void Socket::end_sending() const {}
+bool Socket::has_ended_sending() const {
+    return true;
+}
 int Socket::process() const {
     return 0;
 }
@@ -36,6 +40,7 @@ Result<Socket> make_socket() {
 Result<Socket> listen_in(const Path&) {
     return no_sockets();
 }
+void wait_for_client(const Socket&) {}
 Result<Socket> accept_from(const Socket&) {
     return no_sockets();
 }

@@ -24,7 +24,9 @@ TEST(FormatPages, show_a_log_and_current) {
     TemporaryDirectory directory;
     const std::string store = directory.file("store");
     {
-        Result<stores::OpenedStore> opened = open_at(store);
+        auto options = options_for(store);
+        options.skips_numbers = false;
+        Result<stores::OpenedStore> opened = stores::open_leveldb_store(options, nullptr);
         ASSERT_TRUE(opened.ok());
         WriteBatch batch;
         batch.put("word", "oak");

@@ -1,6 +1,6 @@
-#include "storage/salvage/leveldb_records.h"
+#include "storage/env/leveldb_records.h"
 
-namespace grape::storage::salvage {
+namespace grape::storage::env {
 namespace {
 
 using base::ByteReader;
@@ -11,43 +11,42 @@ constexpr size_t kFragmentHeaderBytes = 7;  // checksum u32, size u16, type u8
 constexpr uint8_t kWhole = 1, kFirst = 2, kLast = 4;
 
 // A record is split into fragments, so that no fragment crosses the end of a block of 32 KiB.
-std::vector<std::string> join_fragments(std::string_view bytes) {
-    constexpr size_t kBlockBytes = 32768;
-    std::vector<std::string> records;
+void join_fragments(Records& file) {
+    size_t end = 0;
     std::string record;
-    ByteReader in(bytes);
+    ByteReader in(file.bytes);
     while (in.ok() && !in.at_end()) {
-        const size_t left = kBlockBytes - in.position() % kBlockBytes;
+        const size_t left = kRecordBlockBytes - in.position() % kRecordBlockBytes;
         if (left < kFragmentHeaderBytes) in.bytes(left);
         in.le<uint32_t>();  // a checksum; that of the frame was correct
         const auto size = in.le<uint16_t>();
         const auto type = in.le<uint8_t>();
         record += in.bytes(size);
-        if (in.ok() && (type == kWhole || type == kLast))
-            records.push_back(std::exchange(record, {}));
+        if (!in.ok() || (type != kWhole && type != kLast)) continue;
+        file.records.push_back(std::exchange(record, {}));
+        end = in.position();
     }
-    return records;
+    file.bytes.resize(end);
 }
 
 // Appends the payloads of the frames before the first bad one.
-Status read_payloads(const base::Path& path, const env::FileIdentity& identity, std::string& out) {
+Status read_payloads(const base::Path& path, const FileIdentity& identity, std::string& out) {
     GRAPE_ASSIGN(base::File file, base::File::open(path, base::File::Mode::read, nullptr));
-    env::FrameReader reader(std::move(file), identity);
+    FrameReader reader(std::move(file), identity);
     GRAPE_TRY(reader.open());
     while (true) {
-        GRAPE_ASSIGN(const std::optional<env::Frame> frame, reader.next());
+        GRAPE_ASSIGN(const std::optional<Frame> frame, reader.next());
         if (!frame) return {};
         if (!frame->header.seal()) out += base::as_text(frame->payload);
     }
 }
 
-Status read_file(const env::EnvContext& context, const std::string& name, Records& out) {
-    GRAPE_ASSIGN(const env::FileIdentity identity, context.identity(env::parse_file_name(name)));
-    std::string bytes;
-    const Status read = read_payloads(context.path_of(name), identity, bytes);
-    out.records = join_fragments(bytes);
+Status read_file(const EnvContext& context, const std::string& name, Records& out) {
+    GRAPE_ASSIGN(const FileIdentity identity, context.identity(parse_file_name(name)));
+    const Status read = read_payloads(context.path_of(name), identity, out.bytes);
+    join_fragments(out);
     if (!read.ok() && read.code() != base::Code::corrupt) return read;
-    GRAPE_ASSIGN(out.scan, env::scan_frames(context.path_of(name), identity, nullptr));
+    GRAPE_ASSIGN(out.scan, scan_frames(context.path_of(name), identity, nullptr));
     return {};
 }
 
@@ -83,18 +82,17 @@ class FragmentJoiner {
 };
 
 // Returns the size of the frame at `offset`, or 0 if there is no intact one.
-Result<size_t> add_frame(env::FileWindow& window, uint64_t offset,
-                         const env::FileIdentity& identity, FragmentJoiner& joiner) {
-    GRAPE_ASSIGN(const base::Bytes head, window.at(offset, env::kStoreFrameHeaderBytes));
-    const std::optional<env::FrameHeader> header = env::peek_frame(head, identity);
+Result<size_t> add_frame(FileWindow& window, uint64_t offset, const FileIdentity& identity,
+                         FragmentJoiner& joiner) {
+    GRAPE_ASSIGN(const base::Bytes head, window.at(offset, kStoreFrameHeaderBytes));
+    const std::optional<FrameHeader> header = peek_frame(head, identity);
     if (!header || header->seal()) return size_t{0};
-    GRAPE_ASSIGN(const base::Bytes frame,
-                 window.at(offset, env::frame_bytes(header->payload_bytes)));
-    if (!env::frame_is_sound(frame, identity, *header)) return size_t{0};
-    base::Bytes payload = frame.subspan(env::kStoreFrameHeaderBytes, header->payload_bytes);
+    GRAPE_ASSIGN(const base::Bytes frame, window.at(offset, frame_bytes(header->payload_bytes)));
+    if (!frame_is_sound(frame, identity, *header)) return size_t{0};
+    base::Bytes payload = frame.subspan(kStoreFrameHeaderBytes, header->payload_bytes);
     std::vector<uint8_t> decrypted;
     if (identity.key) {
-        const Status status = env::decrypt_frame(frame, identity, decrypted);
+        const Status status = decrypt_frame(frame, identity, decrypted);
         if (status.code() == base::Code::corrupt) return size_t{0};
         GRAPE_TRY(status);
         payload = decrypted;
@@ -131,12 +129,16 @@ void apply_field(ByteReader& in, Manifest& manifest) {
         read_string(in);
     } else if (field == log) {
         manifest.first_log = in.varint();
-    } else if (field == next_file || field == sequence || field == old_log) {
+    } else if (field == next_file) {
+        manifest.next_file = in.varint();
+    } else if (field == sequence || field == old_log) {
         in.varint();
     } else if (field == deleted) {
         manifest.tables.erase(in.varint());
     } else if (field == added) {
-        Manifest::Table& table = manifest.tables[in.varint()];
+        const uint64_t number = in.varint();
+        manifest.all_tables.insert(number);
+        Manifest::Table& table = manifest.tables[number];
         in.varint();  // its size
         table.first_key = read_user_key(in);
         table.last_key = read_user_key(in);
@@ -147,23 +149,23 @@ void apply_field(ByteReader& in, Manifest& manifest) {
 
 }  // namespace
 
-Records read_records(const env::EnvContext& context, const std::string& name) {
+Records read_records(const EnvContext& context, const std::string& name) {
     Records out;
     out.damage = read_file(context, name, out);
     return out;
 }
 
-Result<std::vector<std::string>> read_all_records(const env::EnvContext& context,
+Result<std::vector<std::string>> read_all_records(const EnvContext& context,
                                                   const std::string& name) {
-    GRAPE_ASSIGN(const env::FileIdentity identity, context.identity(env::parse_file_name(name)));
+    GRAPE_ASSIGN(const FileIdentity identity, context.identity(parse_file_name(name)));
     GRAPE_ASSIGN(const base::File file,
                  base::File::open(context.path_of(name), base::File::Mode::read, nullptr));
-    env::FileWindow window(file);
+    FileWindow window(file);
     GRAPE_TRY(window.open());
     FragmentJoiner joiner;
-    for (uint64_t offset = env::kAppendHeaderBytes; offset < window.file_bytes();) {
+    for (uint64_t offset = kAppendHeaderBytes; offset < window.file_bytes();) {
         GRAPE_ASSIGN(const size_t size, add_frame(window, offset, identity, joiner));
-        offset += std::max(size, env::kStoreFrameAlignment);
+        offset += std::max(size, kStoreFrameAlignment);
     }
     return joiner.take();
 }
@@ -178,13 +180,13 @@ Result<Manifest> decode_manifest(const std::vector<std::string>& records) {
     return manifest;
 }
 
-Result<std::vector<env::TableEntry>> decode_batch(std::string_view record) {
+Result<std::vector<TableEntry>> decode_batch(std::string_view record) {
     ByteReader in(record);
     auto sequence = in.le<uint64_t>();
     in.le<uint32_t>();  // the number of entries
-    std::vector<env::TableEntry> entries;
+    std::vector<TableEntry> entries;
     while (in.ok() && !in.at_end()) {
-        env::TableEntry& entry = entries.emplace_back();
+        TableEntry& entry = entries.emplace_back();
         entry.sequence = sequence++;
         entry.is_deleted = in.le<uint8_t>() == 0;
         entry.key = read_string(in);
@@ -194,4 +196,4 @@ Result<std::vector<env::TableEntry>> decode_batch(std::string_view record) {
     return entries;
 }
 
-}  // namespace grape::storage::salvage
+}  // namespace grape::storage::env

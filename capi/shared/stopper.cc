@@ -1,0 +1,68 @@
+#include "capi/shared/stopper.h"
+
+#include <utility>
+
+namespace grape::capi::shared {
+
+using base::Status;
+
+namespace {
+
+constexpr uint64_t kPollEveryUs = 50'000;
+
+constinit thread_local grape_stop* thread_token = nullptr;
+constinit thread_local const Stopper* innermost_stopper = nullptr;
+
+}  // namespace
+
+Stopper::Stopper(const Session& session, const std::atomic<bool>* cancelled)
+    : session_(session),
+      outer_(std::exchange(innermost_stopper, this)),
+      token_(thread_token),
+      cancelled_(cancelled) {}
+
+Stopper::~Stopper() {
+    innermost_stopper = outer_;
+}
+
+bool Stopper::is_inside(const Session& session) {
+    const Stopper* each = innermost_stopper;
+    while (each != nullptr && &each->session_ != &session) each = each->outer_;
+    return each != nullptr;
+}
+
+bool Stopper::is_cancelled() const {
+    return (cancelled_ != nullptr && *cancelled_) ||
+           (token_ != nullptr && __atomic_load_n(&token_->requested, __ATOMIC_RELAXED) != 0);
+}
+
+// Each call begins with a check.
+Status Stopper::check_time() {
+    if (token_ == nullptr || (token_->timeout_ms == 0 && token_->poll == nullptr)) return {};
+    const uint64_t now_us = base::Clock::system().monotonic_us();
+    if (begin_us_ == 0) begin_us_ = polled_us_ = now_us;
+    if (token_->timeout_ms != 0 && (now_us - begin_us_) / 1000 >= token_->timeout_ms) {
+        return Status::make_cancelled("the call took longer than its timeout of ",
+                                      token_->timeout_ms, " ms");
+    }
+    if (token_->poll == nullptr || now_us - polled_us_ < kPollEveryUs) return {};
+    const bool is_interrupted = token_->poll(token_->poll_ctx) != 0;
+    polled_us_ = base::Clock::system().monotonic_us();
+    return is_interrupted ? Status::make_cancelled("the call was interrupted") : Status();
+}
+
+Status Stopper::check() {
+    if (reason_.ok())
+        reason_ = is_cancelled() ? Status::make_cancelled("the call was cancelled") : check_time();
+    return reason_.ok() ? Status() : reason_;
+}
+
+}  // namespace grape::capi::shared
+
+grape_stop* grape_set_stop(grape_stop* stop) noexcept {
+    return std::exchange(grape::capi::shared::thread_token, stop);
+}
+
+void grape_request_stop(grape_stop* stop) noexcept {
+    if (stop != nullptr) __atomic_store_n(&stop->requested, 1, __ATOMIC_RELAXED);
+}

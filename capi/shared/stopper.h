@@ -1,0 +1,41 @@
+// Stopper: the reasons for which one call ends early. It asks the token of grape_set_stop(), or the
+// flag of a submitted request. It also records that its thread is inside a call.
+//
+// Not thread-safe: lives on the stack of the call. Any thread may set the flags.
+#pragma once
+
+#include <atomic>
+
+#include "capi/include/grape/grape.h"
+#include "core/index/stop_token.h"
+
+namespace grape::capi::shared {
+
+class Session;
+
+class Stopper final : public index::Interrupt {
+  public:
+    explicit Stopper(const Session& session, const std::atomic<bool>* cancelled = nullptr);
+    ~Stopper() override;
+    Stopper(const Stopper&) = delete;
+    Stopper& operator=(const Stopper&) = delete;
+
+    // Whether this thread is inside a call of the session, and so in one of its callbacks.
+    static bool is_inside(const Session& session);
+
+    bool can_stop() const { return token_ != nullptr || cancelled_ != nullptr; }
+    base::Status check() override;
+
+  private:
+    bool is_cancelled() const;
+    base::Status check_time();
+
+    const Session& session_;
+    const Stopper* const outer_;
+    const grape_stop* const token_;
+    const std::atomic<bool>* const cancelled_;
+    uint64_t begin_us_ = 0, polled_us_ = 0;
+    base::Status reason_;
+};
+
+}  // namespace grape::capi::shared
