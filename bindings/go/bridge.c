@@ -3,7 +3,6 @@
 /* The functions in callbacks.go. */
 void grapeGoFree(uintptr_t handle);
 void grapeGoLog(uintptr_t handle, int32_t level, char* text);
-void grapeGoComplete(uintptr_t handle, grape_buffer* reply, grape_error* failure);
 int32_t grapeGoProgress(uintptr_t handle, uint64_t done, uint64_t total);
 grape_status grapeGoEmbed(uintptr_t handle, grape_texts* texts, grape_vectors* vectors,
                           grape_error* failure);
@@ -27,17 +26,15 @@ grape_status grape_go_open(const char* path, const grape_open_options* options, 
     return grape_open(path, &copy, out, error);
 }
 
-static void complete(void* ctx, grape_status status, grape_buffer* reply,
-                     const grape_error* error) {
-    (void)status; /* error->status has the same value */
-    grapeGoComplete((uintptr_t)ctx, reply, (grape_error*)error);
-}
-
-grape_status grape_go_submit(grape_db* db, uint32_t encoding, const void* request,
-                             size_t request_bytes, const grape_blob* blobs, size_t blob_count,
-                             uintptr_t message, uint64_t* ticket, grape_error* error) {
-    return grape_submit(db, encoding, request, request_bytes, blobs, blob_count, complete,
-                        (void*)message, NULL, ticket, error);
+/* A goroutine stays on its thread only during one call of C. */
+grape_status grape_go_request(grape_db* db, uint32_t encoding, const void* request,
+                              size_t request_bytes, const grape_blob* blobs, size_t blob_count,
+                              grape_stop* stop, grape_buffer* reply, grape_error* error) {
+    grape_stop* const outer = grape_set_stop(stop);
+    const grape_status status =
+        grape_request(db, encoding, request, request_bytes, blobs, blob_count, reply, error);
+    grape_set_stop(outer);
+    return status;
 }
 
 static int32_t report_progress(void* ctx, uint64_t points_done, uint64_t points_total) {

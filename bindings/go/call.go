@@ -9,7 +9,7 @@ import (
 	"context"
 	"encoding/json"
 	"runtime"
-	"runtime/cgo"
+	"strings"
 	"time"
 	"unsafe"
 )
@@ -88,8 +88,8 @@ func (s scope) write(m *message, request Operation) {
 	if s.transaction != 0 {
 		m.optionalInteger("transaction", &s.transaction)
 	}
+	m.isSearch = strings.HasPrefix(request.operation(), "query_")
 	if writer, ok := request.(writer); ok {
-		m.isWrite = true
 		m.flag("guard_filters", true)
 		options := writer.writeOptions()
 		if options.Durability.level != 0 {
@@ -125,31 +125,63 @@ func (db *Database) send(ctx context.Context, encoding C.uint32_t, write func(*m
 	return read(unsafe.Slice((*byte)(unsafe.Pointer(m.reply.data)), m.reply.size))
 }
 
-// run waits for the reply. Requests that can be cancelled run on a thread of the library.
-func (m *message) run(ctx context.Context, db *Database) error {
-	text, blobs := unsafe.Pointer(unsafe.SliceData(m.json)), unsafe.SliceData(m.blobs)
-	if ctx.Done() == nil {
-		status := C.grape_request(db.handle, m.encoding, text, C.size_t(len(m.json)), blobs,
-			C.size_t(len(m.blobs)), &m.reply, &m.failure)
-		return newError(status, &m.failure)
+// takeThread waits until fewer than Options.ThreadsMax requests run. Each occupies a thread, and Go
+// ends a program that has 10,000.
+func (db *Database) takeThread(ctx context.Context) error {
+	select {
+	case db.threads <- struct{}{}:
+		return nil
+	default:
 	}
-	m.handle = cgo.NewHandle(m)
-	var ticket C.uint64_t
-	var refused C.grape_error // The request can complete, and set m.failure, before the call returns.
-	status := C.grape_go_submit(db.handle, m.encoding, text, C.size_t(len(m.json)), blobs,
-		C.size_t(len(m.blobs)), C.uintptr_t(m.handle), &ticket, &refused)
-	if status != C.GRAPE_OK {
-		return newError(status, &refused)
+	defer db.waiting.Add(-1)
+	if waiting := db.waiting.Add(1); db.waitingMax != 0 && waiting > db.waitingMax {
+		return &Error{Status: ErrBusy, Message: "too many requests are waiting (WaitingMax); try again later"}
 	}
 	select {
-	case <-m.done:
+	case db.threads <- struct{}{}:
+		return nil
 	case <-ctx.Done():
-		isCancelled := C.grape_cancel(db.handle, ticket, nil) == C.GRAPE_OK
-		if isCancelled && (m.isWrite || len(m.blobs) == 0) {
+		return cancelled(ctx.Err())
+	}
+}
+
+func (m *message) request(db *Database, stop *C.grape_stop) {
+	C.grape_go_request(db.handle, m.encoding, unsafe.Pointer(unsafe.SliceData(m.json)), C.size_t(len(m.json)),
+		unsafe.SliceData(m.blobs), C.size_t(len(m.blobs)), stop, &m.reply, &m.failure)
+}
+
+// requestUntilDone gives back what takeThread has taken.
+func (m *message) requestUntilDone(ctx context.Context, db *Database) {
+	stop := &C.grape_stop{struct_size: C.sizeof_grape_stop}
+	forget := context.AfterFunc(ctx, func() { C.grape_request_stop(stop) })
+	m.request(db, stop)
+	forget()
+	<-db.threads
+}
+
+// run waits for the reply.
+func (m *message) run(ctx context.Context, db *Database) error {
+	if ctx.Done() == nil {
+		m.request(db, nil)
+		return newError(m.failure.status, &m.failure)
+	}
+	if err := db.takeThread(ctx); err != nil {
+		return err
+	}
+	// An embedder cannot be stopped. A search need not wait for it, unless it uses the caller's vectors.
+	if m.isSearch && len(m.blobs) == 0 && db.hasEmbedder.Load() {
+		go func() {
+			m.requestUntilDone(ctx, db)
+			m.done <- struct{}{}
+		}()
+		select {
+		case <-m.done:
+		case <-ctx.Done():
 			m.isLeft = true
 			return cancelled(ctx.Err())
 		}
-		<-m.done // A running write is completed. A cancelled read uses the caller's vectors until it ends.
+	} else {
+		m.requestUntilDone(ctx, db)
 	}
 	if m.failure.status == C.GRAPE_E_CANCELLED && ctx.Err() != nil {
 		return cancelled(ctx.Err())

@@ -24,16 +24,6 @@ func grapeGoLog(handle C.uintptr_t, level C.int32_t, text *C.char) {
 	cgo.Handle(handle).Value().(*slog.Logger).Log(context.Background(), levels[level], C.GoString(text))
 }
 
-// grapeGoComplete receives the result of a submitted request.
-//
-//export grapeGoComplete
-func grapeGoComplete(handle C.uintptr_t, reply *C.grape_buffer, failure *C.grape_error) {
-	m := cgo.Handle(handle).Value().(*message)
-	m.reply, m.failure = *reply, *failure
-	*reply = C.grape_buffer{}
-	m.done <- struct{}{}
-}
-
 // grapeGoProgress returns 0 to continue the backup.
 //
 //export grapeGoProgress

@@ -116,6 +116,33 @@ func TestCancellationOfARunningRead(t *testing.T) {
 	}
 }
 
+func TestManyCallsWaitWithoutAnError(t *testing.T) {
+	db := open(t, grape.Options{ThreadsMax: 1, LowPriority: true, BuildThreadsMax: 1})
+	collection := words(t, db, 1)
+	cancellable, cancel := context.WithCancel(ctx)
+	defer cancel()
+	results := make(chan error)
+	for range 8000 {
+		go func() {
+			_, err := collection.Count(cancellable, nil)
+			results <- err
+		}()
+	}
+	for range 8000 {
+		check(t, <-results)
+	}
+	check(t, db.ReleaseMemory())
+}
+
+func TestAnEmbedderCannotCloseItsDatabase(t *testing.T) {
+	db := open(t)
+	check(t, db.RegisterEmbedder("closing", func(grape.Texts) ([][]float32, error) { return nil, db.Close() }))
+	_, err := words(t, db, 1).Search(ctx, grape.QueryPoints{Query: grape.Text{Text: "a", Model: "closing"}})
+	if !errors.Is(err, grape.ErrInvalid) {
+		t.Errorf("got %v", err)
+	}
+}
+
 func TestTransactions(t *testing.T) {
 	db := open(t)
 	collection := words(t, db, 1)

@@ -2,19 +2,21 @@
 // directory.
 //
 // All functions can be called from any number of goroutines at the same time. They take a context. If
-// it is cancelled, the request is stopped. A write that has begun is completed, and its result is
-// returned.
+// it is cancelled, the request is stopped. A write that is too far along is completed, and its
+// result is returned.
 package grape
 
 // #include "bridge.h"
 import "C"
 
 import (
+	"cmp"
 	"context"
 	"log/slog"
 	"runtime"
 	"runtime/cgo"
 	"sync"
+	"sync/atomic"
 	"unsafe"
 )
 
@@ -33,9 +35,9 @@ type Options struct {
 	NoAutomaticIndexes bool
 	// Limits the memory that the database uses, to at least 16 MiB.
 	MemoryBytesMax uint64
-	// How many threads run requests with a context that can be cancelled. Default: one for each core.
+	// How many requests with a context that can be cancelled run at once. Default: 1024.
 	ThreadsMax int
-	// How many of these requests can wait before [ErrBusy] is returned. Default: 4096.
+	// How many of these requests can wait before [ErrBusy] is returned. Default: any number.
 	WaitingMax int
 	// Receives messages of the library. It must not use the database. Default: none.
 	Logger *slog.Logger
@@ -46,6 +48,10 @@ type Options struct {
 	// Write nothing, so that the directory may be read-only.
 	// Many processes can do this at once, but none can open the database for writing meanwhile.
 	ReadOnly bool
+	// Background work gives way to other threads.
+	LowPriority bool
+	// How many threads build an index for Optimize. Default: one for each core.
+	BuildThreadsMax int
 }
 
 // Database is an open database. It is closed by Close, or by the garbage collector when the program no
@@ -54,6 +60,11 @@ type Database struct {
 	handle  *C.grape_db
 	cleanup runtime.Cleanup
 	closing sync.Mutex
+
+	threads     chan struct{} // has an element for each running request that can be cancelled
+	waiting     atomic.Int64
+	waitingMax  int64
+	hasEmbedder atomic.Bool
 }
 
 // Open opens the database in a directory, which is created if necessary. The path ":memory:" creates
@@ -75,7 +86,7 @@ func Open(path string, options ...Options) (*Database, error) {
 	flags := map[C.uint64_t]bool{C.GRAPE_OPEN_MUST_EXIST: o.MustExist, C.GRAPE_OPEN_NO_BACKGROUND: o.NoBackground,
 		C.GRAPE_OPEN_NO_AUTOMATIC_INDEXES: o.NoAutomaticIndexes, C.GRAPE_OPEN_IN_MEMORY: path == ":memory:",
 		C.GRAPE_OPEN_SHARED: path != ":memory:" && !o.Exclusive, C.GRAPE_OPEN_WARM_UP: o.WarmUp,
-		C.GRAPE_OPEN_READ_ONLY: o.ReadOnly}
+		C.GRAPE_OPEN_READ_ONLY: o.ReadOnly, C.GRAPE_OPEN_LOW_PRIORITY: o.LowPriority}
 	for flag, isSet := range flags {
 		if isSet {
 			native.flags |= flag
@@ -85,6 +96,7 @@ func Open(path string, options ...Options) (*Database, error) {
 		path = ""
 	}
 	native.durability, native.group_delay_ms = o.Durability.level, o.Durability.delayMs
+	native.build_threads_max = C.uint64_t(o.BuildThreadsMax)
 	native.memory_bytes_max = C.uint64_t(o.MemoryBytesMax)
 	native.submit_threads_max, native.submit_waiting_max = C.uint32_t(o.ThreadsMax), C.uint32_t(o.WaitingMax)
 	var logger cgo.Handle
@@ -99,13 +111,14 @@ func Open(path string, options ...Options) (*Database, error) {
 	if status != C.GRAPE_OK {
 		return nil, newError(status, &failure)
 	}
+	db.threads, db.waitingMax = make(chan struct{}, cmp.Or(native.submit_threads_max, 1024)), int64(o.WaitingMax)
 	// Closing can take long, so it must not delay other cleanups.
 	db.cleanup = runtime.AddCleanup(db, func(handle *C.grape_db) { go C.grape_close(handle, nil) }, db.handle)
 	return db, nil
 }
 
 // Close closes the database after waiting for running calls. Later calls return [ErrClosed], except
-// Close, which does nothing. Calling it from an embedder or a progress function can deadlock.
+// Close, which does nothing. An embedder or a progress function must not call it.
 func (db *Database) Close() error {
 	db.closing.Lock()
 	defer db.closing.Unlock()
@@ -117,6 +130,14 @@ func (db *Database) Close() error {
 	if status == C.GRAPE_OK { // Otherwise the library may have refused the call.
 		db.cleanup.Stop()
 	}
+	return newError(status, &failure)
+}
+
+// ReleaseMemory gives memory back to the system. Later calls are slower for a while.
+func (db *Database) ReleaseMemory() error {
+	var failure C.grape_error
+	status := C.grape_release_memory(db.handle, &failure)
+	runtime.KeepAlive(db)
 	return newError(status, &failure)
 }
 
@@ -337,6 +358,7 @@ func (db *Database) RegisterEmbedder(model string, embedder Embedder) error {
 	}
 	var handle cgo.Handle
 	if embedder != nil {
+		db.hasEmbedder.Store(true)
 		handle = cgo.NewHandle(embedder)
 	}
 	name := C.CString(model)

@@ -123,8 +123,8 @@ func (f Field) match(kind string, value any) Filter {
 // Equals matches a string, an integer, a boolean or a floating-point number. Types must be the same:
 // 1 equals neither true nor "1".
 func (f Field) Equals(value any) Filter {
-	switch value.(type) {
-	case float32, float64:
+	switch reflect.Indirect(reflect.ValueOf(value)).Kind() {
+	case reflect.Float32, reflect.Float64:
 		return f.Between(Range{AtLeast: value, AtMost: value})
 	}
 	return f.match("value", value)

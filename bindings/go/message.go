@@ -9,7 +9,6 @@ import (
 	"fmt"
 	"reflect"
 	"runtime"
-	"runtime/cgo"
 	"slices"
 	"strconv"
 	"strings"
@@ -46,13 +45,12 @@ type message struct {
 	copies     []copies
 	pinner     runtime.Pinner // of the memory that blobs refer to
 	collection string         // for requests that do not name one
-	isWrite    bool           // has write options
-	err        error          // the first argument that has no JSON form
+	isSearch   bool
+	err        error // the first argument that has no JSON form
 
 	reply   C.grape_buffer
 	failure C.grape_error
-	handle  cgo.Handle    // of a submitted request
-	done    chan struct{} // receives a value when it is complete
+	done    chan struct{} // receives a value when a request on another goroutine is complete
 	isLeft  bool          // cancelled, but not complete yet
 }
 
@@ -64,8 +62,8 @@ type copies struct {
 
 var messages = sync.Pool{New: func() any { return &message{done: make(chan struct{}, 1)} }}
 
-// release makes the message ready for another request. The memory of a cancelled one is kept until a
-// thread of the library has removed it from the queue, or has ended it.
+// release makes the message ready for another request. The memory of a cancelled one is kept until the
+// library has ended it.
 func (m *message) release() {
 	if m.isLeft {
 		go func() {
@@ -75,15 +73,11 @@ func (m *message) release() {
 		}()
 		return
 	}
-	if m.handle != 0 {
-		m.handle.Delete()
-		m.handle = 0
-	}
 	C.grape_buffer_release(&m.reply)
 	m.pinner.Unpin()
 	clear(m.blobs)
 	m.json, m.blobs, m.copies, m.collection, m.err = m.json[:0], m.blobs[:0], nil, "", nil
-	m.isWrite = false
+	m.isSearch = false
 	if cap(m.json) <= keptBytesMax {
 		messages.Put(m)
 	}

@@ -9,12 +9,24 @@ namespace grape::java {
 // Returns the GrapeException for a failure.
 jthrowable make_error(JNIEnv* env, const grape_error& error);
 
+inline int32_t is_interrupted(void* ctx) {
+    auto* const env = static_cast<JNIEnv*>(ctx);
+    if (env->ExceptionCheck()) return 0;
+    const jboolean found = env->CallStaticBooleanMethod(names.native, names.is_interrupted);
+    env->ExceptionClear();  // the stack may be full
+    return found;
+}
+
 // Calls a function of grape.h, whose last parameter is the error. Throws the exception for a
-// failure.
+// failure. Thread.interrupt() ends the call.
 template <typename Function, typename... Arguments>
 void call(JNIEnv* env, Function function, Arguments... arguments) {
     grape_error error;
-    if (function(arguments..., &error) >= 0) return;
+    grape_stop stop = {sizeof(stop), 0, 0, is_interrupted, env};
+    grape_stop* const outer = grape_set_stop(&stop);
+    const grape_status status = function(arguments..., &error);
+    grape_set_stop(outer);
+    if (status >= 0) return;
     env->Throw(make_error(env, error));
     throw JavaException();
 }

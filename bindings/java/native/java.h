@@ -14,8 +14,8 @@ namespace grape::java {
 // library is loaded.
 struct Names {
     JavaVM* vm;
-    jclass native;  // io.github.grapedb.Native, which has the first five methods
-    jmethodID error, log, complete, embed, report;
+    jclass native;  // io.github.grapedb.Native, which has the first six methods
+    jmethodID error, log, complete, embed, report, is_interrupted;
     jclass object, bytes, columns, vector_column;
     jmethodID make_columns, make_vector_column;
 };

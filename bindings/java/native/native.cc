@@ -51,6 +51,7 @@ void find_names(JNIEnv* env) {
     names.complete = method("complete", "(Lio/github/grapedb/Submitted;Ljava/lang/Object;)V");
     names.embed = method("embed", "(Lio/github/grapedb/Embedder;[[BZ)Ljava/lang/Object;");
     names.report = method("report", "(Lio/github/grapedb/Progress;JJ)Z");
+    names.is_interrupted = method("isInterrupted", "()Z");
     names.make_columns = checked(
         env,
         env->GetMethodID(
@@ -91,7 +92,7 @@ JNIEXPORT jlong JNICALL Java_io_github_grapedb_Native_open(JNIEnv* env, jclass, 
                                                            jlong flags, jint durability,
                                                            jint delay_ms, jint threads_max,
                                                            jint waiting_max, jlong memory_max,
-                                                           jbyteArray key) {
+                                                           jbyteArray key, jint build_threads_max) {
     return run(env, [&]() -> jlong {
         const OptionalText key_text(env, key);
         grape_open_options options = GRAPE_OPEN_OPTIONS_INIT;
@@ -103,6 +104,7 @@ JNIEXPORT jlong JNICALL Java_io_github_grapedb_Native_open(JNIEnv* env, jclass, 
         options.submit_waiting_max = static_cast<uint32_t>(waiting_max);
         options.memory_bytes_max = static_cast<uint64_t>(memory_max);
         options.key = key_text.c_str();
+        options.build_threads_max = static_cast<uint64_t>(build_threads_max);
         grape_db* db = nullptr;
         call(env, grape_open, as_string(env, path).c_str(), &options, &db);
         return reinterpret_cast<jlong>(db);
@@ -111,6 +113,10 @@ JNIEXPORT jlong JNICALL Java_io_github_grapedb_Native_open(JNIEnv* env, jclass, 
 
 JNIEXPORT void JNICALL Java_io_github_grapedb_Native_close(JNIEnv* env, jclass, jlong db) {
     run(env, [&] { call(env, grape_close, as_db(db)); });
+}
+
+JNIEXPORT void JNICALL Java_io_github_grapedb_Native_releaseMemory(JNIEnv* env, jclass, jlong db) {
+    run(env, [&] { call(env, grape_release_memory, as_db(db)); });
 }
 
 JNIEXPORT jobject JNICALL Java_io_github_grapedb_Native_request(JNIEnv* env, jclass, jlong db,

@@ -117,6 +117,7 @@ napi_value open(napi_env env, napi_callback_info info) {
     options.submit_waiting_max = arguments.u32(6);
     options.memory_bytes_max = arguments.u64(7);
     const std::optional<std::string> key = arguments.optional_text(8);
+    options.build_threads_max = arguments.u32(9);
     if (!arguments.is_valid()) return nullptr;
     MainThread* const main = &MainThread::of(env);
     options.log = log;

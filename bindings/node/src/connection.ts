@@ -110,6 +110,7 @@ export interface NativeOptions {
   groupDelayMs: number;
   threadsMax: number;
   waitingMax: number;
+  buildThreadsMax: number;
   memoryBytesMax: number;
   key?: string | undefined;
   log?: Log | undefined;
@@ -132,7 +133,8 @@ export class Connection {
       self.#number = job;
       connections.set(job, new WeakRef(self));
       native.open(job, options.path, options.flags, options.durability, options.groupDelayMs,
-                  options.threadsMax, options.waitingMax, options.memoryBytesMax, options.key);
+                  options.threadsMax, options.waitingMax, options.memoryBytesMax, options.key,
+                  options.buildThreadsMax);
     };
     try {
       self.#handle = await start<Handle>(begin, { connection: self });

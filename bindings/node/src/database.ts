@@ -30,7 +30,7 @@ export interface OpenOptions {
   memoryBytesMax?: number;
   /** Threads that run calls. Default: one for each core. */
   threadsMax?: number;
-  /** How many calls can wait before others fail with `GRAPE_E_BUSY`. Default: 4096. */
+  /** How many calls can wait before others fail with `GRAPE_E_BUSY`. Default: a million. */
   waitingMax?: number;
   /** Receives messages of the library. */
   log?: Log;
@@ -46,11 +46,16 @@ export interface OpenOptions {
    * Many processes can do this at once, but none can open the database for writing meanwhile.
    */
   readOnly?: boolean;
+  /** True: background work gives way to other threads. */
+  lowPriority?: boolean;
+  /** Threads that build an index for `optimize()`. Default: one for each core. */
+  buildThreadsMax?: number;
 }
 
 const OPEN_OPTIONS = {
   create: true, durability: true, background: true, automaticIndexes: true, shared: true,
   memoryBytesMax: true, threadsMax: true, waitingMax: true, log: true, key: true, warmUp: true, readOnly: true,
+  lowPriority: true, buildThreadsMax: true,
 } as const;
 
 export type HealthLevel = 'healthy' | 'warning' | 'critical';
@@ -76,6 +81,7 @@ const NO_AUTOMATIC_INDEXES = 8;
 const SHARED = 16;
 const WARM_UP = 32;
 const READ_ONLY = 64;
+const LOW_PRIORITY = 128;
 
 /** Returns the value of an option, or 0 for its default. */
 function integerOption(name: string, value: number | undefined, max = 2 ** 32 - 1): number {
@@ -109,10 +115,12 @@ export async function open(path: string, options: OpenOptions = {}): Promise<Dat
   if (options.automaticIndexes === false) flags |= NO_AUTOMATIC_INDEXES;
   if (options.warmUp === true) flags |= WARM_UP;
   if (options.readOnly === true) flags |= READ_ONLY;
+  if (options.lowPriority === true) flags |= LOW_PRIORITY;
   const connection = await Connection.open({
     path: isInMemory ? '' : path, flags, durability, groupDelayMs, log: options.log, key: options.key,
     threadsMax: integerOption('threadsMax', options.threadsMax),
-    waitingMax: integerOption('waitingMax', options.waitingMax),
+    waitingMax: integerOption('waitingMax', options.waitingMax) || 1_000_000,
+    buildThreadsMax: integerOption('buildThreadsMax', options.buildThreadsMax),
     memoryBytesMax: integerOption('memoryBytesMax', options.memoryBytesMax, Number.MAX_SAFE_INTEGER),
   });
   return new Database(connection, path);

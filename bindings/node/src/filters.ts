@@ -100,7 +100,7 @@ export class Field {
    * or `'1'`.
    */
   eq(value: string | number | bigint | boolean): Filter {
-    const isReal = typeof value === 'number' && !Number.isInteger(value);
+    const isReal = typeof value === 'number' && !Number.isSafeInteger(value);
     return isReal ? this.range({ gte: value, lte: value }) : this.#check('match', { value });
   }
 

@@ -160,3 +160,19 @@ test('the result cache can be set and removed', async (context) => {
   await words.update({ result_cache_bytes: 0 });
   assert.equal((await words.info()).grape.result_cache, undefined);
 });
+
+test('stored values return and match themselves', async () => {
+  const random = seeded(1);
+  const db = await open(':memory:', { lowPriority: true, buildThreadsMax: 1 });
+  const words = await db.createCollection('words', { vectors: { size: 1, distance: 'Dot' } });
+  for (let i = 0; i < 100; i++) {
+    const number = (random() - 0.5) * 10 ** Math.floor(random() * 60 - 30);
+    for (const x of [number, Math.fround(number), 2n ** 63n + BigInt(i), String.fromCodePoint(i * 97), number > 0]) {
+      await words.upsert([{ id: 1, vector: [1], payload: { x } }]);
+      const back = (await words.get(1)).payload.x;
+      assert.equal(typeof x === 'number' ? Number(back) : back, x);  // Large whole numbers return as bigint.
+      assert.equal(await words.count(field('x').eq(x)), 1, String(x));
+    }
+  }
+  await db.close();
+});

@@ -43,6 +43,7 @@ pub const GRAPE_OPEN_NO_AUTOMATIC_INDEXES: u64 = 8;
 pub const GRAPE_OPEN_SHARED: u64 = 16;
 pub const GRAPE_OPEN_WARM_UP: u64 = 32;
 pub const GRAPE_OPEN_READ_ONLY: u64 = 64;
+pub const GRAPE_OPEN_LOW_PRIORITY: u64 = 128;
 pub const GRAPE_STATE_OPENING: i32 = 1;
 pub const GRAPE_STATE_WARMING_UP: i32 = 2;
 pub const GRAPE_STATE_READY: i32 = 3;
@@ -106,6 +107,16 @@ pub struct grape_open_options {
     pub close_timeout_ms: u64,
     pub key: *const c_char,
     pub on_state: grape_state_fn,
+    pub build_threads_max: u64,
+}
+
+#[repr(C)]
+pub struct grape_stop {
+    pub struct_size: u32,
+    pub requested: u32,
+    pub timeout_ms: u64,
+    pub poll: grape_stop_fn,
+    pub poll_ctx: *mut c_void,
 }
 
 #[repr(C)]
@@ -158,6 +169,7 @@ pub struct grape_vectors {
 pub type grape_free_fn = Option<unsafe extern "C" fn(ctx: *mut c_void)>;
 pub type grape_state_fn = Option<unsafe extern "C" fn(ctx: *mut c_void, state: i32)>;
 pub type grape_log_fn = Option<unsafe extern "C" fn(ctx: *mut c_void, level: i32, message: *const c_char)>;
+pub type grape_stop_fn = Option<unsafe extern "C" fn(ctx: *mut c_void) -> i32>;
 pub type grape_completion_fn = Option<unsafe extern "C" fn(ctx: *mut c_void, status: grape_status, reply: *mut grape_buffer, error: *const grape_error)>;
 pub type grape_backup_fn = Option<unsafe extern "C" fn(ctx: *mut c_void, points_done: u64, points_total: u64) -> i32>;
 pub type grape_embed_fn = Option<unsafe extern "C" fn(ctx: *mut c_void, texts: *const grape_texts, vectors: *mut grape_vectors, error: *mut grape_error) -> grape_status>;
@@ -176,6 +188,9 @@ unsafe extern "C" {
     pub fn grape_open(path: *const c_char, options: *const grape_open_options, out: *mut *mut grape_db, error: *mut grape_error) -> grape_status;
     pub fn grape_close(db: *mut grape_db, error: *mut grape_error) -> grape_status;
     pub fn grape_flush(db: *mut grape_db, error: *mut grape_error) -> grape_status;
+    pub fn grape_release_memory(db: *mut grape_db, error: *mut grape_error) -> grape_status;
+    pub fn grape_set_stop(stop: *mut grape_stop) -> *mut grape_stop;
+    pub fn grape_request_stop(stop: *mut grape_stop);
     pub fn grape_create_collection(db: *mut grape_db, name: *const c_char, dim: u32, distance: i32, flags: u32, error: *mut grape_error) -> grape_status;
     pub fn grape_delete_collection(db: *mut grape_db, name: *const c_char, error: *mut grape_error) -> grape_status;
     pub fn grape_upsert(db: *mut grape_db, collection: *const c_char, ids: *const u64, vectors: *const f32, count: usize, dim: u32, payloads_json: *const *const c_char, error: *mut grape_error) -> grape_status;

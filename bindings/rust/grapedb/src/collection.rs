@@ -133,7 +133,7 @@ impl<'c> Collection<'c> {
         payload: impl Into<Json>,
     ) -> Call<'c, SetPayload<'a>, Written> {
         let Selection { ids: points, filter } = points.into();
-        let request = SetPayload { points, filter, ..SetPayload::new(payload) };
+        let request = SetPayload { points, filter, ..SetPayload::new(payload.into().finite()) };
         self.send("set_payload", request, written)
     }
 

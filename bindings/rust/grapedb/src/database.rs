@@ -50,7 +50,7 @@ pub struct Options {
     /// Threads for asynchronous calls. Default: 0, one for each core.
     pub threads_max: u32,
     /// How many asynchronous calls can wait before they return an error. Default: 0, which means
-    /// 4,096.
+    /// a million.
     pub waiting_max: u32,
     /// Receives the messages of the library, possibly from several threads at the same time. It must
     /// not use the database.
@@ -64,6 +64,10 @@ pub struct Options {
     /// True: write nothing, so that the directory may be read-only. Default: false.
     /// Many processes can do this at once, but none can open the database for writing meanwhile.
     pub read_only: bool,
+    /// True: background work gives way to other threads. Default: false.
+    pub low_priority: bool,
+    /// Threads that build an index for `optimize()`. Default: 0, one for each core.
+    pub build_threads_max: u32,
 }
 
 /// Receives a message of the library with its level.
@@ -97,6 +101,8 @@ impl Default for Options {
             key: None,
             warm_up: false,
             read_only: false,
+            low_priority: false,
+            build_threads_max: 0,
         }
     }
 }
@@ -127,6 +133,7 @@ impl Options {
             (!self.automatic_indexes, sys::GRAPE_OPEN_NO_AUTOMATIC_INDEXES),
             (self.warm_up, sys::GRAPE_OPEN_WARM_UP),
             (self.read_only, sys::GRAPE_OPEN_READ_ONLY),
+            (self.low_priority, sys::GRAPE_OPEN_LOW_PRIORITY),
         ]
         .iter()
         .fold(flags, |all, (is_set, flag)| if *is_set { all | flag } else { all });
@@ -137,7 +144,9 @@ impl Options {
         };
         options.memory_bytes_max = self.memory_bytes_max;
         options.submit_threads_max = self.threads_max;
-        options.submit_waiting_max = self.waiting_max;
+        options.submit_waiting_max =
+            if self.waiting_max == 0 { 1_000_000 } else { self.waiting_max };
+        options.build_threads_max = self.build_threads_max.into();
         options.key = key.as_ref().map_or(std::ptr::null(), |key| key.as_ptr());
         if let Some(log) = self.log {
             options.log = Some(log_message);
@@ -454,6 +463,14 @@ impl Database {
         Error::check(&error)?;
         serde_json::from_slice(&report)
             .map_err(|error| Error::new(ErrorKind::Internal, format!("health: {error}")))
+    }
+
+    /// Gives memory back to the system. Later calls are slower for a while.
+    pub fn release_memory(&self) -> Result<()> {
+        let mut error = NO_ERROR;
+        // SAFETY: the arguments are valid during the call.
+        unsafe { sys::grape_release_memory(self.0, &mut error) };
+        Error::check(&error)
     }
 
     /// Makes all commits durable, and moves vectors from memory to files.

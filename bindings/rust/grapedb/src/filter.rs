@@ -1,5 +1,6 @@
 //! Filters select points by their payload, id or vectors.
 
+use std::any::type_name;
 use std::collections::BTreeMap;
 use std::ops::{BitAnd, BitOr, Bound, Not, RangeBounds};
 
@@ -328,9 +329,12 @@ fn limit(kind: &str, value: impl Into<Value>) -> Value {
 /// Returns the lower and the higher form that a value can have in a payload. They differ only for an
 /// `f32`: a struct stores its shortest digits, such as 19.99, but `json!` widens it to 19.98999977.
 fn stored_forms<T: Into<Value>>(value: T) -> [Value; 2] {
+    // An `Option<f32>` has the size of an `f64`.
+    let is_f32 =
+        size_of::<T>() == size_of::<f32>() || type_name::<T>() == type_name::<Option<f32>>();
     let value = value.into();
     match value.as_f64() {
-        Some(wide) if value.is_f64() && size_of::<T>() == size_of::<f32>() => {
+        Some(wide) if value.is_f64() && is_f32 => {
             let text = serde_json::to_string(&(wide as f32)).unwrap_or_default();
             let short = text.parse().unwrap_or(wide);
             [wide.min(short).into(), wide.max(short).into()]

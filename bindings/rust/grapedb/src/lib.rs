@@ -35,6 +35,7 @@ mod embedder;
 mod error;
 mod error_kind;
 mod filter;
+mod finite;
 mod ids;
 mod message;
 mod operations;

@@ -165,17 +165,30 @@ pub(crate) use from_variants;
 
 /// JSON from any value that serde can convert: a `serde_json::Value`, a map or a struct.
 #[derive(Clone, Debug)]
-pub struct Json(Result<String, String>);
+pub struct Json {
+    text: Result<String, String>,
+    not_finite: Option<String>,
+}
+
+impl Json {
+    /// Makes NaN and infinity an error.
+    pub(crate) fn finite(self) -> Self {
+        Self { text: self.not_finite.map_or(self.text, Err), not_finite: None }
+    }
+}
 
 impl<T: Serialize> From<T> for Json {
     fn from(value: T) -> Self {
-        Self(serde_json::to_string(&value).map_err(|error| error.to_string()))
+        let text = serde_json::to_string(&value).map_err(|error| error.to_string());
+        let has_null = text.as_ref().is_ok_and(|text| text.contains("null"));
+        let problem = if has_null { value.serialize(crate::finite::Finite).err() } else { None };
+        Self { text, not_finite: problem.map(|error| error.to_string()) }
     }
 }
 
 impl Encode for Json {
     fn encode(&self, out: &mut Message) {
-        match &self.0 {
+        match &self.text {
             Ok(text) => out.text.extend_from_slice(text.as_bytes()),
             Err(error) => out.fail(format!("cannot be converted to JSON: {error}")),
         }

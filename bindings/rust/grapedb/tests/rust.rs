@@ -521,10 +521,39 @@ fn an_f32_equals_itself_in_filters() -> Result<()> {
         let short = std::collections::BTreeMap::from([("x", value)]);
         words.upsert(1, [[1.0, 0.0]]).payloads([short]).run()?;
         words.upsert(2, [[1.0, 0.0]]).payloads([json!({"x": value})]).run()?;
-        for filter in [x.eq(value), x.le(value), x.ge(value), x.range(value..=value)] {
+        for filter in [x.eq(value), x.le(value), x.ge(Some(value)), x.range(value..=value)] {
             assert_eq!(words.count().filter(filter).run()?, 2, "{value}");
         }
         assert_eq!(words.count().filter(x.lt(value) | x.gt(value)).run()?, 0, "{value}");
     }
     Ok(())
+}
+
+#[test]
+fn nan_deletes_no_key() -> Result<()> {
+    let db = Database::open_in_memory()?;
+    let words = words(&db);
+    words.upsert(1, [[1.0, 0.0]]).payloads([json!({"x": 1})]).run()?;
+    for (value, count) in [(Some(f32::NAN), 1), (Some(f32::INFINITY), 1), (None, 0)] {
+        let outcome = words.set_payload(1, std::collections::BTreeMap::from([("x", value)])).run();
+        assert_eq!(outcome.is_ok(), value.is_none());
+        assert_eq!(words.count().filter(Field::new("x").eq(1)).run()?, count);
+    }
+    Ok(())
+}
+
+#[test]
+fn stored_values_return_and_match_themselves() -> Result<()> {
+    let db = Options { low_priority: true, ..Options::default() }.open_in_memory()?;
+    let (words, mut bits) = (words(&db), 1u64);
+    for _ in 0..100 {
+        bits = bits.wrapping_mul(6_364_136_223_846_793_005).wrapping_add(1);
+        let (real, letter) = (f64::from_bits(bits & !(1 << 52)), char::from(bits as u8));
+        for value in [json!(bits), json!(bits as i64), json!(real), json!(letter)] {
+            words.upsert(1, [[1.0, 0.0]]).payloads([json!({"x": value})]).run()?;
+            assert_eq!(words.get(1).run()?.expect("the point").payload["x"], value);
+            assert_eq!(words.count().filter(Field::new("x").eq(value)).run()?, 1);
+        }
+    }
+    db.release_memory()
 }

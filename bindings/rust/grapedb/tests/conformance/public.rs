@@ -15,10 +15,11 @@ const SOURCES: [&str; 6] = [
 ];
 
 /// Public methods that no case calls.
-const UNCALLED: [(&str, &str); 9] = [
+const UNCALLED: [(&str, &str); 10] = [
     ("Backup::key", "needs a file with a key; tests/rust.rs tests it"),
     ("Collection::name", "returns what the caller has passed"),
     ("Database::health", "is not a request; tests/rust.rs tests it"),
+    ("Database::release_memory", "changes no reply; tests/rust.rs calls it"),
     ("Database::open", "is the same as Options::open with the defaults"),
     ("Database::open_in_memory", "is the same as Options::open_in_memory with the defaults"),
     ("Database::register_embedder", "takes a function; tests/rust.rs tests it"),

@@ -138,6 +138,11 @@ public final class AsyncDatabase {
         return session.readAsync(Connection::health);
     }
 
+    /** Gives memory back to the system. Later calls are slower for a while. */
+    public CompletableFuture<Void> releaseMemory() {
+        return session.readAsync(Connection::releaseMemory);
+    }
+
     /** Makes all commits durable, and moves vectors from memory to files. */
     public CompletableFuture<Void> flush() {
         return session.sendAsync(new Options.Flush(), Replies::nothing);

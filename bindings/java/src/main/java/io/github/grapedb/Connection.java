@@ -73,6 +73,12 @@ final class Connection {
         keepOpenUntilHere();
     }
 
+    Void releaseMemory() {
+        Native.releaseMemory(db);
+        keepOpenUntilHere();
+        return null;
+    }
+
     Map<String, Object> health() {
         byte[] report = Native.health(db);
         keepOpenUntilHere();

@@ -150,6 +150,11 @@ public final class Database implements AutoCloseable {
         return session.read(Connection::health);
     }
 
+    /** Gives memory back to the system. Later calls are slower for a while. */
+    public void releaseMemory() {
+        session.read(Connection::releaseMemory);
+    }
+
     /** Makes all commits durable, and moves vectors from memory to files. */
     public void flush() {
         session.send(new Options.Flush(), Replies::nothing);

@@ -28,7 +28,9 @@ final class Native {
     static native byte[] version();
 
     static native long open(byte[] path, long flags, int durability, int delayMs, int threadsMax,
-                            int waitingMax, long memoryBytesMax, byte[] key);
+                            int waitingMax, long memoryBytesMax, byte[] key, int buildThreadsMax);
+
+    static native void releaseMemory(long db);
 
     static native void close(long db);
 
@@ -167,5 +169,9 @@ final class Native {
             THROWN.set(error);
             return bytes(error.toString());
         }
+    }
+
+    static boolean isInterrupted() {
+        return Thread.currentThread().isInterrupted();
     }
 }

@@ -3,13 +3,14 @@ package io.github.grapedb;
 /** Options of {@link Database#open}. */
 public final class OpenOptions {
     private static final int MUST_EXIST = 1, IN_MEMORY = 2, NO_BACKGROUND = 4, NO_AUTOMATIC_INDEXES = 8,
-            SHARED = 16, WARM_UP = 32, READ_ONLY = 64;
+            SHARED = 16, WARM_UP = 32, READ_ONLY = 64, LOW_PRIORITY = 128;
 
     private long flags = SHARED;
     private Durability durability = Durability.FULL;
     private long memoryBytesMax;
     private int threadsMax;
     private int waitingMax;
+    private int buildThreadsMax;
     private String key;
 
     OpenOptions() {}
@@ -58,7 +59,18 @@ public final class OpenOptions {
         return this;
     }
 
-    /** How many asynchronous calls can wait; further ones fail. Default: 4096. */
+    /** With {@code true}, background work gives way to other threads. */
+    public OpenOptions lowPriority(boolean value) {
+        return flag(LOW_PRIORITY, value);
+    }
+
+    /** Threads that build an index for {@code optimize()}. Default: one for each core. */
+    public OpenOptions buildThreadsMax(int value) {
+        buildThreadsMax = value;
+        return this;
+    }
+
+    /** How many asynchronous calls can wait; further ones fail. Default: a million. */
     public OpenOptions waitingMax(int value) {
         waitingMax = value;
         return this;
@@ -91,7 +103,8 @@ public final class OpenOptions {
             flag(IN_MEMORY, true).flag(SHARED, false);
         }
         long db = Native.open(Native.argument(path == null ? "" : path), flags, durability.level, durability.delayMs,
-                threadsMax, waitingMax, memoryBytesMax, Native.optionalArgument(key));
+                threadsMax, waitingMax != 0 ? waitingMax : 1_000_000, memoryBytesMax, Native.optionalArgument(key),
+                buildThreadsMax);
         return new Session(new Connection(db), 0);
     }
 }

@@ -34,16 +34,18 @@ final class Conformance {
             Map.entry("delete_field_index", "deleteIndex"), Map.entry("create_vector_name", "createVector"),
             Map.entry("delete_vector_name", "deleteVector"), Map.entry("get_changes", "changes"));
     /** Public methods that no case calls. */
-    private static final Map<String, String> UNCALLED = new TreeMap<>(Map.of(
-            "AsyncDatabase.health", "is not a request; DatabaseTest calls it",
-            "Database.health", "is not a request; DatabaseTest calls it",
-            "Database.registerEmbedder", "takes a function; DatabaseTest calls it",
-            "Database.rest", "answers HTTP requests; DatabaseTest calls it",
-            "Filter.where", "is only for cases with a filter as text; DatabaseTest calls it",
-            "Embedder", "is implemented by programs; DatabaseTest does",
-            "Progress", "is implemented by programs",
-            "OpenOptions", "DatabaseTest calls the others",
-            "Point", "DatabaseTest calls the others"));
+    private static final Map<String, String> UNCALLED = new TreeMap<>(Map.ofEntries(
+            Map.entry("AsyncDatabase.health", "is not a request; DatabaseTest calls it"),
+            Map.entry("AsyncDatabase.releaseMemory", "is the same as Database.releaseMemory"),
+            Map.entry("Database.releaseMemory", "changes no reply; DatabaseTest calls it"),
+            Map.entry("Database.health", "is not a request; DatabaseTest calls it"),
+            Map.entry("Database.registerEmbedder", "takes a function; DatabaseTest calls it"),
+            Map.entry("Database.rest", "answers HTTP requests; DatabaseTest calls it"),
+            Map.entry("Filter.where", "is only for cases with a filter as text; DatabaseTest calls it"),
+            Map.entry("Embedder", "is implemented by programs; DatabaseTest does"),
+            Map.entry("Progress", "is implemented by programs"),
+            Map.entry("OpenOptions", "DatabaseTest calls the others"),
+            Map.entry("Point", "DatabaseTest calls the others")));
 
     private final boolean isAsync;
     private final Path folder;

@@ -370,6 +370,21 @@ class DatabaseTest {
     }
 
     @Test
+    void anInterruptionEndsALongCall() {
+        try (Database db = Database.inMemory(o -> o.background(false).lowPriority(true).buildThreadsMax(1))) {
+            float[][] vectors = new float[100_000][];
+            Arrays.setAll(vectors, i -> new float[] {i % 317, i % 331, 1});
+            Collection words = db.createCollection("words", 3);
+            words.upsert(LongStream.range(0, vectors.length).toArray(), vectors, null);
+            Thread.currentThread().interrupt();
+            assertEquals(Status.CANCELLED, assertThrows(GrapeException.class, db::optimize).status());
+            assertTrue(Thread.interrupted());
+            db.releaseMemory();
+            assertEquals(vectors.length, words.count());
+        }
+    }
+
+    @Test
     void closeCancelsWaitingCalls() {
         Database db = Database.inMemory(o -> o.threadsMax(1).waitingMax(1000));
         Collection words = db.createCollection("words", 2);

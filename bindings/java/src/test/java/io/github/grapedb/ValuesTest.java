@@ -18,6 +18,7 @@ import java.util.Optional;
 import java.util.OptionalDouble;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
+import java.util.Random;
 import java.util.UUID;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -48,6 +49,19 @@ class ValuesTest {
 
     private static Object json(String text) {
         return Json.parse(text.replace('\'', '"'));
+    }
+
+    @Test
+    void storedNumbersReturnAndMatchThemselves() {
+        Random dice = new Random(1);
+        for (int i = 0; i < 100; i++) {
+            double real = dice.nextGaussian() * Math.pow(10, dice.nextInt(60) - 30);
+            for (Number value : List.<Number>of(real, (float) real, dice.nextLong(), BigDecimal.valueOf(real))) {
+                Number back = (Number) stored(value);
+                assertEquals(Double.parseDouble(value.toString()), back.doubleValue());
+                assertEquals(1, words.count(o -> o.filter(Filter.field("x").eq(value))), value.toString());
+            }
+        }
     }
 
     @Test
