@@ -48,6 +48,23 @@ def a_folder_is_followed(folder):
     assert [each["text"] for each in payloads(folder)] == ["short now", "bread needs salt", "another folder"]
 
 
+def folders_with_the_same_name_stay_apart(folder):
+    def run(project, path="docs"):
+        write(folder, f"{project}/model.py", MODEL)
+        grape(f"{folder}/{project}", "import", "../db", "c", path, *EMBEDDER, "--create")
+        return sorted(each["text"] for each in payloads(folder))
+
+    for project in ("shop", "blog", "wiki"):
+        os.makedirs(f"{folder}/{project}/docs/api")
+        write(folder, f"{project}/docs/api/index.md", project)
+    assert (run("shop"), run("blog"), run("shop"), run("blog")) == (["shop"], *[["blog", "shop"]] * 3)
+    os.rename(f"{folder}/shop", f"{folder}/moved")
+    assert run("blog") == run("moved") == ["blog", "shop"]
+    assert run("wiki", "docs/api") == ["blog", "shop", "wiki"]
+    write(folder, "moved/docs/api/index.md", "changed")
+    assert run("moved") == ["blog", "changed", "wiki"]
+
+
 def other_points_and_files_are_left_alone(folder):
     def run(*words):
         return grape(folder, "import", "db", "c", "docs", EMBEDDER[0], " ".join([EMBEDDER[1], *words]), "--create",

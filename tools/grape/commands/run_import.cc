@@ -214,7 +214,7 @@ support::Exit run_import(const syntax::Arguments& arguments, support::Output& ou
         create ? files.source().new_collection(arguments) : transfer::NewCollection();
     Session session(arguments, create ? requests::Access::create : requests::Access::write);
     if (create) transfer::create_missing(wanted, session);
-    transfer::check_options(arguments, files.source().distance(), session);
+    transfer::check_options(arguments, files.source().distance(), session, out);
     transfer::choose_ids(arguments, session, files.source());
     const bool shown = !out.json() && !arguments.has("quiet");
     Import import(arguments, session, warnings, shown);

@@ -8,6 +8,7 @@
 #include "tools/grape/support/embedder.h"
 #include "tools/grape/support/progress.h"
 #include "tools/grape/transfer/documents.h"
+#include "tools/grape/transfer/folder_names.h"
 #include "tools/grape/transfer/target.h"
 
 namespace grape::cli::commands {
@@ -47,8 +48,8 @@ class FolderImport {
             points_ +=
                 cat(points_.empty() ? "" : ",", "{\"id\":", quote(cat(hash_of(path), '#', i)),
                     ",\"vector\":{", quote(name), ":{\"blob\":0,\"row\":", texts_.size(),
-                    "}},\"payload\":{\"folder\":", quote(folder_), ",\"file\":", quote(path),
-                    ",\"line\":", passages[i].line, ",\"hash\":\"", hash,
+                    "}},\"payload\":{\"folder\":", quote(folder_), ",\"origin\":", origin_,
+                    ",\"file\":", quote(path), ",\"line\":", passages[i].line, ",\"hash\":\"", hash,
                     "\",\"text\":", quote(passages[i].text), "}}");
             texts_.push_back(passages[i].text);
         }
@@ -60,6 +61,11 @@ class FolderImport {
         deleted = hashes_.size();
         for (const auto& [path, hash] : hashes_) files_.push_back(path);
         write();
+        if (!has_moved_) return;
+        session_.on_collection(
+            "set_payload", cat(R"("payload":{"origin":)", origin_,
+                               R"(},"filter":{"must":[{"key":"folder","match":{"value":)",
+                               quote(folder_), R"(}}],"must_not":[{"is_empty":{"key":"hash"}}]})"));
     }
 
     uint64_t changed = 0, unchanged = 0, deleted = 0, points = 0;
@@ -68,10 +74,12 @@ class FolderImport {
     bool read_hashes(std::string& from) {
         const support::Json page = session_.on_collection(
             "scroll_points",
-            cat(R"("with_payload":["file","hash"],"limit":10000,"offset":)", from,
+            cat(R"("with_payload":["file","hash","origin"],"limit":10000,"offset":)", from,
                 R"(,"filter":{"must":[{"key":"folder","match":{"value":)", quote(folder_), "}}]}"));
-        for (const support::Json& point : page["points"].elements())
+        for (const support::Json& point : page["points"].elements()) {
             hashes_[point["payload"]["file"].text()] = point["payload"]["hash"].text();
+            has_moved_ = has_moved_ || quote(point["payload"]["origin"].text()) != origin_;
+        }
         from = page["next_page_offset"].raw();
         return from != "null";
     }
@@ -101,12 +109,15 @@ class FolderImport {
     const syntax::Arguments& arguments_;
     requests::Session& session_;
     const std::string folder_;
+    const std::string origin_ = quote(transfer::absolute_folder(folder_));
     std::map<std::string, std::string> hashes_;  // of the stored files that were not added yet
     std::vector<std::string> files_, texts_;     // of the next request
     std::string points_;
+    bool has_moved_ = false;
 };
 
-void prepare(const syntax::Arguments& arguments, requests::Session& session) {
+void prepare(const syntax::Arguments& arguments, requests::Session& session,
+             const support::Output& out) {
     if (arguments.has("create") && !session.has_collection(arguments.text("COLLECTION"))) {
         const size_t dim = support::embed_passages(arguments.text("embedder"), {"a"}).size();
         transfer::NewCollection wanted =
@@ -114,7 +125,7 @@ void prepare(const syntax::Arguments& arguments, requests::Session& session) {
         wanted.indexes.emplace_back("file", "\"keyword\"");
         transfer::create_missing(wanted, session);
     }
-    transfer::check_options(arguments, "", session);
+    transfer::check_options(arguments, "", session, out);
 }
 
 }  // namespace
@@ -131,7 +142,7 @@ support::Exit run_import_documents(const syntax::Arguments& arguments, support::
     std::string path = arguments.text("FILE");
     while (path.size() > 1 && path.ends_with('/')) path.pop_back();
     while (path.starts_with("./")) path.erase(0, 2);
-    const transfer::Folder folder = transfer::list_documents(path);
+    transfer::Folder folder = transfer::list_documents(path);
     if (folder.other_files != 0)
         out.hint(
             cat("warning: files that are no regular texts, such as .md or .txt, are left out: ",
@@ -146,7 +157,12 @@ support::Exit run_import_documents(const syntax::Arguments& arguments, support::
     }
     requests::Session session(
         arguments, arguments.has("create") ? requests::Access::create : requests::Access::write);
-    prepare(arguments, session);
+    prepare(arguments, session, out);
+    if (transfer::is_name_taken(path, session)) {
+        path = transfer::absolute_folder(path);
+        folder = transfer::list_documents(path);
+        out.hint(cat("another folder has this name in the collection, so this one is ", path));
+    }
     const bool shown = !out.json() && !arguments.has("quiet");
     support::Progress progress("import", 0, shown);
     FolderImport import(arguments, session, path);

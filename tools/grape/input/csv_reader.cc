@@ -40,8 +40,11 @@ void CsvReader::read_header(const ReadOptions& options) {
     if (names.empty()) {
         if (!cells_.read_row())
             throw file().wrong("is empty; expected a header with the column names");
-        for (const CsvCells::Cell& each : cells_.row())
-            names.emplace_back(support::trimmed(each.text));
+        for (const CsvCells::Cell& each : cells_.row()) {
+            const std::string_view name = support::trimmed(each.text);
+            const bool is_taken = !name.empty() && std::ranges::count(names, name) != 0;
+            names.emplace_back(is_taken ? std::string_view(each.text) : name);
+        }
         if (cells_.dialect().has_title)
             warn("the header is in line ", line_number(), "; the lines above it are left out");
         const auto is_value = [](const std::string& name) {
@@ -54,7 +57,7 @@ void CsvReader::read_header(const ReadOptions& options) {
     }
     for (const std::string& wanted : {options.id_field, options.vector_field}) {
         const auto is_like = [&wanted](const std::string& name) {
-            return support::lowered(name) == support::lowered(wanted);
+            return support::lowered(name) == support::lowered(support::trimmed(wanted));
         };
         if (std::ranges::count_if(names, is_like) == 1)
             *std::ranges::find_if(names, is_like) = wanted;

@@ -25,7 +25,7 @@ void create_missing(const NewCollection& wanted, requests::Session& session) {
 }
 
 void check_options(const syntax::Arguments& arguments, const std::string& distance,
-                   requests::Session& session) {
+                   requests::Session& session, const support::Output& out) {
     const Json vectors = session.on_collection("get_collection")["config"]["params"]["vectors"];
     std::vector<std::pair<std::string, Json>> named = vectors.members();
     if (vectors["size"].number() != 0) named = {{"", vectors}};
@@ -36,12 +36,14 @@ void check_options(const syntax::Arguments& arguments, const std::string& distan
     for (const auto& [name, params] : named) {
         if (arguments.has("using") && name != arguments.text("using")) continue;
         const std::string own = support::lowered(params["distance"].text());
-        if (!wanted.empty() && own != wanted) {
+        if (own != wanted && arguments.has("distance")) {
+            out.hint(cat("warning: --distance: ", wanted, ", but the collection '", collection,
+                         "' has ", own, " and keeps it"));
+        } else if (own != wanted && !wanted.empty()) {
             throw support::Failure(
                 support::Exit::invalid,
-                cat(arguments.has("distance") ? "--distance: " : "the source has the distance ",
-                    wanted, ", but the collection '", collection, "' has ", own,
-                    "; import into a new one, or use --distance ", own));
+                cat("the source has the distance ", wanted, ", but the collection '", collection,
+                    "' has ", own, "; import into a new one, or use --distance ", own));
         }
         const Json model = params["model"];
         if (support::is_local_model(embedder) && model.is(base::JsonKind::string) &&

@@ -2,6 +2,7 @@
 #pragma once
 
 #include "tools/grape/requests/session.h"
+#include "tools/grape/support/output.h"
 #include "tools/grape/transfer/point_source.h"
 
 namespace grape::cli::transfer {
@@ -11,7 +12,7 @@ void create_missing(const NewCollection& wanted, requests::Session& session);
 // Throws a Failure if the collection is missing, or if an option contradicts it. `distance` is
 // that of the file, or empty.
 void check_options(const syntax::Arguments& arguments, const std::string& distance,
-                   requests::Session& session);
+                   requests::Session& session, const support::Output& out);
 // Looks at the first payloads of the collection.
 Findings stored_findings(requests::Session& session);
 
