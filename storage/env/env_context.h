@@ -82,9 +82,8 @@ struct EnvContext {
     bool has_old_readers = false;   // nor tables that compactions have replaced
     // Each opening of this store has a copy. Earlier ones may still read older tables.
     std::shared_ptr<const void> openings;
-    // The newest log, and its number in the file system. Only writers of the store use these.
+    // The newest log. Only writers of the store use it.
     std::shared_ptr<base::File> log;
-    uint64_t log_inode = 0;
     bool spares_space = false;  // the log gets no zeros in advance
     WrittenChecksum of_current, of_log;
     // Where the torn tails start, by file number, if the directory is read-only. Set by recovery.

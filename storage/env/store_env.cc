@@ -265,12 +265,11 @@ Status StoreEnv::check_log() {
     base::system::Attributes found, own;
     if (base::system::read_attributes(path.name(), found) != 0)
         return base::check_not_deleted(path);
-    if (found.number == context.log_inode ||
-        base::system::read_attributes(context.log->descriptor(), own) != 0)
-        return {};
-    context.log_inode = own.number;
+    if (base::system::read_attributes(context.log->descriptor(), own) != 0) return {};
     if (own.number == found.number) return {};
-    return Status::make_io(path, ": the file was replaced while the database was open");
+    return Status::make_io(path,
+                           ": the file was replaced while the database was open, or the program "
+                           "has closed its descriptor");
 }
 void StoreEnv::prepare_reopening() {
     if (context.log == nullptr || !context.log->is_open()) return;

@@ -226,7 +226,7 @@ Result<uint64_t> LevelDbStore::open() {
 }
 
 Result<Instance> LevelDbStore::writer() {
-    return base::catch_nomem([this]() GRAPE_REQUIRES(write_mutex_) -> Result<Instance> {
+    try {
         Instance instance = current();
         if (const Status before = instance->check_writable(); !before.is_shortage()) {
             GRAPE_TRY(before);
@@ -242,7 +242,9 @@ Result<Instance> LevelDbStore::writer() {
         if (opened.is_shortage() || opened.code() == base::Code::nomem) return opened;
         static_cast<void>(instance->context().latch.keep(opened));
         return instance->check_writable();
-    });
+    } catch (const std::bad_alloc&) {
+        return base::out_of_memory();
+    }
 }
 
 Result<std::optional<std::string>> LevelDbStore::get(std::string_view key) const {
@@ -337,11 +339,12 @@ Status LevelDbStore::write_if_room(const WriteBatch& batch, leveldb::WriteBatch&
     constexpr uint64_t kEntryBytes = 16;  // what a table adds
     const uint64_t bytes = batch.size_bytes() + kEntryBytes * batch.count();
     GRAPE_ASSIGN(const Instance instance, writer());
-    DiskReserve& reserve = reserve_;
-    GRAPE_TRY(base::catch_nomem([&] {
-        return batch.adds_data ? reserve.allow_new_data(*instance, bytes)
-                               : reserve.allow_upkeep(*instance, bytes);
-    }));
+    try {
+        GRAPE_TRY(batch.adds_data ? reserve_.allow_new_data(*instance, bytes)
+                                  : reserve_.allow_upkeep(*instance, bytes));
+    } catch (const std::bad_alloc&) {
+        return base::out_of_memory();
+    }
     instance->context().spares_space = reserve_.is_released();
     return write_to(*instance, &entries, sync);
 }
