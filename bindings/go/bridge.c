@@ -37,6 +37,16 @@ grape_status grape_go_request(grape_db* db, uint32_t encoding, const void* reque
     return status;
 }
 
+grape_status grape_go_rest(grape_db* db, const char* method, const char* path, const char* query,
+                           const void* body, size_t body_bytes, grape_stop* stop,
+                           int32_t* http_status, grape_buffer* reply, grape_error* error) {
+    grape_stop* const outer = grape_set_stop(stop);
+    const grape_status status =
+        grape_rest(db, method, path, query, body, body_bytes, http_status, reply, error);
+    grape_set_stop(outer);
+    return status;
+}
+
 static int32_t report_progress(void* ctx, uint64_t points_done, uint64_t points_total) {
     return grapeGoProgress((uintptr_t)ctx, points_done, points_total);
 }

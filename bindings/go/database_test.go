@@ -152,3 +152,16 @@ func TestREST(t *testing.T) {
 		}
 	}
 }
+
+func TestRESTEndsWithItsContext(t *testing.T) {
+	db := open(t)
+	words(t, db, 3)
+	ended, cancel := context.WithCancel(context.Background())
+	cancel()
+	db.ServeHTTP(httptest.NewRecorder(), httptest.NewRequest("DELETE", "/collections/words", nil).WithContext(ended))
+	response := httptest.NewRecorder()
+	db.ServeHTTP(response, httptest.NewRequest("GET", "/collections/words", nil))
+	if response.Code != 200 {
+		t.Errorf("got %d %s", response.Code, response.Body)
+	}
+}

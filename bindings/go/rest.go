@@ -4,6 +4,7 @@ package grape
 import "C"
 
 import (
+	"context"
 	"io"
 	"net/http"
 	"runtime"
@@ -17,7 +18,7 @@ const bodyBytesMax = 256 << 20
 //
 //	http.ListenAndServe("localhost:6333", db)
 //
-// docs/rest.md lists the routes. The handler has no authentication.
+// docs/rest.md lists the routes. The handler has no authentication. A request ends with its context.
 func (db *Database) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	body, err := io.ReadAll(http.MaxBytesReader(w, r.Body, bodyBytesMax))
 	if err != nil {
@@ -32,8 +33,13 @@ func (db *Database) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	var httpStatus C.int32_t
 	var reply C.grape_buffer
 	var failure C.grape_error
-	status := C.grape_rest(db.handle, texts[0], texts[1], texts[2], unsafe.Pointer(unsafe.SliceData(body)),
-		C.size_t(len(body)), &httpStatus, &reply, &failure)
+	stop := &C.grape_stop{struct_size: C.sizeof_grape_stop}
+	defer context.AfterFunc(r.Context(), func() { C.grape_request_stop(stop) })()
+	if r.Context().Err() != nil {
+		C.grape_request_stop(stop) // AfterFunc may be later than the call
+	}
+	status := C.grape_go_rest(db.handle, texts[0], texts[1], texts[2], unsafe.Pointer(unsafe.SliceData(body)),
+		C.size_t(len(body)), stop, &httpStatus, &reply, &failure)
 	runtime.KeepAlive(db)
 	if status != C.GRAPE_OK {
 		http.Error(w, newError(status, &failure).Error(), http.StatusInternalServerError)

@@ -17,6 +17,7 @@ declare -A uncalled=(
     [Transaction]="repeats a function; concurrency_test.go tests it"
     [ServeHTTP]="answers HTTP requests; database_test.go tests it"
     [Health]="is not a request; key_test.go tests it"
+    [ReleaseMemory]="changes no reply; concurrency_test.go calls it"
     [NewKey]="needs no database; key_test.go tests it"
     [Format]="hides a key; key_test.go tests it"
     [MarshalText]="hides a key; key_test.go tests it"

@@ -8,7 +8,7 @@ web_link_args = ['-O1', '-Wl,--strip-all', '-Wl,--compress-relocations', '-Wl,--
 web_imports = files('native/imports.js')
 
 web_exports = ['_malloc', '_free', '_grape_vectors_allocate', '_grape_web_step']
-foreach name : ['open', 'close', 'request', 'backup', 'health', 'rest', 'register_embedder']
+foreach name : ['open', 'close', 'request', 'backup', 'health', 'release_memory', 'rest', 'register_embedder']
   web_exports += '_web_' + name
 endforeach
 executable('grape', 'native/exports.cc', '../node/native/points.cc',

@@ -103,6 +103,25 @@ int32_t report_progress(void* ctx, uint64_t done, uint64_t total) {
     });
 }
 
+// Returns a function for JavaScript that stops the calls with this token, or null.
+napi_value make_abort(napi_env env, const std::shared_ptr<grape_stop>& stop) {
+    using Owner = std::shared_ptr<grape_stop>;
+    const auto call = [](napi_env own_env, napi_callback_info info) -> napi_value {
+        void* token = nullptr;
+        if (napi_get_cb_info(own_env, info, nullptr, nullptr, nullptr, &token) == napi_ok)
+            grape_request_stop(static_cast<grape_stop*>(token));
+        return nullptr;
+    };
+    const auto release = [](napi_env, void* owner, void*) { delete static_cast<Owner*>(owner); };
+    auto* const owner = new Owner(stop);
+    napi_value abort = nullptr;
+    if (napi_create_function(env, "abort", NAPI_AUTO_LENGTH, call, stop.get(), &abort) == napi_ok &&
+        napi_add_finalizer(env, abort, owner, release, nullptr, nullptr) == napi_ok)
+        return abort;
+    delete owner;
+    return nullptr;
+}
+
 }  // namespace
 
 napi_value open(napi_env env, napi_callback_info info) {
@@ -186,6 +205,14 @@ napi_value health(napi_env env, napi_callback_info info) {
         [=](napi_env own_env) { return make_text(own_env, json->data(), json->size()); });
 }
 
+napi_value release_memory(napi_env env, napi_callback_info info) {
+    Arguments arguments(env, info);
+    const double job = arguments.number(0);
+    grape_db* const db = arguments.db(1);
+    if (!arguments.is_valid()) return nullptr;
+    return start(env, job, [=](grape_error* error) { (void)!grape_release_memory(db, error); });
+}
+
 napi_value rest(napi_env env, napi_callback_info info) {
     struct Response {
         int32_t status = 0;
@@ -198,13 +225,17 @@ napi_value rest(napi_env env, napi_callback_info info) {
     const std::string query = arguments.text(4), body = arguments.text(5);
     if (!arguments.is_valid()) return nullptr;
     const auto response = std::make_shared<Response>();
-    return start(
+    const auto stop = std::make_shared<grape_stop>(grape_stop GRAPE_STOP_INIT);
+    const napi_value abort = make_abort(env, stop);
+    start(
         env, job,
         [=](grape_error* error) {
             grape_buffer reply = GRAPE_BUFFER_INIT;
+            grape_set_stop(stop.get());
             const grape_status status =
                 grape_rest(db, method.c_str(), path.c_str(), query.c_str(), body.data(),
                            body.size(), &response->status, &reply, error);
+            grape_set_stop(nullptr);
             if (status == GRAPE_OK) response->body.assign(reply.data, reply.size);
             grape_buffer_release(&reply);
         },
@@ -213,6 +244,7 @@ napi_value rest(napi_env env, napi_callback_info info) {
                               {make_number(own_env, response->status),
                                make_text(own_env, response->body.data(), response->body.size())});
         });
+    return abort;
 }
 
 }  // namespace grape::node

@@ -63,6 +63,7 @@ napi_value init(napi_env env, napi_value exports) {
     add<cancel>(env, exports, "cancel");
     add<backup>(env, exports, "backup");
     add<health>(env, exports, "health");
+    add<release_memory>(env, exports, "releaseMemory");
     add<rest>(env, exports, "rest");
     add<register_embedder>(env, exports, "registerEmbedder");
     napi_set_named_property(env, exports, "version",

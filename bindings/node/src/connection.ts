@@ -96,6 +96,13 @@ function start<T>(begin: (job: number) => void, job: Partial<Job> = {}): Promise
   });
 }
 
+function abortable<T>(reply: Promise<T>, signal: AbortSignal, abort: () => void): Promise<T> {
+  signal.addEventListener('abort', abort);
+  return reply.catch((error: GrapeError) => {
+    throw signal.aborted && error.code === 'GRAPE_E_CANCELLED' ? signal.reason : error;
+  }).finally(() => signal.removeEventListener('abort', abort));
+}
+
 /** Closes databases that are not used any more. */
 const abandoned = new FinalizationRegistry<{ handle: Handle; number: number }>(
   ({ handle, number }) => {
@@ -195,12 +202,7 @@ export class Connection {
     const reply = new Promise<Reply>((resolve, reject) => jobs.set(number, {
       connection: this, arrays, resolve: (text, buffer) => resolve([text as string, buffer]), reject,
     }));
-    if (signal == null) return reply;
-    const abort = () => native.cancel(this.#handle, ticket);
-    signal.addEventListener('abort', abort);
-    return reply.catch((error: GrapeError) => {
-      throw signal.aborted && error.code === 'GRAPE_E_CANCELLED' ? signal.reason : error;
-    }).finally(() => signal.removeEventListener('abort', abort));
+    return signal == null ? reply : abortable(reply, signal, () => native.cancel(this.#handle, ticket));
   }
 
   backup(path: string, collection?: string, key?: string, report?: Job['progress']): Promise<void> {
@@ -208,14 +210,21 @@ export class Connection {
                  { connection: this, progress: report });
   }
 
+  async releaseMemory(): Promise<void> {
+    await start((job) => native.releaseMemory(job, this.#open), { connection: this });
+  }
+
   async health<T>(): Promise<T> {
     return parse(await start<string>((job) => native.health(job, this.#open), { connection: this })) as T;
   }
 
-  rest(method: string, path: string, query: string, body: string
+  async rest(method: string, path: string, query: string, body: string, signal?: AbortSignal
   ): Promise<[status: number, body: string]> {
-    return start((job) => native.rest(job, this.#open, method, path, query, body),
-                 { connection: this });
+    signal?.throwIfAborted();
+    let abort: (() => void) | undefined;
+    const reply = start<[number, string]>((job) => { abort = native.rest(job, this.#open, method, path, query, body); },
+                                          { connection: this });
+    return signal == null || abort === undefined ? reply : abortable(reply, signal, abort);
   }
 
   registerEmbedder(model: string, embedder: Embed): void {

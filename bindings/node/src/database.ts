@@ -329,6 +329,11 @@ export class Database {
     return this.#connection.health();
   }
 
+  /** Gives memory back to the system. Later calls are slower for a while. */
+  releaseMemory(): Promise<void> {
+    return this.#connection.releaseMemory();
+  }
+
   /** Makes all commits durable, and moves vectors from memory to files. */
   async flush(): Promise<void> {
     await this.#send('flush');
@@ -372,13 +377,19 @@ export class Database {
    * @param options.key encrypts the copy with this key. Default: the key of the database, if it has one
    * @param options.progress called with the number of copied points and of all points. If it throws, the
    *   backup is cancelled and nothing is left at `path`
+   * @param options.signal cancels the backup in the same way
    */
   async backup(
     path: string,
-    options: { collection?: string; key?: string; progress?: (done: number, total: number) => unknown } = {},
+    options: { collection?: string; key?: string; progress?: (done: number, total: number) => unknown;
+               signal?: AbortSignal } = {},
   ): Promise<void> {
-    checkNames(options, { collection: true, key: true, progress: true });
-    return this.#connection.backup(path, options.collection, options.key, options.progress);
+    checkNames(options, { collection: true, key: true, progress: true, signal: true });
+    options.signal?.throwIfAborted();
+    return this.#connection.backup(path, options.collection, options.key, (done, total) => {
+      options.progress?.(done, total);
+      options.signal?.throwIfAborted();
+    });
   }
 
   /**
@@ -386,9 +397,9 @@ export class Database {
    *
    * @param path path and query of the URL, such as `/collections/words`
    */
-  rest(method: string, path: string, body = ''): Promise<[status: number, body: string]> {
+  rest(method: string, path: string, body = '', signal?: AbortSignal): Promise<[status: number, body: string]> {
     const end = path.indexOf('?');
     const [route, query] = end < 0 ? [path, ''] : [path.slice(0, end), path.slice(end + 1)];
-    return this.#connection.rest(method, route, query, body);
+    return this.#connection.rest(method, route, query, body, signal);
   }
 }

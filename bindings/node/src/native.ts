@@ -59,8 +59,9 @@ export interface Native {
          key: string | undefined): void;
   /** Returns JSON. */
   health(job: number, db: Handle): void;
-  /** Returns the HTTP status and the body. */
-  rest(job: number, db: Handle, method: string, path: string, query: string, body: string): void;
+  releaseMemory(job: number, db: Handle): void;
+  /** Returns the HTTP status and the body. The function stops the call; browsers have none. */
+  rest(job: number, db: Handle, method: string, path: string, query: string, body: string): (() => void) | undefined;
   registerEmbedder(db: Handle, model: string, connection: number): Failure | undefined;
 }
 

@@ -35,7 +35,7 @@ function wrapFetch(): void {
     if (database === undefined) return fetch(input, init);
     const request = new Request(input, init);
     const [status, body] = await database.rest(request.method, url.pathname + url.search,
-                                               await request.text());
+                                               await request.text(), request.signal);
     const type = /^\s*[[{]/.test(body) ? 'application/json' : 'text/plain';
     return new Response(body, { status, headers: { 'Content-Type': type } });
   };

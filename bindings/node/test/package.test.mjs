@@ -381,10 +381,12 @@ test('an encrypted database needs its key, and reports its health', async () => 
   await assert.rejects(open(path), hasCode('GRAPE_E_KEY'));
   await assert.rejects(open(path, { key: other }), hasCode('GRAPE_E_KEY'));
   await db.backup(copyPath, { key: other });
+  await db.releaseMemory();
   const { state, checks, latencies } = await db.health();
   assert.deepEqual([state, checks.store.level, latencies.backup.calls], ['ready', 'healthy', 1]);
   await db.close();
   await assert.rejects(db.health(), hasCode('GRAPE_E_CLOSED'));
+  await assert.rejects(db.releaseMemory(), hasCode('GRAPE_E_CLOSED'));
   await assert.rejects(open(copyPath), hasCode('GRAPE_E_KEY'));
   await assert.rejects(open(copyPath, { key }), hasCode('GRAPE_E_KEY'));
   await assert.rejects(open(copyPath, { key: '' }), hasCode('GRAPE_E_INVALID'));
@@ -399,7 +401,7 @@ test('an AbortSignal cancels calls that are waiting', async () => {
   db.registerEmbedder('slow', async (texts) => { await sleep(50); return texts.map(() => [1, 0]); });
   const running = words.search({ text: 'a', model: 'slow' });
   const controller = new AbortController();
-  const waiting = words.count(undefined, { signal: controller.signal });
+  const waiting = words.search({ text: 'b', model: 'slow' }, { signal: controller.signal });
   controller.abort();
   await assert.rejects(waiting, { name: 'AbortError' });
   await assert.rejects(words.search([1, 0], { signal: controller.signal }), { name: 'AbortError' });
@@ -419,6 +421,12 @@ test('an AbortSignal ends a running read', async () => {
   const read = (signal) => words.searchMany(Array(200).fill(query), { limit: ids.length, signal });
   await assert.rejects(read(controller.signal), { name: 'AbortError' });
   await assert.rejects(read(AbortSignal.timeout(10)), { name: 'TimeoutError' });
+  const copying = new AbortController();
+  await assert.rejects(db.backup(join(folder, 'aborted'), { signal: copying.signal, progress: () => copying.abort() }),
+                       { name: 'AbortError' });
+  const searches = Array(200).fill({ query: { ...query, nearest: [1, 1] }, limit: ids.length });
+  await assert.rejects(db.rest('POST', '/collections/words/points/query/batch', JSON.stringify({ searches }), AbortSignal.timeout(10)),
+                       { name: 'TimeoutError' });
   await db.close();
 });
 

@@ -132,6 +132,11 @@ void web_health(grape_db* db) {
     if (grape_health(db, nullptr, &call.reply, &call.error) == GRAPE_OK) call.give_text();
 }
 
+void web_release_memory(grape_db* db) {
+    Call call;
+    (void)!grape_release_memory(db, &call.error);
+}
+
 void web_rest(grape_db* db, const char* method, const char* path, const char* query,
               const char* body, size_t size) {
     Call call;

@@ -108,6 +108,7 @@ export const native: Native = {
     checkTexts([path], [collection, key]);
     start('backup', job, [db, path, collection, key]);
   },
+  releaseMemory: (job, db) => start('releaseMemory', job, [db]),
   health: (job, db) => start('health', job, [db]),
   rest(job, db, ...texts) {
     checkTexts(texts);

@@ -122,8 +122,8 @@ export class Engine {
     }
   }
 
-  call(name: 'open' | 'close' | 'backup' | 'health' | 'rest' | 'register_embedder', values: Argument[],
-       callbacks: Callbacks = {}): Result {
+  call(name: 'open' | 'close' | 'backup' | 'health' | 'release_memory' | 'rest' | 'register_embedder',
+       values: Argument[], callbacks: Callbacks = {}): Result {
     return this.#call(name, () => values, callbacks);
   }
 

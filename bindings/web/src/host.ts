@@ -207,6 +207,10 @@ export class Host {
     this.#start(job, () => this.#engine.call('health', [db]).text);
   }
 
+  releaseMemory(job: number, db: number): void {
+    this.#start(job, () => this.#withFiles(() => void this.#engine.call('release_memory', [db])));
+  }
+
   rest(job: number, db: number, method: string, path: string, query: string, body: string): void {
     const bytes = new TextEncoder().encode(body);
     const call = (callbacks: Callbacks) =>

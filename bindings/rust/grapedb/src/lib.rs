@@ -50,6 +50,7 @@ mod reply;
 mod requests;
 mod results;
 mod search;
+mod stop;
 mod transaction;
 mod vectors;
 
@@ -72,5 +73,6 @@ pub use requests::*;
 pub use results::{
     Changes, Commit, FacetValue, Group, Hit, OrderedPoint, Page, Pair, Point, Written,
 };
+pub use stop::Stop;
 pub use transaction::Transaction;
 pub use vectors::{Matrix, SparseVector, Text, Vector, Vectors};

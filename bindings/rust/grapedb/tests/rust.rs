@@ -557,3 +557,15 @@ fn stored_values_return_and_match_themselves() -> Result<()> {
     }
     db.release_memory()
 }
+
+#[test]
+fn a_token_stops_the_calls_in_its_scope() -> Result<()> {
+    let db = Database::open_in_memory()?;
+    let (words, stop) = (words(&db), grapedb::Stop::new(None));
+    let add = |id: u64| words.upsert(id, [[1.0, 0.0]]).run();
+    stop.scope(|| add(70))?;
+    std::thread::scope(|threads| drop(threads.spawn(|| stop.request())));
+    assert_eq!(stop.scope(|| add(71)).unwrap_err().kind(), ErrorKind::Cancelled);
+    assert!(words.get(71).run()?.is_none());
+    Ok(())
+}
