@@ -20,6 +20,7 @@ const { parse, stringify } = load(resolve(folder, 'dist/json.js'));
 const UNCALLED = {
   'Collection.searchArrays': 'returns no points; bindings/node/test compares it with searchMany()',
   'Database.health': 'is not a request; bindings/node/test tests it',
+  'Database.releaseMemory': 'changes no reply; bindings/node/test tests it',
   'Database.registerEmbedder': 'takes a function; bindings/node/test tests it',
   'Database.rest': 'is part of qdrantUrl()',
   'Database.transaction': 'takes a function; bindings/node/test tests it',
