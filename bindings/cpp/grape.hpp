@@ -469,9 +469,9 @@ class Database {
         return failure.status(grape_flush(db_, failure.out()));
     }
     Status release_memory() const {
- Failure failure;
- return failure.status(grape_release_memory(db_, failure.out()));
-}
+        Failure failure;
+        return failure.status(grape_release_memory(db_, failure.out()));
+    }
     Result<Health> health() const {
         Failure failure;
         Health out;

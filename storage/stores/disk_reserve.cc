@@ -52,7 +52,7 @@ Status DiskReserve::renew(const LevelDbInstance& store, uint64_t bytes) {
     GRAPE_ASSIGN(const uint64_t tables, store.table_bytes("", "\xff"));
     const uint64_t logged = store.logged_bytes();
     const uint64_t credit = bytes + std::max(kCreditBytesMin, logged / 4);
-    const Status resized =
+    Status resized =
         resize(3 * kOpeningBytes + logged + credit + std::min(tables / 32, kDeletionBytesMax));
     if (resized.reason() == base::Reason::no_space) return resized;
     GRAPE_TRY(check_free(credit + std::min(tables + logged, kCompactionBytesMax)));

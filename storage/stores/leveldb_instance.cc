@@ -2,7 +2,9 @@
 
 #include <algorithm>
 #include <charconv>
+#include <tuple>
 
+#include "core/base/nomem.h"
 #include "core/base/system/machine.h"
 #include "storage/env/current_file.h"
 #include "storage/env/env_status.h"
@@ -48,18 +50,15 @@ LevelDbInstance::~LevelDbInstance() {
     // Invariants 4 and 5 of the store: leak the LevelDB objects instead of destroying them.
     if (is_inherited() || env_->context.abandoned) {
         if (!is_inherited()) env_->leave();
-        static_cast<void>(db_.release());
-        static_cast<void>(cache_.release());
-        static_cast<void>(filter_.release());
-        static_cast<void>(env_.release());
+        std::ignore = db_.release();
+        std::ignore = cache_.release();
+        std::ignore = filter_.release();
+        std::ignore = env_.release();
         return;
     }
     db_.reset();
-    try {
-        static_cast<void>(env::mark_closed(env_->context));
-    } catch (const std::bad_alloc&) {
-        // The next open then treats the store as one that was not closed, which is always safe.
-    }
+    // After a failure, the next open treats the store as one that was not closed, which is safe.
+    static_cast<void>(base::catch_nomem([this] { return env::mark_closed(env_->context); }));
 }
 
 Result<uint64_t> LevelDbInstance::open(const StoreOptions& options) {

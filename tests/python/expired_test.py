@@ -31,7 +31,8 @@ def test_reads_answer_as_they_do_after_the_deletion(number):
     with grapedb.open(":memory:", background=False) as db:
         points = db.create_collection("c", dim=1, distance="dot", ttl_field="until")
         points.create_index("n", "integer")
-        points.upsert(range(60), [[i] for i in range(60)], [{"n": i % 7, "until": dice.choice(times)} for i in range(60)])
+        points.upsert(range(60), [[i] for i in range(60)],
+                      [{"n": i % 7, "until": dice.choice(times)} for i in range(60)])
         before = replies()
         assert db.request({"explain": {"collection_name": "c"}})["matches_max"] == points.count()
         db.optimize()

@@ -107,6 +107,7 @@ def test_a_stray_pointer_cannot_change_a_mapped_file(folder):
     write_files("db", crashed())
     with grapedb.open("db", warm_up=True) as db:
         db.collection("c").search(np.ones(64))
-        maps = [line.split()[1] for line in pathlib.Path("/proc/self/maps").read_text().splitlines() if str(folder) in line]
+        lines = pathlib.Path("/proc/self/maps").read_text().splitlines()
+    maps = [line.split()[1] for line in lines if str(folder) in line]
     assert maps
     assert all(rights.startswith("r-") for rights in maps)

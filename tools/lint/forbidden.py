@@ -66,7 +66,8 @@ RULES = [
          "the last bit depends on the CPU and the C library: use core/base/math/functions.h"),
     Rule(call("assert"), LIBRARY, (),
          "use GRAPE_DCHECK for internal checks; return a Status for invalid input"),
-    Rule(r"\bthread_local\b|\b__thread\b", LIBRARY, (),
+    # grape_set_stop() is defined for a thread, because the functions of the ABI cannot get a further argument.
+    Rule(r"\bthread_local\b|\b__thread\b", LIBRARY, ("capi/shared/stopper.cc",),
          "programs may call the library from changing threads: pass the value as an argument"),
     Rule(r"\busing\s+namespace\s+(?!std::(?:\w+::)*\w*literals\b)", CODE, (),
          "name each symbol instead; only namespaces of literals are allowed"),

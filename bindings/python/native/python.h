@@ -12,7 +12,6 @@
 #include <grape/grape.h>
 
 #include <chrono>
-#include <csignal>
 #include <cstring>
 #include <thread>
 #include <utility>
@@ -119,10 +118,11 @@ grape_status until_ctrl_c(const Call& call) {
         }
         // The same function here would also wake an event loop a second time.
         const Ref signals(PyImport_ImportModule("signal"));
-        const Ref handler(signals ? PyObject_CallMethod(signals.get(), "getsignal", "i", SIGINT)
-                                  : nullptr);
+        const Ref number(signals ? PyObject_GetAttrString(signals.get(), "SIGINT") : nullptr);
+        const Ref handler(
+            number ? PyObject_CallMethod(signals.get(), "getsignal", "O", number.get()) : nullptr);
         auto* const frame = reinterpret_cast<PyObject*>(PyEval_GetFrame());
-        if (!handler || !Ref(PyObject_CallFunction(handler.get(), "iO", SIGINT,
+        if (!handler || !Ref(PyObject_CallFunction(handler.get(), "OO", number.get(),
                                                    frame != nullptr ? frame : Py_None)))
             return status;
     }
