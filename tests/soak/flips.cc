@@ -122,6 +122,7 @@ Flips::Flips(const Job& job, std::string key, uint64_t texts)
     }
     client.close_without_flush();
     image_ = read_image(folder_);
+    image_.erase("db/RESERVE");  // only holds space, and is never read
     remove_obsolete_tables();
     check_undamaged();
 }

@@ -98,6 +98,7 @@ extern "C" {
 int __real_openat64(int folder, const char* path, int flags, ...);
 ssize_t __real_pwritev64(int file, const iovec* pieces, int count, off64_t offset);
 int __real_ftruncate64(int file, off64_t size);
+int __real_posix_fallocate64(int file, off64_t offset, off64_t size);
 int __real_fsync(int file);
 int __real_fdatasync(int file);
 int __real_mkdirat(int folder, const char* path, mode_t mode);
@@ -136,6 +137,17 @@ int __wrap_ftruncate64(int file, off64_t size) {
         journal.add_for_file(file, {Event::Kind::truncate, 0, 0, static_cast<uint64_t>(size)});
     };
     return recorded([&] { return __real_ftruncate64(file, size); }, record);
+}
+
+// Even a call that fails may extend the file.
+int __wrap_posix_fallocate64(int file, off64_t offset, off64_t size) {
+    const auto record = [&](int) {
+        struct stat now;
+        if (::fstat(file, &now) != 0) return;
+        journal.add_for_file(file,
+                             {Event::Kind::truncate, 0, 0, static_cast<uint64_t>(now.st_size)});
+    };
+    return recorded([&] { return __real_posix_fallocate64(file, offset, size); }, record);
 }
 
 int __wrap_fsync(int file) {

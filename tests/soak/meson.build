@@ -7,7 +7,7 @@ endif
 # journal.cc records these calls.
 wrapped = []
 foreach name : ['openat64', 'pwritev64', 'ftruncate64', 'fsync', 'fdatasync', 'mkdirat', 'unlinkat',
-                'renameat', 'renameat2']
+                'renameat', 'renameat2', 'posix_fallocate64']
   wrapped += '-Wl,--wrap=' + name
 endforeach
 soak = executable('soak',
