@@ -130,6 +130,10 @@ class ClientStop final : public index::Interrupt {
 Status Server::start(const base::Path& directory) {
     directory_ = directory;
     GRAPE_ASSIGN(listener_, sockets::listen_in(directory));
+    constexpr int kFewDescriptors = 64;
+    if (listener_->descriptor() < kFewDescriptors) {
+        GRAPE_ASSIGN(spare_, sockets::make_socket());
+    }
     return thread_.start("grape-share", [this] { accept_clients(); });
 }
 
@@ -167,7 +171,7 @@ void Server::accept_clients() {
     }
 }
 
-// Most databases never have a client, so the spare descriptor is taken only for the first.
+// Most databases never have a client, so in a process with many files the spare is taken late.
 Result<Socket> Server::accept_socket() {
     sockets::wait_for_client(*listener_);
     if (!spare_) {

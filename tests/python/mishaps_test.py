@@ -67,7 +67,8 @@ def test_reading_the_files_keeps_the_lock_under_each_name():
     with grapedb.open("db", shared=False):
         files_of("db")
         program = "import grapedb; grapedb.open('link', shared=False)"
-        other = subprocess.run([sys.executable, "-c", program], capture_output=True, text=True, check=False)
+        other = subprocess.run([sys.executable, "-c", program], capture_output=True, text=True, check=False,
+                               env=os.environ | {"PYTHONPATH": str(pathlib.Path(grapedb.__file__).parents[1])})
     assert "BusyError" in other.stderr
 
 

@@ -146,7 +146,9 @@ def test_a_database_that_has_filled_its_disk_with_payloads_can_be_emptied(folder
 
 
 def test_a_database_needs_six_descriptors(folder):
-    with descriptor_limit(256), contextlib.ExitStack() as stack:
+    with descriptor_limit(512), contextlib.ExitStack() as stack:
+        for _ in range(256):  # in the lower half, a database takes more than it needs
+            stack.enter_context(open(os.devnull, "rb"))
         before = len(os.listdir("/proc/self/fd"))
         for user in range(30):
             db = stack.enter_context(grapedb.open(f"{folder}/{user}", durability="none"))
