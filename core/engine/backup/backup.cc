@@ -141,7 +141,9 @@ Status Backup::open_copy(uint64_t database_id, snapshot::Services& copy) const {
 }
 
 Status Backup::write(uint64_t database_id) {
-    snapshot::Services copy;
+    // On the stack, TSan would take its mutexes for earlier ones at the same addresses.
+    const auto services = std::make_unique<snapshot::Services>();
+    snapshot::Services& copy = *services;
     GRAPE_TRY(open_copy(database_id, copy));
     const Status filled = fill(copy);
     // After a failed write to the store, later errors only say that it is read-only.
