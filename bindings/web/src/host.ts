@@ -208,7 +208,7 @@ export class Host {
   }
 
   releaseMemory(job: number, db: number): void {
-    this.#start(job, () => this.#withFiles(() => void this.#engine.call('release_memory', [db])));
+    this.#start(job, async () => void await this.#withFiles(() => this.#engine.call('release_memory', [db])));
   }
 
   rest(job: number, db: number, method: string, path: string, query: string, body: string): void {
