@@ -36,7 +36,7 @@ bool Stopper::is_cancelled() const {
            (token_ != nullptr && __atomic_load_n(&token_->requested, __ATOMIC_RELAXED) != 0);
 }
 
-// Each call begins with a check.
+// The timeout counts from the first check, which Session::run() makes when a call begins.
 Status Stopper::check_time() {
     if (token_ == nullptr || (token_->timeout_ms == 0 && token_->poll == nullptr)) return {};
     const uint64_t now_us = base::Clock::system().monotonic_us();

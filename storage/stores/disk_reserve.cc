@@ -30,8 +30,8 @@ Status DiskReserve::check_free(uint64_t bytes) const {
         .because(base::Reason::no_space);
 }
 
-// If the disk has too little, takes what it has. A copy of the file may be sparse, so this
-// allocates it even if it has the size.
+// On a disk with too little space, the reserve takes what is free. A copied reserve may be sparse,
+// so its space is allocated even if its size is right.
 Status DiskReserve::resize(uint64_t size_bytes) {
     using Mode = base::File::Mode;
     GRAPE_ASSIGN(
