@@ -14,6 +14,7 @@ check diff <(grep -e '"version"' -e '"typescript"' package.json) <(grep -e '"ver
 check ./build.sh "$libraries"
 check without_skips ' (skipped|todo) [1-9][0-9]*$' node --expose-gc test/package.test.mjs
 check without_skips ' (skipped|todo) [1-9][0-9]*$' node test/search.test.mjs
+check without_skips ' (skipped|todo) [1-9][0-9]*$' node test/closing.test.mjs
 # With a small heap, and without the optimising compiler, whose first use needs 4 MiB.
 check ../memory.sh "$libraries" node --max-semi-space-size=1 --no-opt test/memory.mjs
 conformance node "$root/tests/conformance/runner.mjs" . "$root"/tests/conformance/*.json

@@ -1,5 +1,7 @@
 #include "main_thread.h"
 
+#include <chrono>
+#include <new>
 #include <utility>
 
 namespace grape::node {
@@ -10,6 +12,20 @@ void run_task(napi_env env, napi_value, void*, void* data) {
     const std::unique_ptr<Task> task(static_cast<Task*>(data));
     if (env != nullptr) task->run(env);
 }
+
+// A terminated worker waits for its jobs in Node's pool before it runs cleanup hooks, and emits no
+// event. It still runs tasks, which can notice that calls of JavaScript fail.
+struct TerminationCheck : Task {
+    static constexpr std::chrono::milliseconds INTERVAL{100};
+
+    void run(napi_env env) override {
+        const auto nothing = [](napi_env, napi_callback_info) -> napi_value { return nullptr; };
+        napi_value function = nullptr;
+        if (napi_create_function(env, nullptr, 0, nothing, nullptr, &function) != napi_ok ||
+            napi_call_function(env, function, function, 0, nullptr, nullptr) != napi_ok)
+            MainThread::of(env).stop();
+    }
+};
 
 }  // namespace
 
@@ -72,7 +88,12 @@ grape_status MainThread::ask(std::unique_ptr<Question> question, Answer answer) 
     lock.unlock();
     post(std::move(question));
     lock.lock();
-    answered_.wait(lock, [&] { return waiting.is_answered || has_ended_; });
+    const auto is_over = [&] { return waiting.is_answered || has_ended_; };
+    while (!answered_.wait_for(lock, TerminationCheck::INTERVAL, is_over)) {
+        // An exception would leave `waiting` in the map.
+        std::unique_ptr<Task> check(new (std::nothrow) TerminationCheck);
+        if (check != nullptr) post(std::move(check));
+    }
     waiting_.erase(number);
     return waiting.status;
 }

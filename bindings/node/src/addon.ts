@@ -1,8 +1,11 @@
 /** Loads the addon. The package for the web, in bindings/web, replaces this file and shares all others. */
+import { AsyncLocalStorage } from 'node:async_hooks';
+
 import type { Native } from './native.js';
 
 // eslint-disable-next-line @typescript-eslint/no-require-imports -- an addon cannot be imported
 export const native = require('./grapedb.node') as Native;
+native.embedding = new AsyncLocalStorage<number>();
 
 // Node waits for its thread pool at exit, so those threads must not wait for answers.
 process.on('exit', () => native.stop());

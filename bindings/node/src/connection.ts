@@ -44,6 +44,9 @@ export type Embed = (texts: string[], isQuery: boolean, options: object) => Prom
 const jobs = new Map<number, Job>();
 let lastJob = 0;
 const connections = new Map<number, WeakRef<Connection>>();
+/** The connection of each question that an embedder is answering. */
+const embeddings = new Map<number, number>();
+const EMBEDDER_CLOSE_TIMEOUT_MS = 1000;
 /** How the call on this thread, job 0, has ended. */
 let outcome: Reply | GrapeError | undefined;
 
@@ -58,11 +61,32 @@ function done(number: number, failure: Failure | undefined, result: unknown, buf
 function embed(question: number, connection: number, model: string, texts: string[],
                isQuery: boolean, options: string): void {
   const embedder = connections.get(connection)?.deref()?.embedders.get(model);
-  const vectors = embedder?.(texts, isQuery, parse(options) as object)
+  const call = () => embedder?.(texts, isQuery, parse(options) as object)
     ?? Promise.reject(new Error('the embedder was removed'));
+  embeddings.set(question, connection);
+  const vectors = (native.embedding?.run(question, call) ?? call()).finally(() => {
+    embeddings.delete(question);
+    if (embeddings.size === 0) native.embedding?.disable();  // It slows down all promises of the program.
+  });
   vectors.then((found) => native.answer(question, found),
                (error: unknown) => native.answer(question, String(error)))
     .catch(() => native.answer(question, 'the embedder failed'));  // String() can throw.
+}
+
+/**
+ * Closing waits for embedders, so it never ends if one waits for it. Whether that one does is unknown: this follows
+ * `closing`, but rejects if the embedder does not return soon.
+ */
+function closingForEmbedder(closing: Promise<void>, question: number): Promise<void> {
+  const limited = new Promise<void>((resolve, reject) => {
+    const timer = setTimeout(() => {
+      if (!embeddings.has(question)) return;
+      reject(new GrapeError('GRAPE_E_BUSY', 'an embedder cannot wait for close(); the database closes after it returns'));
+    }, EMBEDDER_CLOSE_TIMEOUT_MS);
+    closing.finally(() => clearTimeout(timer)).then(resolve, reject);
+  });
+  limited.catch(() => undefined);  // An embedder that does not wait has made no mistake.
+  return limited;
 }
 
 function progress(question: number, number: number, copied: number, total: number): void {
@@ -159,7 +183,9 @@ export class Connection {
         abandoned.unregister(this);
         connections.delete(this.#number);
       });
-    return this.#closing;
+    const question = native.embedding?.getStore();
+    const isOwnEmbedder = question !== undefined && embeddings.get(question) === this.#number;
+    return isOwnEmbedder ? closingForEmbedder(this.#closing, question) : this.#closing;
   }
 
   /** The handle for new calls. They fail as soon as close() was called, before its thread has begun. */

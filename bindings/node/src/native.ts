@@ -63,6 +63,12 @@ export interface Native {
   /** Returns the HTTP status and the body. The function stops the call; browsers have none. */
   rest(job: number, db: Handle, method: string, path: string, query: string, body: string): (() => void) | undefined;
   registerEmbedder(db: Handle, model: string, connection: number): Failure | undefined;
+  /** Tells which call of an embedder the running code belongs to. Browsers cannot. */
+  embedding?: {
+    run<T>(question: number, call: () => T): T;
+    getStore(): number | undefined;
+    disable(): void;
+  };
 }
 
 /** The vectors of one name in a list of points. Offsets are in bytes, from the start of the reply. */
