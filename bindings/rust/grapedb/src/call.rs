@@ -151,6 +151,7 @@ impl<'c, R: Members, T> Call<'c, R, T> {
         }
         let encoding = self.read.encoding();
         let mut out = Message { encoding, text: Vec::with_capacity(512), ..Message::default() };
+        out.merges_json = self.operation == "update_collection";
         match self.request.whole() {
             Some(json) => json.encode(&mut out),
             None => out.object(|out| {

@@ -127,6 +127,9 @@ impl<'c> Collection<'c> {
 
     /// Sets keys in the payloads of points. Other keys stay as they are, and a key with the value null
     /// is removed. With [`key`](Call::key), sets them in the object at this path.
+    ///
+    /// NaN and infinity are refused, unless `json!` has already turned them into null. Use
+    /// [`try_json!`](crate::try_json) for computed numbers.
     pub fn set_payload<'a>(
         &self,
         points: impl Into<Selection<'a>>,

@@ -412,7 +412,8 @@ impl Database {
     /// # Ok(()) }
     /// ```
     pub fn request(&self, request: impl Into<Json>) -> Call<'_, RawRequest, Value> {
-        self.collection("").send("", RawRequest(request.into()), |_, result| result)
+        self.collection("")
+            .send("", RawRequest(request.into().finite_request()), |_, result| result)
     }
 
     /// Answers a request of Qdrant's REST API, as described in docs/rest.md. Returns the status code

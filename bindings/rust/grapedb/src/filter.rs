@@ -39,7 +39,7 @@ impl From<GeoPoint> for Value {
 
 impl Filter {
     /// A filter or a condition in its JSON form, as docs/filters.md describes it. An empty object
-    /// matches all points.
+    /// matches all points. If it contains an `f32`, write it with [`try_json!`](crate::try_json).
     pub fn json(filter: impl Into<Value>) -> Self {
         Self(filter.into())
     }
@@ -328,7 +328,7 @@ fn limit(kind: &str, value: impl Into<Value>) -> Value {
 
 /// Returns the lower and the higher form that a value can have in a payload. They differ only for an
 /// `f32`: a struct stores its shortest digits, such as 19.99, but `json!` widens it to 19.98999977.
-fn stored_forms<T: Into<Value>>(value: T) -> [Value; 2] {
+pub(crate) fn stored_forms<T: Into<Value>>(value: T) -> [Value; 2] {
     // An `Option<f32>` has the size of an `f64`.
     let is_f32 =
         size_of::<T>() == size_of::<f32>() || type_name::<T>() == type_name::<Option<f32>>();

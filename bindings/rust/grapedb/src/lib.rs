@@ -26,6 +26,9 @@
 //! searches, and [`Error`]. Pages that the documentation mentions, such as docs/search.md, are in the
 //! repository of Grape.
 
+#[doc(hidden)]
+pub extern crate serde_json as __json; // for try_json!
+
 mod backup;
 mod buffer;
 mod call;
@@ -52,6 +55,7 @@ mod results;
 mod search;
 mod stop;
 mod transaction;
+mod try_json;
 mod vectors;
 
 pub use backup::Backup;

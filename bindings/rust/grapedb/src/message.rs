@@ -4,6 +4,7 @@ use grapedb_sys as sys;
 use serde::Serialize;
 
 use crate::error::{Error, ErrorKind};
+use crate::finite;
 
 /// The library accepts this many blobs in a request.
 const BLOBS_MAX: usize = 1024;
@@ -17,6 +18,7 @@ pub struct Message {
     pub(crate) blobs: Vec<sys::grape_blob>,
     pub(crate) error: Option<Error>,
     pub(crate) guards_filters: bool, // A filter selects the points of a write.
+    pub(crate) merges_json: bool,    // Null in a Json deletes a key.
 }
 
 impl Message {
@@ -168,12 +170,31 @@ pub(crate) use from_variants;
 pub struct Json {
     text: Result<String, String>,
     not_finite: Option<String>,
+    not_finite_in_request: Option<String>,
 }
 
 impl Json {
     /// Makes NaN and infinity an error.
     pub(crate) fn finite(self) -> Self {
-        Self { text: self.not_finite.map_or(self.text, Err), not_finite: None }
+        Self { text: self.not_finite.map_or(self.text, Err), not_finite: None, ..self }
+    }
+
+    /// Makes them an error in those parts of a whole request where null deletes a key.
+    pub(crate) fn finite_request(mut self) -> Self {
+        self.not_finite = self.not_finite_in_request.take();
+        self.finite()
+    }
+}
+
+impl TryFrom<Json> for serde_json::Value {
+    type Error = Error;
+
+    /// Converts numbers as [`try_json!`](crate::try_json) does.
+    fn try_from(json: Json) -> Result<Self, Error> {
+        let parse = |text: String| serde_json::from_str(&text).map_err(|error| error.to_string());
+        json.finite().text.and_then(parse).map_err(|error| {
+            Error::new(ErrorKind::Invalid, format!("cannot be converted to JSON: {error}"))
+        })
     }
 }
 
@@ -181,14 +202,16 @@ impl<T: Serialize> From<T> for Json {
     fn from(value: T) -> Self {
         let text = serde_json::to_string(&value).map_err(|error| error.to_string());
         let has_null = text.as_ref().is_ok_and(|text| text.contains("null"));
-        let problem = if has_null { value.serialize(crate::finite::Finite).err() } else { None };
-        Self { text, not_finite: problem.map(|error| error.to_string()) }
+        let not_finite = if has_null { finite::find(&value, &[]) } else { None };
+        let in_request = not_finite.as_ref().and_then(|_| finite::find_in_request(&value));
+        Self { text, not_finite, not_finite_in_request: in_request }
     }
 }
 
 impl Encode for Json {
     fn encode(&self, out: &mut Message) {
-        match &self.text {
+        let problem = self.not_finite.as_ref().filter(|_| out.merges_json);
+        match problem.map_or(self.text.as_ref(), Err) {
             Ok(text) => out.text.extend_from_slice(text.as_bytes()),
             Err(error) => out.fail(format!("cannot be converted to JSON: {error}")),
         }

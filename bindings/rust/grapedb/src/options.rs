@@ -2,7 +2,7 @@
 
 use serde_json::{Value, json};
 
-use crate::filter::Filter;
+use crate::filter::{Filter, stored_forms};
 use crate::message::{Encode, Json, Members, Message, Strings, from_variants};
 use crate::requests::{Distance, SparseVectorParams, VectorParams, WithLookup};
 
@@ -220,7 +220,8 @@ impl OrderBy {
 
     /// The first value to return: a number, or a date as text.
     pub fn start_from(mut self, value: impl Into<Value>) -> Self {
-        self.start_from = value.into();
+        let [low, high] = stored_forms(value);
+        self.start_from = if self.descending { high } else { low };
         self
     }
 
