@@ -5,7 +5,7 @@
 // separate multiplications and additions (no FMA), then adds the lanes in halves: 16, 8, 4, 2, 1.
 // Cosine is a dot product, because vectors are normalised when they are stored. For u8, all sums
 // are integers, and cosine divides the dot product by the square root of the product of both
-// squared lengths.
+// squared lengths. Huge and tiny Euclidean distances are computed again with doubles.
 //
 // A kernel scores one query against `count` rows that start `stride_bytes` apart. The query has the
 // element type of the rows, except that it is f32 for f16 and packed rows. Packed rows are scored

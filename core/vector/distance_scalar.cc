@@ -15,6 +15,7 @@ namespace {
 constexpr size_t kLaneCount = 32;
 
 struct F32 {
+    static constexpr size_t bytes = 4;
     static float at(const uint8_t* row, size_t i) {
         float value;
         std::memcpy(&value, row + i * sizeof(value), sizeof(value));
@@ -22,6 +23,7 @@ struct F32 {
     }
 };
 struct F16 {
+    static constexpr size_t bytes = 2;
     static float at(const uint8_t* row, size_t i) {
         uint16_t half;
         std::memcpy(&half, row + i * sizeof(half), sizeof(half));
@@ -72,6 +74,8 @@ void score_floats(const void* query, const void* rows, size_t stride_bytes, size
     const auto* row = static_cast<const uint8_t*>(rows);
     for (size_t i = 0; i < count; ++i) {
         scores[i] = finish(sum_floats<Row, term>(from, row + i * stride_bytes, dim));
+        if (finish == root && (scores[i] < kEuclidMin || scores[i] > kEuclidMax))
+            scores[i] = wide_euclid(from, row + i * stride_bytes, Row::bytes, dim);
     }
 }
 
@@ -130,6 +134,17 @@ void score_byte_cosine(const void* query, const void* rows, size_t stride_bytes,
 }
 
 }  // namespace
+
+float wide_euclid(const uint8_t* query, const uint8_t* row, size_t element_bytes, size_t dim) {
+    const bool is_f32 = element_bytes == F32::bytes;
+    if (dim == 0 || (is_f32 && std::memcmp(query, row, dim * F32::bytes) == 0)) return 0;
+    double sum = 0;
+    for (size_t i = 0; i < dim; ++i) {
+        const double gap = double{F32::at(query, i)} - (is_f32 ? F32::at(row, i) : F16::at(row, i));
+        sum += gap * gap;
+    }
+    return static_cast<float>(std::sqrt(sum));
+}
 
 const KernelTable scalar_kernels = {
     {score_floats<F32, product, as_is>, score_floats<F32, product, as_is>,

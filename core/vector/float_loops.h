@@ -7,7 +7,9 @@
 // prefetches them anyway.
 #pragma once
 
-#include "core/vector/distance.h"
+#include <type_traits>
+
+#include "core/vector/kernels.h"
 
 #if defined(__clang__)
 #define GRAPE_UNROLL _Pragma("unroll")
@@ -109,6 +111,10 @@ void score_floats(const void* query, const void* rows, size_t stride_bytes, size
     const auto* row = static_cast<const uint8_t*>(rows);
     for (size_t i = 0; i < count; ++i) {
         scores[i] = sum_floats<Simd, Row, Measure>(from, row + i * stride_bytes, dim);
+        if constexpr (std::is_same_v<Measure, FloatEuclid>) {
+            if (scores[i] < kEuclidMin || scores[i] > kEuclidMax)
+                scores[i] = wide_euclid(from, row + i * stride_bytes, Row::bytes, dim);
+        }
     }
 }
 

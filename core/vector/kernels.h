@@ -16,6 +16,11 @@ inline constexpr int kDistanceCount = 4;
 // Index with datatype - 1 and distance - 1.
 using KernelTable = ScoreBlock[kDatatypeCount][kDistanceCount];
 
+// Outside this range, the squares of a Euclidean distance overflow, or lose digits as floats.
+inline constexpr float kEuclidMin = 0x1p-50f, kEuclidMax = 0x1p63f;
+// Computes such a distance with doubles. The row has floats of `element_bytes`.
+float wide_euclid(const uint8_t* query, const uint8_t* row, size_t element_bytes, size_t dim);
+
 extern const KernelTable scalar_kernels;
 extern const KernelTable sse41_kernels;
 extern const KernelTable avx2_kernels;
