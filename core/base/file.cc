@@ -274,6 +274,23 @@ Status link_file(const Path& from, const Path& to, FileFaults* faults) {
     return status_of(system::link(from.name(), to.name()), "link", to.text());
 }
 
+namespace {
+
+// The lock file is removed only when `to` exists, after which no rename needs it.
+Status rename_under_lock(const Path& from, const Path& to) {
+    const Path lock = to.parent() / (to.text().substr(to.text().rfind('/') + 1) + ".tmp.lock");
+    Result<File> file = File::open(lock, File::Mode::create, nullptr);
+    if (!file.ok()) file = File::open(lock, File::Mode::change, nullptr);
+    if (!file.ok()) return exists(to) ? Status::make_exists(to) : file.status();
+    static_cast<void>(file->lock(system::Lock::exclusive, {}, true));  // some have no locks either
+    const int error = exists(to) ? EEXIST : system::rename(from.name(), to.name());
+    file->close();
+    if (error == 0 || error == EEXIST) static_cast<void>(remove_file(lock, nullptr));
+    return error == EEXIST ? Status::make_exists(to) : status_of(error, "rename", to.text());
+}
+
+}  // namespace
+
 Status rename_to_new(const Path& from, const Path& to) {
     GRAPE_TRY(allow(nullptr, FileOperation::link, "rename", to));
     int error = system::rename_to_new(from.name(), to.name());
@@ -283,7 +300,7 @@ Status rename_to_new(const Path& from, const Path& to) {
         if (error == 0) return remove_file(from, nullptr);
         // Some file systems have no hard links, and Android forbids them.
         if (error == EPERM || error == EACCES || error == ENOSYS || error == EOPNOTSUPP)
-            error = exists(to) ? EEXIST : system::rename(from.name(), to.name());
+            return rename_under_lock(from, to);
     }
     return error == EEXIST ? Status::make_exists(to) : status_of(error, "rename", to.text());
 }
