@@ -101,6 +101,8 @@ elif is_slow_build
   hot_args = ['-O1']
 elif get_option('optimization') == '3' and not is_edge
   cold_args = ['-O1']
+  # On x86, gcc clears and copies structs with `rep stos` and `rep movs`, which start more slowly than a call.
+  add_project_arguments(cpp.get_supported_arguments('-mstringop-strategy=libcall'), language: 'cpp')
 endif
 version_args = ['-DGRAPE_VERSION="@0@"'.format(meson.project_version())]
 

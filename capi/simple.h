@@ -134,7 +134,7 @@ struct Flush {
 
 // Checks the name of a collection and copies it to `out`. `field` names the argument in errors.
 base::Status set_collection(const char* name, std::string_view field, std::string& out);
-base::Result<reply::Reply> execute(shared::Runner& runner, request::RequestBody body);
+base::Result<reply::Reply> execute(shared::Runner& runner, request::RequestBody&& body);
 base::Status check_alignment(const void* data, size_t alignment, std::string_view field);
 
 }  // namespace grape::capi

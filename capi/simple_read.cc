@@ -27,7 +27,7 @@ Status check_alignment(const void* data, size_t alignment, std::string_view fiel
     return Status::make_invalid(field, ": must be aligned to ", alignment, " bytes");
 }
 
-Result<reply::Reply> execute(shared::Runner& runner, request::RequestBody body) {
+Result<reply::Reply> execute(shared::Runner& runner, request::RequestBody&& body) {
     request::Request request{std::move(body), {}};
     return runner.execute(request);
 }
@@ -35,10 +35,12 @@ Result<reply::Reply> execute(shared::Runner& runner, request::RequestBody body) 
 namespace {
 
 // Runs the request and returns the body of the reply, which must have the type `Body`.
-template <typename Body>
-Result<Body> run(shared::Runner& runner, request::RequestBody request) {
-    GRAPE_ASSIGN(reply::Reply reply, execute(runner, std::move(request)));
-    auto* body = std::get_if<Body>(&reply.body);
+template <typename Body, typename Read>
+Result<Body> run(shared::Runner& runner, Read&& read) {
+    request::Request request{std::forward<Read>(read), {}};
+    Result<reply::Reply> reply = runner.execute(request);
+    if (!reply.ok()) return reply.status();
+    auto* body = std::get_if<Body>(&reply->body);
     if (GRAPE_NEVER(body == nullptr)) return Status::make_internal("unexpected reply type");
     return std::move(*body);
 }

@@ -84,7 +84,7 @@ Result<std::unique_ptr<Session>> Session::open(engine::OpenOptions options,
 }
 
 Status Session::run(Operation& operation, Stopper& stopper) {
-    GRAPE_TRY(stopper.check());
+    if (stopper.can_stop()) GRAPE_TRY(stopper.check());
     if (database() == nullptr) return run_elsewhere(operation, stopper);
     return run_here(operation, {}, stopper.can_stop() ? &stopper : nullptr);
 }

@@ -90,7 +90,8 @@ class Radix {
         std::vector<std::shared_ptr<const T>> leaves;
 
         size_t index(uint32_t slot) const {
-            return bit_count(present & ((uint64_t{1} << slot) - 1));
+            const uint64_t gaps = ~present & ((uint64_t{1} << slot) - 1);
+            return gaps == 0 ? slot : slot - bit_count(gaps);
         }
         bool has(uint32_t slot) const { return (present >> slot & 1) != 0; }
     };
@@ -106,7 +107,6 @@ class Radix {
         const uint32_t slot = slot_of(key, 0);
         return node->has(slot) ? &node->leaves[node->index(slot)] : nullptr;
     }
-
     static uint32_t slot_of(uint32_t key, uint32_t shift) { return key >> shift & (kSlots - 1); }
 
     // Copies `node` unless this writer created it.
