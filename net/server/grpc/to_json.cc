@@ -6,6 +6,7 @@
 #include <bit>
 #include <cfloat>
 #include <cmath>
+#include <deque>
 #include <optional>
 #include <utility>
 
@@ -76,7 +77,10 @@ JsonValue object_of_entries(JsonValue entries) {
 
 Status add_member(JsonValue& object, std::string_view name, JsonValue value) {
     if (object.find(name) != nullptr) return Status::make_invalid(name, ": is given twice");
-    if (object.members().empty()) object.members().reserve(4);
+    if (object.is(JsonKind::null)) {
+        object = JsonValue::make_object();
+        object.members().reserve(4);
+    }
     object.members().emplace_back(name, std::move(value));
     return {};
 }
@@ -88,7 +92,10 @@ class MessageReader {
     Result<JsonValue> read_message(const MessageForm& form, std::string_view bytes) {
         const size_t depth = ++depth_;
         if (depth > kMessageDepthMax) return Status::make_limit("is nested too deeply");
-        Slots slots(form.fields.size());
+        if (levels_.size() < depth) levels_.emplace_back();
+        Slots& slots = levels_[depth - 1];
+        slots.clear();
+        slots.resize(form.fields.size());
         while (!bytes.empty()) {
             const std::optional<WireField> wire = take_field(bytes);
             if (!wire) return damaged();
@@ -154,8 +161,10 @@ class MessageReader {
         GRAPE_TRY(spend(kContainerBytes + bytes.size()));
         std::vector<float> numbers(bytes.size() / sizeof(float));
         bytes.copy(reinterpret_cast<char*>(numbers.data()), bytes.size());
-        const auto is_wrong = [](float each) { return !(std::fabs(each) <= FLT_MAX); };
-        if (std::ranges::count_if(numbers, is_wrong) != 0) return finite_number(NAN);
+        int is_wrong = 0;  // without a branch, so that the compiler can vectorise the loop
+        for (const float each : numbers)
+            is_wrong |= static_cast<int>(!(std::fabs(each) <= FLT_MAX));
+        if (is_wrong != 0) return finite_number(NAN);
         return JsonValue::of_floats(std::move(numbers));
     }
 
@@ -213,7 +222,7 @@ class MessageReader {
     }
 
     Result<JsonValue> assemble(const MessageForm& form, Slots& slots) {
-        JsonValue object = JsonValue::make_object();
+        JsonValue object;  // many messages become a single value instead
         for (size_t i = 0; i < slots.size(); ++i) {
             const std::string_view name = form.fields[i].name;
             if (form.fields[i].has_default) GRAPE_TRY(fill_default(form.fields[i], slots[i]));
@@ -230,7 +239,8 @@ class MessageReader {
                 GRAPE_TRY(add_member(object, inner, std::move(value)));
             }
         }
-        if (!form.is_choice || !object.members().empty()) return object;
+        if (object.is(JsonKind::object)) return object;
+        if (!form.is_choice) return JsonValue::make_object();
         if (form.type->name() == "Value") return JsonValue();
         // A newer client may have sent a kind of condition that this server does not know.
         return Status::make_invalid("is empty, or of an unknown kind");
@@ -238,6 +248,7 @@ class MessageReader {
 
     uint64_t bytes_left_;
     size_t depth_ = 0;
+    std::deque<Slots> levels_;  // the messages of one depth share their memory
 };
 
 }  // namespace
