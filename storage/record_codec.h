@@ -127,6 +127,7 @@ std::string encode(const Settings& settings);
 base::Result<Settings> decode_settings(std::string_view bytes);
 
 struct KeyUse {
+    static constexpr uint64_t kNothingDeleted = UINT64_MAX;  // instead of a version
     uint64_t commit = 0;
     uint64_t version = 0;  // of the changed points; 0 if they are not all in one shard
     uint64_t expires_wall_ms = 0;

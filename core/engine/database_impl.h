@@ -96,18 +96,21 @@ class DatabaseImpl {
                                                  bool batch, const request::WriteOptions& options,
                                                  index::StopToken stop = {});
     base::Result<reply::WriteReply> write_catalogue(const request::RequestBody& body,
-                                                    const request::WriteOptions& options);
+                                                    const request::WriteOptions& options,
+                                                    index::StopToken stop = {});
     base::Result<reply::WriteReply> write_field_index(const request::RequestBody& body,
-                                                      const request::WriteOptions& options);
+                                                      const request::WriteOptions& options,
+                                                      index::StopToken stop);
     base::Result<reply::WriteReply> write_vector_name(const request::RequestBody& body,
-                                                      const request::WriteOptions& options);
+                                                      const request::WriteOptions& options,
+                                                      index::StopToken stop);
     base::Result<reply::WriteReply> confirm_collection(const request::CreateCollection& wanted);
     base::Status load_shard(const std::string& collection) const;
     void note_changed_settings(const std::string& collection);
     void note_graphs(uint32_t collection, const snapshot::ShardState& shard);
     void note_reads(const snapshot::Snapshot& snapshot, const request::RequestBody& body,
                     const reply::ReplyBody& reply);
-    base::Status cover_index(const std::string& collection);
+    base::Status cover_index(const std::string& collection, index::StopToken stop);
     base::Status delete_expired(const request::DeletePoints& points, const std::string& ttl_field);
     base::Status maintain(request::PauseBackground, index::StopToken stop);
     base::Status maintain(request::ResumeBackground, index::StopToken stop);

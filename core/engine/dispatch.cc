@@ -161,14 +161,14 @@ Result<reply::ReplyBody> DatabaseImpl::dispatch(const request::Request& request,
             return reply::ReplyBody(reply::WriteReply{
                 .commit = services_.snapshots.current()->commit(), .boolean_result = true});
         } else if constexpr (kIsOneOf<Body, request::CreateFieldIndex, request::DeleteFieldIndex>) {
-            return wrap(write_field_index(request.body, request.write));
+            return wrap(write_field_index(request.body, request.write, stop));
         } else if constexpr (kIsOneOf<Body, request::CreateVectorName, request::DeleteVectorName>) {
-            return wrap(write_vector_name(request.body, request.write));
+            return wrap(write_vector_name(request.body, request.write, stop));
         } else if constexpr (kKind == Kind::settings) {
             static_assert(kIsOneOf<Body, request::CreateCollection, request::UpdateCollection,
                                    request::DeleteCollection, request::RenameCollection,
                                    request::UpdateAliases>);
-            return wrap(write_catalogue(request.body, request.write));
+            return wrap(write_catalogue(request.body, request.write, stop));
         } else {
             static_assert(kIsOneOf<Body, request::BeginTransaction, request::CommitTransaction,
                                    request::RollbackTransaction, request::SetSavepoint,

@@ -122,7 +122,7 @@ Status DatabaseImpl::wait_for_readers(index::StopToken stop,
 Status DatabaseImpl::erase_deleted(index::StopToken stop) {
     GRAPE_TRY(commit_queue_->health());
     GRAPE_TRY(check_all_intact(*services_.snapshots.current()));
-    if (!options_.is_replica) GRAPE_TRY(expiry_->delete_all({}));
+    if (!options_.is_replica) GRAPE_TRY(expiry_->delete_all({}, stop));
     const uint64_t commit = services_.snapshots.current()->commit();
     GRAPE_TRY(wait_for_readers(stop, [&] { return services_.pins->min_pinned() >= commit; }));
     GRAPE_ASSIGN(const uint64_t last_log, end_log_file(services_, *commit_queue_));
@@ -142,7 +142,7 @@ Status DatabaseImpl::erase_deleted(index::StopToken stop) {
     // The compaction sees only the deletions that have left the store's log.
     GRAPE_TRY(
         wait_for_readers(stop, [&] { return narrow(logs, services_.store->unused_files()); }));
-    GRAPE_TRY(background_->compact_store({}));
+    GRAPE_TRY(background_->compact_store({}, stop));
     GRAPE_TRY(
         wait_for_readers(stop, [&] { return narrow(files, old_files(services_, last_log)); }));
     GRAPE_TRY(

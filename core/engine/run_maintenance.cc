@@ -85,12 +85,12 @@ Status DatabaseImpl::optimize(const std::string& collection, index::StopToken st
     }
     GRAPE_TRY(load(only));
     look_for_damaged_fields(*services_.snapshots.current(), only);
-    if (!options_.is_replica) GRAPE_TRY(expiry_->delete_all(only));
+    if (!options_.is_replica) GRAPE_TRY(expiry_->delete_all(only, stop));
     GRAPE_TRY(background_->drain(true, only, stop));
     GRAPE_TRY(build_indexes(only, stop));
     services_.snapshots.reclaim();
     // The database works without this step, so damage or a lack of resources is only logged.
-    Status compacted = background_->compact_store(only);
+    Status compacted = background_->compact_store(only, stop);
     if (compacted.code() != base::Code::corrupt && compacted.code() != base::Code::busy) {
         return compacted;
     }

@@ -91,6 +91,7 @@ Result<reply::WriteReply> DatabaseImpl::commit(commit::Change& change,
     reply.commit = change.commit;
     reply.version = change.version;
     reply.durability = durability;
+    reply.existed = change.existed;
     reply.repeated = change.repeated;
     return reply;
 }
@@ -153,13 +154,14 @@ Result<reply::WriteReply> DatabaseImpl::write_points(
 }
 
 Result<reply::WriteReply> DatabaseImpl::write_catalogue(const request::RequestBody& body,
-                                                        const request::WriteOptions& options) {
-    bool existed = true;
+                                                        const request::WriteOptions& options,
+                                                        index::StopToken stop) {
     std::vector<uint64_t> old_files;
     const auto* const updated = std::get_if<request::UpdateCollection>(&body);
     const auto* const renamed = std::get_if<request::RenameCollection>(&body);
     if (updated != nullptr && updated->ttl_field) GRAPE_TRY(load_shard(updated->collection));
     commit::Change change;
+    change.stop = stop;
     change.apply = [&](commit::StagedCommit& staged) -> Status {
         if (const auto* r = std::get_if<request::CreateCollection>(&body)) {
             GRAPE_TRY(write::apply_create(staged, *r));
@@ -172,7 +174,8 @@ Result<reply::WriteReply> DatabaseImpl::write_catalogue(const request::RequestBo
         if (const auto* r = std::get_if<request::UpdateAliases>(&body))
             return write::apply_aliases(staged, *r);
         if (renamed != nullptr) return write::apply_rename(staged, *renamed);
-        return write::apply_delete(staged, std::get<request::DeleteCollection>(body), &existed);
+        return write::apply_delete(staged, std::get<request::DeleteCollection>(body),
+                                   &change.existed);
     };
     const auto* const created = std::get_if<request::CreateCollection>(&body);
     change.adds_data =
@@ -188,9 +191,8 @@ Result<reply::WriteReply> DatabaseImpl::write_catalogue(const request::RequestBo
         if (updated == nullptr) return {};
         note_changed_settings(updated->collection);
         if (updated->change_feed_commits) commit::trim_whole_feed(services_, updated->collection);
-        return updated->ttl_field ? cover_index(updated->collection) : Status();
+        return updated->ttl_field ? cover_index(updated->collection, stop) : Status();
     });
-    reply.existed = existed;
     reply.boolean_result = true;
     return reply;
 }
@@ -217,28 +219,29 @@ void DatabaseImpl::note_changed_settings(const std::string& collection) {
 }
 
 Result<reply::WriteReply> DatabaseImpl::write_field_index(const request::RequestBody& body,
-                                                          const request::WriteOptions& options) {
-    bool existed = true;
+                                                          const request::WriteOptions& options,
+                                                          index::StopToken stop) {
     std::vector<uint64_t> old_files;
     const auto* const created = std::get_if<request::CreateFieldIndex>(&body);
     GRAPE_TRY(load_shard(created != nullptr
                              ? created->collection
                              : std::get<request::DeleteFieldIndex>(body).collection));
     commit::Change change;
+    change.stop = stop;
     change.apply = [&](commit::StagedCommit& staged) -> Status {
         if (const auto* r = std::get_if<request::CreateFieldIndex>(&body)) {
             return write::apply_create_field(staged, *r, &old_files);
         }
         return write::apply_delete_field(staged, std::get<request::DeleteFieldIndex>(body),
-                                         &existed, &old_files);
+                                         &change.existed, &old_files);
     };
     GRAPE_ASSIGN(reply::WriteReply reply, commit(change, options));
     for (const uint64_t file : old_files) services_.files->delete_when_unused(file);
-    // After a failure, filters read the payloads of the missing points until a flush adds them.
+    // After a failure or a stop, filters read the payloads of the missing points until a flush adds
+    // them.
     if (created != nullptr) {
-        finish_committed(services_.logger, [&] { return cover_index(created->collection); });
+        finish_committed(services_.logger, [&] { return cover_index(created->collection, stop); });
     }
-    reply.existed = existed;
     return reply;
 }
 
@@ -251,30 +254,33 @@ Status DatabaseImpl::load_shard(const std::string& collection) const {
 }
 
 Result<reply::WriteReply> DatabaseImpl::write_vector_name(const request::RequestBody& body,
-                                                          const request::WriteOptions& options) {
+                                                          const request::WriteOptions& options,
+                                                          index::StopToken stop) {
     const auto* const created = std::get_if<request::CreateVectorName>(&body);
     GRAPE_TRY(load_shard(created != nullptr
                              ? created->collection
                              : std::get<request::DeleteVectorName>(body).collection));
     std::optional<write::DeletedVector> deleted;
     commit::Change change;
+    change.stop = stop;
     change.apply = [&](commit::StagedCommit& staged) -> Status {
         if (created != nullptr) return write::apply_create_vector(staged, *created);
-        return write::apply_delete_vector(staged, std::get<request::DeleteVectorName>(body),
-                                          &deleted);
+        GRAPE_TRY(write::apply_delete_vector(staged, std::get<request::DeleteVectorName>(body),
+                                             &deleted));
+        change.existed = deleted.has_value();
+        return {};
     };
     GRAPE_ASSIGN(reply::WriteReply reply, commit(change, options));
     finish_committed(services_.logger, [&] {
         if (deleted) write::remove_deleted_vector(services_, *deleted);
         return Status();
     });
-    reply.existed = deleted || created != nullptr;
     return reply;
 }
 
 // Adds the points that existed before a payload index was created. The commit queue indexes them if
 // the collection is small; otherwise a compaction does.
-Status DatabaseImpl::cover_index(const std::string& collection) {
+Status DatabaseImpl::cover_index(const std::string& collection, index::StopToken stop) {
     bool is_covered = false;
     commit::Change change;
     change.is_commit = false;
@@ -286,7 +292,7 @@ Status DatabaseImpl::cover_index(const std::string& collection) {
     // If the collection was deleted meanwhile, there is nothing to index.
     if (covered.code() == base::Code::not_found) return {};
     GRAPE_TRY(covered);
-    return is_covered ? Status() : background_->cover_fields(collection);
+    return is_covered ? Status() : background_->cover_fields(collection, stop);
 }
 
 // Must not wait for background work, because the background thread calls it.

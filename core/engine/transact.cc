@@ -42,7 +42,7 @@ Result<reply::ReplyBody> DatabaseImpl::transact(const request::Request& request,
     if (request::kind_of(request.body) == request::Kind::points) {
         if (services_.is_read_only()) return commit_queue_->health();
         const bool batch = std::holds_alternative<request::BatchUpdate>(request.body);
-        GRAPE_TRY(transaction->write(point_operations(request.body), batch));
+        GRAPE_TRY(transaction->write(point_operations(request.body), batch, stop));
         reply::WriteReply reply;
         reply.pending = true;
         return reply::ReplyBody(reply);

@@ -11,6 +11,8 @@ import sys
 import grapedb
 import numpy as np
 import pytest
+from guest_test import wait_until
+from host_test import run_c
 from places_test import files_of, write_files
 
 
@@ -112,3 +114,77 @@ def test_a_stray_pointer_cannot_change_a_mapped_file(folder):
     maps = [line.split()[1] for line in lines if str(folder) in line]
     assert maps
     assert all(rights.startswith("r-") for rights in maps)
+
+
+def test_damage_to_the_last_commit_before_a_pause_is_noticed():
+    def damaged_copy_is_refused():
+        write_files("killed", {name: data.replace(b"the last", b"the lost") for name, data in files_of("db").items()})
+        try:
+            ids_in("killed")
+        except grapedb.CorruptError as error:
+            return "not an interrupted write" in str(error)
+        return False
+
+    with grapedb.open("db") as db:
+        add(db, 0, 1)
+        db.collection("c").upsert([1], np.ones((1, 64)), [{"text": "the last"}])
+        wait_until(damaged_copy_is_refused)
+
+
+def test_a_write_by_filter_does_without_a_damaged_index():
+    with grapedb.open("db", background=False) as db:
+        points = db.create_collection("c", dim=16)
+        points.create_index("name", "keyword")
+        points.upsert(range(9000), np.ones((9000, 16)), [{"name": f"{i:04} of the list"} for i in range(9000)])
+        db.flush()
+    files = files_of("db")
+    index = next(name for name, data in files.items() if name.parts[0] == "files" and b"of the list" in data)
+    for offset in range(4096, len(files[index]), len(files[index]) // 5):
+        write_files("db", files | {index: files[index][:offset] + b"damage" + files[index][offset + 6:]})
+        with grapedb.open("db", background=False) as db:
+            names = [f"{i:04} of the list" for i in range(0, 9000, 9)]
+            assert db.collection("c").delete({"must": [{"key": "name", "match": {"any": names}}]}).points == 1000
+
+
+def test_one_process_creates_the_database_on_a_system_without_atomic_renames(folder):
+    output = run_c(folder, r"""
+        #include <errno.h>
+        #include <string.h>
+        #include <sys/syscall.h>
+        #include <sys/wait.h>
+        #include <unistd.h>
+        int renameat2(int a, const char* from, int b, const char* to, unsigned flags) { errno = ENOSYS; return -1; }
+        int linkat(int a, const char* from, int b, const char* to, int flags) { errno = EPERM; return -1; }
+        int renameat(int a, const char* from, int b, const char* to) {
+            if (strstr(from, "GRAPE.tmp")) { puts("renames"); usleep(300000); }
+            return syscall(SYS_renameat2, a, from, b, to, 0);
+        }
+        int main(void) {
+            grape_db* db;
+            fork();
+            if (grape_open("db", NULL, &db, NULL) == GRAPE_OK) assert(grape_close(db, NULL) == GRAPE_OK);
+            wait(NULL);
+        }""")
+    assert output == "renames\n" and not list(pathlib.Path("db").glob("*.tmp*"))
+    grapedb.open("db", create=False).close()
+
+
+@pytest.mark.parametrize("exists", [True, False])
+def test_a_repeated_deletion_has_its_first_result(exists):
+    for is_first in (True, False):
+        with grapedb.open("db") as db:
+            if exists and is_first:
+                add(db, 0, 1)
+            assert db.delete_collection("c", idempotency_key="once") is exists
+
+
+@pytest.mark.parametrize("scale", [1e-30, 1e-23, 1e19, 1e30])
+@pytest.mark.parametrize("count", [50, 10_000])
+def test_extreme_euclidean_distances_differ(scale, count):
+    vectors = (np.random.default_rng(1).standard_normal((count, 4)) * scale).astype(np.float32)
+    with grapedb.open(":memory:") as db:
+        points = db.create_collection("c", dim=4, distance="euclid")
+        points.upsert(range(count), vectors)
+        db.optimize()
+        distances = np.linalg.norm(vectors.astype(float) - vectors[7], axis=1)
+        np.testing.assert_allclose([hit.score for hit in points.search(vectors[7], 3)], np.sort(distances)[:3], 1e-6)

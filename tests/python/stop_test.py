@@ -96,6 +96,28 @@ def test_writes_that_are_stopped_at_random_moments_are_whole_or_absent(both):
     assert db.verify()["problems"] == []
 
 
+def test_a_stopped_index_or_flush_is_completed_later(both):
+    db, handle = both
+    points, words = db.collection("c"), " ".join(f"word{i}" for i in range(100))
+    points.set_payload({}, {"text": words})
+    index = {"collection_name": "c", "field_name": "text", "field_schema": "text"}
+    assert any(Stop(timeout_ms=20).send(handle, {"create_field_index": index}) == 0 for _ in range(100))
+    assert Stop(timeout_ms=20).send(handle, {"flush": {}}) == CANCELLED
+    assert db.info()["background"]["flushes_done"] == db.info()["background"]["failures"] == 0
+    db.flush()
+    assert points.count({"must": [{"key": "text", "match": {"text": "word7"}}]}) == COUNT
+
+
+def test_a_transaction_continues_without_its_stopped_write(both):
+    db, handle = both
+    with db.transaction() as transaction:
+        transaction.collection("c").set_payload(1, {"a": 1})
+        change = {"collection_name": "c", "filter": {}, "payload": {"a": 1}}
+        request = {"set_payload": change, "transaction": transaction._open_id()}
+        assert Stop(timeout_ms=2).send(handle, request) == CANCELLED
+    assert db.collection("c").count(grapedb.Field("a") == 1) == 1
+
+
 @contextlib.contextmanager
 def during_build(db, action):
     thread = threading.Thread(target=lambda: wait_until(lambda: linked(db)) and action())

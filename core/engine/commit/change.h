@@ -28,6 +28,7 @@ struct Change {
     // shards.
     uint64_t version = 0;
     bool repeated = false;
+    bool existed = true;  // `apply` clears it if there was nothing to delete
 
   private:
     friend class CommitQueue;

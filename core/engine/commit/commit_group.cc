@@ -46,7 +46,8 @@ Status CommitGroup::use_key(Change& change, StagedCommit& staged) {
     GRAPE_ASSIGN(const std::optional<storage::KeyUse> used, find_key(change.idempotency_key));
     if (used) {
         change.commit = used->commit;
-        change.version = used->version;
+        change.existed = used->version != storage::KeyUse::kNothingDeleted;
+        change.version = change.existed ? used->version : 0;
         change.repeated = true;
         repeated_sync_ = repeated_sync_ || change.sync;
         return {};
@@ -100,7 +101,7 @@ void CommitGroup::take(Change& change, std::unique_ptr<StagedCommit> staged) {
     if (change.is_commit && !change.idempotency_key.empty()) {
         // The key is in the last batch of the commit, so an unfinished commit does not leave a key.
         const storage::KeyUse use{
-            commit, change.version,
+            commit, change.existed ? change.version : storage::KeyUse::kNothingDeleted,
             services_.clock->wall_ms() + base::limits::idempotency_key_age_ms_max};
         batch_.put(storage::idempotency_key(change.idempotency_key), storage::encode(use));
         used_keys_[change.idempotency_key] = use;

@@ -70,6 +70,7 @@ void Background::stop() {
 
 void Background::on_published(const commit::StagedCommit& staged) noexcept {
     services_.unflushed_bytes += staged.vector_bytes();
+    has_new_commit_ = true;
     deleted_rows_ += kRowsForTrim * staged.deleted_collections().size();
     for (const storage::ShardChange& each : staged.record().changes)
         deleted_rows_ += each.deleted.size();
@@ -204,7 +205,7 @@ bool Background::work() {
     mutex_.unlock();
     const Result<bool> done = base::catch_nomem([this]() -> Result<bool> {
         const bool extra = extra_work_ && extra_work_();
-        const base::MutexLock lock(work_mutex_);
+        const WorkTurn turn(work_mutex_);
         GRAPE_ASSIGN(const bool worked, unit());
         if (extra || worked || awaits_idle_) return extra || worked;
         has_timed_work_ = has_timed_work() || store_compaction_.awaits_room();
@@ -330,6 +331,7 @@ Status Background::compact(const CompactionPlan& plan) {
     ++(plan.merge() ? counts_.compactions_started : counts_.flushes_started);
     const Result<uint64_t> done = try_compact(plan);
     if (!done.ok()) {
+        GRAPE_TRY(plan.stop.check());
         set_aside(plan.collection, done.status());
         recount_unflushed();  // writers must not wait for its vectors
         return done.status();
@@ -349,6 +351,7 @@ Result<uint64_t> Background::try_compact(const CompactionPlan& plan) {
     Result<uint64_t> done =
         base::catch_nomem([&] { return run_compaction(services_, commit_queue_, plan); });
     note_replaced_files();
+    if (plan.stop.is_requested()) note(plan.collection);
     return done;
 }
 
@@ -422,7 +425,8 @@ Result<bool> Background::trim_records() {
 // Flushes each collection only once, even if more commits arrive meanwhile, so that the call ends
 // even under steady writing.
 Status Background::drain(bool everything, std::optional<uint32_t> only, index::StopToken stop) {
-    const base::MutexLock work(work_mutex_);
+    const WorkTurn turn(work_mutex_, stop);
+    GRAPE_TRY(turn.status());
     std::shared_ptr<const snapshot::Snapshot> snapshot = services_.snapshots.current();
     const uint64_t commit = snapshot->commit();
     std::vector<uint32_t> all;
@@ -436,7 +440,7 @@ Status Background::drain(bool everything, std::optional<uint32_t> only, index::S
     }
     for (const uint32_t number : all) {
         services_.snapshots.reclaim();
-        if (everything) GRAPE_TRY(rewrite_deleted(number));
+        if (everything) GRAPE_TRY(rewrite_deleted(number, stop));
         drain_collection(number, everything, stop);
         GRAPE_TRY(stop.check_now());
     }
@@ -456,17 +460,19 @@ void Background::drain_collection(uint32_t number, bool merge, index::StopToken 
         if (merge) plan = compaction_plan(services_.sizes, number, *shard);
         if (!plan.merge() && (flushed || !wants_flush(services_.sizes, *shard, true))) return;
         flushed = true;  // a compaction also flushes
+        plan.stop = stop;
         static_cast<void>(compact(plan));
     }
 }
 
 Status Background::flush_collection(uint32_t collection) {
-    const base::MutexLock work(work_mutex_);
+    const WorkTurn turn(work_mutex_);
     return compact({collection, {}});
 }
 
-Status Background::cover_fields(const std::string& name) {
-    const base::MutexLock work(work_mutex_);
+Status Background::cover_fields(const std::string& name, index::StopToken stop) {
+    const WorkTurn turn(work_mutex_, stop);
+    GRAPE_TRY(turn.status());
     const std::shared_ptr<const snapshot::Snapshot> snapshot = services_.snapshots.current();
     const Result<const snapshot::CollectionState*> found = snapshot->find(name);
     if (!found.ok()) return {};  // deleted meanwhile
@@ -474,7 +480,8 @@ Status Background::cover_fields(const std::string& name) {
     const bool covered =
         std::all_of(shard->fields.begin(), shard->fields.end(),
                     [](const snapshot::FieldSegments& field) { return field.covered_after == 0; });
-    return covered ? Status() : try_compact({(*found)->collection->number(), {}}).status();
+    return covered ? Status()
+                   : try_compact({(*found)->collection->number(), {}, false, stop}).status();
 }
 
 // Collects the garbage of commits up to `commit`, then makes deleted rows reusable and deletes

@@ -15,6 +15,7 @@
 #include "core/engine/maintenance/compaction.h"
 #include "core/engine/maintenance/garbage_collector.h"
 #include "core/engine/maintenance/store_compaction.h"
+#include "core/engine/maintenance/work_lock.h"
 
 namespace grape::engine::maintenance {
 
@@ -64,13 +65,13 @@ class Background final : public commit::CommitObserver {
     base::Status drain(bool everything, std::optional<uint32_t> only = {},
                        index::StopToken stop = {});
     // Removes deleted keys from the files of the store, or those of one collection.
-    base::Status compact_store(std::optional<uint32_t> only);
+    base::Status compact_store(std::optional<uint32_t> only, index::StopToken stop);
     // Completes payload indexes that do not contain the collection's older points yet.
-    base::Status cover_fields(const std::string& collection);
+    base::Status cover_fields(const std::string& collection, index::StopToken stop);
     // Flushes the collection, however small it is.
     base::Status flush_collection(uint32_t collection);
     // While this is locked, no unit of work runs.
-    base::Mutex& work_mutex() GRAPE_RETURN_CAPABILITY(work_mutex_) { return work_mutex_; }
+    WorkLock& work_mutex() GRAPE_RETURN_CAPABILITY(work_mutex_) { return work_mutex_; }
     // Sets a function that the background thread calls before each unit, without holding
     // `work_mutex_`. It returns false if it had nothing to do. Must be called before start().
     void set_extra_work(std::function<bool()> work) { extra_work_ = std::move(work); }
@@ -100,7 +101,7 @@ class Background final : public commit::CommitObserver {
     bool free_log(uint64_t files_max);
     base::Result<bool> return_space() GRAPE_REQUIRES(work_mutex_);
     base::Result<bool> is_log_mostly_unused() const;
-    base::Status rewrite_deleted(uint32_t number);
+    base::Status rewrite_deleted(uint32_t number, index::StopToken stop);
     // A failure sets the collection aside.
     base::Status compact(const CompactionPlan& plan);
     base::Result<uint64_t> try_compact(const CompactionPlan& plan);
@@ -126,9 +127,10 @@ class Background final : public commit::CommitObserver {
     storage::HeapTrimmer trimmer_;
     // Since the heap was last trimmed. A collection counts as many.
     std::atomic<uint64_t> deleted_rows_{0};
+    std::atomic<bool> has_new_commit_{false};  // since the database was last idle
     std::atomic<bool> has_timed_work_{true};
     base::Mutex admission_mutex_;    // locked before work_mutex_
-    base::Mutex work_mutex_;         // locked before mutex_
+    WorkLock work_mutex_;            // locked before mutex_
     std::atomic<uint64_t> rows_{0};  // in loaded shards; updated while there is much garbage
     std::atomic<bool> garbage_is_needed_{false};  // old snapshots still use the garbage
     std::atomic<uint64_t> failing_until_us_{0};

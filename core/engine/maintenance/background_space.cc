@@ -1,6 +1,7 @@
 // The part of Background that returns the space of deleted data (docs/design/0021).
 #include <set>
 
+#include "core/engine/commit/change_feed.h"
 #include "core/engine/maintenance/background.h"
 #include "core/engine/maintenance/compaction_choice.h"
 
@@ -47,6 +48,10 @@ Result<bool> Background::return_space() {
     const bool is_idle = now_us - seen_commit_us_ >= kQuietUs;
     awaits_idle_ = !is_idle;
     if (is_idle) {
+        // An empty write records in the store's log that the last commit was synced. Without it,
+        // damage to that commit would look like an interrupted write.
+        if (has_new_commit_.exchange(false))
+            static_cast<void>(services_.store->write({}, storage::Sync::no));
         GRAPE_ASSIGN(const bool is_wasteful, is_log_mostly_unused());
         if (is_wasteful && free_log(0)) return true;
     }
@@ -74,7 +79,7 @@ Result<bool> Background::is_log_mostly_unused() const {
 }
 
 // The plans are made once, so that the call ends even under steady deletions.
-Status Background::rewrite_deleted(uint32_t number) {
+Status Background::rewrite_deleted(uint32_t number, index::StopToken stop) {
     std::vector<CompactionPlan> plans;
     {
         const std::shared_ptr<const snapshot::Snapshot> snapshot = services_.snapshots.current();
@@ -82,18 +87,22 @@ Status Background::rewrite_deleted(uint32_t number) {
         const auto shard = found == nullptr ? nullptr : found->shard->loaded();
         if (shard == nullptr) return {};
         GRAPE_TRY(remove_stray_vectors(services_, *found->collection, *shard));
+        commit::trim_whole_feed(services_, found->collection->name());  // what a crash has left
         plans = plans_for_deleted_data(number, *shard);
     }
-    for (const CompactionPlan& plan : plans) {
+    for (CompactionPlan& plan : plans) {
+        GRAPE_TRY(stop.check_now());
+        plan.stop = stop;
         if (!rests(number)) static_cast<void>(compact(plan));
         services_.snapshots.reclaim();
     }
     return {};
 }
 
-Status Background::compact_store(std::optional<uint32_t> only) {
-    const base::MutexLock work(work_mutex_);
-    return store_compaction_.run(only);
+Status Background::compact_store(std::optional<uint32_t> only, index::StopToken stop) {
+    const WorkTurn turn(work_mutex_, stop);
+    GRAPE_TRY(turn.status());
+    return store_compaction_.run(only, stop);
 }
 
 }  // namespace grape::engine::maintenance

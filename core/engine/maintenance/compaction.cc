@@ -288,7 +288,7 @@ Result<uint64_t> run_compaction(snapshot::Services& services, commit::CommitQueu
         if (sealed.state == nullptr) return uint64_t{0};
         CompactionFiles files(services, sealed, plan);
         GRAPE_TRY(files.write());
-        FieldCompaction fields(services, sealed, plan.all_indexes);
+        FieldCompaction fields(services, sealed, plan);
         GRAPE_TRY(fields.write());
         Registration registration(services, commit_queue, sealed, files, fields);
         GRAPE_TRY(registration.run());

@@ -1,5 +1,6 @@
 #include "core/engine/maintenance/compaction_files.h"
 #include "core/engine/maintenance/gathered_vectors.h"
+#include "core/engine/maintenance/stoppable_writer.h"
 #include "core/index/sparse/sparse_writer.h"
 
 #include <algorithm>
@@ -116,8 +117,9 @@ Status CompactionFiles::write_vectors() {
     GRAPE_ASSIGN(const uint64_t number, services_.next_file_number());
     GRAPE_ASSIGN(const std::unique_ptr<storage::BlobWriter> out,
                  services_.blobs->create(number, storage::BlobKind::vectors, collection_.number()));
+    StoppableWriter stoppable(*out, plan_.stop);
     for (uint32_t vector = 0; vector < outputs_.size(); ++vector) {
-        GRAPE_TRY(write_section(*out, vector));
+        GRAPE_TRY(write_section(stoppable, vector));
     }
     GRAPE_ASSIGN(vectors_blob_, out->finish());
     new_files_.push_back(number);

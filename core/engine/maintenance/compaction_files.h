@@ -21,6 +21,7 @@ struct CompactionPlan {
     uint32_t collection = 0;
     std::vector<uint32_t> files;  // ids of segments in files to replace
     bool all_indexes = false;     // also replace all row files and payload indexes
+    index::StopToken stop = {};   // of the request that runs the compaction
     bool merge() const { return !files.empty() || all_indexes; }
 };
 

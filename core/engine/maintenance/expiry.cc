@@ -91,20 +91,23 @@ bool Expiry::delete_some() {
 }
 
 Status Expiry::delete_from(const std::shared_ptr<const snapshot::Collection>& collection,
-                           int64_t now_us) const {
+                           int64_t now_us, index::StopToken stop) const {
     for (bool more = true; more;) {
         GRAPE_ASSIGN(Expired expired, find(collection, now_us));
         more = !expired.is_complete;
-        while (!expired.ids.empty()) GRAPE_TRY(delete_next(expired));
+        while (!expired.ids.empty()) {
+            GRAPE_TRY(stop.check_now());
+            GRAPE_TRY(delete_next(expired));
+        }
     }
     return {};
 }
 
-Status Expiry::delete_all(std::optional<uint32_t> only) {
+Status Expiry::delete_all(std::optional<uint32_t> only, index::StopToken stop) {
     const int64_t until_us = now_us();
     for (const auto& collection : collections()) {
         if (only && *only != collection->number()) continue;
-        const Status deleted = delete_from(collection, until_us);
+        const Status deleted = delete_from(collection, until_us, stop);
         const bool goes_on = deleted.ok() || deleted.code() == base::Code::not_found ||
                              (!only && deleted.code() == base::Code::corrupt);
         if (!goes_on) return deleted;

@@ -28,7 +28,7 @@ class Expiry {
     bool delete_some();
     // Deletes all points that have expired by now. `only`: in this collection. Without it, damaged
     // collections are left out.
-    base::Status delete_all(std::optional<uint32_t> only = {});
+    base::Status delete_all(std::optional<uint32_t> only = {}, index::StopToken stop = {});
 
   private:
     // Expired points of a collection that are not deleted yet.
@@ -43,7 +43,7 @@ class Expiry {
     // Deletes some of the points in one commit and removes them from `expired`.
     base::Status delete_next(Expired& expired) const;
     base::Status delete_from(const std::shared_ptr<const snapshot::Collection>& collection,
-                             int64_t now_us) const;
+                             int64_t now_us, index::StopToken stop) const;
     std::vector<std::shared_ptr<const snapshot::Collection>> collections() const;
     void log_failure(const snapshot::Collection& collection, const base::Status& failure) const;
     int64_t now_us() const;

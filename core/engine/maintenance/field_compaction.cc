@@ -5,6 +5,7 @@
 
 #include "core/engine/commit/segment_records.h"
 #include "core/engine/maintenance/compaction_choice.h"
+#include "core/engine/maintenance/stoppable_writer.h"
 #include "core/engine/snapshot/payload_index.h"
 #include "core/engine/snapshot/shard_snapshot.h"
 
@@ -62,7 +63,8 @@ bool FieldCompaction::choose(const snapshot::FieldSegments& field, Output& out) 
     out.from_payloads = field.is_damaged() ? field.flushed_until() : field.covered_after;
     const bool merges_all =
         !field.files.empty() &&
-        (merges_all_ || has_many_outdated_entries(services_.sizes, *sealed_.state, field, entries));
+        (plan_.all_indexes ||
+         has_many_outdated_entries(services_.sizes, *sealed_.state, field, entries));
     if (entries == 0 && out.from_payloads == 0 && !merges_all) return false;
     out.before = &field;
     out.kept_segments = out.from_payloads == 0 && !merges_all ? field.files.size() : 0;
@@ -103,7 +105,7 @@ Status FieldCompaction::add_uncovered(const Output& output, snapshot::FieldSegme
     const snapshot::Collection::Field* schema =
         sealed_.collection->field_of_number(output.before->number);
     if (schema == nullptr) return Status::make_internal("a payload index has no schema");
-    const snapshot::ShardSnapshot shard(services_, *sealed_.collection, *sealed_.state);
+    const snapshot::ShardSnapshot shard(services_, *sealed_.collection, *sealed_.state, plan_.stop);
     return snapshot::index_payloads(*schema, {0, output.from_payloads}, shard, services_.logger,
                                     out);
 }
@@ -165,7 +167,8 @@ Status FieldCompaction::try_write() {
     GRAPE_ASSIGN(
         const std::unique_ptr<storage::BlobWriter> out,
         services_.blobs->create(number, storage::BlobKind::fields, sealed_.collection->number()));
-    for (Output& output : outputs_) GRAPE_TRY(write_one(*out, output));
+    StoppableWriter stoppable(*out, plan_.stop);
+    for (Output& output : outputs_) GRAPE_TRY(write_one(stoppable, output));
     GRAPE_ASSIGN(const storage::BlobIdentity blob, out->finish());
     file_ = number;
     return open_segments(blob);

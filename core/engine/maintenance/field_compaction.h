@@ -21,9 +21,9 @@ namespace grape::engine::maintenance {
 
 class FieldCompaction {
   public:
-    // `merges_all`: replaces all segments, so that no outdated entry remains.
-    FieldCompaction(snapshot::Services& services, const SealedShard& sealed, bool merges_all)
-        : services_(services), sealed_(sealed), merges_all_(merges_all) {}
+    FieldCompaction(snapshot::Services& services, const SealedShard& sealed,
+                    const CompactionPlan& plan)
+        : services_(services), sealed_(sealed), plan_(plan) {}
     ~FieldCompaction();
     FieldCompaction(const FieldCompaction&) = delete;
     FieldCompaction& operator=(const FieldCompaction&) = delete;
@@ -58,7 +58,7 @@ class FieldCompaction {
 
     snapshot::Services& services_;
     const SealedShard& sealed_;
-    const bool merges_all_;
+    const CompactionPlan& plan_;
     std::vector<Output> outputs_;
     uint64_t file_ = 0;  // 0: nothing was written
     bool handed_over_ = false;

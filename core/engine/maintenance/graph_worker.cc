@@ -260,7 +260,7 @@ Status GraphWorker::update(GraphPlan plan, uint64_t percent, const std::function
 }
 
 Status GraphWorker::clean(uint32_t collection, Cleaning cleaning) {
-    const base::MutexLock work(background_.work_mutex());
+    const WorkTurn turn(background_.work_mutex());
     return delete_unused_indexes(services_, commit_queue_, collection, cleaning);
 }
 

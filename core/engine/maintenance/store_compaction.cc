@@ -94,14 +94,16 @@ Result<bool> StoreCompaction::continue_pass(bool is_idle) {
     return true;
 }
 
-Status StoreCompaction::run_range(std::string first, const std::string& end) {
+Status StoreCompaction::run_range(std::string first, const std::string& end,
+                                  index::StopToken stop) {
     for (std::optional<std::string> next = std::move(first); next;) {
+        GRAPE_TRY(stop.check_now());
         GRAPE_ASSIGN(next, services_.store->compact(*next, end, 0));
     }
     return {};
 }
 
-Status StoreCompaction::run(std::optional<uint32_t> collection) {
+Status StoreCompaction::run(std::optional<uint32_t> collection, index::StopToken stop) {
     if (services_.is_in_memory) return {};
     GRAPE_TRY(record_removed_bytes());
     const uint64_t removed = services_.removed_bytes;
@@ -109,11 +111,11 @@ Status StoreCompaction::run(std::optional<uint32_t> collection) {
     if (collection) {
         for (const storage::Tree tree : storage::kDataTrees) {
             const std::string prefix = storage::shard_prefix(tree, {*collection, 0});
-            GRAPE_TRY(run_range(prefix, storage::end_of_prefix(prefix)));
+            GRAPE_TRY(run_range(prefix, storage::end_of_prefix(prefix), stop));
         }
         return {};
     }
-    GRAPE_TRY(run_range("", ""));
+    GRAPE_TRY(run_range("", "", stop));
     services_.removed_bytes -= removed;
     next_key_.reset();
     store_bytes_ = retry_bytes_ = 0;

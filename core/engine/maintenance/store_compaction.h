@@ -11,6 +11,7 @@
 #include <string>
 
 #include "core/engine/snapshot/services.h"
+#include "core/index/stop_token.h"
 
 namespace grape::engine::maintenance {
 
@@ -22,14 +23,14 @@ class StoreCompaction {
     // while a slice is rewritten, so more garbage is allowed unless the database `is_idle`.
     base::Result<bool> step(bool is_idle);
     // Removes all deleted and overwritten entries from the tables, or those of one collection.
-    base::Status run(std::optional<uint32_t> collection);
+    base::Status run(std::optional<uint32_t> collection, index::StopToken stop = {});
     bool awaits_room() const { return retry_us_ != 0; }
 
   private:
     base::Result<bool> continue_pass(bool is_idle);
     base::Status record_removed_bytes();
     base::Result<bool> is_due(bool is_idle);
-    base::Status run_range(std::string first, const std::string& end);
+    base::Status run_range(std::string first, const std::string& end, index::StopToken stop);
 
     snapshot::Services& services_;
     std::optional<uint64_t> recorded_bytes_;  // absent until the store has been read

@@ -104,7 +104,8 @@ Status Transaction::rebuild() {
     return {};
 }
 
-Status Transaction::write(const std::vector<write::OperationRef>& operations, bool batch) {
+Status Transaction::write(const std::vector<write::OperationRef>& operations, bool batch,
+                          index::StopToken stop) {
     if (options_.read_only) {
         return Status::make_invalid("transaction: ", options_.id, " is read-only");
     }
@@ -136,7 +137,10 @@ Status Transaction::write(const std::vector<write::OperationRef>& operations, bo
     // request rebuilds the private staged commit from `operations_`.
     std::unique_ptr<commit::StagedCommit> staged = std::move(staged_);
     const uint64_t changed_before = staged->changed_points();
-    if (const Status applied = apply(*staged, taken, batch); !applied.ok()) {
+    staged->set_stop(stop);
+    Status applied = apply(*staged, taken, batch);
+    staged->set_stop({});
+    if (!applied.ok()) {
         if (is_intact_after(applied, *staged, changed_before)) staged_ = std::move(staged);
         return applied;
     }

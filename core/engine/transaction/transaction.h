@@ -48,7 +48,8 @@ class Transaction {
 
     // Buffers all of the operations or none. With `batch`, error messages contain the index of the
     // operation.
-    base::Status write(const std::vector<write::OperationRef>& operations, bool batch);
+    base::Status write(const std::vector<write::OperationRef>& operations, bool batch,
+                       index::StopToken stop = {});
     // The snapshot with the transaction's own writes. Valid until the next call that changes the
     // transaction.
     base::Result<const snapshot::Snapshot*> read_snapshot();
