@@ -22,10 +22,21 @@ export function parse(text: string): unknown {
 
 /** Prevents a stack overflow if a value contains itself. The library allows less. */
 const DEPTH_MAX = 500;
+/** JSON loses their content even if they have members, such as the `code` of an error. */
+const OPAQUE = new Set(['Error', 'RegExp', 'ArrayBuffer', 'SharedArrayBuffer', 'DataView', 'Blob', 'File']);
 
 function refuse(name: string, what: unknown): never {
   throw new GrapeError('GRAPE_E_INVALID', `${name}: ${String(what)} cannot be converted to JSON`,
                        undefined, 'wrong_type', name);
+}
+
+/** Refuses objects whose content is not in their members. Unlike classes, tags are the same in all realms. */
+function checkKind(value: object, name: string, hasMembers: boolean): void {
+  const tag = Object.prototype.toString.call(value);
+  if (tag === '[object Object]' || tag === '[object Boolean]') return;
+  if (tag === '[object Number]') return check(Number(value), name, 0);
+  const kind = tag.slice('[object '.length, -1);
+  if (!hasMembers || value instanceof Error || OPAQUE.has(kind)) refuse(name, kind);
 }
 
 /** Refuses values that JSON.stringify() would replace by null or {}. `name` is their member. */
@@ -39,11 +50,16 @@ function check(value: any, name: string, depth: number): void {
     if (json !== value) return check(json, name, depth + 1);
   }
   if (Array.isArray(value)) {
-    for (const each of value) check(each, name, depth + 1);
+    for (const each of value) {
+      if (typeof each === 'symbol' || (typeof each === 'function' && !each.toJSON)) refuse(name, `a ${typeof each}`);
+      check(each, name, depth + 1);
+    }
   } else if (value[Symbol.iterator] || value[Symbol.asyncIterator] || typeof value.then === 'function') {
     refuse(name, value[Symbol.toStringTag] ?? 'the object');
   } else {
-    for (const key of Object.keys(value)) check(value[key], key, depth + 1);
+    const keys = Object.keys(value);
+    checkKind(value, name, keys.length > 0);
+    for (const key of keys) check(value[key], key, depth + 1);
   }
 }
 

@@ -280,6 +280,24 @@ test('values that JSON would lose are refused', async () => {
   await db.close();
 });
 
+test('objects whose content is not in their members are refused', async () => {
+  const { db, words } = await openWords();
+  for (const x of [new ArrayBuffer(3), new SharedArrayBuffer(3), new DataView(new ArrayBuffer(3)), /a/, new Error('a'),
+                   Object.assign(new TypeError('a'), { code: 1 }), new DOMException('a'), new Blob(['a']), new WeakMap(),
+                   new WeakRef(db), new Response('a'), new Intl.Collator(), Object(NaN), Object(1n), [() => 1], [Symbol()]]) {
+    await assert.rejects(words.setPayload(1, { x }), { reason: 'wrong_type', field: 'x' });
+    await assert.rejects(words.upsert([{ id: 1, vector: [1, 1], payload: x }]), { reason: 'wrong_type' });
+  }
+  class Empty {}
+  class Tree { age = 1; grow = () => this.age++; }
+  class Tagged extends Tree { [Symbol.toStringTag] = 'Tagged'; }
+  const x = [new Empty(), new Tree(), new Tagged(), Object.create(null), Object(1), Object(false), new Date(0),
+             Object.assign(new Error('a'), { toJSON: () => 'a' })];
+  await words.setPayload(1, { x });
+  assert.deepEqual((await words.get(1)).payload.x, JSON.parse(JSON.stringify(x)));
+  await db.close();
+});
+
 test('filters in writes', async () => {
   const { db, words } = await openWords();
   const table = JSON.parse(readFileSync(join(here, '../../filters_in_writes.json'), 'utf8'));
