@@ -13,39 +13,54 @@
 namespace grape::node {
 namespace {
 
-// A call of the library on a thread of Node's pool.
-struct Work {
-    double job;
-    std::function<void(grape_error*)> call;
+// How a call on a thread of the pool has ended.
+struct Outcome : Task {
+    void run(napi_env env) override {
+        MainThread& main = MainThread::of(env);
+        main.end_request(env);
+        const bool has_failed = error.status < 0;
+        const napi_value arguments[] = {make_number(env, job),
+                                        has_failed ? make_failure(env, error) : make_undefined(env),
+                                        has_failed ? make_undefined(env) : result(env)};
+        main.call(env, Event::DONE, std::size(arguments), arguments);
+    }
+    double job = 0;
     std::function<napi_value(napi_env)> result;
-    napi_async_work handle = nullptr;
     grape_error error = GRAPE_ERROR_INIT;
 };
 
+struct Job {
+    double number;
+    const grape_db* db = nullptr;
+    Lane lane = Lane::PLAIN;
+    const grape_stop* stop = nullptr;
+};
+
 // Runs `call` on another thread, then reports `result` or the error.
-napi_value start(napi_env env, double job, std::function<void(grape_error*)> call,
+napi_value start(napi_env env, const Job& job, std::function<void(grape_error*)> call,
                  std::function<napi_value(napi_env)> result = make_undefined) {
-    auto work = std::make_unique<Work>(Work{job, std::move(call), std::move(result)});
-    const auto execute = [](napi_env, void* data) {
-        auto* const self = static_cast<Work*>(data);
-        self->call(&self->error);
+    MainThread& main = MainThread::of(env);
+    auto outcome = std::make_unique<Outcome>();
+    outcome->job = job.number;
+    outcome->result = std::move(result);
+    auto run = [&main, call = std::move(call), own = outcome.get()](bool is_withdrawn) {
+        if (is_withdrawn) {
+            own->error.status = GRAPE_E_CANCELLED;
+        } else {
+            call(&own->error);
+        }
+        main.post(std::unique_ptr<Task>(own));
     };
-    const auto complete = [](napi_env own_env, napi_status status, void* data) {
-        const std::unique_ptr<Work> self(static_cast<Work*>(data));
-        napi_delete_async_work(own_env, self->handle);
-        if (status != napi_ok) return;  // the environment is ending
-        const bool has_failed = self->error.status < 0;
-        const napi_value arguments[] = {
-            make_number(own_env, self->job),
-            has_failed ? make_failure(own_env, self->error) : make_undefined(own_env),
-            has_failed ? make_undefined(own_env) : self->result(own_env)};
-        MainThread::of(own_env).call(own_env, Event::DONE, std::size(arguments), arguments);
-    };
-    napi_create_async_work(env, nullptr, make_text(env, "grapedb", 7), execute, complete,
-                           work.get(), &work->handle);
-    napi_queue_async_work(env, work->handle);
-    (void)work.release();  // complete() owns it now
+    main.pool().add(job.lane, {job.db, job.stop, std::move(run)});
+    (void)outcome.release();  // run() owns it now
+    main.begin_request(env);
     return nullptr;
+}
+
+// Whether a JSON body may have texts for an embedder. Escapes can hide the letters of a name.
+bool may_have_texts(const std::string& body) {
+    const auto has = [&](const char* part) { return body.find(part) != std::string::npos; };
+    return (has("\"text\"") && has("\"model\"")) || has("\\u006") || has("\\u007");
 }
 
 struct LogMessage : Task {
@@ -108,8 +123,10 @@ napi_value make_abort(napi_env env, const std::shared_ptr<grape_stop>& stop) {
     using Owner = std::shared_ptr<grape_stop>;
     const auto call = [](napi_env own_env, napi_callback_info info) -> napi_value {
         void* token = nullptr;
-        if (napi_get_cb_info(own_env, info, nullptr, nullptr, nullptr, &token) == napi_ok)
-            grape_request_stop(static_cast<grape_stop*>(token));
+        if (napi_get_cb_info(own_env, info, nullptr, nullptr, nullptr, &token) != napi_ok)
+            return nullptr;
+        grape_request_stop(static_cast<grape_stop*>(token));
+        MainThread::of(own_env).pool().withdraw(static_cast<grape_stop*>(token));
         return nullptr;
     };
     const auto release = [](napi_env, void* owner, void*) { delete static_cast<Owner*>(owner); };
@@ -144,7 +161,7 @@ napi_value open(napi_env env, napi_callback_info info) {
     options.log_ctx_free = [](void* ctx) { delete static_cast<Logger*>(ctx); };
     const auto db = std::make_shared<grape_db*>(nullptr);
     return start(
-        env, job,
+        env, {job},
         [=](grape_error* error) mutable {
             if (key) options.key = key->c_str();
             if (grape_open(path.c_str(), &options, db.get(), error) == GRAPE_OK) main->add(*db);
@@ -162,7 +179,8 @@ napi_value close(napi_env env, napi_callback_info info) {
     grape_db* const db = arguments.db(1);
     if (!arguments.is_valid()) return nullptr;
     MainThread* const main = &MainThread::of(env);
-    return start(env, job, [=](grape_error* error) {
+    return start(env, {job, nullptr, Lane::CLOSING}, [=](grape_error* error) {
+        main->pool().await_start(db);
         grape_close(db, error);
         main->remove(db);
     });
@@ -177,7 +195,7 @@ napi_value backup(napi_env env, napi_callback_info info) {
     const std::optional<std::string> key = arguments.optional_text(4);
     if (!arguments.is_valid()) return nullptr;
     MainThread* const main = &MainThread::of(env);
-    return start(env, job, [=](grape_error* error) {
+    return start(env, {job, db}, [=](grape_error* error) {
         Backup self{main, job};
         grape_backup_options options = GRAPE_BACKUP_OPTIONS_INIT;
         options.collection = collection.empty() ? nullptr : collection.c_str();
@@ -195,7 +213,7 @@ napi_value health(napi_env env, napi_callback_info info) {
     if (!arguments.is_valid()) return nullptr;
     const auto json = std::make_shared<std::string>();
     return start(
-        env, job,
+        env, {job, db},
         [=](grape_error* error) {
             grape_buffer report = GRAPE_BUFFER_INIT;
             const grape_status status = grape_health(db, nullptr, &report, error);
@@ -210,7 +228,8 @@ napi_value release_memory(napi_env env, napi_callback_info info) {
     const double job = arguments.number(0);
     grape_db* const db = arguments.db(1);
     if (!arguments.is_valid()) return nullptr;
-    return start(env, job, [=](grape_error* error) { (void)!grape_release_memory(db, error); });
+    return start(env, {job, db},
+                 [=](grape_error* error) { (void)!grape_release_memory(db, error); });
 }
 
 napi_value rest(napi_env env, napi_callback_info info) {
@@ -228,7 +247,7 @@ napi_value rest(napi_env env, napi_callback_info info) {
     const auto stop = std::make_shared<grape_stop>(grape_stop GRAPE_STOP_INIT);
     const napi_value abort = make_abort(env, stop);
     start(
-        env, job,
+        env, {job, db, may_have_texts(body) ? Lane::TEXTS : Lane::PLAIN, stop.get()},
         [=](grape_error* error) {
             grape_buffer reply = GRAPE_BUFFER_INIT;
             grape_set_stop(stop.get());

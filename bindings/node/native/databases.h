@@ -1,4 +1,4 @@
-// Calls that wait, and therefore run on Node's thread pool.
+// Calls that wait, and therefore run on the threads of pool.h.
 #pragma once
 
 #include <node_api.h>

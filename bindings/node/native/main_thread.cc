@@ -1,7 +1,5 @@
 #include "main_thread.h"
 
-#include <chrono>
-#include <new>
 #include <utility>
 
 namespace grape::node {
@@ -12,20 +10,6 @@ void run_task(napi_env env, napi_value, void*, void* data) {
     const std::unique_ptr<Task> task(static_cast<Task*>(data));
     if (env != nullptr) task->run(env);
 }
-
-// A terminated worker waits for its jobs in Node's pool before it runs cleanup hooks, and emits no
-// event. It still runs tasks, which can notice that calls of JavaScript fail.
-struct TerminationCheck : Task {
-    static constexpr std::chrono::milliseconds INTERVAL{100};
-
-    void run(napi_env env) override {
-        const auto nothing = [](napi_env, napi_callback_info) -> napi_value { return nullptr; };
-        napi_value function = nullptr;
-        if (napi_create_function(env, nullptr, 0, nothing, nullptr, &function) != napi_ok ||
-            napi_call_function(env, function, function, 0, nullptr, nullptr) != napi_ok)
-            MainThread::of(env).stop();
-    }
-};
 
 }  // namespace
 
@@ -88,12 +72,7 @@ grape_status MainThread::ask(std::unique_ptr<Question> question, Answer answer) 
     lock.unlock();
     post(std::move(question));
     lock.lock();
-    const auto is_over = [&] { return waiting.is_answered || has_ended_; };
-    while (!answered_.wait_for(lock, TerminationCheck::INTERVAL, is_over)) {
-        // An exception would leave `waiting` in the map.
-        std::unique_ptr<Task> check(new (std::nothrow) TerminationCheck);
-        if (check != nullptr) post(std::move(check));
-    }
+    answered_.wait(lock, [&] { return waiting.is_answered || has_ended_; });
     waiting_.erase(number);
     return waiting.status;
 }
@@ -108,9 +87,12 @@ void MainThread::answer(napi_env env, uint32_t number, napi_value value) {
 }
 
 void MainThread::stop() {
-    const std::lock_guard lock(mutex_);
-    has_ended_ = true;
+    {
+        const std::lock_guard lock(mutex_);
+        has_ended_ = true;
+    }
     answered_.notify_all();
+    pool_.finish();
 }
 
 void MainThread::give_up(uint32_t number) {
@@ -147,14 +129,8 @@ void MainThread::remove(grape_db* db) {
 // this waits for them.
 void MainThread::end(void* data) {
     auto* const self = static_cast<MainThread*>(data);
-    std::set<grape_db*> databases;
-    {
-        const std::lock_guard lock(self->mutex_);
-        self->has_ended_ = true;
-        databases.swap(self->databases_);
-    }
-    self->answered_.notify_all();
-    for (grape_db* db : databases) grape_close(db, nullptr);
+    self->stop();
+    for (grape_db* db : self->databases_) grape_close(db, nullptr);
 }
 
 }  // namespace grape::node

@@ -13,6 +13,7 @@
 #include <set>
 
 #include "grape/grape.h"
+#include "pool.h"
 
 namespace grape::node {
 
@@ -73,8 +74,10 @@ class MainThread {
     grape_status ask(std::unique_ptr<Question> question, Answer answer);
     void answer(napi_env env, uint32_t number, napi_value value);
 
-    // Cancels all current and later questions, because the environment is ending.
+    // Cancels all current and later questions and finishes the pool: the environment is ending.
     void stop();
+
+    Pool& pool() { return pool_; }
 
     // While requests are running, the environment must not end.
     void begin_request(napi_env env);
@@ -98,6 +101,7 @@ class MainThread {
     napi_threadsafe_function queue_ = nullptr;
     napi_ref events_[static_cast<size_t>(Event::COUNT)] = {};
     uint32_t requests_ = 0;  // running now
+    Pool pool_;
 
     std::mutex mutex_;  // guards the members below
     std::condition_variable answered_;

@@ -4,7 +4,8 @@ project('grape-node', 'cpp', default_options: ['cpp_std=c++20', 'unity=on', 'uni
 
 grape = subproject('grape')
 shared_module('grapedb',
-  'arguments.cc', 'databases.cc', 'embedders.cc', 'main_thread.cc', 'module.cc', 'points.cc', 'requests.cc', 'search.cc',
+  'arguments.cc', 'databases.cc', 'embedders.cc', 'main_thread.cc', 'module.cc', 'points.cc', 'pool.cc',
+  'requests.cc', 'search.cc',
   name_prefix: '', name_suffix: 'node',
   cpp_args: ['-DNAPI_VERSION=8', '-isystem' + get_option('node_headers')],
   dependencies: [grape.get_variable('grape_inside_dep'), grape.get_variable('schema_dep')],

@@ -7,5 +7,5 @@ import type { Native } from './native.js';
 export const native = require('./grapedb.node') as Native;
 native.embedding = new AsyncLocalStorage<number>();
 
-// Node waits for its thread pool at exit, so those threads must not wait for answers.
+// process.exit() runs no cleanup hooks, and would cut off calls such as close().
 process.on('exit', () => native.stop());

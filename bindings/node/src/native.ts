@@ -41,7 +41,7 @@ export interface Native {
   version: string;
   setup(events: Events): void;
   answer(question: number, value: unknown): void;
-  /** Cancels all current and later questions. */
+  /** Cancels all current and later questions, and waits for the addon's threads. */
   stop(): void;
   /** Returns a Handle. The job is also the number of the connection for `embed` and `log`. */
   open(job: number, path: string, flags: number, durability: number, groupDelayMs: number,

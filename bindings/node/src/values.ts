@@ -90,7 +90,7 @@ export type Durability = 'full' | 'none' | { group: number };
 
 /** Options of all methods. */
 export interface CallOptions {
-  /** Cancels the call, unless it is a running write. */
+  /** Cancels the call. A write rejects with the signal's reason only if it has changed nothing. */
   signal?: AbortSignal;
 }
 

@@ -1,4 +1,5 @@
-// Closes databases and terminates workers while embedders run. Each test has its own process, which could hang.
+// Makes calls, closes databases and terminates workers while embedders run.
+// Each test has its own process, which could hang.
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
 import { test } from 'node:test';
@@ -41,9 +42,52 @@ test('close() waits for a write with a slow embedder', () => run(`
   const started = new Promise((resolve) => embed(() => { void db.close(); resolve(); return sleep(1200); }));
   await Promise.all([words.upsert(points), started.then(() => db.close())])`));
 
+test('rest() calls in an embedder delay nothing else, and have a limited number of threads', () => run(`
+  const threads = async () => (await require('node:fs/promises').readdir('/proc/self/task')).length;
+  const before = await threads();
+  let release;
+  const released = new Promise((resolve) => { release = resolve; });
+  embed(() => released);
+  const calls = Array.from({ length: 200 }, rest);
+  assert.ok(await threads() < before + 80);
+  assert.equal((await db.rest('GET', '/collections'))[0], 200);
+  await db.health();
+  await (await open(':memory:')).close();
+  await assert.rejects(db.rest('PUT', '/collections/words/points', JSON.stringify({ points }), AbortSignal.timeout(1)),
+                       { name: 'TimeoutError' });
+  release();
+  for (const [status] of await Promise.all(calls)) assert.equal(status, 200)`));
+
+test('close() calls that wait for embedders delay nothing else', () => run(`
+  const releases = [], calls = [];
+  for (let i = 0; i < 6; i++) {
+    const other = await open(':memory:');
+    const own = await other.createCollection('words', { vectors: { size: 2, distance: 'Dot' } });
+    releases.push(await new Promise((resolve) => {
+      other.registerEmbedder('model', () => new Promise(resolve));
+      calls.push(own.upsert(points));
+    }));
+    calls.push(other.close());
+  }
+  await require('node:fs/promises').stat('.');
+  await db.close();
+  for (const release of releases) release([[1, 1]]);
+  await Promise.all(calls)`));
+
+test('close() does not overtake a queue of rest() calls', () => run(`
+  embed(() => sleep(50));
+  const calls = Promise.allSettled(Array.from({ length: 200 }, rest));
+  await db.close();
+  assert.equal((await calls)[100].value[0], 200)`));
+
+test('a process can exit while rest() calls wait for an embedder', () => run(`
+  await new Promise((resolve) => { embed(() => new Promise(resolve)); Array.from({ length: 100 }, rest); });
+  process.on('exit', () => db.close());
+  setImmediate(() => process.exit())`));
+
 for (const [name, call, next] of [
   ['rest()', 'rest()', ''],
-  ['a queue of rest() calls', 'Array.from({ length: 20 }, rest)', ''],
+  ['a queue of rest() calls', 'Array.from({ length: 100 }, rest)', ''],
   ['close()', 'words.upsert(points)', 'db.close()'],
 ]) {
   const worker = program(`
