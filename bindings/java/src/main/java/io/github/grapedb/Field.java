@@ -24,7 +24,7 @@ public final class Field {
     /** Matches a string, an integer, a boolean or a number. Types must be the same: 1 does not equal
      *  {@code true} or {@code "1"}. */
     public Filter eq(Object value) {
-        if (value instanceof Double || value instanceof Float || value instanceof BigDecimal) {
+        if (value instanceof Double || value instanceof Float || value instanceof BigDecimal || Json.isFloat(value)) {
             return range(Map.of("gte", value, "lte", value));
         }
         return check("match", Map.of("value", value));

@@ -1,10 +1,14 @@
 package io.github.grapedb;
 
+import java.io.File;
 import java.lang.reflect.Field;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
+import java.net.URI;
 import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.Calendar;
+import java.util.Date;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -12,6 +16,14 @@ import java.util.Optional;
 import java.util.OptionalDouble;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicIntegerArray;
+import java.util.concurrent.atomic.AtomicLongArray;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.concurrent.atomic.AtomicReferenceArray;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 
 /** Converts objects in payloads that are no maps, lists, texts or numbers. */
 final class ForeignValues {
@@ -20,6 +32,10 @@ final class ForeignValues {
             "tools.jackson.databind.JsonNode", "com.google.gson.JsonElement", "jakarta.json.JsonValue",
             "javax.json.JsonValue", "kotlinx.serialization.json.JsonElement", "org.json.JSONObject",
             "org.json.JSONArray", "org.json.JSONObject$Null");
+    /** The start of a list of members in brackets, such as {@code [name=Ada]} or {@code Person(name: Ada)}. */
+    private static final Pattern MEMBERS = Pattern.compile("([\\w.$]+ ?[(\\[{<]|[\\[{<])\\s*[A-Za-z_]\\w*( ?=|: )");
+    /** A start such as {@code name=Ada}, which is a description only if the class has that field. */
+    private static final Pattern MEMBER = Pattern.compile("\\(?(\\w+)( ?=|: )");
 
     private ForeignValues() {}
 
@@ -31,8 +47,30 @@ final class ForeignValues {
                 || Arrays.stream(type.getInterfaces()).anyMatch(ForeignValues::isTree);
     }
 
-    /** Returns the content of an optional, a map for a record, and otherwise a text. */
+    /** Returns the content of an optional or an atomic, a map for a record, and otherwise a text. */
     static Object plain(Object value) {
+        Object content = content(value);
+        if (content != value) {
+            return content;
+        }
+        return inherits(value.getClass(), "java.lang.Record") ? components(value) : text(value);
+    }
+
+    /** Returns the text for a key of a map. */
+    static String key(Object key) {
+        if (key instanceof java.util.Collection<?> items) {
+            items.forEach(ForeignValues::key); // its text contains theirs
+        }
+        Object content = key instanceof String ? key : content(key);
+        return content == null ? "null" : text(content);
+    }
+
+    /** Compares names, because Android lacks records, and a program can lack the module java.sql. */
+    private static boolean inherits(Class<?> type, String name) {
+        return type != null && (type.getName().equals(name) || inherits(type.getSuperclass(), name));
+    }
+
+    private static Object content(Object value) {
         if (value instanceof Optional<?> optional) {
             return optional.orElse(null);
         } else if (value instanceof OptionalInt optional) {
@@ -41,9 +79,18 @@ final class ForeignValues {
             return optional.isPresent() ? optional.getAsLong() : null;
         } else if (value instanceof OptionalDouble optional) {
             return optional.isPresent() ? optional.getAsDouble() : null;
+        } else if (value instanceof AtomicBoolean atomic) {
+            return atomic.get();
+        } else if (value instanceof AtomicReference<?> atomic) {
+            return atomic.get();
+        } else if (value instanceof AtomicIntegerArray array) {
+            return IntStream.range(0, array.length()).mapToObj(array::get).toArray();
+        } else if (value instanceof AtomicLongArray array) {
+            return IntStream.range(0, array.length()).mapToObj(array::get).toArray();
+        } else if (value instanceof AtomicReferenceArray<?> array) {
+            return IntStream.range(0, array.length()).mapToObj(array::get).toArray();
         }
-        Class<?> parent = value.getClass().getSuperclass(); // Android lacks isRecord()
-        return parent != null && parent.getName().equals("java.lang.Record") ? components(value) : text(value);
+        return value;
     }
 
     static GrapeException refusal(Object value) {
@@ -72,16 +119,35 @@ final class ForeignValues {
 
     /** The texts of dates, UUIDs and the like are their values. One such as {@code Author(name=Ada)} is not. */
     private static String text(Object value) {
-        String text = value.toString();
-        if (value instanceof CharSequence || value instanceof Enum || value instanceof Path) {
-            return text;
+        if (value instanceof CharSequence || value instanceof Enum || value instanceof Path || value instanceof File
+                || value instanceof URI || value instanceof Pattern) {
+            return value.toString();
         }
         Class<?> type = value.getClass();
-        String start = text.split(" ?[(\\[{@]", 2)[0];
-        boolean namesType = start.equals(type.getName()) || ("." + start).endsWith("." + type.getSimpleName());
-        if (value instanceof Map.Entry || (namesType && start.length() < text.length())) {
+        if (value instanceof Calendar calendar) {
+            return calendar.toInstant().toString();
+        } else if (value instanceof Date date && !inherits(type, "java.sql.Date") && !inherits(type, "java.sql.Time")) {
+            return date.toInstant().toString();
+        }
+        String text = value.toString();
+        if (text == null || value instanceof Map.Entry || type.isArray() || describes(text, type)) {
             throw refusal(value);
         }
         return text;
+    }
+
+    private static boolean describes(String text, Class<?> own) {
+        String start = text.split(" ?[(\\[{@]", 2)[0];
+        Matcher member = MEMBER.matcher(text);
+        String name = member.lookingAt() ? member.group(1) : null;
+        for (Class<?> type = own; type != null; type = type.getSuperclass()) {
+            boolean namesType = start.equals(type.getName()) || ("." + start).endsWith("." + type.getSimpleName());
+            boolean namesField = name != null
+                    && Arrays.stream(type.getDeclaredFields()).anyMatch(field -> field.getName().equals(name));
+            if (namesField || (namesType && start.length() < text.length())) {
+                return true;
+            }
+        }
+        return MEMBERS.matcher(text).lookingAt();
     }
 }

@@ -18,6 +18,12 @@ final class Json {
         return new JsonReader(text).read();
     }
 
+    /** Returns whether the JSON of a value is a number with a point or an exponent. */
+    static boolean isFloat(Object value) {
+        return !(value instanceof String || value instanceof Long || value instanceof Integer)
+                && parse(new Json().write(value).out.toString()) instanceof Double;
+    }
+
     /** Writes a request: the operation with its members, and its options next to it. */
     Json request(Message message, long transaction) {
         if (message.operation == null) { // the members are the whole request
@@ -126,7 +132,7 @@ final class Json {
                 out.append(',');
             }
             isFirst = false;
-            member(String.valueOf(entry.getKey()), entry.getValue());
+            member(ForeignValues.key(entry.getKey()), entry.getValue());
         }
         out.append('}');
     }

@@ -5,13 +5,24 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.DoubleNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import com.google.gson.JsonParser;
+import com.google.gson.JsonPrimitive;
 import java.io.IOException;
 import java.math.BigDecimal;
+import java.net.URI;
 import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.sql.Time;
+import java.sql.Timestamp;
 import java.time.DayOfWeek;
+import java.time.Instant;
 import java.time.LocalDate;
+import java.time.ZoneId;
+import java.time.ZonedDateTime;
+import java.util.Date;
+import java.util.GregorianCalendar;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -20,6 +31,9 @@ import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.Random;
 import java.util.UUID;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicIntegerArray;
+import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -31,6 +45,19 @@ class ValuesTest {
         @Override
         public String toString() {
             return "ValuesTest.Bean(name=Ada)";
+        }
+    }
+
+    private static class Printed {
+        private final String text;
+
+        Printed(String text) {
+            this.text = text;
+        }
+
+        @Override
+        public String toString() {
+            return text;
         }
     }
 
@@ -61,7 +88,55 @@ class ValuesTest {
                 assertEquals(Double.parseDouble(value.toString()), back.doubleValue());
                 assertEquals(1, words.count(o -> o.filter(Filter.field("x").eq(value))), value.toString());
             }
+            for (Object value : List.of(Optional.of(real), OptionalDouble.of(real), new DoubleNode(real),
+                    new JsonPrimitive(real), new AtomicReference<>(Optional.of(real)))) {
+                assertStoredAs(real, value);
+            }
         }
+    }
+
+    private void assertStoredAs(Object expected, Object value) {
+        assertEquals(expected, stored(value));
+        assertEquals(1, words.count(o -> o.filter(Filter.field("x").eq(value))), value.toString());
+        if (expected instanceof String) {
+            assertEquals(Map.of(expected, true), stored(Map.of(value, true)));
+        }
+    }
+
+    @Test
+    void datesAndCalendarsAreInstants() {
+        Random dice = new Random(1);
+        for (int i = 0; i < 20; i++) {
+            Instant time = Instant.ofEpochMilli(dice.nextLong() >> 21), exact = time.plusNanos(i);
+            assertStoredAs(time.toString(), Date.from(time));
+            assertStoredAs(time.toString(), GregorianCalendar.from(time.atZone(ZoneId.of("Asia/Tokyo"))));
+            assertStoredAs(exact.toString(), Timestamp.from(exact));
+        }
+    }
+
+    @Test
+    void textsThatAreValuesAreKept() {
+        for (Object value : List.of(java.sql.Date.valueOf("2024-02-29"), Time.valueOf("12:30:00"), 'c', DayOfWeek.MONDAY,
+                UUID.randomUUID(), URI.create("a(b=c)"), Path.of("{a=1}"), new Printed("507f1f77bcf86cd799439011"),
+                new Printed("CN=Ada"), new Printed("[fe80::1]:80"), new Printed("POINT (1 2)"),
+                new Printed("ada@example.org"), ZonedDateTime.parse("2024-01-01T10:00+01:00[Europe/Berlin]"))) {
+            assertStoredAs(value.toString(), value);
+        }
+    }
+
+    @Test
+    void atomicsGiveTheirContent() {
+        assertStoredAs(true, new AtomicBoolean(true));
+        assertEquals(json("[{'name':'Ada','teacher':null},[0,0]]"),
+                stored(List.of(new AtomicReference<>(new Author("Ada", Optional.empty())), new AtomicIntegerArray(2))));
+    }
+
+    @Test
+    void descriptionsAreRefusedAsKeys() {
+        for (Object key : List.of(new Object(), new int[1], List.of(new Bean()), new Author("Ada", Optional.empty()))) {
+            assertThrows(GrapeException.class, () -> stored(Map.of(key, 1)));
+        }
+        assertEquals(json("{'1':1,'[1, 2]':2}"), stored(Map.of(1, 1, List.of(1, 2), 2)));
     }
 
     @Test
@@ -82,7 +157,9 @@ class ValuesTest {
 
     @Test
     void descriptionsOfObjectsAreRefused() {
-        for (Object value : List.of(new Bean(), ByteBuffer.allocate(1), Map.entry(1, 2), MissingNode.getInstance())) {
+        for (Object value : List.of(new Bean(), ByteBuffer.allocate(1), Map.entry(1, 2), MissingNode.getInstance(),
+                new Printed("B{a=1}"), new Printed("{n=Ada}"), new Printed("text=Ada"), new Printed("Printed(1)") {},
+                new Printed(null))) {
             String message = assertThrows(GrapeException.class, () -> stored(value)).getMessage();
             assertTrue(message.contains(value.getClass().getName()), message);
         }
