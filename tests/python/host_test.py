@@ -93,6 +93,25 @@ def test_settings_for_floats_change_no_result_and_are_kept(folder):
         assert replies(setting) == usual, setting
 
 
+def test_numbers_beyond_float32_are_refused_in_a_program_that_traps_overflows(folder):
+    program = """
+        points = grapedb.open(":memory:").create_collection("c", dim=40)
+        vectors = [form([number] + [1.0] * 39) for form in (list, np.array)
+                   for number in (1e300, -1e300, 2.0**128 - 2.0**103, np.inf, np.nan)]
+        ctypes.CDLL("libm.so.6").feenableexcept(TRAPS)
+        for vector in vectors:
+            for call in (points.search, lambda v: points.search_many([v]), lambda v: points.upsert([1], [v]),
+                         lambda v: points.search([1] * 40, score_threshold=v[0])):
+                try:
+                    call(vector)
+                except grapedb.InvalidError as error:
+                    print(error)
+        """
+    usual = run_python(folder, program.replace("TRAPS", "0"))
+    assert usual.count("a number is too large for float32") == 18
+    assert run_python(folder, program.replace("TRAPS", "13")) == usual
+
+
 @pytest.mark.parametrize("kib", [1000, 16_000])
 def test_threads_have_room_beside_thread_local_data(folder, kib):
     run_c(folder, """

@@ -9,6 +9,7 @@ import os
 import random
 import tracemalloc
 import uuid
+import zoneinfo
 
 import duckdb
 import grapedb
@@ -129,14 +130,52 @@ def test_all_types_of_arrow_become_their_json():
             each[1] for each in values[first:]], kind
 
 
+def check_equals_itself(points, value, column, ordered=3):
+    """`ordered` is the number of the three stored forms that ranges find."""
+    x, table = grapedb.Field("x"), pa.table({"id": [1, 2], "x": pa.concat_arrays([column] * 2)})
+    points.upsert(table[:1], None)
+    points.upsert(table[1:].to_pandas(), None)
+    points.upsert([3, 4], [[1, 0]] * 2, [{"x": value}, {"x": "other"}])
+    expected = [(3, x == value), (3, x.isin([value, "a"])), (1, x != value), (1, x.notin([value])),
+                (0, x < value), (0, x > value),
+                (3, {"must": {"key": "x", "match": {"any": {value}}}}),
+                (ordered, x <= value), (ordered, x >= value), (ordered, x.range(gte=value, lte=value)),
+                (ordered, {"must": [{"key": "x", "range": {"gte": value, "lte": value}}]})]
+    for count, condition in expected:
+        assert points.count(condition) == count, (SEED, condition, stored(points))
+
+
 def test_a_number_equals_itself_from_a_table_and_from_a_dictionary():
-    points, x = fresh(), grapedb.Field("x")
-    for number in np.random.default_rng(66).normal(0, 50, 20):
-        for value in (np.float32(number), np.float16(number), decimal.Decimal(f"{number:.2f}")):
-            points.upsert(pa.table({"id": [1], "vector": [[1.0, 0.0]], "x": np.array([value])}))
-            points.upsert([2], [[1, 0]], [{"x": value}])
-            filters = [x == value, x <= value, x >= value, x.range(gte=value, lte=value), x < value, x > value]
-            assert [points.count(each) for each in filters] == [2, 2, 2, 2, 0, 0], repr(value)
+    points = fresh()
+    for number in np.random.default_rng(SEED).normal(0, 50, 20):
+        for value in (np.float32(number), np.float32(number * 1e7), np.float32(number * 1e20), np.float16(number),
+                      decimal.Decimal(f"{number:.2f}"), decimal.Decimal(int(number * 1e16))):
+            check_equals_itself(points, value, pa.array(np.array([value])))
+        for text, ordered in ((f"{number:.20f}1", 2), (f"{number:.0f}{2**70}", 0)):
+            check_equals_itself(points, decimal.Decimal(text), pa.array([decimal.Decimal(text)]), ordered)
+    check_equals_itself(points, decimal.Decimal("9007199254740993.00"), pa.array([2**53 + 1]))
+    frame = pd.DataFrame({"id": [1], "x": np.float32(123456789)})
+    points.upsert(frame, None)
+    assert points.count(grapedb.Field("x").isin(frame["x"])) == 1
+
+
+def test_a_time_equals_itself_from_a_table_and_from_a_dictionary():
+    pick, points = random.Random(SEED), fresh()
+    for unit, zone in itertools.product(["s", "ms", "us", "ns"], [None, "UTC", "Europe/Berlin"]):
+        time = pd.Timestamp(pick.randrange(2 * 10**18)).floor(unit)
+        value = time.tz_localize("UTC").tz_convert(zoneinfo.ZoneInfo(zone)) if zone else time.to_datetime64()
+        for kind in (unit, "ns"):
+            column = pa.array([time.value], pa.timestamp("ns", zone)).cast(pa.timestamp(kind, zone))
+            check_equals_itself(points, value.to_pydatetime() if zone and unit != "ns" else value, column)
+
+
+def test_a_column_of_decimals_in_pandas_has_one_type():
+    points = fresh()
+    for texts, expected in (([".5", "0.666666666666666667", "nan"], [0.5, 2 / 3, None]),
+                            (["1.50", "9007199254740993.00", "1"], [1.5, 2**53 + 1, 1]),
+                            (["1", str(2**64), "nan"], ["1", str(2**64), None])):
+        points.upsert(pd.DataFrame({"id": [1, 2, 3], "x": map(decimal.Decimal, texts)}), None)
+        assert [each.payload["x"] for each in points.scroll()] == expected
 
 
 def test_missing_values_become_none():

@@ -18,14 +18,16 @@ import numpy as np
 import numpy.typing as npt
 
 from ._arguments import as_list
-from ._tables import is_table, package_of, plain_column
+from ._tables import decimal_number, is_short, is_table, package_of, plain_column
 from ._types import Distance, PayloadSelection, PointId, PointIds, VectorParams, Vectors, VectorSelection
 from .errors import InvalidError
-from .filters import Field, Filter, FilterLike, filter_json
+from .filters import WITH_SEVERAL_FORMS, Field, Filter, FilterLike, filter_json, with_all_forms
 
 T = TypeVar("T")
 
 _VECTOR_TYPES = tuple(np.dtype(name) for name in ("float32", "float16", "uint8"))
+#: The smallest number that becomes infinite as a float32.
+_FLOAT32_END = 2.0**128 - 2.0**103
 #: Members of requests whose order has no meaning, so they can be sets.
 _UNORDERED = ("has_id", "any", "except", "points", "keys", "positive", "negative")
 
@@ -46,9 +48,13 @@ class Blob:
 def encode(message: Mapping[str, Any]) -> tuple[bytes, list[npt.NDArray[Any]]]:
     """Returns the message as JSON, and the arrays of its blobs."""
     arrays: dict[int, npt.NDArray[Any]] = {}  # by identity, because rows share an array
+    has_forms = False
 
     def convert(value: object) -> object:
+        nonlocal has_forms
         if not isinstance(value, Blob):
+            has_forms = has_forms or issubclass(value.dtype.type if isinstance(value, np.ndarray) else type(value),
+                                                WITH_SEVERAL_FORMS)
             return _plain(value)
         arrays.setdefault(id(value.array), value.array)
         place = {"blob": list(arrays).index(id(value.array)), "row": value.row}
@@ -56,14 +62,17 @@ def encode(message: Mapping[str, Any]) -> tuple[bytes, list[npt.NDArray[Any]]]:
 
     try:
         try:
-            return _json(message, convert), list(arrays.values())
+            text = _json(message, convert)
         except (TypeError, ValueError) as error:
             if isinstance(error, ValueError) and "Out of range" not in str(error):
                 raise
             message = _with_lists(message, "")
             if "upsert_points" in message:
                 message = _without_nan(message, False)
-            return _json(message, convert), list(arrays.values())
+            text = _json(message, convert)
+        if has_forms and b'"key":' in text:  # Other requests are spared the search for conditions.
+            text = _json(with_all_forms(message), convert)
+        return text, list(arrays.values())
     except RecursionError as error:
         raise InvalidError("cannot be converted to JSON: too many nested values") from error
     except (TypeError, ValueError) as error:  # ValueError: NaN, a cycle or a surrogate
@@ -119,9 +128,9 @@ def _plain(value: object) -> object:
     if isinstance(value, (datetime.date, datetime.time)):
         return value.isoformat()
     if isinstance(value, decimal.Decimal):  # It stays text if a number would alter it.
-        if value.is_finite() and str(value).lstrip("-").isdigit() and abs(value) < 2**63:
-            return int(value)
-        return None if value.is_nan() else float(value) if decimal.Decimal(str(float(value))) == value else str(value)
+        if value.is_finite() and isinstance(number := decimal_number(value), int):
+            return number
+        return None if value.is_nan() else float(value) if is_short(value) else str(value)
     if hasattr(value, "as_py"):  # a scalar of Arrow
         return value.as_py()
     if isinstance(value, uuid.UUID):
@@ -221,11 +230,12 @@ def numbers(values: Vectors, where: str) -> npt.NDArray[Any]:
         raise InvalidError(f"{where}: expected numbers, got {got}")
     if found.dtype in _VECTOR_TYPES:
         return found
-    try:
-        with np.errstate(over="raise"):
-            return found.astype(np.float32)
-    except FloatingPointError as error:
-        raise InvalidError(f"{where}: a number is too large for float32") from error
+    if found.dtype.kind == "f":  # An overflow, or a comparison with NaN, would end a program that traps them.
+        is_finite = np.isfinite(found)
+        finite = found if is_finite.all() else found[is_finite]
+        if max(finite.max(initial=0), -finite.min(initial=0)) >= np.float64(_FLOAT32_END):
+            raise InvalidError(f"{where}: a number is too large for float32")
+    return found.astype(np.float32)
 
 
 def matrix(values: Vectors, where: str = "vectors") -> npt.NDArray[Any]:

@@ -2,7 +2,9 @@
 
 from __future__ import annotations
 
+import decimal
 import json
+import math
 from collections.abc import Iterable, Iterator, Mapping
 from types import SimpleNamespace
 from typing import Any
@@ -162,11 +164,41 @@ def rows_of(table: Any) -> list[Any]:
         # float32 has fewer digits than the float that Python makes of it.
         short = [name for name, kind in table.dtypes.items() if kind == np.float32]
         table = table.astype(dict.fromkeys(short, str)).astype(dict.fromkeys(short, float))
-        return list(table.to_dict("records")) if len(table.columns) else [{}] * len(table)
+        rows = list(table.to_dict("records")) if len(table.columns) else [{}] * len(table)
+        for name, kind in table.dtypes.items():
+            if kind.kind == "O":
+                _convert_decimals(rows, name)
+        return rows
     if is_table(table):
         return [json.loads(line) for part in parts(table) for lines in _native.arrow_lines(part.__arrow_c_stream__())
                 for line in bytes(lines).splitlines()]
     return as_list(plain_column(table), "payloads")
+
+
+def is_short(value: decimal.Decimal) -> bool:
+    """Whether a float keeps all digits."""
+    return decimal.Decimal(str(float(value))) == value
+
+
+def is_whole(value: decimal.Decimal) -> bool:
+    """Whether a finite decimal has no digits after the point, not even zeros."""
+    return int(value.as_tuple().exponent) >= 0
+
+
+def decimal_number(value: decimal.Decimal) -> int | float:
+    """Returns the number that a table stores for a finite decimal."""
+    is_integer = -2**63 <= value < 2**64 and value == int(value)
+    return int(value) if is_integer and (is_whole(value) or abs(int(value)) > 2**53) else float(value)
+
+
+def _convert_decimals(rows: list[dict[Any, Any]], name: object) -> None:
+    """Makes all decimals of a column numbers, or all texts, as for Arrow. A whole number may be an id."""
+    rows = [row for row in rows if isinstance(row[name], decimal.Decimal) and row[name].is_finite()]
+    numbers = [decimal_number(row[name]) for row in rows]
+    are_texts = any(map(math.isinf, numbers)) or (
+        float in map(type, numbers) and all(is_whole(row[name]) for row in rows))
+    for row, number in zip(rows, numbers, strict=True):
+        row[name] = f"{row[name]:f}" if are_texts else number
 
 
 def plain_column(values: Any) -> Any:

@@ -19,6 +19,7 @@ string is an id, as in `delete()`, write `Filter("kind = noun")`.
 
 from __future__ import annotations
 
+import contextlib
 import datetime
 import decimal
 import numbers
@@ -29,6 +30,7 @@ from typing import Any, NoReturn, TypeAlias, TypedDict
 import numpy as np
 
 from ._arguments import as_list
+from ._tables import decimal_number, is_short, is_whole
 from ._types import PointId
 from .errors import InvalidError
 
@@ -40,6 +42,10 @@ Ordered: TypeAlias = int | float | str | datetime.date
 FilterLike: TypeAlias = "Filter | Mapping[str, Any] | str"
 
 _CLAUSES = frozenset(("must", "should", "must_not", "min_should"))
+#: Tables and dictionaries can store values of these types in different forms.
+WITH_SEVERAL_FORMS = (np.float32, np.float16, np.datetime64, decimal.Decimal, datetime.datetime)
+#: Each fraction in a list needs a condition, and a filter has at most 10,000 of them.
+_FRACTIONS_MAX = 4000
 
 
 class GeoPoint(TypedDict):
@@ -155,11 +161,7 @@ class Field:
             raise TypeError("use Field.is_null() or Field.is_empty() instead of == None")
         if _is_stored_as_float(value):
             return self._check("range", {name: _with_both_forms(name, value) for name in ("gte", "lte")})
-        exact = self._check("match", {"value": value})
-        given: object = value
-        if isinstance(given, decimal.Decimal) and given.is_finite() and given != given.to_integral_value():
-            return exact | (self == float(given))  # A dictionary stores its text, and a table rounds it.
-        return exact
+        return self._check("match", {"value": value})
 
     def __ne__(self, value: Scalar) -> Filter:  # type: ignore[override]
         """The opposite of `==`. Also matches points without the field."""
@@ -199,12 +201,12 @@ class Field:
 
     def isin(self, values: Iterable[str | int]) -> Filter:
         """Matches values in the list."""
-        return self._check("match", {"any": as_list(values, "isin")})
+        return self._check("match", {"any": _items(values, "isin")})
 
     def notin(self, values: Iterable[str | int]) -> Filter:
         """Matches values that are neither in the list nor null. Unlike `~field.isin(values)`, does
         not match points without the field, but arrays with at least one other element."""
-        return self._check("match", {"except": as_list(values, "notin")})
+        return self._check("match", {"except": _items(values, "notin")})
 
     def text(self, text: str) -> Filter:
         """Matches strings that contain `text`. With an index of type "text", matches strings that
@@ -301,13 +303,79 @@ def _bounds(gt: Ordered | None, gte: Ordered | None, lt: Ordered | None,
 
 def _is_stored_as_float(value: object) -> bool:
     if isinstance(value, decimal.Decimal):  # Others are stored as integers or texts.
-        return value != value.to_integral_value() and decimal.Decimal(str(float(value))) == value
+        return value != value.to_integral_value() and is_short(value)
     return isinstance(value, numbers.Real) and not isinstance(value, numbers.Integral)
 
 
 def _with_both_forms(name: str, bound: object) -> object:
     """A table stores the shortest digits of a float32, and a dictionary all digits. Both count as equal to it."""
+    if isinstance(bound, decimal.Decimal) and bound.is_finite():
+        return decimal_number(bound)
     if not isinstance(bound, (np.float32, np.float16)):
         return bound
-    forms = float(bound), float(str(np.float32(bound)))
+    forms: list[float] = _forms(bound)
     return min(forms) if name in ("lt", "gte") else max(forms)
+
+
+def _items(values: Iterable[Any], where: str) -> list[Any]:
+    """The items of a Series would lose the type float32."""
+    is_float32 = getattr(getattr(values, "dtype", None), "type", None) is np.float32
+    return as_list(np.asanyarray(values) if is_float32 else values, where)
+
+
+def _forms(value: Any) -> list[Any]:
+    """Returns what tables and dictionaries store for a value of one of the types WITH_SEVERAL_FORMS."""
+    if isinstance(value, np.floating):
+        return [float(value), float(str(np.float32(value)))]
+    if isinstance(value, decimal.Decimal) and value.is_finite():
+        number = decimal_number(value)
+        if is_whole(value) and not isinstance(number, int):  # It may be an id, so it is not rounded.
+            return [number if is_short(value) else str(value), f"{value:f}"]
+        return [number] if is_short(value) else [number, str(value)]
+    if isinstance(value, np.datetime64) and value.dtype == "datetime64[ns]" and not np.isnat(value):
+        return [value, str(value).removesuffix("000").removesuffix(".000000")]
+    if isinstance(value, datetime.datetime) and value.tzinfo is not None:
+        with contextlib.suppress(OverflowError):
+            return [value, value.astimezone(datetime.UTC).isoformat().replace("+00:00", "Z")]
+    return [value]
+
+
+def _match_all_forms(condition: dict[str, Any]) -> dict[str, Any]:
+    ((kind, given),) = condition["match"].items()
+    values = [given] if kind == "value" else given
+    if kind not in ("value", "any", "except") or not isinstance(values, list) or not any(
+            isinstance(each, WITH_SEVERAL_FORMS) for each in values):
+        return condition
+    listed, fractions = [], set()
+    for value in values:
+        if not isinstance(value, WITH_SEVERAL_FORMS):
+            listed.append(value)
+            continue
+        for form in _forms(value):
+            if isinstance(form, float) and not (form.is_integer() and -2**63 < form < 2**64):
+                fractions.add(form)
+            else:
+                listed.append(form)
+    if len(fractions) > _FRACTIONS_MAX:
+        return condition
+    match = {**condition, "match": {"except" if kind == "except" else "any": listed}}
+    ranges = [{"key": condition["key"], "range": {"gte": each, "lte": each}} for each in fractions]
+    if not ranges:
+        return match
+    return {"must": [match], "must_not": ranges} if kind == "except" else {"should": [match, *ranges]}
+
+
+def with_all_forms(part: Any) -> Any:
+    """Returns a part of a request, with conditions that match all stored forms of their values."""
+    if isinstance(part, Filter):
+        part = part.to_dict()
+    if isinstance(part, (list, tuple)):
+        return [with_all_forms(each) for each in part]
+    if not isinstance(part, Mapping):
+        return list(part) if isinstance(part, np.ndarray) and part.ndim == 1 else part
+    out = {name: each if name in ("payload", "payloads", "metadata") else with_all_forms(each)
+           for name, each in part.items()}
+    if "key" in out and isinstance(out.get("range"), dict):
+        out["range"] = {name: _with_both_forms(name, each) for name, each in out["range"].items()}
+    is_match = "key" in out and isinstance(out.get("match"), dict) and len(out["match"]) == 1
+    return _match_all_forms(out) if is_match else out

@@ -14,6 +14,11 @@
 namespace grape::python {
 namespace {
 
+// Is false for NaN too. Unlike a conversion, it is safe in a program that traps overflows.
+bool fits_float(double number) {
+    return std::isless(std::fabs(number), 0x1p128 - 0x1p103);
+}
+
 // Each of these returns false if the value is not of the plain type.
 bool read(PyObject* value, bool& out) {
     out = value == Py_True;
@@ -28,8 +33,10 @@ bool read(PyObject* value, uint64_t& out) {
 
 bool read(PyObject* value, float& out) {
     if (!PyFloat_CheckExact(value) && !PyLong_CheckExact(value)) return false;
-    out = static_cast<float>(PyFloat_AsDouble(value));
-    return PyErr_Occurred() == nullptr && std::isfinite(out);
+    const double number = PyFloat_AsDouble(value);
+    if (PyErr_Occurred() != nullptr || !fits_float(number)) return false;
+    out = static_cast<float>(number);
+    return true;
 }
 
 bool read(PyObject* value, std::string_view& out) {
@@ -77,12 +84,13 @@ bool read_vector(PyObject* query, std::vector<float>& out) {
     const std::string_view format = view.ndim == 1 ? view.format : "";  // "=f" if not aligned
     const auto copy = [&](const auto* first) { out.assign(first, first + view.shape[0]); };
     if (format == "f") copy(static_cast<const float*>(view.buf));
-    const bool is_double = format == "d";
-    if (is_double) copy(static_cast<const double*>(view.buf));
+    if (format == "d") {
+        const auto* const first = static_cast<const double*>(view.buf);
+        // The package tells an infinite double from one that is too large for a float.
+        if (std::all_of(first, first + view.shape[0], fits_float)) copy(first);
+    }
     PyBuffer_Release(&view);
-    // The package tells an infinite double from one that is too large for a float.
-    const auto is_infinite = [](float each) { return std::isinf(each); };
-    return !out.empty() && (!is_double || std::ranges::none_of(out, is_infinite));
+    return !out.empty();
 }
 
 using Builder = flatbuffers::FlatBufferBuilder;
