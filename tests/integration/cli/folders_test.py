@@ -1,8 +1,10 @@
 """Tests the import of texts with --embedder."""
 
+import json
 import os
 import random
 import sys
+from unittest import mock
 
 from cli_support import grape, write
 
@@ -63,6 +65,11 @@ def folders_with_the_same_name_stay_apart(folder):
     assert run("wiki", "docs/api") == ["blog", "shop", "wiki"]
     write(folder, "moved/docs/api/index.md", "changed")
     assert run("moved") == ["blog", "changed", "wiki"]
+    os.rename(f"{folder}/moved", f"{folder}/away")
+    for project, path in (("news", "docs"), ("help", "docs/api")):
+        os.makedirs(f"{folder}/{project}/docs/api")
+        write(folder, f"{project}/docs/api/index.md", project)
+        assert {"changed", project} <= set(run(project, path))
 
 
 def other_points_and_files_are_left_alone(folder):
@@ -114,3 +121,11 @@ def a_column_of_texts_becomes_vectors(folder):
     assert grape(folder, "search", "db", "c", "--text", "ship", *EMBEDDER).points()[0]["payload"] == {"note": "a ferry"}
     grape(folder, "delete-index", "db", "c", "note")
     assert grape(folder, "search", "db", "c", "--text", "bread", *EMBEDDER).points()[0]["id"] == 1
+
+
+def a_time_of_expiry_without_a_zone_gets_a_warning(folder):
+    grape(folder, "create", "db", "c", "--dim", 1)
+    grape(folder, "request", "db", stdin=b'{"update_collection": {"collection_name": "c", "ttl_field": "until"}}')
+    write(folder, "a.jsonl", json.dumps({"id": 1, "vector": [1], "payload": {"until": "2999-01-01T12:00"}}))
+    with mock.patch.dict(os.environ, TZ="PST8"):
+        grape(folder, "import", "db", "c", "a.jsonl", text="without a zone")

@@ -24,6 +24,10 @@ std::string hash_of(std::string_view text) {
     return cat(hash);
 }
 
+std::string hash_of_document(const syntax::Arguments& arguments, const std::string& text) {
+    return hash_of(cat(arguments.text("embedder"), '\n', text));
+}
+
 class FolderImport {
   public:
     FolderImport(const syntax::Arguments& arguments, requests::Session& session, std::string folder)
@@ -34,7 +38,7 @@ class FolderImport {
 
     void add(const std::string& path) {
         const std::string text = transfer::read_document(path),
-                          hash = hash_of(cat(arguments_.text("embedder"), '\n', text));
+                          hash = hash_of_document(arguments_, text);
         const auto stored = hashes_.extract(path);
         const std::vector<transfer::Passage> passages = transfer::passages_of(text);
         if (stored.empty() ? passages.empty() : stored.mapped() == hash) {
@@ -158,7 +162,10 @@ support::Exit run_import_documents(const syntax::Arguments& arguments, support::
     requests::Session session(
         arguments, arguments.has("create") ? requests::Access::create : requests::Access::write);
     prepare(arguments, session, out);
-    if (transfer::is_name_taken(path, session)) {
+    const auto hash_of_file = [&](const std::string& file) {
+        return hash_of_document(arguments, transfer::read_document(file));
+    };
+    if (transfer::is_name_taken(path, session, hash_of_file)) {
         path = transfer::absolute_folder(path);
         folder = transfer::list_documents(path);
         out.hint(cat("another folder has this name in the collection, so this one is ", path));

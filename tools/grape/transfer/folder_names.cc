@@ -1,5 +1,6 @@
 #include "tools/grape/transfer/folder_names.h"
 
+#include <map>
 #include <optional>
 #include <set>
 
@@ -21,7 +22,10 @@ bool contains_folder(const std::string& outer, const std::string& inner) {
 
 struct StoredFolders {
     std::set<std::pair<std::string, std::string>> names_and_origins;
-    std::set<std::string> files;  // of the folder with the name `path`
+    struct File {
+        std::string origin, hash;
+    };
+    std::map<std::string, File> files;  // those that an import of `path` could replace
 };
 
 StoredFolders read_folders(const std::string& path, requests::Session& session) {
@@ -30,12 +34,15 @@ StoredFolders read_folders(const std::string& path, requests::Session& session) 
     do {
         const support::Json page = session.on_collection(
             "scroll_points",
-            support::cat(R"("with_payload":["folder","origin","file"],"limit":10000,"offset":)",
-                         from, R"(,"filter":{"must_not":[{"is_empty":{"key":"hash"}}]})"));
+            support::cat(
+                R"("with_payload":["folder","origin","file","hash"],"limit":10000,"offset":)", from,
+                R"(,"filter":{"must_not":[{"is_empty":{"key":"hash"}}]})"));
         for (const support::Json& point : page["points"].elements()) {
             const support::Json payload = point["payload"];
             out.names_and_origins.emplace(payload["folder"].text(), payload["origin"].text());
-            if (payload["folder"].text() == path) out.files.insert(payload["file"].text());
+            const std::string file = payload["file"].text();
+            if (payload["folder"].text() == path || file.starts_with(path + '/'))
+                out.files[file] = {payload["origin"].text(), payload["hash"].text()};
         }
         from = page["next_page_offset"].raw();
     } while (from != "null");
@@ -51,7 +58,8 @@ std::string absolute_folder(const std::string& path) {
     return absolute;
 }
 
-bool is_name_taken(const std::string& path, requests::Session& session) {
+bool is_name_taken(const std::string& path, requests::Session& session,
+                   const std::function<std::string(const std::string&)>& hash_of_file) {
     if (base::system::is_absolute(path)) return false;
     const StoredFolders stored = read_folders(path, session);
     const std::string absolute = absolute_folder(path);
@@ -63,10 +71,16 @@ bool is_name_taken(const std::string& path, requests::Session& session) {
         if (there && here && here->is_same_file(*there) && name == path) return false;
         if (there && !(here && here->is_same_file(*there))) return true;
     }
-    // The origin is gone or unknown. If most of its files are here, it has moved.
-    size_t found = 0;
-    for (const std::string& file : stored.files) found += attributes_at(file) ? 1 : 0;
-    return !stored.files.empty() && 2 * found <= stored.files.size();
+    // A folder whose origin is gone has moved if most of its files are here, unchanged. Passages of
+    // version 0.4 have no origin, so the names must do.
+    size_t doubtful = 0, found = 0;
+    for (const auto& [name, file] : stored.files) {
+        if (attributes_at(file.origin)) continue;
+        ++doubtful;
+        if (attributes_at(name) && (file.origin.empty() || hash_of_file(name) == file.hash))
+            ++found;
+    }
+    return doubtful != 0 && 2 * found <= doubtful;
 }
 
 }  // namespace grape::cli::transfer

@@ -3,6 +3,7 @@
 // Not thread-safe.
 #pragma once
 
+#include <functional>
 #include <string>
 
 #include "tools/grape/requests/session.h"
@@ -11,7 +12,8 @@ namespace grape::cli::transfer {
 
 std::string absolute_folder(const std::string& path);
 // Whether an import of `path` must use its absolute path, because it could otherwise replace or
-// delete the passages of another folder.
-bool is_name_taken(const std::string& path, requests::Session& session);
+// delete the passages of another folder. `hash_of_file` returns what the field `hash` would be.
+bool is_name_taken(const std::string& path, requests::Session& session,
+                   const std::function<std::string(const std::string&)>& hash_of_file);
 
 }  // namespace grape::cli::transfer
