@@ -44,6 +44,7 @@ class WriteBatch {
 
     // On a full disk, such a batch is refused first, so that deletions still have room.
     bool adds_data = false;
+    bool frees_files = false;  // such a batch is refused last
 
   private:
     std::string data_;  // per entry: kind, key length, key, value length, value

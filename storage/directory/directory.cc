@@ -105,7 +105,8 @@ Status make_identity(const base::Path& directory) {
 Status make_with_parents(const base::Path& directory) {
     const base::Path parent = directory.parent();
     if (parent.text().size() < directory.text().size() && !base::exists(parent)) {
-        if (directory.text().find("://") != std::string::npos)
+        // Libraries for paths turn `s3://` into `s3:/`.
+        if (parent.text().ends_with(':') || directory.text().find("://") != std::string::npos)
             return Status::make_not_found(directory, ": is a URL, but a path is needed");
         if (("/" + parent.text()).ends_with("/~"))
             return Status::make_not_found(directory,

@@ -71,14 +71,15 @@ Status DiskReserve::allow_new_data(const LevelDbInstance& store, uint64_t bytes)
     return {};
 }
 
-Status DiskReserve::allow_upkeep(const LevelDbInstance& store, uint64_t bytes) {
+Status DiskReserve::allow_upkeep(const LevelDbInstance& store, uint64_t bytes, bool frees_files) {
     if (path_.empty()) return {};
     if (!is_released_ && (bytes < credit_bytes_ || renew(store, bytes).ok())) {
         credit_bytes_ -= bytes;
         return {};
     }
-    // The last bytes are for the small batches that delete a collection and its files.
-    const uint64_t floor = bytes <= kSmallBatchBytes ? kOpeningBytes : 2 * kOpeningBytes;
+    // The last bytes are for the batches that delete a collection and its files.
+    uint64_t floor = bytes <= kSmallBatchBytes ? kOpeningBytes * 3 / 2 : 2 * kOpeningBytes;
+    if (frees_files) floor = kOpeningBytes;
     const uint64_t needed = floor + store.logged_bytes() + 2 * bytes;
     if (free_bytes() < needed) release();
     return check_free(needed);

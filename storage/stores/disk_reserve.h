@@ -16,7 +16,7 @@ class DiskReserve {
     // Call one of these before `bytes` are written. They return Reason::no_space if the write
     // would take space that deletions need, or that the next opening needs.
     base::Status allow_new_data(const LevelDbInstance& store, uint64_t bytes);
-    base::Status allow_upkeep(const LevelDbInstance& store, uint64_t bytes);
+    base::Status allow_upkeep(const LevelDbInstance& store, uint64_t bytes, bool frees_files);
     // Gives the space to the file system, until there is room for new data again.
     void release();
     bool is_released() const { return is_released_; }

@@ -88,6 +88,7 @@ class EncryptedStore final : public Store {
     Status write(const WriteBatch& batch, Sync sync) override {
         WriteBatch encrypted;
         encrypted.adds_data = batch.adds_data;
+        encrypted.frees_files = batch.frees_files;
         GRAPE_TRY(base::catch_nomem([&] { return encrypt(batch, encrypted); }));
         return inner_->write(encrypted, sync);
     }

@@ -341,7 +341,7 @@ Status LevelDbStore::write_if_room(const WriteBatch& batch, leveldb::WriteBatch&
     GRAPE_ASSIGN(const Instance instance, writer());
     try {
         GRAPE_TRY(batch.adds_data ? reserve_.allow_new_data(*instance, bytes)
-                                  : reserve_.allow_upkeep(*instance, bytes));
+                                  : reserve_.allow_upkeep(*instance, bytes, batch.frees_files));
     } catch (const std::bad_alloc&) {
         return base::out_of_memory();
     }

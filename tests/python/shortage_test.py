@@ -120,6 +120,8 @@ def test_deletions_work_on_a_disk_that_another_program_has_filled(folder, state)
                 db = grapedb.open(f"{folder}/{'killed' if state == 'killed' else 'db'}")
             assert not succeeds(db.collection("old").upsert, range(2000), np.ones((2000, 1024)))
             db.collection("c").delete(range(9))
+            for number in range(2000 * (state == "closed")):
+                succeeds(db.collection("old").delete, number)
             db.delete_collection("old")
             wait_until(lambda: succeeds(db.collection("c").upsert, [0], [[1]], [{"t": "x" * 10**6}]))
             assert db.collection("c").count() == 91

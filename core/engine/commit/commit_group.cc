@@ -94,6 +94,8 @@ void CommitGroup::take(Change& change, std::unique_ptr<StagedCommit> staged) {
     keys_.merge(std::move(staged->keys()));
     batch_.append(staged->batch());
     staged->batch().clear();
+    if (!staged->deleted_collections().empty() || !staged->released_logs().empty())
+        batch_.frees_files = true;
     for (const uint64_t file : staged->files()) batch_.remove(storage::file_key(file));
     for (const uint64_t file : staged->deleted_files()) batch_.put(storage::file_key(file), "");
     vector_bytes_ += staged->vector_bytes();

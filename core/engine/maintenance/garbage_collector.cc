@@ -242,6 +242,7 @@ Result<bool> GarbageCollector::collect_slice(commit::Garbage& item) {
 // deletion of those needs their space.
 Status GarbageCollector::delete_files(const commit::Garbage& item) {
     storage::WriteBatch batch;
+    batch.frees_files = true;
     std::vector<uint64_t> files;
     const auto add = [&](std::string_view key, std::string_view value) -> Status {
         GRAPE_ASSIGN(const storage::SegmentRecord segment, storage::decode_segment(value));
