@@ -50,6 +50,21 @@ void encode_written(const snapshot::Services& services, const snapshot::Collecti
     });
 }
 
+// For a new `ttl_field`. A sample is enough, because one program writes all times alike.
+Status look_for_local_times(const snapshot::Services& services, const std::string& name) {
+    constexpr uint32_t kSample = 1000;
+    const std::shared_ptr<const snapshot::Snapshot> snapshot = services.snapshots.current();
+    GRAPE_ASSIGN(const snapshot::CollectionState* found, snapshot->find(name));
+    GRAPE_ASSIGN(const auto state, found->shard->get());
+    const snapshot::ShardSnapshot shard(services, *found->collection, *state);
+    for (uint32_t row = 0; row < shard.high(); row += shard.live() / kSample + 1) {
+        if (!shard.alive(row)) continue;
+        GRAPE_ASSIGN(const std::string payload, shard.payload(row));
+        services.warn_of_local_ttl(*found->collection, payload);
+    }
+    return {};
+}
+
 }  // namespace
 
 Status DatabaseImpl::check_memory(uint64_t bytes) const {
@@ -191,7 +206,9 @@ Result<reply::WriteReply> DatabaseImpl::write_catalogue(const request::RequestBo
         if (updated == nullptr) return {};
         note_changed_settings(updated->collection);
         if (updated->change_feed_commits) commit::trim_whole_feed(services_, updated->collection);
-        return updated->ttl_field ? cover_index(updated->collection, stop) : Status();
+        if (!updated->ttl_field) return {};
+        GRAPE_TRY(cover_index(updated->collection, stop));
+        return look_for_local_times(services_, updated->collection);
     });
     reply.boolean_result = true;
     return reply;

@@ -67,4 +67,15 @@ def test_a_time_without_a_zone_gets_one_warning(monkeypatch, zone, until, count)
     time.tzset()
     with grapedb.open(":memory:") as db, warnings.catch_warnings(record=True, action="always") as caught:
         db.create_collection("c", dim=1, ttl_field="until").upsert([1, 2], [[1], [1]], [{"until": until}] * 2)
-    assert ["without a zone" in str(each.message) for each in caught] == [True] * count
+        db.create_collection("later", dim=1).upsert([1], [[1]], [{"until": until}])
+        db.collection("later").update(ttl_field="until")
+    assert ["without a zone" in str(each.message) for each in caught] == [True] * 2 * count
+
+
+@pytest.mark.parametrize("change", [("clear_payload",), ("overwrite_payload", {"n": 1}), ("delete_payload", ["until"]),
+                                    ("set_payload", {"until": "2999-01-01"})])
+def test_a_change_by_filter_brings_no_expired_point_back(change):
+    with grapedb.open(":memory:", background=False) as db:
+        points = db.create_collection("c", dim=1, ttl_field="until")
+        points.upsert([1, 2], [[1], [1]], [{"until": "2001-01-01"}, {}])
+        assert getattr(points, change[0])({}, *change[1:]).points == points.count() == 1

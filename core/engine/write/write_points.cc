@@ -88,6 +88,9 @@ class PointWriter {
     // otherwise they are skipped.
     Result<std::vector<uint32_t>> rows_of(const request::PointSelection& selection,
                                           bool must_exist);
+    // The same, but a filter leaves out expired points, which a new payload could bring back.
+    Result<std::vector<uint32_t>> rows_to_edit(const request::PointSelection& selection,
+                                               bool must_exist);
     Result<std::vector<uint32_t>> rows_that_match(const query::Filter& filter);
     // Returns for each point whether it exists and does not match. `filter` may be null.
     Result<std::vector<bool>> find_skipped(const std::vector<request::PointInput>& points,
@@ -236,6 +239,18 @@ Result<std::vector<uint32_t>> PointWriter::rows_of(const request::PointSelection
     return rows;
 }
 
+Result<std::vector<uint32_t>> PointWriter::rows_to_edit(const request::PointSelection& selection,
+                                                        bool must_exist) {
+    const snapshot::Collection::Field* const ttl = shard_.collection->ttl_field();
+    if (selection.filter == nullptr || ttl == nullptr || staged_.services().is_replica)
+        return rows_of(selection, must_exist);
+    query::DatetimeRange past;
+    past.lte = static_cast<int64_t>(staged_.services().clock->wall_ms()) * 1000;
+    query::Filter filter = *selection.filter;
+    filter.must_not.emplace_back(query::FieldCondition{ttl->path, past});
+    return rows_that_match(filter);
+}
+
 Status PointWriter::apply(const request::DeletePoints& operation) {
     GRAPE_ASSIGN(const std::vector<uint32_t> rows, rows_of(operation.selection, false));
     for (const uint32_t row : rows) staged_.remove(shard_, row);
@@ -303,7 +318,7 @@ Status PointWriter::change_payload(uint32_t row, const PayloadEdit& edit) {
 
 Status PointWriter::change_payloads(const request::PointSelection& selection,
                                     const PayloadEdit& edit) {
-    GRAPE_ASSIGN(const std::vector<uint32_t> rows, rows_of(selection, true));
+    GRAPE_ASSIGN(const std::vector<uint32_t> rows, rows_to_edit(selection, true));
     for (const uint32_t row : rows) GRAPE_TRY(change_payload(row, edit));
     if (!shard_.unwritten.drafts.empty()) {
         for (const std::string_view key : edit.keys) shard_.unwritten.changed_keys.emplace(key);
@@ -314,7 +329,7 @@ Status PointWriter::change_payloads(const request::PointSelection& selection,
 
 Status PointWriter::replace_payloads(const request::PointSelection& selection, bool must_exist,
                                      std::string_view payload) {
-    GRAPE_ASSIGN(const std::vector<uint32_t> rows, rows_of(selection, must_exist));
+    GRAPE_ASSIGN(const std::vector<uint32_t> rows, rows_to_edit(selection, must_exist));
     for (const uint32_t row : rows) GRAPE_TRY(staged_.put_point(shard_, row, payload, false));
     staged_.count_changed(rows.size());
     return {};
