@@ -46,7 +46,8 @@ bool clamp_bytes(request::RequestBody& body, const Execute& execute) {
     return has_changed;
 }
 
-base::Result<reply::Reply> execute_with_clamping(request::Request request, const Execute& execute) {
+base::Result<reply::Reply> execute_with_clamping(request::Request&& request,
+                                                 const Execute& execute) {
     const auto run = [&] { return execute(std::move(request)); };  // does not move; see Execute
     base::Result<reply::Reply> reply = run();
     if (reply.status().code() != base::Code::invalid || !clamp_bytes(request.body, execute))

@@ -8,7 +8,8 @@ namespace grape::rest {
 
 // Runs the request. If it is invalid and has such elements, clamps them and runs it again. So valid
 // requests need not look up their collections.
-base::Result<reply::Reply> execute_with_clamping(request::Request request, const Execute& execute);
+base::Result<reply::Reply> execute_with_clamping(request::Request&& request,
+                                                 const Execute& execute);
 // Clamps the elements without running the request. Returns whether one has changed.
 bool clamp_bytes(request::RequestBody& body, const Execute& execute);
 

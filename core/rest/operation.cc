@@ -73,25 +73,39 @@ Result<reply::Reply> change_aliases(request::Request request, const Execute& exe
     return run();
 }
 
-request::PointSelection* payload_selection(request::RequestBody& body) {
-    if (auto* set = std::get_if<request::SetPayload>(&body)) return &set->selection;
-    if (auto* all = std::get_if<request::OverwritePayload>(&body)) return &all->selection;
-    auto* const deletion = std::get_if<request::DeletePayload>(&body);
-    return deletion == nullptr ? nullptr : &deletion->selection;
+// Lists the selections by id in changes of payloads.
+template <typename Operation>
+void list_selections(Operation& body, std::vector<request::PointSelection*>& out) {
+    request::PointSelection* found = nullptr;
+    if (auto* set = std::get_if<request::SetPayload>(&body)) found = &set->selection;
+    if (auto* all = std::get_if<request::OverwritePayload>(&body)) found = &all->selection;
+    if (auto* keys = std::get_if<request::DeletePayload>(&body)) found = &keys->selection;
+    if (found != nullptr && found->filter == nullptr && !found->if_version) out.push_back(found);
+}
+
+std::vector<request::PointSelection*> payload_selections(request::RequestBody& body) {
+    std::vector<request::PointSelection*> out;
+    list_selections(body, out);
+    if (auto* batch = std::get_if<request::BatchUpdate>(&body)) {
+        for (request::PointOperation& each : batch->operations) list_selections(each, out);
+    }
+    return out;
 }
 
 // Without `wait`, Qdrant reports no missing points, and changes some of the others. This changes
 // all of them.
 Result<reply::Reply> change_existing_points(request::Request request, const Execute& execute) {
-    const auto run = [&] { return execute(std::move(request)); };  // does not move; see Execute
+    // This does not move the request; see Execute.
+    const auto run = [&] { return execute_with_clamping(std::move(request), execute); };
     Result<reply::Reply> first = run();
-    request::PointSelection& selection = *payload_selection(request.body);
-    if (first.status().reason() != base::Reason::no_point || selection.if_version) return first;
-    query::HasId ids{std::exchange(selection.ids, {})};
-    request::finish_ids(ids);
-    const auto filter = std::make_shared<query::Filter>();
-    filter->must.emplace_back(std::move(ids));
-    selection.filter = filter;
+    if (first.status().reason() != base::Reason::no_point) return first;
+    for (request::PointSelection* selection : payload_selections(request.body)) {
+        query::HasId ids{std::exchange(selection->ids, {})};
+        request::finish_ids(ids);
+        const auto filter = std::make_shared<query::Filter>();
+        filter->must.emplace_back(std::move(ids));
+        selection->filter = filter;
+    }
     return run();
 }
 
@@ -189,7 +203,7 @@ Outcome run_route(const Match& match, JsonValue body, const Execute& execute) {
         GRAPE_TRY(missing.check(each.body, execute));
         if (std::holds_alternative<request::UpdateAliases>(each.body))
             return change_aliases(std::move(each), execute);
-        if (payload_selection(each.body) != nullptr && parameter(match.query, "wait") != "true")
+        if (!payload_selections(each.body).empty() && parameter(match.query, "wait") != "true")
             return change_existing_points(std::move(each), execute);
         return wanted->empty() ? execute_with_clamping(std::move(each), execute)
                                : wanted->run(std::move(each), execute, extras);
@@ -210,9 +224,10 @@ Outcome run_route(const Match& match, JsonValue body, const Execute& execute) {
     }
     if (parameter(match.query, "with_version") != "true") remove_versions(reply->body);
     auto* const written = std::get_if<reply::WriteReply>(&reply->body);
-    if (written != nullptr && call->operation.ends_with("_field_index"))
-        written->version = written->commit;
-    const bool is_unawaited = written != nullptr && parameter(match.query, "wait") == "false";
+    const bool is_index = written != nullptr && call->operation.ends_with("_field_index");
+    if (is_index) written->version = written->commit;
+    const std::string wait = written != nullptr ? parameter(match.query, "wait") : "";
+    const bool is_unawaited = wait == "false" || (wait.empty() && is_index);
     return Answer{std::move(reply).value(), call->result, operations, std::move(extras),
                   is_unawaited};
 }

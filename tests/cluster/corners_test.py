@@ -91,7 +91,10 @@ def test_a_missing_point_fails_a_change_of_payloads_only_with_wait(send):
         reply = send("POST", "points/payload" + query, {"payload": {"x": value}, "points": [99, *IDS]})
         assert reply.result["status"] == status
         assert {each["payload"]["x"] for each in send("POST", "points", {"ids": [*IDS]}).result} == {value}
-    assert send("PUT", "index", {"field_name": "n", "field_schema": "integer"}).result["operation_id"] > 0
+    send("POST", "points/batch", {"operations": [{"set_payload": {"payload": {"x": 5}, "points": [99, *IDS]}}]})
+    assert {each["payload"]["x"] for each in send("POST", "points", {"ids": [*IDS]}).result} == {5}
+    created = send("PUT", "index", {"field_name": "n", "field_schema": "integer"}).result
+    assert created["operation_id"] > 0 and created["status"] == "acknowledged"
 
 
 def test_empty_selections_give_empty_objects(send):
