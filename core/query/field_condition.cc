@@ -120,12 +120,13 @@ class Asker {
                       : match.kind == MatchText::Kind::text_any ? Kind::any
                                                                 : Kind::phrase;
         if (wanted.kind == Kind::phrase && !type_.phrase_matching) return no_help();
+        const size_t words =
+            wanted.kind == Kind::phrase ? type_.tokenizer->count_words(match.text) : 0;
+        if (words > 1 && type_.tokenizer->has_prefixes()) return no_help();
         wanted.tokens = wanted.kind == Kind::phrase ? type_.tokenizer->phrase(match.text)
                                                     : type_.tokenizer->query(match.text);
         if (wanted.kind == Kind::phrase && type_.tokenizer->drops_words()) {
             if (wanted.tokens.empty()) return no_help();
-            size_t words = 0;
-            type_.tokenizer->all_tokens(match.text, false, [&](std::string_view) { ++words; });
             Answer out = question(std::move(wanted));
             if (words > 1) out->sure_if = KeySet{};  // only the payloads have the dropped words
             return out;

@@ -77,6 +77,9 @@ class Phrase {
     // Returns how many tokens from the start of the phrase match the tokens of the value that end
     // with `token`. `matched` is the result for the previous token.
     size_t advance(size_t matched, std::string_view token) const {
+        if (matched + 1 == wanted_.size() && tokenizer_->has_prefixes() &&
+            token.starts_with(wanted_.back()))
+            return wanted_.size();
         while (matched > 0 && wanted_[matched] != token) matched = fallback_[matched - 1];
         return matched + (wanted_[matched] == token);
     }
@@ -100,7 +103,9 @@ TextCheck compile_text(const MatchText& match, const std::optional<TextField>& f
             return value.find(text) != std::string_view::npos;
         };
     }
-    if (match.kind == Kind::phrase) return Phrase(field->tokenizer, match.text);
+    const bool is_one_prefix =
+        field->tokenizer->has_prefixes() && field->tokenizer->count_words(match.text) == 1;
+    if (match.kind == Kind::phrase && !is_one_prefix) return Phrase(field->tokenizer, match.text);
     return has_tokens(field->tokenizer, match.text, match.kind == Kind::text);
 }
 

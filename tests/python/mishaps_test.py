@@ -178,7 +178,7 @@ def test_a_repeated_deletion_has_its_first_result(exists):
             assert db.delete_collection("c", idempotency_key="once") is exists
 
 
-@pytest.mark.parametrize("scale", [1e-30, 1e-23, 1e19, 1e30])
+@pytest.mark.parametrize("scale", [1e-30, 1e-23, 1e22, 1e30])
 @pytest.mark.parametrize("count", [50, 10_000])
 def test_extreme_euclidean_distances_differ(scale, count):
     vectors = (np.random.default_rng(1).standard_normal((count, 4)) * scale).astype(np.float32)
@@ -188,3 +188,18 @@ def test_extreme_euclidean_distances_differ(scale, count):
         db.optimize()
         distances = np.linalg.norm(vectors.astype(float) - vectors[7], axis=1)
         np.testing.assert_allclose([hit.score for hit in points.search(vectors[7], 3)], np.sort(distances)[:3], 1e-6)
+
+
+def test_a_phrase_finds_its_own_text_in_an_index_of_prefixes():
+    with grapedb.open(":memory:") as db:
+        points = db.create_collection("c", dim=1)
+        points.create_index("t", "text", settings={"tokenizer": "prefix", "phrase_matching": True,
+                                                   "stopwords": "english"})
+        points.upsert([1, 2], [[1]] * 2, [{"t": "the pump is hot"}, {"t": "the pump is not hot"}])
+        for phrase, count in {"pump is hot": 1, "pump is ho": 1, "pum": 2, "pump hot": 0, "pu pum": 0}.items():
+            assert points.count(grapedb.Field("t").phrase(phrase)) == count, phrase
+
+
+def test_a_url_that_has_lost_a_slash_is_no_path():
+    with pytest.raises(grapedb.Error, match="URL"):
+        grapedb.open(pathlib.Path("file:///data/db"))

@@ -141,7 +141,13 @@ class Words : public Tokenizer {
         return options_.tokenizer != Kind::prefix &&
                (!stopwords_.empty() || options_.min_token_len > 1u || options_.max_token_len);
     }
+    bool has_prefixes() const override { return options_.tokenizer == Kind::prefix; }
     void all_tokens(std::string_view text, bool is_document, const Visit& visit) const override {
+        if (has_prefixes()) {
+            return each_word(text, is_document, [&](std::string& token, Piece piece) {
+                if (make_token(token, piece, false)) visit(token);
+            });
+        }
         if (!drops_words()) {
             if (is_document) return document(text, visit);
             for (const std::string& token : phrase(text)) visit(token);

@@ -59,9 +59,16 @@ class Tokenizer {
     virtual std::vector<std::string> phrase(std::string_view text) const = 0;
     // Whether phrase() can lack words: stop words, and those that are too short or too long.
     virtual bool drops_words() const = 0;
+    // Whether the kind is `prefix`. all_tokens() then gives whole words instead.
+    virtual bool has_prefixes() const = 0;
     // As document() or phrase(), but each dropped word gives a token that equals no other word's.
     virtual void all_tokens(std::string_view text, bool is_document,
                             const std::function<void(std::string_view token)>& visit) const = 0;
+    size_t count_words(std::string_view text) const {
+        size_t words = 0;
+        all_tokens(text, false, [&words](std::string_view) { ++words; });
+        return words;
+    }
 };
 
 }  // namespace grape::index::text
