@@ -109,11 +109,12 @@ class SubmittedRequest final : public base::ThreadPool::Task {
         complete(error, out);
     }
 
-    // If this returns true, the result is Code::cancelled, even if the read has just succeeded.
+    // If this returns true, the result is Code::cancelled, even if the read has just succeeded. A
+    // write only tries to stop.
     bool stop() noexcept override {
-        if (!is_stoppable_.exchange(false)) return false;
+        const bool is_certain = is_stoppable_.exchange(false);
         is_cancelled_ = true;
-        return true;
+        return is_certain;
     }
 
     void cancel() noexcept override {
@@ -137,7 +138,7 @@ class SubmittedRequest final : public base::ThreadPool::Task {
             texts.fill(decoded_->request.body, *session_.database(), decoded_->memory).status());
         GRAPE_ASSIGN(const reply::Reply reply,
                      session_.database()->execute(decoded_->request, &is_cancelled_,
-                                                  is_read_ && is_slow_ ? &stopper : nullptr));
+                                                  !is_read_ || is_slow_ ? &stopper : nullptr));
         return encode_or_say_done(reply, message_.encoding, out);
     }
 

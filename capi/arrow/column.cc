@@ -291,7 +291,7 @@ Status Column::write_scalar(int64_t row, base::JsonWriter& out) const {
         if (std::isinf(real(row))) return Status::make_invalid("JSON has no infinite numbers");
         width_ == 8 ? out.value(real(row)) : out.value(static_cast<float>(real(row)));
     } else if (kind_ == Kind::decimal) {
-        are_decimals_texts_ ? out.value(decimal(row)) : out.raw(decimal(row));
+        are_decimals_texts_ ? out.value(decimal(row)) : out.raw(exact_number(decimal(row)));
     } else if (kind_ == Kind::uuid) {
         out.value(uuid_text(static_cast<const uint8_t*>(address(row))));
     } else if (kind_ == Kind::date) {

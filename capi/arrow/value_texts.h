@@ -88,4 +88,13 @@ inline std::string decimal_text(std::span<const uint8_t> bytes, int64_t scale) {
     return base::cat(is_negative ? "-" : "", digits);
 }
 
+// A whole number loses its zeros after the point if a double could round it.
+inline std::string exact_number(std::string decimal) {
+    constexpr size_t kExactDigitsMax = 15;
+    const size_t last = decimal.find_last_not_of('0');
+    if (last != std::string::npos && last > kExactDigitsMax && decimal[last] == '.')
+        decimal.resize(last);
+    return decimal;
+}
+
 }  // namespace grape::capi::arrow

@@ -156,6 +156,19 @@ def test_closing_ends_optimize(folder, is_client):
         assert db.collection("c").count() == COUNT
 
 
+def test_cancelling_a_task_stops_its_running_write(folder):
+    async def main():
+        async with grapedb.AsyncDatabase(f"{folder}/db", background=False) as db:
+            slow = {"must_not": [{"key": f"k{i}", "range": {"gt": 0}} for i in range(900)]}
+            with pytest.raises(TimeoutError):
+                await asyncio.wait_for(db.request({"delete_points": {"collection_name": "c", "filter": slow}}), 0.05)
+
+    open_filled(folder).close()
+    asyncio.run(main())
+    with grapedb.open(f"{folder}/db", background=False) as db:
+        assert db.collection("c").count() == COUNT
+
+
 def test_calls_neither_wait_for_embedders_nor_fail_in_a_long_queue():
     async def main():
         async with grapedb.AsyncDatabase(":memory:") as db:

@@ -672,7 +672,8 @@ GRAPE_API GRAPE_CHECKED grape_status grape_submit(grape_db* db, uint32_t encodin
                                                   grape_error* error) GRAPE_NOEXCEPT;
 
 /** Cancels a submitted request that is waiting, or a running read, `optimize` or `erase_deleted`.
- *  If this call succeeds, the result of the request is GRAPE_E_CANCELLED.
+ *  If this call succeeds, the result of the request is GRAPE_E_CANCELLED. A running write is only
+ *  asked to stop: its own result tells whether it was cancelled, and so has changed nothing.
  *
  *  @return GRAPE_E_NOT_FOUND if the request is finished, or is running and of another kind */
 GRAPE_API grape_status grape_cancel(grape_db* db, uint64_t ticket,

@@ -37,7 +37,7 @@ use crate::transaction::Transaction;
 ///
 /// The asynchronous form works with any runtime, because threads of the library run the requests.
 /// It needs owned vectors: `search(vector.to_vec())`. Dropping the future cancels the request, unless
-/// it is a running write.
+/// it is a write that is too far along.
 #[derive(Debug)]
 #[must_use = "nothing happens before run() or .await"]
 pub struct Call<'c, R, T> {
@@ -323,7 +323,7 @@ impl<T> Future for Pending<'_, T> {
 
 impl<T> Drop for Pending<'_, T> {
     fn drop(&mut self) {
-        // SAFETY: the database is open. The call does nothing if the request is finished or a running write.
+        // SAFETY: the database is open. The call does nothing if the request is finished.
         unsafe { sys::grape_cancel(self.on.db.raw(), self.ticket, std::ptr::null_mut()) };
     }
 }
