@@ -3,9 +3,13 @@
 import asyncio
 import gc
 import inspect
+import os
+import threading
 
 import grapedb
 import numpy as np
+import pyarrow as pa
+import pytest
 
 from collection_test import ids
 
@@ -72,6 +76,86 @@ def test_a_timeout_ends_a_running_read():
                 pass
             assert await words.count() == count  # The only thread is free again.
 
+    asyncio.run(use())
+
+
+class Gate:
+    """Holds the threads that call it until it is opened."""
+
+    def __init__(self):
+        self.threads, self.opened = set(), threading.Event()
+
+    def __call__(self, *_):
+        self.threads.add(threading.current_thread())
+        self.opened.wait()
+
+    async def holds(self, count):
+        async with asyncio.timeout(60):
+            while len(self.threads) < count:
+                await asyncio.sleep(0.001)
+
+    def cancel(self, call):
+        """Cancels a coroutine at the gate, and waits for the end of its thread."""
+        async def run():
+            task = asyncio.create_task(call)
+            await self.holds(1)
+            task.cancel()
+            await asyncio.wait([task])
+            self.opened.set()
+
+        asyncio.run(run())
+        for thread in self.threads:
+            while thread.is_alive():
+                gc.collect()  # The thread ends when the loop is freed.
+                thread.join(0.1)
+
+
+@pytest.fixture
+def db():
+    opened = grapedb.open_async(":memory:")
+    words = asyncio.run(opened.create_collection("words", dim=2))
+    asyncio.run(words.upsert(range(5000), np.ones((5000, 2), "f4")))
+    yield opened
+    asyncio.run(opened.close())
+
+
+@pytest.mark.parametrize("method", ["upsert", "set_payloads"])
+def test_cancelling_stops_a_table(db, method):
+    def parts():
+        yield pa.table({"id": [1], "x": [1], "vector": [[1.0, 0.0]]})
+        gate()
+        yield pa.table({"id": [2], "x": [1], "vector": [[1.0, 0.0]]})
+
+    gate, words = Gate(), db.collection("words")
+    gate.cancel(words.upsert(parts()) if method == "upsert" else words.set_payloads(parts(), ["x"]))
+    assert asyncio.run(words.count(grapedb.Field("x") == 1)) == 1
+
+
+def test_cancelling_stops_a_backup(db):
+    gate = Gate()
+    gate.cancel(db.backup("copy", progress=gate))
+    assert not os.path.exists("copy")
+
+
+def test_calls_wait_neither_for_each_other_nor_for_the_default_executor(db):
+    def parts():
+        gate()
+        yield pa.table({"id": [1], "vector": [[1.0, 0.0]]})
+
+    async def use():
+        await asyncio.get_running_loop().shutdown_default_executor()
+        client = grapedb.async_qdrant_client("a.grape")
+        assert not await client.collection_exists("words")
+        writes = asyncio.gather(*(db.collection("words").upsert(parts()) for _ in range(40)))
+        try:
+            await gate.holds(40)
+            await db.health()
+            await client.close()
+        finally:
+            gate.opened.set()
+        await writes
+
+    gate = Gate()
     asyncio.run(use())
 
 

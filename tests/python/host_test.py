@@ -112,6 +112,21 @@ def test_numbers_beyond_float32_are_refused_in_a_program_that_traps_overflows(fo
     assert run_python(folder, program.replace("TRAPS", "13")) == usual
 
 
+def test_numbers_beyond_float32_are_refused_from_services_and_parquet(folder):
+    output = run_python(folder, """
+        from grapedb import _parquet, _service
+        service, column = _service.Service("http://localhost/v1", "m"), _parquet._Column("v", "vector", "", "dense")
+        ctypes.CDLL("libm.so.6").feenableexcept(13)
+        for call in (lambda: service._read_vectors(b'{"data": [{"embedding": [1e300]}]}', 1),
+                     lambda: column.put([1e300], {})):
+            try:
+                call()
+            except grapedb.Error as error:
+                print(error)
+        """)
+    assert "contains no vectors" in output and "column 'v': a number is too large" in output
+
+
 @pytest.mark.parametrize("kib", [1000, 16_000])
 def test_threads_have_room_beside_thread_local_data(folder, kib):
     run_c(folder, """

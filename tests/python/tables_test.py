@@ -89,8 +89,9 @@ def random_column(pick, depth=2):
         return value.replace(tzinfo=zone), value.isoformat() + ("Z" if zone else "")
 
     def amount():
-        value = decimal.Decimal(pick.randrange(-10**pick.choice([2, 15, 25]), 10**15)).scaleb(-3)
-        return value, float(value)
+        value = decimal.Decimal(pick.randrange(-10**pick.choice([2, 15, 21, 25]), 10**15)).scaleb(-3)
+        value = pick.choice([value, value.to_integral_value()])
+        return value, int(value) if value == int(value) and value >= -2**63 else float(value)
 
     def word():
         return "".join(pick.choices('a"ü\n葡', k=pick.randrange(20)))
@@ -153,7 +154,8 @@ def test_a_number_equals_itself_from_a_table_and_from_a_dictionary():
             check_equals_itself(points, value, pa.array(np.array([value])))
         for text, ordered in ((f"{number:.20f}1", 2), (f"{number:.0f}{2**70}", 0)):
             check_equals_itself(points, decimal.Decimal(text), pa.array([decimal.Decimal(text)]), ordered)
-    check_equals_itself(points, decimal.Decimal("9007199254740993.00"), pa.array([2**53 + 1]))
+    whole = decimal.Decimal("9007199254740993.00")
+    check_equals_itself(points, whole, pa.array([whole]))
     frame = pd.DataFrame({"id": [1], "x": np.float32(123456789)})
     points.upsert(frame, None)
     assert points.count(grapedb.Field("x").isin(frame["x"])) == 1

@@ -16,6 +16,7 @@ from typing import Any, ParamSpec, TypeVar
 from . import _native
 from ._replies import points
 from ._requests import encode
+from ._threads import in_thread
 from ._types import Durability
 from .embedders import Embedder, as_function, built_in
 from .errors import Error, InvalidError
@@ -161,7 +162,7 @@ class AsyncConnection(_Connection):
         return points(reply, _native.read_points(reply)[0][0])
 
     async def call(self, function: Callable[P, R], *args: P.args, **kwargs: P.kwargs) -> R:
-        return await asyncio.to_thread(function, *args, **kwargs)
+        return await in_thread(function, *args, **kwargs)
 
     async def _submit(self, encoding: int, message: bytes, blobs: Sequence[Any]) -> _native.Buffer:
         loop = asyncio.get_running_loop()
@@ -183,6 +184,7 @@ class AsyncConnection(_Connection):
         try:
             return await future
         except asyncio.CancelledError:
-            with contextlib.suppress(Error):  # It is finished or a write, or the database is closed.
+            # Fails if the request is finished, the database is closed, or a running write is only asked to stop.
+            with contextlib.suppress(Error):
                 self.native.cancel(ticket)
             raise

@@ -1,12 +1,14 @@
 """The extension module: the C library with Python's types. native.cc implements it."""
 
 from collections.abc import Callable, Sequence
-from typing import Any, TypeAlias
+from typing import Any, TypeAlias, TypeVar
 
 import numpy as np
 import numpy.typing as npt
 
 from .results import Points
+
+_R = TypeVar("_R")
 
 VERSION: str
 JSON: int
@@ -60,6 +62,15 @@ class Database:
     def register_embedder(self, model: str,
                           embed: Callable[[list[str], bool], npt.NDArray[np.float32]], /) -> None: ...
     def rest(self, method: str, path: bytes, query: bytes, body: bytes, /) -> tuple[int, bytes]: ...
+
+def make_stop() -> object:
+    """Returns a token that ends calls early."""
+
+def call_with_stop(stop: object, function: Callable[[], _R], /) -> _R:
+    """Calls `function` with the token set for this thread. Not for the main thread, which has one for Ctrl-C."""
+
+def request_stop(stop: object, /) -> None:
+    """Stops the running and later calls that use the token, and does not wait for them."""
 
 def arrow_columns(stream: object, /) -> list[tuple[str, str, str]]:
     """Returns for each column in the capsule of an Arrow stream: its name, its format, and that of its items."""

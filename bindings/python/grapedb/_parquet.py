@@ -13,6 +13,7 @@ import numpy as np
 
 from . import _tables as tables
 from ._frames import need
+from ._requests import numbers
 from .errors import InvalidError
 
 _KEY = b"grape_export"
@@ -44,7 +45,8 @@ class _Column(NamedTuple):
         if self.kind == "json":
             value = json.loads(value)
         elif self.kind == "dense":
-            value = {"float32": base64.b64encode(np.ascontiguousarray(value, np.float32).data).decode()}
+            vector = np.ascontiguousarray(numbers(value, f"column {self.name!r}"), np.float32)
+            value = {"float32": base64.b64encode(vector.data).decode()}
         if self.key is None:
             point[self.part] = value
         else:

@@ -15,6 +15,7 @@ from typing import Any
 import numpy as np
 import numpy.typing as npt
 
+from ._requests import numbers
 from .errors import InvalidError, IoError
 
 
@@ -142,8 +143,8 @@ class Service:
 
     def _read_vectors(self, answer: bytes, count: int) -> npt.NDArray[np.float32]:
         try:
-            vectors = np.array(self._rows(json.loads(answer)), np.float32)
-        except (ValueError, KeyError, TypeError, AttributeError):
+            vectors = numbers(self._rows(json.loads(answer)), "answer")
+        except (InvalidError, ValueError, KeyError, TypeError, AttributeError):
             vectors = None  # the exception may quote the answer, so it must not become the context of ours
         if vectors is None:
             raise IoError(f"{self._name}: the answer contains no vectors")

@@ -26,7 +26,7 @@ package_files = [custom_target('aio.py', input: ['collection.py', 'database.py']
 foreach name : ['__init__.py', '_arguments.py', '_connection.py', '_convert.py', '_error.py', '_frames.py',
                 '_helper.py', '_local_mode.py', '_native.pyi', '_parquet.py', '_providers.py', '_replies.py',
                 '_requests.py', '_searches.py', '_service.py', '_table_writes.py', '_tables.py', '_texts.py',
-                '_types.py', 'collection.py', 'database.py',
+                '_threads.py', '_types.py', 'collection.py', 'database.py',
                 'embedders.py', 'errors.py', 'filters.py', 'qdrant.py', 'results.py', 'py.typed']
   package_files += fs.copyfile(name, kwargs: package_file)
 endforeach

@@ -3,11 +3,11 @@ can do. Needs the package `qdrant-client`."""
 
 from __future__ import annotations
 
-import asyncio
 import importlib.util
 import os
 from typing import TYPE_CHECKING, Any
 
+from ._threads import in_thread
 from .database import Database
 
 if TYPE_CHECKING:
@@ -51,7 +51,7 @@ def async_qdrant_client(database: str | os.PathLike[str] | Database) -> AsyncQdr
         async def close(self, *arguments: Any, **options: Any) -> None:
             await super().close(*arguments, **options)
             if opened is not database:
-                await asyncio.to_thread(opened.close)
+                await in_thread(opened.close)
 
     return Client(**_client_options(opened))
 
@@ -77,7 +77,7 @@ def _client_options(database: Database) -> dict[str, Any]:
             return httpx.Response(status, content=reply)
 
         async def handle_async_request(self, request: httpx.Request) -> httpx.Response:
-            return await asyncio.to_thread(self.handle_request, request)
+            return await in_thread(self.handle_request, request)
 
     # The check of the version would look for a server.
     return {"url": "http://grape", "transport": Transport(), "check_compatibility": False}

@@ -22,6 +22,39 @@ PyObject* read_reply(PyObject*, PyObject* reply) {
     }
 }
 
+constexpr char kStopName[] = "grape_stop";
+
+grape_stop* stop_of(PyObject* capsule) {
+    return static_cast<grape_stop*>(PyCapsule_GetPointer(capsule, kStopName));
+}
+
+PyObject* make_stop(PyObject*, PyObject*) {
+    auto* const stop = new (std::nothrow) grape_stop GRAPE_STOP_INIT;
+    if (stop == nullptr) return PyErr_NoMemory();
+    PyObject* const capsule =
+        PyCapsule_New(stop, kStopName, [](PyObject* self) { delete stop_of(self); });
+    if (capsule == nullptr) delete stop;
+    return capsule;
+}
+
+PyObject* call_with_stop(PyObject*, PyObject* arguments) {
+    PyObject *capsule = nullptr, *function = nullptr;
+    if (!PyArg_ParseTuple(arguments, "OO", &capsule, &function)) return nullptr;
+    grape_stop* const stop = stop_of(capsule);
+    if (stop == nullptr) return nullptr;
+    grape_stop* const outer = grape_set_stop(stop);
+    PyObject* const result = PyObject_CallNoArgs(function);
+    grape_set_stop(outer);
+    return result;
+}
+
+PyObject* request_stop(PyObject*, PyObject* capsule) {
+    grape_stop* const stop = stop_of(capsule);
+    if (stop == nullptr) return nullptr;
+    grape_request_stop(stop);
+    Py_RETURN_NONE;
+}
+
 struct Constant {
     const char* name;
     long value;
@@ -44,6 +77,9 @@ constexpr Constant kConstants[] = {
 };
 
 PyMethodDef functions[] = {
+    {"make_stop", make_stop, METH_NOARGS, nullptr},
+    {"call_with_stop", call_with_stop, METH_VARARGS, nullptr},
+    {"request_stop", request_stop, METH_O, nullptr},
     {"arrow_columns", arrow_columns, METH_O, nullptr},
     {"arrow_lines", arrow_lines, METH_O, nullptr},
     {"read_points", read_reply<read_points>, METH_O, nullptr},

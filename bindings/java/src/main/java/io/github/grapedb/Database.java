@@ -214,8 +214,8 @@ public final class Database implements AutoCloseable {
     }
 
     /** Returns the same database, with methods that return a {@code CompletableFuture}. Threads of the
-     *  library execute their requests. {@code cancel()} and {@code orTimeout()} end a request, unless it is a
-     *  running write. */
+     *  library execute their requests. {@code cancel()} and {@code orTimeout()} end a request, but a write
+     *  that is too far along completes. */
     public AsyncDatabase async() {
         return new AsyncDatabase(session);
     }

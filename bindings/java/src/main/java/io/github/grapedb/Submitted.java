@@ -38,7 +38,7 @@ final class Submitted<T> extends CompletableFuture<T> {
     }
 
     /** Ends the request if the program completes the future first, for example with {@code cancel()} or
-     *  {@code orTimeout()}. Running writes are not affected. */
+     *  {@code orTimeout()}. A write that is too far along completes. */
     void endWith(long ticket) {
         whenComplete((value, error) -> {
             if (!isFinished) {
