@@ -57,28 +57,16 @@ void Pool::finish() {
     }
     for (Queue& queue : queues_) {
         queue.added.notify_all();
-        for (const pthread_t thread : std::exchange(queue.threads, {}))
-            pthread_join(thread, nullptr);
+        for (std::thread& thread : std::exchange(queue.threads, {})) thread.join();
     }
 }
 
 void Pool::start_thread(Queue& queue) {
-    constexpr size_t STACK_BYTES = 8 << 20;  // as in Node's pool; musl's default is too small
-    const auto run = [](void* data) -> void* {
-        auto* const own = static_cast<Queue*>(data);
-        own->pool->serve(*own);
-        return nullptr;
-    };
-    if (queue.threads.empty()) queue.pool = this;
-    pthread_t& thread = queue.threads.emplace_back();
-    pthread_attr_t attributes;
-    pthread_attr_init(&attributes);
-    pthread_attr_setstacksize(&attributes, STACK_BYTES);
-    const int error = pthread_create(&thread, &attributes, run, &queue);
-    pthread_attr_destroy(&attributes);
-    if (error != 0) queue.threads.pop_back();
-    if (queue.threads.empty())
-        throw std::system_error(error, std::generic_category(), "cannot start a thread");
+    try {
+        queue.threads.emplace_back([this, &queue] { serve(queue); });
+    } catch (const std::system_error&) {
+        if (queue.threads.empty()) throw;
+    }
 }
 
 void Pool::serve(Queue& queue) {

@@ -2,13 +2,12 @@
 // embedders need it for files and DNS.
 #pragma once
 
-#include <pthread.h>
-
 #include <array>
 #include <condition_variable>
 #include <deque>
 #include <functional>
 #include <mutex>
+#include <thread>
 #include <vector>
 
 #include "grape/grape.h"
@@ -42,9 +41,8 @@ class Pool {
 
   private:
     struct Queue {
-        Pool* pool = nullptr;
         std::deque<Call> calls;
-        std::vector<pthread_t> threads;
+        std::vector<std::thread> threads;
         size_t running = 0;
         std::condition_variable added;
     };
