@@ -47,7 +47,8 @@ def test_a_point_expires_in_cached_results_but_not_during_a_transaction():
             first = transaction.collection("c").count()
             wait_until(lambda: not points.search([1]))
             assert transaction.collection("c").count() == first
-        assert datetime.now(UTC) >= until
+            transaction.collection("c").set_payload({}, {"until": "2999-01-01"})
+        assert datetime.now(UTC) >= until and points.count() == first
 
 
 def test_conditions_of_upserts_do_not_see_an_expired_point():

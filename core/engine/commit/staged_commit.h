@@ -43,6 +43,12 @@ class StagedCommit {
     void make_commit() { is_commit_ = true; }
     bool is_commit() const { return is_commit_; }
     void set_stop(index::StopToken stop) { stop_ = stop; }
+    // The time by which points have expired. A transaction fixes it, because it applies writes
+    // twice.
+    void set_time(uint64_t wall_ms) { wall_ms_ = wall_ms; }
+    int64_t time_us() const {
+        return static_cast<int64_t>(wall_ms_ != 0 ? wall_ms_ : services_.clock->wall_ms()) * 1000;
+    }
     bool alone() const { return alone_; }
     // Makes this the private state of a transaction, which is never sealed. It does not write to
     // the store or to in-memory segments that snapshots share, and its writes fail with Code::limit
@@ -56,6 +62,8 @@ class StagedCommit {
     // Counts the bytes of a payload that this request has already written and now changes again.
     // Returns the total, which the caller limits.
     uint64_t count_rewritten(uint64_t bytes) { return rewritten_bytes_ += bytes; }
+    // The payloads that the filters of selections have read.
+    uint64_t& filter_reads() { return filter_reads_; }
     snapshot::Services& services() { return services_; }
     storage::WriteBatch& batch() { return batch_; }
 
@@ -164,7 +172,7 @@ class StagedCommit {
     bool is_commit_ = false, kept_ = false;
     std::optional<uint64_t> private_bytes_max_;
     uint64_t private_bytes_ = 0;
-    uint64_t changed_points_ = 0, rewritten_bytes_ = 0;
+    uint64_t changed_points_ = 0, rewritten_bytes_ = 0, filter_reads_ = 0, wall_ms_ = 0;
     std::optional<storage::UndoRecord>* spilled_ = nullptr;
     size_t undo_shards_ = 0;  // number of shards in the stored undo record
     storage::WriteBatch batch_;

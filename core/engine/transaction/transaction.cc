@@ -98,6 +98,7 @@ Status Transaction::rebuild() {
     read_snapshot_.reset();
     auto staged = std::make_unique<commit::StagedCommit>(services_, snapshot_->state(), nullptr,
                                                          snapshot_->commit() + 1, false);
+    staged->set_time(first_read_ms());
     staged->make_private(4 * services_.sizes.transaction_bytes_max);
     GRAPE_TRY(apply(*staged, operations_, false));
     staged_ = std::move(staged);
@@ -294,6 +295,7 @@ Status Transaction::check_rest(commit::StagedCommit& staged, uint64_t checked) c
 }
 
 Status Transaction::replay(commit::StagedCommit& staged) const {
+    staged.set_time(first_read_ms_);
     for (size_t i = 0; i < operations_.size(); ++i) {
         const Buffered& each = operations_[i];
         GRAPE_TRY(write::apply_operation(staged, write::operation_ref(each.operation),

@@ -41,7 +41,7 @@ class Transaction {
     uint64_t timeout_ms() const { return options_.timeout_ms; }
     const snapshot::Snapshot& snapshot() const { return *snapshot_; }
     size_t operations() const { return operations_.size(); }
-    // The time of the first read. Points that expire later stay visible.
+    // The time of the first read or write. Points that expire later stay visible.
     uint64_t first_read_ms() {
         return first_read_ms_ != 0 ? first_read_ms_ : first_read_ms_ = services_.clock->wall_ms();
     }

@@ -115,7 +115,7 @@ Result<bool> PointWriter::has_expired(uint32_t row) {
     if (field == nullptr || staged_.services().is_replica) return false;
     GRAPE_TRY(staged_.write_drafts(shard_));
     GRAPE_ASSIGN(const std::string stored, staged_.source(shard_).payload(row));
-    const auto now_us = static_cast<int64_t>(staged_.services().clock->wall_ms()) * 1000;
+    const auto now_us = staged_.time_us();
     return payload::any_element_at(
         payload::PayloadView(stored), field->path, [now_us](payload::PayloadView value) {
             return value.kind() == base::JsonKind::string &&
@@ -212,6 +212,7 @@ Result<std::vector<uint32_t>> PointWriter::rows_that_match(const query::Filter& 
     GRAPE_ASSIGN(const std::unique_ptr<query::RowFilter> matching,
                  query::RowFilter::make(filter, source));
     GRAPE_TRY(matching->settle());
+    staged_.filter_reads() += matching->payload_reads();
     std::vector<uint32_t> rows;
     matching->possible().for_each([&rows](uint32_t row) { rows.push_back(row); });
     return rows;
@@ -245,7 +246,7 @@ Result<std::vector<uint32_t>> PointWriter::rows_to_edit(const request::PointSele
     if (selection.filter == nullptr || ttl == nullptr || staged_.services().is_replica)
         return rows_of(selection, must_exist);
     query::DatetimeRange past;
-    past.lte = static_cast<int64_t>(staged_.services().clock->wall_ms()) * 1000;
+    past.lte = staged_.time_us();
     query::Filter filter = *selection.filter;
     filter.must_not.emplace_back(query::FieldCondition{ttl->path, past});
     return rows_that_match(filter);
