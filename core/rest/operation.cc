@@ -106,7 +106,9 @@ Result<reply::Reply> change_existing_points(request::Request request, const Exec
         filter->must.emplace_back(std::move(ids));
         selection->filter = filter;
     }
-    return run();
+    Result<reply::Reply> second = run();
+    // A cluster refuses a batch whose filters reach several shards.
+    return std::move(second.status().code() == Code::cross_shard ? first : second);
 }
 
 // Replaces the errors for which Qdrant has an empty result.

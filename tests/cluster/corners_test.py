@@ -91,10 +91,17 @@ def test_a_missing_point_fails_a_change_of_payloads_only_with_wait(send):
         reply = send("POST", "points/payload" + query, {"payload": {"x": value}, "points": [99, *IDS]})
         assert reply.result["status"] == status
         assert {each["payload"]["x"] for each in send("POST", "points", {"ids": [*IDS]}).result} == {value}
-    send("POST", "points/batch", {"operations": [{"set_payload": {"payload": {"x": 5}, "points": [99, *IDS]}}]})
-    assert {each["payload"]["x"] for each in send("POST", "points", {"ids": [*IDS]}).result} == {5}
     created = send("PUT", "index", {"field_name": "n", "field_schema": "integer"}).result
     assert created["operation_id"] > 0 and created["status"] == "acknowledged"
+
+
+def test_a_batch_without_wait_skips_missing_points(send):
+    send("DELETE", "")
+    send("PUT", "", {"vectors": {}, "shard_number": 1})  # a batch must stay in one shard
+    send("PUT", "points", {"points": [{"id": 1, "vector": {}}]})
+    batch = {"operations": [{"set_payload": {"payload": {"x": 5}, "points": [99, 1]}}]}
+    assert [send("POST", "points/batch" + query, batch).status for query in ("?wait=true", "")] == [404, 200]
+    assert send("GET", "points/1").result["payload"] == {"x": 5}
 
 
 def test_empty_selections_give_empty_objects(send):
