@@ -50,6 +50,20 @@ void encode_written(const snapshot::Services& services, const snapshot::Collecti
     });
 }
 
+void note_filter(const snapshot::Services& services, maintenance::AutomaticFields* fields,
+                 const write::OperationRef& operation, uint64_t payload_reads) {
+    const auto note = [&](const auto* each) {
+        if constexpr (requires { each->selection; }) {
+            GRAPE_DCHECK(each->selection.filter != nullptr);
+            fields->note(*services.snapshots.current(), each->collection, *each->selection.filter,
+                         payload_reads);
+        }
+        return Status();
+    };
+    if (fields != nullptr)
+        finish_committed(services.logger, [&] { return std::visit(note, operation); });
+}
+
 // For a new `ttl_field`. A sample is enough, because one program writes all times alike.
 Status look_for_local_times(const snapshot::Services& services, const std::string& name) {
     constexpr uint32_t kSample = 1000;
@@ -147,10 +161,13 @@ Result<reply::WriteReply> DatabaseImpl::write_points(
     commit::Change change;
     change.stop = stop;
     uint64_t points = 0;
+    std::map<size_t, uint64_t> filter_reads;  // by operation
     change.apply = [&](commit::StagedCommit& staged) -> Status {
         for (size_t i = 0; i < operations.size(); ++i) {
             GRAPE_TRY(write::apply_operation(staged, operations[i], write::operation_path(batch, i),
                                              checked->collections[i].get()));
+            if (staged.filter_reads() != 0)
+                filter_reads[i] = std::exchange(staged.filter_reads(), 0);
         }
         points = staged.changed_points();
         return {};
@@ -161,6 +178,8 @@ Result<reply::WriteReply> DatabaseImpl::write_points(
         outcome = commit(change, options, checked->bytes);
     GRAPE_ASSIGN(reply::WriteReply reply, std::move(outcome));
     if (!reply.repeated) reply.points = points;
+    for (const auto& [i, reads] : filter_reads)
+        note_filter(services_, automatic_fields_.get(), operations[i], reads);
     for (size_t i = 0; checked->bytes.vectors != 0 && i < operations.size(); ++i) {
         const auto& each = checked->collections[i];
         if (i == 0 || each != checked->collections[i - 1]) encode_written(services_, *each);

@@ -1,7 +1,7 @@
 #include "core/query/posting_ranking.h"
 
 #include <algorithm>
-#include <limits>
+#include <utility>
 
 namespace grape::query {
 
@@ -15,16 +15,6 @@ namespace {
 
 // Allows for rounding errors when a sum of floats is compared with the sum of their maxima.
 constexpr double kSlack = 1e-6;
-
-std::vector<float> sums_from(const std::vector<RankedTerm>& terms) {
-    std::vector<float> out(terms.size() + 1);
-    double sum = 0;
-    for (size_t i = terms.size(); i-- > 0;) {
-        sum += static_cast<double>(terms[i].weight) * (1 + kSlack * static_cast<double>(1 + i));
-        out[i] = static_cast<float>(sum);
-    }
-    return out;
-}
 
 // Computes weight * share for each posting of a block.
 void score_block(const TokenPostings::Block& block, const Bm25& formula, float weight, float* out) {
@@ -88,44 +78,46 @@ PostingRanking::PostingRanking(std::vector<RankedTerm> terms, const Bm25& formul
       formula_(formula),
       current_(current),
       hits_(hits),
-      rest_(sums_from(terms_)),
+      rest_(terms_.size() + 1),
       scanned_(terms_.size()) {}
 
-Status PostingRanking::rank_all() {
-    scores_.assign(kWindowRows, 0);
-    has_scores_.assign(kWindowRows / kGroupRows, 0);
-    for (;;) {
-        while (scanned_ > 0 && rest_[scanned_ - 1] < hits_.threshold()) --scanned_;
-        GRAPE_ASSIGN(const uint64_t row, next_row());
-        if (row == TokenPostings::kEnd) return {};
-        GRAPE_TRY(hits_.stop().check());
-        const uint64_t window = row / kWindowRows * kWindowRows;
-        for (size_t i = 0; i < scanned_; ++i) GRAPE_TRY(add_term(terms_[i], window));
-        GRAPE_TRY(take_window(window));
-    }
-}
-
-Status PostingRanking::rank_selected() {
-    scanned_ = 0;
-    const RowBitset rows = hits_.possible();
-    for (uint32_t row = rows.next(0); row < rows.size(); row = rows.next(row + 1)) {
-        GRAPE_TRY(hits_.stop().check());
-        GRAPE_TRY(complete(row, 0));
+Status PostingRanking::find_bounds(uint32_t first, uint64_t end) {
+    double sum = 0;
+    for (size_t i = terms_.size(); i-- > 0;) {
+        GRAPE_ASSIGN(const auto maxima, terms_[i].postings.maxima(first, end));
+        if (maxima) sum += terms_[i].weight * formula_.share_max(*maxima);
+        rest_[i] = static_cast<float>(sum * (1 + kSlack * static_cast<double>(1 + terms_.size())));
     }
     return {};
 }
 
-Result<uint64_t> PostingRanking::next_row() {
-    uint64_t first = TokenPostings::kEnd;
-    for (size_t i = 0; i < scanned_; ++i) {
-        GRAPE_ASSIGN(const uint64_t row, terms_[i].postings.next_row());
-        first = std::min(first, row);
+Status PostingRanking::rank_all() {
+    scores_.resize(kWindowRows);
+    candidates_.resize(kWindowRows);
+    for (uint64_t window = 0; window < current_.size(); window += kWindowRows) {
+        GRAPE_TRY(hits_.stop().check());
+        GRAPE_TRY(find_bounds(static_cast<uint32_t>(window), window + kWindowRows));
+        for (scanned_ = 0; rest_[scanned_] > 0 && rest_[scanned_] >= hits_.threshold(); ++scanned_)
+            GRAPE_TRY(add_term(terms_[scanned_], window));
+        if (scanned_ != 0) GRAPE_TRY(take_window(window));
     }
-    return first;
+    return {};
+}
+
+Status PostingRanking::rank_selected() {
+    GRAPE_TRY(find_bounds(0, TokenPostings::kEnd));
+    RowBitset rows = hits_.possible();
+    rows.and_with(current_);
+    for (uint32_t row = rows.next(0); row < rows.size(); row = rows.next(row + 1)) {
+        GRAPE_TRY(hits_.stop().check());
+        GRAPE_TRY(complete(row));
+    }
+    return {};
 }
 
 Status PostingRanking::add_term(RankedTerm& term, uint64_t window) {
     float added[TokenPostings::kBlockMax];
+    GRAPE_TRY(term.postings.skip_to(static_cast<uint32_t>(window)));
     for (;;) {
         GRAPE_ASSIGN(const TokenPostings::Block block, term.postings.next(window + kWindowRows));
         if (block.rows.empty()) return {};
@@ -133,41 +125,68 @@ Status PostingRanking::add_term(RankedTerm& term, uint64_t window) {
         for (size_t i = 0; i < block.rows.size(); ++i) {
             const size_t at = block.rows[i] % kWindowRows;
             scores_[at] += added[i];
-            has_scores_[at / kGroupRows] = 1;
+            has_scores_[at / kGroupRows] |= uint64_t{1} << at % kGroupRows;
         }
     }
 }
 
+size_t PostingRanking::list_candidates(uint64_t window) {
+    const auto first = static_cast<size_t>(window / kGroupRows);
+    const size_t groups = std::min(has_scores_.size(), current_.words().size() - first);
+    uint64_t used = 0;  // a test of each group would be hard to predict
+    static_assert(kWindowRows / kGroupRows == 64);
+    for (size_t group = 0; group < groups; ++group)
+        used |= uint64_t{has_scores_[group] != 0} << group;
+    size_t count = 0;
+    for (; used != 0; used &= used - 1) {
+        const auto group = static_cast<size_t>(std::countr_zero(used));
+        const uint64_t wanted =
+            current_.words()[first + group] & hits_.possible_word(first + group);
+        for (uint64_t left = has_scores_[group] & wanted; left != 0; left &= left - 1)
+            candidates_[count++] = static_cast<uint16_t>(
+                group * kGroupRows + static_cast<size_t>(std::countr_zero(left)));
+    }
+    return count;
+}
+
+// Adds the remaining terms one by one, and drops candidates after each.
 Status PostingRanking::take_window(uint64_t window) {
-    for (size_t group = 0; group < has_scores_.size(); ++group) {
-        if (has_scores_[group] == 0) continue;
-        has_scores_[group] = 0;
-        float* scores = scores_.data() + group * kGroupRows;
-        GRAPE_TRY(take_group(window + group * kGroupRows, scores));
-        std::fill_n(scores, kGroupRows, 0.0f);
+    constexpr uint64_t kAddedPerLookup = 16;  // postings that take as long
+    size_t count = list_candidates(window);
+    for (size_t next = scanned_;; ++next) {
+        // A lower score is too low even if the document contains all other terms.
+        const float needed =
+            hits_.threshold() *
+                static_cast<float>(1 - kSlack * static_cast<double>(terms_.size())) -
+            rest_[next];
+        for (const uint16_t at : std::span(candidates_).first(std::exchange(count, 0))) {
+            candidates_[count] = at;
+            count += scores_[at] >= needed ? 1 : 0;
+        }
+        if (count == 0 || rest_[next] == 0) break;
+        RankedTerm& term = terms_[next];
+        if (term.rows * kWindowRows < count * kAddedPerLookup * current_.size()) {
+            GRAPE_TRY(add_term(term, window));
+            continue;
+        }
+        for (const uint16_t at : std::span(candidates_).first(count)) {
+            GRAPE_ASSIGN(const uint32_t weight,
+                         term.postings.find(static_cast<uint32_t>(window + at)));
+            if (weight != 0) scores_[at] += term.weight * formula_.share(weight);
+        }
     }
+    for (const uint16_t at : std::span(candidates_).first(count)) {
+        if (scores_[at] > 0)
+            GRAPE_TRY(hits_.offer(static_cast<uint32_t>(window + at), scores_[at]));
+    }
+    std::ranges::fill(scores_, 0.0F);
+    has_scores_ = {};
     return {};
 }
 
-Status PostingRanking::take_group(uint64_t first_row, float* scores) {
-    // A lower score is too low even if the document contains all other terms.
-    const float slack = static_cast<float>(1 - kSlack);
-    const float rest = rest_[scanned_], threshold = hits_.threshold();
-    const float needed = std::max(rest > 0 ? (threshold - rest) * slack : threshold,
-                                  std::numeric_limits<float>::min());
-    int32_t candidates = 0;
-    for (size_t i = 0; i < kGroupRows; ++i) candidates += scores[i] >= needed ? 1 : 0;
-    for (size_t i = 0; candidates > 0; ++i) {
-        if (scores[i] < needed) continue;
-        --candidates;
-        GRAPE_TRY(complete(static_cast<uint32_t>(first_row + i), scores[i]));
-    }
-    return {};
-}
-
-Status PostingRanking::complete(uint32_t row, float score) {
-    if (!current_.test(row) || !hits_.may_match(row)) return {};
-    for (size_t i = scanned_; i < terms_.size(); ++i) {
+Status PostingRanking::complete(uint32_t row) {
+    float score = 0;
+    for (size_t i = 0; i < terms_.size(); ++i) {
         if ((score + rest_[i]) * static_cast<float>(1 + kSlack) < hits_.threshold()) return {};
         GRAPE_ASSIGN(const uint32_t weight, terms_[i].postings.find(row));
         if (weight != 0) score += terms_[i].weight * formula_.share(weight);

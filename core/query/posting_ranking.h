@@ -3,7 +3,7 @@
 // It adds up scores term by term in a window of rows, the rarest terms first. Once enough results
 // are known, documents that contain only frequent terms cannot be among the best any more. The
 // postings of these terms are then only looked up for the remaining candidates (the MaxScore
-// algorithm).
+// algorithm). Block maxima tell how much each term can add in the window.
 //
 // Invariants: the scores do not depend on what is skipped, because the terms of each document are
 // added in the same order.
@@ -37,6 +37,13 @@ struct Bm25 {
         const auto weight = index::field::TokenWeight::unpack(packed_weight);
         return share(static_cast<float>(weight.frequency), static_cast<float>(weight.length));
     }
+    float share_max(const index::field::packed::BlockHead& maxima) const {
+        const bool has_limit =
+            maxima.frequency_max != index::field::packed::BlockHead::kAnyFrequency &&
+            maxima.frequency_max != 0;
+        return 1 / (1 + (has_limit ? constant / maxima.frequency_max : 0) +
+                    per_token * 2 * maxima.spacing_min);
+    }
 };
 
 // The best documents so far. Documents that the query excludes are not added.
@@ -50,6 +57,11 @@ class TextHits {
     float threshold() const { return -top_.bound(); }
     bool may_match(uint32_t row) const {
         return (!rows_ || rows_->test(row)) && (filter_ == nullptr || filter_->may_match(row));
+    }
+    // may_match() of 64 rows.
+    uint64_t possible_word(size_t index) const {
+        return (rows_ ? rows_->words()[index] : UINT64_MAX) &
+               (filter_ != nullptr ? filter_->possible().words()[index] : UINT64_MAX);
     }
     // The maximum number of rows for which may_match() returns true, and these rows.
     uint64_t count_max() const;
@@ -69,6 +81,7 @@ class TextHits {
 struct RankedTerm {
     float weight = 0;
     index::field::TokenPostings postings;
+    uint64_t rows = 0;  // that have it
 };
 
 class PostingRanking {
@@ -84,14 +97,16 @@ class PostingRanking {
     base::Status rank_selected();
 
   private:
-    static constexpr size_t kWindowRows = 8192, kGroupRows = 64;
+    static constexpr size_t kWindowRows = 4096, kGroupRows = 64;
 
-    base::Result<uint64_t> next_row();
+    // Sets `rest_` for the rows [first, end).
+    base::Status find_bounds(uint32_t first, uint64_t end);
     base::Status add_term(RankedTerm& term, uint64_t window);
+    // Lists the wanted rows of the window that have a score, and returns their number.
+    size_t list_candidates(uint64_t window);
     base::Status take_window(uint64_t window);
-    base::Status take_group(uint64_t first_row, float* scores);
-    // Adds the terms from `scanned_` on to the score of a document, and then offers it.
-    base::Status complete(uint32_t row, float score);
+    // Looks up all terms of a document, and then offers it.
+    base::Status complete(uint32_t row);
 
     std::vector<RankedTerm> terms_;
     const Bm25 formula_;
@@ -101,7 +116,8 @@ class PostingRanking {
     std::vector<float> rest_;
     size_t scanned_;  // number of terms whose postings are all read
     std::vector<float> scores_;
-    std::vector<uint8_t> has_scores_;  // by group of rows
+    std::vector<uint16_t> candidates_;                                // places in the window
+    std::array<uint64_t, kWindowRows / kGroupRows> has_scores_ = {};  // a bit for each row
 };
 
 }  // namespace grape::query

@@ -73,6 +73,10 @@ std::vector<MatchScalar> scalars_at(payload::PayloadView payload, const payload:
     payload::for_each_element_at(payload, path, [&out](payload::PayloadView each) {
         if (std::optional<MatchScalar> value = scalar_in(each)) out.push_back(std::move(*value));
     });
+    return distinct_scalars(std::move(out));
+}
+
+std::vector<MatchScalar> distinct_scalars(std::vector<MatchScalar> out) {
     if (out.size() < 2) return out;
     ScalarCounts distinct;
     for (MatchScalar& value : out) distinct.add(std::move(value), 1);

@@ -40,5 +40,6 @@ class ScalarCounts {
 
 // Returns the distinct values at the path, ordered and spelled as by ScalarCounts.
 std::vector<MatchScalar> scalars_at(payload::PayloadView payload, const payload::JsonPath& path);
+std::vector<MatchScalar> distinct_scalars(std::vector<MatchScalar> out);
 
 }  // namespace grape::query

@@ -9,7 +9,6 @@
 #include <numeric>
 
 #include "core/base/math/functions.h"
-#include "core/index/field/field_scan.h"
 #include "core/index/field/field_segment.h"
 #include "core/query/posting_ranking.h"
 
@@ -102,7 +101,7 @@ Status TextRanking::read_segment(const FieldSegment& segment) {
     GRAPE_ASSIGN(const index::field::TextTotals totals, segment.text_totals(*out.current));
     totals_.documents += totals.documents;
     totals_.length += totals.length;
-    const bool all_current = out.current->count() == segment.entry_count();
+    const bool all_current = totals.documents == segment.header().rows_with_values;
     for (Term& term : terms_) {
         GRAPE_ASSIGN(const PartSpan span, segment.section().postings_of(term.token));
         out.postings.push_back(span);
@@ -110,10 +109,9 @@ Status TextRanking::read_segment(const FieldSegment& segment) {
             term.documents += span.size();
             continue;
         }
-        GRAPE_TRY(for_each_posting(segment.section(), span, [&](std::span<const uint32_t> rows) {
-            for (const uint32_t row : rows) term.documents += out.current->test(row) ? 1 : 0;
-            return shard_.stop().check();
-        }));
+        GRAPE_TRY(shard_.stop().check_now());
+        GRAPE_ASSIGN(const uint64_t rows, segment.count_current(*out.current, span));
+        term.documents += rows;
     }
     segments_.push_back(std::move(out));
     return {};
@@ -208,11 +206,12 @@ Status TextRanking::rank_documents(const Bm25& formula, TextHits& hits) {
 Status TextRanking::rank_segment(const Segment& segment, const Bm25& formula,
                                  TextHits& hits) const {
     std::vector<RankedTerm> terms;
+    terms.reserve(order_.size());
     uint64_t postings = 0;
     for (const size_t term : order_) {
         const PartSpan span = segment.postings[term];
         if (span.size() == 0) continue;
-        terms.push_back({terms_[term].weight, {segment.source->section(), span}});
+        terms.push_back({terms_[term].weight, {segment.source->section(), span}, span.size()});
         postings += span.size();
     }
     if (terms.empty()) return {};

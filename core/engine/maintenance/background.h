@@ -98,6 +98,7 @@ class Background final : public commit::CommitObserver {
     void drain_collection(uint32_t number, bool merge, index::StopToken stop);
     base::Status drain_rest(uint64_t commit, index::StopToken stop);
     base::Result<bool> sweep() GRAPE_REQUIRES(work_mutex_);
+    bool flush_changed_fields() GRAPE_REQUIRES(work_mutex_);
     bool free_log(uint64_t files_max);
     base::Result<bool> return_space() GRAPE_REQUIRES(work_mutex_);
     base::Result<bool> is_log_mostly_unused() const;
@@ -140,6 +141,7 @@ class Background final : public commit::CommitObserver {
     // The last commit, and when the background thread first saw it.
     uint64_t seen_commit_ GRAPE_GUARDED_BY(work_mutex_) = UINT64_MAX;
     uint64_t seen_commit_us_ GRAPE_GUARDED_BY(work_mutex_) = 0;
+    uint64_t next_field_flush_us_ GRAPE_GUARDED_BY(work_mutex_) = 0;
     uint64_t next_removals_us_ GRAPE_GUARDED_BY(work_mutex_) = 0;
     std::atomic<bool> awaits_idle_{true};  // some work is done only when commits pause
 

@@ -54,8 +54,33 @@ Result<bool> Background::return_space() {
             static_cast<void>(services_.store->write({}, storage::Sync::no));
         GRAPE_ASSIGN(const bool is_wasteful, is_log_mostly_unused());
         if (is_wasteful && free_log(0)) return true;
+        if (flush_changed_fields()) return true;
     }
     return store_compaction_.step(is_idle);
+}
+
+// Each read with a payload index scans its entries in memory, so they go to a file in a pause.
+bool Background::flush_changed_fields() {
+    constexpr uint64_t kEntriesMin = 1024, kRowsPerEntry = 512, kGapUs = 20'000'000;
+    std::optional<uint32_t> due;
+    services_.snapshots.current()->state().for_each_loaded(
+        [&](const snapshot::Collection& collection, const snapshot::ShardState& shard) {
+            if (shard.fields.empty()) return;
+            uint64_t entries = 0;
+            for (const snapshot::FieldMemoryPart& part : shard.fields.front().in_memory)
+                entries += part.length;
+            if (entries >= std::max(kEntriesMin, shard.rows.live() / kRowsPerEntry) &&
+                !rests(collection.number()))
+                due = collection.number();
+        });
+    if (!due) return false;
+    // A slow import pauses after each batch.
+    const uint64_t now_us = services_.clock->monotonic_us();
+    awaits_idle_ = now_us < next_field_flush_us_;
+    if (awaits_idle_) return false;
+    next_field_flush_us_ = now_us + kGapUs;
+    static_cast<void>(compact({*due, {}}));
+    return true;
 }
 
 // Collections share log files, so a small one can keep the vectors of a deleted one on disk.

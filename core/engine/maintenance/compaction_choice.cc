@@ -134,7 +134,7 @@ bool wants_flush(const snapshot::Sizes& sizes, const snapshot::ShardState& state
     // them.
     for (const snapshot::FieldSegments& field : state.fields) {
         if (field.covered_after != 0 || field.is_damaged()) return true;
-        if (has_many_outdated_entries(sizes, state, field)) return true;
+        if (field.has_old_format() || has_many_outdated_entries(sizes, state, field)) return true;
     }
     const bool large = std::max(state.unflushed_bytes, row_bytes) >= sizes.small_shard_bytes;
     return force && (large || !state.log_files.empty());

@@ -60,10 +60,14 @@ FieldCompaction::~FieldCompaction() {
 bool FieldCompaction::choose(const snapshot::FieldSegments& field, Output& out) const {
     uint64_t entries = 0;
     for (const snapshot::FieldMemoryPart& part : field.in_memory) entries += part.length;
-    out.from_payloads = field.is_damaged() ? field.flushed_until() : field.covered_after;
+    // Only payloads tell the forms of values. Texts need none, and a merge needs far less memory.
+    const bool lacks_forms = field.has_old_format() && !services_.memory_is_limited() &&
+                             field.type.kind != index::field::FieldKind::text;
+    out.from_payloads =
+        field.is_damaged() || lacks_forms ? field.flushed_until() : field.covered_after;
     const bool merges_all =
         !field.files.empty() &&
-        (plan_.all_indexes ||
+        (plan_.all_indexes || field.has_old_format() ||
          has_many_outdated_entries(services_.sizes, *sealed_.state, field, entries));
     if (entries == 0 && out.from_payloads == 0 && !merges_all) return false;
     out.before = &field;

@@ -44,8 +44,8 @@ struct RoundShape {
     bool allows_filter = true;
 };
 
-request::QueryPoints first_group_round(const request::QueryGroups& request) {
-    constexpr uint64_t kLimitMin = 100;
+request::QueryPoints first_group_round(const request::QueryGroups& request, bool has_index) {
+    constexpr uint64_t kLimitMin = 100, kPlainLimitMin = 30;
     request::QueryPoints round = request.search;
     uint64_t candidates = 0;
     for (request::Prefetch& each : round.prefetch) {
@@ -53,7 +53,11 @@ request::QueryPoints first_group_round(const request::QueryGroups& request) {
             each, [&](auto& stage) { stage.limit = grown_limit(stage.limit, request.group_size); });
         candidates = std::min(candidates + each.limit, base::limits::result_count_max);
     }
-    round.limit = std::max(kLimitMin, grown_limit(round.limit, request.group_size));
+    // The groups of a plain search do not depend on the size of its rounds.
+    const auto* const nearest = std::get_if<request::Nearest>(&round.query);
+    const bool is_plain = nearest != nullptr && !nearest->mmr && round.prefetch.empty();
+    round.limit = std::max(has_index && is_plain ? kPlainLimitMin : kLimitMin,
+                           grown_limit(round.limit, request.group_size));
     // Later rounds would give these candidates other scores.
     if (has_relative_scores(round)) round.limit = std::max(round.limit, candidates);
     return round;
@@ -145,9 +149,10 @@ std::vector<FoundGroup> GroupCollector::take() {
 }  // namespace
 
 Result<std::vector<FoundGroup>> find_groups(const request::QueryGroups& request,
-                                            const RunRound& run, const GroupsOfHit& groups_of) {
+                                            const RunRound& run, const GroupsOfHit& groups_of,
+                                            bool has_index) {
     GroupCollector groups(request, groups_of);
-    request::QueryPoints round = first_group_round(request);
+    request::QueryPoints round = first_group_round(request, has_index);
     for (bool is_first = true;; is_first = false) {
         const RoundShape shape(round);
         const size_t seen = groups.seen();

@@ -15,9 +15,10 @@ struct FoundGroup {
 // Returns the groups of a point that the latest round has found, each once.
 using GroupsOfHit = std::function<base::Result<std::vector<query::MatchScalar>>(const RoundHit&)>;
 
-// Returns the groups in the order of their best points.
+// Returns the groups in the order of their best points. `has_index`: the field has one, which makes
+// further rounds cheap.
 base::Result<std::vector<FoundGroup>> find_groups(const request::QueryGroups& request,
-                                                  const RunRound& run,
-                                                  const GroupsOfHit& groups_of);
+                                                  const RunRound& run, const GroupsOfHit& groups_of,
+                                                  bool has_index = false);
 
 }  // namespace grape::engine::read

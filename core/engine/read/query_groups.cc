@@ -3,6 +3,7 @@
 #include "core/engine/read/group_search.h"
 #include "core/engine/read/reply_points.h"
 #include "core/engine/read/search_points.h"
+#include "core/query/column/field_column.h"
 #include "core/query/scalars.h"
 
 namespace grape::engine::read {
@@ -62,6 +63,31 @@ Result<reply::GroupsReply> read_groups(const snapshot::Services& services, const
     return out;
 }
 
+// As group_values() of the row's payload.
+Result<std::vector<query::MatchScalar>> groups_of_row(const query::ShardSource& shard,
+                                                      query::column::FieldColumn& column,
+                                                      const payload::JsonPath& path, uint32_t row) {
+    using index::field::FieldKind;
+    GRAPE_ASSIGN(const index::field::FieldValues* keys, column.read(row));
+    const bool is_text = column.is(FieldKind::keyword);
+    if (keys != nullptr && column.is(FieldKind::uuid) && keys->size() == 1 &&
+        keys->facts.form == index::field::ValueForm::plain)
+        return std::vector<query::MatchScalar>{index::field::uuid_of_key((*keys)[0])};
+    if (keys == nullptr || !(is_text || column.is(FieldKind::integer))) {
+        GRAPE_ASSIGN(const std::string payload, shard.payload(row));
+        return group_values(payload, path);
+    }
+    std::vector<query::MatchScalar> out;
+    for (size_t i = 0; i < keys->size(); ++i) {
+        if (is_text) {
+            out.emplace_back(std::string((*keys)[i]));
+        } else if (auto number = query::whole_scalar(index::field::number_of_key((*keys)[i]))) {
+            out.push_back(*std::move(number));
+        }
+    }
+    return query::distinct_scalars(std::move(out));
+}
+
 }  // namespace
 
 std::vector<query::MatchScalar> group_values(std::string_view payload,
@@ -95,11 +121,12 @@ Result<reply::GroupsReply> query_groups(const snapshot::Services& services, cons
         payload_reads += planner.payload_reads().value_or(0);
         return round;
     };
-    const auto groups_of = [&](const RoundHit& hit) -> Result<std::vector<query::MatchScalar>> {
-        GRAPE_ASSIGN(const std::string payload, reader->shard().payload(hit.row));
-        return group_values(payload, request.group_by);
+    query::column::FieldColumn column(reader->shard(), request.group_by);
+    const auto groups_of = [&](const RoundHit& hit) {
+        return groups_of_row(reader->shard(), column, request.group_by, hit.row);
     };
-    GRAPE_ASSIGN(const std::vector<FoundGroup> groups, find_groups(request, run, groups_of));
+    GRAPE_ASSIGN(const std::vector<FoundGroup> groups,
+                 find_groups(request, run, groups_of, column.exists()));
     GRAPE_ASSIGN(reply::GroupsReply out, read_groups(services, view, *reader, request, groups));
     out.payload_reads = payload_reads;
     return out;

@@ -66,14 +66,15 @@ Result<reply::FacetReply> facet_points(const snapshot::Services& services, const
     if (field == nullptr || facet.payload_reads > 0) {
         out.payload_reads = out.payload_reads.value_or(0) + facet.payload_reads;
     }
-    for (auto& [value, count] : std::move(facet.counts).sorted()) {
-        out.hits.push_back({std::move(value), count});
-    }
-    // The sort is stable, so that values with equal counts stay sorted by value.
-    std::stable_sort(
-        out.hits.begin(), out.hits.end(),
-        [](const reply::FacetHit& a, const reply::FacetHit& b) { return a.count > b.count; });
-    if (out.hits.size() > request.limit) out.hits.resize(static_cast<size_t>(request.limit));
+    auto values = std::move(facet.counts).sorted();
+    // Values with equal counts stay sorted by value.
+    std::vector<std::pair<uint64_t, size_t>> order(values.size());
+    for (size_t i = 0; i < values.size(); ++i) order[i] = {~values[i].second, i};
+    const auto end =
+        order.begin() + static_cast<ptrdiff_t>(std::min<uint64_t>(request.limit, order.size()));
+    std::partial_sort(order.begin(), end, order.end());
+    for (const auto& [rank, i] : std::span(order.begin(), end))
+        out.hits.push_back({std::move(values[i].first), values[i].second});
     return out;
 }
 

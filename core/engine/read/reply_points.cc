@@ -5,6 +5,7 @@
 #include "core/engine/read/reply_size.h"
 #include "core/engine/read/stored_vector.h"
 #include "core/payload/path_tree.h"
+#include "core/query/column/field_column.h"
 
 namespace grape::engine::read {
 
@@ -18,6 +19,7 @@ class ListReader {
   public:
     explicit ListReader(const PointList& list) : list_(list), shard_(list.reader.shard()) {
         const bool includes = list.with_payload.kind == request::WithPayload::Kind::include;
+        if (includes) columns_.emplace(shard_, list.with_payload.paths);
         for (const payload::JsonPath& each : list.with_payload.paths) {
             (includes ? included_ : excluded_).add(each);
         }
@@ -27,7 +29,7 @@ class ListReader {
         }
     }
 
-    Result<reply::ReplyPoint> read(uint32_t row) const {
+    Result<reply::ReplyPoint> read(uint32_t row) {
         reply::ReplyPoint out;
         out.id = shard_.id(row);
         out.version = shard_.state().rows.version(row);
@@ -41,10 +43,14 @@ class ListReader {
     }
 
   private:
-    Result<std::string> read_payload(uint32_t row) const {
+    Result<std::string> read_payload(uint32_t row) {
         if (list_.with_payload.kind == request::WithPayload::Kind::include &&
             list_.with_payload.paths.empty())
             return std::string(payload::empty_payload());
+        if (columns_) {
+            GRAPE_ASSIGN(std::optional<std::string> part, columns_->read(row));
+            if (part) return *std::move(part);
+        }
         GRAPE_ASSIGN(std::string whole, shard_.payload(row));
         if (list_.with_payload.kind == request::WithPayload::Kind::all) return whole;
         return payload::encode_payload_value(
@@ -55,6 +61,7 @@ class ListReader {
     const PointList& list_;
     const snapshot::ShardSnapshot& shard_;
     payload::PathTree included_, excluded_;
+    std::optional<query::column::ColumnPayloads> columns_;
     std::bitset<base::limits::vectors_per_collection_max> vectors_;
 };
 
@@ -80,7 +87,7 @@ Result<std::vector<reply::ReplyVector>> ListReader::read_vectors(uint32_t row) c
 // Adds the points to `size`, except the first `done` ones of the first list.
 Status measure_lists(std::span<const PointList> lists, size_t done, ReplySize size) {
     for (const PointList& list : lists) {
-        const ListReader reader(list);
+        ListReader reader(list);
         for (const uint32_t row : std::span(list.rows).subspan(std::exchange(done, 0))) {
             GRAPE_ASSIGN(const reply::ReplyPoint point, reader.read(row));
             GRAPE_TRY(size.add(ReplySize::bytes_of(point)));
@@ -98,7 +105,7 @@ Status read_lists(const snapshot::Services& services, std::span<const PointList>
     ReplySize size(services.sizes.reply_bytes_max, count);
     for (size_t number = 0; number < lists.size(); ++number) {
         const PointList& list = lists[number];
-        const ListReader reader(list);
+        ListReader reader(list);
         for (size_t i = 0; i < list.rows.size(); ++i) {
             if (size.should_measure()) GRAPE_TRY(measure_lists(lists.subspan(number), i, size));
             GRAPE_ASSIGN(reply::ReplyPoint point, reader.read(list.rows[i]));

@@ -19,6 +19,10 @@ bool FieldSegments::is_damaged() const {
                        [](const auto& file) { return file->section().is_damaged(); });
 }
 
+bool FieldSegments::has_old_format() const {
+    return std::ranges::any_of(files, [](const auto& file) { return !file->header().is_packed; });
+}
+
 query::FieldIndex FieldSegments::index() const {
     query::FieldIndex out;
     out.type = type;

@@ -35,6 +35,8 @@ struct FieldSegments {
     query::FieldIndex index() const;
     // Whether a read has found damage in a file. The next flush replaces all of them.
     bool is_damaged() const;
+    // Whether a file has the format of version 0.4. The next flush converts it.
+    bool has_old_format() const;
     // Returns the version after which the in-memory segments begin: the last one that the file
     // segments cover, or `covered_after` if there are no file segments.
     uint64_t flushed_until() const {

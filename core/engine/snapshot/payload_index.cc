@@ -24,12 +24,14 @@ Status index_payloads(const Collection::Field& schema, VersionInterval interval,
     Status first_damage;
     for (const auto& [version, row] : wanted) {
         Result<std::string> bytes = shard.payload(row);
-        if (bytes.status().code() == base::Code::corrupt) {
+        const bool is_damaged = bytes.status().code() == base::Code::corrupt;
+        if (is_damaged) {
             if (damaged++ == 0) first_damage = bytes.status();
             bytes = std::string(payload::empty_payload());
         }
         GRAPE_TRY(bytes.status());
         index::field::extract_field(payload::PayloadView(*bytes), schema.path, out.type, values);
+        if (is_damaged) values.facts.form = index::field::ValueForm::unknown;
         out.put(row, version, values);
     }
     if (damaged == 0) return {};

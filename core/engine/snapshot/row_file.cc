@@ -312,13 +312,14 @@ payload::PointId RowFiles::id(uint32_t row) const {
     if (found.part == nullptr) return {};
     const auto kind = static_cast<IdKind>(found[kIdKind]);
     if (kind == IdKind::number) return payload::PointId::number(found[kIdHigh]);
-    std::string key(1, static_cast<char>(kind));
     if (kind == IdKind::uuid) {
-        base::append_be(key, found[kIdHigh]);
-        base::append_be(key, found[kIdLow]);
-    } else {
-        key.append(found.part->strings + found[kTextAt], static_cast<size_t>(found[kTextSize]));
+        static_assert(std::endian::native == std::endian::little);
+        const std::array halves = {__builtin_bswap64(found[kIdHigh]),
+                                   __builtin_bswap64(found[kIdLow])};
+        return payload::PointId::uuid(std::bit_cast<payload::UuidBytes>(halves));
     }
+    std::string key(1, static_cast<char>(kind));
+    key.append(found.part->strings + found[kTextAt], static_cast<size_t>(found[kTextSize]));
     // This cannot fail: open() verified the record.
     auto id = payload::PointId::from_key(key);
     return id.ok() ? std::move(id).value() : payload::PointId();

@@ -56,6 +56,9 @@ class FieldVerifier {
         for (const auto& source : index.sources) {
             GRAPE_ASSIGN(const bool found, source->read(row, version, stored_));
             entries += found ? 1 : 0;
+            // Entries of version 0.4 have no forms.
+            if (stored_.facts.form == index::field::ValueForm::unknown)
+                stored_.facts.form = wanted_.facts.form;
             if (found && !same()) {
                 say(schema, base::cat("the values of row ", row, " do not match its payload"));
             }

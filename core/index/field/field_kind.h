@@ -50,6 +50,14 @@ struct FieldType {
         0;  // with `nested`: the path begins with an array of this size, and `[].`
 };
 
+// Whether the key of a row tells its exact JSON value. Stored in files.
+enum class ValueForm : uint8_t {
+    unknown = 0,
+    plain =
+        1,     // the key is the value, and a number is an integer; without a key, there is no value
+    real = 2,  // the key is the value, which is no integer in JSON
+};
+
 // Facts about the JSON value at the indexed path. They answer conditions on null, on empty values
 // and on the number of values.
 struct FieldFacts {
@@ -62,19 +70,22 @@ struct FieldFacts {
     // In this payload, the path matches several values (possible with `a[].b`). `values_count` then
     // describes only the last one, so conditions on the number of values must read the payload.
     bool has_several = false;
+    ValueForm form = ValueForm::unknown;
 
     // The highest values_count. Longer arrays are stored with this number.
-    static constexpr uint32_t kCountMax = (1u << 28) - 1;
+    static constexpr uint32_t kCountMax = (1u << 26) - 1;
     bool operator==(const FieldFacts&) const = default;
 
-    // Stored in files: values_count in bits 0-27, then has_several, has_other, is_empty, is_null.
+    // Stored in files: values_count in bits 0-25, then form, has_several, has_other, is_empty,
+    // is_null.
     uint32_t pack() const {
-        return values_count | uint32_t{has_several} << 28 | uint32_t{has_other} << 29 |
-               uint32_t{is_empty} << 30 | uint32_t{is_null} << 31;
+        return values_count | static_cast<uint32_t>(form) << 26 | uint32_t{has_several} << 28 |
+               uint32_t{has_other} << 29 | uint32_t{is_empty} << 30 | uint32_t{is_null} << 31;
     }
     static FieldFacts unpack(uint32_t bits) {
-        return {bits & kCountMax, (bits >> 31 & 1) != 0, (bits >> 30 & 1) != 0,
-                (bits >> 29 & 1) != 0, (bits >> 28 & 1) != 0};
+        return {bits & kCountMax,      (bits >> 31 & 1) != 0,
+                (bits >> 30 & 1) != 0, (bits >> 29 & 1) != 0,
+                (bits >> 28 & 1) != 0, static_cast<ValueForm>(bits >> 26 & 3)};
     }
 };
 

@@ -22,8 +22,10 @@ bool is_kind(uint32_t value) {
            value <= static_cast<uint32_t>(FieldKind::text);
 }
 
-// Each kind has its own version, so that a change does not rebuild the indexes of other kinds.
-uint32_t format_version_of(FieldKind kind) {
+constexpr uint32_t kPackedVersion = 3;
+
+// The last version whose numbers are not packed.
+uint32_t plain_version_of(FieldKind kind) {
     return kind == FieldKind::boolean || kind == FieldKind::geo || kind == FieldKind::text ? 1 : 2;
 }
 
@@ -61,7 +63,7 @@ void for_each_header_number(Header& header, const Visit& visit) {
 std::string encode_field_header(const FieldHeader& header) {
     std::string out;
     base::append_le(out, kMagic);
-    base::append_le(out, format_version_of(header.kind));
+    base::append_le(out, kPackedVersion);
     base::append_le(out, static_cast<uint32_t>(header.kind));
     base::append_le(out, uint32_t{0});
     for_each_header_number(header, [&out](auto number) { base::append_le(out, number); });
@@ -75,7 +77,7 @@ bool is_outdated_field_header(std::string_view bytes) {
     const auto version = in.le<uint32_t>();
     const auto kind = in.le<uint32_t>();
     return is_kind(kind) && version != 0 &&
-           version < format_version_of(static_cast<FieldKind>(kind));
+           version < plain_version_of(static_cast<FieldKind>(kind));
 }
 
 std::optional<FieldHeader> decode_field_header(std::string_view bytes) {
@@ -86,26 +88,37 @@ std::optional<FieldHeader> decode_field_header(std::string_view bytes) {
     if (!is_kind(kind) || in.le<uint32_t>() != 0) return std::nullopt;
     FieldHeader header;
     header.kind = static_cast<FieldKind>(kind);
-    if (version != format_version_of(header.kind)) return std::nullopt;
+    header.is_packed = version == kPackedVersion;
+    if (!header.is_packed && version != plain_version_of(header.kind)) return std::nullopt;
     for_each_header_number(header, [&in]<typename T>(T& number) { number = in.le<T>(); });
     if (!in.ok() || !is_sound(header)) return std::nullopt;
     return header;
 }
 
-FieldLayout::FieldLayout(const FieldHeader& header) {
+FieldLayout::FieldLayout(const FieldHeader& header, std::string_view trailer) {
     const bool has_key_offsets = key_width(header.kind) == 0;
     fences = kFieldHeaderBytes;
     key_offsets = align_up(fences + header.fence_bytes);
     keys = align_up(key_offsets +
                     (has_key_offsets ? (header.values + 1) * offset_width(header.key_bytes) : 0));
     posting_offsets = align_up(keys + header.key_bytes);
-    postings = align_up(posting_offsets + (header.values + 1) * offset_width(header.postings));
-    weights = align_up(postings + 4 * header.postings);
-    rows = align_up(weights + (header.kind == FieldKind::text ? 4 * header.postings : 0));
-    facts = align_up(rows + 4 * header.rows);
-    forward_offsets = align_up(facts + 4 * header.rows);
-    forward = align_up(forward_offsets + (header.rows + 1) * offset_width(header.forward));
-    end = forward + 4 * header.forward;
+    end = posting_offsets + (header.values + 1) * offset_width(header.postings);
+    const uint64_t weights = header.kind == FieldKind::text ? header.postings : 0;
+    numbers = {{{header.postings}, {weights}, {header.rows}, {header.rows}, {header.forward}}};
+    base::ByteReader sizes(trailer);
+    for (NumberPlace& part : numbers) {
+        if (&part == (header.is_packed ? &numbers.front() : &numbers.back()) &&
+            !header.has_one_key_each()) {
+            forward_offsets = align_up(end);
+            end = forward_offsets + (header.rows + 1) * offset_width(header.forward);
+        }
+        part.at = align_up(end);
+        end = part.heads_at =
+            part.at +
+            (header.is_packed ? std::min(sizes.le<uint64_t>(), kItemsMax) : 4 * part.count);
+        if (header.is_packed) end += blocks_for(part.count) * packed::kBlockHeadBytes;
+    }
+    if (header.is_packed) end = align_up(end) + kFieldTrailerBytes;
 }
 
 size_t count_bucket(uint32_t values_count) {

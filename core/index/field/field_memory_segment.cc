@@ -149,15 +149,23 @@ Status FieldMemoryView::find(const FieldLookup& lookup, const EntrySink& sink) c
 }
 
 Result<bool> FieldMemoryView::read(uint32_t row, uint64_t version, FieldValues& out) const {
-    uint32_t low = 0, high = length_;
-    while (low < high) {
-        const uint32_t middle = low + (high - low) / 2;
-        if (memory_->entry(middle).version < version) {
-            low = middle + 1;
-        } else {
-            high = middle;
+    const auto first_from = [&](uint32_t from_row) {
+        uint32_t low = 0, high = length_;
+        while (low < high) {
+            const uint32_t middle = low + (high - low) / 2;
+            const FieldMemorySegment::Entry& entry = memory_->entry(middle);
+            if (std::pair(entry.version, entry.row) < std::pair(version, from_row)) {
+                low = middle + 1;
+            } else {
+                high = middle;
+            }
         }
-    }
+        return low;
+    };
+    // The rows of a version mostly ascend. Otherwise, all its entries are compared.
+    uint32_t low = first_from(row);
+    if (low == length_ || memory_->entry(low).row != row || memory_->entry(low).version != version)
+        low = first_from(0);
     for (; low < length_ && memory_->entry(low).version == version; ++low) {
         const FieldMemorySegment::Entry& entry = memory_->entry(low);
         if (entry.row != row) continue;

@@ -287,6 +287,8 @@ Result<FieldLocation> merge_field_segments(
     storage::BlobWriter& out, VersionInterval interval, const FieldType& type,
     std::span<const std::shared_ptr<const FieldSegment>> segments, const FieldMemoryView* memory,
     const EntryTest& test) {
+    if (segments.empty() && memory != nullptr)
+        return write_field_segment(out, interval, memory->segment(), memory->length(), test);
     std::shared_ptr<const FieldSegment> memory_segment;
     if (memory != nullptr) {
         MemorySectionWriter writer;

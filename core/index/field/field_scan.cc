@@ -101,7 +101,8 @@ Status for_each_posting(const FieldSection& section, PartSpan span,
                         const FieldContent::NumbersVisit& visit) {
     uint32_t rows[kSliceRows];
     while (span.size() > 0) {
-        const size_t count = static_cast<size_t>(std::min(span.size(), kSliceRows));
+        const size_t count = static_cast<size_t>(
+            std::min(span.size(), kSliceRows - span.begin % packed::kBlockNumbers));
         GRAPE_TRY(section.read_postings(span.begin, {rows, count}));
         GRAPE_TRY(visit({rows, count}));
         span.begin += count;

@@ -19,8 +19,8 @@ class NumberWindow {
     using Read = base::Status (FieldSection::*)(uint64_t first, std::span<uint32_t> out) const;
 
     NumberWindow(const FieldSection& section, Read read) : section_(&section), read_(read) {}
-    // Returns the numbers in `span`. It also reads ahead, but not beyond `total`, the length of the
-    // whole part. The result is valid until the next call.
+    // Returns the numbers in `span`. It also reads ahead, but not beyond `total`, which is at most
+    // the length of the part. The result is valid until the next call.
     base::Result<std::span<const uint32_t>> get(PartSpan span, uint64_t total);
 
   private:

@@ -1,6 +1,7 @@
 #include "core/index/field/field_section.h"
 
 #include <algorithm>
+#include <numeric>
 
 #include "core/base/bytes.h"
 #include "core/index/field/field_layout.h"
@@ -20,6 +21,14 @@ Result<storage::BlobView> FieldSection::read(uint64_t offset, uint64_t size) con
     Result<storage::BlobView> view = blob_->read(offset, size);
     if (!view.ok() && view.status().code() == base::Code::corrupt) *damaged_ = true;
     return view;
+}
+
+Status FieldSection::hold(uint64_t offset, uint64_t size, HeldBytes& out) const {
+    out.data = blob_->peek(offset, size);
+    if (out.data != nullptr) return {};
+    GRAPE_ASSIGN(out.view, read(offset, size));
+    out.data = out.view.bytes().data();
+    return {};
 }
 
 void FieldSection::look_for_damage() const {
@@ -47,17 +56,23 @@ Result<FieldSection> FieldSection::open(std::shared_ptr<storage::Blob> blob, Fie
 }
 
 Status FieldSection::place_parts(FieldLocation location) {
-    const FieldLayout layout(header_);
+    GRAPE_ASSIGN(const storage::BlobView trailer,
+                 read(location.offset + location.length - kFieldTrailerBytes, kFieldTrailerBytes));
+    const FieldLayout layout(header_, base::as_text(trailer.bytes()));
     if (layout.end != location.length) return damaged("its length does not match its contents");
     key_table_ = {location.offset + layout.key_offsets, header_.key_bytes};
     posting_table_ = {location.offset + layout.posting_offsets, header_.postings};
     forward_table_ = {location.offset + layout.forward_offsets, header_.forward};
     keys_at_ = location.offset + layout.keys;
-    postings_at_ = location.offset + layout.postings;
-    weights_at_ = location.offset + layout.weights;
-    rows_at_ = location.offset + layout.rows;
-    facts_at_ = location.offset + layout.facts;
-    forward_at_ = location.offset + layout.forward;
+    places_ = layout.numbers;
+    for (NumberPlace& each : places_) {
+        each.at += location.offset;
+        each.heads_at += location.offset;
+    }
+    if (row_count() != 0) {
+        GRAPE_TRY(read_rows(0, {&first_row_, 1}));
+        GRAPE_TRY(read_rows(row_count() - 1, {&last_row_, 1}));
+    }
     return read_fences(location.offset + layout.fences);
 }
 
@@ -136,13 +151,16 @@ Result<PartSpan> FieldSection::postings_of(uint32_t first, uint32_t last) const 
 }
 
 Result<PartSpan> FieldSection::forward_of(uint32_t row_index) const {
+    if (header_.has_one_key_each()) return PartSpan{row_index, uint64_t{row_index} + 1};
     return read_span(forward_table_, row_index, uint64_t{row_index} + 1);
 }
 
 Result<uint32_t> FieldSection::find_row(uint32_t row) const {
-    uint32_t low = 0, high = row_count();
-    // Rows are ascending and unique, so the index of a row is never greater than its number.
-    if (row < high) high = row + 1;
+    if (row_count() == 0 || row < first_row_ || row > last_row_) return row_count();
+    if (last_row_ - first_row_ == row_count() - 1) return row - first_row_;
+    // Rows are ascending and unique, which limits the distance of a row from both ends.
+    uint32_t low = row_count() - 1 - std::min(row_count() - 1, last_row_ - row);
+    uint32_t high = std::min(row_count() - 1, row - first_row_) + 1;
     while (low < high) {
         const uint32_t middle = low + (high - low) / 2;
         uint32_t found = 0;
@@ -158,20 +176,20 @@ Result<uint32_t> FieldSection::find_row(uint32_t row) const {
 }
 
 Status FieldSection::read_postings(uint64_t first, std::span<uint32_t> out) const {
-    return read_numbers(postings_at_ + 4 * first, out);
+    return read_numbers(NumberPart::postings, first, out);
 }
 Status FieldSection::read_weights(uint64_t first, std::span<uint32_t> out) const {
-    return read_numbers(weights_at_ + 4 * first, out);
+    return read_numbers(NumberPart::weights, first, out);
 }
 Status FieldSection::read_rows(uint64_t first, std::span<uint32_t> out) const {
-    return read_numbers(rows_at_ + 4 * first, out);
+    return read_numbers(NumberPart::rows, first, out);
 }
 Status FieldSection::read_facts(uint64_t first, std::span<uint32_t> out) const {
-    return read_numbers(facts_at_ + 4 * first, out);
+    return read_numbers(NumberPart::facts, first, out);
 }
 
 Status FieldSection::read_forward(uint64_t first, std::span<uint32_t> out) const {
-    GRAPE_TRY(read_numbers(forward_at_ + 4 * first, out));
+    GRAPE_TRY(read_numbers(NumberPart::forward, first, out));
     for (const uint32_t ordinal : out) {
         if (ordinal >= header_.values)
             return damaged("a row refers to a value that does not exist");
@@ -179,12 +197,91 @@ Status FieldSection::read_forward(uint64_t first, std::span<uint32_t> out) const
     return {};
 }
 
-Status FieldSection::read_numbers(uint64_t at, std::span<uint32_t> out) const {
-    if (out.empty()) return {};
-    GRAPE_ASSIGN(const storage::BlobView view, read(at, out.size_bytes()));
-    const uint8_t* from = view.bytes().data();
-    for (size_t i = 0; i < out.size(); ++i) out[i] = base::load_le<uint32_t>(from + 4 * i);
+Status FieldSection::read_heads(NumberPart part, uint64_t first, uint64_t count,
+                                HeldBytes& out) const {
+    GRAPE_DCHECK(header_.is_packed && count != 0 &&
+                 first + count <= blocks_for(place_of(part).count));
+    return hold(place_of(part).heads_at + first * packed::kBlockHeadBytes,
+                count * packed::kBlockHeadBytes, out);
+}
+
+template <typename Visit>
+Status FieldSection::read_blocks(NumberPart part, uint64_t first, uint64_t end,
+                                 const Visit& visit) const {
+    const NumberPlace& place = place_of(part);
+    HeldBytes heads, bytes;
+    GRAPE_TRY(read_heads(part, first, end - first, heads));
+    const auto head_of = [&](uint64_t block) {
+        return packed::BlockHead::load(heads.data + (block - first) * packed::kBlockHeadBytes);
+    };
+    const auto count_of = [&](uint64_t block) {
+        return static_cast<size_t>(
+            std::min<uint64_t>(packed::kBlockNumbers, place.count - block * packed::kBlockNumbers));
+    };
+    const uint64_t offset = uint64_t{head_of(first).offset_units} * packed::kBlockUnitBytes;
+    uint64_t size = 0;
+    for (uint64_t block = first; block < end; ++block) {
+        if (!head_of(block).is_sound()) return damaged("a block is malformed");
+        size += head_of(block).size_bytes(count_of(block));
+    }
+    if (place.at + offset + size > place.heads_at) return damaged("a block is outside its part");
+    GRAPE_TRY(
+        hold(place.at + offset, size + packed::kBlockSlackBytes, bytes));  // the trailer is longer
+    for (uint64_t block = first; block < end; ++block) {
+        const packed::BlockHead head = head_of(block);
+        visit(head, bytes.data, count_of(block));
+        bytes.data += head.size_bytes(count_of(block));
+    }
     return {};
+}
+
+Status FieldSection::read_numbers(NumberPart part, uint64_t first, std::span<uint32_t> out) const {
+    constexpr size_t kSingleNumbersMax = 8;
+    if (out.empty()) return {};
+    GRAPE_DCHECK(first + out.size() <= place_of(part).count);
+    if (!header_.is_packed) {
+        HeldBytes bytes;
+        GRAPE_TRY(hold(place_of(part).at + 4 * first, out.size_bytes(), bytes));
+        for (size_t i = 0; i < out.size(); ++i)
+            out[i] = base::load_le<uint32_t>(bytes.data + 4 * i);
+        return {};
+    }
+    auto from = static_cast<size_t>(first % packed::kBlockNumbers);
+    const auto unpack = [&](const packed::BlockHead& head, const uint8_t* bytes, size_t) {
+        const size_t count = std::min(out.size(), packed::kBlockNumbers - from);
+        if (count == packed::kBlockNumbers) {
+            packed::unpack_block(head, bytes, count, out.data());
+        } else if (count <= kSingleNumbersMax && head.form != packed::BlockHead::kGaps) {
+            for (size_t i = 0; i < count; ++i)
+                out[i] = packed::unpack_number(head, bytes, from + i);
+        } else {
+            uint32_t numbers[packed::kBlockNumbers];
+            packed::unpack_block(head, bytes, from + count, numbers);
+            std::copy_n(numbers + from, count, out.begin());
+        }
+        from = 0;
+        out = out.subspan(count);
+    };
+    return read_blocks(part, first / packed::kBlockNumbers, blocks_for(first + out.size()), unpack);
+}
+
+Status FieldSection::verify_blocks(NumberPart part) const {
+    constexpr uint64_t kBlocksAtOnce = 256;
+    uint32_t numbers[packed::kBlockNumbers], units = 0;
+    bool is_same = true;
+    const auto compare = [&](const packed::BlockHead& stored, const uint8_t* bytes, size_t count) {
+        packed::unpack_block(stored, bytes, count, numbers);
+        std::string packed;
+        packed::BlockHead head = packed::pack_block({numbers, count}, packing_of(part), packed);
+        head.offset_units = units;
+        units += static_cast<uint32_t>(packed.size() / packed::kBlockUnitBytes);
+        is_same =
+            is_same && head == stored && packed == base::as_text(base::Bytes(bytes, packed.size()));
+    };
+    const uint64_t end = header_.is_packed ? blocks_for(place_of(part).count) : 0;
+    for (uint64_t i = 0; i < end; i += kBlocksAtOnce)
+        GRAPE_TRY(read_blocks(part, i, std::min(end, i + kBlocksAtOnce), compare));
+    return is_same ? Status() : damaged("a block does not match its numbers");
 }
 
 Status FieldSection::key_offsets(uint64_t first, size_t count, std::vector<uint64_t>& out) const {
@@ -200,7 +297,10 @@ Status FieldSection::posting_offsets(uint64_t first, size_t count,
 }
 Status FieldSection::forward_offsets(uint64_t first, size_t count,
                                      std::vector<uint64_t>& out) const {
-    return read_offsets(forward_table_, first, count, out);
+    if (!header_.has_one_key_each()) return read_offsets(forward_table_, first, count, out);
+    out.resize(count + 1);
+    std::iota(out.begin(), out.end(), first);
+    return {};
 }
 
 Status FieldSection::read_offsets(const OffsetTable& table, uint64_t first, size_t count,
@@ -223,8 +323,9 @@ Result<PartSpan> FieldSection::read_span(const OffsetTable& table, uint64_t firs
                                          uint64_t last) const {
     const auto load = [&](uint64_t index) -> Result<uint64_t> {
         const size_t width = table.width();
-        GRAPE_ASSIGN(const storage::BlobView view, read(table.at + width * index, width));
-        const uint8_t* from = view.bytes().data();
+        HeldBytes held;
+        GRAPE_TRY(hold(table.at + width * index, width, held));
+        const uint8_t* from = held.data;
         return width == 4 ? base::load_le<uint32_t>(from) : base::load_le<uint64_t>(from);
     };
     PartSpan span;

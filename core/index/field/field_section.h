@@ -1,8 +1,8 @@
 // Reader and writer of field sections. A field section is the part of a blob file that stores one
 // segment of a payload index. docs/formats/field_section.md describes each byte.
 //
-//   header | fences | key offsets | keys | posting offsets | postings | weights |
-//   rows | facts | forward offsets | forward column
+//   header | fences | key offsets | keys | posting offsets | forward offsets |
+//   postings | weights | rows | facts | forward column | trailer
 //
 // The distinct values are stored as sorted keys, and the position of a key is its ordinal. The
 // postings list the rows of each value, and for text also a TokenWeight for each. The forward
@@ -15,14 +15,13 @@
 // Thread-safe: a FieldSection is immutable once it is open.
 #pragma once
 
-#include <array>
 #include <atomic>
 #include <memory>
 #include <span>
 #include <string>
 #include <vector>
 
-#include "core/index/field/field_kind.h"
+#include "core/index/field/field_layout.h"
 #include "core/index/field/field_source.h"
 #include "storage/blob.h"
 
@@ -30,27 +29,6 @@ namespace grape::index::field {
 
 struct FieldLocation {
     uint64_t offset = 0, length = 0;  // in the blob's content
-};
-
-// The decoded header. The members are in the order of the file.
-struct FieldHeader {
-    static constexpr size_t kCountBuckets = 30;
-
-    FieldKind kind = FieldKind::keyword;
-    VersionInterval interval;
-    uint64_t rows = 0;      // including rows without a value
-    uint64_t values = 0;    // distinct values
-    uint64_t postings = 0;  // pairs of value and row
-    uint64_t forward = 0;   // ordinals in the forward column
-    uint64_t key_bytes = 0;
-    uint32_t rows_with_values = 0;
-    uint32_t keys_per_row_max = 0;
-    uint32_t nulls = 0, empties = 0, others = 0, severals = 0;  // numbers of rows
-    uint32_t fences = 0, fence_bytes = 0;
-    // Number of rows by values_count: 0, 1, 2-3, 4-7 and so on. Rows with has_several are left out.
-    std::array<uint32_t, kCountBuckets> counts{};
-    uint64_t text_length = 0;  // for text: the sum of the rows' lengths, each after round_count()
-    UuidSpellings uuid_spellings = 0;  // for keywords
 };
 
 // The items [begin, end) of a part: numbers, or bytes of keys.
@@ -65,6 +43,11 @@ class FieldSection {
     struct HeldKey {
         storage::BlobView view;
         std::string_view key() const { return base::as_text(view.bytes()); }
+    };
+
+    struct HeldBytes {
+        const uint8_t* data = nullptr;
+        storage::BlobView view;  // empty if the bytes are in memory anyway
     };
 
     // Returns Code::corrupt if the section is damaged, is of another kind or does not have the
@@ -100,6 +83,10 @@ class FieldSection {
     base::Status read_facts(uint64_t first, std::span<uint32_t> out) const;
     base::Status read_forward(uint64_t first, std::span<uint32_t> out) const;
     base::Result<storage::BlobView> read_keys(PartSpan span) const;
+    // Reads entries from the directory of a packed part.
+    base::Status read_heads(NumberPart part, uint64_t first, uint64_t count, HeldBytes& out) const;
+    // Checks that each block, with its maxima, is what packing its numbers gives.
+    base::Status verify_blocks(NumberPart part) const;
     // Read the offsets of `count` items, starting with item `first`, and the end of the last item:
     // count + 1 numbers.
     base::Status key_offsets(uint64_t first, size_t count, std::vector<uint64_t>& out) const;
@@ -124,10 +111,19 @@ class FieldSection {
         size_t width() const { return total > UINT32_MAX ? 8 : 4; }
     };
 
+    const NumberPlace& place_of(NumberPart part) const {
+        return places_[static_cast<size_t>(part)];
+    }
+    // A faster read() for a range that is valid and not empty.
+    base::Status hold(uint64_t offset, uint64_t size, HeldBytes& out) const;
+    // Calls visit(head, bytes, count) for the blocks [first, end), after two reads for all.
+    template <typename Visit>
+    base::Status read_blocks(NumberPart part, uint64_t first, uint64_t end,
+                             const Visit& visit) const;
     base::Result<storage::BlobView> read(uint64_t offset, uint64_t size) const;
     base::Status place_parts(FieldLocation location);
     base::Status read_fences(uint64_t at);
-    base::Status read_numbers(uint64_t at, std::span<uint32_t> out) const;
+    base::Status read_numbers(NumberPart part, uint64_t first, std::span<uint32_t> out) const;
     base::Status read_offsets(const OffsetTable& table, uint64_t first, size_t count,
                               std::vector<uint64_t>& out) const;
     base::Result<PartSpan> read_span(const OffsetTable& table, uint64_t first, uint64_t last) const;
@@ -138,8 +134,9 @@ class FieldSection {
     FieldHeader header_;
     std::vector<Fence> fences_;
     OffsetTable key_table_, posting_table_, forward_table_;
-    uint64_t keys_at_ = 0, postings_at_ = 0, weights_at_ = 0, rows_at_ = 0, facts_at_ = 0,
-             forward_at_ = 0;
+    uint64_t keys_at_ = 0;
+    NumberPlaces places_;
+    uint32_t first_row_ = 0, last_row_ = 0;
 };
 
 // The input of write_field_section(). The writer calls values() and rows() several times, and each
@@ -164,8 +161,7 @@ class FieldContent {
     virtual base::Status forward(const NumbersVisit& visit) = 0;
 };
 
-// Appends a section to the blob. Buffers about 64 KiB, and any larger span of numbers that
-// `content` passes at once.
+// Appends a section to the blob. Buffers about 64 KiB, and the directory of one part.
 base::Result<FieldLocation> write_field_section(storage::BlobWriter& out, const FieldType& type,
                                                 VersionInterval interval, FieldContent& content);
 

@@ -42,24 +42,28 @@ Result<bool> FieldSegment::read(uint32_t row, uint64_t version, FieldValues& out
     return true;
 }
 
-Status FieldSegment::count_values(const EntryTest& test, const KeyCount& visit) const {
-    ValueScan scan(section_, 0, section_.value_count());
+namespace {
+
+template <typename Test>
+Status count_postings(const FieldSection& section, bool takes_all, const Test& test,
+                      const KeyCount& visit) {
+    constexpr uint64_t kRowsAtOnce = 4096;
+    ValueScan scan(section, 0, section.value_count());
+    NumberWindow window(section, &FieldSection::read_postings);
     for (;;) {
         GRAPE_ASSIGN(const bool more, scan.next());
         if (!more) return {};
-        uint64_t count = scan.postings().size();
-        if (test) {
-            count = 0;
-            GRAPE_TRY(for_each_posting(section_, scan.postings(), [&](auto rows) {
-                for (const uint32_t row : rows) count += test(row, interval()) ? 1 : 0;
-                return Status();
-            }));
+        const PartSpan all = scan.postings();
+        uint64_t count = takes_all ? all.size() : 0;
+        for (uint64_t first = all.begin; !takes_all && first < all.end; first += kRowsAtOnce) {
+            GRAPE_ASSIGN(const auto rows,
+                         window.get({first, std::min(first + kRowsAtOnce, all.end)},
+                                    section.header().postings));
+            for (const uint32_t row : rows) count += test(row);
         }
         if (count > 0) GRAPE_TRY(visit(scan.key(), count));
     }
 }
-
-namespace {
 
 // Iterates over the ordinals [first, last) in either direction, with the rows of each in batches.
 // The section must outlive it.
@@ -95,6 +99,18 @@ class SegmentCursor final : public FieldCursor {
 };
 
 }  // namespace
+
+Status FieldSegment::count_values(const EntryTest& test, const KeyCount& visit) const {
+    return count_postings(
+        section_, !test, [&](uint32_t row) { return test(row, interval()); }, visit);
+}
+
+Status FieldSegment::count_values_of(const RowBitset& rows, const KeyCount& visit) const {
+    const auto test = [words = rows.words()](uint32_t row) {
+        return row / 64 < words.size() ? words[row / 64] >> row % 64 & 1 : 0;
+    };
+    return count_postings(section_, rows.count() == entry_count(), test, visit);
+}
 
 Result<std::unique_ptr<FieldCursor>> FieldSegment::ordered(bool descending,
                                                            std::optional<std::string> from) const {

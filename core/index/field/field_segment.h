@@ -40,9 +40,14 @@ class FieldSegment final : public FieldSource {
 
     // Adds the matching rows to `out`. The result never changes, so it can be cached.
     base::Status find(const FieldLookup& lookup, RowBitset& out) const;
+    // A faster count_values() for some rows, which must all have an entry.
+    base::Status count_values_of(const RowBitset& rows, const KeyCount& visit) const;
     // Only for text. `current` are the rows whose entry in this segment is current.
     base::Result<TextTotals> text_totals(const RowBitset& current) const {
         return totals_.get(section_, current);
+    }
+    base::Result<uint64_t> count_current(const RowBitset& current, PartSpan postings) const {
+        return totals_.count_rows(section_, current, postings);
     }
     // Reads the whole segment and checks what normal reads do not: the sort orders, the counts, and
     // that postings and forward column agree.

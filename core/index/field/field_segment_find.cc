@@ -239,13 +239,14 @@ Result<std::vector<uint32_t>> Finder::intersect(std::vector<PartSpan> spans) {
 
 Status Finder::find_phrase(const std::vector<uint32_t>& phrase, const std::vector<uint32_t>& rows) {
     SinkBuffer out(sink_, section_.header().interval);
+    const bool reads_ahead = rows.size() > section_.row_count() / 4;
     NumberWindow window(section_, &FieldSection::read_forward);
     for (const uint32_t row : rows) {
         GRAPE_ASSIGN(const uint32_t index, section_.find_row(row));
         if (index == section_.row_count()) return section_.damaged("a row has no forward entry");
         GRAPE_ASSIGN(const PartSpan span, section_.forward_of(index));
         GRAPE_ASSIGN(const std::span<const uint32_t> words,
-                     window.get(span, section_.header().forward));
+                     window.get(span, reads_ahead ? section_.header().forward : span.end));
         if (contains_phrase(words, phrase)) out.add(row);
     }
     return {};

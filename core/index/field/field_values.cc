@@ -1,6 +1,7 @@
 #include "core/index/field/field_values.h"
 
 #include <algorithm>
+#include <cmath>
 #include <numeric>
 
 #include "core/base/datetime.h"
@@ -77,6 +78,16 @@ bool add_value(PayloadView value, const FieldType& type, FieldValues& out) {
     return false;
 }
 
+// For a value that the index stores.
+ValueForm form_of(PayloadView value, FieldKind kind, std::string_view key) {
+    if (value.kind() == JsonKind::array || kind == FieldKind::datetime || kind == FieldKind::geo ||
+        (kind == FieldKind::uuid && uuid_of_key(key) != value.as_string()))
+        return ValueForm::unknown;
+    if (value.kind() != JsonKind::real) return ValueForm::plain;
+    return value.as_real() == 0 && std::signbit(value.as_real()) ? ValueForm::unknown
+                                                                 : ValueForm::real;
+}
+
 // `visited` is the number of values that the path matched before this one.
 void note_value(PayloadView value, size_t visited, FieldFacts& facts) {
     size_t count = 1;
@@ -134,16 +145,21 @@ void extract_field(PayloadView payload, const payload::JsonPath& path, const Fie
                    FieldValues& out) {
     out.clear();
     size_t visited = 0;
+    PayloadView last;
     const auto take = [&](PayloadView value) {
         if (value.kind() == JsonKind::null) return;
         out.facts.has_other = !add_value(value, type, out) || out.facts.has_other;
     };
     payload::for_each_value_at(payload, path, [&](PayloadView value) {
+        last = value;
         note_value(value, visited++, out.facts);
         if (value.kind() != JsonKind::array) return take(value);
         for (size_t i = 0; i < value.size(); ++i) take(value.item(i));
     });
-    if (type.kind != FieldKind::text) out.sort_unique();
+    if (type.kind == FieldKind::text) return;
+    out.sort_unique();
+    if (visited == 0) out.facts.form = ValueForm::plain;
+    if (visited == 1 && out.size() == 1) out.facts.form = form_of(last, type.kind, out[0]);
 }
 
 }  // namespace grape::index::field

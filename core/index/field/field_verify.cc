@@ -18,6 +18,7 @@ class Verifier {
     explicit Verifier(const FieldSection& section) : section_(section) {}
 
     Status run() {
+        for (const NumberPart part : kNumberParts) GRAPE_TRY(section_.verify_blocks(part));
         GRAPE_TRY(check_rows());
         GRAPE_TRY(check_values());
         return sums_[0] == sums_[1] ? Status()

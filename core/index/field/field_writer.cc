@@ -27,9 +27,8 @@ class SectionWriter {
     Status write_key_offsets();
     Status write_keys();
     Status write_posting_offsets();
-    Status write_numbers(uint64_t count,
-                         Status (FieldContent::*part)(const FieldContent::NumbersVisit& visit));
-    Status write_row_numbers(bool facts);
+    Status visit_numbers(NumberPart part, const FieldContent::NumbersVisit& visit);
+    Status write_numbers(NumberPart part, uint64_t count);
     Status write_forward_offsets();
 
     Status put_offset(uint64_t offset, uint64_t total);
@@ -41,7 +40,7 @@ class SectionWriter {
     storage::BlobWriter& out_;
     FieldContent& content_;
     FieldHeader header_;
-    std::string fences_;
+    std::string fences_, trailer_;
     std::string buffer_;
 };
 
@@ -97,19 +96,14 @@ Result<FieldLocation> SectionWriter::write() {
     if (key_width(header_.kind) == 0) GRAPE_TRY(write_key_offsets());
     GRAPE_TRY(write_keys());
     GRAPE_TRY(write_posting_offsets());
-    GRAPE_TRY(write_numbers(header_.postings, &FieldContent::postings));
-    GRAPE_TRY(align());
-    if (header_.kind == FieldKind::text) {
-        GRAPE_TRY(write_numbers(header_.postings, &FieldContent::weights));
-        GRAPE_TRY(align());
-    }
-    GRAPE_TRY(write_row_numbers(false));
-    GRAPE_TRY(write_row_numbers(true));
-    GRAPE_TRY(write_forward_offsets());
-    GRAPE_TRY(write_numbers(header_.forward, &FieldContent::forward));
+    if (!header_.has_one_key_each()) GRAPE_TRY(write_forward_offsets());
+    const NumberPlaces places = FieldLayout(header_).numbers;
+    for (size_t i = 0; i < places.size(); ++i)
+        GRAPE_TRY(write_numbers(kNumberParts[i], places[i].count));
+    GRAPE_TRY(put(trailer_));
     GRAPE_TRY(drain());
     location.length = out_.written() - location.offset;
-    if (location.length != FieldLayout(header_).end) return changed();
+    if (location.length != FieldLayout(header_, trailer_).end) return changed();
     return location;
 }
 
@@ -138,23 +132,39 @@ Status SectionWriter::write_posting_offsets() {
     return align();
 }
 
-Status SectionWriter::write_numbers(
-    uint64_t count, Status (FieldContent::*part)(const FieldContent::NumbersVisit& visit)) {
-    uint64_t written = 0;
-    GRAPE_TRY((content_.*part)([&](std::span<const uint32_t> numbers) {
-        written += numbers.size();
-        if (written > count) return changed();
-        for (const uint32_t number : numbers) base::append_le(buffer_, number);
-        return buffer_.size() >= kBufferBytes ? drain() : Status();
-    }));
-    return written == count ? Status() : changed();
+Status SectionWriter::visit_numbers(NumberPart part, const FieldContent::NumbersVisit& visit) {
+    if (part == NumberPart::postings) return content_.postings(visit);
+    if (part == NumberPart::weights) return content_.weights(visit);
+    if (part == NumberPart::forward) return content_.forward(visit);
+    return content_.rows([&](uint32_t row, FieldFacts facts, uint64_t) {
+        const uint32_t number = part == NumberPart::rows ? row : facts.pack();
+        return visit({&number, 1});
+    });
 }
 
-Status SectionWriter::write_row_numbers(bool facts_wanted) {
-    GRAPE_TRY(content_.rows([&](uint32_t row, FieldFacts facts, uint64_t) {
-        base::append_le(buffer_, facts_wanted ? facts.pack() : row);
-        return buffer_.size() >= kBufferBytes ? drain() : Status();
-    }));
+Status SectionWriter::write_numbers(NumberPart part, uint64_t count) {
+    uint32_t block[packed::kBlockNumbers];
+    uint64_t written = 0, bytes = 0;
+    std::string heads;
+    const auto add = [&](std::span<const uint32_t> numbers) -> Status {
+        for (const uint32_t number : numbers) {
+            const auto size = static_cast<size_t>(written++ % packed::kBlockNumbers) + 1;
+            block[size - 1] = number;
+            if (size != packed::kBlockNumbers && written != count) continue;
+            if (bytes / packed::kBlockUnitBytes > UINT32_MAX)
+                return Status::make_limit("payload index segment: a part exceeds 64 GiB");
+            packed::BlockHead head = packed::pack_block({block, size}, packing_of(part), buffer_);
+            head.offset_units = static_cast<uint32_t>(bytes / packed::kBlockUnitBytes);
+            head.append_to(heads);
+            bytes += head.size_bytes(size);
+            if (buffer_.size() >= kBufferBytes) GRAPE_TRY(drain());
+        }
+        return written <= count ? Status() : changed();
+    };
+    if (count != 0) GRAPE_TRY(visit_numbers(part, add));
+    if (written != count) return changed();
+    base::append_le(trailer_, bytes);
+    GRAPE_TRY(put(heads));
     return align();
 }
 

@@ -26,6 +26,9 @@ class MemorySectionBlob final : public storage::Blob {
         return storage::BlobView(base::as_bytes(content_).subspan(static_cast<size_t>(offset),
                                                                   static_cast<size_t>(size)));
     }
+    const uint8_t* peek(uint64_t offset, uint64_t) const override {
+        return base::as_bytes(content_).data() + offset;
+    }
     base::Status verify() const override { return {}; }
     size_t heap_bytes() const override { return content_.capacity(); }
     size_t mapped_bytes() const override { return 0; }

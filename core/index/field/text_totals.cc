@@ -29,6 +29,13 @@ RowBitset without(const RowBitset& from, const RowBitset& rows) {
     return out;
 }
 
+// The sets may differ in size.
+bool are_same_rows(const RowBitset& a, const RowBitset& b) {
+    if (a.size() > b.size()) return are_same_rows(b, a);
+    return std::equal(a.words().begin(), a.words().end(), b.words().begin()) &&
+           b.next(a.size()) == b.size();
+}
+
 // Calls visit(length) for each of the rows.
 template <typename Visit>
 Status visit_lengths(const FieldSection& section, const RowBitset& rows, Visit visit) {
@@ -63,6 +70,7 @@ Result<TextTotals> TextTotalsCache::get(const FieldSection& section, const RowBi
         const base::MutexLock lock(mutex_);
         known = known_;
     }
+    if (known != nullptr && are_same_rows(known->rows, current)) return known->totals;
     if (known == nullptr) known = std::make_shared<const Known>();
     const RowBitset added = without(current, known->rows), removed = without(known->rows, current);
     const uint64_t changes = uint64_t{added.count()} + removed.count();
@@ -77,7 +85,29 @@ Result<TextTotals> TextTotalsCache::get(const FieldSection& section, const RowBi
     auto made = std::make_shared<const Known>(Known{current, totals});
     const base::MutexLock lock(mutex_);
     known_ = std::move(made);
+    counts_.clear();
     return totals;
+}
+
+Result<uint64_t> TextTotalsCache::count_rows(const FieldSection& section, const RowBitset& current,
+                                             PartSpan postings) {
+    constexpr size_t kCountsMax = 4096;
+    const bool is_long = postings.size() > current.words().size() / 2;  // worth comparing the rows
+    if (is_long) {
+        const base::MutexLock lock(mutex_);
+        const auto found = counts_.find(postings.begin);
+        if (found != counts_.end() && are_same_rows(known_->rows, current)) return found->second;
+    }
+    uint64_t count = 0;
+    GRAPE_TRY(for_each_posting(section, postings, [&](std::span<const uint32_t> rows) {
+        for (const uint32_t row : rows) count += current.test(row) ? 1 : 0;
+        return Status();
+    }));
+    if (!is_long) return count;
+    const base::MutexLock lock(mutex_);
+    if (known_ != nullptr && counts_.size() < kCountsMax && are_same_rows(known_->rows, current))
+        counts_[postings.begin] = count;
+    return count;
 }
 
 size_t TextTotalsCache::heap_bytes() const {

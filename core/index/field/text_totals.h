@@ -6,6 +6,7 @@
 // since.
 #pragma once
 
+#include <map>
 #include <memory>
 
 #include "core/base/mutex.h"
@@ -29,6 +30,10 @@ class TextTotalsCache {
     // `current` are the rows whose entry in the section is current.
     base::Result<TextTotals> get(const FieldSection& section, const RowBitset& current)
         GRAPE_EXCLUDES(mutex_);
+    // Counts the current rows in the postings of a token. Until `current` changes, long postings
+    // are read only once.
+    base::Result<uint64_t> count_rows(const FieldSection& section, const RowBitset& current,
+                                      PartSpan postings) GRAPE_EXCLUDES(mutex_);
     size_t heap_bytes() const GRAPE_EXCLUDES(mutex_);
 
   private:
@@ -39,6 +44,8 @@ class TextTotalsCache {
 
     mutable base::Mutex mutex_;
     std::shared_ptr<const Known> known_ GRAPE_GUARDED_BY(mutex_);
+    std::map<uint64_t, uint64_t> counts_
+        GRAPE_GUARDED_BY(mutex_);  // for `known_`, by first posting
 };
 
 }  // namespace grape::index::field

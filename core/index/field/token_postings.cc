@@ -7,73 +7,105 @@ namespace grape::index::field {
 using base::Result;
 using base::Status;
 
-namespace {
-
-// A lookup reads fewer postings than a scan, because it needs only one of them.
-constexpr uint64_t kLookupBlock = 64;
-
-}  // namespace
-
-Status TokenPostings::load(uint64_t count_max) {
+// Loads the postings from `span_.begin` to the end of their block.
+Status TokenPostings::load() {
     at_ = 0;
-    rows_.resize(static_cast<size_t>(std::min(span_.size(), count_max)));
-    weights_.resize(rows_.size());
-    if (rows_.empty()) return {};
-    GRAPE_TRY(section_->read_postings(span_.begin, rows_));
-    GRAPE_TRY(section_->read_weights(span_.begin, weights_));
-    span_.begin += rows_.size();
+    has_weights_ = false;
+    size_ = static_cast<size_t>(std::min(span_.size(), kBlockMax - span_.begin % kBlockMax));
+    if (size_ == 0) return {};
+    GRAPE_TRY(section_->read_postings(span_.begin, {rows_, size_}));
+    span_.begin += size_;
     uint32_t unsorted = rows_[0] <= last_;
-    for (size_t i = 1; i < rows_.size(); ++i) unsorted |= rows_[i] <= rows_[i - 1];
-    last_ = rows_.back();
+    for (size_t i = 1; i < size_; ++i) unsorted |= rows_[i] <= rows_[i - 1];
+    last_ = rows_[size_ - 1];
     return unsorted == 0 ? Status() : section_->damaged("the rows of a value are not ascending");
 }
 
+// A binary search without branches, which the CPU could not predict.
+size_t TokenPostings::first_from(uint64_t row) const {
+    if (!has_buffer() || rows_[size_ - 1] < row) return size_;
+    if (rows_[at_] >= row) return at_;
+    size_t first = at_;
+    for (size_t count = size_ - at_; count > 1; count -= count / 2)
+        first += count / 2 * static_cast<size_t>(rows_[first + count / 2 - 1] < row);
+    return first;
+}
+
 Result<TokenPostings::Block> TokenPostings::next(uint64_t end) {
-    if (!has_buffer()) GRAPE_TRY(load(kBlockMax));
-    const auto from = rows_.begin() + static_cast<std::ptrdiff_t>(at_);
-    const auto to = rows_.empty() || rows_.back() < end ? rows_.end()
-                                                        : std::lower_bound(from, rows_.end(), end);
-    const auto count = static_cast<size_t>(to - from);
-    const Block block{std::span(rows_).subspan(at_, count),
-                      std::span(weights_).subspan(at_, count)};
-    at_ += count;
-    return block;
+    if (!has_buffer()) GRAPE_TRY(load());
+    const size_t first = std::exchange(at_, first_from(end));
+    if (at_ != first && !std::exchange(has_weights_, true))
+        GRAPE_TRY(section_->read_weights(span_.begin - size_, {weights_, size_}));
+    return Block{{rows_ + first, at_ - first}, {weights_ + first, at_ - first}};
 }
 
 Result<uint64_t> TokenPostings::next_row() {
-    if (!has_buffer()) GRAPE_TRY(load(kBlockMax));
+    if (!has_buffer()) GRAPE_TRY(load());
     return has_buffer() ? rows_[at_] : kEnd;
 }
 
-Result<uint32_t> TokenPostings::row_at(uint64_t posting) const {
-    uint32_t row = 0;
-    GRAPE_TRY(section_->read_postings(posting, {&row, 1}));
-    return row;
+Status TokenPostings::open_heads() {
+    if (row_heads_.data != nullptr || !section_->header().is_packed) return {};
+    const uint64_t count = blocks_for(span_.end) - first_block_;
+    GRAPE_TRY(section_->read_heads(NumberPart::weights, first_block_, count, weight_heads_));
+    return section_->read_heads(NumberPart::postings, first_block_, count, row_heads_);
+}
+
+Result<uint64_t> TokenPostings::block_of(uint64_t row, uint64_t block) {
+    GRAPE_TRY(open_heads());
+    // The step doubles until it is too long, and then halves.
+    bool grows = true;
+    for (uint64_t step = 1; step != 0; step = grows ? 2 * step : step / 2) {
+        uint32_t first = 0;
+        const bool exists = block + step < blocks_for(span_.end);
+        const packed::BlockHead head =
+            exists ? head_in(row_heads_, block + step) : packed::BlockHead();
+        if (head.form == packed::BlockHead::kGaps) {
+            first = head.base;
+        } else if (exists) {
+            GRAPE_TRY(section_->read_postings((block + step) * kBlockMax, {&first, 1}));
+        }
+        if (exists && first <= row) {
+            block += step;
+        } else {
+            grows = false;
+        }
+    }
+    return block;
 }
 
 Status TokenPostings::skip_to(uint32_t row) {
-    uint64_t step = kLookupBlock;
-    // All postings before span_.begin have smaller rows. Double the step until it is too long, then
-    // halve it.
-    for (; step < span_.size(); step *= 2) {
-        GRAPE_ASSIGN(const uint32_t found, row_at(span_.begin + step));
-        if (found > row) break;
-        span_.begin += step;
+    while (last_ < int64_t{row} && span_.size() != 0) {
+        GRAPE_ASSIGN(const uint64_t block, block_of(row, span_.begin / kBlockMax));
+        span_.begin = std::max(span_.begin, block * kBlockMax);
+        GRAPE_TRY(load());
     }
-    for (step /= 2; step >= kLookupBlock; step /= 2) {
-        if (step >= span_.size()) continue;
-        GRAPE_ASSIGN(const uint32_t found, row_at(span_.begin + step));
-        if (found <= row) span_.begin += step;
-    }
-    return load(kLookupBlock);
+    at_ = first_from(row);
+    return {};
 }
 
 Result<uint32_t> TokenPostings::find(uint32_t row) {
-    if (last_ < int64_t{row}) GRAPE_TRY(skip_to(row));
-    const auto from = rows_.begin() + static_cast<std::ptrdiff_t>(at_);
-    const auto found = std::lower_bound(from, rows_.end(), row);
-    at_ = static_cast<size_t>(found - rows_.begin());
-    return found != rows_.end() && *found == row ? weights_[at_] : 0;
+    GRAPE_TRY(skip_to(row));
+    if (!has_buffer() || rows_[at_] != row) return 0;
+    if (!has_weights_)
+        GRAPE_TRY(section_->read_weights(span_.begin - size_ + at_, {weights_ + at_, 1}));
+    return weights_[at_];
+}
+
+Result<std::optional<packed::BlockHead>> TokenPostings::maxima(uint32_t first, uint64_t end) {
+    if (has_buffer() ? rows_[at_] >= end : span_.size() == 0)
+        return std::optional<packed::BlockHead>();
+    if (!section_->header().is_packed)
+        return std::optional(packed::BlockHead{.frequency_max = packed::BlockHead::kAnyFrequency});
+    GRAPE_ASSIGN(uint64_t block, block_of(first, bound_block_));
+    GRAPE_ASSIGN(bound_block_, block_of(end - 1, block));
+    packed::BlockHead best = head_in(weight_heads_, block);
+    while (++block <= bound_block_) {
+        const packed::BlockHead head = head_in(weight_heads_, block);
+        best.frequency_max = std::max(best.frequency_max, head.frequency_max);
+        best.spacing_min = std::min(best.spacing_min, head.spacing_min);
+    }
+    return std::optional(best);
 }
 
 }  // namespace grape::index::field

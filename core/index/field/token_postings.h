@@ -7,7 +7,6 @@
 #pragma once
 
 #include <span>
-#include <vector>
 
 #include "core/index/field/field_section.h"
 
@@ -15,9 +14,10 @@ namespace grape::index::field {
 
 class TokenPostings {
   public:
-    TokenPostings(const FieldSection& section, PartSpan span) : section_(&section), span_(span) {}
+    TokenPostings(const FieldSection& section, PartSpan span)
+        : section_(&section), span_(span), first_block_(span.begin / kBlockMax) {}
 
-    static constexpr size_t kBlockMax = 1024;
+    static constexpr size_t kBlockMax = packed::kBlockNumbers;
     // Up to kBlockMax rows, with the packed TokenWeight of each.
     struct Block {
         std::span<const uint32_t> rows, weights;
@@ -29,20 +29,34 @@ class TokenPostings {
     // Returns the packed TokenWeight of a row, or 0 if it does not contain the token. Rows must
     // ascend from call to call.
     base::Result<uint32_t> find(uint32_t row);
+    // Passes the postings before `row`.
+    base::Status skip_to(uint32_t row);
+    // Returns the block maxima of the rows [first, end), or nothing if they surely lack the token.
+    // Ranges must ascend from call to call.
+    base::Result<std::optional<packed::BlockHead>> maxima(uint32_t first, uint64_t end);
 
     static constexpr uint64_t kEnd = UINT64_MAX;
 
   private:
-    bool has_buffer() const { return at_ < rows_.size(); }
-    base::Status load(uint64_t count_max);
-    // Skips postings before `row` that are not in the buffer.
-    base::Status skip_to(uint32_t row);
-    base::Result<uint32_t> row_at(uint64_t posting) const;
+    bool has_buffer() const { return at_ < size_; }
+    base::Status load();
+    size_t first_from(uint64_t row) const;
+    base::Status open_heads();
+    packed::BlockHead head_in(const FieldSection::HeldBytes& heads, uint64_t block) const {
+        if (heads.data == nullptr) return {};
+        return packed::BlockHead::load(heads.data +
+                                       (block - first_block_) * packed::kBlockHeadBytes);
+    }
+    // Returns the last block from `block` on that can contain the row.
+    base::Result<uint64_t> block_of(uint64_t row, uint64_t block);
 
     const FieldSection* section_;
-    PartSpan span_;  // postings that are not in the buffer yet
-    std::vector<uint32_t> rows_, weights_;
-    size_t at_ = 0;
+    PartSpan span_;                                      // postings that are not in the buffer yet
+    uint64_t first_block_, bound_block_ = first_block_;  // the latter is where maxima() continues
+    FieldSection::HeldBytes row_heads_, weight_heads_;
+    uint32_t rows_[kBlockMax] = {}, weights_[kBlockMax] = {};
+    size_t at_ = 0, size_ = 0;
+    bool has_weights_ = false;
     int64_t last_ = -1;  // the last row in the buffer
 };
 

@@ -3,6 +3,7 @@
 #include <bit>
 
 #include "core/base/check.h"
+#include "core/index/field/field_segment.h"
 
 namespace grape::query::facet {
 namespace {
@@ -58,7 +59,16 @@ Status count_in_index(const ShardSource& shard, const FieldIndex& field, const R
         out.add(facet_value(key, field.type.kind), count);
         return stop.check();
     };
-    for (const auto& source : field.sources) GRAPE_TRY(source->count_values(is_counted, add));
+    for (const auto& source : field.sources) {
+        const index::field::FieldSegment* const segment = source->as_segment();
+        if (segment == nullptr) {
+            GRAPE_TRY(source->count_values(is_counted, add));
+            continue;
+        }
+        RowBitset current = rows;
+        current.and_with(shard.written_in(segment->interval()));
+        GRAPE_TRY(segment->count_values_of(current, add));
+    }
     return {};
 }
 

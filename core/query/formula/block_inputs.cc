@@ -22,6 +22,19 @@ class ReadPoint final : public PointFacts {
     const payload::PayloadView payload_;
 };
 
+std::vector<payload::JsonPath> paths_of(const Filter& filter) {
+    std::vector<payload::JsonPath> paths;
+    replace_conditions(filter, [&paths](const Condition& each) {
+        std::visit(
+            [&paths](const auto& condition) {
+                if constexpr (requires { condition.key; }) paths.push_back(condition.key);
+            },
+            each);
+        return std::optional<Condition>();
+    });
+    return paths;
+}
+
 }  // namespace
 
 Result<BlockInputs> BlockInputs::make(const Expression& formula, const ShardSource& shard) {
@@ -38,10 +51,10 @@ Status BlockInputs::collect(const Expression& expression) {
     Input input;
     if (const auto* test = std::get_if<Test>(&expression.value)) {
         GRAPE_ASSIGN(input.check, PayloadCheck::make(*test->filter, text_fields(*shard_)));
-        needs_payload_ |= input.check->needs_payload();
+        input.fields.emplace(*shard_, paths_of(*test->filter));
     } else if (const auto* number = std::get_if<PayloadNumber>(&expression.value)) {
         input.number = number;
-        needs_payload_ = true;
+        input.column.emplace(*shard_, number->key);
     } else {
         return {};
     }
@@ -50,21 +63,31 @@ Status BlockInputs::collect(const Expression& expression) {
     return {};
 }
 
+Result<NumberRead> BlockInputs::read_one(Input& input, uint32_t row, std::string& whole) const {
+    std::optional<std::string> part;
+    if (input.number != nullptr) {
+        GRAPE_ASSIGN(const auto found, read_number(*input.number, *input.column, row));
+        if (found) return *found;
+    } else if (!input.check->needs_payload()) {
+        part = payload::empty_payload();
+    } else if (whole.empty()) {
+        GRAPE_ASSIGN(part, input.fields->read(row));
+    }
+    if (!part && whole.empty()) {
+        GRAPE_ASSIGN(whole, shard_->payload(row));
+    }
+    if (input.number != nullptr) return read_number(*input.number, payload::PayloadView(whole));
+    ReadPoint point(*shard_, row, part ? *part : whole);
+    GRAPE_ASSIGN(const bool matches, input.check->matches(point));
+    return NumberRead{.value = matches ? 1.0 : 0.0};
+}
+
 Status BlockInputs::read(std::span<const uint32_t> rows) {
     if (inputs_.empty()) return {};
     for (size_t lane = 0; lane < rows.size(); ++lane) {
-        std::string payload(payload::empty_payload());
-        if (needs_payload_) {
-            GRAPE_ASSIGN(payload, shard_->payload(rows[lane]));
-        }
-        ReadPoint point(*shard_, rows[lane], payload);
+        std::string whole;
         for (Input& input : inputs_) {
-            if (input.number != nullptr) {
-                input.numbers[lane] = read_number(*input.number, payload::PayloadView(payload));
-                continue;
-            }
-            GRAPE_ASSIGN(const bool matches, input.check->matches(point));
-            input.numbers[lane].value = matches ? 1 : 0;
+            GRAPE_ASSIGN(input.numbers[lane], read_one(input, rows[lane], whole));
         }
     }
     for (Input& input : inputs_) {

@@ -1,5 +1,5 @@
 // BlockInputs: what a formula needs from the payloads, ids and vectors of a block of points. Each
-// payload is read at most once, and only one is in memory at a time.
+// payload is read at most once, and only if the columns of indexes do not have the values.
 // Not thread-safe: belongs to one evaluation.
 #pragma once
 
@@ -29,18 +29,21 @@ class BlockInputs {
 
   private:
     struct Input {
-        const PayloadNumber* number = nullptr;      // if null, `check` is set
-        std::shared_ptr<const PayloadCheck> check;  // of a Test
+        const PayloadNumber* number = nullptr;         // if null, `check` is set
+        std::shared_ptr<const PayloadCheck> check;     // of a Test
+        std::optional<column::FieldColumn> column;     // for `number`
+        std::optional<column::ColumnPayloads> fields;  // for `check`
         Numbers numbers = {};
     };
 
     explicit BlockInputs(const ShardSource& shard) : shard_(&shard) {}
     base::Status collect(const Expression& expression);
+    // `whole` is the payload, or empty until it is needed.
+    base::Result<NumberRead> read_one(Input& input, uint32_t row, std::string& whole) const;
 
     const ShardSource* shard_;
     std::vector<Input> inputs_;
     std::unordered_map<const Expression*, size_t> positions_;
-    bool needs_payload_ = false;
 };
 
 }  // namespace grape::query::formula

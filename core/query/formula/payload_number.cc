@@ -61,6 +61,27 @@ NumberRead read_number(const PayloadNumber& from, PayloadView payload) {
     return convert(from, last);
 }
 
+base::Result<std::optional<NumberRead>> read_number(const PayloadNumber& from,
+                                                    column::FieldColumn& column, uint32_t row) {
+    using index::field::FieldKind;
+    std::optional<NumberRead> out;
+    GRAPE_ASSIGN(const index::field::FieldValues* keys, column.read(row));
+    if (keys == nullptr || keys->facts.has_several || keys->facts.values_count > 1) return out;
+    if (keys->size() == 0)
+        return std::optional(read_number(from, PayloadView(payload::empty_payload())));
+    const std::string_view key = (*keys)[0];
+    if (from.kind == Kind::geo_distance) {
+        if (column.is(FieldKind::geo)) out = {.place = index::field::geo_of_key(key)};
+    } else if (from.kind == Kind::datetime) {
+        if (column.is(FieldKind::datetime))
+            out = {.value = payload::rounded(index::field::number_of_key(key)) / 1e6};
+    } else if ((column.is(FieldKind::integer) || column.is(FieldKind::floating)) &&
+               keys->facts.form != index::field::ValueForm::unknown) {
+        out = {.value = payload::rounded(index::field::number_of_key(key))};
+    }
+    return out;
+}
+
 void measure_distances(const PayloadNumber& from, std::span<NumberRead> numbers) {
     if (from.kind != Kind::geo_distance) return;
     std::array<index::field::GeoPoint, kLaneCount> places;

@@ -4,6 +4,7 @@
 
 #include <span>
 
+#include "core/query/column/field_column.h"
 #include "core/query/formula/formula.h"
 
 namespace grape::query::formula {
@@ -17,6 +18,9 @@ struct NumberRead {
 // An array counts as its elements, so an array with one element is that value and an empty one is
 // missing. Null counts as missing, too.
 NumberRead read_number(const PayloadNumber& from, payload::PayloadView payload);
+// The same from the column of the field. Returns nothing if the payload must be read instead.
+base::Result<std::optional<NumberRead>> read_number(const PayloadNumber& from,
+                                                    column::FieldColumn& column, uint32_t row);
 // Sets the value of at most `kLaneCount` results of read_number() that have a place.
 void measure_distances(const PayloadNumber& from, std::span<NumberRead> numbers);
 

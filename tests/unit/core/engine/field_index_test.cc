@@ -157,10 +157,11 @@ TEST(FieldIndex, is_rebuilt_whichever_request_finds_a_damaged_page) {
         Tested tested(directory.file("db"), file_sizes());
         tested.make_indexes();
         tested.put(0, 3000, "red", 0);
+        tested.put(9000, 1, std::string(10000, 'a'), 0);
         ASSERT_TRUE(tested.database.close().ok());
         const std::string file = field_files(tested.database.path()).begin()->string();
         std::string bytes = storage::read_bytes(file);
-        bytes.at(2 * 4096) ^= 1;  // the postings of "red"
+        bytes.at(2 * 4096) ^= 1;  // the long key, which a search for "red" compares
         storage::write_bytes(file, bytes);
         tested.database.open();
 

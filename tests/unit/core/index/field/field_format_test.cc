@@ -59,7 +59,7 @@ TEST(FieldFormat, puts_counts_into_buckets) {
     EXPECT_EQ(count_bucket(2), 2u);
     EXPECT_EQ(count_bucket(3), 2u);
     EXPECT_EQ(count_bucket(4), 3u);
-    EXPECT_EQ(count_bucket(FieldFacts::kCountMax), 28u);
+    EXPECT_EQ(count_bucket(FieldFacts::kCountMax), 26u);
     EXPECT_EQ(count_bucket(UINT32_MAX), 29u);
 }
 

@@ -82,17 +82,17 @@ struct FactsCase {
 
 TEST(FieldValues, say_what_there_is_besides_values) {
     const FactsCase cases[] = {
-        {R"({})", "f", {0, false, true, false, false}},
+        {R"({})", "f", {0, false, true, false, false, ValueForm::plain}},
         {R"({"f":null})", "f", {0, true, true, false, false}},
         {R"({"f":[]})", "f", {0, false, true, false, false}},
         {R"({"f":[null]})", "f", {1, true, false, false, false}},
         {R"({"f":[1,null]})", "f", {2, true, false, true, false}},
-        {R"({"f":"a"})", "f", {1, false, false, false, false}},
+        {R"({"f":"a"})", "f", {1, false, false, false, false, ValueForm::plain}},
         {R"({"f":{}})", "f", {1, false, false, true, false}},
         {R"({"f":[[]]})", "f", {1, false, false, true, false}},
         {R"({"f":[{"g":"a"},{"g":null}]})", "f[].g", {0, true, false, false, true}},
         {R"({"f":[{"g":[]},{"h":1}]})", "f[].g", {0, false, true, false, false}},
-        {R"({"f":[]})", "f[].g", {0, false, true, false, false}},
+        {R"({"f":[]})", "f[].g", {0, false, true, false, false, ValueForm::plain}},
     };
     for (const FactsCase& each : cases) {
         const FieldValues values = values_of(each.json, type_of(FieldKind::keyword), each.path);

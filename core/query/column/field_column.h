@@ -1,0 +1,43 @@
+// Reads the values of single rows from payload indexes, which is faster than reading payloads.
+// Invariants: results are those that the payloads would give. If an index cannot tell, it says so.
+// Not thread-safe: belongs to one request, like its ShardSource.
+#pragma once
+
+#include "core/query/shard_source.h"
+
+namespace grape::query::column {
+
+// The values of one field by row.
+class FieldColumn {
+  public:
+    FieldColumn(const ShardSource& shard, const payload::JsonPath& path);
+
+    bool exists() const { return field_ != nullptr; }
+    bool is(index::field::FieldKind kind) const { return exists() && field_->type.kind == kind; }
+    index::field::FieldKind kind() const { return field_->type.kind; }
+    // Returns null unless the index has all values of the row. Valid until the next call.
+    base::Result<const index::field::FieldValues*> read(uint32_t row);
+
+  private:
+    const ShardSource* shard_;
+    const FieldIndex* field_;  // null if no index can serve
+    index::field::FieldValues values_;
+};
+
+// The part of payloads that some paths select.
+class ColumnPayloads {
+  public:
+    ColumnPayloads(const ShardSource& shard, std::span<const payload::JsonPath> paths);
+
+    // Returns nothing if the payload must be read instead.
+    base::Result<std::optional<std::string>> read(uint32_t row);
+
+  private:
+    struct Member {
+        FieldColumn column;
+        std::vector<payload::JsonPath::Step> steps;
+    };
+    std::vector<Member> members_;  // empty unless all paths have a column
+};
+
+}  // namespace grape::query::column
