@@ -27,12 +27,18 @@ Status decode_flatbuffers(std::string_view message, MessageLife life, Decoded& o
                                                        out.request);
 }
 
+uint32_t without_flags(uint32_t encoding) {
+    return encoding & ~uint32_t{GRAPE_BINARY_PAYLOADS};
+}
+
 Status encode(const reply::Reply& reply, uint32_t encoding, grape_buffer* out) {
     if (encoding == GRAPE_JSON) {
         give_buffer(out, reply::encode_reply_json(reply));
         return {};
     }
-    GRAPE_ASSIGN(std::string bytes, reply::encode_reply_flatbuffers(reply));
+    GRAPE_ASSIGN(std::string bytes,
+                 reply::encode_reply_flatbuffers(reply, base::limits::message_bytes_max,
+                                                 (encoding & GRAPE_BINARY_PAYLOADS) != 0));
     give_buffer(out, std::move(bytes));
     return {};
 }
@@ -64,7 +70,7 @@ uint64_t decoded_bytes(const Message& message, MessageLife life) {
     const std::string_view bytes(message.data, message.size);
     uint64_t total = 2 * uint64_t{bytes.size()};
     total += kValueBytes * static_cast<uint64_t>(std::count(bytes.begin(), bytes.end(), ','));
-    if (message.encoding == GRAPE_FLATBUFFERS && life == MessageLife::may_end_first)
+    if (without_flags(message.encoding) == GRAPE_FLATBUFFERS && life == MessageLife::may_end_first)
         total += bytes.size();
     uint64_t rows = 0;
     for (size_t i = 0; i < message.blob_count; ++i) rows = std::max(rows, message.blobs[i].rows);
@@ -75,12 +81,13 @@ Status decode(const Message& message, MessageLife life, Decoded& out) {
     GRAPE_ASSIGN(out.blobs, check_message(message));
     GRAPE_TRY(out.memory.grow(decoded_bytes(message, life), "request"));
     const std::string_view bytes(message.data, message.size);
-    if (message.encoding == GRAPE_JSON || message.encoding == GRAPE_MIXED) {
+    if (message.encoding == GRAPE_JSON || without_flags(message.encoding) == GRAPE_MIXED) {
         GRAPE_ASSIGN(out.request,
                      request::decode::decode_request_json(bytes, out.blobs, &out.memory));
         return {};
     }
-    if (message.encoding == GRAPE_FLATBUFFERS) return decode_flatbuffers(bytes, life, out);
+    if (without_flags(message.encoding) == GRAPE_FLATBUFFERS)
+        return decode_flatbuffers(bytes, life, out);
     return Status::make_invalid("encoding: ", message.encoding,
                                 " is not GRAPE_JSON, GRAPE_FLATBUFFERS or GRAPE_MIXED");
 }

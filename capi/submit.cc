@@ -109,13 +109,13 @@ class SubmittedRequest final : public base::ThreadPool::Task {
         complete(error, out);
     }
 
-    // If this returns true, the result is Code::cancelled, even if the read has just succeeded. A
-    // write only tries to stop.
+    // If this returns true, the result is Code::cancelled, even if the read has just succeeded.
     bool stop() noexcept override {
-        const bool is_certain = is_stoppable_.exchange(false);
+        if (!is_stoppable_.exchange(false)) return false;
         is_cancelled_ = true;
-        return is_certain;
+        return true;
     }
+    void try_to_stop() noexcept override { is_cancelled_ = true; }
 
     void cancel() noexcept override {
         grape_error error = GRAPE_ERROR_INIT;
@@ -179,9 +179,11 @@ Status submit(grape_db* db, const Message& message, Completion&& completion, uin
     return pool.submit(std::move(task), ticket == nullptr ? &unwanted : ticket);
 }
 
-Status cancel(grape_db* db, uint64_t ticket) {
+Status cancel(grape_db* db, uint64_t ticket, bool stops_writes) {
     GRAPE_ASSIGN(const Call call, Call::enter(db));
     if (call.pool().cancel(ticket) || call.slow_pool().cancel(ticket)) return {};
+    if (stops_writes && (call.pool().try_to_stop(ticket) || call.slow_pool().try_to_stop(ticket)))
+        return {};
     return Status::make_not_found("ticket: request ", ticket,
                                   " cannot be cancelled (finished, or a running write)")
         .with_detail(base::Detail::request);
@@ -219,7 +221,11 @@ grape_status grape_submit(grape_db* db, uint32_t encoding, const void* request,
 }
 
 grape_status grape_cancel(grape_db* db, uint64_t ticket, grape_error* error) noexcept {
-    return capi::guard(error, [&] { return capi::cancel(db, ticket); });
+    return capi::guard(error, [&] { return capi::cancel(db, ticket, false); });
+}
+
+grape_status grape_interrupt(grape_db* db, uint64_t ticket, grape_error* error) noexcept {
+    return capi::guard(error, [&] { return capi::cancel(db, ticket, true); });
 }
 
 grape_status grape_poll(grape_db* db, grape_completion* completions, size_t limit,

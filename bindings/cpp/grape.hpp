@@ -679,7 +679,7 @@ class Database {
         return ticket;
     }
     // Cancels a request that is waiting or a running read. Returns GRAPE_E_NOT_FOUND if the request
-    // is finished, or a running write. That stops if it still can, which its result tells.
+    // is finished, or a running write.
     Status cancel(std::uint64_t ticket) const {
         Failure failure;
         return failure.status(grape_cancel(db_, ticket, failure.out()));

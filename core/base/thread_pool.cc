@@ -57,6 +57,14 @@ bool ThreadPool::cancel(uint64_t ticket) {
     return true;
 }
 
+bool ThreadPool::try_to_stop(uint64_t ticket) {
+    const MutexLock lock(mutex_);
+    const auto running = running_.find(ticket);
+    if (running == running_.end()) return false;
+    running->second->try_to_stop();
+    return true;
+}
+
 void ThreadPool::refuse() {
     const MutexLock lock(mutex_);
     closed_ = true;

@@ -31,6 +31,8 @@ class ThreadPool {
         // Asks a running task to end early. Returns false if it will not. Called on any thread
         // while the lock of the pool is held, so it must return at once.
         virtual bool stop() noexcept { return false; }
+        // The same for a task that cannot tell yet whether it will.
+        virtual void try_to_stop() noexcept {}
 
         uint64_t ticket = 0;  // set by submit() before the task runs
     };
@@ -54,6 +56,8 @@ class ThreadPool {
     // Cancels a task. If it is queued, a thread of the pool will call its cancel() instead of
     // run(). If it is running, calls its stop(). Returns false if neither is possible.
     bool cancel(uint64_t ticket) GRAPE_EXCLUDES(mutex_);
+    // Returns false if the task is not running.
+    bool try_to_stop(uint64_t ticket) GRAPE_EXCLUDES(mutex_);
     // Rejects new tasks, and cancels queued ones.
     void refuse() GRAPE_EXCLUDES(mutex_);
     // The same, and returns when all threads have ended.

@@ -90,7 +90,12 @@ Result<Offset<fb::ReplyVectorColumn>> encode_vectors(Builder& builder, size_t by
                                        count_column, index_column);
 }
 
-Offset<flatbuffers::String> encode_payload(Builder& builder, const ReplyPoint& point) {
+Offset<flatbuffers::String> encode_payload(Builder& builder, const ReplyPoint& point,
+                                           bool is_binary) {
+    if (is_binary)
+        return builder.CreateString(point.payload && !point.payload->empty()
+                                        ? std::string_view(*point.payload)
+                                        : payload::empty_payload());
     std::string json;
     if (point.payload.has_value() && !point.payload->empty()) {
         base::JsonWriter writer(json);
@@ -139,14 +144,14 @@ void add_ids(Builder& builder, std::span<const Item> items, ReplyColumns& column
 }
 
 template <typename Item>
-Status add_payloads(Builder& builder, size_t bytes_max, std::span<const Item> items,
+Status add_payloads(Builder& builder, size_t bytes_max, bool is_binary, std::span<const Item> items,
                     ReplyColumns& columns) {
     const auto asked = [](const Item& item) { return point_of(item).payload.has_value(); };
     if (!std::any_of(items.begin(), items.end(), asked)) return {};
     std::vector<Offset<flatbuffers::String>> payloads;
     payloads.reserve(items.size());
     for (const Item& item : items) {
-        payloads.push_back(encode_payload(builder, point_of(item)));
+        payloads.push_back(encode_payload(builder, point_of(item), is_binary));
         GRAPE_TRY(check_size(builder, bytes_max));
     }
     columns.payloads = builder.CreateVector(payloads);
@@ -217,10 +222,10 @@ void add_order_values(Builder& builder, std::span<const Item> items, ReplyColumn
 }
 
 template <typename Item>
-Result<ReplyColumns> encode_columns(Builder& builder, size_t bytes_max,
+Result<ReplyColumns> encode_columns(Builder& builder, size_t bytes_max, bool has_binary_payloads,
                                     std::span<const Item> items) {
     ReplyColumns columns;
-    GRAPE_TRY(add_payloads(builder, bytes_max, items, columns));
+    GRAPE_TRY(add_payloads(builder, bytes_max, has_binary_payloads, items, columns));
     GRAPE_TRY(add_vectors(builder, bytes_max, items, columns));
     add_ids(builder, items, columns);
     columns.versions =
@@ -233,7 +238,8 @@ Result<ReplyColumns> encode_columns(Builder& builder, size_t bytes_max,
 template <typename Item>
 Offset<fb::Points> encode_points(std::span<const Item> items, FlatWriter& out) {
     Builder& builder = out.builder;
-    const Result<ReplyColumns> columns = encode_columns(builder, out.bytes_max, items);
+    const Result<ReplyColumns> columns =
+        encode_columns(builder, out.bytes_max, out.has_binary_payloads, items);
     if (!columns.ok()) {
         out.status = columns.status();
         return {};

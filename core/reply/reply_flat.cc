@@ -112,8 +112,9 @@ Offset<fb::ExplainReply> to_flat(const ExplainReply& in, FlatWriter& out) {
     return fb::CreateExplainReply(out.builder, to_flat(json, out));
 }
 
-Result<std::string> encode_reply_flatbuffers(const Reply& reply, size_t bytes_max) {
-    FlatWriter out{bytes_max};
+Result<std::string> encode_reply_flatbuffers(const Reply& reply, size_t bytes_max,
+                                             bool has_binary_payloads) {
+    FlatWriter out{bytes_max, has_binary_payloads};
     Builder& builder = out.builder;
     const auto encode = [&](const auto& body) {
         return reply_with(to_flat(body, out), reply, builder);

@@ -11,6 +11,7 @@ namespace grape::reply {
 
 // Returns Code::limit if the message would be larger than `bytes_max`.
 base::Result<std::string> encode_reply_flatbuffers(
-    const Reply& reply, size_t bytes_max = base::limits::message_bytes_max);
+    const Reply& reply, size_t bytes_max = base::limits::message_bytes_max,
+    bool has_binary_payloads = false);
 
 }  // namespace grape::reply

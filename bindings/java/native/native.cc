@@ -154,7 +154,7 @@ JNIEXPORT jlong JNICALL Java_io_github_grapedb_Native_submit(JNIEnv* env, jclass
 
 JNIEXPORT void JNICALL Java_io_github_grapedb_Native_cancel(JNIEnv*, jclass, jlong db,
                                                             jlong ticket) {
-    grape_cancel(as_db(db), static_cast<uint64_t>(ticket), nullptr);
+    grape_interrupt(as_db(db), static_cast<uint64_t>(ticket), nullptr);
 }
 
 JNIEXPORT void JNICALL Java_io_github_grapedb_Native_backup(JNIEnv* env, jclass, jlong db,

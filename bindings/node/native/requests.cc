@@ -175,7 +175,7 @@ napi_value cancel(napi_env env, napi_callback_info info) {
     Arguments arguments(env, info);
     grape_db* const db = arguments.db(0);
     const uint64_t ticket = arguments.u64(1);
-    if (arguments.is_valid()) grape_cancel(db, ticket, nullptr);
+    if (arguments.is_valid()) grape_interrupt(db, ticket, nullptr);
     return nullptr;
 }
 

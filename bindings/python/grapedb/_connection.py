@@ -184,7 +184,7 @@ class AsyncConnection(_Connection):
         try:
             return await future
         except asyncio.CancelledError:
-            # Fails if the request is finished, the database is closed, or a running write is only asked to stop.
+            # Fails if the request is finished, or the database is closed.
             with contextlib.suppress(Error):
                 self.native.cancel(ticket)
             raise

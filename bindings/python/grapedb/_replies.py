@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import itertools
-import json
 from collections.abc import Iterable, Iterator, Sequence
 from typing import TYPE_CHECKING, Any
 
@@ -16,8 +15,7 @@ if TYPE_CHECKING:
     from ._native import Columns, GroupColumns, VectorColumn
 
 #: What the extension module takes from here.
-__all__ = ["Hit", "OrderedPoint", "Point", "Points", "decode_json"]
-decode_json = json.JSONDecoder().raw_decode
+__all__ = ["Hit", "OrderedPoint", "Point", "Points"]
 
 
 def points(reply: Buffer, columns: Columns) -> Points[Any]:

@@ -143,7 +143,7 @@ class Service:
 
     def _read_vectors(self, answer: bytes, count: int) -> npt.NDArray[np.float32]:
         try:
-            vectors = numbers(self._rows(json.loads(answer)), "answer")
+            vectors = numbers(np.array(self._rows(json.loads(answer)), np.float64), "answer")
         except (InvalidError, ValueError, KeyError, TypeError, AttributeError):
             vectors = None  # the exception may quote the answer, so it must not become the context of ours
         if vectors is None:

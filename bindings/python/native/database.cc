@@ -274,7 +274,7 @@ PyObject* cancel(PyObject* self, PyObject* argument) {
     uint64_t ticket = 0;
     if (read_u64(argument, &ticket) == 0) return nullptr;
     grape_error error;
-    const auto call = [&] { return grape_cancel(as_database(self)->db, ticket, &error); };
+    const auto call = [&] { return grape_interrupt(as_database(self)->db, ticket, &error); };
     if (without_gil(call) < 0) return raise(error);
     Py_RETURN_NONE;
 }

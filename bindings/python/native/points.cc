@@ -1,10 +1,9 @@
 #include "bindings/python/native/points.h"
 
 #include <algorithm>
-#include <cinttypes>
-#include <cstdio>
 #include <string>
 
+#include "bindings/python/native/payload.h"
 #include "schema/reply_generated.h"
 
 namespace grape::python {
@@ -12,7 +11,7 @@ namespace {
 
 // Objects of the package, which live as long as the interpreter.
 struct Package {
-    PyObject *point, *hit, *ordered_point, *points, *decode_json;
+    PyObject *point, *hit, *ordered_point, *points;
     PyObject *id, *version, *payload, *vectors, *score, *order_value;  // descriptors of slots
     descrsetfunc set_slot;
 };
@@ -32,7 +31,6 @@ const Package* find_package() {
         hit,
         ordered,
         get(module.get(), "Points"),
-        get(module.get(), "decode_json"),
         get(hit, "id"),
         get(hit, "version"),
         get(hit, "payload"),
@@ -59,12 +57,15 @@ Ref make_text(const flatbuffers::String& text) {
 Ref make_id(const fb::PointId& id) {
     if (id.kind() == fb::IdKind::NUMBER) return Ref(PyLong_FromUnsignedLongLong(id.number()));
     if (id.kind() == fb::IdKind::TEXT) return make_text(*id.text());
-    char text[37];
-    const uint64_t high = id.uuid()->high(), low = id.uuid()->low();
-    std::snprintf(text, sizeof text,
-                  "%08" PRIx64 "-%04" PRIx64 "-%04" PRIx64 "-%04" PRIx64 "-%012" PRIx64, high >> 32,
-                  high >> 16 & 0xffff, high & 0xffff, low >> 48, low & 0xffffffffffff);
-    return Ref(PyUnicode_FromString(text));
+    char text[36];
+    size_t at = 0;
+    for (const uint64_t half : {id.uuid()->high(), id.uuid()->low()}) {
+        for (int shift = 60; shift >= 0; shift -= 4) {
+            if (at == 8 || at == 13 || at == 18 || at == 23) text[at++] = '-';
+            text[at++] = "0123456789abcdef"[half >> shift & 15];
+        }
+    }
+    return Ref(PyUnicode_FromStringAndSize(text, sizeof(text)));
 }
 
 Ref make_id(const fb::Points& points, uint32_t i) {
@@ -72,20 +73,13 @@ Ref make_id(const fb::Points& points, uint32_t i) {
     return Ref(PyLong_FromUnsignedLongLong(points.numbers()->Get(i)));
 }
 
-// Returns a list of the payloads, or None if all are empty. Decodes them as one JSON array, which
-// is faster than many texts.
-Ref make_payloads(const fb::Points& points, const Package& package) {
-    const auto* const payloads = points.payloads();
-    const auto is_empty = [](const flatbuffers::String* each) { return each->size() == 2; };
-    if (payloads == nullptr || std::all_of(payloads->begin(), payloads->end(), is_empty))
-        return Ref::borrow(Py_None);
-    std::string json;
-    for (const flatbuffers::String* payload : *payloads)
-        json.append(json.empty() ? "[" : ",").append(payload->c_str(), payload->size());
-    json += ']';
-    const Ref pair(PyObject_CallFunction(package.decode_json, "s#", json.data(),
-                                         static_cast<Py_ssize_t>(json.size())));
-    return Ref(pair ? PySequence_GetItem(pair.get(), 0) : nullptr);
+// Returns a list of the payloads, or None if the reply has none.
+Ref make_payloads(const fb::Points& points) {
+    if (points.payloads() == nullptr) return Ref::borrow(Py_None);
+    PayloadDecoder decoder;
+    return convert(points.payloads(), [&decoder](const flatbuffers::String* each) {
+        return decoder.decode({each->c_str(), each->size()});
+    });
 }
 
 // Returns None if the reply does not contain the vector.
@@ -153,7 +147,7 @@ Ref make_point(const fb::Points& points, uint32_t i, PyObject* payloads, const P
 
 Ref make_points(const fb::Points& points) {
     const Package* const package = find_package();
-    const Ref payloads = package == nullptr ? Ref() : make_payloads(points, *package);
+    const Ref payloads = package == nullptr ? Ref() : make_payloads(points);
     Ref list(payloads ? PyType_GenericAlloc(reinterpret_cast<PyTypeObject*>(package->points), 0)
                       : nullptr);
     if (!list) return {};

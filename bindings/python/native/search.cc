@@ -185,8 +185,9 @@ PyObject* run_search(grape_db* db, PyObject* const* arguments, Py_ssize_t count)
                                                                            grape_buffer_release);
         grape_error error;
         const grape_status status = until_ctrl_c([&] {
-            return grape_request(db, GRAPE_FLATBUFFERS, builder.GetBufferPointer(),
-                                 builder.GetSize(), &blob, 1, &reply, &error);
+            return grape_request(db, GRAPE_FLATBUFFERS | uint32_t{GRAPE_BINARY_PAYLOADS},
+                                 builder.GetBufferPointer(), builder.GetSize(), &blob, 1, &reply,
+                                 &error);
         });
         return status < 0 ? raise(error) : read_hits(reply).release();
     });

@@ -11,7 +11,7 @@
  *    7  Databases            grape_open, grape_close, grape_flush, grape_set_stop
  *    8  Simple calls         collections, points and searches with plain C arrays
  *    9  Requests             grape_request: everything else, as JSON or FlatBuffers
- *   10  Asynchronous calls   grape_submit, grape_cancel, grape_poll
+ *   10  Asynchronous calls   grape_submit, grape_cancel, grape_interrupt, grape_poll
  *   11  Backup               grape_backup
  *   12  Qdrant's REST API    grape_rest
  *   13  Texts and models     grape_register_embedder
@@ -579,6 +579,9 @@ GRAPE_API GRAPE_CHECKED grape_status grape_count(grape_db* db, const char* colle
  * GRAPE_MIXED: the request is JSON and the reply is a Reply of schema/reply.fbs. Requests are then
  * as easy to write as JSON, and vectors in replies are not converted to text. */
 enum { GRAPE_JSON = 1, GRAPE_FLATBUFFERS = 2, GRAPE_MIXED = 3 };
+/* Add this to GRAPE_FLATBUFFERS or GRAPE_MIXED to get the payloads of points in their binary form
+ * (docs/formats/payload.md) instead of JSON. */
+enum { GRAPE_BINARY_PAYLOADS = 256 };
 
 /* Types of the elements of a blob. */
 enum {
@@ -672,12 +675,18 @@ GRAPE_API GRAPE_CHECKED grape_status grape_submit(grape_db* db, uint32_t encodin
                                                   grape_error* error) GRAPE_NOEXCEPT;
 
 /** Cancels a submitted request that is waiting, or a running read, `optimize` or `erase_deleted`.
- *  If this call succeeds, the result of the request is GRAPE_E_CANCELLED. A running write is only
- *  asked to stop: its own result tells whether it was cancelled, and so has changed nothing.
+ *  If this call succeeds, the result of the request is GRAPE_E_CANCELLED.
  *
  *  @return GRAPE_E_NOT_FOUND if the request is finished, or is running and of another kind */
 GRAPE_API grape_status grape_cancel(grape_db* db, uint64_t ticket,
                                     grape_error* error) GRAPE_NOEXCEPT;
+
+/** Like grape_cancel(), but also asks a running write to stop. The result of that write tells
+ *  whether it was cancelled and has changed nothing, or was too far along.
+ *
+ *  @return GRAPE_E_NOT_FOUND if the request is finished */
+GRAPE_API grape_status grape_interrupt(grape_db* db, uint64_t ticket,
+                                       grape_error* error) GRAPE_NOEXCEPT;
 
 /** The result of a request that was submitted without a completion function. `reply` belongs to
  *  the caller: call grape_buffer_release(). */

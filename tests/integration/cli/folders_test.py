@@ -125,7 +125,7 @@ def a_column_of_texts_becomes_vectors(folder):
 
 def a_time_of_expiry_without_a_zone_gets_a_warning(folder):
     grape(folder, "create", "db", "c", "--dim", 1)
-    grape(folder, "request", "db", stdin=b'{"update_collection": {"collection_name": "c", "ttl_field": "until"}}')
+    grape(folder, "request", "db", '{"update_collection": {"collection_name": "c", "ttl_field": "until"}}')
     write(folder, "a.jsonl", json.dumps({"id": 1, "vector": [1], "payload": {"until": "2999-01-01T12:00"}}))
     with mock.patch.dict(os.environ, TZ="PST8"):
         grape(folder, "import", "db", "c", "a.jsonl", text="without a zone")

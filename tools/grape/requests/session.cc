@@ -6,7 +6,6 @@
 #include <memory>
 
 #include "core/base/system/command/environment.h"
-#include "core/base/utf8.h"
 #include "tools/grape/support/failure.h"
 #include "tools/grape/support/output.h"
 #include "tools/grape/support/similar.h"
@@ -30,7 +29,7 @@ Database open(const syntax::Arguments& arguments, Access access) {
     options.durability = durability_of(arguments.text("durability"));
     options.log = [is_json = arguments.has("json")](int32_t, std::string_view message) {
         if (!is_json && message.starts_with("ttl_field:"))
-            support::write_to_stderr("warning: " + base::printable(message) + "\n");
+            support::write_to_stderr(support::cat("warning: ", message, "\n"));
     };
     Result<Database> opened = Database::open(arguments.text("DATABASE"), options);
     if (opened) return std::move(opened).value();

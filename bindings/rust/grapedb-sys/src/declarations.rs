@@ -61,6 +61,7 @@ pub const GRAPE_IF_NOT_EXISTS: u32 = 1;
 pub const GRAPE_JSON: u32 = 1;
 pub const GRAPE_FLATBUFFERS: u32 = 2;
 pub const GRAPE_MIXED: u32 = 3;
+pub const GRAPE_BINARY_PAYLOADS: i32 = 256;
 pub const GRAPE_F32: u32 = 1;
 pub const GRAPE_F16: u32 = 2;
 pub const GRAPE_U8: u32 = 3;
@@ -201,6 +202,7 @@ unsafe extern "C" {
     pub fn grape_request(db: *mut grape_db, encoding: u32, request: *const c_void, request_bytes: usize, blobs: *const grape_blob, blob_count: usize, reply: *mut grape_buffer, error: *mut grape_error) -> grape_status;
     pub fn grape_submit(db: *mut grape_db, encoding: u32, request: *const c_void, request_bytes: usize, blobs: *const grape_blob, blob_count: usize, done: grape_completion_fn, ctx: *mut c_void, ctx_free: grape_free_fn, ticket: *mut u64, error: *mut grape_error) -> grape_status;
     pub fn grape_cancel(db: *mut grape_db, ticket: u64, error: *mut grape_error) -> grape_status;
+    pub fn grape_interrupt(db: *mut grape_db, ticket: u64, error: *mut grape_error) -> grape_status;
     pub fn grape_poll(db: *mut grape_db, completions: *mut grape_completion, limit: usize, timeout_ms: i32, count: *mut usize, error: *mut grape_error) -> grape_status;
     pub fn grape_backup_options_init(options: *mut grape_backup_options, struct_size: u32);
     pub fn grape_backup(db: *mut grape_db, path: *const c_char, options: *const grape_backup_options, error: *mut grape_error) -> grape_status;

@@ -324,6 +324,6 @@ impl<T> Future for Pending<'_, T> {
 impl<T> Drop for Pending<'_, T> {
     fn drop(&mut self) {
         // SAFETY: the database is open. The call does nothing if the request is finished.
-        unsafe { sys::grape_cancel(self.on.db.raw(), self.ticket, std::ptr::null_mut()) };
+        unsafe { sys::grape_interrupt(self.on.db.raw(), self.ticket, std::ptr::null_mut()) };
     }
 }
