@@ -25,7 +25,7 @@ uint64_t little_endian(std::string_view bytes) {
 }
 
 Ref text_object(std::string_view text) {
-    return Ref(PyUnicode_FromStringAndSize(text.data(), std::ssize(text)));
+    return Ref(PyUnicode_FromStringAndSize(text.data(), static_cast<Py_ssize_t>(text.size())));
 }
 
 }  // namespace
