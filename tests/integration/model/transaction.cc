@@ -260,6 +260,7 @@ Result<reply::WriteReply> World::commit_transaction(uint64_t number,
         reply.durability = write.durability.value_or(durability_);
         reply.commit = used.commit;
         reply.version = used.version;
+        reply.existed = used.existed;
         reply.repeated = true;
         return reply;
     }

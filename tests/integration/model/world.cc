@@ -78,6 +78,7 @@ Result<reply::WriteReply> World::apply(const request::Request& request, uint64_t
         if (used.key != request.write.idempotency_key) continue;
         reply.commit = used.commit;
         reply.version = used.version;
+        reply.existed = used.existed;
         reply.repeated = true;
         return reply;
     }
@@ -96,7 +97,7 @@ Result<reply::WriteReply> World::apply(const request::Request& request, uint64_t
     commit_ = commit;
     for (const auto& each : transactions_) each->note_commit(collections, collections_);
     if (!request.write.idempotency_key.empty()) {
-        keys_.push_back({request.write.idempotency_key, commit, reply.version});
+        keys_.push_back({request.write.idempotency_key, commit, reply.version, reply.existed});
     }
     std::erase_if(keys_, [&](const UsedKey& used) {
         return commit - used.commit >= base::limits::idempotency_key_commits_max;

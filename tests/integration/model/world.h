@@ -47,6 +47,7 @@ struct UsedKey {
     std::string key;
     uint64_t commit = 0;
     uint64_t version = 0;  // in the reply
+    bool existed = true;
 };
 
 class ModelTransaction;
