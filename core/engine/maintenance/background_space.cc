@@ -74,7 +74,7 @@ bool Background::flush_changed_fields() {
                 due = collection.number();
         });
     if (!due) return false;
-    // A slow import pauses after each batch.
+    // A slow import pauses after each batch, so these flushes keep a distance.
     const uint64_t now_us = services_.clock->monotonic_us();
     awaits_idle_ = now_us < next_field_flush_us_;
     if (awaits_idle_) return false;

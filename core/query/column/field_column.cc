@@ -41,7 +41,7 @@ JsonValue& member_at(JsonValue& root, std::span<const payload::JsonPath::Step> s
 
 FieldColumn::FieldColumn(const ShardSource& shard, const payload::JsonPath& path)
     : shard_(&shard), field_(shard.field(path)) {
-    // A value takes several reads, which in a cold file cost more than the payload.
+    // A value takes several reads, and each read of a cold file can go to the disk.
     const auto is_cold = [](const auto& source) {
         return source->as_segment() != nullptr &&
                source->as_segment()->section().blob().placement() == storage::Placement::cold;
@@ -66,7 +66,7 @@ Result<const FieldValues*> FieldColumn::read(uint32_t row) {
 }
 
 ColumnPayloads::ColumnPayloads(const ShardSource& shard, std::span<const payload::JsonPath> paths) {
-    constexpr size_t kColumnsMax = 8;  // more take longer than one payload
+    constexpr size_t kColumnsMax = 8;  // with more, one read of the payload is preferred
     const auto is_key = [](const auto& step) {
         return step.kind == payload::JsonPath::Step::Kind::key;
     };

@@ -44,7 +44,7 @@ BlockHead join_halves(std::span<const uint32_t> weights, uint32_t* out) {
         low_min = std::min(low_min, each & UINT16_MAX);
         low_max = std::max(low_max, each & UINT16_MAX);
         high_min = std::min(high_min, each >> 16);
-        // Large numbers are rounded to smaller ones, which only the length may be.
+        // A stored frequency can be below the true one, so a large one gives no limit.
         const uint32_t frequency = each & UINT16_MAX,
                        length = frequency < BlockHead::kAnyFrequency ? each >> 16 : 0;
         if (length < 2 * spacing * frequency) spacing = length / frequency / 2;
