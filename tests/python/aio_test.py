@@ -122,3 +122,30 @@ def test_cancelling_stops_a_backup(db):
     gate = Gate()
     gate.cancel(db.backup("copy", progress=gate))
     assert not os.path.exists("copy")
+
+
+def test_an_event_loop_that_ends_early():
+    async def use(db):
+        words = db.collection("words")
+        for i in range(100):
+            asyncio.get_running_loop().create_task(words.upsert([i], [[1, 0]]))
+        await asyncio.sleep(0)
+
+    for _ in range(20):
+        db = grapedb.open_async(":memory:")
+        loop = asyncio.new_event_loop()
+        loop.set_exception_handler(lambda *_: None)  # it would print a message for each request
+        loop.run_until_complete(db.create_collection("words", dim=2))
+        loop.run_until_complete(use(db))
+        loop.close()  # with pending requests, whose results nothing waits for
+        del db, loop
+        gc.collect()
+
+
+def test_both_kinds_of_classes_have_the_same_methods():
+    for name in ("Database", "Collection", "Transaction"):
+        plain, other = getattr(grapedb, name), getattr(grapedb, "Async" + name)
+        for method, function in inspect.getmembers(plain, inspect.isfunction):
+            if method not in ("__enter__", "__exit__", "__arrow_c_stream__"):  # their callers cannot await
+                wanted = list(inspect.signature(function).parameters)
+                assert list(inspect.signature(getattr(other, method)).parameters) == wanted, method
