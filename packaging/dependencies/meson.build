@@ -10,6 +10,8 @@ libraries = {
   'snappy': {'header': 'snappy.h', 'package': 'snappy', 'library': 'snappy', 'is_static': true},
   'leveldb': {'header': 'leveldb/db.h', 'package': 'leveldb', 'library': 'leveldb', 'is_static': true,
     'needs': 'snappy'},
+  'lz4': {'header': 'lz4.h', 'package': 'liblz4', 'library': 'lz4', 'is_static': true,
+    'condition': 'LZ4_VERSION_NUMBER >= 10903'},
   # Older versions compute other checksums.
   'xxhash': {'header': 'xxhash.h', 'package': 'libxxhash', 'condition': 'XXH_VERSION_NUMBER >= 800'},
   'rapidjson': {'header': 'rapidjson/rapidjson.h', 'package': 'RapidJSON'},
@@ -154,6 +156,7 @@ system_threads = system == 'emscripten' ? absent : dependency('threads')
 leveldb_dep = declare_dependency(dependencies: [found['leveldb'], system_threads])
 # Windows has no dlopen().
 dl_dep = dependency('dl', required: false)
+lz4_dep = found['lz4']
 xxhash_dep = found['xxhash']
 rapidjson_dep = found['rapidjson']
 flatbuffers_dep = found['flatbuffers']

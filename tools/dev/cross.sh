@@ -3,7 +3,7 @@
 # QEMU starts each program, because Linux itself may not run programs for other CPUs.
 
 # The libraries that Grape and its tests link. They are installed next to those of this machine.
-CROSS_LIBRARIES=(libsnappy-dev libxxhash-dev libutf8proc-dev libstemmer-dev libflatbuffers-dev
+CROSS_LIBRARIES=(libsnappy-dev liblz4-dev libxxhash-dev libutf8proc-dev libstemmer-dev libflatbuffers-dev
     libsleef-dev zlib1g-dev libgtest-dev libjson-c-dev)
 
 # need_cross arm64|armhf [PACKAGE...]: installs the compiler, the emulator and the libraries.
