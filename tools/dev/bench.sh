@@ -158,6 +158,18 @@ bench_tables() {
     run_with_peers bench/tables/run.py "$@"
 }
 
+install_application_peers() {
+    "$1/bin/pip" install --quiet -r bench/application/requirements.txt
+}
+
+# `./dev bench application --points 1000000 --changed --peers zvec`
+bench_application() {
+    local python
+    build_package
+    python=$(peer_folder application-peers install_application_peers)
+    PYTHONPATH=$BUILD/python-release/bindings/python "$python" -B bench/application/run.py "$@"
+}
+
 run_with_package() {
     build_package
     PYTHONPATH=$BUILD/python-release/bindings/python "$BUILD/python/bin/python" -B "$@"

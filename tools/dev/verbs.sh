@@ -52,6 +52,8 @@ usage: ./dev COMMAND [OPTION...]
   bench engine --out FILE.json
                        compare with other embedded databases: import, upserts, reads,
                        filtered search, updates, opening, memory, disk space
+  bench application [--points N] [--changed] [--peers NAME...] [--keep FOLDER]
+                       measure the whole requests of a document search, beside other engines
   bench live [--points N...] [--peers zvec,lancedb,qdrant-edge] [--doubling] [--out FILE.json]
                        compare searches, filters and written bytes while a collection grows
   bench large [--points N] [--memory MiB] [--peers faiss,lancedb] [--keep] [--out FILE.json]
@@ -209,7 +211,7 @@ verb_bench() {
         shift
     fi
     [ "${1:-}" = -- ] && shift
-    if [[ $name =~ ^(cluster|data|deleting|encryption|large|live|multi|python|relevance|scaling|server|streaming|tables|tenants)$ ]]; then
+    if [[ $name =~ ^(application|cluster|data|deleting|encryption|large|live|multi|python|relevance|scaling|server|streaming|tables|tenants)$ ]]; then
         "bench_$name" "$@"
         return
     fi
