@@ -10,6 +10,7 @@ fuzz_targets = {
   'fuzz_json': core_dep,
   'fuzz_json_request': core_dep,
   'fuzz_payload': core_dep,
+  'fuzz_payload_file': core_dep,
   'fuzz_point_id': core_dep,
   'fuzz_rest': core_dep,
 }

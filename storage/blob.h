@@ -27,7 +27,8 @@ namespace grape::storage {
 
 enum class Placement : uint8_t { cached = 0, pinned = 1, cold = 2 };  // stored; values are fixed
 
-enum class BlobKind : uint16_t { vectors = 1, rows = 2, fields = 3, graph = 4 };  // stored
+// Stored; values are fixed.
+enum class BlobKind : uint16_t { vectors = 1, rows = 2, fields = 3, graph = 4, payloads = 5 };
 
 // Identifies the exact contents of a blob file. It is recorded in the key-value store (store.h),
 // and BlobStore::open() returns Code::corrupt if the file does not match it.

@@ -47,13 +47,14 @@ std::optional<uint64_t> parse_number_key(Tree tree, std::string_view key) {
 
 IndexKind index_kind(uint32_t index) {
     if (index == kRowTableIndex) return IndexKind::rows;
+    if (index == kPayloadIndex) return IndexKind::payloads;
     if (index >= kFieldIndexBase) return IndexKind::field;
     return index >= kGraphIndexBase ? IndexKind::graph : IndexKind::vectors;
 }
 
 BlobKind blob_kind(uint32_t index) {
     constexpr BlobKind kKinds[] = {BlobKind::vectors, BlobKind::graph, BlobKind::fields,
-                                   BlobKind::rows};
+                                   BlobKind::rows, BlobKind::payloads};
     return kKinds[static_cast<size_t>(index_kind(index))];
 }
 

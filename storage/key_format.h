@@ -17,12 +17,13 @@
 namespace grape::storage {
 
 // The `index` in a segment_key() says what the segment contains. Segments of stored vectors use the
-// vector's number in the collection. Graphs, payload field indexes and row tables use these
-// numbers:
+// vector's number in the collection. Graphs, payload field indexes, payload files and row tables
+// use these numbers:
 inline constexpr uint32_t kGraphIndexBase = 0x4000'0000;  // plus the vector's number
 inline constexpr uint32_t kFieldIndexBase = 0x8000'0000;  // plus the field's number
+inline constexpr uint32_t kPayloadIndex = 0xFFFF'FFFE;
 inline constexpr uint32_t kRowTableIndex = 0xFFFF'FFFF;
-enum class IndexKind : uint8_t { vectors, graph, field, rows };
+enum class IndexKind : uint8_t { vectors, graph, field, rows, payloads };
 IndexKind index_kind(uint32_t index);
 BlobKind blob_kind(uint32_t index);
 

@@ -10,6 +10,7 @@ storage_sources = files(
   'stores/encrypted_store.cc', 'stores/leveldb_cache.cc', 'stores/leveldb_store.cc', 'stores/memory_store.cc',
   'upgrade/old_directory.cc', 'upgrade/old_records.cc', 'vlog/checksum_stream.cc', 'vlog/direct_writer.cc',
   'vlog/log_disk.cc', 'vlog/log_format.cc', 'vlog/log_memory.cc', 'vlog/log_scan.cc', 'heap_trimmer.cc',
+  'payloads/payload_file.cc', 'payloads/payload_writer.cc',
 )
 storage_env_sources = files(
   'env/background.cc', 'env/current_file.cc', 'env/env_context.cc', 'env/file_kind.cc', 'env/frame_codec.cc',
@@ -21,7 +22,7 @@ storage_env_sources = files(
 xxhash_args = get_option('optimization') == 'g' ? ['-DXXH_NO_INLINE_HINTS=1'] : []
 storage_libs = [
   static_library('grape_storage', storage_sources,
-    cpp_args: xxhash_args, dependencies: [schema_dep, leveldb_dep, xxhash_dep], kwargs: library_unit),
+    cpp_args: xxhash_args, dependencies: [schema_dep, leveldb_dep, xxhash_dep, lz4_dep], kwargs: library_unit),
   # The file system interface that LevelDB uses. It derives from LevelDB's classes, so it is compiled without
   # RTTI: some builds of LevelDB have none, and linking would fail.
   static_library('grape_storage_env', storage_env_sources,

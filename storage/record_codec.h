@@ -117,6 +117,8 @@ std::string encode_point(std::string_view id_key_part, std::string_view payload)
 struct PointValue {
     std::string_view id;  // encoded as in id_key()
     std::string_view payload;
+    // Whether the payload is in a payload file instead.
+    bool is_moved() const { return payload.empty(); }
 };
 base::Result<PointValue> decode_point(std::string_view bytes);
 

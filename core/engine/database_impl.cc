@@ -30,6 +30,7 @@ DatabaseImpl::DatabaseImpl(const OpenOptions& options)
     services_.clock = options.clock == nullptr ? &base::Clock::system() : options.clock;
     services_.logger = options.logger;
     services_.is_replica = options.is_replica;
+    services_.allows_payload_files = options.allows_payload_files;
     services_.has_low_priority = options.has_low_priority;
     services_.build_threads_max = options.build_threads_max;
 }
@@ -115,6 +116,7 @@ Status DatabaseImpl::open_directory(storage::stores::StoreOptions& store) {
     if (!std::exchange(identity.has_store, true))
         GRAPE_TRY(storage::directory::write_identity(path, identity));
     services_.needs_version_0_4 = identity.needs_version_0_4;
+    services_.has_payload_files = identity.has_payload_files;
     services_.store = std::move(opened.store);
     services_.discarded_log_bytes = opened.discarded_log_bytes;
     return {};

@@ -117,7 +117,7 @@ Result<reply::CollectionInfo> collection_info(const snapshot::Services& services
     out.vector_bytes = state.live_vector_bytes();
     // In memory, the estimate would visit all points.
     if (!services.is_in_memory) {
-        GRAPE_ASSIGN(out.payload_bytes, services.payload_bytes(*found->collection));
+        GRAPE_ASSIGN(out.payload_bytes, services.payload_bytes(*found->collection, state));
     }
     out.version = state.version.number;
     out.history_hash = state.version.history_hash;

@@ -16,6 +16,7 @@ engine_write_sources = files(
   'snapshot/row_file.cc', 'snapshot/row_set_cache.cc', 'snapshot/row_table.cc', 'snapshot/services.cc',
   'snapshot/shard_snapshot.cc', 'snapshot/shard_state.cc', 'snapshot/snapshot.cc', 'snapshot/staged_fields.cc',
   'snapshot/tenant_state.cc', 'snapshot/vector_input.cc', 'snapshot/vector_model.cc', 'strict/filter_limits.cc',
+  'snapshot/payload_state.cc',
   'strict/machine_usage.cc', 'strict/rate_limits.cc', 'strict/strict_mode.cc', 'transaction/conflict_ring.cc',
   'transaction/read_set.cc', 'transaction/transaction.cc', 'transaction/transaction_check.cc',
   'transaction/transaction_points.cc', 'transaction/transaction_table.cc', 'write/keep_models.cc',
@@ -34,5 +35,6 @@ engine_upkeep_sources = files(
   'recovery/field_loader.cc', 'recovery/index_loader.cc', 'recovery/recovery.cc', 'recovery/shard_inputs.cc',
   'recovery/shard_loader.cc', 'salvage/collection_remains.cc', 'salvage/salvage.cc', 'upgrade/convert.cc',
   'upgrade/old_database.cc', 'upgrade/old_vectors.cc', 'verify/verify.cc', 'verify/verify_fields.cc',
-  'verify/verify_graphs.cc',
+  'verify/verify_graphs.cc', 'payloads/move_payloads.cc', 'payloads/new_payload_file.cc', 'payloads/payload_upkeep.cc',
+  'payloads/rewrite_payloads.cc', 'recovery/payload_loader.cc',
 )

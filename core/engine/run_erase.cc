@@ -25,6 +25,18 @@ Status check_all_intact(const snapshot::Snapshot& snapshot) {
     return first;
 }
 
+Status check_payloads_rewritten(const snapshot::Snapshot& snapshot) {
+    Status failure;
+    snapshot.state().for_each_loaded(
+        [&](const auto& collection, const snapshot::ShardState& shard) {
+            if (std::ranges::none_of(shard.payloads.uses, &snapshot::PayloadState::Use::is_damaged))
+                return;
+            failure = Status::make_corrupt("erase_deleted: collection '", collection.name(),
+                                           "': a payload file is damaged; run verify");
+        });
+    return failure;
+}
+
 // Returns the highest number that a log file can have so far. Later vectors go into new files.
 Result<uint64_t> end_log_file(snapshot::Services& services, commit::CommitQueue& commit_queue) {
     uint64_t last = 0;
@@ -127,6 +139,7 @@ Status DatabaseImpl::erase_deleted(index::StopToken stop) {
     GRAPE_TRY(wait_for_readers(stop, [&] { return services_.pins->min_pinned() >= commit; }));
     GRAPE_ASSIGN(const uint64_t last_log, end_log_file(services_, *commit_queue_));
     GRAPE_TRY(background_->drain(true, {}, stop));
+    GRAPE_TRY(check_payloads_rewritten(*services_.snapshots.current()));
     if (garbage_collector_->has_failed()) {
         return Status::make_io(
             "erase_deleted: garbage collection has failed; open the database again");

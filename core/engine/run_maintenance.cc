@@ -30,18 +30,19 @@ void look_for_damaged_fields(const snapshot::Snapshot& snapshot, std::optional<u
 }
 
 // Reading a mapped file loads and verifies its pages. Damage is left for requests to report.
+void load_if_mapped(const storage::Blob& blob) {
+    if (blob.placement() != storage::Placement::cached) return;
+    static_cast<void>(blob.read(0, blob.content_bytes()));
+}
+
 void load_mapped_pages(const snapshot::VectorSegments& segments) {
-    const auto load = [](const storage::Blob& blob) {
-        if (blob.placement() != storage::Placement::cached) return;
-        static_cast<void>(blob.read(0, blob.content_bytes()));
-    };
     for (const index::SegmentView& segment : segments.all) {
         if (segment.data->in_file())
-            load(static_cast<const index::VectorFile&>(*segment.data).blob());
+            load_if_mapped(static_cast<const index::VectorFile&>(*segment.data).blob());
     }
-    if (segments.graph) load(segments.graph->segment->blob());
-    if (segments.partitions) load(segments.partitions->index->blob());
-    if (segments.tenants) load(segments.tenants->index->blob());
+    if (segments.graph) load_if_mapped(segments.graph->segment->blob());
+    if (segments.partitions) load_if_mapped(segments.partitions->index->blob());
+    if (segments.tenants) load_if_mapped(segments.tenants->index->blob());
 }
 
 }  // namespace
@@ -51,7 +52,9 @@ Status DatabaseImpl::warm_up() const {
     services_.snapshots.current()->state().collections.for_each(
         [](uint32_t, const std::shared_ptr<const snapshot::CollectionState>& collection) {
             const auto shard = collection->shard->loaded();
-            if (shard != nullptr) std::ranges::for_each(shard->vectors, load_mapped_pages);
+            if (shard == nullptr) return;
+            std::ranges::for_each(shard->vectors, load_mapped_pages);
+            for (const auto& part : shard->payloads.parts()) load_if_mapped(part.file->blob());
         });
     return {};
 }

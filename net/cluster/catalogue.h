@@ -18,7 +18,7 @@ using raft::ReplicaId;
 using Replicas = std::vector<ReplicaId>;
 
 // What nodes may store and send (docs/formats/cluster.md#versions). Version 0.3 has the format 0.
-inline constexpr uint64_t kFormat = 4;
+inline constexpr uint64_t kFormat = 5;
 inline constexpr GroupId kMetadataGroup = 0;
 inline constexpr uint32_t kSlots = 65536;
 inline constexpr uint32_t kShardsMax = 1024;  // of a new collection or shard key

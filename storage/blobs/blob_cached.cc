@@ -282,6 +282,8 @@ Result<std::shared_ptr<Blob>> open_cached_blob(std::shared_ptr<BlobDirectory> di
     auto map = std::make_unique<FileMap>(std::move(directory), opened.file.identity().size_bytes);
     GRAPE_ASSIGN(const bool mapped, map->map(opened.descriptor));
     if (!mapped) return std::shared_ptr<Blob>();
+    // A request reads too few payloads to gain from huge pages.
+    if (opened.file.name().kind == BlobKind::payloads) map->end_moves();
     return std::shared_ptr<Blob>(
         std::make_shared<CachedBlob>(std::move(opened.file), std::move(map)));
 }

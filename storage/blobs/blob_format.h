@@ -63,10 +63,11 @@ struct BlobSuffix {
     BlobKind kind;
     std::string_view suffix;
 };
-inline constexpr std::array<BlobSuffix, 4> kBlobSuffixes{{{BlobKind::vectors, ".vec"},
+inline constexpr std::array<BlobSuffix, 5> kBlobSuffixes{{{BlobKind::vectors, ".vec"},
                                                           {BlobKind::rows, ".row"},
                                                           {BlobKind::fields, ".fld"},
-                                                          {BlobKind::graph, ".graph"}}};
+                                                          {BlobKind::graph, ".graph"},
+                                                          {BlobKind::payloads, ".pay"}}};
 
 // Identifies a blob file. Every checksum depends on the database id and the file number, so a page
 // copied from another file is detected. The header page stores the kind.

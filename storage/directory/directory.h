@@ -4,7 +4,7 @@
 //              (docs/formats/directory.md)
 //   KEYS       only in an encrypted database (storage/crypto/keyring.h)
 //   store/     LevelDB, which accesses its files through storage/env/
-//   files/     blob files (000017.vec, .row, .fld, .graph) and the vector log (.vlog)
+//   files/     blob files (000017.vec, .pay, .row, .fld, .graph) and the vector log (.vlog)
 //
 // The functions are thread-safe. Each class states its own rules.
 #pragma once

@@ -5,7 +5,8 @@
 //    8 u32 format version       24 u32 key id (0: not          56 u64 checksum of the first 56
 //   12 u32 flags                     encrypted)
 //
-// Flags: 1 has a store, 2 may have change feeds, 4 may have data that version 0.3 cannot read.
+// Flags: 1 has a store, 2 may have change feeds, 4 may have data that version 0.3 cannot read,
+// 8 may have payload files.
 //
 // Thread-safe: pure functions.
 #pragma once
@@ -26,6 +27,7 @@ struct Identity {
     bool has_feeds = false;  // a change feed was enabled at some time
     bool is_encrypted = false;
     bool needs_version_0_4 = false;  // it had data that version 0.3 cannot read
+    bool has_payload_files = false;  // it may have had some, which version 0.4 cannot read
 };
 
 IdentityBytes encode_identity(const Identity& identity);

@@ -151,6 +151,8 @@ engine::OpenOptions options_for(const std::string& path) {
     options.sizes.log_file_bytes = 50'000;
     options.sizes.graph_vectors_min = 300;
     options.sizes.kept_commits_max = 200;
+    options.sizes.move_payload_bytes = options.sizes.move_payload_bytes_min = 3000;
+    options.sizes.cut_payload_bytes_min = 0;
     return options;
 }
 

@@ -32,6 +32,8 @@ grape::engine::OpenOptions options_of(const std::string& path) {
     out.sizes.pending_bytes_max = 2000;
     out.sizes.flush_vector_bytes = 12000;
     out.sizes.small_shard_bytes = 500;
+    out.sizes.move_payload_bytes = out.sizes.move_payload_bytes_min = 3000;
+    out.sizes.cut_payload_bytes_min = 0;
     out.sizes.log_file_bytes = 20000;
     out.sizes.vector_file_bytes = 50000;
     out.sizes.kept_commits_max = 8;

@@ -198,6 +198,8 @@ engine::snapshot::Sizes tiny_sizes() {
     out.partition_vectors_min = 2;
     out.draft_nodes_min = 8;
     out.dead_rows_min = 1;
+    out.move_payload_bytes = out.move_payload_bytes_min = 1;
+    out.cut_payload_bytes_min = 0;
     return out;
 }
 

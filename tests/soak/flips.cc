@@ -221,9 +221,9 @@ void Flips::check_older_state(const Flip& flip, Content got) const {
                               difference(needed->second, got));
 }
 
-// Damaged vectors affect one collection, and lose no id and no payload. A damaged page of a table
-// touches at most three blocks, so all payloads but those of three blocks must be somewhere in the
-// copy.
+// Damaged vectors affect one collection, and lose no id and no payload. A damaged payload file
+// loses no point. A damaged page of a table touches at most three blocks, so all payloads but those
+// of three blocks must be somewhere in the copy.
 void Flips::check_complete(const Flip& flip, const Content& got) const {
     constexpr size_t kLostBytesMax = 3 * (4096 + kTextBytes);
     const std::string kind = kind_of_file(flip.file);
@@ -242,6 +242,11 @@ void Flips::check_complete(const Flip& flip, const Content& got) const {
         bool is_complete = got.collections.contains(name) && got.collections.at(name) == collection;
         if (name == affected) {
             is_complete = lost_bytes == 0;
+        } else if (kind == ".pay" && name == "files") {
+            const auto count = [&got](const std::string& each) {
+                return got.collections.contains(each) ? got.collections.at(each).points.size() : 0;
+            };
+            is_complete = count(name) + count(name + ".suspect") == collection.points.size();
         } else if (kind == ".ldb") {
             is_complete = all_lost_bytes <= kLostBytesMax;
         }
@@ -269,7 +274,7 @@ void Flips::check_salvage(const Flip& flip) const {
     if (got == content_) return add_count("flips: salvaged completely");
     const std::string kind = kind_of_file(flip.file);
     if (kind == ".log") return check_older_state(flip, got);
-    if (kind != ".ldb" && kind != ".vec" && kind != ".vlog") {
+    if (kind != ".ldb" && kind != ".vec" && kind != ".pay" && kind != ".vlog") {
         return report(Finding::lost, "salvage: " + difference(content_, got));
     }
     const std::string wrong = wrong_point(content_, got);

@@ -73,7 +73,8 @@ unit_tests = {
     'core/engine/maintenance/partition_build_test.cc', 'core/engine/maintenance/quantization_test.cc',
     'core/engine/maintenance/row_reuse_test.cc', 'core/engine/maintenance/tenant_build_test.cc',
     'core/engine/recovery/cut_files_test.cc', 'core/engine/recovery/damaged_payload_test.cc',
-    'core/engine/recovery/recovery_test.cc', 'formats/format_pages_test.cc',
+    'core/engine/recovery/recovery_test.cc', 'core/engine/payloads/payload_upkeep_test.cc',
+    'formats/format_pages_test.cc',
   )},
   'storage': {'suites': ['many_syncs'], 'sources': files(
     'storage/fault_test.cc', 'storage/key_format_test.cc', 'storage/record_codec_test.cc', 'storage/recovery_test.cc',
@@ -86,6 +87,7 @@ unit_tests = {
     'storage/blobs/blob_damage_test.cc', 'storage/blobs/blob_test.cc', 'storage/blobs/block_cache_test.cc',
     'storage/vlog/direct_writer_test.cc', 'storage/vlog/vector_log_damage_test.cc', 'storage/vlog/vector_log_test.cc',
     'storage/encryption_test.cc', 'storage/file_test.cc', 'storage/scratch_test.cc',
+    'storage/payloads/payload_file_test.cc',
   )},
   'grape_hpp': {'sources': files('bindings/cpp/grape_test.cc'), 'needs': grape_dep},
   'no_stemmers': {'sources': files('core/engine/no_stemmers_test.cc') + stemmer_absent, 'suites': ['extra']},

@@ -79,7 +79,8 @@ Status Backup::run() {
     GRAPE_TRY(write_keys());
     GRAPE_TRY(write(id));
     const bool has_feeds = std::ranges::any_of(chosen_, std::mem_fn(&Chosen::has_feed));
-    return made->complete({id, true, has_feeds, keys_ != nullptr, source_.needs_version_0_4});
+    return made->complete({id, true, has_feeds, keys_ != nullptr, source_.needs_version_0_4,
+                           source_.has_payload_files});
 }
 
 Status Backup::write_keys() {

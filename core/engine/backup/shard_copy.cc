@@ -38,6 +38,7 @@ class Copier {
     Status copy_section(const storage::Blob& blob, BlobKind kind, uint32_t index,
                         storage::SegmentRecord record);
     Result<storage::BlobIdentity> copy_file(const storage::Blob& blob, BlobKind kind);
+    Status copy_point(std::string_view key, storage::PointKey point, std::string_view value);
     Status copy_points();
     Status copy_ids();
     Status copy_id(std::string_view key, std::string_view value, uint64_t& found);
@@ -98,6 +99,14 @@ Status Copier::copy_files() {
                                    commit::record_of(*segment)));
         }
     }
+    for (const snapshot::PayloadState::Part& part : state_.payloads.parts()) {
+        storage::SegmentRecord record = state_.payloads.record_of(*part.file);
+        GRAPE_ASSIGN(record.blob, copy_file(part.file->blob(), BlobKind::payloads));
+        files_[record.blob.file_number] = record.blob;
+        GRAPE_TRY(
+            out_.put(snapshot::payload_file_key(shard_, *part.file), storage::encode(record)));
+        GRAPE_TRY(copy_.on_points(0));
+    }
     return {};
 }
 
@@ -136,6 +145,16 @@ Result<storage::BlobIdentity> Copier::copy_file(const storage::Blob& blob, BlobK
     return writer->finish();
 }
 
+// A payload of a later pass may have been moved to a file that the snapshot lacks.
+Status Copier::copy_point(std::string_view key, storage::PointKey point, std::string_view value) {
+    if (point.version <= state_.payloads.moved_until) return out_.put(key, value);
+    const Result<storage::PointValue> stored = storage::decode_point(value);
+    if (!stored.ok() || !stored->is_moved()) return out_.put(key, value);
+    GRAPE_ASSIGN(const std::string payload,
+                 snapshot::ShardSnapshot(copy_.from, *collection_, state_).payload(point.row));
+    return out_.put(key, storage::encode_point(stored->id, payload));
+}
+
 Status Copier::copy_points() {
     uint64_t found = 0;
     const auto copy = [&](std::string_view key, std::string_view value) -> Status {
@@ -144,7 +163,7 @@ Status Copier::copy_points() {
         if (!rows_.alive(point->row) || rows_.payload_version(point->row) != point->version) {
             return {};
         }
-        GRAPE_TRY(out_.put(key, value));
+        GRAPE_TRY(copy_point(key, *point, value));
         return ++found % kPointsPerReport == 0 ? copy_.on_points(kPointsPerReport) : Status();
     };
     GRAPE_TRY(storage::scan(*copy_.from.store, storage::shard_prefix(Tree::points, shard_), copy));

@@ -1,10 +1,10 @@
 // Copies one shard, as one snapshot sees it, to the store and the files of another database.
 //
-// The ids and payloads come from the store of the source. It may contain newer keys, and those of
-// deleted points; only the keys that the row table of the snapshot refers to are copied. Blob files
-// are linked or copied. The snapshot also has vectors that are not in files: a small shard gets
-// them as `pending` keys, and any other shard is flushed in the copy. So the copy does not need the
-// vector log or the commit records of the source.
+// The ids and recent payloads come from the store of the source. It may contain newer keys, and
+// those of deleted points; only the keys that the row table of the snapshot refers to are copied.
+// Blob files are linked or copied. The snapshot also has vectors that are not in files: a small
+// shard gets them as `pending` keys, and any other shard is flushed in the copy. So the copy does
+// not need the vector log or the commit records of the source.
 //
 // Thread-safe for the source, which is only read. Needs exclusive use of the target.
 #pragma once

@@ -125,6 +125,7 @@ void StagedCommit::remove(StagedShard& shard, uint32_t row) {
     for (uint32_t vector = 0; vector < state.vectors.size(); ++vector) {
         state.mark_deleted(vector, state.rows.location(row, vector), writer_);
     }
+    state.payloads.note_dead(row, state.rows.payload_version(row));
     state.rows.remove(row, writer_);
     shard.change.deleted.push_back(row);
 }
@@ -165,6 +166,8 @@ Status StagedCommit::write_point(StagedShard& shard, uint32_t row, std::string_v
     rows.id(row).append_key(id);
     const std::string key = storage::point_key(shard.change.shard, row, shard.next_version);
     std::string value = storage::encode_point(id, payload);
+    shard.state->payloads.note_written(row, value.size());
+    if (!inserted) shard.state->payloads.note_dead(row, rows.payload_version(row));
     batch_.put(key, value);
     keys_.points.insert_or_assign(key, std::move(value));
     if (!inserted) shard.change.put.push_back(row);

@@ -208,7 +208,8 @@ bool Background::work() {
         const WorkTurn turn(work_mutex_);
         GRAPE_ASSIGN(const bool worked, unit());
         if (extra || worked || awaits_idle_) return extra || worked;
-        has_timed_work_ = has_timed_work() || store_compaction_.awaits_room();
+        has_timed_work_ =
+            has_timed_work() || store_compaction_.awaits_room() || payload_upkeep_.has_work();
         trim_after_deletions();
         return false;
     });
@@ -294,7 +295,9 @@ bool Background::compact_one() {
     for (; !dirty.empty(); dirty.erase(dirty.begin())) {
         const uint32_t number = *dirty.begin();
         const auto shard = snapshot->state().loaded(number);
-        if (shard == nullptr || rests(number)) continue;
+        if (shard == nullptr) continue;
+        payload_upkeep_.note(number, *shard);
+        if (rests(number)) continue;
         encode_new_vectors(*shard);
         const CompactionPlan plan = compaction_plan(services_.sizes, number, *shard);
         if (!plan.merge() && !wants_flush(services_.sizes, *shard, false)) continue;
@@ -442,6 +445,7 @@ Status Background::drain(bool everything, std::optional<uint32_t> only, index::S
         services_.snapshots.reclaim();
         if (everything) GRAPE_TRY(rewrite_deleted(number, stop));
         drain_collection(number, everything, stop);
+        if (everything) GRAPE_TRY(settle_payloads(number, stop));
         GRAPE_TRY(stop.check_now());
     }
     if (everything) GRAPE_TRY(drain_rest(commit, stop));

@@ -16,6 +16,7 @@
 #include "core/engine/maintenance/garbage_collector.h"
 #include "core/engine/maintenance/store_compaction.h"
 #include "core/engine/maintenance/work_lock.h"
+#include "core/engine/payloads/payload_upkeep.h"
 
 namespace grape::engine::maintenance {
 
@@ -103,6 +104,7 @@ class Background final : public commit::CommitObserver {
     base::Result<bool> return_space() GRAPE_REQUIRES(work_mutex_);
     base::Result<bool> is_log_mostly_unused() const;
     base::Status rewrite_deleted(uint32_t number, index::StopToken stop);
+    base::Status settle_payloads(uint32_t number, index::StopToken stop);
     // A failure sets the collection aside.
     base::Status compact(const CompactionPlan& plan);
     base::Result<uint64_t> try_compact(const CompactionPlan& plan);
@@ -138,6 +140,7 @@ class Background final : public commit::CommitObserver {
     std::string sweep_cursor_ GRAPE_GUARDED_BY(work_mutex_);
     uint64_t next_sweep_ GRAPE_GUARDED_BY(work_mutex_) = 0;
     StoreCompaction store_compaction_ GRAPE_GUARDED_BY(work_mutex_){services_};
+    payloads::PayloadUpkeep payload_upkeep_{services_, commit_queue_};  // needs work_mutex_
     // The last commit, and when the background thread first saw it.
     uint64_t seen_commit_ GRAPE_GUARDED_BY(work_mutex_) = UINT64_MAX;
     uint64_t seen_commit_us_ GRAPE_GUARDED_BY(work_mutex_) = 0;

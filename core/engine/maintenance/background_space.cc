@@ -1,6 +1,7 @@
 // The part of Background that returns the space of deleted data (docs/design/0021).
 #include <set>
 
+#include "core/base/nomem.h"
 #include "core/engine/commit/change_feed.h"
 #include "core/engine/maintenance/background.h"
 #include "core/engine/maintenance/compaction_choice.h"
@@ -56,7 +57,11 @@ Result<bool> Background::return_space() {
         if (is_wasteful && free_log(0)) return true;
         if (flush_changed_fields()) return true;
     }
-    return store_compaction_.step(is_idle);
+    // The two take turns, because a move frees no space before the store is compacted.
+    const Result<bool> moved = payload_upkeep_.step(is_idle);
+    GRAPE_ASSIGN(const bool compacted, store_compaction_.step(is_idle));
+    GRAPE_TRY(moved.status());
+    return *moved || compacted;
 }
 
 // Each read with a payload index scans its entries in memory, so they go to a file in a pause.
@@ -121,6 +126,15 @@ Status Background::rewrite_deleted(uint32_t number, index::StopToken stop) {
         if (!rests(number)) static_cast<void>(compact(plan));
         services_.snapshots.reclaim();
     }
+    return {};
+}
+
+// As with a compaction, a failure does not keep `optimize` from the other collections.
+Status Background::settle_payloads(uint32_t number, index::StopToken stop) {
+    const Status settled = base::catch_nomem([&] { return payload_upkeep_.settle(number, stop); });
+    note_replaced_files();
+    GRAPE_TRY(stop.check());
+    if (!settled.ok()) set_aside(number, settled);
     return {};
 }
 

@@ -6,6 +6,7 @@
 #include "core/base/limits.h"
 #include "core/engine/recovery/field_loader.h"
 #include "core/engine/recovery/index_loader.h"
+#include "core/engine/recovery/payload_loader.h"
 
 namespace grape::engine::recovery {
 namespace {
@@ -66,11 +67,13 @@ Result<std::shared_ptr<const snapshot::ShardState>> Load::run() {
     best_.resize(collection_.vectors());
     GRAPE_TRY(open_row_files());
     GRAPE_TRY(open_segments());
+    GRAPE_TRY(open_payload_files(services_, collection_, inputs_, *state_));
     if (state_->row_files == nullptr) {
         GRAPE_TRY(rows_from_points());
     } else {
         GRAPE_TRY(rows_from_changes());
     }
+    estimate_dead_payloads(*state_);
     GRAPE_TRY(gather_log_vectors());
     GRAPE_TRY(gather_pending());
     GRAPE_TRY(gather_file_entries());
@@ -180,13 +183,15 @@ Status Load::rows_from_points() {
             // The keys of a row are sorted by version, so the newest one overwrites the others.
             rows.set_payload_version(key->row, key->version, writer_);
             rows.set_version(key->row, key->version, writer_);
+            if (key->version > state_->payloads.moved_until)
+                state_->payloads.note_written(key->row, raw_value.size());
             return {};
         });
 }
 
 // Updates a row from its newest key in `points`.
 Status Load::refresh_row(uint32_t row, uint64_t version) {
-    uint64_t newest = 0;
+    uint64_t newest = 0, size_bytes = 0;
     payload::PointId id;
     GRAPE_TRY(storage::scan(store_, storage::point_row_prefix(collection_.shard(), row),
                             [&](std::string_view raw_key, std::string_view raw_value) -> Status {
@@ -196,6 +201,7 @@ Status Load::refresh_row(uint32_t row, uint64_t version) {
                                              storage::decode_point(raw_value));
                                 GRAPE_ASSIGN(id, payload::PointId::from_key(value.id));
                                 newest = key->version;
+                                size_bytes = raw_value.size();
                                 return {};
                             }));
     if (newest == 0) {
@@ -204,6 +210,8 @@ Status Load::refresh_row(uint32_t row, uint64_t version) {
     }
     snapshot::RowTable& rows = state_->rows;
     if (!rows.alive(row)) rows.insert(row, id, writer_);
+    if (newest > state_->payloads.moved_until && newest != rows.payload_version(row))
+        state_->payloads.note_written(row, size_bytes);
     rows.set_payload_version(row, newest, writer_);
     rows.set_version(row, std::max(rows.own_version(row), version), writer_);
     return {};

@@ -5,6 +5,7 @@
 #include <unordered_set>
 
 #include "core/engine/read/stored_vector.h"
+#include "storage/payloads/payload_file.h"
 
 namespace grape::engine::salvage {
 
@@ -33,7 +34,7 @@ Status ignore_damage(const Sources& sources, const Status& status) {
 Result<storage::PointValue> checked_point(std::string_view stored) {
     GRAPE_ASSIGN(const storage::PointValue point, storage::decode_point(stored));
     GRAPE_TRY(payload::PointId::from_key(point.id).status());
-    GRAPE_TRY(payload::validate_payload(point.payload));
+    if (!point.is_moved()) GRAPE_TRY(payload::validate_payload(point.payload));
     return point;
 }
 
@@ -72,6 +73,9 @@ class PointReader {
     Status read_logs();
     Status read_pending();
     Status read_segment(uint32_t vector, const storage::SegmentRecord& segment);
+    Status open_payload_files();
+    Status emit_moved(uint32_t row, uint64_t first_version, uint64_t last_version,
+                      std::string_view id, bool is_suspect);
     Status read_payloads();
     Status read_lost_payloads();
     bool is_current(uint32_t row, uint64_t version) const;
@@ -89,6 +93,7 @@ class PointReader {
     std::unordered_map<uint32_t, uint64_t> deleted_;  // versions by row
     std::unordered_set<uint32_t> suspect_rows_, emitted_rows_;
     std::vector<std::shared_ptr<index::VectorFile>> files_;
+    std::vector<std::shared_ptr<const storage::payloads::PayloadFile>> payload_files_;
     std::vector<Vectors> vectors_;
 };
 
@@ -113,6 +118,7 @@ Status PointReader::run() {
         if (const auto vector = collection_.number_of_vector(id))
             GRAPE_TRY(read_segment(*vector, segment));
     }
+    GRAPE_TRY(open_payload_files());
     GRAPE_TRY(read_payloads());
     return read_lost_payloads();
 }
@@ -207,6 +213,41 @@ bool PointReader::is_current(uint32_t row, uint64_t version) const {
     return version <= version_max_ && (deletion == deleted_.end() || deletion->second < version);
 }
 
+Status PointReader::open_payload_files() {
+    for (const storage::SegmentRecord& record : inputs_.payload_files) {
+        GRAPE_ASSIGN(
+            std::shared_ptr<storage::Blob> blob,
+            storage::blobs::open_damaged_blob(sources_.files, record.blob,
+                                              storage::BlobKind::payloads, shard_.collection));
+        const auto file = storage::payloads::PayloadFile::open(std::move(blob), record.length);
+        if (file.ok()) payload_files_.push_back(*file);
+        GRAPE_TRY(ignore_damage(sources_, file.status()));
+    }
+    return {};
+}
+
+// Emits a point with the newest payload from these versions that a file has. Without one, the point
+// is suspect and has no payload.
+Status PointReader::emit_moved(uint32_t row, uint64_t first_version, uint64_t last_version,
+                               std::string_view id, bool is_suspect) {
+    std::optional<std::string> newest;
+    for (const auto& file : payload_files_) {
+        const storage::payloads::PayloadBounds& bounds = file->bounds();
+        if (bounds.last_version < first_version || bounds.first_version > last_version) continue;
+        const auto entry = file->find(row);
+        GRAPE_TRY(ignore_damage(sources_, entry.status()));
+        if (!entry.ok() || !*entry) continue;
+        if ((*entry)->version < first_version || (*entry)->version > last_version) continue;
+        Result<std::string> read = file->read(**entry);
+        GRAPE_TRY(ignore_damage(sources_, read.status()));
+        if (!read.ok() || !payload::validate_payload(*read).ok()) continue;
+        newest = std::move(*read);
+        first_version = (*entry)->version;
+    }
+    if (newest) return emit(row, first_version, {id, *newest}, is_suspect);
+    return emit(row, first_version, {id, payload::empty_payload()}, true);
+}
+
 // The keys of a row are sorted by version, so its last one is current.
 Status PointReader::read_payloads() {
     uint32_t row = 0;
@@ -220,7 +261,9 @@ Status PointReader::read_payloads() {
             sources_.note(point.status().with_context(where));
             return {};
         }
-        return emit(row, version, *point, store_.has_gap(storage::point_row_prefix(shard_, row)));
+        const bool has_gap = store_.has_gap(storage::point_row_prefix(shard_, row));
+        return point->is_moved() ? emit_moved(row, version, version, point->id, has_gap)
+                                 : emit(row, version, *point, has_gap);
     };
     GRAPE_TRY(store_.scan(storage::shard_prefix(Tree::points, shard_),
                           [&](std::string_view raw_key, std::string_view value) -> Status {
@@ -235,9 +278,8 @@ Status PointReader::read_payloads() {
     return finish_row();
 }
 
-// Points whose payloads are lost can still have their ids and vectors.
+// Points whose keys in `points` are lost can still have their ids, vectors and moved payloads.
 Status PointReader::read_lost_payloads() {
-    const std::string no_payload = payload::encode_payload_value(base::JsonValue::make_object());
     return store_.scan(storage::shard_prefix(Tree::ids, shard_),
                        [&](std::string_view key, std::string_view value) -> Status {
                            GRAPE_ASSIGN(const std::vector<storage::IdEntry> entries,
@@ -245,8 +287,8 @@ Status PointReader::read_lost_payloads() {
                            for (const storage::IdEntry& entry : entries) {
                                if (!is_current(entry.row, entry.created_version)) continue;
                                if (emitted_rows_.contains(entry.row)) return {};
-                               return emit(entry.row, entry.created_version,
-                                           {storage::id_of_key(key), no_payload}, true);
+                               return emit_moved(entry.row, entry.created_version, version_max_,
+                                                 storage::id_of_key(key), true);
                            }
                            return {};
                        });

@@ -31,7 +31,8 @@ struct CollectionInputs {
     uint64_t version = 0;     // newer keys belong to an unfinished commit
     uint64_t checkpoint = 0;  // vectors up to this version are in vector files
     std::vector<std::pair<uint32_t, storage::SegmentRecord>> segments;  // with the id of the vector
-    std::map<uint64_t, storage::ShardChange> changes;                   // by commit
+    std::vector<storage::SegmentRecord> payload_files;
+    std::map<uint64_t, storage::ShardChange> changes;  // by commit
 };
 
 // Makes up a record for a collection whose own is lost. Vector files tell the shapes of its

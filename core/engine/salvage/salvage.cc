@@ -202,6 +202,7 @@ Status Salvage::read_segments() {
             CollectionInputs& inputs = found->second;
             if (kind == storage::BlobKind::vectors)
                 inputs.segments.emplace_back(key->index, segment);
+            if (kind == storage::BlobKind::payloads) inputs.payload_files.push_back(segment);
             if (kind == storage::BlobKind::rows)
                 inputs.checkpoint = std::max(inputs.checkpoint, segment.checkpoint);
             if (!checked_files_.insert(segment.blob.file_number).second) return {};

@@ -209,19 +209,6 @@ const Collection::Field* Collection::find_field(const payload::JsonPath& path) c
     return nullptr;
 }
 
-base::Result<std::string_view> Collection::payload_of(
-    const payload::PointId& id, const std::optional<std::string>& stored) const {
-    base::Status damage = base::Status::make_corrupt("not found in the store");
-    if (stored) {
-        const base::Result<storage::PointValue> point = storage::decode_point(*stored);
-        damage = point.ok() ? payload::validate_payload(point->payload) : point.status();
-        if (damage.ok()) return point->payload;
-    }
-    return base::Status::make_corrupt("collection '", name(), "': point ", id.to_string(), ": ",
-                                      damage.message(),
-                                      "; to fix this, upsert or delete the point");
-}
-
 std::optional<uint32_t> Collection::find_vector(std::string_view name) const {
     for (uint32_t number = 0; number < vectors(); ++number) {
         if (vector(number).name == name) return number;

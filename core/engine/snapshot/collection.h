@@ -92,10 +92,6 @@ class Collection {
         std::atomic<bool> has_lacked_zone{false};
     };
     TtlNotes& ttl_notes() const { return ttl_notes_; }
-    // Extracts the payload from a point's stored value. Fails with Code::corrupt, naming the point,
-    // if the value is missing or malformed.
-    base::Result<std::string_view> payload_of(const payload::PointId& id,
-                                              const std::optional<std::string>& stored) const;
 
   private:
     struct GraphSettings {

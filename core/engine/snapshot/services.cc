@@ -70,15 +70,40 @@ base::Result<uint64_t> Services::next_file_number() {
         .because(written.reason());
 }
 
-base::Status Services::require_version_0_4() {
-    if (!needs_version_0_4 && !directory.empty()) {
+// With files, the store mostly has ids, and payloads that its compactions have not removed yet.
+base::Result<uint64_t> Services::payload_bytes(const Collection& collection,
+                                               const ShardState& shard) const {
+    GRAPE_ASSIGN(const uint64_t stored, store->estimate_bytes(storage::shard_prefix(
+                                            storage::Tree::points, collection.shard())));
+    const PayloadState& payloads = shard.payloads;
+    if (payloads.parts().empty()) return stored;
+    const uint64_t waiting =
+        payloads.waiting.bytes + (payloads.pass ? payloads.pass->rest.bytes : 0);
+    return payloads.live_file_bytes() + std::min(stored, waiting);
+}
+
+namespace {
+
+base::Status set_flag(const base::Path& directory, bool storage::directory::Identity::*flag,
+                      std::atomic<bool>& is_set) {
+    if (!is_set && !directory.empty()) {
         GRAPE_ASSIGN(storage::directory::Identity identity,
                      storage::directory::read_identity(directory));
-        identity.needs_version_0_4 = true;
+        identity.*flag = true;
         GRAPE_TRY(storage::directory::write_identity(directory, identity));
     }
-    needs_version_0_4 = true;
+    is_set = true;
     return {};
+}
+
+}  // namespace
+
+base::Status Services::require_version_0_4() {
+    return set_flag(directory, &storage::directory::Identity::needs_version_0_4, needs_version_0_4);
+}
+
+base::Status Services::require_payload_files() {
+    return set_flag(directory, &storage::directory::Identity::has_payload_files, has_payload_files);
 }
 
 }  // namespace grape::engine::snapshot

@@ -56,7 +56,9 @@ struct Services {
     std::atomic<uint64_t> unflushed_bytes{0};  // vectors waiting for a flush; an upper bound
     // Deleted keys and their values that the tables of the store may still contain.
     std::atomic<uint64_t> removed_bytes{0};
-    std::atomic<bool> needs_version_0_4{false};  // the flag in the file GRAPE
+    std::atomic<bool> needs_version_0_4{false},
+        has_payload_files{false};                // flags in the file GRAPE
+    std::function<bool()> allows_payload_files;  // as in OpenOptions
     uint64_t discarded_log_bytes = 0;            // incomplete writes discarded at open
 
     // Cached results of filter conditions on segments of payload indexes.
@@ -79,11 +81,9 @@ struct Services {
     void warn_of_local_ttl(const Collection& collection, std::string_view encoded) const;
     // Call it once `blobs` is set, and before the first reservation.
     void lend_to_cache();
-    // Estimates the size of the payloads of a collection in the store.
-    base::Result<uint64_t> payload_bytes(const Collection& collection) const {
-        return store->estimate_bytes(
-            storage::shard_prefix(storage::Tree::points, collection.shard()));
-    }
+    // Estimates the size of the payloads of a collection on disk.
+    base::Result<uint64_t> payload_bytes(const Collection& collection,
+                                         const ShardState& shard) const;
     // Allocates a file number. Records it in the store first, so that the next open can delete the
     // file if no other record refers to it.
     base::Result<uint64_t> next_file_number();
@@ -93,6 +93,8 @@ struct Services {
     // Makes version 0.3 refuse the database. The leader of the commit queue calls this before it
     // writes data that such a library would misread.
     base::Status require_version_0_4();
+    // The same for version 0.4, before the first payload file.
+    base::Status require_payload_files();
 };
 
 }  // namespace grape::engine::snapshot

@@ -42,18 +42,46 @@ const uint8_t* ShardSnapshot::peek(uint32_t number, uint32_t row) const {
     return segment == nullptr ? nullptr : segment->data->peek(position);
 }
 
+Result<std::string> ShardSnapshot::stored_payload(uint32_t row, uint64_t version) const {
+    GRAPE_ASSIGN(const std::optional<std::string> stored,
+                 services_.store->get(storage::point_key(collection_.shard(), row, version)));
+    if (!stored) return checked_payload(row, base::Status::make_corrupt("not found in the store"));
+    const Result<storage::PointValue> point = storage::decode_point(*stored);
+    if (!point.ok()) return checked_payload(row, point.status());
+    if (!point->is_moved()) return checked_payload(row, std::string(point->payload));
+    // The payload was moved after this snapshot was made.
+    Result<std::optional<std::string>> later = state_.payloads.later->read(row, version);
+    if (!later.ok()) return checked_payload(row, later.status());
+    if (*later) return checked_payload(row, std::move(**later));
+    return checked_payload(row, base::Status::make_corrupt("not found in the payload files"));
+}
+
+Result<std::string> ShardSnapshot::checked_payload(uint32_t row, Result<std::string> read) const {
+    const base::Status damage = read.ok() ? payload::validate_payload(*read) : read.status();
+    if (damage.code() != base::Code::corrupt) return read;
+    return base::Status::make_corrupt("collection '", collection_.name(), "': point ",
+                                      id(row).to_string(), ": ", damage.message(),
+                                      "; to fix this, upsert or delete the point");
+}
+
 Result<std::string> ShardSnapshot::payload(uint32_t row) const {
     GRAPE_TRY(stop_.check());
-    const std::string key =
-        storage::point_key(collection_.shard(), row, state_.rows.payload_version(row));
-    const std::string* const own = own_keys_ == nullptr ? nullptr : own_keys_->find_point(key);
-    if (own != nullptr) {
-        GRAPE_ASSIGN(const storage::PointValue point, storage::decode_point(*own));
-        return std::string(point.payload);
+    const uint64_t version = state_.rows.payload_version(row);
+    // Own writes have a later version than all payloads in these files.
+    Result<std::optional<std::string>> moved = state_.payloads.read(row, version);
+    if (moved.ok() && *moved) return checked_payload(row, std::move(**moved));
+    if (own_keys_ != nullptr) {
+        const std::string* const own =
+            own_keys_->find_point(storage::point_key(collection_.shard(), row, version));
+        if (own != nullptr) {
+            GRAPE_ASSIGN(const storage::PointValue point, storage::decode_point(*own));
+            return std::string(point.payload);
+        }
     }
-    GRAPE_ASSIGN(const std::optional<std::string> stored, services_.store->get(key));
-    GRAPE_ASSIGN(const std::string_view payload, collection_.payload_of(id(row), stored));
-    return std::string(payload);
+    // If the file has failed, the store may still have the payload.
+    Result<std::string> stored = stored_payload(row, version);
+    if (stored.ok() || moved.ok()) return stored;
+    return checked_payload(row, moved.status());
 }
 
 const query::FieldIndex* ShardSnapshot::field(const payload::JsonPath& path) const {

@@ -1,6 +1,6 @@
 // ShardSnapshot: one shard in a snapshot, as queries and commits read it. Ids come from the row
-// table, payloads from the store, vectors from the segments. For a transaction or a staged commit,
-// its own writes take precedence over the store.
+// table, payloads from their files or the store, vectors from the segments. For a transaction or a
+// staged commit, its own writes take precedence over the store.
 // Not thread-safe: belongs to one request, which must keep the snapshot pinned.
 #pragma once
 
@@ -72,6 +72,9 @@ class ShardSnapshot final : public query::ShardSource {
     index::StopToken stop() const override { return stop_; }
 
   private:
+    base::Result<std::string> stored_payload(uint32_t row, uint64_t version) const;
+    base::Result<std::string> checked_payload(uint32_t row, base::Result<std::string> read) const;
+
     const Services& services_;
     const Collection& collection_;
     const ShardState& state_;

@@ -14,6 +14,7 @@
 #include "core/engine/snapshot/collection.h"
 #include "core/engine/snapshot/field_segments.h"
 #include "core/engine/snapshot/graph_state.h"
+#include "core/engine/snapshot/payload_state.h"
 #include "core/engine/snapshot/row_file.h"
 #include "core/engine/snapshot/row_set_cache.h"
 #include "core/engine/snapshot/row_table.h"
@@ -119,7 +120,8 @@ struct ShardState {
     uint64_t feed_trimmed_version = 0;
     std::vector<LogUse> log_files;      // those with vectors that are in no vector file yet
     std::vector<FieldSegments> fields;  // payload indexes, ordered by field number
-    RowSetCache row_sets;               // cached for filters
+    PayloadState payloads;
+    RowSetCache row_sets;  // cached for filters
     // Only in a staged commit, after StagedCommit::prepare_reads().
     std::shared_ptr<StagedFields> staged_fields;
 

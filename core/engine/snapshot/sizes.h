@@ -18,6 +18,11 @@ struct Sizes {
     uint64_t batch_bytes = 4u << 20;          // large commits are split into batches of this size
     uint32_t rows_max = base::limits::rows_per_shard_max;
     uint64_t vector_file_bytes = 64u << 20;  // files smaller than a quarter of this are compacted
+    // Payloads in the store that are moved to a file: during writes, and in a pause.
+    uint64_t move_payload_bytes = 32u << 20, move_payload_bytes_min = 1u << 20;
+    uint64_t payload_file_bytes = 64u << 20;  // payloads in a new file, before compression
+    uint64_t cut_payload_bytes_min =
+        128;  // smaller payloads also stay in the store: a cut costs more
     uint64_t unflushed_bytes_max = 128u << 20;  // with more in memory, writers wait for a flush
     uint64_t kept_commits_max = 4096;        // with more commit records, lagging shards are flushed
     uint64_t recorded_rows_max = 4u << 20;   // the same limit for rows listed in these records

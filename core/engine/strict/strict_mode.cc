@@ -302,7 +302,7 @@ Status CollectionCheck::check_quotas(Growing growing) {
     const uint64_t max = mode_.max_collection_payload_size_bytes;
     if (!growing.payloads || max == StrictMode::kNoLimit) return {};
     if (!payload_bytes_) {
-        GRAPE_ASSIGN(payload_bytes_, services_.payload_bytes(collection_));
+        GRAPE_ASSIGN(payload_bytes_, services_.payload_bytes(collection_, *state));
     }
     return check_quota("max_collection_payload_size_bytes", *payload_bytes_ + added_payload_bytes_,
                        max);

@@ -201,6 +201,12 @@ void Verifier::verify_collection(const snapshot::CollectionState& state) {
                           " does not match the commit records"));
     }
     verify_segments(collection, shard);
+    for (const snapshot::PayloadState::Part& part : shard.payloads.parts()) {
+        if (stop_.is_requested()) return;
+        check(part.file->verify(), where);
+        ++out_.files;
+        out_.pages += part.file->blob().identity().size_bytes / storage::blobs::kBlobPageBytes;
+    }
     if (!shard.fields.empty()) {
         const auto reader =
             read::ShardReader::open(services_, {snapshot_, stop_}, collection.name());
@@ -337,7 +343,14 @@ void Verifier::verify_row(const snapshot::Collection& collection, const snapshot
     std::string key;
     id.append_key(key);
     if (value->id != key) problem(where + ": the stored point has a different id");
-    check(payload::validate_payload(value->payload), where);
+    if (!value->is_moved()) check(payload::validate_payload(value->payload), where);
+    if (value->is_moved() || !shard.payloads.parts().empty()) {
+        const auto read = snapshot::ShardSnapshot(services_, collection, shard).payload(row);
+        lacks_memory_ |= read.status().code() == base::Code::nomem;
+        if (!read.ok() && value->is_moved()) problem(read.status().to_string());
+        if (read.ok() && !value->is_moved() && *read != value->payload)
+            problem(where + ": its payload file and the store disagree");
+    }
     const auto entries = store_.get(storage::id_key(collection.shard(), id));
     if (!entries.ok()) return unreadable(entries.status());
     const auto decoded =

@@ -130,6 +130,7 @@ Status ShardData::open() {
     options.sizes.graph_vectors_min /= options.sizes.shard_divisor;
     options.sizes.automatic_reads_min /= options.sizes.shard_divisor;
     options.sizes.is_random_part = node_.is_random_part;
+    options.allows_payload_files = [this] { return node_.format() >= 5; };
     options.propose_index = [this](const request::CreateFieldIndex& index) {
         const std::shared_ptr<const Open> open = current();
         if (open == nullptr) return;

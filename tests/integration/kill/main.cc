@@ -52,6 +52,8 @@ engine::OpenOptions options_of(const std::string& path, uint64_t variant) {
     out.sizes.vector_file_bytes = 4u << 20;
     out.sizes.kept_commits_max = 16;
     out.sizes.dead_rows_min = 100;
+    out.sizes.move_payload_bytes = out.sizes.move_payload_bytes_min = 20u << 10;
+    out.sizes.cut_payload_bytes_min = 0;
     if (variant % 3 == 2) out.sizes.batch_bytes = 30u << 10;
     if (variant % 2 == 1) {  // partitions, which are built again and again
         out.sizes.graph_vectors_min = out.sizes.partition_vectors_min = 200;

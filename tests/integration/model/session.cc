@@ -34,6 +34,10 @@ engine::OpenOptions options_of(uint64_t variant) {
     sizes.vector_files_max = random.pick<uint64_t>({4, 96});
     sizes.cache_bytes = random.pick<uint64_t>({0, 200'000, 32u << 20});
     sizes.draft_nodes_min = random.pick<uint64_t>({8, 65'536});
+    sizes.move_payload_bytes_min = random.pick<uint64_t>({1, 2000});
+    sizes.move_payload_bytes = random.pick<uint64_t>({3000, 30'000});
+    sizes.payload_file_bytes = random.pick<uint64_t>({20'000, 64u << 20});
+    sizes.cut_payload_bytes_min = random.pick<uint64_t>({0, 30});
     return out;
 }
 

@@ -104,6 +104,8 @@ const char* kind_name(storage::BlobKind kind) {
             return "fields";
         case storage::BlobKind::graph:
             return "graph";
+        case storage::BlobKind::payloads:
+            return "payloads";
     }
     return "unknown";
 }

@@ -49,6 +49,7 @@ void read_top_file(const std::string& directory, const std::string& name,
         file.add("database_id", hexadecimal(identity->database_id));
         if (identity->has_feeds) file.add("change_feeds", "yes");
         if (identity->needs_version_0_4) file.add("needs_version", "0.4");
+        if (identity->has_payload_files) file.add("payload_files", "yes");
         if (identity->is_encrypted) file.add("encrypted", "yes");
     } else if (name == "KEYS") {
         file.kind = "keys";

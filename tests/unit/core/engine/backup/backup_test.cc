@@ -21,6 +21,8 @@ snapshot::Sizes small_sizes() {
     sizes.small_shard_bytes = 2000;
     sizes.vector_file_bytes = 8000;
     sizes.graph_vectors_min = 150;
+    sizes.move_payload_bytes_min = 1;
+    sizes.cut_payload_bytes_min = 0;
     return sizes;
 }
 
