@@ -53,3 +53,31 @@ def test_payloads_of_version_0_4_move_with_later_ones(folder):
     with grapedb.open(f"{folder}/db") as db:
         assert (answers(db), [each.payload for each in db.collection("c").scroll()]) == before
         assert db.verify()["problems"] == []
+
+
+@pytest.mark.parametrize("key", [None, "passphrase:payloads"])
+def test_a_damaged_page_leaves_the_collection_usable(folder, key):
+    with grapedb.open(f"{folder}/db", key=key) as db:
+        db.create_collection("c", dim=1).upsert(range(COUNT), [[1]] * COUNT, payloads_of(range(COUNT)))
+        db.optimize()
+    [file] = payload_files(f"{folder}/db")
+    stored = bytearray(file.read_bytes())
+    stored[10 * 4096] ^= 1  # after the dictionary
+    file.write_bytes(stored)
+    with grapedb.open(f"{folder}/db", key=key) as db:
+        points = db.collection("c")
+        assert [points.get(COUNT - 1).payload] == payloads_of([COUNT - 1])
+        with pytest.raises(grapedb.CorruptError, match="upsert or delete the point"):
+            list(points.scroll())
+
+
+@pytest.mark.parametrize("payload", [True, False, ["n"], ["text", "n", "none"], ["n.x"], []])
+def test_plain_arguments_give_the_results_of_all_others(payload):
+    ids = [0, 2**64 - 1, "é", "7", "6F9619FF-8B86-D011-B42D-00C04FC964FF"]
+    other = tuple(payload) if isinstance(payload, list) else payload
+    with grapedb.open(":memory:") as db:
+        points = db.create_collection("c", dim=1, distance="dot")
+        points.upsert(ids, [[i] for i in range(5)], payloads_of(range(5)))
+        found = points.get_many([*ids, 7], payload=payload)
+        assert len(found) == 5 and found == points.get_many((*ids, 7), payload=other)
+        assert points.search([1.0], payload=payload) == points.search((1.0,), payload=other)

@@ -441,17 +441,19 @@ Status Background::drain(bool everything, std::optional<uint32_t> only, index::S
         const base::MutexLock lock(mutex_);
         set_aside_.clear();
     }
+    Status failure;
     for (const uint32_t number : all) {
         services_.snapshots.reclaim();
         if (everything) GRAPE_TRY(rewrite_deleted(number, stop));
         drain_collection(number, everything, stop);
-        if (everything) GRAPE_TRY(settle_payloads(number, stop));
+        Status settled = everything ? settle_payloads(number, stop) : Status();
+        if (failure.ok()) failure = std::move(settled);
         GRAPE_TRY(stop.check_now());
     }
     if (everything) GRAPE_TRY(drain_rest(commit, stop));
     recount_unflushed();  // writers must not wait for deleted or small collections
     const base::MutexLock lock(mutex_);
-    return set_aside_.empty() ? Status() : set_aside_.begin()->second.why;
+    return set_aside_.empty() ? failure : set_aside_.begin()->second.why;
 }
 
 void Background::drain_collection(uint32_t number, bool merge, index::StopToken stop) {

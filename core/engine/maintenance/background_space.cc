@@ -129,13 +129,12 @@ Status Background::rewrite_deleted(uint32_t number, index::StopToken stop) {
     return {};
 }
 
-// As with a compaction, a failure does not keep `optimize` from the other collections.
+// A failure does not set the collection aside, which would delay its flushes.
 Status Background::settle_payloads(uint32_t number, index::StopToken stop) {
-    const Status settled = base::catch_nomem([&] { return payload_upkeep_.settle(number, stop); });
+    Status settled = base::catch_nomem([&] { return payload_upkeep_.settle(number, stop); });
     note_replaced_files();
-    GRAPE_TRY(stop.check());
-    if (!settled.ok()) set_aside(number, settled);
-    return {};
+    if (!settled.ok() && !stop.is_requested()) note_failure(settled);
+    return settled;
 }
 
 Status Background::compact_store(std::optional<uint32_t> only, index::StopToken stop) {

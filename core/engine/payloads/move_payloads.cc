@@ -159,7 +159,8 @@ void Move::advance(storage::WriteBatch& batch, PayloadState& payloads) const {
 }  // namespace
 
 bool has_payloads_to_move(const PayloadState& payloads, uint64_t bytes_min) {
-    return payloads.pass || payloads.waiting.bytes >= std::max<uint64_t>(bytes_min, 1);
+    return payloads.pass || payloads.waiting.bytes + payloads.waiting.unknown_bytes_max >=
+                                std::max<uint64_t>(bytes_min, 1);
 }
 
 uint64_t bytes_for_a_pass(const snapshot::Sizes& sizes, const snapshot::ShardState& shard,

@@ -98,9 +98,13 @@ std::shared_ptr<FileTable::Handle> FileTable::find(const Key& key) const {
 base::Result<std::shared_ptr<storage::Blob>> FileTable::open(const storage::BlobIdentity& identity,
                                                              storage::BlobKind kind,
                                                              storage::Placement placement) {
-    // Files that cannot be mapped are kept in memory as far as the budget allows.
+    // Files that cannot be mapped are kept in memory as far as the budget allows. A request reads
+    // few payloads, so these stay on disk.
     const bool can_map = blobs_->can_map();
-    if (placement == storage::Placement::cached && !can_map) placement = storage::Placement::pinned;
+    if (placement == storage::Placement::cached && !can_map) {
+        placement = kind == storage::BlobKind::payloads ? storage::Placement::cold
+                                                        : storage::Placement::pinned;
+    }
     const Key key{identity.file_number, placement};
     std::shared_ptr<Handle> handle;
     {

@@ -86,7 +86,8 @@ Result<std::optional<std::string>> PayloadState::read(uint32_t row, uint64_t ver
 }
 
 void PayloadState::note_written(uint32_t row, uint64_t bytes) {
-    waiting = {waiting.bytes + bytes, std::min(waiting.first_row, row)};
+    waiting.bytes += bytes;
+    waiting.first_row = std::min(waiting.first_row, row);
 }
 
 void PayloadState::note_dead(uint32_t row, uint64_t version) {

@@ -55,10 +55,11 @@ class PayloadState {
         bool is_counted = false;  // otherwise `dead` lacks those from before the file was added
         bool is_damaged = false;  // a count or a rewrite has failed
     };
-    // Payloads that are only in the store: at most so many bytes, in no row before `first_row`.
+    // Payloads that are only in the store: about so many bytes, in no row before `first_row`.
     struct Waiting {
         uint64_t bytes = 0;
         uint32_t first_row = UINT32_MAX;
+        uint64_t unknown_bytes_max = 0;  // may also wait since before the shard was loaded
     };
     // A pass moves the payloads up to a version, in the order of rows.
     struct Pass {

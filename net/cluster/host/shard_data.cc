@@ -54,6 +54,21 @@ bool changes_settings(const request::RequestBody& body) {
            std::holds_alternative<request::DeleteVectorName>(body);
 }
 
+// Leaves out files that are replaced meanwhile.
+uint64_t payload_file_bytes(const base::Path& database) {
+    const auto names = base::list_directory(database / "files", nullptr);
+    uint64_t bytes = 0;
+    for (size_t i = 0; names.ok() && i < names->size(); ++i) {
+        const std::string& name = (*names)[i];
+        if (!name.ends_with(".pay")) continue;
+        const auto file =
+            base::File::open(database / "files" / name, base::File::Mode::read, nullptr);
+        const Result<uint64_t> size = file.ok() ? file->size() : file.status();
+        if (size.ok()) bytes += *size;
+    }
+    return bytes;
+}
+
 Status move_directory(const base::Path& from, const base::Path& to) {
     GRAPE_TRY(base::rename_directory(from, to));
     return base::sync_directory(to.parent(), nullptr);
@@ -390,10 +405,12 @@ Status ShardData::back_up(const base::Path& path, const KeptCommit* kept) const 
     if (open == nullptr) return Status::make_closed("the replica has no data");
     if (kept != nullptr && kept->database != open->database)
         return Status::make_busy("a replica was opened again meanwhile; try again");
-    // The payloads are written again; the other files are hard links. The check is repeated because
-    // several copies may be made at the same time.
+    // The payloads in the store are written again; the files are hard links. The check is repeated
+    // because several copies may be made at the same time.
     const auto info = run_internal(*open->database, request::GetCollection{open->collection});
-    Status room = check_room(directory_, info.ok() ? info->payload_bytes : 0);
+    const uint64_t payload_bytes = info.ok() ? info->payload_bytes : 0;
+    Status room = check_room(
+        directory_, payload_bytes - std::min(payload_bytes, payload_file_bytes(directory_)));
     const auto has_room = [&](uint64_t, uint64_t) {
         room = check_room(directory_, 0);
         return room.ok();

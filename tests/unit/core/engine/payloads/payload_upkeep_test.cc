@@ -211,6 +211,28 @@ TEST_F(PayloadFiles, are_filled_joined_and_emptied_in_the_background) {
     });
 }
 
+TEST_F(PayloadFiles, are_counted_once_and_emptied_after_a_restart) {
+    snapshot::Sizes sizes = eager_sizes();
+    sizes.move_payload_bytes_min = 50'000;
+    const auto payload_bytes = [](TestDatabase& database) {
+        return database.ask<reply::CollectionInfo>(request::GetCollection{"c"}).payload_bytes;
+    };
+    TestDatabase& first = open(sizes);
+    put(0, 1000, 45);  // these also stay in the store
+    run(kOptimize);
+    const uint64_t before = payload_bytes(first);
+    put(1000, 1);
+    EXPECT_LT(payload_bytes(open(sizes)), before + 1000);
+
+    put(0, 1000, 0);
+    sizes.move_payload_bytes_min = UINT64_MAX;
+    expect_texts(open(sizes, true));
+    wait_until([&] {
+        fake_clock().now_us += 1'000'000;
+        return files().empty();
+    });
+}
+
 TEST_F(PayloadFiles, are_not_written_again_after_an_interrupted_move) {
     snapshot::Sizes sizes = eager_sizes();
     sizes.cut_payload_bytes_min = UINT64_MAX;
