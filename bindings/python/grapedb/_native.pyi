@@ -88,6 +88,9 @@ def read_arrays(reply: Buffer, /) -> tuple[bytes, bytes, list[int | str], bytes]
     """Returns for a batch of searches: the number of hits of each (uint64); the ids of all hits, as uint64
     if they are numbers and otherwise as the list; and their scores (float32)."""
 
+def encode_get(ids: Any, collection: str, transaction: int | None, payload: object, vectors: object, /) -> bytes | None:
+    """Returns the request `get_points` as FlatBuffers, or None if an argument does not have the plainest type."""
+
 def encode_search(query: Any, collection: str, transaction: int | None, limit: int, filter: str | None,
                   payload: object, vectors: object, using: str, offset: int, score_threshold: float | None,
                   exact: bool, ef: int | None, recall: float | None, /) -> bytes | None:

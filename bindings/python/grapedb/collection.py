@@ -16,7 +16,7 @@ from . import _texts as text_search
 from ._arguments import as_list
 from ._connection import Connection
 from ._frames import arrow_table, data_frame
-from ._native import Buffer, encode_search, read_groups, read_points
+from ._native import Buffer, encode_get, encode_search, read_groups, read_points
 from ._table_writes import TableWriter
 from ._types import (Durability, FieldType, PayloadSelection, PointId, PointIds, Prefetch, Query,
                      Table, VectorParams, Vectors, VectorSelection)
@@ -228,7 +228,10 @@ class Collection:
             vectors: True, or a list of names, to return vectors, too. With the distance "cosine",
                 vectors are normalised when they are stored.
         """
-        reply = self._read("get_points", {"ids": requests.ids(ids), **searches.parts(payload, vectors)})
+        if (message := encode_get(ids, self.name, self._transaction, payload, vectors)) is not None:
+            reply = self._connection.read_flat(message)
+        else:
+            reply = self._read("get_points", {"ids": requests.ids(ids), **searches.parts(payload, vectors)})
         return replies.points(reply, read_points(reply)[0][0])
 
     def scroll(self, filter: FilterLike | None = None, *, limit: int | None = None,

@@ -52,6 +52,32 @@ bool read(PyObject* value, std::optional<Value>& out) {
     return value == Py_None || read(value, out.emplace());
 }
 
+// All of a payload, none, or some keys. Other paths take the way through JSON, whose errors name
+// them as the program has.
+struct PayloadChoice {
+    bool is_all = false;
+    std::vector<std::string_view> keys;
+};
+
+bool read(PyObject* value, PayloadChoice& out) {
+    constexpr Py_ssize_t kKeysMax = 16;
+    constexpr size_t kKeyBytesMax = 64;
+    const auto is_plain = [](char each) {
+        return each == '_' || (each >= '0' && each <= '9') ||
+               ((each | 32) >= 'a' && (each | 32) <= 'z');
+    };
+    if (!PyList_CheckExact(value)) return read(value, out.is_all);
+    if (PyList_Size(value) > kKeysMax) return false;
+    for (Py_ssize_t i = 0; i < PyList_Size(value); i++) {
+        std::string_view& key = out.keys.emplace_back();
+        if (!read(PyList_GetItem(value, i), key) || key.empty() || key.size() > kKeyBytesMax ||
+            !std::ranges::all_of(key, is_plain)) {
+            return false;
+        }
+    }
+    return !out.keys.empty();
+}
+
 // In the order of the arguments after the query.
 struct Options {
     std::string_view collection, vector_name;
@@ -59,7 +85,8 @@ struct Options {
     std::optional<std::string_view> filter;
     std::optional<float> score_threshold, recall;
     uint64_t limit = 0, offset = 0;
-    bool payload = false, vectors = false, exact = false;
+    PayloadChoice payload;
+    bool vectors = false, exact = false;
 
     bool take(PyObject* const* next) {
         const auto all = [&next](auto&... each) { return (read(*next++, each) && ...); };
@@ -100,6 +127,60 @@ flatbuffers::Offset<fb::SearchParams> add_params(Builder& builder, const Options
     return fb::CreateSearchParams(builder, options.exact, options.ef, false, 0, 0, options.recall);
 }
 
+flatbuffers::Offset<fb::Selector> add_selector(Builder& builder, const PayloadChoice& choice) {
+    if (choice.keys.empty())
+        return fb::CreateSelector(builder,
+                                  choice.is_all ? fb::SelectorKind::ALL : fb::SelectorKind::NONE);
+    const auto names = builder.CreateVector<flatbuffers::Offset<fb::Text>>(
+        choice.keys.size(),
+        [&](size_t i) { return fb::CreateText(builder, builder.CreateString(choice.keys[i])); });
+    return fb::CreateSelector(builder, fb::SelectorKind::INCLUDE, names);
+}
+
+// Returns 0 unless the value is a valid id of the type int or str.
+flatbuffers::Offset<fb::PointId> add_id(Builder& builder, PyObject* value) {
+    constexpr size_t kTextBytesMax = 255;
+    uint64_t number = 0;
+    std::string_view text;
+    if (PyLong_CheckExact(value))
+        return read(value, number) ? fb::CreatePointId(builder, fb::IdKind::NUMBER, number) : 0;
+    if (!read(value, text) || text.empty() || text.size() > kTextBytesMax) return 0;
+    return fb::CreatePointId(builder, fb::IdKind::TEXT, 0, nullptr, builder.CreateString(text));
+}
+
+// Returns false if an argument does not have the plainest type.
+bool write_get(PyObject* const* arguments, Builder& builder) {
+    constexpr Py_ssize_t kIdsMax = 1000;  // many numbers are faster in a blob
+    PyObject* const list = arguments[0];
+    std::string_view collection;
+    std::optional<uint64_t> transaction;
+    PayloadChoice payload;
+    bool vectors = false;
+    if (!PyList_CheckExact(list) || PyList_Size(list) == 0 || PyList_Size(list) > kIdsMax ||
+        !read(arguments[1], collection) || collection.empty() || !read(arguments[2], transaction) ||
+        !read(arguments[3], payload) || !read(arguments[4], vectors)) {
+        return false;
+    }
+    std::vector<flatbuffers::Offset<fb::PointId>> ids;
+    for (Py_ssize_t i = 0; i < PyList_Size(list); i++) {
+        if (ids.emplace_back(add_id(builder, PyList_GetItem(list, i))).IsNull()) return false;
+    }
+    const auto column =
+        fb::CreateIdColumn(builder, flatbuffers::nullopt, 0, builder.CreateVector(ids));
+    const auto name = builder.CreateString(collection);
+    const auto with_payload = add_selector(builder, payload);
+    const auto with_vectors = vectors ? fb::CreateSelector(builder, fb::SelectorKind::ALL) : 0;
+    const auto body = fb::CreateGetPoints(builder, name, column, with_payload, with_vectors);
+    fb::FinishRequestBuffer(builder, fb::CreateRequest(builder, fb::RequestBody::GetPoints,
+                                                       body.Union(), 0, transaction));
+    return true;
+}
+
+PyObject* bytes_of(const Builder& builder) {
+    return PyBytes_FromStringAndSize(reinterpret_cast<const char*>(builder.GetBufferPointer()),
+                                     builder.GetSize());
+}
+
 // Writes one search for `vector`, or for row 0 of blob 0 if that is empty, or a batch for `rows`.
 void write_request(const Options& options, const std::vector<float>& vector,
                    std::optional<uint64_t> rows, Builder& builder) {
@@ -108,14 +189,14 @@ void write_request(const Options& options, const std::vector<float>& vector,
     const auto collection = builder.CreateString(options.collection);
     const auto name = options.vector_name.empty() ? 0 : builder.CreateString(options.vector_name);
     const auto filter = options.filter ? builder.CreateString(*options.filter) : 0;
-    const auto all =
-        options.payload || options.vectors ? fb::CreateSelector(builder, fb::SelectorKind::ALL) : 0;
+    const bool has_payload = options.payload.is_all || !options.payload.keys.empty();
+    const auto payload = has_payload ? add_selector(builder, options.payload) : 0;
+    const auto vectors = options.vectors ? fb::CreateSelector(builder, fb::SelectorKind::ALL) : 0;
     const auto params = add_params(builder, options);
     const auto add_search = [&](flatbuffers::Offset<fb::DenseVector> query) {
         return fb::CreateQueryPoints(builder, is_batch ? 0 : collection, fb::Query::DenseVector,
                                      query.Union(), name, options.limit, options.offset,
-                                     options.score_threshold, params, filter,
-                                     options.payload ? all : 0, options.vectors ? all : 0);
+                                     options.score_threshold, params, filter, payload, vectors);
     };
     const auto add_row = [&](size_t row) {
         return add_search(fb::CreateDenseVector(builder, fb::CreateBlobRow(builder, 0, row)));
@@ -164,9 +245,20 @@ PyObject* encode_search(PyObject*, PyObject* const* arguments, Py_ssize_t count)
     return with_search(arguments, count, [](const Options& options, const auto& vector, auto rows) {
         Builder builder;
         write_request(options, vector, rows, builder);
-        return PyBytes_FromStringAndSize(reinterpret_cast<const char*>(builder.GetBufferPointer()),
-                                         builder.GetSize());
+        return bytes_of(builder);
     });
+}
+
+PyObject* encode_get(PyObject*, PyObject* const* arguments, Py_ssize_t count) {
+    if (count != 5) return PyErr_Format(PyExc_TypeError, "expected 5 arguments");
+    try {
+        Builder builder;
+        if (write_get(arguments, builder)) return bytes_of(builder);
+        PyErr_Clear();
+        Py_RETURN_NONE;
+    } catch (const std::bad_alloc&) {
+        return PyErr_NoMemory();
+    }
 }
 
 PyObject* run_search(grape_db* db, PyObject* const* arguments, Py_ssize_t count) {
