@@ -8,7 +8,7 @@ from collections.abc import Iterator
 from pathlib import Path
 from typing import Any, Protocol
 
-os.environ.setdefault("LANCE_LOG", "error")
+os.environ["LANCE_LOG"] = os.environ["LANCEDB_LOG"] = "error"
 
 import grapedb
 import lancedb
