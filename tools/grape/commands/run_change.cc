@@ -30,7 +30,8 @@ support::Exit delete_collection(const std::string& collection, Session& session,
 support::Exit change_points(const syntax::Arguments& arguments, const char* operation,
                             const std::string& members, const std::string& done,
                             support::Output& out) {
-    const std::string chosen = requests::chosen_points(arguments);
+    std::vector<std::string> warnings;
+    const std::string chosen = requests::chosen_points(arguments, warnings);
     Session session(arguments, requests::Access::write);
     requests::refuse_misspelt_fields(arguments, session);
     std::string request =
@@ -45,7 +46,12 @@ support::Exit change_points(const syntax::Arguments& arguments, const char* oper
     }
     if (points == 0) requests::hint_at_fields(arguments, session, out);
     session.close();
-    out.line(out.json() ? support::cat("{\"", done, "\":", points, "}")
+    for (const std::string& each : warnings) out.hint("warning: " + each);
+    const std::string listed =
+        warnings.empty()
+            ? ""
+            : support::cat(",\"warnings\":[", support::join(warnings, ",", support::quote), "]");
+    out.line(out.json() ? support::cat("{\"", done, "\":", points, listed, "}")
                         : support::cat(done, " ", support::points_text(points)));
     return support::Exit::ok;
 }

@@ -37,6 +37,61 @@ std::string filter_text(const syntax::Arguments& arguments) {
     return text;
 }
 
+bool is_clause(std::string_view name) {
+    return name == "must" || name == "should" || name == "must_not" || name == "min_should";
+}
+
+// Returns a part with the same meaning that the library's guard does not take for a missing value,
+// or null. `name` is the member that has the part. No replacement hides that a filter matches all
+// points. A range without bounds is true for more points than any intended one, and an empty
+// min_should for fewer, so each is accepted only where the write then changes fewer points.
+const char* replacement_for(const support::Json& part, std::string_view name, bool is_negated) {
+    if (part.is(base::JsonKind::array)) {
+        if (!part.elements().empty()) return nullptr;
+        if (name == "should") return "[{}]";
+        return name == "conditions" && !is_negated ? R"([{"must_not":{}}])" : nullptr;
+    }
+    const auto members = part.members();
+    const auto is_null = [](const auto& each) { return each.second.is(base::JsonKind::null); };
+    if (!part.is(base::JsonKind::object) || !std::ranges::all_of(members, is_null)) return nullptr;
+    if (is_negated && name == "range") return R"({"gte":-1.7976931348623157e308})";
+    if (is_negated && name == "values_count") return R"({"gte":0})";
+    const auto has_clause = [](const auto& each) { return is_clause(each.first); };
+    return !members.empty() && std::ranges::all_of(members, has_clause) ? R"({"must":[]})"
+                                                                        : nullptr;
+}
+
+// Applies replacement_for() to all parts of a filter, and adds a warning for each replacement.
+std::string without_empty_parts(const support::Json& part, std::string_view name,
+                                const std::string& path, bool is_negated,
+                                std::vector<std::string>& warnings) {
+    if (const char* replacement = replacement_for(part, name, is_negated)) {
+        warnings.push_back(support::cat(path, " has no value, so it matches ",
+                                        name == "conditions" ? "no point"
+                                        : name == "range"    ? "every number"
+                                                             : "every point"));
+        return replacement;
+    }
+    const bool is_array = part.is(base::JsonKind::array);
+    const bool has_conditions = name.empty() || is_clause(name) || name == "conditions" ||
+                                name == "nested" || name == "filter";
+    if (!has_conditions || (!is_array && !part.is(base::JsonKind::object)))
+        return std::string(part.raw());
+    std::string inner;
+    size_t position = 0;
+    for (const support::Json& each : part.elements()) {
+        const std::string here = support::cat(path, '[', position++, ']');
+        inner += support::cat(inner.empty() ? "" : ",",
+                              without_empty_parts(each, "", here, is_negated, warnings));
+    }
+    for (const auto& [key, each] : part.members()) {
+        inner += support::cat(inner.empty() ? "" : ",", support::quote(key), ":",
+                              without_empty_parts(each, key, support::cat(path, '.', key),
+                                                  is_negated != (key == "must_not"), warnings));
+    }
+    return support::cat(is_array ? '[' : '{', inner, is_array ? ']' : '}');
+}
+
 // The user may have meant one key with dots.
 std::string advice_for(const std::string& field, std::vector<std::string> known) {
     if (std::ranges::count(known, field) != 0)
@@ -52,7 +107,7 @@ std::string filter_member(const syntax::Arguments& arguments) {
     return support::cat(",\"filter\":", filter_text(arguments));
 }
 
-std::string chosen_points(const syntax::Arguments& arguments) {
+std::string chosen_points(const syntax::Arguments& arguments, std::vector<std::string>& warnings) {
     const std::vector<std::string> ids = arguments.list("ID");
     const bool filtered = arguments.has("where") || arguments.has("filter");
     if (int{!ids.empty()} + int{filtered} + int{arguments.has("all")} != 1) {
@@ -60,13 +115,16 @@ std::string chosen_points(const syntax::Arguments& arguments) {
     }
     if (!ids.empty()) return support::cat("\"points\":", id_list(ids));
     if (!filtered) return "\"filter\":{}";
+    const std::string text = filter_text(arguments);
+    // Parsing also limits the depth. The library reports what is wrong.
+    const base::Result<base::JsonValue> read = base::parse_json(text);
+    if (!read.ok()) return "\"filter\":" + text;
     // The guard of the library allows {}, but here that takes --all.
-    const std::string member = filter_member(arguments).substr(1);
-    const base::Result<base::JsonValue> read = base::parse_json(support::cat("{", member, "}"));
-    if (read.ok() && read->find("filter")->members().empty()) {
+    if (read->members().empty()) {
         throw arguments.wrong("--filter: matches all points; use --all if you mean that");
     }
-    return member;
+    return "\"filter\":" +
+           without_empty_parts(support::Json::of(text), "", "filter", false, warnings);
 }
 
 void refuse_misspelt_fields(const syntax::Arguments& arguments, Session& session) {

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <string>
+#include <vector>
 
 #include "tools/grape/requests/session.h"
 #include "tools/grape/support/output.h"
@@ -13,8 +14,9 @@ namespace grape::cli::requests {
 // without one of the options.
 std::string filter_member(const syntax::Arguments& arguments);
 // Reads the points that a write changes: the arguments ID, a filter, or --all. Exactly one of them
-// is required. Returns the member `points` or `filter` of the request.
-std::string chosen_points(const syntax::Arguments& arguments);
+// is required. Returns the member `points` or `filter` of the request. Adds a warning for each
+// empty part of the filter that the library would refuse, but the command accepts.
+std::string chosen_points(const syntax::Arguments& arguments, std::vector<std::string>& warnings);
 
 // Throws a Failure if --where matches points although it seems to have a typo, as in "knid !=
 // tree".
