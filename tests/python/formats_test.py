@@ -106,6 +106,17 @@ def test_a_random_collection_comes_back_from_its_export():
         assert pyarrow.parquet.read_table(f"{number}.parquet").num_rows == count
 
 
+def test_compressed_files_with_a_damaged_end_import_nothing():
+    lines = b"".join(b'{"id": %d, "v": [1], "text": "%s"}\n' % (i, b"a" * 1000) for i in range(3000))
+    grape("create", "db", "c", "--dim", "1", "--distance", "dot")
+    for name, packed in {"t.jsonl.xz": lzma.compress(lines, preset=0), "t.jsonl.bz2": bz2.compress(lines, 1),
+                         "t.jsonl.zst": pa.compress(lines, "zstd", asbytes=True)}.items():
+        with open(name, "wb") as file:
+            file.write(packed[:-3] + (b"" if name.endswith("zst") else bytes([packed[-3] ^ 1]) + packed[-2:]))
+        assert "cannot be read to its end" in grape("import", "db", "c", name, *FIELDS, "--batch", "100", code=4)
+        assert grape("count", "db", "c") == "0\n", name
+
+
 def test_files_that_cannot_be_read_name_their_cause():
     table = pa.table({"id": [1, 2], "v": [[1.0], [1.0, 2.0]], "w": [[1.0], [2.0]], "raw": [None, b"x"]})
     pyarrow.parquet.write_table(table, "t.parquet")

@@ -15,6 +15,7 @@ InputFile::InputFile(const std::string& path, const std::vector<std::string>& pr
     Attributes attributes;
     if (const int error = base::system::command::open_input(path_, handle_, attributes))
         throw support::system_failure("cannot open", path_, error);
+    can_reopen_ = attributes.kind == Attributes::Kind::file;
     if (!program.empty()) {
         regular_ = false;
         const bool is_directory = attributes.kind == Attributes::Kind::directory;

@@ -25,6 +25,8 @@ class InputFile {
     const std::string& path() const { return path_; }
     uint64_t size_bytes() const { return size_bytes_; }
     bool is_regular() const { return regular_; }
+    // Whether `path` is a regular file, even if a program reads it.
+    bool can_reopen() const { return can_reopen_; }
     // Reads exactly `bytes` bytes. Throws a Failure if the file ends before.
     void read_at(uint64_t offset, void* out, size_t bytes) const;
     // Reads up to `bytes` bytes from the current position and returns how many it read, 0 at the
@@ -44,7 +46,7 @@ class InputFile {
     base::system::command::StartedProgram program_;
     uint64_t size_bytes_ = 0;
     uint64_t position_ = 0;  // only in a regular file
-    bool regular_ = true;
+    bool regular_ = true, can_reopen_ = false;
 };
 
 }  // namespace grape::cli::input

@@ -8,8 +8,8 @@ namespace grape::cli::input {
 bool LineReader::fill() {
     if (ended_) return false;
     const bool is_first = !std::exchange(started_, true);
-    // The checksum of gzip data is at its end, so read the whole file before using any line.
-    if (is_first && text_.is_gzip() && file().is_regular()) {
+    // The checksum of compressed data is at its end, so read the whole file before using any line.
+    if (is_first && text_.is_compressed() && file().can_reopen()) {
         std::vector<char> unused(kReadBytes);
         for (TextFile whole(file().path()); whole.read_some(unused.data(), unused.size()) != 0;) {
         }

@@ -43,7 +43,8 @@ std::vector<std::string> unpacker_of(const std::string& path) {
 }  // namespace
 
 TextFile::TextFile(const std::string& path, const std::vector<std::string>& program)
-    : file_(path, program.empty() ? unpacker_of(path) : program) {}
+    : file_(path, program.empty() ? unpacker_of(path) : program),
+      has_unpacker_(program.empty() && decompressor_of(path) != nullptr) {}
 
 TextFile::~TextFile() {
     if (state_ == State::gzip) ::inflateEnd(&stream_);

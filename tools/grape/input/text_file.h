@@ -31,6 +31,8 @@ class TextFile {
     const InputFile& file() const { return file_; }
     // Whether the file is compressed. Reads its first bytes.
     bool is_gzip();
+    // Whether gzip or another program decompresses it. Reads its first bytes.
+    bool is_compressed() { return has_unpacker_ || is_gzip(); }
 
   private:
     enum class State { unknown, plain, gzip };
@@ -40,6 +42,7 @@ class TextFile {
     size_t decompress(char* out, size_t bytes);
 
     InputFile file_;
+    const bool has_unpacker_;
     uint64_t bytes_read_ = 0;
     State state_ = State::unknown;
     std::vector<char> input_;
