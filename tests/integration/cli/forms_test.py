@@ -96,6 +96,22 @@ def values_that_a_number_would_alter_stay_text(folder):
                     )[0] == [("1", {"x": "3.10"}, [1])]
 
 
+def ids_like_real_numbers_stay_text_among_other_texts(folder):
+    def ids(*cells):
+        points, warnings = imported(folder, "a.csv", "id,v\n" + "".join(f"{each},[1]\n" for each in cells))
+        return {point[0] for point in points}, warnings
+
+    for code in ("1.0", "1.23E+17"):
+        for other in ("1.0-beta", "007", "true", str(2**64)):
+            for cells in ([code, other], [other, code]):
+                found, warnings = ids(*cells, 1)
+                assert found == {code, other, 1}
+                assert f'line {2 + cells.index(code)}: "id" has {code}, which stays text' in warnings
+    assert ids("1.5", "a") == ({"1.5", "a"}, "")
+    numbers = write(folder, "a.csv", "id,v\n0,[1]\n2.5,[1]\n1.0,[1]\n")
+    grape(folder, "import", "db", "c", numbers, *FIELDS, code=4, text="as a real number")
+
+
 def ambiguous_files_are_refused_with_their_cause(folder):
     for name, text, cause, *words in [
             ("a.csv", "id,v\n1,[1. 2. ... 9.]\n", "shortened"), ("a.csv", 'id,v\n1,"[0,5, 1,5]"\n', "decimal points"),

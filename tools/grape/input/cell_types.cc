@@ -52,15 +52,11 @@ std::optional<std::string> comma_number_json(std::string_view text) {
                                              : std::nullopt;
 }
 
-// Spreadsheets and pandas turn ids such as 17 into 17.0, and long ones into 1.23E+17.
 std::optional<std::string> id_json(std::string_view text) {
     const std::string_view core = trimmed(text);
     const std::optional<uint64_t> number = parse_number<uint64_t>(core);
     if (number && cat(*number) == core) return std::string(core);
-    const bool is_damaged =
-        (core.ends_with(".0") && is_digits(core.substr(0, core.size() - 2))) ||
-        (support::lowered(core).find("e+") != core.npos && parse_number<double>(core));
-    return is_damaged ? std::nullopt : std::optional(support::quote(text));
+    return is_real_id(core) ? std::nullopt : std::optional(support::quote(text));
 }
 
 // Takes JSON, and the forms of NumPy, Python and PostgreSQL.
@@ -174,6 +170,12 @@ std::optional<CellType> type_named(std::string_view name) {
         if (name == name_of(each)) return each;
     }
     return std::nullopt;
+}
+
+bool is_real_id(std::string_view text) {
+    const std::string_view core = trimmed(text);
+    return (core.ends_with(".0") && is_digits(core.substr(0, core.size() - 2))) ||
+           (support::lowered(core).find("e+") != core.npos && parse_number<double>(core));
 }
 
 std::optional<std::string> json_of(std::string_view text, CellType type) {

@@ -17,6 +17,9 @@ using CellTypes = std::map<std::string, CellType, std::less<>>;
 const char* name_of(CellType type);
 std::optional<CellType> type_named(std::string_view name);
 
+// Spreadsheets and pandas turn ids such as 17 into 17.0, and long ones into 1.23E+17.
+bool is_real_id(std::string_view text);
+
 // Returns the JSON for a text, or nothing if it is not of that type.
 std::optional<std::string> json_of(std::string_view text, CellType type);
 

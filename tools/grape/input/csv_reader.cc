@@ -112,6 +112,19 @@ void CsvReader::settle_unnamed(bool numbers_rows, uint64_t header_line) {
     }
 }
 
+void CsvReader::Column::add_id(const std::string& cell, uint64_t line) {
+    if (cell.empty() || (cell.front() != '0' && support::parse_number<uint64_t>(cell))) return;
+    if (real_id.empty() && is_real_id(cell)) {
+        real_id = cell.substr(0, 40);
+        real_id_line = line;
+    }
+    if (has_text_id) return;
+    // An integer of more than 64 bits is text.
+    const base::Result<base::JsonValue> value = base::parse_json(cell);
+    has_text_id = !value.ok() || !value->is_number() ||
+                  (!value->is_integer() && cell.find_first_of(".eE") == cell.npos);
+}
+
 void CsvReader::find_types(const ReadOptions& options) {
     const uint64_t header_line = line_number();
     const char delimiter = cells_.dialect().delimiter;
@@ -137,12 +150,19 @@ void CsvReader::find_types(const ReadOptions& options) {
         }
         for (size_t i = 0; i < columns_.size(); ++i) {
             if (!columns_[i].type) columns_[i].guess.add(cells_.row()[i].text, line_number());
+            if (columns_[i].type == CellType::id)
+                columns_[i].add_id(cells_.row()[i].text, line_number());
         }
     }
     keeps_empty_rows_ = options.rows == rows_ + empty_rows;
     if (keeps_empty_rows_) rows_ += empty_rows;
     settle_unnamed(counts_from[0] || counts_from[1], header_line);
     for (Column& column : columns_) {
+        if (column.has_text_id && !column.real_id.empty()) {
+            warn("line ", column.real_id_line, ": ", support::quote(column.name), " has ",
+                 column.real_id, ", which stays text; if such ids are integers that were saved as ",
+                 "real numbers, correct the file");
+        }
         if (column.type || column.name.empty()) continue;
         column.type = column.guess.type(delimiter);
         if (const std::string text = column.guess.warning(column.name, delimiter); !text.empty())
@@ -170,8 +190,13 @@ bool CsvReader::next(std::string_view& text) {
         const Column& column = columns_[i];
         if (column.name.empty()) continue;
         object_ += cat(object_.size() == 1 ? "" : ",", support::quote(column.name), ":");
-        const bool is_null = i >= cells_.row().size() || cells_.row()[i].is_missing();
-        object_ += is_null ? "null" : converted(column.name, cells_.row()[i].text, *column.type);
+        if (i >= cells_.row().size() || cells_.row()[i].is_missing()) {
+            object_ += "null";
+            continue;
+        }
+        const std::string& cell = cells_.row()[i].text;
+        const bool is_code = column.has_text_id && is_real_id(cell);
+        object_ += converted(column.name, cell, is_code ? CellType::text : *column.type);
     }
     object_ += '}';
     text = object_;

@@ -28,6 +28,12 @@ class CsvReader final : public ObjectReader {
         std::string name;
         std::optional<CellType> type = std::nullopt;  // missing: not known yet
         ColumnGuess guess = {};
+        // In a column of ids: whether one is no number, and the first one such as 17.0.
+        bool has_text_id = false;
+        std::string real_id = {};
+        uint64_t real_id_line = 0;
+
+        void add_id(const std::string& cell, uint64_t line);
     };
 
     void read_header(const ReadOptions& options);
