@@ -107,11 +107,13 @@ int report_error(const Status& status, int exit_code) {
     return exit_code;
 }
 
-Status reload(Server& server, const settings::Sources& sources) {
+Status reload(Server& server, const settings::Sources& sources, const settings::Settings& running,
+              const report::Log& log) {
     // A second read of a pipe would block, or return a configuration without its keys.
     if (std::error_code ignored; std::filesystem::is_fifo(sources.file, ignored))
         return Status::make_invalid(sources.file, ": a pipe cannot be read again");
-    GRAPE_ASSIGN(const settings::Loaded loaded, settings::load(sources));
+    GRAPE_ASSIGN(const settings::Loaded loaded, settings::load(sources, &running));
+    for (const std::string& each : loaded.warnings) log.write(LogLevel::warning, each);
     return server.reload(loaded.settings);
 }
 
@@ -164,7 +166,7 @@ Status serve(const settings::Loaded& loaded, const settings::Sources& sources) {
     GRAPE_TRY(server.start());
     announce_to_systemd();
     while (wait_for(signals, loaded.settings, server, log) == SIGHUP) {
-        const Status status = reload(server, sources);
+        const Status status = reload(server, sources, loaded.settings, log);
         log.write(status.ok() ? LogLevel::info : LogLevel::error,
                   status.ok() ? "reloaded" : "not reloaded", {{"error", status.message()}});
     }
@@ -186,6 +188,8 @@ int run_program(int count, char** words) {
     const Result<settings::Loaded> loaded = settings::load(line->sources);
     if (!loaded.ok()) return report_error(loaded.status(), kExitUsage);
     if (line->task == Task::print_config) {
+        for (const std::string& each : loaded->warnings)
+            std::fprintf(stderr, "warning: %s\n", base::printable(each).c_str());
         std::fputs(settings::describe(loaded->settings).c_str(), stdout);
         return 0;
     }

@@ -1,4 +1,4 @@
-"""Tests that no variable becomes a secret, and that names cannot forge logs."""
+"""Tests that no variable admits strangers, and that names cannot forge logs."""
 
 import json
 import os
@@ -11,26 +11,65 @@ from operations_test import run, write
 from programs import built
 from server_support import Server, wait_until
 
-SECRETS = {"service.api_key": "", "service.alt_api_key": "", "service.read_only_api_key": "", "cluster.token": "",
-           "storage.encryption_key": "passphrase:"}
+KEYS = ("service.api_key", "service.alt_api_key", "service.read_only_api_key")
+PUBLIC = ("--print-config", "--host", "0.0.0.0")
 UNSAFE = "\x80\x85\x9b\u061c\u200e\u200f\u2028\u2029\u202a\u202e\u2066\u2069"
 
 
-def no_source_makes_a_variable_a_secret(folder):
-    for name, prefix in SECRETS.items():
-        value, variable = prefix + "${KEY}", name.replace(".", "__").upper()
+def no_source_lets_a_variable_admit_strangers(folder):
+    for name in (*KEYS, "cluster.token"):
+        value, variable = "${KEY}", name.replace(".", "__").upper()
         file = write(folder + "/a.yaml", name.replace(".", ":\n  ") + f": {value}\n")
         for words, environment in [(["--config", file], {}), (["--set", f"{name}={value}"], {}),
                                    ([], {"QDRANT__" + variable: value})]:
-            error = run("--print-config", *words, code=2, KEY="s3cret", **environment)
+            error = run(*PUBLIC, *words, code=2, KEY="s3cret", **environment)
             assert f"{name}: looks like a variable" in error and "GRAPE__" + variable in error
-        run("--print-config", "--config", file, **{"GRAPE__" + variable: prefix + "s3cret"})
+        assert "looks like" not in run(*PUBLIC, "--config", file, **{"GRAPE__" + variable: "s3cret"})
+    for host in ("::", "127.example.org", "192.0.2.1"):
+        run("--print-config", "--host", host, "--set", "service.api_key=${KEY}", code=2)
+    run(*PUBLIC, "--set", "service.api_key=${KEY}", "--set", "service.read_only_api_key=s3cret", code=2)
+
+
+def other_variables_give_a_warning(folder):
+    def printed(*settings):
+        return run("--print-config", *(word for each in settings for word in ("--set", each)))
+
+    for name in KEYS:
+        text = printed(name + "=${KEY}")
+        assert f"warning: {name}: looks like" in text and "warning: service.host: is 127.0.0.1" in text
+        assert '\n  host: "127.0.0.1"' in text
+    for settings in (["embedder.api_key=${KEY}", "service.host=0.0.0.0"], ["storage.encryption_key=passphrase:${KEY}"],
+                     ["cluster.token=${KEY}", "cluster.p2p.host=127.0.0.1"],
+                     ["service.api_key=${KEY}", "service.host=::1"],
+                     ["service.api_key=${KEY}", "service.host=0.0.0.0", "service.enable_tls=true",
+                      "service.verify_https_client_certificate=true"]):
+        assert "guessable text is the secret" in printed(*settings)
+    text = printed("service.api_key=s3cret", "service.read_only_api_key=${KEY}")
+    assert "so it is ignored" in text and "# read_only_api_key: not set" in text and "service.host: is" not in text
+
+
+def a_variable_is_a_key_on_this_machine(folder):
+    with Server(folder, service__api_key="${KEY}") as server:
+        assert "service.api_key: looks like a variable" in server.log()
+        server.process.send_signal(signal.SIGHUP)
+        wait_until(lambda: server.events("reloaded"))
+        for key, status in (("${KEY}", 200), ("other", 401)):
+            assert server.send("GET", "/collections", headers={"api-key": key}).status == status
+
+
+def a_reload_adds_no_variable_as_a_key(folder):
+    with Server(folder, "--config", write(folder + "/a.yaml", "service: {api_key: s3cret}")) as server:
+        write(folder + "/a.yaml", "service: {api_key: s3cret, alt_api_key: '${KEY}'}")
+        server.process.send_signal(signal.SIGHUP)
+        wait_until(lambda: server.events("reloaded"))
+        assert "so it is ignored" in server.log()
+        assert server.send("GET", "/collections", headers={"api-key": "${KEY}"}).status == 401
 
 
 def variables_are_refused_but_passwords_are_not(folder):
     def check(value, code):
         file = write(folder + "/a.yaml", f"service:\n  api_key: {value}\n")
-        assert "s3cret" not in run("--print-config", "--config", file, code=code)
+        assert "s3cret" not in run(*PUBLIC, "--config", file, code=code)
 
     for value in ("$KEY", "$api_key", "${apiKey}", "a-${KEY:-s3cret}", "$${KEY}", "$(cat my.key)", "'`cat my.key`'",
                   "'{{ key }}'", "${{ secrets.KEY }}", "'%KEY%'", "'\"$KEY\"'", "|\n    $KEY", "!env KEY"):

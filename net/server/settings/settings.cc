@@ -370,9 +370,48 @@ std::string beside(const std::string& database, std::string_view suffix) {
     return cat(path, suffix);
 }
 
-// Anyone could guess a secret such as `${KEY}`. This runs after all sources were read, because a
-// later one may replace it.
-Status check_secrets(Loaded& out) {
+bool is_loopback(std::string_view host) {
+    return host == "localhost" || host == "::1" ||
+           (host.starts_with("127.") && host.find_first_not_of("0123456789.") == host.npos);
+}
+
+bool is_given(const std::string& text) {
+    return !text.empty() && !has_placeholder(text);
+}
+
+// Whether the server has a key for full access that is no variable.
+bool has_real_key(const Settings& given) {
+    return is_given(given.api_key) || is_given(given.alternative_key);
+}
+
+// A key opens the server to other machines, unless anyone could guess it.
+std::string default_host(const Settings& given) {
+    const bool has_variable = has_placeholder(given.api_key) ||
+                              has_placeholder(given.alternative_key) ||
+                              has_placeholder(given.read_only_key);
+    const bool is_safe = !has_variable || has_real_key(given) || given.verify_client_certificate;
+    return given.has_key() && is_safe ? "0.0.0.0" : "127.0.0.1";
+}
+
+// What becomes of a secret that looks like a variable.
+enum class Verdict : uint8_t { use, ignore, refuse };
+
+// Anyone could guess such a secret, so it must not admit strangers from other machines.
+Verdict verdict_on(std::string Settings::*secret, const Settings& given, const Settings* running) {
+    if (secret == &Settings::encryption_key || secret == &Settings::embedder_key)
+        return Verdict::use;
+    if (secret == &Settings::cluster_token)
+        return is_loopback(given.peer_host) ? Verdict::use : Verdict::refuse;
+    // A reload does not change the address, and never makes a variable a key.
+    const bool is_closed = is_loopback(running != nullptr ? running->host : given.host) ||
+                           given.verify_client_certificate;
+    if (is_closed && (running == nullptr || running->*secret == given.*secret)) return Verdict::use;
+    const bool replaces_key = running != nullptr && !(running->*secret).empty();
+    return has_real_key(given) && !replaces_key ? Verdict::ignore : Verdict::refuse;
+}
+
+// This runs after all sources were read, because a later one may replace a secret.
+Status check_secrets(const Settings* running, Loaded& out) {
     for (const Setting& setting : kSettings) {
         const Text* secret = as_secret(setting);
         if (secret == nullptr || setting.key.starts_with("storage.snapshots_config.")) continue;
@@ -381,22 +420,35 @@ Status check_secrets(Loaded& out) {
             secret->member == &Settings::encryption_key && text.starts_with("passphrase:");
         if (is_passphrase) base::take_until(':', text);
         if (!has_placeholder(text)) continue;
-        if (std::error_code ignored;
-            is_passphrase &&
-            std::filesystem::exists(out.settings.storage_path + "/KEYS", ignored)) {
-            out.warnings.emplace_back(
-                "the encryption key is an unexpanded variable; replace it with grape change-key");
-            continue;
-        }
         std::string variable = "GRAPE__";
         for (const char each : setting.key)
             variable += each == '.' ? "__" : cat(static_cast<char>(std::toupper(each)));
-        return Status::make_invalid(setting.key,
-                                    ": looks like a variable, which the server does not expand; "
-                                    "set the secret itself, for example in ",
-                                    variable);
+        const std::string advice = is_passphrase
+                                       ? "replace it with grape change-key"
+                                       : "set the secret itself, for example in " + variable;
+        constexpr const char* kProblem =
+            ": looks like a variable, which the server does not expand";
+        const Verdict verdict = verdict_on(secret->member, out.settings, running);
+        if (verdict == Verdict::refuse)
+            return Status::make_invalid(setting.key, kProblem, "; ", advice);
+        if (verdict == Verdict::ignore) (out.settings.*secret->member).clear();
+        out.warnings.push_back(cat(setting.key, kProblem,
+                                   verdict == Verdict::ignore
+                                       ? ", so it is ignored; "
+                                       : ", so this guessable text is the secret; ",
+                                   advice));
     }
     return {};
+}
+
+void choose_host(Loaded& out) {
+    Settings& given = out.settings;
+    if (!given.host.empty()) return;
+    given.host = default_host(given);
+    if (given.has_key() && is_loopback(given.host)) {
+        out.warnings.emplace_back(
+            "service.host: is 127.0.0.1 instead of 0.0.0.0, because a key looks like a variable");
+    }
 }
 
 void read_aws_keys(const std::vector<std::string>& environment, Settings& out) {
@@ -411,11 +463,9 @@ void read_aws_keys(const std::vector<std::string>& environment, Settings& out) {
 
 void check_bucket(Loaded& out) {
     Settings& given = out.settings;
-    const auto lacks = [](const std::string& text) {
-        return text.empty() || has_placeholder(text);
-    };
     if (given.snapshots_storage != "s3" ||
-        !(lacks(given.s3_bucket) || lacks(given.s3_access_key) || lacks(given.s3_secret_key)))
+        (is_given(given.s3_bucket) && is_given(given.s3_access_key) &&
+         is_given(given.s3_secret_key)))
         return;
     given.snapshots_storage = "local";
     out.warnings.emplace_back(
@@ -437,7 +487,6 @@ Status complete(Settings& out) {
         return Status::make_invalid("storage.max_memory_mb: must be 0 or at least 16");
     }
     out.buffered_max_mb = std::max(out.buffered_max_mb, 2 * out.request_max_mb);
-    if (out.host.empty()) out.host = out.has_key() ? "0.0.0.0" : "127.0.0.1";
     if (out.storage_path.empty()) return {};
     if (out.snapshots_path.empty()) out.snapshots_path = beside(out.storage_path, "-snapshots");
     if (out.audit_path.empty()) out.audit_path = beside(out.storage_path, "-audit");
@@ -456,7 +505,7 @@ std::string value_line(std::string_view name, const Setting& setting, const Sett
 
 }  // namespace
 
-Result<Loaded> load(const Sources& sources) {
+Result<Loaded> load(const Sources& sources, const Settings* running) {
     Loaded out;
     if (!sources.file.empty()) GRAPE_TRY(read_file(sources.file, out));
     GRAPE_TRY(read_environment(sources.environment, "QDRANT__", out));
@@ -465,7 +514,8 @@ Result<Loaded> load(const Sources& sources) {
     for (const auto& [key, value] : sources.command_line) GRAPE_TRY(set(key, value, out.settings));
     read_aws_keys(sources.environment, out.settings);
     check_bucket(out);
-    GRAPE_TRY(check_secrets(out));
+    choose_host(out);
+    GRAPE_TRY(check_secrets(running, out));
     GRAPE_TRY(complete(out.settings));
     return out;
 }

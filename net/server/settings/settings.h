@@ -81,7 +81,8 @@ struct Loaded {
     std::vector<std::string> warnings;
 };
 
-base::Result<Loaded> load(const Sources& sources);
+// For a reload, `running` has the settings with which the server has started.
+base::Result<Loaded> load(const Sources& sources, const Settings* running = nullptr);
 // Returns the settings as a file that load() can read, with explanations. Keys are left out.
 std::string describe(const Settings& settings);
 
