@@ -36,6 +36,7 @@ final class ForeignValues {
     private static final Pattern MEMBERS = Pattern.compile("([\\w.$]+ ?[(\\[{<]|[\\[{<])\\s*[A-Za-z_]\\w*( ?=|: )");
     /** A start such as {@code name=Ada}, which is a description only if the class has that field. */
     private static final Pattern MEMBER = Pattern.compile("\\(?(\\w+)( ?=|: )");
+    private static final Pattern PLATFORM = Pattern.compile("(java|javax|jdk|sun|com\\.sun)\\.");
 
     private ForeignValues() {}
 
@@ -95,7 +96,7 @@ final class ForeignValues {
 
     static GrapeException refusal(Object value) {
         return GrapeException.invalid("cannot be converted to JSON: " + value.getClass().getName()
-                + "; use a map, a public record or a JSON text");
+                + "; use a map, a public record, a string or a JSON text");
     }
 
     private static Map<String, Object> components(Object value) {
@@ -130,10 +131,44 @@ final class ForeignValues {
             return date.toInstant().toString();
         }
         String text = value.toString();
-        if (text == null || value instanceof Map.Entry || type.isArray() || describes(text, type)) {
+        if (text == null || value instanceof Map.Entry || type.isArray() || describes(text, type)
+                || hasSeveralValues(type)) {
             throw refusal(value);
         }
         return text;
+    }
+
+    /**
+     * Returns whether the text of a class may lack some of its fields, as that of a person may be only the name. A
+     * class that can be created from a text, such as an id or a date, has all of them in it.
+     */
+    private static boolean hasSeveralValues(Class<?> own) {
+        int fields = 0;
+        boolean isImmutable = true;
+        for (Class<?> type = own; !PLATFORM.matcher(type.getName()).lookingAt(); type = type.getSuperclass()) {
+            for (Field field : type.getDeclaredFields()) {
+                int modifiers = field.getModifiers();
+                // Kotlin has the static methods of a class in this object.
+                if (field.getName().equals("Companion") && hasParser(field.getType(), own, 0)) {
+                    return false;
+                }
+                if (!Modifier.isStatic(modifiers) && !Modifier.isTransient(modifiers) && !field.isSynthetic()) {
+                    fields++;
+                    isImmutable &= Modifier.isFinal(modifiers);
+                }
+            }
+        }
+        return fields > 1 && !hasParser(own, own, Modifier.STATIC) && !(isImmutable
+                && Arrays.stream(own.getConstructors()).anyMatch(each -> isOneText(each.getParameterTypes())));
+    }
+
+    private static boolean hasParser(Class<?> owner, Class<?> result, int modifiers) {
+        return Arrays.stream(owner.getMethods()).anyMatch(each -> (each.getModifiers() & modifiers) == modifiers
+                && isOneText(each.getParameterTypes()) && each.getReturnType().isAssignableFrom(result));
+    }
+
+    private static boolean isOneText(Class<?>[] parameters) {
+        return parameters.length == 1 && (parameters[0] == String.class || parameters[0] == CharSequence.class);
     }
 
     private static boolean describes(String text, Class<?> own) {

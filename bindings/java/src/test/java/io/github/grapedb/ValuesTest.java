@@ -13,6 +13,7 @@ import java.io.IOException;
 import java.math.BigDecimal;
 import java.net.URI;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.sql.Time;
 import java.sql.Timestamp;
@@ -24,6 +25,7 @@ import java.time.ZonedDateTime;
 import java.util.Date;
 import java.util.GregorianCalendar;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalDouble;
@@ -58,6 +60,47 @@ class ValuesTest {
         @Override
         public String toString() {
             return text;
+        }
+    }
+
+    private static class Person extends Printed {
+        int age = 36;
+
+        public Person(String name) {
+            super(name);
+        }
+    }
+
+    private static final class Parsed extends Person {
+        private Parsed(String text) {
+            super(text);
+        }
+
+        public static Parsed parse(CharSequence text) {
+            return new Parsed(text.toString());
+        }
+    }
+
+    private static final class Code extends Printed {
+        final int length;
+
+        public Code(String text) {
+            super(text);
+            length = text.length();
+        }
+    }
+
+    private static final class FromKotlin extends Person {
+        public static final Factory Companion = new Factory();
+
+        static final class Factory {
+            public FromKotlin parse(String text) {
+                return new FromKotlin(text);
+            }
+        }
+
+        private FromKotlin(String text) {
+            super(text);
         }
     }
 
@@ -120,6 +163,19 @@ class ValuesTest {
                 UUID.randomUUID(), URI.create("a(b=c)"), Path.of("{a=1}"), new Printed("507f1f77bcf86cd799439011"),
                 new Printed("CN=Ada"), new Printed("[fe80::1]:80"), new Printed("POINT (1 2)"),
                 new Printed("ada@example.org"), ZonedDateTime.parse("2024-01-01T10:00+01:00[Europe/Berlin]"))) {
+            assertStoredAs(value.toString(), value);
+        }
+    }
+
+    @Test
+    void textsThatMayLackFieldsAreRefused() {
+        Object person = new Person("Ada");
+        for (Object value : List.of(person, List.of(person), Optional.of(person), Map.of(person, 1))) {
+            String message = assertThrows(GrapeException.class, () -> stored(value)).getMessage();
+            assertTrue(message.contains(Person.class.getName()), message);
+        }
+        for (Object value : List.of(Parsed.parse("1.2.3"), new Code("a7"), FromKotlin.Companion.parse("b8"),
+                ZoneId.of("Asia/Tokyo"), StandardCharsets.UTF_8, Locale.GERMANY)) {
             assertStoredAs(value.toString(), value);
         }
     }
