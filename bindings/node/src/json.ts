@@ -30,9 +30,20 @@ function refuse(name: string, what: unknown): never {
                        undefined, 'wrong_type', name);
 }
 
+/** Whether the classes of an object have private fields, getters or methods, which can hold its content. */
+function mayHideContent(value: object): boolean {
+  if (isPlain(value)) return false;
+  const prototype = Object.getPrototypeOf(value) as object;
+  return Reflect.ownKeys(prototype).some((key) => key !== 'constructor')
+    || /[\s{;]#[\p{L}_$]/u.test(String(prototype.constructor)) || mayHideContent(prototype);
+}
+
 /** Refuses objects whose content is not in their members. Unlike classes, tags are the same in all realms. */
 function checkKind(value: object, name: string, hasMembers: boolean): void {
   const tag = Object.prototype.toString.call(value);
+  if (tag === '[object Object]' && !hasMembers && mayHideContent(value)) {
+    refuse(name, `an instance of ${value.constructor?.name} without public fields or toJSON()`);
+  }
   if (tag === '[object Object]' || tag === '[object Boolean]') return;
   if (tag === '[object Number]') return check(Number(value), name, 0);
   const kind = tag.slice('[object '.length, -1);

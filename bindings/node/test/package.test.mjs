@@ -282,7 +282,12 @@ test('values that JSON would lose are refused', async () => {
 
 test('objects whose content is not in their members are refused', async () => {
   const { db, words } = await openWords();
-  for (const x of [new ArrayBuffer(3), new SharedArrayBuffer(3), new DataView(new ArrayBuffer(3)), /a/, new Error('a'),
+  class Private { #cents = 5; }
+  class Derived extends Private {}
+  const hidden = new WeakMap();
+  class Compiled { constructor() { hidden.set(this, 5); } get cents() { return hidden.get(this); } }
+  for (const x of [new Private(), new Derived(), new Compiled(), Object.create({ cents: 5 }),
+                   new ArrayBuffer(3), new SharedArrayBuffer(3), new DataView(new ArrayBuffer(3)), /a/, new Error('a'),
                    Object.assign(new TypeError('a'), { code: 1 }), new DOMException('a'), new Blob(['a']), new WeakMap(),
                    new WeakRef(db), new Response('a'), new Intl.Collator(), Object(NaN), Object(1n), [() => 1], [Symbol()]]) {
     await assert.rejects(words.setPayload(1, { x }), { reason: 'wrong_type', field: 'x' });
@@ -292,7 +297,7 @@ test('objects whose content is not in their members are refused', async () => {
   class Tree { age = 1; grow = () => this.age++; }
   class Tagged extends Tree { [Symbol.toStringTag] = 'Tagged'; }
   const x = [new Empty(), new Tree(), new Tagged(), Object.create(null), Object(1), Object(false), new Date(0),
-             Object.assign(new Error('a'), { toJSON: () => 'a' })];
+             Object.assign(new Error('a'), { toJSON: () => 'a' }), Object.assign(new Private(), { toJSON: () => 5 })];
   await words.setPayload(1, { x });
   assert.deepEqual((await words.get(1)).payload.x, JSON.parse(JSON.stringify(x)));
   await db.close();
