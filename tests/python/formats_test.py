@@ -106,6 +106,18 @@ def test_a_random_collection_comes_back_from_its_export():
         assert pyarrow.parquet.read_table(f"{number}.parquet").num_rows == count
 
 
+def test_a_huge_decimal_in_any_batch_makes_its_column_text():
+    whole = pa.decimal128(38, 0)
+    table = pa.table({"id": [1, 2, 3], "v": [[1.0]] * 3, "huge": pa.array([1, None, 2**64], whole),
+                      "small": pa.array([-2**63, None, 2**64 - 1], whole)})
+    pyarrow.parquet.write_table(table, "t.parquet", row_group_size=1)
+    pyarrow.feather.write_feather(table, "t.arrow", chunksize=1)
+    for kind in ("parquet", "arrow"):
+        assert "'huge' has a number" in grape("import", "db", kind, f"t.{kind}", *FIELDS, "--json")
+        assert [each["payload"] for each in json.loads(exported(kind))[1:]] == [
+            {"huge": "1", "small": -2**63}, {"huge": None, "small": None}, {"huge": str(2**64), "small": 2**64 - 1}]
+
+
 def test_compressed_files_with_a_damaged_end_import_nothing():
     lines = b"".join(b'{"id": %d, "v": [1], "text": "%s"}\n' % (i, b"a" * 1000) for i in range(3000))
     grape("create", "db", "c", "--dim", "1", "--distance", "dot")

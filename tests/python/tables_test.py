@@ -357,3 +357,19 @@ def test_a_column_has_one_type_for_all_rows():
         runs = pa.RunEndEncodedArray.from_arrays([2, 3, 6], ["a", None, "c"])
         for first in range(5):
             assert stored(runs[first:first + 2]) == runs.to_pylist()[first:first + 2]
+
+
+def test_a_huge_decimal_in_any_batch_makes_its_column_text():
+    count, whole = 9000, pa.decimal128(38, 0)
+    table = pa.table({"id": pa.array(range(count)), "vector": [[1.0, 0.0]] * count,
+                      "huge": pa.array([*range(count - 2), None, 2**64], whole), "small": pa.array(range(count), whole)})
+    pyarrow.parquet.write_table(table, "huge.parquet", row_group_size=100)
+    frame = table.to_pandas()
+    for each in (pa.Table.from_batches(table.to_batches(100)), pyarrow.parquet.ParquetFile("huge.parquet"), frame,
+                 pl.concat([pl.from_arrow(table[:100]), pl.from_arrow(table[100:])])):
+        points = fresh()
+        for write in (points.upsert, lambda given, points=points: points.set_payloads(given, ["huge"], missing="keep")):
+            write(each)
+            assert [point.payload for point in points.get_many([1, count - 2, count - 1])] == [
+                {"huge": "1", "small": 1}, {"huge": None, "small": count - 2}, {"huge": str(2**64), "small": count - 1}]
+    assert frame["huge"][1] == 1

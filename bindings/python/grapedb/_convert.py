@@ -12,7 +12,7 @@ import os
 import shutil
 import sys
 import tempfile
-from collections.abc import Iterator
+from collections.abc import Callable, Iterable, Iterator
 from typing import Any, NamedTuple
 
 import numpy as np
@@ -48,17 +48,23 @@ def _vector_field(given: str, names: list[str], dense: list[str]) -> str:
     raise InvalidError(f"name the column with the vectors with --vector-field, one of: {', '.join(dense or names)}")
 
 
-def _arrow_table(kind: str, schema: Any, rows: int, batches: Iterator[Any], given: str) -> _Table:
+def _arrow_table(kind: str, schema: Any, rows: int, batches: Iterator[Any], given: str,
+                 scan: Callable[[list[str]], Iterable[Any]]) -> _Table:
+    """`scan` reads all batches once more, with at least the named columns."""
+    huge = tables.huge_columns(schema, scan)
     batches = tables.with_labels(batches, schema, rows)
     schema = next(tables.with_labels([schema.empty_table()], schema, rows)).schema
     names = [each for each in schema.names if not each.startswith("__index_level_")]
     field = _vector_field(given, names, tables.columns_of(schema.empty_table())[2])
 
     def parts() -> Iterator[tuple[list[bytes], Any]]:
+        for name in sorted(huge):
+            _warn(f"the column {name!r} has a number of more than 64 bits, so the whole column becomes text")
         for batch in (each.slice(first, _ROWS) for each in batches for first in range(0, len(each), _ROWS)):
             vectors = tables.plain_column(batch[field]) if field in names else None
             vectors = vectors if isinstance(vectors, np.ndarray) and vectors.ndim == 2 else None
             rest = batch.select([each for each in names if each != field or vectors is None])
+            rest = tables.with_texts(rest, huge)
             yield b"".join(map(bytes, _native.arrow_lines(rest.__arrow_c_stream__()))).splitlines(), vectors
 
     columns = ", ".join(f"{each} ({schema.field(each).type})" for each in names)
@@ -71,7 +77,8 @@ def _open_parquet(path: str, field: str) -> _Table:
     if (lines := _parquet.exported_lines(file)) is not None:
         return _Table({"rows": file.metadata.num_rows, "description": "an export in Parquet"},
                       ((each, None) for each in lines))
-    return _arrow_table("Parquet", file.schema_arrow, file.metadata.num_rows, tables.parquet_batches(file), field)
+    return _arrow_table("Parquet", file.schema_arrow, file.metadata.num_rows, tables.parquet_batches(file), field,
+                        lambda names: file.iter_batches(columns=names))
 
 
 def _open_arrow(path: str, field: str, is_stream: bool) -> _Table:
@@ -84,8 +91,11 @@ def _open_arrow(path: str, field: str, is_stream: bool) -> _Table:
             batch.validate(full=True)  # the library trusts the offsets
             yield batch
 
+    def scan(_: object = None) -> Iterator[Any]:
+        return itertools.islice(batches(), 1, None)
+
     found = batches()
-    return _arrow_table("Arrow", next(found), sum(map(len, itertools.islice(batches(), 1, None))), found, field)
+    return _arrow_table("Arrow", next(found), sum(map(len, scan())), found, field, scan)
 
 
 def _array_table(kind: str, arrays: dict[str, Any], given: str) -> _Table:
@@ -190,7 +200,8 @@ def _open(path: str, field: str, collection: str) -> _Table:
         folder, name = os.path.split(os.path.abspath(path))
         table = need("lancedb").connect(folder).open_table(name.removesuffix(".lance"))
         batches = iter(table.search().limit(None).to_batches(_ROWS))
-        return _arrow_table("a table of LanceDB", table.schema, table.count_rows(), batches, field)
+        return _arrow_table("a table of LanceDB", table.schema, table.count_rows(), batches, field,
+                            lambda _: table.search().limit(None).to_batches(_ROWS))
     with open(path, "rb") as file:
         start = file.read(8)
     if start.startswith(b"PAR1"):

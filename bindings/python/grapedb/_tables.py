@@ -5,7 +5,7 @@ from __future__ import annotations
 import decimal
 import json
 import math
-from collections.abc import Iterable, Iterator, Mapping
+from collections.abc import Callable, Iterable, Iterator, Mapping
 from types import SimpleNamespace
 from typing import Any
 
@@ -18,6 +18,7 @@ from .errors import InvalidError
 
 #: How many rows of a table are read and written at once.
 ROWS = 8192
+_DIGITS_OF_64_BITS = 18
 _NO_TABLE = "vectors: are required, unless the first argument is a table"
 
 
@@ -58,6 +59,48 @@ def parts(table: Any, no_table: str = _NO_TABLE) -> Iterator[Any]:
             yield from parts(each, no_table)
     else:
         raise InvalidError(f"{no_table}; got {type(table).__name__}")
+
+
+def huge_columns(schema: Any, scan: Callable[[list[str]], Iterable[Any]]) -> set[str]:
+    """Returns Arrow's columns of whole decimals in which any number has more than 64 bits."""
+    names = [each.name for each in schema if schema.names.count(each.name) == 1
+             and getattr(each.type, "scale", 1) <= 0 and each.type.precision - each.type.scale > _DIGITS_OF_64_BITS]
+    return {name for batch in (scan(names) if names else ()) for name in names
+            if _is_huge(*need("pyarrow.compute").min_max(batch[name]).as_py().values())}
+
+
+def _is_huge(*numbers: Any) -> bool:
+    return any(each is not None and not -2**63 <= each < 2**64 for each in numbers)
+
+
+def with_texts(batch: Any, names: Iterable[str]) -> Any:
+    for name in names:
+        batch = batch.set_column(batch.schema.get_field_index(name), name, batch[name].cast("string"))
+    return batch
+
+
+def with_one_type(table: Any, id_column: str) -> Any:
+    """A number of more than 64 bits makes its column text, but only in its own batch. If the table can be read
+    twice, this does it for all batches."""
+    package = package_of(table)
+    if package == "pandas" and hasattr(table, "columns") and len(table) > ROWS:
+        for position, (name, kind) in enumerate(table.dtypes.items()):
+            values = table.iloc[:, position].tolist() if kind.kind == "O" and name != id_column else []
+            if decimal.Decimal in map(type, values) and _are_texts(list(filter(_is_finite, values))):
+                table = table.copy(deep=False)
+                table.isetitem(position, np.array([f"{each:f}" if _is_finite(each) else each for each in values], "O"))
+    elif package == "polars" and hasattr(table, "n_chunks") and hasattr(table, "columns"):
+        for each in table.get_columns():
+            is_wide = getattr(each.dtype, "scale", 1) == 0 or str(each.dtype).endswith("Int128")
+            if is_wide and each.name != id_column and _is_huge(each.min(), each.max()):
+                table = table.with_columns(each.cast(str))
+    elif package == "pyarrow" and hasattr(table, "append_column"):
+        table = with_texts(table, huge_columns(table.schema, lambda _: [table]) - {id_column})
+    elif package == "pyarrow" and hasattr(table, "iter_batches"):
+        huge = huge_columns(table.schema_arrow, lambda names: table.iter_batches(columns=names)) - {id_column}
+        if huge:
+            return (with_texts(each, huge).replace_schema_metadata() for each in parts(table))
+    return table
 
 
 def parquet_batches(file: Any) -> Iterator[Any]:
@@ -191,14 +234,21 @@ def decimal_number(value: decimal.Decimal) -> int | float:
     return int(value) if is_integer and (is_whole(value) or abs(int(value)) > 2**53) else float(value)
 
 
+def _is_finite(value: object) -> bool:
+    return isinstance(value, decimal.Decimal) and value.is_finite()
+
+
+def _are_texts(values: list[decimal.Decimal]) -> bool:
+    numbers = list(map(decimal_number, values))
+    return any(map(math.isinf, numbers)) or (float in map(type, numbers) and all(map(is_whole, values)))
+
+
 def _convert_decimals(rows: list[dict[Any, Any]], name: object) -> None:
     """Makes all decimals of a column numbers, or all texts, as for Arrow. A whole number may be an id."""
-    rows = [row for row in rows if isinstance(row[name], decimal.Decimal) and row[name].is_finite()]
-    numbers = [decimal_number(row[name]) for row in rows]
-    are_texts = any(map(math.isinf, numbers)) or (
-        float in map(type, numbers) and all(is_whole(row[name]) for row in rows))
-    for row, number in zip(rows, numbers, strict=True):
-        row[name] = f"{row[name]:f}" if are_texts else number
+    rows = [row for row in rows if _is_finite(row[name])]
+    are_texts = _are_texts([row[name] for row in rows])
+    for row in rows:
+        row[name] = f"{row[name]:f}" if are_texts else decimal_number(row[name])
 
 
 def plain_column(values: Any) -> Any:
