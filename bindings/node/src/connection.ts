@@ -44,9 +44,10 @@ export type Embed = (texts: string[], isQuery: boolean, options: object) => Prom
 const jobs = new Map<number, Job>();
 let lastJob = 0;
 const connections = new Map<number, WeakRef<Connection>>();
-/** The connection of each question that an embedder is answering. */
-const embeddings = new Map<number, number>();
+/** The questions that embedders are answering. `stop` fails one without waiting for its embedder. */
+const embeddings = new Map<number, { connection: number; stop: (error: Error) => void }>();
 const EMBEDDER_CLOSE_TIMEOUT_MS = 1000;
+const STUCK_EMBEDDER_INTERVAL_MS = 30_000;
 /** How the call on this thread, job 0, has ended. */
 let outcome: Reply | GrapeError | undefined;
 
@@ -63,8 +64,8 @@ function embed(question: number, connection: number, model: string, texts: strin
   const embedder = connections.get(connection)?.deref()?.embedders.get(model);
   const call = () => embedder?.(texts, isQuery, parse(options) as object)
     ?? Promise.reject(new Error('the embedder was removed'));
-  embeddings.set(question, connection);
-  const vectors = (native.embedding?.run(question, call) ?? call()).finally(() => {
+  const stopped = new Promise<never>((_, stop) => embeddings.set(question, { connection, stop }));
+  const vectors = Promise.race([stopped, native.embedding?.run(question, call) ?? call()]).finally(() => {
     embeddings.delete(question);
     if (embeddings.size === 0) native.embedding?.disable();  // It slows down all promises of the program.
   });
@@ -178,14 +179,34 @@ export class Connection {
   }
 
   close(): Promise<void> {
-    this.#closing ??= start<void>((job) => native.close(job, this.#handle), { connection: this })
-      .finally(() => {
+    if (this.#closing === undefined) {
+      const timer = this.#stopStuckEmbedders();
+      this.#closing = start<void>((job) => native.close(job, this.#handle), { connection: this }).finally(() => {
+        clearInterval(timer);
         abandoned.unregister(this);
         connections.delete(this.#number);
       });
+    }
     const question = native.embedding?.getStore();
-    const isOwnEmbedder = question !== undefined && embeddings.get(question) === this.#number;
+    const isOwnEmbedder = question !== undefined && embeddings.get(question)?.connection === this.#number;
     return isOwnEmbedder ? closingForEmbedder(this.#closing, question) : this.#closing;
+  }
+
+  /**
+   * An embedder can wait for close() through any other promise, which cannot be seen. So if one call of an embedder
+   * lasts a whole interval during close(), all calls that need an embedder fail.
+   */
+  #stopStuckEmbedders(): ReturnType<typeof setInterval> {
+    const running = () => [...embeddings.values()].filter((each) => each.connection === this.#number);
+    let earlier = running();
+    return setInterval(() => {
+      const now = running();
+      if (now.some((each) => earlier.includes(each))) {
+        this.embedders.clear();
+        for (const each of now) each.stop(new Error('close() has stopped waiting for the embedder'));
+      }
+      earlier = now;
+    }, STUCK_EMBEDDER_INTERVAL_MS);
   }
 
   /** The handle for new calls. They fail as soon as close() was called, before its thread has begun. */

@@ -85,6 +85,21 @@ test('a process can exit while rest() calls wait for an embedder', () => run(`
   process.on('exit', () => db.close());
   setImmediate(() => process.exit())`));
 
+const FAST_INTERVALS = 'const interval = setInterval; globalThis.setInterval = (call) => interval(call, 300);';
+
+for (const [name, closing] of [['close()', 'db.close()'], ['a function that closes', '(async () => { await db.close(); })()']]) {
+  test(`an embedder that awaits an earlier promise of ${name} is stopped`, () => run(`
+    ${FAST_INTERVALS}
+    let begin;
+    const closed = new Promise((resolve) => { begin = resolve; }).then(() => ${closing});
+    embed(() => { begin(); return closed; });
+    const writes = Array.from({ length: 20 }, () => words.upsert(points).then(() => 'written', String));
+    await closed;
+    const results = await Promise.all(writes);
+    assert.match(results.join(), /close.. has stopped waiting for the embedder/);
+    assert.ok(!results.includes('written'))`));
+}
+
 for (const [name, call, next] of [
   ['rest()', 'rest()', ''],
   ['a queue of rest() calls', 'Array.from({ length: 100 }, rest)', ''],
