@@ -191,6 +191,7 @@ struct GetAliases {
 };
 
 struct PointInput {
+    static constexpr size_t first_late = 4;
     // the id of the point
     payload::PointId id;
     // its vectors; missing: none
@@ -199,6 +200,8 @@ struct PointInput {
     std::string payload;
     // fail unless the point has this version; 0: it must not exist
     std::optional<uint64_t> if_version = std::nullopt;
+    // an upsert in Qdrant's API has no `vector`, so it must not erase a stored one
+    bool lacks_vector = false;
 };
 
 // Inserts points. Points with the same ids are replaced.

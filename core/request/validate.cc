@@ -6,6 +6,7 @@
 
 #include "core/base/limits.h"
 #include "core/base/utf8.h"
+#include "core/request/shard_keys.h"
 
 namespace grape::request {
 namespace {
@@ -82,6 +83,11 @@ Result<const RequestBlob*> find_blob(std::span<const RequestBlob> blobs, uint64_
 }
 
 }  // namespace
+
+Status erases_vector(const payload::PointId& stored) {
+    return Status::make_invalid("vector: is missing, which would erase that of point ",
+                                plain_id(stored).to_string(), "; to erase it, send {}");
+}
 
 size_t blob_element_bytes(BlobType type) {
     switch (type) {

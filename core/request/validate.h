@@ -46,6 +46,9 @@ base::Status finish_vectors(std::vector<NamedVector>& vectors, const FieldPath& 
 // Refuses duplicate points if one of them has `if_version`.
 base::Status check_if_versions(std::span<const PointInput> points, std::string_view field);
 
+// The error for a point with `lacks_vector` that has a stored vector.
+base::Status erases_vector(const payload::PointId& stored);
+
 // Size of an element of a blob; 0 for an unknown type.
 size_t blob_element_bytes(BlobType type);
 // Checks the blobs that the caller passed. Replaces a stride of 0 by the size of a row.

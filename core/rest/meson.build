@@ -3,5 +3,4 @@ rest_sources = files(
   'keyed_reply.cc', 'keyed_request.cc', 'metrics.cc', 'operation.cc', 'parameters.cc', 'prefetch_scores.cc',
   'qdrant_rules.cc', 'qdrant_settings.cc', 'rest.cc', 'result_form.cc', 'routes.cc', 'search_extras.cc', 'service.cc',
   'telemetry.cc', 'url.cc', 'wording.cc',
-  'missing_vectors.cc',
 )

@@ -11,7 +11,6 @@
 #include "core/rest/errors.h"
 #include "core/rest/key_routes.h"
 #include "core/rest/keyed_request.h"
-#include "core/rest/missing_vectors.h"
 #include "core/rest/parameters.h"
 #include "core/rest/qdrant_rules.h"
 #include "core/rest/qdrant_settings.h"
@@ -190,19 +189,16 @@ Outcome run_route(const Match& match, JsonValue body, const Execute& execute) {
     const Result<SearchExtras> wanted = SearchExtras::take_from(*call);
     if (!wanted.ok()) return decoding_error(wanted.status());
     const KeySelectors selectors = KeySelectors::take_from(*call);
-    MissingVectors missing(*call);
     Result<request::Request> request = decode(*call);
     if (!request.ok()) return decoding_error(request.status());
     if (std::optional<HttpReply> wrong = check_qdrant_rules(request->body))
         return *std::move(wrong);
-    missing.find_ids(request->body);
     read_as_qdrant(request->body);
     attach_settings(*call, request->body);
     const auto* batch = std::get_if<request::BatchUpdate>(&request->body);
     const size_t operations = batch == nullptr ? 0 : batch->operations.size();
     std::vector<SearchExtra> extras;
     const auto run = [&](request::Request&& each) -> Result<reply::Reply> {
-        GRAPE_TRY(missing.check(each.body, execute));
         if (std::holds_alternative<request::UpdateAliases>(each.body))
             return change_aliases(std::move(each), execute);
         if (!payload_selections(each.body).empty() && parameter(match.query, "wait") != "true")

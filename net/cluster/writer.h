@@ -18,6 +18,10 @@ namespace grape::net::cluster {
 // when the type grows.
 template <typename T>
 inline constexpr size_t kSizeInFormat0 = SIZE_MAX;
+// The number of members that a struct has up to the format 4. A request also works without the
+// later ones, so they are left out there without an error.
+template <typename T>
+inline constexpr size_t kSizeInFormat4 = SIZE_MAX;
 
 // Specialise this for classes, with the static functions write(Writer&, const T&) and
 // read(Reader&, T&). For enums, it has the constants `first` and `last`.
@@ -53,6 +57,7 @@ class Writer {
             base::append_varint(bytes, static_cast<uint64_t>(value));
         } else {
             size_t count = count_of(value);
+            if (format <= 4) count = std::min(count, kSizeInFormat4<T>);
             if constexpr (kSizeInFormat0<T> != SIZE_MAX) {
                 if (format == 0) count = drop_newer(value, count);
             }

@@ -1,6 +1,9 @@
 """Tests unusual requests of Qdrant's REST API, on a single server and on a cluster with several shards."""
 
+import concurrent.futures
 import itertools
+import os
+import random
 
 import pytest
 from cluster_support import Cluster
@@ -49,6 +52,33 @@ def test_a_missing_vector_erases_none(send):
     for points in ([{"id": 50}], [{"id": 50}, {"id": 1, "vector": {}}]):
         assert send("PUT", "points", {"points": points}).result["points"] == len(points)
     assert send("GET", "points/1").result["vector"] == {}
+
+
+def test_a_batch_is_refused_only_if_it_erases_a_vector_at_that_step(send):
+    steps = {"with": {"upsert": {"points": [{"id": 1, "vector": [1]}]}}, "lacking": {"upsert": {"points": [{"id": 1}]}},
+             "empty": {"upsert": {"points": [{"id": 1, "vector": {}}]}}, "delete": {"delete": {"points": [1]}}}
+    dice, has_vector = random.Random(os.environ["GRAPE_SEED"]), True
+    for _ in range(40):
+        names = dice.choices(list(steps), k=dice.randint(1, 3))
+        is_refused = ("with", "lacking") in itertools.pairwise(["with" if has_vector else "empty", *names])
+        reply = send("POST", "points/batch", {"operations": [steps[each] for each in names]})
+        assert reply.status == (400 if is_refused else 200), names
+        has_vector = has_vector if is_refused else names[-1] == "with"
+        found = send("POST", "points", {"ids": [1], "with_vector": True}).result
+        assert any(each["vector"] for each in found) == has_vector, names
+
+
+def test_a_missing_vector_erases_none_that_is_written_meanwhile(send):
+    with concurrent.futures.ThreadPoolExecutor(2) as pool:
+        for i in range(100, 160):
+            upserts = [{"points": [{"id": i, **more}]} for more in ({}, {"vector": [1]})]
+            assert list(pool.map(lambda body: send("PUT", "points", body).status, upserts))[1] == 200
+    assert send("POST", "points/count", {"filter": {"must_not": {"has_vector": ""}}}).result["count"] == 0
+
+
+def test_a_missing_vector_changes_no_shard(send):
+    assert send("PUT", "points", {"points": [{"id": i} for i in (*range(50, 60), 1)]}).status == 400
+    assert send("POST", "points/count", {}).result["count"] == len(IDS)
 
 
 def test_a_repeated_id_gives_one_point(send):

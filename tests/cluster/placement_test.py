@@ -123,6 +123,16 @@ def concurrent_moves_leave_one_copy_of_each_point(folder):
             assert cluster.any().count() == 4 and cluster.ids() == set(range(4))
 
 
+def a_move_erases_no_vector_by_mistake(folder):
+    with Cluster(folder, 1) as cluster:
+        cluster.create(placement=BY_YEAR)
+        for point, status in (({"id": 1, "vector": [1, 1]}, 400), ({"id": 2}, 200)):
+            first = point | {"payload": {"book": {"year": 0}}}
+            moved = {"id": point["id"], "payload": {"book": {"year": 35}}}
+            assert cluster[1].send("PUT", "/collections/c/points", {"points": [first]}).result
+            assert cluster[1].send("PUT", "/collections/c/points", {"points": [moved]}).status == status
+
+
 def centroids_spare_shards_and_keep_the_recall(folder):
     rng = random.Random(16)
     centres = [[rng.gauss(0, 1) for _ in range(DIM)] for _ in range(CLUMPS)]

@@ -59,6 +59,9 @@ ENUMS = {"Distance": "vector::Distance", "Datatype": "vector::Datatype",
          "Placement": "storage::Placement", "UpdateMode": "UpdateMode", "VectorIndex": "VectorIndex"}
 # Fields whose values are read into another member.
 INTO = {"Columns": "points"}
+# The last members of structs, with their comments. They are late, and no request has a field for them.
+INTERNAL = {"PointInput": [("bool lacks_vector = false",
+                            "an upsert in Qdrant's API has no `vector`, so it must not erase a stored one")]}
 
 
 def snake(name):
@@ -129,14 +132,17 @@ def members(message):
 def struct(schema, message):
     lines = [f"// {message.comment}"] if message.comment else []
     lines.append(f"struct {message.name} {{")
-    if late := [number for number, field in enumerate(members(message)) if "late" in field.attributes]:
-        lines.append(f"    static constexpr size_t first_late = {late[0]};")
+    internal = INTERNAL.get(message.name, [])
+    is_late = ["late" in field.attributes for field in members(message)] + [True] * len(internal)
+    if any(is_late):
+        lines.append(f"    static constexpr size_t first_late = {is_late.index(True)};")
     for field in members(message):
         kind = plain_type(schema, field)
         kind = f"std::optional<{kind}>" if is_optional(field) else kind
         if field.comment:
             lines.append(f"    // {field.comment}")
         lines.append(f"    {kind} {field.name}{initial_value(schema, field)};")
+    lines += [f"    // {comment}\n    {member};" for member, comment in internal]
     return "\n".join(lines + ["};"])
 
 

@@ -11,6 +11,7 @@
 #include "core/engine/write/payload_copies.h"
 #include "core/payload/payload_values.h"
 #include "core/query/row_filter.h"
+#include "core/request/validate.h"
 
 namespace grape::engine::write {
 
@@ -83,6 +84,7 @@ class PointWriter {
     Status change_payload(uint32_t row, const PayloadEdit& edit);
     Status upsert_one(const request::UpsertPoints& operation, size_t index, bool is_skipped);
     Result<bool> has_expired(uint32_t row);
+    bool has_any_vector(uint32_t row) const;
     void store_vector(uint32_t number, uint32_t row, const request::VectorInput& input);
     // Returns the rows of the selected points. Missing ids are an error if `must_exist` is true;
     // otherwise they are skipped.
@@ -123,12 +125,22 @@ Result<bool> PointWriter::has_expired(uint32_t row) {
         });
 }
 
+bool PointWriter::has_any_vector(uint32_t row) const {
+    for (uint32_t number = 0; number < shard_.collection->vectors(); ++number) {
+        if (!shard_.state->rows.location(row, number).none()) return true;
+    }
+    return false;
+}
+
 Status PointWriter::upsert_one(const request::UpsertPoints& operation, size_t index,
                                bool is_skipped) {
     const request::PointInput& point = operation.points[index];
     GRAPE_ASSIGN(std::optional<uint32_t> row, staged_.find_row(shard_, point.id));
     std::optional<uint32_t> visible = row;  // as reads see the point
-    if (row && (point.if_version || is_skipped || operation.mode != request::UpdateMode::upsert)) {
+    GRAPE_DCHECK(!point.lacks_vector || point.vectors.empty());
+    const bool erases = row && point.lacks_vector && has_any_vector(*row);
+    if (row && (erases || point.if_version || is_skipped ||
+                operation.mode != request::UpdateMode::upsert)) {
         GRAPE_ASSIGN(const bool is_gone, has_expired(*row));
         if (is_gone) visible.reset();
     }
@@ -138,6 +150,7 @@ Status PointWriter::upsert_one(const request::UpsertPoints& operation, size_t in
     }
     if (visible && (is_skipped || operation.mode == request::UpdateMode::insert_only)) return {};
     if (!visible && operation.mode == request::UpdateMode::update_only) return {};
+    if (visible && erases) return request::erases_vector(point.id);
     staged_.count_changed(1);
     const bool inserted = !row;
     if (inserted) {

@@ -65,15 +65,18 @@ Status read_vector_columns(const Json& value, const Place& place, std::vector<Po
 
 }  // namespace
 
+// Where unknown members are ignored, a misspelt `vector` looks like a missing one.
 Status read(const Json& value, const Place& place, std::vector<PointInput>& out, as::Points) {
     GRAPE_TRY(expect_kind(value, JsonKind::array, place.at));
     out.reserve(std::min(value.items().size(), limits::points_per_request_max));
-    GRAPE_TRY(for_each_item(value,
-                            {place.at, place.context, {.max = limits::points_per_request_max}},
-                            [&out](const Json& item, const Place& here) {
-                                return read_message(item, here.at, type_of<PointInput>(),
-                                                    here.context, &out.emplace_back());
-                            }));
+    GRAPE_TRY(for_each_item(
+        value, {place.at, place.context, {.max = limits::points_per_request_max}},
+        [&out](const Json& item, const Place& here) {
+            PointInput& point = out.emplace_back();
+            point.lacks_vector =
+                here.context.ignores_unknown && find_member(item, "vector") == nullptr;
+            return read_message(item, here.at, type_of<PointInput>(), here.context, &point);
+        }));
     return check_if_versions(out, place.at.text());
 }
 
@@ -97,6 +100,9 @@ Status read(const Json& value, const Place& place, std::vector<PointInput>& out,
     std::vector<payload::PointId> known;
     GRAPE_TRY(read(*ids, {FieldPath(place.at, "ids"), place.context}, known));
     out = points_with_ids(std::move(known));
+    if (place.context.ignores_unknown && find_member(value, "vectors") == nullptr) {
+        for (PointInput& point : out) point.lacks_vector = true;
+    }
     GRAPE_TRY(with("vectors", [&](const Json& column, const Place& here) {
         return read_vector_columns(column, here, out);
     }));

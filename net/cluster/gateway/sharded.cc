@@ -117,6 +117,12 @@ Sharded Sharded::near(const request::QueryPoints& search) const {
     return regions_ == nullptr ? *this : in_regions(regions_->needed_by(search));
 }
 
+Sharded Sharded::without_expired() const {
+    Sharded out = *this;
+    out.hides_expired_ = true;
+    return out;
+}
+
 Result<Sharded> Sharded::successors(size_t number) const {
     GRAPE_ASSIGN(Sharded out, open(context_, name_));
     if (out.catalogue_->find_shard(groups_[number]) == nullptr)
@@ -246,7 +252,8 @@ void Sharded::run_anywhere(std::vector<Errand>& errands, Level level, bool is_ch
 Sharded::Replies Sharded::send(const Parts& parts, Level level, bool is_check,
                                const request::SearchPart* part) const {
     const request::Request& client = context_.request;
-    const bool is_internal = client.is_internal || (!is_check && checks_whole_reads());
+    const bool is_internal =
+        client.is_internal || hides_expired_ || (!is_check && checks_whole_reads());
     const bool is_new = catalogue_->format != 0;
     std::vector<Errand> errands;
     for (const auto& [number, body] : parts) {
@@ -263,7 +270,8 @@ Sharded::Replies Sharded::send(const Parts& parts, Level level, bool is_check,
         if (!is_check && std::holds_alternative<request::QueryPoints>(body))
             ++context_.host.shard_searches();
         // This marks a read that prepares a write, and so also finds points that have expired.
-        if (catalogue_->format >= 4 && !engine::is_read(client) && engine::is_read(own))
+        if (catalogue_->format >= 4 && !hides_expired_ && !engine::is_read(client) &&
+            engine::is_read(own))
             own.room_bytes = 1;
         if (is_new && part != nullptr) own.part = std::make_shared<request::SearchPart>(*part);
     }

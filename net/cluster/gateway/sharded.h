@@ -20,6 +20,8 @@ class Sharded {
     // These two return the shards of the regions that a filter or one stage of a search needs.
     Sharded in_ranges_of(const request::FilterPtr& filter) const;
     Sharded near(const request::QueryPoints& search) const;
+    // Returns the same shards for reads that prepare a write, but must not find expired points.
+    Sharded without_expired() const;
     // Returns the shards that now have the slots of this one.
     base::Result<Sharded> successors(size_t number) const;
 
@@ -89,6 +91,7 @@ class Sharded {
     std::string name_;
     std::shared_ptr<const Regions> regions_;
     std::vector<GroupId> groups_;  // sorted by key and first slot; never empty
+    bool hides_expired_ = false;
 };
 
 // Returns the body of a reply of read<Reply>().

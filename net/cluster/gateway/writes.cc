@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "core/request/validate.h"
 #include "net/cluster/gateway/region_writes.h"
 
 namespace grape::net::cluster::gateway {
@@ -76,8 +77,59 @@ Status send_again(const Sharded& shards, size_t number, const request::RequestBo
     return send_parts(now, parts, sum);
 }
 
+Status check_upsert(const Sharded& shards, const request::UpsertPoints& upsert) {
+    if (upsert.mode == request::UpdateMode::insert_only) return {};
+    std::set<payload::PointId> ids;
+    for (const request::PointInput& each : upsert.points) {
+        ids.erase(each.id);  // the last entry of an id decides
+        if (each.lacks_vector) ids.insert(each.id);
+    }
+    std::map<size_t, query::HasId> by_shard;
+    for (const payload::PointId& id : ids) {
+        for (const size_t number : shards.shards_for(id)) by_shard[number].ids.push_back(id);
+    }
+    if (by_shard.empty()) return {};
+    Parts parts;
+    for (auto& [number, own] : by_shard) {
+        request::ScrollPoints scroll;
+        scroll.collection = shards.name();
+        scroll.limit = own.ids.size();
+        scroll.with_payload = {};
+        scroll.with_vectors.kind = request::WithVectors::Kind::all;
+        query::Filter filter = upsert.update_filter ? *upsert.update_filter : query::Filter();
+        filter.must.emplace_back(std::move(own));
+        scroll.filter = std::make_shared<query::Filter>(std::move(filter));
+        parts.emplace(number, std::move(scroll));
+    }
+    GRAPE_ASSIGN(Sharded::Replies replies,
+                 shards.without_expired().read<reply::ScrollReply>(parts));
+    for (host::ShardReply& each : replies) {
+        for (const reply::ReplyPoint& point : body_of<reply::ScrollReply>(each).points) {
+            if (point.vectors && !point.vectors->empty()) return request::erases_vector(point.id);
+        }
+    }
+    return {};
+}
+
+// A shard refuses its own part if that erases a vector by mistake. This read comes first where
+// other shards would still write or move points, or the client would not get the error.
+Status check_lacking_vectors(const Sharded& shards, const request::RequestBody& body) {
+    const bool shard_refuses =
+        shards.catalogue().format >= 5 && shards.context().consistency.write != Level::async;
+    if (const auto* upsert = std::get_if<request::UpsertPoints>(&body))
+        return shard_refuses && shards.count() == 1 ? Status() : check_upsert(shards, *upsert);
+    const auto* batch = std::get_if<request::BatchUpdate>(&body);
+    if (batch == nullptr || shard_refuses) return {};
+    for (const request::PointOperation& each : batch->operations) {
+        if (const auto* upsert = std::get_if<request::UpsertPoints>(&each))
+            GRAPE_TRY(check_upsert(shards, *upsert));
+    }
+    return {};
+}
+
 Status send_whole(const Sharded& shards, const request::RequestBody& body,
                   std::optional<reply::WriteReply>& sum) {
+    GRAPE_TRY(check_lacking_vectors(shards, body));
     if (shards.regions() != nullptr && depends_on_regions(body))
         return write_in_regions(shards, body, sum);
     GRAPE_ASSIGN(const Parts parts, split_body(shards, body));

@@ -55,6 +55,9 @@ GRAPE_SIZE_IN_FORMAT_0(request::UpdateCollection, 11);
 #undef GRAPE_SIZE_IN_FORMAT_0
 
 template <>
+inline constexpr size_t grape::net::cluster::kSizeInFormat4<grape::request::PointInput> = 4;
+
+template <>
 struct grape::net::cluster::Form<grape::vector::Datatype> {
     static constexpr auto first = vector::Datatype::f32, last = vector::Datatype::turbo16;
 

@@ -39,5 +39,13 @@ TEST(ShardCodec, reads_bounds_exactly) {
     EXPECT_TRUE(read.lt == range.lt && read.gt == range.gt && !read.lte && read.gte == range.gte);
 }
 
+TEST(ShardCodec, leaves_out_what_the_format_4_lacks) {
+    request::Request old = {request::UpsertPoints{"c", {{}}}, {}};
+    request::Request marked = old;
+    std::get<request::UpsertPoints>(marked.body).points[0].lacks_vector = true;
+    EXPECT_EQ(*encode_request(marked, 4), *encode_request(old));
+    EXPECT_NE(*encode_request(marked, 5), *encode_request(old));
+}
+
 }  // namespace
 }  // namespace grape::net::cluster::host
