@@ -94,7 +94,7 @@ class DatabaseImpl {
                                              bool batch) const;
     base::Result<reply::WriteReply> write_points(const std::vector<write::OperationRef>& operations,
                                                  bool batch, const request::WriteOptions& options,
-                                                 index::StopToken stop = {});
+                                                 index::StopToken stop = {}, uint64_t wall_ms = 0);
     base::Result<reply::WriteReply> write_catalogue(const request::RequestBody& body,
                                                     const request::WriteOptions& options,
                                                     index::StopToken stop = {});

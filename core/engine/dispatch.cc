@@ -154,8 +154,8 @@ Result<reply::ReplyBody> DatabaseImpl::dispatch(const request::Request& request,
         if constexpr (is_read(kKind)) {
             return read_current(request, stop);
         } else if constexpr (kKind == Kind::points) {
-            return wrap(
-                write_points(point_operations(request.body), kIsBatch, request.write, stop));
+            return wrap(write_points(point_operations(request.body), kIsBatch, request.write, stop,
+                                     request.wall_ms));
         } else if constexpr (kKind == Kind::maintenance) {
             GRAPE_TRY(maintain(body, stop));
             return reply::ReplyBody(reply::WriteReply{

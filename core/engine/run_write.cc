@@ -153,7 +153,7 @@ Result<DatabaseImpl::CheckedPoints> DatabaseImpl::check_points(
 
 Result<reply::WriteReply> DatabaseImpl::write_points(
     const std::vector<write::OperationRef>& operations, bool batch,
-    const request::WriteOptions& options, index::StopToken stop) {
+    const request::WriteOptions& options, index::StopToken stop, uint64_t wall_ms) {
     // The snapshot is released before the commit: the commit may wait for garbage collection, which
     // cannot delete anything that a snapshot still uses.
     const Result<CheckedPoints> checked = check_points(operations, batch);
@@ -163,6 +163,7 @@ Result<reply::WriteReply> DatabaseImpl::write_points(
     uint64_t points = 0;
     std::map<size_t, uint64_t> filter_reads;  // by operation
     change.apply = [&](commit::StagedCommit& staged) -> Status {
+        staged.set_time(wall_ms);
         for (size_t i = 0; i < operations.size(); ++i) {
             GRAPE_TRY(write::apply_operation(staged, operations[i], write::operation_path(batch, i),
                                              checked->collections[i].get()));

@@ -61,6 +61,8 @@ struct Request {
     bool counts_indexes = false;  // `room_bytes` is for the entries of payload indexes, too
     // For the reads with which a replica applies an entry, which must not fail. It is never sent.
     bool ignores_memory_limit = false;
+    // The time by which points have expired for a write. Without it, a replica lets none expire.
+    uint64_t wall_ms = 0;
 };
 
 }  // namespace grape::request

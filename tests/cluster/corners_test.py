@@ -152,3 +152,16 @@ def test_expired_points_are_hidden_at_once(send):
     assert send("POST", "points/payload", {"payload": {"until": "2001-01-01"}, "points": [*IDS[1:]]}).result
     assert send("POST", "points/count", {}).result["count"] == 1
     assert [each["id"] for each in send("POST", "points/query", {"query": [1]}).result["points"]] == [0]
+
+
+def test_writes_do_not_see_expired_points(send):
+    assert send("PATCH", "", {"ttl_field": "until"}).result
+    assert send("POST", "points/payload", {"payload": {"until": "2001-01-01"}, "points": [*IDS[1:]]}).result
+    assert send("POST", "points/payload/clear", {"filter": {}}).result["points"] == 1
+    for point, members, count in (({"id": 1, "vector": [1]}, {"update_mode": "update_only"}, 0),
+                                  ({"id": 2, "vector": [1]}, {"update_mode": "insert_only"}, 1),
+                                  ({"id": 3, "vector": [1], "if_version": 0}, {}, 1),
+                                  ({"id": 4, "vector": [1]}, {"update_filter": {"must": {"has_id": [0]}}}, 1),
+                                  ({"id": 5}, {}, 1)):
+        assert send("PUT", "points", {"points": [point], **members}).result["points"] == count
+    assert [each["id"] for each in send("POST", "points/scroll", {}).result["points"]] == [0, 2, 3, 4, 5]

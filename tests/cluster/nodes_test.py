@@ -248,6 +248,21 @@ def replicas_on_a_dead_node_are_replaced(folder):
         cluster.check_agreement()
 
 
+def a_replica_that_applies_a_write_after_the_expiry_agrees(folder):
+    with Cluster(folder) as cluster:
+        cluster.create(ttl_field="expires", shard_number=1, replication_factor=3)
+        cluster.kill(3)
+        wait_until(lambda: cluster[1].send("POST", "/collections/c/points/count", {}).status == 200)
+        soon = datetime.datetime.now(datetime.timezone.utc) + datetime.timedelta(seconds=2)
+        points = [{"id": 1, "vector": [1, 1], "payload": {"expires": soon.isoformat()}}]
+        assert cluster[1].send("PUT", "/collections/c/points", {"points": points}).result
+        kept = cluster[1].send("POST", "/collections/c/points/payload/clear", {"filter": {}}).result["points"]
+        wait_until(lambda: datetime.datetime.now(datetime.timezone.utc) > soon)
+        cluster.start(3)
+        cluster.check_agreement()
+        assert cluster[3].count() == kept
+
+
 def wrong_starts_are_refused(folder):
     def error_of(directory, *options, token=TOKEN):
         command = [program(), os.path.join(folder, directory), "--port", "0", "--grpc-port", "0", *options]

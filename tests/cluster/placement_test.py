@@ -133,6 +133,21 @@ def a_move_erases_no_vector_by_mistake(folder):
             assert cluster[1].send("PUT", "/collections/c/points", {"points": [moved]}).status == status
 
 
+def expired_points_in_other_regions_stop_no_write(folder):
+    def send(method, path, body):
+        return cluster[1].send(method, f"/collections/c/{path}", body).result
+
+    with Cluster(folder, 1) as cluster:
+        cluster.create(placement=BY_YEAR, ttl_field="until")
+        expired, later = {"book": {"year": 0}, "until": "2001-01-01"}, {"book": {"year": 35}}
+        assert send("PUT", "points", {"points": [{"id": i, "vector": [1, 1], "payload": expired} for i in range(4)]})
+        assert send("POST", "points/payload", {"payload": later, "filter": {}})["points"] == 0
+        for i, (own, mode) in enumerate((({}, "insert_only"), ({"if_version": 0}, "upsert"), ({}, "update_only"))):
+            point = {"id": i, "vector": [1, 1], "payload": later, **own}
+            assert send("PUT", "points", {"points": [point], "update_mode": mode})
+        assert cluster.ids() == {0, 1}
+
+
 def centroids_spare_shards_and_keep_the_recall(folder):
     rng = random.Random(16)
     centres = [[rng.gauss(0, 1) for _ in range(DIM)] for _ in range(CLUMPS)]

@@ -46,6 +46,8 @@ class StagedCommit {
     // The time by which points have expired. A transaction fixes it, because it applies writes
     // twice.
     void set_time(uint64_t wall_ms) { wall_ms_ = wall_ms; }
+    // Replicas have different clocks, but must agree.
+    bool has_time() const { return wall_ms_ != 0 || !services_.is_replica; }
     int64_t time_us() const {
         return static_cast<int64_t>(wall_ms_ != 0 ? wall_ms_ : services_.clock->wall_ms()) * 1000;
     }

@@ -111,10 +111,9 @@ void PointWriter::store_vector(uint32_t number, uint32_t row, const request::Vec
                            staged_.put_vector(shard_, number, row, size_bytes));
 }
 
-// Replicas have different clocks, but must agree.
 Result<bool> PointWriter::has_expired(uint32_t row) {
     const snapshot::Collection::Field* const field = shard_.collection->ttl_field();
-    if (field == nullptr || staged_.services().is_replica) return false;
+    if (field == nullptr || !staged_.has_time()) return false;
     GRAPE_TRY(staged_.write_drafts(shard_));
     GRAPE_ASSIGN(const std::string stored, staged_.source(shard_).payload(row));
     const auto now_us = staged_.time_us();
@@ -256,7 +255,7 @@ Result<std::vector<uint32_t>> PointWriter::rows_of(const request::PointSelection
 Result<std::vector<uint32_t>> PointWriter::rows_to_edit(const request::PointSelection& selection,
                                                         bool must_exist) {
     const snapshot::Collection::Field* const ttl = shard_.collection->ttl_field();
-    if (selection.filter == nullptr || ttl == nullptr || staged_.services().is_replica)
+    if (selection.filter == nullptr || ttl == nullptr || !staged_.has_time())
         return rows_of(selection, must_exist);
     query::DatetimeRange past;
     past.lte = staged_.time_us();

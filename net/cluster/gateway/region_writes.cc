@@ -55,6 +55,8 @@ class RegionWriter {
     }
     Status look_for(const std::vector<PointId>& ids);
     uint32_t any_region_of(const PointId& id) const;
+    // Returns the points that exist in another region than their target.
+    Result<std::set<PointId>> find_moving(const Targets& targets) const;
     Result<Targets> choose_targets(const request::UpsertPoints& upsert, bool has_condition) const;
     // Returns the shards for a write that cannot move the point to the `wanted` region.
     Result<std::vector<size_t>> shards_with(const PointId& id, Regions::Region wanted) const;
@@ -110,6 +112,23 @@ Result<std::vector<size_t>> RegionWriter::shards_with(const PointId& id,
     return out;
 }
 
+// For a condition, an expired copy does not exist.
+Result<std::set<PointId>> RegionWriter::find_moving(const Targets& targets) const {
+    std::vector<PointId> ids;
+    for (const auto& [id, target] : targets) {
+        const Versions& versions = found_.at(id);
+        if (versions.size() != versions.count(target)) ids.push_back(id);
+    }
+    std::set<PointId> out;
+    if (ids.empty()) return out;
+    GRAPE_ASSIGN(const std::vector<Copies> copies,
+                 find_copies(shards_->without_expired(), {"", ids, {}, {}}));
+    for (size_t i = 0; i < ids.size(); ++i) {
+        if (!copies[i].empty()) out.insert(ids[i]);
+    }
+    return out;
+}
+
 // The last entry of an id decides. A condition can only be checked in the shard that has the point.
 Result<RegionWriter::Targets> RegionWriter::choose_targets(const request::UpsertPoints& upsert,
                                                            bool has_condition) const {
@@ -121,10 +140,12 @@ Result<RegionWriter::Targets> RegionWriter::choose_targets(const request::Upsert
             return cannot_move(&each.id, "a write with a condition");
         if (region) entry->second = *region;
     }
+    if (!has_condition) return out;
+    GRAPE_ASSIGN(const std::set<PointId> moving, find_moving(out));
     for (const request::PointInput& each : upsert.points) {
         const Versions& versions = found_.at(each.id);
         const auto target = out.find(each.id);
-        if (target == out.end() || versions.size() == versions.count(target->second)) continue;
+        if (target == out.end() || !moving.contains(each.id)) continue;
         if (each.if_version == 0) {
             return Status::make_conflict("if_version: point ", each.id.to_string(), " has version ",
                                          versions.begin()->second, ", not 0");
@@ -286,7 +307,7 @@ Status RegionWriter::write_by_filter(const request::RequestBody& body,
             counts.emplace(number, request::CountPoints{some.name(), filter});
         }
     }
-    GRAPE_ASSIGN(Sharded::Replies replies, some.read<reply::CountReply>(counts));
+    GRAPE_ASSIGN(Sharded::Replies replies, some.without_expired().read<reply::CountReply>(counts));
     for (host::ShardReply& each : replies) {
         if (body_of<reply::CountReply>(each).count != 0) return cannot_move(nullptr, "this write");
     }

@@ -238,7 +238,8 @@ Result<raft::Data> ShardData::run(const raft::Entry& entry) {
                .is_internal = true,
                .splits = request.splits,
                .room_bytes = request.room_bytes,
-               .counts_indexes = request.counts_indexes};
+               .counts_indexes = request.counts_indexes,
+               .wall_ms = request.wall_ms};
     Result<reply::Reply> reply = write(*entry.command, request);
     if (!reply.ok() && !is_refusal(reply.status().code())) return reply.status();
     GRAPE_ASSIGN(const uint64_t commit, database->last_commit());
