@@ -12,8 +12,8 @@ namespace {
 
 struct Candidate {
     Hit hit;
-    float relevance = 0;  // similarity to the example of the search
-    float nearest_pick = -kInfinity;
+    double relevance = 0;  // similarity to the example of the search
+    double nearest_pick = -kInfinity;
     bool picked = false;
 };
 
@@ -32,12 +32,12 @@ Result<std::vector<Example>> examples_of(const ShardSource& shard, const VectorF
 // first: the nearest. There must be one.
 Candidate& next_pick(std::vector<Candidate>& candidates, float diversity, bool is_first) {
     Candidate* best = nullptr;
-    float highest = 0;
+    double highest = 0;
     for (Candidate& each : candidates) {
         if (each.picked) continue;
-        const float value = is_first
-                                ? each.relevance
-                                : (1 - diversity) * each.relevance - diversity * each.nearest_pick;
+        const double value = is_first ? each.relevance
+                                      : index::round_similarity((1 - diversity) * each.relevance -
+                                                                diversity * each.nearest_pick);
         if (best != nullptr && !(value > highest)) continue;
         best = &each;
         highest = value;
@@ -60,7 +60,7 @@ Status diversify(const ShardSource& shard, const ByDiversity& order, uint64_t li
     }
     ranking.hits.clear();
     const size_t wanted = static_cast<size_t>(std::min<uint64_t>(limit, candidates.size()));
-    std::vector<float> similarities(candidates.size());
+    std::vector<double> similarities(candidates.size());
     while (ranking.hits.size() < wanted) {
         Candidate& best = next_pick(candidates, order.diversity, ranking.hits.empty());
         best.picked = true;

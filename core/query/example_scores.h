@@ -8,25 +8,27 @@
 #include <span>
 #include <vector>
 
+#include "core/vector/distance.h"
+
 namespace grape::query {
 
 // The other members tell how an index can find the best rows (example_search.h).
 struct ExampleScore {
-    std::function<float(std::span<const float> similarities)> of;
+    std::function<float(std::span<const double> similarities)> of;
     // If not empty, the score is the sum of the similarities times these.
     std::vector<double> weights = {};
     // A row that is at most this similar to each of the first `leaders` examples has at most the
     // score ceiling(similarity).
     size_t leaders = 0;
-    std::function<float(float similarity)> ceiling = {};
+    std::function<float(double similarity)> ceiling = {};
     // The highest score, if many rows can have it.
     std::optional<float> best = std::nullopt;
 
-    float operator()(std::span<const float> similarities) const { return of(similarities); }
+    float operator()(std::span<const double> similarities) const { return of(similarities); }
 };
 
-// The similarity to the only example.
-ExampleScore nearest_score();
+// The negative key of the similarity to the only example; see index::key_of_similarity().
+ExampleScore nearest_score(vector::Distance distance);
 // The first `positive` examples are positive, the others negative. A row's score depends on the
 // example that it is most similar to, or on the sum of its similarities.
 ExampleScore best_score(size_t positive);

@@ -88,14 +88,8 @@ bool ExampleSearch::uses_index() const {
 }
 
 base::Result<std::vector<std::vector<Hit>>> ExampleSearch::find_lists() const {
+    if (!is_multi()) return run_nearest(space_, searches_);
     std::vector<std::vector<Hit>> lists;
-    if (!is_multi()) {
-        GRAPE_ASSIGN(lists, run_nearest(space_, searches_));
-        for (std::vector<Hit>& list : lists) {
-            for (Hit& hit : list) hit.score = similarity_of_score(hit.score, order_.field.distance);
-        }
-        return lists;
-    }
     for (const Nearest& search : searches_) {
         GRAPE_ASSIGN(std::optional<std::vector<Hit>> list, run_multi(space_, search));
         if (!list) return std::vector<std::vector<Hit>>();
@@ -109,11 +103,11 @@ base::Result<std::optional<std::vector<Hit>>> ExampleSearch::run(const Rank& ran
         GRAPE_ASSIGN(const std::vector<std::vector<Hit>> lists, find_lists());
         if (lists.empty()) break;
         std::vector<uint32_t> rows;
-        float last = -kInfinity;  // no other row is more similar to an example
+        double last = -kInfinity;  // no other row is more similar to an example
         for (const std::vector<Hit>& list : lists) {
             for (const Hit& hit : list) rows.push_back(hit.row);
             if (list.empty() || list.size() < searches_.front().limit) continue;
-            last = std::max(last, list.back().score);
+            last = std::max(last, similarity_of_score(list.back().score, order_.field.distance));
         }
         std::ranges::sort(rows);
         rows.erase(std::unique(rows.begin(), rows.end()), rows.end());
@@ -123,7 +117,7 @@ base::Result<std::optional<std::vector<Hit>>> ExampleSearch::run(const Rank& ran
                                  ? hits.back().score
                                  : stage_.score_threshold.value_or(-kInfinity);
         // The similarity from a search may be rounded differently.
-        if (order_.score.ceiling(last - std::fabs(last) * 0x1p-18F) <= needed) {
+        if (order_.score.ceiling(last - std::fabs(last) * 0x1p-18) <= needed) {
             return std::optional(std::move(hits));
         }
         for (Nearest& search : searches_) search.limit *= 4;

@@ -28,7 +28,7 @@ class ExampleSearch {
 
   private:
     bool is_multi() const { return order_.field.shape.kind == vector::VectorKind::multi; }
-    // Their scores are similarities. Returns no list if a search has given up.
+    // Returns no list if a search has given up.
     base::Result<std::vector<std::vector<Hit>>> find_lists() const;
 
     const SearchSpace& space_;

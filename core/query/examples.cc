@@ -22,13 +22,13 @@ size_t query_bytes(const VectorField& field) {
     return field.shape.dim * vector::query_element_bytes(field.shape.datatype);
 }
 
-float squared_distance(const float* a, std::span<const float> b) {
+double squared_distance(const float* a, std::span<const float> b) {
     double sum = 0;
     for (size_t i = 0; i < b.size(); ++i) {
         const double difference = double{a[i]} - double{b[i]};
         sum += difference * difference;
     }
-    return static_cast<float>(sum);
+    return sum;
 }
 
 }  // namespace
@@ -62,7 +62,7 @@ Result<std::optional<Example>> example_of_row(const ShardSource& shard, const Ve
     return std::optional(std::move(out));
 }
 
-float Examples::compare_dense(const Example& example, base::Bytes stored) {
+double Examples::compare_dense(const Example& example, base::Bytes stored) {
     if (examples_.size() == 1 || field_.distance != Distance::euclid ||
         field_.shape.datatype == vector::Datatype::u8) {
         return max_sim_.similarity(example.elements, stored);
@@ -70,21 +70,21 @@ float Examples::compare_dense(const Example& example, base::Bytes stored) {
     // Scores of several examples are subtracted from each other. The square of a rounded distance
     // would be too inaccurate for that.
     decoded_.resize(field_.shape.dim);
-    float sum = 0;
+    double sum = 0;
     for (size_t at = 0; at < example.elements.size(); at += query_bytes(field_)) {
         if (at != 0 && stop_.is_requested()) break;
         const auto* const token = reinterpret_cast<const float*>(&example.elements[at]);
-        float least = std::numeric_limits<float>::infinity();
+        double least = std::numeric_limits<double>::infinity();
         for (size_t from = 0; from < stored.size(); from += field_.shape.dense_bytes()) {
             vector::decode(&stored[from], field_.shape.datatype, decoded_);
             least = std::min(least, squared_distance(token, decoded_));
         }
-        sum -= least;
+        sum = index::round_similarity(sum - index::round_similarity(least));
     }
     return sum;
 }
 
-Result<bool> Examples::compare(uint32_t row, std::span<float> out) {
+Result<bool> Examples::compare(uint32_t row, std::span<double> out) {
     GRAPE_ASSIGN(const index::VectorBlock block, shard_.vector(field_.number, row));
     if (block.vectors == nullptr) return false;
     const base::Bytes stored = block.at(block.first);

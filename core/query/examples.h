@@ -51,11 +51,11 @@ class Examples {
 
     // Stores in out[i] how similar the row's vector is to example i. Returns false if the row has
     // no vector.
-    base::Result<bool> compare(uint32_t row, std::span<float> out);
+    base::Result<bool> compare(uint32_t row, std::span<double> out);
 
   private:
     // The result is undefined once `stop_` has asked to stop.
-    float compare_dense(const Example& example, base::Bytes stored);
+    double compare_dense(const Example& example, base::Bytes stored);
 
     const ShardSource& shard_;
     const VectorField field_;
@@ -66,7 +66,6 @@ class Examples {
     std::vector<float> decoded_;
 };
 
-using index::score_of_similarity;
 using index::similarity_of_score;
 
 }  // namespace grape::query

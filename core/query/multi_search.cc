@@ -63,7 +63,11 @@ base::Result<std::optional<std::vector<Hit>>> run_multi(const SearchSpace& space
     const uint32_t effort = effort_of(space, query).effort;
     if (effort == 0) return hits;
     index::TopK top(static_cast<size_t>(query.limit), space.shard);
-    if (query.score_threshold) top.limit_bound(std::nextafter(-*query.score_threshold, -kInfinity));
+    const vector::Distance distance = space.shape.distance;
+    if (query.score_threshold) {
+        top.limit_bound(
+            std::nextafter(index::key_of_score(*query.score_threshold, distance), -kInfinity));
+    }
     const auto find = [&space](const index::partition::Estimate& entry) {
         return space.place_of(entry.item, true);
     };
@@ -76,7 +80,7 @@ base::Result<std::optional<std::vector<Hit>>> run_multi(const SearchSpace& space
     }
     if (!is_complete.ok() || !*is_complete) return hits;
     GRAPE_TRY(score_uncovered(space, query, top));
-    return std::optional(take_hits(top));
+    return std::optional(take_hits(top, distance));
 }
 
 }  // namespace grape::query

@@ -7,8 +7,7 @@
 
 namespace grape::query {
 
-// In these functions, the `vector` of the query has all its tokens, and scores are similarities
-// (index/max_sim.h).
+// In these functions, the `vector` of the query has all its tokens.
 
 // The recall that the effort of this query aims at. Missing if all rows get exact scores.
 std::optional<float> multi_recall(const SearchSpace& space, const Nearest& query);

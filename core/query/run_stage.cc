@@ -164,7 +164,7 @@ Result<std::vector<Hit>> Runner::rank(const VectorField& field, std::span<const 
     index::TopK top(static_cast<size_t>(std::min<uint64_t>(limit, source_.shard.live())),
                     source_.shard);
     if (bound != -kInfinity) top.limit_bound(std::nextafter(-bound, -kInfinity));
-    std::vector<float> similarities(examples.size());
+    std::vector<double> similarities(examples.size());
     const index::StopToken stop = source_.shard.stop();
     GRAPE_TRY(for_each_row([&](uint32_t row) -> Status {
         // Once all results have the best score, only a lower id can replace one.
@@ -194,23 +194,19 @@ Result<Ranking> Runner::nearest(const ByDistance& order, uint64_t limit) const {
         if (found) return Ranking{std::move(*found), false};
     }
     if (lower && stage_.score_threshold.value_or(1) <= 0) return Ranking{{}, lower};
-    const float bound = stage_.score_threshold
-                            ? similarity_of_score(*stage_.score_threshold, distance)
-                            : -kInfinity;
-    std::optional<std::vector<Hit>> hits;
     if (candidates_ == nullptr && order.field.shape.kind == VectorKind::multi) {
         const DenseSearch search{stage_, order, limit};
-        Nearest plan = search.plan();
-        if (plan.score_threshold) plan.score_threshold = bound;
-        GRAPE_ASSIGN(hits, run_multi(source_.space(order.field.number), plan));
-        if (hits) hits = search.finish(*std::move(hits)).hits;
+        GRAPE_ASSIGN(std::optional<std::vector<Hit>> found,
+                     run_multi(source_.space(order.field.number), search.plan()));
+        if (found) return search.finish(*std::move(found));
     }
-    if (!hits) {
-        GRAPE_ASSIGN(hits, rank(order.field, std::span(&order.example, 1), nearest_score(), limit,
-                                bound, true));
-    }
-    for (Hit& hit : *hits) hit.score = score_of_similarity(hit.score, distance);
-    return Ranking{*std::move(hits), lower};
+    const float bound = stage_.score_threshold
+                            ? -index::key_of_score(*stage_.score_threshold, distance)
+                            : -kInfinity;
+    GRAPE_ASSIGN(std::vector<Hit> hits, rank(order.field, std::span(&order.example, 1),
+                                             nearest_score(distance), limit, bound, true));
+    for (Hit& hit : hits) hit.score = index::score_of_key(-hit.score + 0.0F, distance);
+    return Ranking{std::move(hits), lower};
 }
 
 Result<StageResult> Runner::operator()(const ByDistance& order) const {

@@ -190,6 +190,42 @@ def test_extreme_euclidean_distances_differ(scale, count):
         np.testing.assert_allclose([hit.score for hit in points.search(vectors[7], 3)], np.sort(distances)[:3], 1e-6)
 
 
+@pytest.mark.parametrize("exponent", [-100, -77, 20, 66, 100])
+def test_euclidean_results_do_not_depend_on_the_scale(exponent):
+    """A power of two changes no digit, so ordinary vectors are the oracle."""
+    def results(scale):
+        def ask(operation, **members):
+            return db.request({operation: {"collection_name": "c", **members}})
+
+        def search(query, using="one", limit=20, **members):
+            return ask("query_points", query=query, using=using, limit=limit, **members)["points"]
+
+        scaled = (vectors * scale).tolist()
+        with grapedb.open(":memory:") as db:
+            one = {"size": 4, "distance": "Euclid"}
+            many = one | {"multivector_config": {"comparator": "max_sim"}}
+            ask("create_collection", vectors={"one": one, "many": many})
+            ask("upsert_points", points=[{"id": i, "vector": {"one": each[0], "many": each}}
+                                         for i, each in enumerate(scaled)])
+            by_distance = [search(scaled[0][:2], "many"), search(1, "many", score_threshold=3 * scale),
+                           search(2, prefetch={"limit": 30}),
+                           search(3, prefetch={"limit": 30}, score_threshold=2 * scale),
+                           search({"nearest": 4, "mmr": {"candidates_limit": 30}}),
+                           ask("search_matrix_pairs", using="one", sample=len(scaled), limit=1)["pairs"]]
+            best = search({"recommend": {"positive": [5], "negative": [6], "strategy": "best_score"}}, limit=99)
+            ranks = search({"discover": {"target": 7, "context": [{"positive": 5, "negative": 6}]}}, limit=99)
+        return ([[(hit.get("id"), hit.get("b")) for hit in each] for each in by_distance],
+                [hit["score"] / scale for each in by_distance for hit in each],
+                {hit["id"] for hit in ranks if hit["score"] >= 1},
+                {hit["id"] for hit in best if hit["score"] > 0})
+
+    vectors = np.random.default_rng(int(os.environ["GRAPE_SEED"])).standard_normal((40, 3, 4), np.float32).astype(float)
+    found, wanted = results(2.0 ** exponent), results(1.0)
+    assert (found[0], found[2]) == (wanted[0], wanted[2])
+    np.testing.assert_allclose(found[1], wanted[1], 1e-5)
+    assert found[3] == wanted[3] or exponent == 100  # these scores are too small for floats
+
+
 def test_a_phrase_finds_its_own_text_in_an_index_of_prefixes():
     with grapedb.open(":memory:") as db:
         points = db.create_collection("c", dim=1)

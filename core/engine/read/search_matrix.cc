@@ -45,15 +45,15 @@ Status add_nearest(const ShardReader& reader, const query::VectorField& field, u
     std::vector<query::Hit> hits;
     for (const uint32_t other : rows) {
         if (other == row) continue;
-        float similarity = 0;
+        double similarity = 0;
         GRAPE_ASSIGN(const bool related, compared.compare(other, std::span(&similarity, 1)));
-        if (related) hits.push_back({other, similarity});
+        if (related) hits.push_back({other, -index::key_of_similarity(similarity, field.distance)});
     }
     query::sort_hits(hits, reader.shard());
     if (hits.size() > limit) hits.resize(static_cast<size_t>(limit));
     for (const query::Hit& hit : hits) {
         out.pairs.push_back({reader.shard().id(row), reader.shard().id(hit.row),
-                             query::score_of_similarity(hit.score, field.distance)});
+                             index::score_of_key(-hit.score, field.distance)});
     }
     return {};
 }

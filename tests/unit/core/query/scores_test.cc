@@ -70,15 +70,15 @@ TEST(Fusion, survives_infinite_scores) {
 }
 
 TEST(ExampleScores, follow_their_definitions) {
-    const std::vector<float> similar{3, 1, -1};
-    EXPECT_EQ(nearest_score()(similar), 3);
+    const std::vector<double> similar{3, 1, -1};
+    EXPECT_EQ(nearest_score(vector::Distance::dot)(similar), 3);
     EXPECT_EQ(best_score(1)(similar), 0.5F * (3.0F / 4 + 1));
     EXPECT_EQ(best_score(0)(similar), -0.5F * (3.0F / 4 + 1));
     EXPECT_EQ(sum_scores(2, 1)(similar), 3 + 1 + 1);
     EXPECT_EQ(discover_score(1)(similar), 1 + 0.5F * (3.0F / 4 + 1));
-    const std::vector<float> wrong{0, 1};
+    const std::vector<double> wrong{0, 1};
     EXPECT_NEAR(context_score()(wrong), -0.5F, 1e-6);
-    const std::vector<float> right{1, 0};
+    const std::vector<double> right{1, 0};
     EXPECT_EQ(context_score()(right), 0);
     // Confidence 2 - 1: 0.5 * 3 + 1^2 * 10 * (1 - -1).
     EXPECT_EQ(feedback_score({2, 1}, 0.5F, 2, 10)(similar), 21.5F);
