@@ -84,7 +84,11 @@ class DatabaseImpl {
     base::Result<reply::ReplyBody> transact(const request::Request& request, index::StopToken stop);
     base::Result<reply::ReplyBody> read_in(transaction::Transaction& transaction,
                                            const request::RequestBody& body, index::StopToken stop);
-    base::Result<reply::WriteReply> commit_transaction(const request::Request& request);
+    base::Result<reply::WriteReply> commit_transaction(const request::Request& request,
+                                                       index::StopToken stop);
+    base::Result<reply::WriteReply> commit_taken(transaction::Transaction& transaction,
+                                                 const request::WriteOptions& options,
+                                                 index::StopToken stop);
     // The collections of the operations, and estimates of the bytes that they write.
     struct CheckedPoints {
         std::vector<std::shared_ptr<const snapshot::Collection>> collections;
@@ -128,7 +132,8 @@ class DatabaseImpl {
     // For a write that cannot be applied. If an earlier write had the same idempotency key, returns
     // the reply to that write, otherwise `refused`.
     base::Result<reply::WriteReply> repeat_or_refuse(const base::Status& refused,
-                                                     const request::WriteOptions& options);
+                                                     const request::WriteOptions& options,
+                                                     index::StopToken stop);
     // An in-memory database counts everything it holds towards the memory budget: it cannot flush,
     // so only deletions free memory.
     bool counts_all() const { return options_.memory_bytes_max != 0 && options_.path.empty(); }

@@ -141,7 +141,8 @@ CallKind call_kind(const request::Request& request) {
 Result<reply::ReplyBody> DatabaseImpl::run_if_allowed(const request::Request& request,
                                                       index::StopToken stop) {
     const Status allowed = strict::check_request(services_, rate_limits_, request);
-    return allowed.ok() ? dispatch(request, stop) : wrap(repeat_or_refuse(allowed, request.write));
+    return allowed.ok() ? dispatch(request, stop)
+                        : wrap(repeat_or_refuse(allowed, request.write, stop));
 }
 
 // An operation of the schema that has no function here does not compile.

@@ -105,8 +105,7 @@ Result<reply::WriteReply> DatabaseImpl::commit(commit::Change& change,
     // Catalogue changes must not wait here: the background thread creates payload indexes itself,
     // and would wait for its own flush.
     if (room.ok() && points) room = background_->admit(bytes.vectors, change.stop);
-    if (room.code() == base::Code::cancelled) return room;
-    if (!room.ok()) return repeat_or_refuse(room, options);
+    if (!room.ok()) return repeat_or_refuse(room, options, change.stop);
     const Admitted admitted(*background_, bytes.vectors);
     GRAPE_TRY(commit_queue_->run(change));
     if (durability == request::Durability::group) {
@@ -126,9 +125,12 @@ Result<reply::WriteReply> DatabaseImpl::commit(commit::Change& change,
 }
 
 Result<reply::WriteReply> DatabaseImpl::repeat_or_refuse(const Status& refused,
-                                                         const request::WriteOptions& options) {
+                                                         const request::WriteOptions& options,
+                                                         index::StopToken stop) {
+    if (refused.code() == base::Code::cancelled) return refused;
     if (options.idempotency_key.empty() || services_.is_read_only()) return refused;
     commit::Change change;  // the commit queue looks up the key first
+    change.stop = stop;
     change.apply = [&](commit::StagedCommit&) { return refused; };
     return commit(change, options);
 }
@@ -157,7 +159,7 @@ Result<reply::WriteReply> DatabaseImpl::write_points(
     // The snapshot is released before the commit: the commit may wait for garbage collection, which
     // cannot delete anything that a snapshot still uses.
     const Result<CheckedPoints> checked = check_points(operations, batch);
-    if (!checked.ok()) return repeat_or_refuse(checked.status(), options);
+    if (!checked.ok()) return repeat_or_refuse(checked.status(), options, stop);
     commit::Change change;
     change.stop = stop;
     uint64_t points = 0;

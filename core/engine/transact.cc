@@ -21,7 +21,7 @@ Result<reply::ReplyBody> DatabaseImpl::transact(const request::Request& request,
         return reply::ReplyBody(reply_of(*begun));
     }
     if (std::holds_alternative<request::CommitTransaction>(request.body)) {
-        GRAPE_ASSIGN(const reply::WriteReply committed, commit_transaction(request));
+        GRAPE_ASSIGN(const reply::WriteReply committed, commit_transaction(request, stop));
         return reply::ReplyBody(committed);
     }
     if (std::holds_alternative<request::RollbackTransaction>(request.body)) {
@@ -54,7 +54,7 @@ Result<reply::ReplyBody> DatabaseImpl::read_in(transaction::Transaction& transac
                                                const request::RequestBody& body,
                                                index::StopToken stop) {
     GRAPE_TRY(transaction.note_read(body));
-    GRAPE_ASSIGN(const snapshot::Snapshot* snapshot, transaction.read_snapshot());
+    GRAPE_ASSIGN(const snapshot::Snapshot* snapshot, transaction.read_snapshot(stop));
     read::ReadView view(*snapshot, stop);
     view.hides_expired = true;
     view.wall_ms = transaction.first_read_ms();
@@ -67,31 +67,41 @@ Result<reply::ReplyBody> DatabaseImpl::read_in(transaction::Transaction& transac
 
 // If the idempotency key was used before, returns the commit that used it, even if the transaction
 // no longer exists. So a client that lost the reply to a commit can learn its result.
-Result<reply::WriteReply> DatabaseImpl::commit_transaction(const request::Request& request) {
+Result<reply::WriteReply> DatabaseImpl::commit_transaction(const request::Request& request,
+                                                           index::StopToken stop) {
     const auto taken =
         transactions_->finish(request.transaction, "was already committed or rejected");
     if (taken.status().code() == base::Code::busy) return taken.status();
-    if (!taken.ok()) return repeat_or_refuse(taken.status(), request.write);
-    transaction::Transaction& transaction = **taken;
+    if (!taken.ok()) return repeat_or_refuse(taken.status(), request.write, stop);
+    Result<reply::WriteReply> reply = commit_taken(**taken, request.write, stop);
+    // A call that is stopped must have changed nothing, so that the caller can repeat it.
+    if (reply.status().code() == base::Code::cancelled) transactions_->reopen(*taken);
+    return reply;
+}
+
+Result<reply::WriteReply> DatabaseImpl::commit_taken(transaction::Transaction& transaction,
+                                                     const request::WriteOptions& options,
+                                                     index::StopToken stop) {
     if (transaction.operations() == 0) {
         // A transaction without writes cannot conflict, and needs no commit. The reply contains the
         // commit of its snapshot.
         const Status nothing = Status::make_not_found("the transaction has no writes");
-        const Result<reply::WriteReply> earlier = repeat_or_refuse(nothing, request.write);
+        const Result<reply::WriteReply> earlier = repeat_or_refuse(nothing, options, stop);
         if (earlier.status().code() != base::Code::not_found) return earlier;
         reply::WriteReply reply;
         reply.commit = transaction.snapshot().commit();
         return reply;
     }
     transaction.finish_reading();
-    const Result<uint64_t> checked = transaction.check();
-    if (!checked.ok()) return repeat_or_refuse(checked.status(), request.write);
+    const Result<uint64_t> checked = transaction.check(stop);
+    if (!checked.ok()) return repeat_or_refuse(checked.status(), options, stop);
     commit::Change change;
+    change.stop = stop;
     change.apply = [&](commit::StagedCommit& staged) -> Status {
         GRAPE_TRY(transaction.check_rest(staged, *checked));
         return transaction.replay(staged);
     };
-    return commit(change, request.write, transaction.written_bytes(counts_all()));
+    return commit(change, options, transaction.written_bytes(counts_all()));
 }
 
 }  // namespace grape::engine

@@ -118,6 +118,24 @@ def test_a_transaction_continues_without_its_stopped_write(both):
     assert db.collection("c").count(grapedb.Field("a") == 1) == 1
 
 
+def test_a_stopped_commit_changes_nothing_and_can_be_repeated(both):
+    db, handle = both
+    dice, points = random.Random(os.environ["GRAPE_SEED"]), db.collection("c")
+    for value, timeout_ms in enumerate([2, *(int(2 ** dice.uniform(1, 9)) for _ in range(4))], 1):
+        with db.transaction() as transaction:
+            transaction.collection("c").set_payload({}, {"a": value, "text": "x" * 300})
+            status = Stop(timeout_ms=timeout_ms).send(handle, {"commit_transaction": {},
+                                                               "transaction": transaction._open_id()})
+            assert status == CANCELLED or (status == 0 and value != 1)
+            assert points.count(grapedb.Field("a") == value) == (COUNT if status == 0 else 0)
+            if status == 0:
+                transaction._is_open = False
+            else:
+                assert transaction.collection("c").count(grapedb.Field("a") == value) == COUNT
+        assert points.count(grapedb.Field("a") == value) == COUNT
+    assert db.verify()["problems"] == []
+
+
 @contextlib.contextmanager
 def during_build(db, action):
     thread = threading.Thread(target=lambda: wait_until(lambda: linked(db)) and action())

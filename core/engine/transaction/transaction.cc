@@ -93,14 +93,16 @@ Status Transaction::apply(commit::StagedCommit& staged, const std::vector<Buffer
     return {};
 }
 
-Status Transaction::rebuild() {
+Status Transaction::rebuild(index::StopToken stop) {
     if (staged_ != nullptr) return {};
     read_snapshot_.reset();
     auto staged = std::make_unique<commit::StagedCommit>(services_, snapshot_->state(), nullptr,
                                                          snapshot_->commit() + 1, false);
     staged->set_time(first_read_ms());
     staged->make_private(4 * services_.sizes.transaction_bytes_max);
+    staged->set_stop(stop);
     GRAPE_TRY(apply(*staged, operations_, false));
+    staged->set_stop({});
     staged_ = std::move(staged);
     return {};
 }
@@ -128,7 +130,7 @@ Status Transaction::write(const std::vector<write::OperationRef>& operations, bo
         return Status::make_limit("transaction: its operations are too large (maximum ",
                                   services_.sizes.transaction_bytes_max, " bytes)");
     }
-    GRAPE_TRY(rebuild());
+    GRAPE_TRY(rebuild(stop));
     read_snapshot_.reset();
     const size_t wanted = operations_.size() + taken.size();
     if (wanted > operations_.capacity()) {
@@ -158,9 +160,9 @@ Status Transaction::write(const std::vector<write::OperationRef>& operations, bo
 
 // --- reads ---
 
-Result<const snapshot::Snapshot*> Transaction::read_snapshot() {
+Result<const snapshot::Snapshot*> Transaction::read_snapshot(index::StopToken stop) {
     if (operations_.empty()) return snapshot_.get();
-    GRAPE_TRY(rebuild());
+    GRAPE_TRY(rebuild(stop));
     // As in write(), a failure leaves `staged_` null.
     std::unique_ptr<commit::StagedCommit> staged = std::move(staged_);
     for (auto& [key, shard] : staged->shards()) GRAPE_TRY(staged->prepare_reads(shard, nullptr));
@@ -278,12 +280,12 @@ Status Transaction::roll_back_to(const std::string& name) {
 
 // --- commit ---
 
-Result<uint64_t> Transaction::check() const {
+Result<uint64_t> Transaction::check(index::StopToken stop) const {
     const std::shared_ptr<const snapshot::Snapshot> now = services_.snapshots.current();
     GRAPE_TRY(check_names(reads_, now->state()));
     GRAPE_ASSIGN(const CommitList commits, ring_.between(snapshot_->commit(), now->commit()));
-    GRAPE_TRY(
-        check_commits(reads_, commits, {services_, snapshot_->state()}, {services_, now->state()}));
+    GRAPE_TRY(check_commits(reads_, commits, {services_, snapshot_->state()},
+                            {services_, now->state()}, stop));
     return now->commit();
 }
 

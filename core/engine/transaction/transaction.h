@@ -52,7 +52,7 @@ class Transaction {
                        index::StopToken stop = {});
     // The snapshot with the transaction's own writes. Valid until the next call that changes the
     // transaction.
-    base::Result<const snapshot::Snapshot*> read_snapshot();
+    base::Result<const snapshot::Snapshot*> read_snapshot(index::StopToken stop = {});
     // Adds what a request is about to read to the read set. Fails if the request is not allowed in
     // a transaction.
     base::Status note_read(const request::RequestBody& body);
@@ -68,7 +68,7 @@ class Transaction {
     // check() runs on the caller's thread. It looks for conflicts with all commits published so far
     // and returns the number of the last one. check_rest() then checks the commits after `checked`,
     // and replay() applies the operations; both run on the leader of the commit queue.
-    base::Result<uint64_t> check() const;
+    base::Result<uint64_t> check(index::StopToken stop = {}) const;
     base::Status check_rest(commit::StagedCommit& staged, uint64_t checked) const;
     base::Status replay(commit::StagedCommit& staged) const;
     write::WrittenBytes written_bytes(bool counts_payloads) const;
@@ -92,7 +92,7 @@ class Transaction {
     void note_write(const Buffered& buffered);
     base::Status apply(commit::StagedCommit& staged, const std::vector<Buffered>& operations,
                        bool batch);
-    base::Status rebuild();
+    base::Status rebuild(index::StopToken stop);
     base::Status note_query(const request::QueryPoints& query);
     template <typename Search>
     base::Status note_examples(const Search& search,

@@ -83,7 +83,7 @@ Result<std::unique_ptr<snapshot::ShardSnapshot>> open_points(const DatabaseView&
 }
 
 Status check_ranges(const ReadSet::CollectionReads& reads, const ChangedIds& changed,
-                    const DatabaseView& snapshot, const DatabaseView& now) {
+                    const DatabaseView& snapshot, const DatabaseView& now, index::StopToken stop) {
     if (changed.empty() || reads.ranges.empty()) return {};
     GRAPE_ASSIGN(const auto before, open_points(snapshot, reads.collection->name()));
     GRAPE_ASSIGN(const auto after, open_points(now, reads.collection->name()));
@@ -91,6 +91,7 @@ Status check_ranges(const ReadSet::CollectionReads& reads, const ChangedIds& cha
     Matcher match_after(*after, reads.ranges);
     for (const auto& [id, commit] : changed) {
         for (size_t i = 0; i < reads.ranges.size(); ++i) {
+            GRAPE_TRY(stop.check());
             const RangeRead& range = reads.ranges[i];
             if (!range.holds(id)) continue;
             if (range.filter == nullptr) {
@@ -141,11 +142,11 @@ Status check_names(const ReadSet& reads, const snapshot::DatabaseState& now) {
 }
 
 Status check_commits(const ReadSet& reads, const CommitList& commits, const DatabaseView& snapshot,
-                     const DatabaseView& now) {
+                     const DatabaseView& now, index::StopToken stop) {
     if (commits.empty()) return {};
     for (const auto& [number, of_collection] : reads.collections()) {
         GRAPE_ASSIGN(const ChangedIds changed, changed_ids(number, of_collection, commits));
-        GRAPE_TRY(check_ranges(of_collection, changed, snapshot, now));
+        GRAPE_TRY(check_ranges(of_collection, changed, snapshot, now, stop));
     }
     return {};
 }

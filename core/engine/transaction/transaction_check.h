@@ -25,6 +25,7 @@ base::Status check_names(const ReadSet& reads, const snapshot::DatabaseState& no
 // transaction read. Returns Code::retry if a commit changed more points than are remembered. A
 // range has a conflict if a changed point matches its filter in the transaction's snapshot or now.
 base::Status check_commits(const ReadSet& reads, const CommitList& commits,
-                           const DatabaseView& snapshot, const DatabaseView& now);
+                           const DatabaseView& snapshot, const DatabaseView& now,
+                           index::StopToken stop = {});
 
 }  // namespace grape::engine::transaction

@@ -95,6 +95,14 @@ Result<std::shared_ptr<Transaction>> TransactionTable::finish(uint64_t id, const
     return out;
 }
 
+void TransactionTable::reopen(std::shared_ptr<Transaction> transaction) {
+    const MutexLock lock(mutex_);
+    Entry& entry = open_[transaction->id()];
+    GRAPE_DCHECK(entry.transaction == nullptr);
+    entry.transaction = std::move(transaction);
+    find_next_deadline();
+}
+
 void TransactionTable::note_end(uint64_t id, Ended ended) {
     ended_[id] = std::move(ended);
     ended_ids_.push_back(id);

@@ -51,6 +51,8 @@ class TransactionTable {
     // ended, for the error message of later requests.
     base::Result<std::shared_ptr<Transaction>> finish(uint64_t id, const char* how)
         GRAPE_EXCLUDES(mutex_);
+    // Undoes finish(), for a commit that was stopped.
+    void reopen(std::shared_ptr<Transaction> transaction) GRAPE_EXCLUDES(mutex_);
     // Rolls back transactions whose timeout is over and which no thread is using.
     void expire(uint64_t now_us) GRAPE_EXCLUDES(mutex_);
     ConflictRing& ring() { return ring_; }
