@@ -133,7 +133,7 @@ class SubmittedRequest final : public base::ThreadPool::Task {
 
     Status run_decoded(grape_buffer* out) {
         shared::Stopper stopper(session_, &is_cancelled_);
-        TextVectors texts{&models_};
+        TextVectors texts{&models_, &stopper};
         GRAPE_TRY(
             texts.fill(decoded_->request.body, *session_.database(), decoded_->memory).status());
         GRAPE_ASSIGN(const reply::Reply reply,

@@ -18,8 +18,14 @@ uint64_t bytes_of(const embed::Vector& vector) {
 
 }  // namespace
 
+embed::CheckStop TextVectors::check_stop_for(const request::RequestBody& body) {
+    if (stopper == nullptr) return [] { return Status(); };
+    if (request::is_read(request::kind_of(body))) stopper->stop_at_closing();
+    return [this] { return stopped = stopper->check(); };
+}
+
 Status TextVectors::compute(request::RequestBody& body) {
-    GRAPE_ASSIGN(vectors, embed::Documents(body).embed(*models));
+    GRAPE_ASSIGN(vectors, embed::Documents(body).embed(*models, check_stop_for(body)));
     return {};
 }
 
@@ -27,20 +33,23 @@ Result<bool> TextVectors::fill(request::RequestBody& body, const engine::Databas
                                base::MemoryHold& memory) {
     embed::Documents documents(body);
     if (documents.empty()) return true;
+    const embed::CheckStop check_stop = check_stop_for(body);
     if (vectors.empty()) {
         if (models == nullptr) {
             are_missing = true;
             return false;
         }
-        GRAPE_ASSIGN(vectors, documents.embed(*models));
+        GRAPE_ASSIGN(vectors, documents.embed(*models, check_stop));
         uint64_t bytes = 0;
         for (const embed::Vector& each : vectors) bytes += bytes_of(each);
         GRAPE_TRY(memory.grow(bytes, "vectors of texts"));
     }
-    GRAPE_TRY(
-        documents.replace(vectors, [&](const std::string& collection, const std::string& vector) {
+    GRAPE_TRY(documents.replace(
+        vectors,
+        [&](const std::string& collection, const std::string& vector) {
             return database.has_first_tokens(collection, vector);
-        }));
+        },
+        check_stop));
     return true;
 }
 

@@ -14,9 +14,12 @@
 namespace grape::capi {
 
 struct TextVectors {
-    const embed::Models* models = nullptr;  // null in another process than that of the caller
+    // Both are null in another process than that of the caller.
+    const embed::Models* models = nullptr;
+    shared::Stopper* stopper = nullptr;
     std::vector<embed::Vector> vectors = {};
     bool are_missing = false;
+    base::Status stopped = {};  // why the work on the texts has ended early
 
     // Computes the vectors of the request's texts.
     base::Status compute(request::RequestBody& body);
@@ -28,6 +31,9 @@ struct TextVectors {
     void arguments(shared::Writer& out) const;
     void arguments(shared::Reader& in);
     void results(auto& wire) { wire.number(are_missing); }
+
+  private:
+    embed::CheckStop check_stop_for(const request::RequestBody& body);
 };
 
 // Runs a call whose request can contain texts. The call has a member `texts`, and a function
@@ -39,11 +45,17 @@ base::Status run_with_texts(shared::Session& session, const embed::Models& model
     shared::Stopper stopper(session, cancelled);
     TextVectors& texts = operation.call.texts;
     texts.models = &models;
-    GRAPE_TRY(session.run(operation, stopper));
+    texts.stopper = &stopper;
+    // REST makes a response of the error.
+    const auto run = [&] {
+        const base::Status status = session.run(operation, stopper);
+        return texts.stopped.ok() ? status : texts.stopped;
+    };
+    GRAPE_TRY(run());
     if (!texts.are_missing) return {};
     texts.are_missing = false;
     GRAPE_ASSIGN(const bool is_ready, operation.call.compute_vectors());
-    return is_ready ? session.run(operation, stopper) : base::Status();
+    return is_ready ? run() : texts.stopped;
 }
 
 }  // namespace grape::capi

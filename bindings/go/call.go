@@ -168,7 +168,7 @@ func (m *message) run(ctx context.Context, db *Database) error {
 	if err := db.takeThread(ctx); err != nil {
 		return err
 	}
-	// An embedder cannot be stopped. A search need not wait for it, unless it uses the caller's vectors.
+	// An embedder may ignore a stop. A search need not wait for it, unless it uses the caller's vectors.
 	if m.isSearch && len(m.blobs) == 0 && db.hasEmbedder.Load() {
 		go func() {
 			m.requestUntilDone(ctx, db)

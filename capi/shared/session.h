@@ -35,6 +35,7 @@ class Session {
     // Ends running reads, so that close() does not wait for them, and accepts no more operations of
     // other processes. Returns at once. Other calls may still be running.
     void stop_reads();
+    bool stops_reads() const { return stops_reads_; }
     base::Status close();
 
   private:

@@ -2,6 +2,9 @@
 
 #include <utility>
 
+#include "capi/shared/session.h"
+#include "core/base/nomem.h"
+
 namespace grape::capi::shared {
 
 using base::Status;
@@ -11,7 +14,7 @@ namespace {
 constexpr uint64_t kPollEveryUs = 50'000;
 
 constinit thread_local grape_stop* thread_token = nullptr;
-constinit thread_local const Stopper* innermost_stopper = nullptr;
+constinit thread_local Stopper* innermost_stopper = nullptr;
 
 }  // namespace
 
@@ -29,6 +32,11 @@ bool Stopper::is_inside(const Session& session) {
     const Stopper* each = innermost_stopper;
     while (each != nullptr && &each->session_ != &session) each = each->outer_;
     return each != nullptr;
+}
+
+bool Stopper::is_innermost_stopped() {
+    return innermost_stopper != nullptr &&
+           !base::catch_nomem([] { return innermost_stopper->check(); }).ok();
 }
 
 bool Stopper::is_cancelled() const {
@@ -52,6 +60,8 @@ Status Stopper::check_time() {
 }
 
 Status Stopper::check() {
+    if (reason_.ok() && stops_at_closing_ && session_.stops_reads())
+        reason_ = Status::make_closed("the database is being closed");
     if (reason_.ok())
         reason_ = is_cancelled() ? Status::make_cancelled("the call was cancelled") : check_time();
     return reason_.ok() ? Status() : reason_;
@@ -65,4 +75,8 @@ grape_stop* grape_set_stop(grape_stop* stop) noexcept {
 
 void grape_request_stop(grape_stop* stop) noexcept {
     if (stop != nullptr) __atomic_store_n(&stop->requested, 1, __ATOMIC_RELAXED);
+}
+
+int32_t grape_is_stopped(void) noexcept {
+    return grape::capi::shared::Stopper::is_innermost_stopped() ? 1 : 0;
 }

@@ -22,7 +22,11 @@ class Stopper final : public index::Interrupt {
 
     // Whether this thread is inside a call of the session, and so in one of its callbacks.
     static bool is_inside(const Session& session);
+    // Whether the innermost call of this thread is stopped.
+    static bool is_innermost_stopped();
 
+    // For a read with texts. The engine, which ends reads at closing, does not have it yet.
+    void stop_at_closing() { stops_at_closing_ = true; }
     bool can_stop() const { return token_ != nullptr || cancelled_ != nullptr; }
     base::Status check() override;
 
@@ -31,10 +35,11 @@ class Stopper final : public index::Interrupt {
     base::Status check_time();
 
     const Session& session_;
-    const Stopper* const outer_;
+    Stopper* const outer_;
     const grape_stop* const token_;
     const std::atomic<bool>* const cancelled_;
     uint64_t begin_us_ = 0, polled_us_ = 0;
+    bool stops_at_closing_ = false;
     base::Status reason_;
 };
 

@@ -69,6 +69,7 @@ class Bm25Embedder final : public Embedder {
         std::vector<Vector> out;
         out.reserve(texts.texts.size());
         for (const std::string_view text : texts.texts) {
+            GRAPE_TRY(texts.check_stop());
             Bm25Encoder::Vector made =
                 texts.role == Role::query ? encoder.query(text) : encoder.document(text);
             out.push_back(request::SparseData{std::move(made.indices), std::move(made.values)});

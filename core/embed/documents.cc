@@ -114,16 +114,19 @@ void Documents::add(std::variant<request::VectorInput*, request::Example*> place
     uses_.push_back({place, &batch, found->second, target});
 }
 
-Result<std::vector<Vector>> Documents::embed(const Embedder* embedder, const Batch& batch) {
+Result<std::vector<Vector>> Documents::embed(const Embedder* embedder, const Batch& batch,
+                                             const CheckStop& check_stop) {
     const Document& first = *batch.documents.front();
     if (embedder == nullptr) {
         return Status::make_invalid(first.field, ".model: no embedder is registered for '",
                                     first.model, "'");
     }
-    Texts texts{first.model, batch.role, first.options, {}};
+    Texts texts{first.model, batch.role, first.options, {}, check_stop};
     texts.texts.reserve(batch.documents.size());
     for (const Document* each : batch.documents) texts.texts.push_back(each->text);
+    GRAPE_TRY(check_stop());
     Result<std::vector<Vector>> vectors = embedder->embed(texts);
+    GRAPE_TRY(check_stop());  // a stopped embedder may return any error
     if (!vectors.ok()) return vectors.status().with_context(describe(first));
     if (vectors->size() != batch.documents.size()) {
         return Status::make_invalid(describe(first), " returned ", vectors->size(), " vectors for ",
@@ -132,11 +135,12 @@ Result<std::vector<Vector>> Documents::embed(const Embedder* embedder, const Bat
     return vectors;
 }
 
-Result<std::vector<Vector>> Documents::embed(const Models& models) const {
+Result<std::vector<Vector>> Documents::embed(const Models& models,
+                                             const CheckStop& check_stop) const {
     std::vector<Vector> out(vectors_);
     for (const auto& [key, batch] : batches_) {
         GRAPE_ASSIGN(std::vector<Vector> vectors,
-                     embed(models.find(batch.documents.front()->model).get(), batch));
+                     embed(models.find(batch.documents.front()->model).get(), batch, check_stop));
         for (size_t i = 0; i < vectors.size(); ++i) {
             out[batch.vectors.at(batch.documents[i]->text)] = std::move(vectors[i]);
         }
@@ -145,7 +149,7 @@ Result<std::vector<Vector>> Documents::embed(const Models& models) const {
 }
 
 Status Documents::replace(const std::vector<Vector>& vectors,
-                          const HasFirstTokens& has_first_tokens) {
+                          const HasFirstTokens& has_first_tokens, const CheckStop& check_stop) {
     if (vectors.size() != vectors_) {
         return Status::make_invalid("request: ", vectors.size(), " vectors for ", vectors_,
                                     " texts");
@@ -166,7 +170,8 @@ Status Documents::replace(const std::vector<Vector>& vectors,
             GRAPE_ASSIGN(known->second, has_first_tokens(use.target.first, use.target.second));
         }
         if (!known->second || old_vectors.contains(use.vector)) continue;
-        GRAPE_ASSIGN(std::vector<Vector> old, embed(make_bm25_embedder(1).get(), *use.batch));
+        GRAPE_ASSIGN(std::vector<Vector> old,
+                     embed(make_bm25_embedder(1).get(), *use.batch, check_stop));
         for (size_t i = 0; i < old.size(); ++i)
             old_vectors[use.batch->vectors.at(use.batch->documents[i]->text)] = std::move(old[i]);
     }

@@ -23,14 +23,15 @@ class Documents {
     bool empty() const { return uses_.empty(); }
     // Computes the vectors. Equal texts are computed once, and each model is called once for the
     // points and once for the searches, unless they have different options.
-    base::Result<std::vector<Vector>> embed(const Models& models) const;
+    base::Result<std::vector<Vector>> embed(const Models& models,
+                                            const CheckStop& check_stop) const;
     // Replaces the texts by the vectors that embed() has returned, perhaps in another process.
     // Texts for `bm25` are computed again if their vector has version 1 of tokens, which that
     // process cannot know.
     using HasFirstTokens =
         std::function<base::Result<bool>(const std::string& collection, const std::string& vector)>;
-    base::Status replace(const std::vector<Vector>& vectors,
-                         const HasFirstTokens& has_first_tokens);
+    base::Status replace(const std::vector<Vector>& vectors, const HasFirstTokens& has_first_tokens,
+                         const CheckStop& check_stop);
 
   private:
     struct Batch {
@@ -50,7 +51,8 @@ class Documents {
 
     void add(std::variant<request::VectorInput*, request::Example*> place,
              const request::Document& document, Role role, Target target);
-    static base::Result<std::vector<Vector>> embed(const Embedder* embedder, const Batch& batch);
+    static base::Result<std::vector<Vector>> embed(const Embedder* embedder, const Batch& batch,
+                                                   const CheckStop& check_stop);
 
     std::map<std::string, Batch> batches_;  // by role, model and options
     std::vector<Use> uses_;

@@ -3,6 +3,7 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <string>
 #include <string_view>
 #include <variant>
@@ -19,12 +20,16 @@ enum class Role : uint8_t { document, query };
 
 using Vector = std::variant<request::VectorData, request::SparseData>;
 
+// Returns an error once the request is stopped. Only the thread of the request may call it.
+using CheckStop = std::function<base::Status()>;
+
 // The texts of one call. All are different, and each is followed by a zero byte.
 struct Texts {
     const std::string& model;
     Role role;
     const base::JsonValue& options;  // an object
     std::vector<std::string_view> texts;
+    CheckStop check_stop = [] { return base::Status(); };
 };
 
 class Embedder {

@@ -9,15 +9,18 @@ import os
 import random
 import signal
 import threading
+import time
 
 import grapedb
 import numpy as np
 import pytest
+from grapedb import embedders
 from guest_test import wait_until
 from host_test import LIBRARY
 
 CANCELLED, SHARED, COUNT = -16, 16, 20_000
 POLL = c.CFUNCTYPE(c.c_int32, c.c_void_p)
+EMBED = c.CFUNCTYPE(c.c_int32, *[c.c_void_p] * 4)
 grape = c.CDLL(str(LIBRARY))
 SLOW_READ = {"search_matrix_pairs": {"collection_name": "c", "sample": 10_000, "limit": 3}}
 
@@ -134,6 +137,63 @@ def test_a_stopped_commit_changes_nothing_and_can_be_repeated(both):
                 assert transaction.collection("c").count(grapedb.Field("a") == value) == COUNT
         assert points.count(grapedb.Field("a") == value) == COUNT
     assert db.verify()["problems"] == []
+
+
+@pytest.mark.parametrize("is_rest", [False, True])
+def test_an_embedder_learns_of_a_stop_and_is_the_last_one(both, is_rest):
+    @EMBED
+    def embed(_, __, vectors, ___):
+        seen.append(grape.grape_is_stopped())
+        grape.grape_request_stop(c.byref(stop))
+        seen.append(grape.grape_is_stopped())
+        grape.grape_vectors_allocate(c.c_void_p(vectors), 64)
+        return 0
+
+    db, handle = both
+    seen, stop = [], Stop()
+    assert grape.grape_register_embedder(handle, b"m", embed, None, None, None) == 0
+    points = [{"id": COUNT + i, "vector": {"text": "a", "model": "m", "options": {"batch": i}}} for i in range(2)]
+    body = json.dumps({"points": points}).encode()
+    status = (stop.call(grape.grape_rest, handle, b"PUT", b"/collections/c/points", None, body, c.c_size_t(len(body)),
+                        (c.c_int * 1)(), (c.c_size_t * 3)()) if is_rest
+              else stop.send(handle, {"upsert_points": {"collection_name": "c", "points": points}}))
+    assert (status, seen, grape.grape_is_stopped()) == (CANCELLED, [0, 1], 0) and db.collection("c").count() == COUNT
+
+
+def until_stopped(started):
+    def embed(_):
+        started.set()
+        wait_until(embedders.check_stop)
+    return embed
+
+
+def test_closing_stops_the_embedder_of_a_search():
+    with grapedb.open(":memory:") as db, concurrent.futures.ThreadPoolExecutor() as pool:
+        db.register_embedder("m", until_stopped(started := threading.Event()))
+        search = pool.submit(db.create_collection("c", dim=1).search, {"text": "a", "model": "m"})
+        assert started.wait(100)
+        db.close()
+        assert isinstance(search.exception(), grapedb.ClosedError)
+
+
+def test_cancelling_a_task_ends_the_pauses_of_a_provider(monkeypatch):
+    def post(*_):
+        started.set()
+        return 429, {"Retry-After": "30"}, b""
+
+    async def main():
+        async with grapedb.AsyncDatabase(":memory:") as db:
+            db.register_embedder("m", embedders.Service("http://localhost/v1", "m"))
+            points = await db.create_collection("c", dim=1)
+            write = asyncio.ensure_future(points.upsert([1], [{"text": "a", "model": "m"}]))
+            assert await asyncio.to_thread(started.wait, 100)
+            write.cancel()
+            await asyncio.wait([write])
+
+    started, begin = threading.Event(), time.monotonic()
+    monkeypatch.setattr("grapedb._service._post", post)
+    asyncio.run(main())
+    assert time.monotonic() - begin < 25
 
 
 @contextlib.contextmanager

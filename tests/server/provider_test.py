@@ -1,10 +1,12 @@
 """Tests a server that lets a provider compute the vectors of texts."""
 
+import json
 import os
+import socket
 import sys
 from unittest import mock
 
-from server_support import ROOT, Server
+from server_support import ROOT, Server, read_to_end
 
 sys.path.append(os.path.join(ROOT, "tests", "support"))
 from providers import KEY, MODEL, PROVIDERS, Provider
@@ -40,6 +42,19 @@ def a_proxy_gets_no_requests_for_this_machine(folder):
         with mock.patch.dict(os.environ, http_proxy=proxy.url, no_proxy=""), start(folder, provider) as server:
             assert upsert(server, ["a"]).result
         assert (provider.statuses, proxy.statuses) == ([200], [])
+
+
+def a_search_whose_client_has_left_does_not_wait_for_the_provider(folder):
+    with socket.create_server(("127.0.0.1", 0)) as silent:
+        provider = mock.Mock(url=f"http://127.0.0.1:{silent.getsockname()[1]}/v1")
+        provider.name = "openai"
+        with start(folder, provider, embedder__timeout_sec=600) as server:
+            client = server.client()
+            client.request("POST", "/collections/c/points/query", json.dumps({"query": {"text": "a", "model": MODEL}}))
+            with silent.accept()[0] as waiting:
+                client.close()
+                waiting.settimeout(30)
+                assert read_to_end(waiting).startswith(b"POST /v1/embeddings")
 
 
 def failures_change_nothing_and_do_not_show_the_key(folder):

@@ -69,6 +69,9 @@ def make_stop() -> object:
 def call_with_stop(stop: object, function: Callable[[], _R], /) -> _R:
     """Calls `function` with the token set for this thread. Not for the main thread, which has one for Ctrl-C."""
 
+def is_stopped() -> bool:
+    """Whether the call that this thread works for is stopped."""
+
 def request_stop(stop: object, /) -> None:
     """Stops the running and later calls that use the token, and does not wait for them."""
 

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import http.client
 import json
+import math
 import re
 import time
 import urllib.error
@@ -15,8 +16,16 @@ from typing import Any
 import numpy as np
 import numpy.typing as npt
 
+from . import _native
 from ._requests import numbers
-from .errors import InvalidError, IoError
+from .errors import CancelledError, InvalidError, IoError
+
+
+def check_stop() -> None:
+    """Raises CancelledError if the call that needs the vectors was cancelled, or is a search in a database that
+    is being closed. A slow embedder should call this between its steps, on the thread that it was called on."""
+    if _native.is_stopped():
+        raise CancelledError("the call was stopped")
 
 
 class Service:
@@ -117,6 +126,7 @@ class Service:
     def _send(self, body: bytes) -> tuple[int, bytes]:
         """Returns the status and the answer after success, and if the server refuses these texts."""
         for attempt in range(self._retries + 1):
+            check_stop()
             pause = min(0.5 * 2 ** attempt, 30.0)
             try:
                 status, headers, answer = _post(urllib.request.Request(self._url, body, self._headers), self._timeout)
@@ -131,7 +141,7 @@ class Service:
                     break
                 pause = _retry_after(headers.get("Retry-After"), pause)
             if attempt < self._retries:
-                time.sleep(pause)
+                _pause(pause)
         raise IoError(f"{self._name}: {_hide(self._key, problem)[:1000]}")
 
     def _request(self, texts: list[str], are_queries: bool) -> dict[str, Any]:
@@ -151,6 +161,13 @@ class Service:
         if vectors.ndim != 2 or len(vectors) != count:
             raise IoError(f"{self._name}: the answer does not contain {count} vectors of the same length")
         return vectors
+
+
+def _pause(seconds: float) -> None:
+    steps = math.ceil(seconds / 0.05)
+    for _ in range(steps):
+        time.sleep(seconds / steps)
+        check_stop()
 
 
 class _NoRedirects(urllib.request.HTTPRedirectHandler):

@@ -22,7 +22,7 @@ from ._frames import need
 from ._providers import (azure as azure, gemini as gemini, hugging_face as hugging_face, nvidia as nvidia,
                          ollama as ollama, openai as openai, prefixes_of)
 from ._requests import matrix
-from ._service import Service as Service
+from ._service import Service as Service, check_stop as check_stop
 from ._types import Vectors
 from .errors import InvalidError
 

@@ -124,6 +124,10 @@ grape_status embed(void* ctx, const grape_texts* texts, grape_vectors* vectors,
         return array ? give_vectors(array.get(), texts->count, vectors) : GRAPE_E_IO;
     };
     const grape_status status = run();
+    // The call reports why it was stopped.
+    if (PyErr_Occurred() != nullptr && PyErr_ExceptionMatches(PyExc_Exception) != 0 &&
+        grape_is_stopped() != 0)
+        PyErr_Clear();
     if (PyErr_Occurred() != nullptr) describe_exception(error);
     if (!has_caller) PyErr_Clear();
     return status;

@@ -55,6 +55,10 @@ PyObject* request_stop(PyObject*, PyObject* capsule) {
     Py_RETURN_NONE;
 }
 
+PyObject* is_stopped(PyObject*, PyObject*) {
+    return PyBool_FromLong(grape_is_stopped());
+}
+
 struct Constant {
     const char* name;
     long value;
@@ -80,6 +84,7 @@ PyMethodDef functions[] = {
     {"make_stop", make_stop, METH_NOARGS, nullptr},
     {"call_with_stop", call_with_stop, METH_VARARGS, nullptr},
     {"request_stop", request_stop, METH_O, nullptr},
+    {"is_stopped", is_stopped, METH_NOARGS, nullptr},
     {"arrow_columns", arrow_columns, METH_O, nullptr},
     {"arrow_lines", arrow_lines, METH_O, nullptr},
     {"read_points", read_reply<read_points>, METH_O, nullptr},

@@ -475,6 +475,11 @@ GRAPE_API grape_stop* grape_set_stop(grape_stop* stop) GRAPE_NOEXCEPT;
  *  signal handler may call this. */
 GRAPE_API void grape_request_stop(grape_stop* stop) GRAPE_NOEXCEPT;
 
+/** For embedders: returns 1 if the call that this thread works for is stopped, and otherwise 0. The
+ *  reason can be its token, grape_cancel(), grape_interrupt(), or for a read grape_close(). The
+ *  embedder should then return; its result is ignored. Other threads always get 0. */
+GRAPE_API int32_t grape_is_stopped(void) GRAPE_NOEXCEPT;
+
 /* 8  Simple calls
  * ---------------
  * For collections with one unnamed vector of 32-bit floats and numeric ids. Requests (section 9)
@@ -822,7 +827,8 @@ GRAPE_API float* grape_vectors_allocate(grape_vectors* vectors, uint32_t dim) GR
  *      }
  *
  *  No lock is held during the call, so the function may use the database. It must not call
- *  grape_close() on the same handle, and must return normally.
+ *  grape_close() on the same handle, and must return normally. A call that is stopped ends only
+ *  when the function returns, so a slow one should ask grape_is_stopped().
  *
  *  @param ctx    the pointer passed to grape_register_embedder()
  *  @param error  write what is wrong into `error->message`, if anything is

@@ -270,18 +270,31 @@ rest::Execute Call::executor() {
             services_.cluster.get()};
 }
 
+// As without texts, a write continues after its client has left.
+Status Call::check_embedding(const request::Request& request) const {
+    if (outlives_client(request)) return {};
+    if (deadline_us_ && base::Clock::system().monotonic_us() >= *deadline_us_)
+        return Status::make_cancelled("the deadline has passed");
+    const bool is_left = engine::is_read(request) && exchange_->cancelled();
+    return is_left ? Status::make_cancelled("the request was cancelled") : Status();
+}
+
 Result<reply::Reply> Call::execute(request::Request&& request) {
     GRAPE_TRY(access::check_request(rights_, permission_, request.body));
     GRAPE_TRY(services_.quotas.admit(request.body));
     if (embed::Documents documents(request.body); !documents.empty()) {
         if (place_ != Place::worker) return defer();  // a model has no deadline
-        GRAPE_ASSIGN(const std::vector<embed::Vector> vectors, documents.embed(services_.models));
+        const embed::CheckStop check_stop = [&] { return check_embedding(request); };
+        GRAPE_ASSIGN(const std::vector<embed::Vector> vectors,
+                     documents.embed(services_.models, check_stop));
         GRAPE_TRY(documents.replace(
-            vectors, [this](const std::string& name, const std::string& vector) -> Result<bool> {
+            vectors,
+            [this](const std::string& name, const std::string& vector) -> Result<bool> {
                 if (services_.cluster != nullptr)
                     return services_.cluster->has_first_tokens(name, vector);
                 return services_.database->has_first_tokens(name, vector);
-            }));
+            },
+            check_stop));
     }
     uint64_t& timeout_s = request.server_timeout_s;
     timeout_s = request.timeout_s != 0 ? request.timeout_s : services_.settings.search_timeout_s;

@@ -99,6 +99,7 @@ class Call : public std::enable_shared_from_this<Call> {
     bool outlives_client(const request::Request& request) const {
         return request.is_internal && permission_.level == access::Level::manage;
     }
+    base::Status check_embedding(const request::Request& request) const;
     // Returns false if a worker must run the call.
     bool try_on_loop();
     base::Status defer();  // leaves the read to a worker

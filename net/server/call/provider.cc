@@ -46,6 +46,20 @@ struct ProviderAnswer {
     }
 };
 
+// libcurl calls this at least once a second. Another result than 0 ends the transfer.
+int is_stopped(void* check_stop, curl_off_t, curl_off_t, curl_off_t, curl_off_t) {
+    return base::catch_nomem(*static_cast<const embed::CheckStop*>(check_stop)).ok() ? 0 : 1;
+}
+
+Status pause_for(int64_t pause_ms, const embed::CheckStop& check_stop) {
+    constexpr int64_t kStepMs = 50;
+    for (; pause_ms > 0; pause_ms -= kStepMs) {
+        std::this_thread::sleep_for(std::chrono::milliseconds(kStepMs));
+        GRAPE_TRY(check_stop());
+    }
+    return {};
+}
+
 class Provider final : public embed::Embedder {
   public:
     Provider(const settings::Settings& settings, const ProviderRules& rules);
@@ -56,10 +70,10 @@ class Provider final : public embed::Embedder {
     using Part = std::span<const std::string>;
 
     std::string request_for(Part texts, bool are_queries) const;
-    ProviderAnswer post(const std::string& body) const;
+    ProviderAnswer post(const std::string& body, const embed::CheckStop& check_stop) const;
     Status read_vectors(const std::string& answer, size_t count,
                         std::vector<embed::Vector>& out) const;
-    Status send(Part texts, bool are_queries, std::vector<embed::Vector>& out) const;
+    Status send(Part texts, const embed::Texts& call, std::vector<embed::Vector>& out) const;
 
     const settings::Settings& settings_;
     const ProviderRules& rules_;
@@ -116,7 +130,7 @@ std::string Provider::request_for(Part texts, bool are_queries) const {
 }
 
 // Redirects are not followed, because they could lead the key to another host.
-ProviderAnswer Provider::post(const std::string& body) const {
+ProviderAnswer Provider::post(const std::string& body, const embed::CheckStop& check_stop) const {
     const std::unique_ptr<curl_slist, void (*)(curl_slist*)> headers(
         curl_slist_append(nullptr, "Content-Type: application/json"), curl_slist_free_all);
     const std::unique_ptr<CURL, void (*)(CURL*)> handle(curl_easy_init(), curl_easy_cleanup);
@@ -143,6 +157,9 @@ ProviderAnswer Provider::post(const std::string& body) const {
     set(CURLOPT_TIMEOUT, static_cast<long>(settings_.embedder_timeout_s));
     set(CURLOPT_WRITEFUNCTION, &ProviderAnswer::receive);
     set(CURLOPT_WRITEDATA, &answer);
+    set(CURLOPT_XFERINFOFUNCTION, &is_stopped);
+    set(CURLOPT_XFERINFODATA, &check_stop);
+    set(CURLOPT_NOPROGRESS, 0L);
     if (result == CURLE_OK) result = curl_easy_perform(handle.get());
     if (result != CURLE_OK) return {0, curl_easy_strerror(result)};
     curl_easy_getinfo(handle.get(), CURLINFO_RESPONSE_CODE, &answer.status);
@@ -178,17 +195,18 @@ Status Provider::read_vectors(const std::string& answer, size_t count,
 
 // Clients see the errors. Providers repeat keys that they refuse, so only their complaints about a
 // text are passed on.
-Status Provider::send(Part texts, bool are_queries, std::vector<embed::Vector>& out) const {
+Status Provider::send(Part texts, const embed::Texts& call, std::vector<embed::Vector>& out) const {
     constexpr int kRetries = 3;
     constexpr int64_t kPauseMs = 250, kPauseMsMax = 10'000;
-    const std::string body = request_for(texts, are_queries);
-    ProviderAnswer answer = post(body);
+    GRAPE_TRY(call.check_stop());
+    const std::string body = request_for(texts, call.role == embed::Role::query);
+    ProviderAnswer answer = post(body, call.check_stop);
     for (int i = 0; i < kRetries && (answer.status == 0 || answer.status == 408 ||
                                      answer.status == 429 || answer.status >= 500);
          ++i) {
         const int64_t asked_ms = 1000 * std::min<int64_t>(answer.retry_after_s, kPauseMsMax / 1000);
-        std::this_thread::sleep_for(std::chrono::milliseconds(std::max(kPauseMs << i, asked_ms)));
-        answer = post(body);
+        GRAPE_TRY(pause_for(std::max(kPauseMs << i, asked_ms), call.check_stop));
+        answer = post(body, call.check_stop);
     }
     if (answer.status == 200) return read_vectors(answer.body, texts.size(), out);
     if (answer.status == 0)
@@ -196,8 +214,8 @@ Status Provider::send(Part texts, bool are_queries, std::vector<embed::Vector>& 
     if (answer.status != 400 && answer.status != 413 && answer.status != 422)
         return Status::make_busy("the provider has answered with the status ", answer.status);
     if (texts.size() > 1) {
-        GRAPE_TRY(send(texts.first(texts.size() / 2), are_queries, out));
-        return send(texts.subspan(texts.size() / 2), are_queries, out);
+        GRAPE_TRY(send(texts.first(texts.size() / 2), call, out));
+        return send(texts.subspan(texts.size() / 2), call, out);
     }
     const std::string& key = settings_.embedder_key;
     const bool shows_key = !key.empty() && answer.body.find(key.substr(0, 4)) != std::string::npos;
@@ -232,7 +250,7 @@ Result<std::vector<embed::Vector>> Provider::embed(const embed::Texts& texts) co
             bytes += rest[count].size();
             if (bytes > kBatchBytesMax) break;
         }
-        GRAPE_TRY(send(rest.first(count), are_queries, out));
+        GRAPE_TRY(send(rest.first(count), texts, out));
         rest = rest.subspan(count);
     }
     return out;

@@ -192,6 +192,7 @@ unsafe extern "C" {
     pub fn grape_release_memory(db: *mut grape_db, error: *mut grape_error) -> grape_status;
     pub fn grape_set_stop(stop: *mut grape_stop) -> *mut grape_stop;
     pub fn grape_request_stop(stop: *mut grape_stop);
+    pub fn grape_is_stopped() -> i32;
     pub fn grape_create_collection(db: *mut grape_db, name: *const c_char, dim: u32, distance: i32, flags: u32, error: *mut grape_error) -> grape_status;
     pub fn grape_delete_collection(db: *mut grape_db, name: *const c_char, error: *mut grape_error) -> grape_status;
     pub fn grape_upsert(db: *mut grape_db, collection: *const c_char, ids: *const u64, vectors: *const f32, count: usize, dim: u32, payloads_json: *const *const c_char, error: *mut grape_error) -> grape_status;
