@@ -1,5 +1,6 @@
 #include "main_thread.h"
 
+#include <chrono>
 #include <utility>
 
 namespace grape::node {
@@ -72,7 +73,11 @@ grape_status MainThread::ask(std::unique_ptr<Question> question, Answer answer) 
     lock.unlock();
     post(std::move(question));
     lock.lock();
-    answered_.wait(lock, [&] { return waiting.is_answered || has_ended_; });
+    constexpr std::chrono::milliseconds kStopCheckTime{20};
+    const auto is_over = [&] {
+        return waiting.is_answered || has_ended_ || grape_is_stopped() != 0;
+    };
+    while (!is_over()) answered_.wait_for(lock, kStopCheckTime);
     waiting_.erase(number);
     return waiting.status;
 }

@@ -70,7 +70,7 @@ class MainThread {
     void post(std::unique_ptr<Task> task);
 
     // Waits for the answer and returns its status, or GRAPE_E_CANCELLED if the environment ends
-    // first. Threads of the library call this.
+    // or the call is stopped first. Threads of the library call this.
     grape_status ask(std::unique_ptr<Question> question, Answer answer);
     void answer(napi_env env, uint32_t number, napi_value value);
 

@@ -38,6 +38,16 @@ test('an embedder can begin to close its database, and close others', () => run(
   await words.upsert(points);
   await closing`));
 
+test('a signal and close() do not wait for an embedder that never answers', () => run(`
+  const never = () => new Promise((resolve) => embed(() => { resolve(); return new Promise(() => {}); }));
+  const controller = new AbortController();
+  void never().then(() => controller.abort());
+  await assert.rejects(db.rest('PUT', '/collections/words/points', JSON.stringify({ points }), controller.signal));
+  const started = never();
+  const search = assert.rejects(words.search({ text: 'a', model: 'model' }));
+  await started;
+  await Promise.all([db.close(), search])`));
+
 test('close() waits for a write with a slow embedder', () => run(`
   const started = new Promise((resolve) => embed(() => { void db.close(); resolve(); return sleep(1200); }));
   await Promise.all([words.upsert(points), started.then(() => db.close())])`));
