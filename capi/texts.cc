@@ -44,12 +44,12 @@ Result<bool> TextVectors::fill(request::RequestBody& body, const engine::Databas
         for (const embed::Vector& each : vectors) bytes += bytes_of(each);
         GRAPE_TRY(memory.grow(bytes, "vectors of texts"));
     }
-    GRAPE_TRY(documents.replace(
-        vectors,
-        [&](const std::string& collection, const std::string& vector) {
-            return database.has_first_tokens(collection, vector);
+    const embed::Documents::Collections collections = {
+        [&](const std::string& name, const std::string& vector) {
+            return database.bm25_texts(name, vector);
         },
-        check_stop));
+        [&](const std::string& message) { database.warn_once(message); }};
+    GRAPE_TRY(documents.replace(vectors, collections, check_stop));
     return true;
 }
 

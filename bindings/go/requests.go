@@ -90,6 +90,8 @@ type SparseVectorParams struct {
 	Model string
 	// With the model bm25: 1 for the tokens of version 0.3. Default: 2.
 	TokenVersion int
+	// With the model bm25: the options for texts that have none. Default: those of the first text.
+	Options any
 }
 
 func (r SparseVectorParams) encode(m *message) {
@@ -97,6 +99,7 @@ func (r SparseVectorParams) encode(m *message) {
 	m.text("modifier", r.Modifier)
 	m.text("model", r.Model)
 	m.integer("token_version", r.TokenVersion)
+	m.value("options", r.Options)
 	m.close()
 }
 

@@ -6,6 +6,7 @@
 
 #include "core/base/limits.h"
 #include "core/embed/bm25_embedder.h"
+#include "core/request/bm25_options.h"
 #include "core/request/for_each_example.h"
 #include "core/request/validate.h"
 
@@ -87,6 +88,13 @@ std::string describe(const Document& document) {
     return base::cat(document.field, ": model '", document.model, "'");
 }
 
+// Each point has the options, so that all shards learn them. Long ones would fill the log of a
+// cluster, so only the first point gets them.
+std::shared_ptr<const std::string> options_for_point(std::shared_ptr<const std::string>& options) {
+    constexpr size_t kRepeatedBytesMax = 256;
+    return options != nullptr && options->size() > kRepeatedBytesMax ? std::move(options) : options;
+}
+
 }  // namespace
 
 Documents::Documents(request::RequestBody& body) {
@@ -115,13 +123,14 @@ void Documents::add(std::variant<request::VectorInput*, request::Example*> place
 }
 
 Result<std::vector<Vector>> Documents::embed(const Embedder* embedder, const Batch& batch,
+                                             const base::JsonValue& options,
                                              const CheckStop& check_stop) {
     const Document& first = *batch.documents.front();
     if (embedder == nullptr) {
         return Status::make_invalid(first.field, ".model: no embedder is registered for '",
                                     first.model, "'");
     }
-    Texts texts{first.model, batch.role, first.options, {}, check_stop};
+    Texts texts{first.model, batch.role, options, {}, check_stop};
     texts.texts.reserve(batch.documents.size());
     for (const Document* each : batch.documents) texts.texts.push_back(each->text);
     GRAPE_TRY(check_stop());
@@ -139,8 +148,9 @@ Result<std::vector<Vector>> Documents::embed(const Models& models,
                                              const CheckStop& check_stop) const {
     std::vector<Vector> out(vectors_);
     for (const auto& [key, batch] : batches_) {
+        const Document& first = *batch.documents.front();
         GRAPE_ASSIGN(std::vector<Vector> vectors,
-                     embed(models.find(batch.documents.front()->model).get(), batch, check_stop));
+                     embed(models.find(first.model).get(), batch, first.options, check_stop));
         for (size_t i = 0; i < vectors.size(); ++i) {
             out[batch.vectors.at(batch.documents[i]->text)] = std::move(vectors[i]);
         }
@@ -148,8 +158,42 @@ Result<std::vector<Vector>> Documents::embed(const Models& models,
     return out;
 }
 
-Status Documents::replace(const std::vector<Vector>& vectors,
-                          const HasFirstTokens& has_first_tokens, const CheckStop& check_stop) {
+// The Python package knows the warning by its first word.
+Result<Documents::Bm25Plan> Documents::plan_bm25(const Use& use, const request::Bm25Texts& stored,
+                                                 const Collections& collections,
+                                                 const CheckStop& check_stop) {
+    const Batch& batch = *use.batch;
+    const base::JsonValue& given = batch.documents.front()->options;
+    std::string given_text;
+    base::JsonWriter(given_text).value(given);
+    Bm25Plan plan{stored.has_first_tokens ? std::make_shared<const std::string>(kBm25)
+                                          : batch.model};
+    if (batch.role == Role::document && (stored.takes_options || !stored.options.empty()))
+        plan.options =
+            std::make_shared<const std::string>(stored.takes_options ? given_text : stored.options);
+    std::optional<base::JsonValue> inherited;
+    if (!stored.options.empty() && stored.options != given_text) {
+        GRAPE_ASSIGN(base::JsonValue remembered, base::parse_json(stored.options));
+        if (given.members().empty()) {
+            inherited = std::move(remembered);
+        } else if (!request::have_same_tokens(given, remembered)) {
+            collections.warn(
+                base::cat("options: give other tokens than those of vector '", use.target.second,
+                          "' of collection '", use.target.first,
+                          "', so searches can miss points; leave them out to use its own"));
+        }
+    }
+    if (!stored.has_first_tokens && !inherited) return plan;
+    const auto embedder = stored.has_first_tokens ? make_bm25_embedder(1) : make_bm25_embedder();
+    GRAPE_ASSIGN(std::vector<Vector> vectors,
+                 embed(embedder.get(), batch, inherited ? *inherited : given, check_stop));
+    for (size_t i = 0; i < vectors.size(); ++i)
+        plan.vectors[batch.vectors.at(batch.documents[i]->text)] = std::move(vectors[i]);
+    return plan;
+}
+
+Status Documents::replace(const std::vector<Vector>& vectors, const Collections& collections,
+                          const CheckStop& check_stop) {
     if (vectors.size() != vectors_) {
         return Status::make_invalid("request: ", vectors.size(), " vectors for ", vectors_,
                                     " texts");
@@ -161,28 +205,31 @@ Status Documents::replace(const std::vector<Vector>& vectors,
         }
     }
     // All of this comes first, because the batches refer to the texts in the request.
-    std::map<std::pair<std::string_view, std::string_view>, bool> is_old;
-    std::map<size_t, Vector> old_vectors;
+    using Names = std::pair<std::string_view, std::string_view>;
+    std::map<Names, request::Bm25Texts> stored;
+    std::map<std::pair<const Batch*, Names>, Bm25Plan> plans;
     for (const Use& use : uses_) {
-        if (*use.batch->model != request::kBm25Version2) continue;
-        const auto [known, is_new] = is_old.emplace(use.target, false);
+        const std::pair key(use.batch, Names(use.target));
+        if (*use.batch->model != request::kBm25Version2 || plans.contains(key)) continue;
+        const auto [known, is_new] = stored.try_emplace(key.second);
         if (is_new) {
-            GRAPE_ASSIGN(known->second, has_first_tokens(use.target.first, use.target.second));
+            GRAPE_ASSIGN(known->second,
+                         collections.bm25_texts(use.target.first, use.target.second));
         }
-        if (!known->second || old_vectors.contains(use.vector)) continue;
-        GRAPE_ASSIGN(std::vector<Vector> old,
-                     embed(make_bm25_embedder(1).get(), *use.batch, check_stop));
-        for (size_t i = 0; i < old.size(); ++i)
-            old_vectors[use.batch->vectors.at(use.batch->documents[i]->text)] = std::move(old[i]);
+        GRAPE_ASSIGN(plans[key], plan_bm25(use, known->second, collections, check_stop));
     }
-    const auto old_model = std::make_shared<const std::string>(kBm25);
     for (const Use& use : uses_) {
-        const bool takes_old = old_vectors.contains(use.vector) && is_old[use.target];
+        const auto found = plans.find({use.batch, Names(use.target)});
+        Bm25Plan* const plan = found != plans.end() ? &found->second : nullptr;
         const auto put = [&](auto vector) {
-            vector.model = takes_old ? old_model : use.batch->model;
+            vector.model = plan != nullptr ? plan->model : use.batch->model;
+            if constexpr (requires { vector.options; }) {
+                if (plan != nullptr) vector.options = options_for_point(plan->options);
+            }
             std::visit([&vector](auto* place) { *place = std::move(vector); }, use.place);
         };
-        std::visit(put, takes_old ? old_vectors[use.vector] : vectors[use.vector]);
+        const bool is_own = plan != nullptr && !plan->vectors.empty();
+        std::visit(put, is_own ? plan->vectors.at(use.vector) : vectors[use.vector]);
     }
     uses_.clear();
     return {};

@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "core/embed/models.h"
+#include "core/request/bm25_names.h"
 #include "core/request/operations.h"
 
 namespace grape::embed {
@@ -25,12 +26,17 @@ class Documents {
     // points and once for the searches, unless they have different options.
     base::Result<std::vector<Vector>> embed(const Models& models,
                                             const CheckStop& check_stop) const;
+    // The database of the request.
+    struct Collections {
+        std::function<base::Result<request::Bm25Texts>(const std::string& collection,
+                                                       const std::string& vector)>
+            bm25_texts;
+        std::function<void(const std::string& message)> warn;
+    };
     // Replaces the texts by the vectors that embed() has returned, perhaps in another process.
-    // Texts for `bm25` are computed again if their vector has version 1 of tokens, which that
-    // process cannot know.
-    using HasFirstTokens =
-        std::function<base::Result<bool>(const std::string& collection, const std::string& vector)>;
-    base::Status replace(const std::vector<Vector>& vectors, const HasFirstTokens& has_first_tokens,
+    // Texts for `bm25` are computed again if their vector has version 1 of tokens or remembers
+    // options for them, which that process cannot know.
+    base::Status replace(const std::vector<Vector>& vectors, const Collections& collections,
                          const CheckStop& check_stop);
 
   private:
@@ -48,11 +54,21 @@ class Documents {
         size_t vector;
         Target target;
     };
+    // What the texts of one batch become for one vector of a collection.
+    struct Bm25Plan {
+        request::ModelName model;
+        std::shared_ptr<const std::string> options = nullptr;  // to be remembered
+        std::map<size_t, Vector> vectors = {};                 // if they were computed again
+    };
 
     void add(std::variant<request::VectorInput*, request::Example*> place,
              const request::Document& document, Role role, Target target);
     static base::Result<std::vector<Vector>> embed(const Embedder* embedder, const Batch& batch,
+                                                   const base::JsonValue& options,
                                                    const CheckStop& check_stop);
+    static base::Result<Bm25Plan> plan_bm25(const Use& use, const request::Bm25Texts& stored,
+                                            const Collections& collections,
+                                            const CheckStop& check_stop);
 
     std::map<std::string, Batch> batches_;  // by role, model and options
     std::vector<Use> uses_;

@@ -60,8 +60,13 @@ base::Status Database::restore_collection(Database& source, const RestoreOptions
     return impl_->restore_collection(*source.impl_, options);
 }
 
-bool Database::has_first_tokens(std::string_view collection, const std::string& vector) const {
-    return impl_->has_first_tokens(collection, vector);
+request::Bm25Texts Database::bm25_texts(std::string_view collection,
+                                        const std::string& vector) const {
+    return impl_->bm25_texts(collection, vector);
+}
+
+void Database::warn_once(const std::string& message) const {
+    impl_->warn_once(message);
 }
 
 request::ShardKeysPtr Database::shard_keys(std::string_view collection) const {

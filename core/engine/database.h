@@ -22,6 +22,7 @@
 #include "core/engine/snapshot/sizes.h"
 #include "core/index/stop_token.h"
 #include "core/reply/reply.h"
+#include "core/request/bm25_names.h"
 #include "core/request/request.h"
 #include "core/request/shard_keys.h"
 
@@ -114,8 +115,9 @@ class Database {
     base::Status restore_collection(Database& source, const RestoreOptions& options);
     // These are for servers and replicas (docs/design/0016), and are thread-safe.
     base::Result<uint64_t> last_commit() const;
-    // Returns whether the model `bm25` must use version 1 of tokens for this vector.
-    bool has_first_tokens(std::string_view collection, const std::string& vector) const;
+    request::Bm25Texts bm25_texts(std::string_view collection, const std::string& vector) const;
+    // Logs a mistake of the program, unless the same message was logged before.
+    void warn_once(const std::string& message) const;
     // Returns null unless the collection exists and has `sharding_method: custom`.
     request::ShardKeysPtr shard_keys(std::string_view collection) const;
     // Returns the last commit, and keeps its data for back_up() until release_commit() or close().

@@ -5,7 +5,8 @@
 #include "core/base/system/process.h"
 #include "core/engine/memory_plan.h"
 #include "core/engine/run_upgrade.h"
-#include "core/request/bm25_names.h"
+#include "core/engine/snapshot/vector_model.h"
+#include "core/request/bm25_options.h"
 #include "core/request/validate.h"
 #include "storage/blobs/blob_store.h"
 #include "storage/directory/directory.h"
@@ -337,14 +338,30 @@ Result<uint64_t> DatabaseImpl::last_commit() {
 }
 
 // The request that follows reports all errors.
-bool DatabaseImpl::has_first_tokens(std::string_view collection, const std::string& vector) {
-    if (!check_opener().ok()) return false;
+request::Bm25Texts DatabaseImpl::bm25_texts(std::string_view collection,
+                                            const std::string& vector) {
+    if (!check_opener().ok()) return {};
     const RunningCalls::Call call(calls_, CallKind::other);
-    if (!call.status().ok()) return false;
+    if (!call.status().ok()) return {};
     const std::shared_ptr<const snapshot::Snapshot> current = services_.snapshots.current();
     const auto found = current->find(collection);
     const auto number = found.ok() ? (*found)->collection->find_vector(vector) : std::nullopt;
-    return number && (*found)->collection->vector(*number).model == request::kBm25;
+    if (!number) return {};
+    const storage::VectorRecord& record = (*found)->collection->vector(*number);
+    const auto shard = (*found)->shard->get();
+    return request::bm25_texts_of({vector, record.idf, record.model, snapshot::settings_of(record)},
+                                  !shard.ok() || (*shard)->rows.live() != 0);
+}
+
+void DatabaseImpl::warn_once(const std::string& message) {
+    constexpr size_t kRememberedMax = 100;
+    {
+        const base::MutexLock lock(warned_mutex_);
+        if (std::ranges::count(warned_, message) != 0) return;
+        if (warned_.size() == kRememberedMax) warned_.erase(warned_.begin());
+        warned_.push_back(message);
+    }
+    base::log(services_.logger, base::LogLevel::warning, message);
 }
 
 request::ShardKeysPtr DatabaseImpl::shard_keys(std::string_view collection) {

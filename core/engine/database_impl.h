@@ -50,7 +50,8 @@ class DatabaseImpl {
     base::Status back_up(const backup::BackupOptions& options);
     base::Status restore_collection(DatabaseImpl& source, const RestoreOptions& options);
     base::Result<uint64_t> last_commit();
-    bool has_first_tokens(std::string_view collection, const std::string& vector);
+    request::Bm25Texts bm25_texts(std::string_view collection, const std::string& vector);
+    void warn_once(const std::string& message);
     request::ShardKeysPtr shard_keys(std::string_view collection);
     base::Result<uint64_t> keep_commit();
     void release_commit(uint64_t commit);
@@ -166,6 +167,8 @@ class DatabaseImpl {
     std::atomic<bool> is_restoring_{false};
     base::Mutex kept_mutex_;
     std::vector<std::shared_ptr<const snapshot::Snapshot>> kept_ GRAPE_GUARDED_BY(kept_mutex_);
+    base::Mutex warned_mutex_;
+    std::vector<std::string> warned_ GRAPE_GUARDED_BY(warned_mutex_);
     std::atomic<bool> stops_reads_{false};  // set when the database is being closed
     std::atomic<State> state_{};
     RunningCalls calls_;

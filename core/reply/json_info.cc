@@ -1,6 +1,6 @@
 // Writes information about collections, the database and query plans as JSON.
 #include "core/reply/json_parts.h"
-#include "core/request/bm25_names.h"
+#include "core/request/bm25_options.h"
 #include "core/request/field_schema.h"
 
 namespace grape::reply {
@@ -60,6 +60,8 @@ void write_json(const request::CollectionConfig& config, JsonWriter& out) {
             if (!model.empty()) out.key("model").value(model);
             if (model == request::kBm25)
                 out.key("token_version").value(uint64_t{params.model == model ? 1U : 2U});
+            if (const auto options = request::reported_bm25_options(params))
+                out.key("options").value(*options);
             out.end_object();
         }
         out.end_object();

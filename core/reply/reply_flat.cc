@@ -5,7 +5,7 @@
 
 #include "core/reply/json_parts.h"
 #include "core/reply/replies_flat.h"
-#include "core/request/bm25_names.h"
+#include "core/request/bm25_options.h"
 #include "core/request/field_schema.h"
 
 namespace grape::reply {
@@ -60,8 +60,11 @@ Offset<fb::CollectionConfig> to_flat(const request::CollectionConfig& config, Fl
         flatbuffers::Optional<uint32_t> version;
         if (request::without_version(vector.model) == request::kBm25)
             version = vector.model == request::kBm25 ? 1U : 2U;
+        Offset<flatbuffers::String> options;
+        if (request::reported_bm25_options(vector))
+            options = builder.CreateString(request::bm25_options_in(vector.qdrant_settings));
         sparse.push_back(
-            fb::CreateSparseVectorParams(builder, name, vector.idf, model, 0, version));
+            fb::CreateSparseVectorParams(builder, name, vector.idf, model, 0, version, options));
     }
     std::string metadata;
     base::JsonWriter(metadata).value(config.metadata);

@@ -1,4 +1,5 @@
 request_sources = files(
+  'bm25_options.cc',
   'field_path.cc', 'field_schema.cc', 'filter_guard.cc', 'filter_rules.cc', 'json_object.cc', 'message_rules.cc',
   'quantization.cc', 'request.cc', 'search_key.cc', 'shard_keys.cc', 'strict_mode.cc', 'validate.cc',
   'decode/field_rules.cc', 'decode/flat_columns.cc', 'decode/flat_message.cc', 'decode/flat_values.cc',

@@ -1,9 +1,10 @@
 #include "core/request/message_rules.h"
 
 #include <algorithm>
+#include <utility>
 
 #include "core/base/limits.h"
-#include "core/request/bm25_names.h"
+#include "core/request/bm25_options.h"
 #include "core/request/filter_rules.h"
 #include "core/request/for_each_example.h"
 #include "core/request/strict_mode.h"
@@ -67,13 +68,23 @@ Status finish(PointSelection& selection, const FieldPath& at) {
     return Status::make_invalid(FieldPath(at, "if_version").say("not allowed with filter"));
 }
 
-// The name of the model stores the version.
+// The name of the model stores the version, and `qdrant_settings` the options.
 Status finish(SparseVectorParams& params, const FieldPath& at) {
     if (params.token_version && params.model != kBm25Version2) {
         return Status::make_invalid(FieldPath(at, "token_version").say("needs the model bm25"));
     }
     if (params.token_version == 1U) params.model = kBm25;
     params.token_version.reset();
+    const std::optional<base::JsonValue> options = std::exchange(params.options, std::nullopt);
+    if (!options) return {};
+    if (without_version(params.model) != kBm25)
+        return Status::make_invalid(FieldPath(at, "options").say("needs the model bm25"));
+    const auto read = read_bm25_options(*options, params.model == kBm25 ? 1 : 2);
+    const Status valid = read.ok() ? index::text::Bm25Encoder::make(*read).status() : read.status();
+    if (!valid.ok()) return valid.with_context(at.text());
+    std::string text;
+    base::JsonWriter(text).value(*options);
+    remember_bm25_options(params.qdrant_settings, text);
     return {};
 }
 

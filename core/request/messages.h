@@ -43,6 +43,8 @@ struct SparseVectorParams {
     std::optional<base::JsonValue> qdrant_settings = std::nullopt;
     // with the model `bm25`: 1 for the tokens of version 0.3; missing: 2
     std::optional<uint32_t> token_version = std::nullopt;
+    // with the model `bm25`: the options for texts that have none; missing: those of the first text
+    std::optional<base::JsonValue> options = std::nullopt;
 };
 
 struct CollectionConfig {

@@ -55,6 +55,9 @@ struct SparseData {
     std::vector<uint32_t> indices;
     std::vector<float> values;
     ModelName model = nullptr;
+    static constexpr size_t first_late = 3;  // see net/cluster/codec.h
+    // The options of `bm25` as JSON, for the collection to remember if it has none.
+    std::shared_ptr<const std::string> options = nullptr;
 };
 // A text that a model turns into a vector. The engine refuses it: replace it by the vector first
 // (core/embed/).

@@ -50,6 +50,7 @@ void convert_sparse(const request::SparseVectorParams& vector, JsonValue& out) {
     const JsonValue given = valid_settings(SettingsOf::sparse_vector, vector.qdrant_settings);
     take(out, "model");
     take(out, "token_version");
+    take(out, "options");
     if (given.find("modifier") != nullptr && !vector.idf)
         set_member(out, "modifier", JsonValue::of_string("none"));
     if (const JsonValue* index = given.find("index")) set_member(out, "index", *index);

@@ -3,6 +3,7 @@
 #include <span>
 #include <utility>
 
+#include "core/request/bm25_options.h"
 #include "core/request/json_object.h"
 #include "core/request/validate.h"
 #include "core/rest/key_routes.h"
@@ -207,13 +208,19 @@ std::optional<JsonValue> unless_empty(const JsonValue* settings) {
     return *settings;
 }
 
+void attach_to_vector(const JsonValue* settings, std::optional<JsonValue>& out) {
+    const std::string options = request::bm25_options_in(out);
+    out = unless_empty(settings);
+    request::remember_bm25_options(out, options);
+}
+
 // `collection` is a CollectionConfig or an UpdateCollection.
 void attach_to_collection(const Call& call, auto& collection) {
     collection.qdrant_settings = unless_empty(&call.collection_settings);
     for (auto& each : collection.vectors)
         each.qdrant_settings = unless_empty(call.vector_settings.find(each.name));
     for (auto& each : collection.sparse_vectors)
-        each.qdrant_settings = unless_empty(call.vector_settings.find(each.name));
+        attach_to_vector(call.vector_settings.find(each.name), each.qdrant_settings);
 }
 
 }  // namespace
@@ -265,8 +272,9 @@ void attach_settings(const Call& call, request::RequestBody& body) {
     if (auto* update = std::get_if<request::UpdateCollection>(&body))
         attach_to_collection(call, *update);
     if (auto* vector = std::get_if<request::CreateVectorName>(&body)) {
-        (vector->dense ? vector->dense->qdrant_settings : vector->sparse->qdrant_settings) =
-            unless_empty(call.vector_settings.find(""));
+        attach_to_vector(call.vector_settings.find(""), vector->dense
+                                                            ? vector->dense->qdrant_settings
+                                                            : vector->sparse->qdrant_settings);
     }
 }
 

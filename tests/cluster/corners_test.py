@@ -81,6 +81,25 @@ def test_a_missing_vector_changes_no_shard(send):
     assert send("POST", "points/count", {}).result["count"] == len(IDS)
 
 
+def test_texts_without_options_get_those_of_the_vector(server):
+    def send(method, path, body=None):
+        return server.send(method, f"/collections/texts{path}", body).result
+
+    text = {"text": "walking H\u00e4user", "model": "bm25"}
+    for options, is_preset in itertools.product(({"language": "german"}, {"language": "none"}), (False, True)):
+        vector = {"index": {"on_disk": False}} | ({"model": "bm25", "options": options} if is_preset else {})
+        assert send("PUT", "", {"sparse_vectors": {"s": vector}, "shard_number": 3})
+        for i in IDS:
+            own = text | {"options": options} if i == (5 if is_preset else 0) else text
+            assert send("PUT", "/points", {"points": [{"id": i, "vector": {"s": own}}]})
+        for word in text["text"].split():
+            for query in (text | {"text": word}, text | {"text": word, "options": options}):
+                found = send("POST", "/points/query", {"query": query, "using": "s", "limit": 99})
+                assert len(found["points"]) == len(IDS)
+        assert send("GET", "")["config"]["params"]["sparse_vectors"] == {"s": {"index": {"on_disk": False}}}
+        assert send("DELETE", "")
+
+
 def test_a_repeated_id_gives_one_point(send):
     assert [each["id"] for each in send("POST", "points", {"ids": [7, 2, 7, 5, 2]}).result] == [7, 2, 5]
 

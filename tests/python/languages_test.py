@@ -1,9 +1,12 @@
 """Tests text in many languages, and the versions of tokens."""
 
+import os
 import random
 import unicodedata
+import warnings
 
 import grapedb
+import pytest
 from grapedb import Field
 
 SCRIPTS = {"chinese": "\u5065\u5eb7\u8eab\u4f53", "japanese": "\u306e\u5929\u30ab\u30e1\u30fc",
@@ -157,6 +160,56 @@ def test_vectors_keep_their_version():
             assert list(vectors.values()) == [{"model": "bm25", "token_version": each} for each in (version, 2)]
             ask(owner, "create_collection", name + "-copy", sparse_vectors=vectors)
             assert ask(owner, "get_collection", name + "-copy")["config"]["params"]["sparse_vectors"] == vectors
+
+
+# The members of each group give equal tokens.
+OPTIONS = [[{}, {"language": "english"}, {"k": 2}], [{"language": "german"}, {"language": "german", "avg_len": 9}],
+           [{"language": "none"}], [{"stopwords": {"custom": ["the", *(f"word{i}" for i in range(99))]}}]]
+
+
+def write_text(db, name, point, options):
+    """Returns the vector that is stored."""
+    text = {"text": "the walking H\u00e4user und B\u00e4ume", "model": "bm25", "options": options}
+    ask(db, "upsert_points", name, points=[{"id": point, "vector": {"s": text}}])
+    return ask(db, "get_points", name, ids=[point], with_vector=True)[0]["vector"]
+
+
+@pytest.mark.parametrize("number", range(12))
+def test_texts_without_options_get_those_of_the_first(folder, number):
+    dice = random.Random(f"{os.environ['GRAPE_SEED']} {number}")
+    groups = dice.choices(OPTIONS, k=2)
+    first, later = map(dice.choice, groups)
+    settings = dice.choice([{}, {"model": "bm25"}, {"model": "bm25", "token_version": 1}])
+    with grapedb.open(f"{folder}/db") as db:
+        for name in ("c", "other"):
+            ask(db, "create_collection", name, sparse_vectors={"s": settings})
+        stored, wanted = write_text(db, "c", 1, first), write_text(db, "other", 1, later or first)
+    with (grapedb.open(f"{folder}/db") as owner, grapedb.open(f"{folder}/db") as guest,
+          warnings.catch_warnings(record=True, action="always") as caught):
+        db = dice.choice([owner, guest])
+        assert len(ask(db, "query_points", query={"text": "H\u00e4user", "model": "bm25"}, using="s")["points"]) == 1
+        assert [write_text(db, "c", 2, each) for each in (later, later, {})] == [wanted, wanted, stored]
+        assert len(caught) == (bool(later) and groups[0] is not groups[1])
+        vectors = ask(db, "get_collection")["config"]["params"]["sparse_vectors"]
+        assert vectors["s"].get("options", {}) == first
+        ask(db, "create_collection", "copy", sparse_vectors=vectors)
+        assert write_text(db, "copy", 1, {}) == stored
+
+
+def test_a_text_fixes_no_options_after_texts_that_may_have_had_others():
+    with grapedb.open(":memory:") as db:
+        for name in ("c", "plain"):
+            ask(db, "create_collection", name, sparse_vectors={"s": {"model": "bm25"}})
+        plain = write_text(db, "plain", 1, {})
+        ask(db, "upsert_points", points=[{"id": 1, "vector": plain}])
+        assert write_text(db, "c", 2, {"language": "german"}) != plain == write_text(db, "c", 3, {})
+
+
+@pytest.mark.parametrize("settings", [{"options": {}}, *({"model": "bm25", "options": each}
+                                                         for each in ({"b": 2}, {"langage": "german"}, 5))])
+def test_wrong_options_of_a_vector_are_refused(settings):
+    with grapedb.open(":memory:") as db, pytest.raises(grapedb.InvalidError, match="sparse_vectors.s"):
+        ask(db, "create_collection", sparse_vectors={"s": settings})
 
 
 def test_version_1_stems_more_languages():

@@ -31,6 +31,8 @@ export interface SparseVectorParams {
   model?: string;
   /** With the model `bm25`: 1 for the tokens of version 0.3. Default: 2. */
   token_version?: number;
+  /** With the model `bm25`: the options for texts that have none. Default: those of the first text. */
+  options?: Record<string, unknown>;
 }
 
 export interface CollectionConfig {

@@ -1,5 +1,6 @@
 #include "core/engine/snapshot/vector_model.h"
 
+#include "core/payload/payload.h"
 #include "core/request/bm25_names.h"
 
 namespace grape::engine::snapshot {
@@ -16,6 +17,11 @@ Status check_model(const Collection& collection, uint32_t number, const std::str
     if (stored == given)
         return Status::make_invalid(name, " was replaced during the request; try again");
     return Status::make_invalid(name, " has texts of the model '", stored, "', not '", given, "'");
+}
+
+std::optional<base::JsonValue> settings_of(const storage::VectorRecord& vector) {
+    if (vector.qdrant_settings.empty()) return std::nullopt;
+    return payload::decode_payload(payload::PayloadView(vector.qdrant_settings));
 }
 
 Status name_model(Status error, const std::string* model) {

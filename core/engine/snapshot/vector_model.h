@@ -21,6 +21,9 @@ const std::string* model_of(const Input& input) {
 // null.
 base::Status check_model(const Collection& collection, uint32_t number, const std::string* model);
 
+// Returns its `qdrant_settings`, which also have the options of the model.
+std::optional<base::JsonValue> settings_of(const storage::VectorRecord& vector);
+
 // Adds the name of the model, which may be null, to the error about a vector that it has computed.
 base::Status name_model(base::Status error, const std::string* model);
 

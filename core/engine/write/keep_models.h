@@ -9,8 +9,9 @@
 
 namespace grape::engine::write {
 
-// Remembers the models that have computed vectors of the points. Returns an error if a vector has
-// another model already. `path` is the name of the operation in error messages.
+// Remembers the models that have computed vectors of the points, and the options of `bm25`. Returns
+// an error if a vector has another model already. `path` is the name of the operation in error
+// messages.
 base::Status keep_models(commit::StagedShard& shard, const std::vector<request::PointInput>& points,
                          const std::string& path);
 

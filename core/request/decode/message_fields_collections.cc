@@ -28,6 +28,7 @@ constexpr Field kSparseVectorParams[] = {
     field<&SparseVectorParams::model, as::SparseModelName>("model", 2),
     field<&SparseVectorParams::qdrant_settings, as::Object>("", 3),
     field<&SparseVectorParams::token_version>("token_version", 4, {.min = 1, .max = 2}),
+    field<&SparseVectorParams::options, as::Object>("options", 5),
 };
 constexpr Field kCollectionConfig[] = {
     field<&CollectionConfig::vectors>("vectors", 0),

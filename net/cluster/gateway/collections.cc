@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "core/request/bm25_options.h"
 #include "core/request/message_rules.h"
 #include "net/cluster/gateway/gateway.h"
 #include "net/cluster/gateway/writes.h"
@@ -43,12 +44,7 @@ void add_counts(reply::CollectionInfo& sum, const reply::CollectionInfo& part) {
                              &Info::version, &Info::history_hash, &Info::building, &Info::built}) {
         sum.*count += part.*count;
     }
-    // Only a shard that has had a text knows its model.
-    for (request::SparseVectorParams& vector : sum.config.sparse_vectors) {
-        for (const request::SparseVectorParams& other : part.config.sparse_vectors) {
-            if (other.name == vector.name && vector.model.empty()) vector.model = other.model;
-        }
-    }
+    add_models(sum.config, part.config);
     if (sum.background_error.empty()) sum.background_error = part.background_error;
     if (sum.result_cache && part.result_cache) {
         sum.result_cache->bytes += part.result_cache->bytes;
@@ -200,6 +196,17 @@ void describe_layout(const Sharded& shards, JsonValue& settings) {
 }
 
 }  // namespace
+
+void add_models(request::CollectionConfig& config, const request::CollectionConfig& from) {
+    for (request::SparseVectorParams& vector : config.sparse_vectors) {
+        for (const request::SparseVectorParams& other : from.sparse_vectors) {
+            if (other.name != vector.name) continue;
+            if (vector.model.empty()) vector.model = other.model;
+            request::remember_bm25_options(vector.qdrant_settings,
+                                           request::bm25_options_in(other.qdrant_settings));
+        }
+    }
+}
 
 // Each replica has open files. A node with too many could not even start again. This
 // assumes that all nodes have the same limit.

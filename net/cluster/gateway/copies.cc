@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "core/engine/read/stored_vector.h"
+#include "net/cluster/gateway/collections.h"
 
 namespace grape::net::cluster::gateway {
 
@@ -158,6 +159,7 @@ Status merge_copy(host::Host& host, const Catalogue& catalogue, GroupId group, b
         const Place cluster = place_of(host, {}, catalogue.collections.at(name).shards.front());
         GRAPE_ASSIGN(const auto whole, get_from(cluster, request::GetCollection{name}));
         info.config.qdrant_settings = whole.config.qdrant_settings;
+        add_models(info.config, whole.config);
         GRAPE_ASSIGN(const auto create, creation_like(info, name));
         GRAPE_TRY(target(create).status());
         GRAPE_TRY(create_indexes(info, name, target));

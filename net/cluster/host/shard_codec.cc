@@ -56,6 +56,8 @@ GRAPE_SIZE_IN_FORMAT_0(request::UpdateCollection, 11);
 
 template <>
 inline constexpr size_t grape::net::cluster::kSizeInFormat4<grape::request::PointInput> = 4;
+template <>
+inline constexpr size_t grape::net::cluster::kSizeInFormat4<grape::request::SparseData> = 3;
 
 template <>
 struct grape::net::cluster::Form<grape::vector::Datatype> {

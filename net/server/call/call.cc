@@ -287,14 +287,13 @@ Result<reply::Reply> Call::execute(request::Request&& request) {
         const embed::CheckStop check_stop = [&] { return check_embedding(request); };
         GRAPE_ASSIGN(const std::vector<embed::Vector> vectors,
                      documents.embed(services_.models, check_stop));
-        GRAPE_TRY(documents.replace(
-            vectors,
-            [this](const std::string& name, const std::string& vector) -> Result<bool> {
-                if (services_.cluster != nullptr)
-                    return services_.cluster->has_first_tokens(name, vector);
-                return services_.database->has_first_tokens(name, vector);
-            },
-            check_stop));
+        const auto texts = [this](const std::string& name,
+                                  const std::string& vector) -> Result<request::Bm25Texts> {
+            if (services_.cluster != nullptr) return services_.cluster->bm25_texts(name, vector);
+            return services_.database->bm25_texts(name, vector);
+        };
+        const auto warn = [this](const std::string& text) { services_.database->warn_once(text); };
+        GRAPE_TRY(documents.replace(vectors, {texts, warn}, check_stop));
     }
     uint64_t& timeout_s = request.server_timeout_s;
     timeout_s = request.timeout_s != 0 ? request.timeout_s : services_.settings.search_timeout_s;

@@ -25,8 +25,8 @@ class Cluster : public rest::KeyStates {
     virtual base::Result<reply::Reply> execute(const request::Request& request,
                                                ClusterHeaders& headers) = 0;
     // As in engine::Database.
-    virtual base::Result<bool> has_first_tokens(const std::string& collection,
-                                                const std::string& vector) = 0;
+    virtual base::Result<request::Bm25Texts> bm25_texts(const std::string& collection,
+                                                        const std::string& vector) = 0;
     virtual request::ShardKeysPtr shard_keys(const std::string& collection) = 0;
     // Returns nothing if this is not a route about the cluster.
     virtual std::optional<rest::HttpReply> run_route(const rest::Match& match,

@@ -8,7 +8,7 @@
 #include <new>
 
 #include "core/base/split.h"
-#include "core/request/bm25_names.h"
+#include "core/request/bm25_options.h"
 #include "net/cluster/gateway/copies.h"
 #include "net/server/cluster/open.h"
 #include "net/server/cluster/routes.h"
@@ -152,9 +152,12 @@ class ClusterNode final : public call::Cluster {
         GRAPE_ASSIGN(Consistency consistency, consistency_of(headers));
         Result<reply::Reply> reply =
             net::cluster::gateway::execute(host_, defaults_, request, consistency);
-        if (reply.status().code() == base::Code::invalid) {  // a name may mean another vector now
+        // A name may mean another vector now.
+        if (reply.status().code() == base::Code::invalid ||
+            std::holds_alternative<request::DeleteVectorName>(request.body) ||
+            std::holds_alternative<request::DeleteCollection>(request.body)) {
             const base::MutexLock lock(mutex_);
-            current_tokens_.clear();
+            known_texts_.clear();
         }
         // Only clients that use sessions get the header, because it grows with the number of
         // shards.
@@ -165,25 +168,45 @@ class ClusterNode final : public call::Cluster {
         return reply;
     }
 
-    // Only the shards know the models, so vectors with the current tokens are remembered.
-    Result<bool> has_first_tokens(const std::string& collection,
-                                  const std::string& vector) override {
-        const std::string key = base::cat(collection, '/', vector);
+    // Only the shards know the models, so what cannot change any more is cached. Another node may
+    // replace the vector, so one request renews the entry from time to time, unless a shard fails.
+    Result<request::Bm25Texts> bm25_texts(const std::string& collection,
+                                          const std::string& vector) override {
+        constexpr uint64_t kRenewAfterUs = 2'000'000;
+        const std::shared_ptr<const net::cluster::Catalogue> catalogue = host_.view()->catalogue;
+        const Result<std::string> name = catalogue->resolve(collection);
+        const std::pair key(name.ok() ? catalogue->collections.at(*name).shards.front() : 0,
+                            vector);
+        const uint64_t now_us = base::Clock::system().monotonic_us();
+        std::optional<request::Bm25Texts> cached;
         {
             const base::MutexLock lock(mutex_);
-            if (current_tokens_.contains(key)) return false;
+            if (const auto found = known_texts_.find(key); found != known_texts_.end()) {
+                if (now_us < found->second.until_us) return found->second.texts;
+                found->second.until_us = now_us + kRenewAfterUs;
+                cached = found->second.texts;
+            }
         }
         call::ClusterHeaders headers;
-        GRAPE_ASSIGN(const reply::Reply info,
-                     execute({request::GetCollection{collection}, {}}, headers));
-        const auto& vectors = std::get<reply::CollectionInfo>(info.body).config.sparse_vectors;
+        const Result<reply::Reply> reply = execute({.body = request::GetCollection{collection},
+                                                    .write = {},
+                                                    .server_timeout_s = cached ? 1U : 0U},
+                                                   headers);
+        if (!reply.ok() && cached) return *cached;
+        GRAPE_TRY(reply.status());
+        const auto& info = std::get<reply::CollectionInfo>(reply->body);
+        const auto& vectors = info.config.sparse_vectors;
         const auto found = std::ranges::find(vectors, vector, &request::SparseVectorParams::name);
-        if (found == vectors.end()) return false;
-        if (found->model != request::kBm25Version2)
-            return found->model == request::kBm25 || host_.view()->catalogue->format == 0;
         const base::MutexLock lock(mutex_);
-        current_tokens_.insert(key);
-        return false;
+        known_texts_.erase(key);
+        if (found == vectors.end()) return request::Bm25Texts();
+        request::Bm25Texts texts = request::bm25_texts_of(*found, info.points_count != 0);
+        if (found->model != request::kBm25Version2) {
+            texts.has_first_tokens |= catalogue->format == 0;
+        } else if (name.ok() && !texts.takes_options) {
+            known_texts_[key] = {texts, now_us + kRenewAfterUs};
+        }
+        return texts;
     }
 
     request::ShardKeysPtr shard_keys(const std::string& collection) override {
@@ -255,10 +278,17 @@ class ClusterNode final : public call::Cluster {
     Status stop() override { return host_.stop(); }
 
   private:
+    struct KnownTexts {
+        request::Bm25Texts texts;
+        uint64_t until_us = 0;
+    };
+
     Host host_;
     const net::cluster::gateway::Defaults defaults_;
     base::Mutex mutex_;
-    std::set<std::string> current_tokens_ GRAPE_GUARDED_BY(mutex_);
+    // By the first shard of the collection, and the name of the vector.
+    std::map<std::pair<net::cluster::GroupId, std::string>, KnownTexts> known_texts_
+        GRAPE_GUARDED_BY(mutex_);
 };
 
 }  // namespace

@@ -206,6 +206,7 @@ pub struct SparseVectorParams {
     pub(crate) modifier: Option<Modifier>,
     pub(crate) model: Option<String>,
     pub(crate) token_version: Option<u64>,
+    pub(crate) options: Option<Json>,
 }
 
 impl Members for SparseVectorParams {
@@ -213,6 +214,7 @@ impl Members for SparseVectorParams {
         out.member("modifier", &self.modifier);
         out.member("model", &self.model);
         out.member("token_version", &self.token_version);
+        out.member("options", &self.options);
     }
 }
 
@@ -232,6 +234,13 @@ impl SparseVectorParams {
     /// With the model `bm25`: 1 for the tokens of version 0.3. Default: 2.
     pub fn token_version(mut self, value: u64) -> Self {
         self.token_version = Some(value);
+        self
+    }
+
+    /// With the model `bm25`: the options for texts that have none. Default: those of the first
+    /// text.
+    pub fn options(mut self, value: impl Into<Json>) -> Self {
+        self.options = Some(value.into());
         self
     }
 }

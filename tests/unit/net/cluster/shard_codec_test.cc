@@ -40,9 +40,13 @@ TEST(ShardCodec, reads_bounds_exactly) {
 }
 
 TEST(ShardCodec, leaves_out_what_the_format_4_lacks) {
-    request::Request old = {request::UpsertPoints{"c", {{}}}, {}};
+    request::Request old = {request::UpsertPoints{"c", {{}, {}}}, {}};
+    std::get<request::UpsertPoints>(old.body).points[1].vectors = {{"", request::SparseData{}}};
     request::Request marked = old;
-    std::get<request::UpsertPoints>(marked.body).points[0].lacks_vector = true;
+    std::vector<request::PointInput>& points = std::get<request::UpsertPoints>(marked.body).points;
+    points[0].lacks_vector = true;
+    std::get<request::SparseData>(points[1].vectors[0].data).options =
+        std::make_shared<const std::string>("{}");
     EXPECT_EQ(*encode_request(marked, 4), *encode_request(old));
     EXPECT_NE(*encode_request(marked, 5), *encode_request(old));
 }

@@ -84,6 +84,20 @@ public final class Options {
             set("token_version", value);
             return this;
         }
+
+        /** With the model {@code bm25}: the options for texts that have none. Default: those of
+         *  the first text. */
+        public SparseVectorParams options(Map<String, ?> value) {
+            set("options", value);
+            return this;
+        }
+
+        /** With the model {@code bm25}: the options for texts that have none. Default: those of
+         *  the first text. */
+        public SparseVectorParams options(String json) {
+            set("options", Json.parse(json));
+            return this;
+        }
     }
 
     /** Creates a collection. */
