@@ -208,7 +208,7 @@ def test_a_text_fixes_no_options_after_texts_that_may_have_had_others():
 @pytest.mark.parametrize("settings", [{"options": {}}, *({"model": "bm25", "options": each}
                                                          for each in ({"b": 2}, {"langage": "german"}, 5))])
 def test_wrong_options_of_a_vector_are_refused(settings):
-    with grapedb.open(":memory:") as db, pytest.raises(grapedb.InvalidError, match="sparse_vectors.s"):
+    with grapedb.open(":memory:") as db, pytest.raises(grapedb.InvalidError, match=r"sparse_vectors\.s"):
         ask(db, "create_collection", sparse_vectors={"s": settings})
 
 
