@@ -1,10 +1,11 @@
 """The embedded databases that answer whole requests. Each request returns ten points with their payloads.
 
-The peers have the indexes that bench/large gives them, and their own index for BM25. `level` is a step of search effort.
+The peers have the indexes that bench/large gives them, and their own index for BM25. `level` is a step of
+search effort.
 """
 
 import os
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 from pathlib import Path
 from typing import Any, Protocol
 
@@ -118,7 +119,7 @@ class QdrantEdge:
         return self.run(query=edge.TextQuery("text", text))
 
     def get(self, ids: list[str]) -> list[str]:
-        return self.read(self.shard.retrieve(ids, with_payload=True, with_vector=False))
+        return self.read(self.shard.retrieve([*ids], with_payload=True, with_vector=False))
 
 
 class LanceDb:
@@ -197,4 +198,4 @@ class Zvec:
         return list(self.collection.fetch(ids, include_vector=False))
 
 
-PEERS = {"qdrant-edge": QdrantEdge, "lancedb": LanceDb, "zvec": Zvec}
+PEERS: dict[str, Callable[[Path, Passages], Database]] = {"qdrant-edge": QdrantEdge, "lancedb": LanceDb, "zvec": Zvec}

@@ -1,7 +1,7 @@
 """Makes the points and the queries of a document search from the data set `gloss`.
 
-A point has a UUID, a vector of bench/large/mixtures.py, a passage of ten definitions, and five more fields. Questions are
-definitions that no passage has.
+A point has a UUID, a vector of bench/large/mixtures.py, a passage of ten definitions, and five more fields.
+Questions are definitions that no passage has.
 """
 
 import gzip

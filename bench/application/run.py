@@ -56,8 +56,8 @@ def measure_parts(grape: Grape, others: Specialists, data: Passages) -> None:
          "no payloads", bare(100)),
         ("10 payloads by id", 200, lambda i: points.get_many(data.ten_ids(i)),
          "LMDB and orjson", lambda i: others.get(data.ten_ids(i))),
-        ("hybrid, filter, payloads", 50, lambda i: grape.hybrid(data.queries[i], data.question(i), data.since(i, 0.3), 0),
-         "vector only", bare()),
+        ("hybrid, filter, payloads", 50,
+         lambda i: grape.hybrid(data.queries[i], data.question(i), data.since(i, 0.3), 0), "vector only", bare()),
         ("10 groups of 3", 20, lambda i: points.search_groups(data.queries[i], "document", payload=False),
          "30 results", bare(30)),
         ("BM25, two words", 200, *rank(data.keywords)),
@@ -107,7 +107,8 @@ def measure_requests(databases: dict[str, Database], data: Passages) -> None:
     print(f"\n| request, µs | {' | '.join(databases)} | best peer / Grape |\n|---|{'---:|' * (len(databases) + 1)}")
     for name in requests[0]:
         times = microseconds([each[name] for each in requests], 30)
-        print(f"| {name} | {' | '.join(f'{each:,.0f}' for each in times)} | {min(times[1:]) / times[0]:.1f} |", flush=True)
+        cells = " | ".join(f"{each:,.0f}" for each in times)
+        print(f"| {name} | {cells} | {min(times[1:]) / times[0]:.1f} |", flush=True)
 
 
 def change_a_tenth(grape: Grape, data: Passages) -> None:
@@ -139,9 +140,9 @@ def main() -> None:
         measure_parts(grape, others, data)
         indexes, text = megabytes(folder / "grape", "*.fld"), megabytes(others.text_folder)
         print(f"| MB of payload indexes | {indexes:.0f} | tantivy | {text:.0f} | {indexes / text:.2f} |\n")
-        databases: dict[str, Database] = {"grape": grape} | {name: PEERS[name](folder / name, data) for name in args.peers}
         if args.peers:
-            measure_requests(databases, data)
+            peers = {name: PEERS[name](folder / name, data) for name in args.peers}
+            measure_requests({"grape": grape, **peers}, data)
         grape.db.close()
 
 
