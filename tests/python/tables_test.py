@@ -362,7 +362,8 @@ def test_a_column_has_one_type_for_all_rows():
 def test_a_huge_decimal_in_any_batch_makes_its_column_text():
     count, whole = 9000, pa.decimal128(38, 0)
     table = pa.table({"id": pa.array(range(count)), "vector": [[1.0, 0.0]] * count,
-                      "huge": pa.array([*range(count - 2), None, 2**64], whole), "small": pa.array(range(count), whole)})
+                      "huge": pa.array([*range(count - 2), None, 2**64], whole),
+                      "small": pa.array(range(count), whole)})
     pyarrow.parquet.write_table(table, "huge.parquet", row_group_size=100)
     frame = table.to_pandas()
     for each in (pa.Table.from_batches(table.to_batches(100)), pyarrow.parquet.ParquetFile("huge.parquet"), frame,

@@ -225,13 +225,11 @@ class Collection:
         Args:
             payload: False, or a list of paths, to return less than the whole payload. To leave out
                 some parts: `{"exclude": paths}`.
-            vectors: True, or a list of names, to return vectors, too. With the distance "cosine",
-                vectors are normalised when they are stored.
+            vectors: True, or a list of names, to return vectors, too. The distance "cosine" normalises them.
         """
-        if (message := encode_get(ids, self.name, self._transaction, payload, vectors)) is not None:
-            reply = self._connection.read_flat(message)
-        else:
-            reply = self._read("get_points", {"ids": requests.ids(ids), **searches.parts(payload, vectors)})
+        message = encode_get(ids, self.name, self._transaction, payload, vectors)
+        reply = (self._connection.read_flat(message) if message is not None
+                 else self._read("get_points", {"ids": requests.ids(ids), **searches.parts(payload, vectors)}))
         return replies.points(reply, read_points(reply)[0][0])
 
     def scroll(self, filter: FilterLike | None = None, *, limit: int | None = None,
