@@ -136,7 +136,7 @@ verb_cluster() {
 }
 
 # The last commits of the released formats of clusters, from 0 on.
-OLD_CLUSTERS=(2b664a7b14 b70ac60b ddb7480f 7a40bbf1)
+OLD_CLUSTERS=(2b664a7b14 b70ac60b ddb7480f 7a40bbf1 ba3967f5)
 
 # Builds the server of a commit, and prints its path.
 build_old_server() {
