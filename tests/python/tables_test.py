@@ -337,6 +337,19 @@ def test_results_become_tables():
     assert len(words.to_arrow("n < 0")) == len(words.to_pandas("n < 0")) == 0
 
 
+def test_a_table_has_the_fields_and_vectors_of_all_pages():
+    print("GRAPE_SEED", SEED)
+    dice, count, points = random.Random(SEED), 3500, fresh()
+    spans = {f"f{i}": range(*sorted(dice.sample(range(count), 2))) for i in range(12)}
+    spans |= {"early": range(5), "late": range(count - 5, count)}
+    payloads = [{name: i for name, span in spans.items() if i in span} for i in range(count)]
+    vectors = [[i, 1] if 1500 < i < 2500 else None for i in range(count)]
+    points.upsert(range(count), None, payloads)
+    points.update_vectors(range(1501, 2500), vectors[1501:2500])
+    assert points.to_arrow(vectors=True).to_pylist() == [
+        {"id": i, "vector": vectors[i]} | dict.fromkeys(spans) | payloads[i] for i in range(count)]
+
+
 def test_a_column_has_one_type_for_all_rows():
     def stored(column):
         points.upsert(pa.table({"id": [1, 2], "vector": pa.array([[1.0], [2.0]], pa.list_view(pa.float32())),

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import importlib
+import itertools
 import json
 from collections.abc import Iterator, Sequence
 from typing import Any
@@ -20,20 +21,46 @@ def need(module: str, extra: str = "tables") -> Any:
         raise
 
 
-def _columns(points: Sequence[Any]) -> tuple[dict[str, list[Any]], dict[str, list[Any]]]:
-    """Returns the columns of ids, scores and payloads, and those of vectors."""
-    values: dict[str, list[Any]] = {"id": [each.id for each in points]}
-    for name in ("score", "order_value"):
-        if points and hasattr(points[0], name):
-            values[name] = [getattr(each, name) for each in points]
-    names = dict.fromkeys(name for each in points for name in each.vectors)
-    vectors = {f"vector.{name}" if name else "vector": [each.vectors.get(name) for each in points] for name in names}
-    for key in dict.fromkeys(key for each in points for key in each.payload):
-        name = key
-        while name in values or name in vectors:
-            name = f"payload.{name}"
-        values[name] = [each.payload.get(key) for each in points]
-    return values, vectors
+def _add_rows(columns: dict[str, list[Any]], rows: list[dict[str, Any]], rows_before: int) -> None:
+    """A column has None for each row that lacks its key."""
+    for key in dict.fromkeys(itertools.chain.from_iterable(rows)):
+        if key not in columns:
+            columns[key] = [None] * rows_before
+    for key, column in columns.items():
+        column += [row.get(key) for row in rows]
+
+
+class Columns:
+    """Collects the values of points, page by page.
+
+    The points themselves would need far more memory, and the garbage collector would visit them again and again.
+    """
+
+    def __init__(self, points: Sequence[Any] = ()) -> None:
+        self._own: dict[str, list[Any]] = {"id": []}
+        self._fields: dict[str, list[Any]] = {}
+        self._vectors: dict[str, list[Any]] = {}
+        self.add(points)
+
+    def add(self, points: Sequence[Any]) -> None:
+        ids = self._own["id"]
+        _add_rows(self._fields, [each.payload for each in points], len(ids))
+        _add_rows(self._vectors, [each.vectors for each in points], len(ids))
+        ids += [each.id for each in points]
+        for name in ("score", "order_value"):
+            if points and hasattr(points[0], name):
+                self._own.setdefault(name, []).extend(getattr(each, name) for each in points)
+
+    def named(self) -> tuple[dict[str, list[Any]], dict[str, list[Any]]]:
+        """Returns the columns of ids, scores and payloads, and those of vectors."""
+        values = dict(self._own)
+        vectors = {f"vector.{name}" if name else "vector": column for name, column in self._vectors.items()}
+        for key, column in self._fields.items():
+            name = key
+            while name in values or name in vectors:
+                name = f"payload.{name}"
+            values[name] = column
+        return values, vectors
 
 
 def _leaves(value: Any, path: tuple[str, ...] = ()) -> Iterator[tuple[tuple[str, ...], type]]:
@@ -75,16 +102,16 @@ def _vector_array(arrow: Any, vectors: list[Any]) -> Any:
     return arrow.FixedSizeListArray.from_arrays(np.concatenate(vectors), len(first))
 
 
-def arrow_table(points: Sequence[Any]) -> Any:
+def arrow_table(columns: Columns) -> Any:
     arrow = need("pyarrow")
-    values, vectors = _columns(points)
+    values, vectors = columns.named()
     return arrow.table({name: _value_array(arrow, each) for name, each in values.items()}
                        | {name: _vector_array(arrow, each) for name, each in vectors.items()})
 
 
-def data_frame(points: Sequence[Any]) -> Any:
+def data_frame(columns: Columns) -> Any:
     pandas = need("pandas")
-    values, vectors = _columns(points)
+    values, vectors = columns.named()
 
     def series(column: list[Any]) -> Any:
         """By default, a missing value or a float would turn integers into floats."""

@@ -15,7 +15,7 @@ from . import _tables as tables
 from . import _texts as text_search
 from ._arguments import as_list
 from ._connection import Connection
-from ._frames import arrow_table, data_frame
+from ._frames import Columns, arrow_table, data_frame
 from ._native import Buffer, encode_get, encode_search, read_groups, read_points
 from ._table_writes import TableWriter
 from ._types import (Durability, FieldType, PayloadSelection, PointId, PointIds, Prefetch, Query,
@@ -289,13 +289,13 @@ class Collection:
         """Lets DuckDB and polars read the ids and payloads."""
         return self.to_arrow().__arrow_c_stream__(requested_schema)
 
-    def _all(self, filter: FilterLike | None, payload: PayloadSelection, vectors: VectorSelection) -> Points[Point]:
+    def _all(self, filter: FilterLike | None, payload: PayloadSelection, vectors: VectorSelection) -> Columns:
         body = {"filter": filter_json(filter), "limit": PAGE, "offset": None, **searches.parts(payload, vectors)}
-        found: Points[Point] = Points()
+        found = Columns()
         while True:
             reply = self._read("scroll_points", body)
             columns, body["offset"] = read_points(reply)
-            found += replies.points(reply, columns[0])
+            found.add(replies.points(reply, columns[0]))
             if body["offset"] is None:
                 return found
 

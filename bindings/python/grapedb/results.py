@@ -99,11 +99,11 @@ class Points(list[P], Generic[P]):
     def to_arrow(self) -> Any:
         """Returns a table of pyarrow with the columns `id`, `score`, one for each field of the payloads, and `vector` or
         `vector.NAME`. A field whose values have no common type is JSON text."""
-        return frames.arrow_table(self)
+        return frames.arrow_table(frames.Columns(self))
 
     def to_pandas(self) -> Any:
         """Returns a DataFrame with the columns of `to_arrow()`."""
-        return frames.data_frame(self)
+        return frames.data_frame(frames.Columns(self))
 
     def _rest(self) -> list[str]:
         return [f"... {len(self) - _PRINTED} more"] if len(self) > _PRINTED else []
