@@ -40,7 +40,8 @@ class PayloadWriter::Compressor {
         working_ = loaded_;
         const auto size = static_cast<int>(payload.size());
         out_.resize(std::max(out_.size(), static_cast<size_t>(LZ4_COMPRESSBOUND(size))));
-        const int made = LZ4_compress_fast_continue(&working_, payload.data(), out_.data(), size,
+        const int made = LZ4_compress_fast_continue(&working_, payload.data(), out_.data(),
+                                                    static_cast<int>(payload.size()),
                                                     static_cast<int>(out_.size()), 1);
         return {out_.data(), made > 0 && made < size ? static_cast<size_t>(made) : 0};
     }
