@@ -196,7 +196,8 @@ def copies_and_snapshots_leave_room_for_the_log(folder):
             leave_free(snapshots, (512 << 20) + len(snapshot) * 3 // 2)
             assert is_refused(cluster[2].send("POST", "/snapshots"), b"snapshots_path")
             assert is_refused(restore(cluster[2], "d", snapshot), b"snapshots_path")
-            leave_free(disk, 129 << 20)
+            # The copy links payload files, so only the log's reserve of 128 MiB is sure to be needed.
+            leave_free(disk, 127 << 20)
             assert is_refused(cluster[2].send("POST", "/snapshots"), b"source of the copy")
     finally:
         subprocess.run(["umount", "--lazy", disk, snapshots], check=True)

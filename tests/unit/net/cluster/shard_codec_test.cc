@@ -41,7 +41,10 @@ TEST(ShardCodec, reads_bounds_exactly) {
 
 TEST(ShardCodec, leaves_out_what_the_format_4_lacks) {
     request::Request old = {request::UpsertPoints{"c", {{}, {}}}, {}};
-    std::get<request::UpsertPoints>(old.body).points[1].vectors = {{"", request::SparseData{}}};
+    std::vector<request::PointInput>& plain = std::get<request::UpsertPoints>(old.body).points;
+    plain[0].id = payload::PointId::number(1);
+    plain[1].id = payload::PointId::number(2);
+    plain[1].vectors = {{"", request::SparseData{}}};
     request::Request marked = old;
     std::vector<request::PointInput>& points = std::get<request::UpsertPoints>(marked.body).points;
     points[0].lacks_vector = true;
