@@ -52,9 +52,10 @@ def a_search_whose_client_has_left_does_not_wait_for_the_provider(folder):
             client = server.client()
             client.request("POST", "/collections/c/points/query", json.dumps({"query": {"text": "a", "model": MODEL}}))
             with silent.accept()[0] as waiting:
-                client.close()
                 waiting.settimeout(30)
-                assert read_to_end(waiting).startswith(b"POST /v1/embeddings")
+                assert waiting.recv(19, socket.MSG_WAITALL) == b"POST /v1/embeddings"
+                client.close()
+                read_to_end(waiting)  # Raises a timeout unless the server hangs up.
 
 
 def failures_change_nothing_and_do_not_show_the_key(folder):
