@@ -64,6 +64,13 @@ func grapeGoEmbed(handle C.uintptr_t, texts *C.grape_texts, vectors *C.grape_vec
 	return C.grape_status(statusOf(err, ErrIO))
 }
 
+// IsStopped reports whether the call that needs the texts has been stopped, for example by its context.
+// A slow [Embedder] asks between its steps, and then returns; its result is ignored. It works only on
+// the goroutine on which the embedder was called.
+func (Texts) IsStopped() bool {
+	return C.grape_is_stopped() != 0
+}
+
 // vectors returns one vector for each text, all with the same length.
 func (e Embedder) vectors(texts *C.grape_texts) (found [][]float32, err error) {
 	defer func() {

@@ -3,11 +3,13 @@
 package grape_test
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"os"
 	"strings"
 	"testing"
+	"time"
 
 	grape "github.com/grapedb/grape/bindings/go"
 )
@@ -42,6 +44,26 @@ func TestEmbedders(t *testing.T) {
 	err := embed(func(grape.Texts) ([][]float32, error) { return nil, fmt.Errorf("model: %w", grape.ErrNoMemory) })
 	if !errors.Is(err, grape.ErrNoMemory) {
 		t.Errorf("got %v", err)
+	}
+}
+
+func TestAnEmbedderNoticesAStop(t *testing.T) {
+	db := open(t)
+	stopped, cancel := context.WithCancel(t.Context())
+	defer cancel()
+	seen := make(chan [2]bool, 1)
+	check(t, db.RegisterEmbedder("small", func(texts grape.Texts) ([][]float32, error) {
+		before := texts.IsStopped()
+		cancel()
+		for end := time.Now().Add(time.Minute); !texts.IsStopped() && time.Now().Before(end); {
+			time.Sleep(time.Millisecond)
+		}
+		seen <- [2]bool{before, texts.IsStopped()}
+		return [][]float32{{1, 0}}, nil
+	}))
+	_, err := words(t, db, 0).Search(stopped, grape.QueryPoints{Query: grape.Text{Text: "elm", Model: "small"}})
+	if got := <-seen; !errors.Is(err, context.Canceled) || got != [2]bool{false, true} {
+		t.Errorf("got %v and %v", err, got)
 	}
 }
 

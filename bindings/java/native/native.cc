@@ -157,6 +157,10 @@ JNIEXPORT void JNICALL Java_io_github_grapedb_Native_cancel(JNIEnv*, jclass, jlo
     grape_interrupt(as_db(db), static_cast<uint64_t>(ticket), nullptr);
 }
 
+JNIEXPORT jboolean JNICALL Java_io_github_grapedb_Native_isStopped(JNIEnv*, jclass) {
+    return grape_is_stopped() != 0 ? JNI_TRUE : JNI_FALSE;
+}
+
 JNIEXPORT void JNICALL Java_io_github_grapedb_Native_backup(JNIEnv* env, jclass, jlong db,
                                                             jbyteArray path, jbyteArray collection,
                                                             jbyteArray key, jobject progress) {

@@ -25,6 +25,16 @@ pub struct Texts<'a> {
     pub are_queries: bool,
 }
 
+impl Texts<'_> {
+    /// Whether the call that needs the texts has been stopped, for example by a [`Stop`](crate::Stop).
+    /// A slow embedder asks between its steps, and then returns; its result is ignored. It works only
+    /// on the thread on which the embedder was called.
+    pub fn is_stopped(&self) -> bool {
+        // SAFETY: any thread may call this at any time.
+        unsafe { sys::grape_is_stopped() != 0 }
+    }
+}
+
 /// What an embedder returns: one vector for each text, or an error.
 pub type Embedded<V> = std::result::Result<V, Box<dyn StdError + Send + Sync>>;
 

@@ -569,3 +569,22 @@ fn a_token_stops_the_calls_in_its_scope() -> Result<()> {
     assert!(words.get(71).run()?.is_none());
     Ok(())
 }
+
+#[test]
+fn an_embedder_notices_a_stop() -> Result<()> {
+    let db = Database::open_in_memory()?;
+    let (stop, (sender, seen)) =
+        (std::sync::Arc::new(grapedb::Stop::new(None)), std::sync::mpsc::channel());
+    let same = stop.clone();
+    db.register_embedder("small", move |texts| {
+        let before = texts.is_stopped();
+        same.request();
+        sender.send([before, texts.is_stopped()])?;
+        Ok(vec![[1.0, 0.0]])
+    })?;
+    let words = words(&db);
+    let found = stop.scope(|| words.search(grapedb::Text::new("elm", "small")).run());
+    assert_eq!(found.unwrap_err().kind(), ErrorKind::Cancelled);
+    assert_eq!(seen.try_recv(), Ok([false, true]));
+    Ok(())
+}

@@ -15,4 +15,11 @@ public interface Embedder {
     default float[][] embedQueries(List<String> texts) throws Exception {
         return embed(texts);
     }
+
+    /** Whether the call that needs the texts has been stopped, for example by an interruption. A slow
+     *  embedder asks between its steps, and then returns; its result is ignored. It works only on the thread
+     *  on which the embedder was called. */
+    static boolean isStopped() {
+        return Native.isStopped();
+    }
 }

@@ -45,6 +45,8 @@ final class Native {
 
     static native void cancel(long db, long ticket);
 
+    static native boolean isStopped();
+
     static native void backup(long db, byte[] path, byte[] collection, byte[] key, Progress progress);
 
     /** Returns JSON. */

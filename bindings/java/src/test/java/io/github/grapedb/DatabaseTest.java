@@ -304,6 +304,26 @@ class DatabaseTest {
     }
 
     @Test
+    void anEmbedderNoticesAStop() {
+        List<Boolean> seen = new ArrayList<>();
+        try (Database db = Database.inMemory()) {
+            db.registerEmbedder("small", texts -> {
+                seen.add(Embedder.isStopped());
+                Thread.currentThread().interrupt();
+                for (long end = System.nanoTime() + 60_000_000_000L; !Embedder.isStopped() && System.nanoTime() < end;) {
+                    Thread.yield();
+                }
+                seen.add(Embedder.isStopped());
+                return new float[][] {{1, 0}};
+            });
+            Collection words = db.createCollection("words", 2);
+            assertFails(Status.CANCELLED, () -> words.search(o -> o.query(Vector.text("oak", "small"))));
+            assertTrue(Thread.interrupted());
+            assertEquals(List.of(false, true), seen);
+        }
+    }
+
+    @Test
     void exceptionsOfEmbeddersAreTheCause() {
         RuntimeException thrown = new IllegalStateException("no model");
         try (Database db = Database.inMemory()) {
