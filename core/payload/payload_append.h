@@ -1,5 +1,5 @@
-// Appends payload values in binary form (docs/formats/payload.md). Only payload*.cc include this
-// header. Thread-safe: pure functions.
+// Appends payload values in binary form (docs/formats/payload.md).
+// Thread-safe: pure functions.
 #pragma once
 
 #include <bit>

@@ -227,12 +227,35 @@ Status FieldSection::read_blocks(NumberPart part, uint64_t first, uint64_t end,
     if (place.at + offset + size > place.heads_at) return damaged("a block is outside its part");
     GRAPE_TRY(
         hold(place.at + offset, size + packed::kBlockSlackBytes, bytes));  // the trailer is longer
+    // A ranking takes turns with the lists of many terms, which the CPU cannot follow by itself.
+    constexpr uint64_t kAheadBytes = 256, kLine = 64;
+    if (size <= kAheadBytes && place.at + offset + size + kAheadBytes <= place.heads_at &&
+        bytes.view.bytes().empty()) {
+        for (uint64_t i = kLine; i < size + kAheadBytes; i += kLine)
+            __builtin_prefetch(bytes.data + i);
+    }
     for (uint64_t block = first; block < end; ++block) {
         const packed::BlockHead head = head_of(block);
         visit(head, bytes.data, count_of(block));
         bytes.data += head.size_bytes(count_of(block));
     }
     return {};
+}
+
+bool FieldSection::peek_number(const NumberPlace& place, uint64_t position, uint32_t& out) const {
+    const uint8_t* const at =
+        blob_->peek(place.heads_at + position / packed::kBlockNumbers * packed::kBlockHeadBytes,
+                    packed::kBlockHeadBytes);
+    if (at == nullptr) return false;
+    const packed::BlockHead head = packed::BlockHead::load(at);
+    const auto inside = static_cast<size_t>(position % packed::kBlockNumbers);
+    const uint64_t offset = place.at + uint64_t{head.offset_units} * packed::kBlockUnitBytes;
+    const size_t size = head.size_bytes(inside + 1);
+    if (!head.is_sound() || head.form == packed::BlockHead::kGaps || offset + size > place.heads_at)
+        return false;
+    const uint8_t* const bytes = blob_->peek(offset, size + packed::kBlockSlackBytes);
+    if (bytes != nullptr) out = packed::unpack_number(head, bytes, inside);
+    return bytes != nullptr;
 }
 
 Status FieldSection::read_numbers(NumberPart part, uint64_t first, std::span<uint32_t> out) const {
@@ -247,6 +270,7 @@ Status FieldSection::read_numbers(NumberPart part, uint64_t first, std::span<uin
         return {};
     }
     auto from = static_cast<size_t>(first % packed::kBlockNumbers);
+    if (out.size() == 1 && peek_number(place_of(part), first, out[0])) return {};
     const auto unpack = [&](const packed::BlockHead& head, const uint8_t* bytes, size_t) {
         const size_t count = std::min(out.size(), packed::kBlockNumbers - from);
         if (count == packed::kBlockNumbers) {
@@ -321,16 +345,16 @@ Status FieldSection::read_offsets(const OffsetTable& table, uint64_t first, size
 
 Result<PartSpan> FieldSection::read_span(const OffsetTable& table, uint64_t first,
                                          uint64_t last) const {
-    const auto load = [&](uint64_t index) -> Result<uint64_t> {
-        const size_t width = table.width();
-        HeldBytes held;
-        GRAPE_TRY(hold(table.at + width * index, width, held));
-        const uint8_t* from = held.data;
+    const size_t width = table.width();
+    const auto load = [width](const uint8_t* from) -> uint64_t {
         return width == 4 ? base::load_le<uint32_t>(from) : base::load_le<uint64_t>(from);
     };
-    PartSpan span;
-    GRAPE_ASSIGN(span.begin, load(first));
-    GRAPE_ASSIGN(span.end, load(last));
+    const bool is_one = last == first + 1;
+    HeldBytes held;
+    GRAPE_TRY(hold(table.at + width * first, is_one ? 2 * width : width, held));
+    PartSpan span{load(held.data)};
+    if (!is_one) GRAPE_TRY(hold(table.at + width * last, width, held));
+    span.end = load(held.data + (is_one ? width : 0));
     if (span.begin > span.end || span.end > table.total) {
         return damaged("offsets are not ascending or out of range");
     }

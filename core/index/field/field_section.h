@@ -58,6 +58,8 @@ class FieldSection {
     const FieldHeader& header() const { return header_; }
     uint32_t value_count() const { return static_cast<uint32_t>(header_.values); }
     uint32_t row_count() const { return static_cast<uint32_t>(header_.rows); }
+    // From the first row to the one after the last.
+    PartSpan row_range() const { return {first_row_, last_row_ + uint64_t{row_count() != 0}}; }
     const storage::Blob& blob() const { return *blob_; }
     FieldLocation location() const { return location_; }
     size_t heap_bytes() const;
@@ -123,6 +125,8 @@ class FieldSection {
     base::Result<storage::BlobView> read(uint64_t offset, uint64_t size) const;
     base::Status place_parts(FieldLocation location);
     base::Status read_fences(uint64_t at);
+    // Reads one packed number, if that is possible without I/O and without an error.
+    bool peek_number(const NumberPlace& place, uint64_t position, uint32_t& out) const;
     base::Status read_numbers(NumberPart part, uint64_t first, std::span<uint32_t> out) const;
     base::Status read_offsets(const OffsetTable& table, uint64_t first, size_t count,
                               std::vector<uint64_t>& out) const;

@@ -39,11 +39,6 @@ Result<TokenPostings::Block> TokenPostings::next(uint64_t end) {
     return Block{{rows_ + first, at_ - first}, {weights_ + first, at_ - first}};
 }
 
-Result<uint64_t> TokenPostings::next_row() {
-    if (!has_buffer()) GRAPE_TRY(load());
-    return has_buffer() ? rows_[at_] : kEnd;
-}
-
 Status TokenPostings::open_heads() {
     if (row_heads_.data != nullptr || !section_->header().is_packed) return {};
     const uint64_t count = blocks_for(span_.end) - first_block_;

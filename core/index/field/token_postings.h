@@ -24,8 +24,6 @@ class TokenPostings {
     };
     // Returns the next postings with a row before `end`. Call again until the result is empty.
     base::Result<Block> next(uint64_t end);
-    // Returns the row that next() or find() has not passed yet, or kEnd.
-    base::Result<uint64_t> next_row();
     // Returns the packed TokenWeight of a row, or 0 if it does not contain the token. Rows must
     // ascend from call to call.
     base::Result<uint32_t> find(uint32_t row);

@@ -3,10 +3,10 @@
 #include <algorithm>
 
 #include "core/index/field/field_segment.h"
+#include "core/payload/payload_append.h"
 
 namespace grape::query::column {
 
-using base::JsonValue;
 using base::Result;
 using index::field::FieldKind;
 using index::field::FieldValues;
@@ -14,27 +14,23 @@ using index::field::ValueForm;
 
 namespace {
 
-JsonValue value_of_key(std::string_view key, FieldKind kind, ValueForm form) {
-    if (kind == FieldKind::keyword) return JsonValue::of_string(std::string(key));
-    if (kind == FieldKind::uuid) return JsonValue::of_string(index::field::uuid_of_key(key));
-    if (kind == FieldKind::boolean) return JsonValue::of(index::field::boolean_of_key(key));
+constexpr size_t kColumnsMax = 8;  // with more, one read of the payload is preferred
+
+void append_key_as_value(std::string& out, std::string_view key, FieldKind kind, ValueForm form) {
+    if (kind == FieldKind::keyword) return payload::append_text(out, key);
+    if (kind == FieldKind::uuid) return payload::append_text(out, index::field::uuid_of_key(key));
+    if (kind == FieldKind::boolean) {
+        const bool is_true = index::field::boolean_of_key(key);
+        return payload::append_tag(out, is_true ? payload::kTagTrue : payload::kTagFalse);
+    }
     const payload::Number number = index::field::number_of_key(key);
     if (form == ValueForm::plain) {
-        if (const auto* whole = std::get_if<int64_t>(&number)) return JsonValue::of_integer(*whole);
+        if (const auto* whole = std::get_if<int64_t>(&number))
+            return payload::append_integer(out, *whole);
         if (const auto* large = std::get_if<uint64_t>(&number))
-            return JsonValue::of_unsigned(*large);
+            return payload::append_unsigned(out, *large);
     }
-    return JsonValue::of_real(payload::rounded(number));
-}
-
-JsonValue& member_at(JsonValue& root, std::span<const payload::JsonPath::Step> steps) {
-    JsonValue* at = &root;
-    for (const payload::JsonPath::Step& step : steps) {
-        if (!at->is(base::JsonKind::object)) *at = JsonValue::make_object();
-        JsonValue* const found = at->find(step.key);
-        at = found != nullptr ? found : &at->members().emplace_back(step.key, JsonValue()).second;
-    }
-    return *at;
+    payload::append_real(out, payload::rounded(number));
 }
 
 }  // namespace
@@ -66,36 +62,64 @@ Result<const FieldValues*> FieldColumn::read(uint32_t row) {
 }
 
 ColumnPayloads::ColumnPayloads(const ShardSource& shard, std::span<const payload::JsonPath> paths) {
-    constexpr size_t kColumnsMax = 8;  // with more, one read of the payload is preferred
-    const auto is_key = [](const auto& step) {
-        return step.kind == payload::JsonPath::Step::Kind::key;
-    };
+    if (paths.size() > kColumnsMax) return;
+    bool is_usable = true;
     for (const payload::JsonPath& path : paths) {
-        members_.push_back({{shard, path}, path.steps()});
-        if (paths.size() > kColumnsMax || !members_.back().column.exists() ||
-            !std::ranges::all_of(path.steps(), is_key)) {
-            members_.clear();
-            return;
+        Member& member = members_.emplace_back(Member{{shard, path}, {}});
+        is_usable = is_usable && member.column.exists();
+        for (const payload::JsonPath::Step& step : path.steps()) {
+            is_usable = is_usable && step.kind == payload::JsonPath::Step::Kind::key;
+            member.keys.push_back(step.key);
         }
+        levels_.resize(std::max(levels_.size(), member.keys.size()));
     }
+    std::ranges::sort(members_, {}, &Member::keys);
+    const auto contains = [](const Member& outer, const Member& inner) {
+        return std::ranges::mismatch(outer.keys, inner.keys).in1 == outer.keys.end();
+    };
+    if (!is_usable || std::ranges::adjacent_find(members_, contains) != members_.end())
+        members_.clear();
 }
 
-Result<std::optional<std::string>> ColumnPayloads::read(uint32_t row) {
-    std::optional<std::string> out;
-    if (members_.empty()) return out;
-    JsonValue root = JsonValue::make_object();
-    for (Member& each : members_) {
-        GRAPE_ASSIGN(const FieldValues* values, each.column.read(row));
-        if (values == nullptr || values->facts.form == ValueForm::unknown) return out;
-        if (values->size() != 0) {
-            member_at(root, each.steps) =
-                value_of_key((*values)[0], each.column.kind(), values->facts.form);
-        } else if (each.steps.size() > 1) {
-            return out;  // the objects around the missing value may exist
-        }
+Result<bool> ColumnPayloads::append_value(uint32_t row, Member& member, std::string& out) {
+    GRAPE_ASSIGN(const FieldValues* values, member.column.read(row));
+    if (values == nullptr || values->facts.form == ValueForm::unknown) return false;
+    // The objects around a missing value may exist.
+    if (values->size() == 0) return member.keys.size() == 1;
+    append_key_as_value(out, (*values)[0], member.column.kind(), values->facts.form);
+    return true;
+}
+
+Result<bool> ColumnPayloads::append_object(uint32_t row, std::span<Member> members, size_t depth,
+                                           std::string& out) {
+    auto& [keys, values] = levels_[depth];
+    keys.clear();
+    values.clear();
+    size_t ends[2 * kColumnsMax], value_ends[kColumnsMax], count = 0;
+    while (!members.empty()) {
+        const std::string& key = members.front().keys[depth];
+        size_t size = 1;
+        while (size < members.size() && members[size].keys[depth] == key) ++size;
+        const size_t before = values.size();
+        GRAPE_ASSIGN(const bool is_known,
+                     members.front().keys.size() == depth + 1
+                         ? append_value(row, members.front(), values)
+                         : append_object(row, members.first(size), depth + 1, values));
+        if (!is_known) return false;
+        members = members.subspan(size);
+        if (values.size() == before) continue;
+        ends[count] = keys.append(key).size();
+        value_ends[count++] = values.size();
     }
-    out = payload::encode_payload_value(root);
-    return out;
+    std::copy_n(value_ends, count, ends + count);
+    out.reserve(out.size() + 2 + 2 * count + keys.size() + values.size());
+    payload::append_container(out, payload::kTagObject, {ends, 2 * count}, keys, values);
+    return true;
+}
+
+Result<bool> ColumnPayloads::read(uint32_t row, std::string& out) {
+    if (members_.empty()) return false;
+    return append_object(row, members_, 0, out);
 }
 
 }  // namespace grape::query::column

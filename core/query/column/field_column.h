@@ -29,15 +29,23 @@ class ColumnPayloads {
   public:
     ColumnPayloads(const ShardSource& shard, std::span<const payload::JsonPath> paths);
 
-    // Returns nothing if the payload must be read instead.
-    base::Result<std::optional<std::string>> read(uint32_t row);
+    // Appends it in binary form. Returns false if the payload must be read instead.
+    base::Result<bool> read(uint32_t row, std::string& out);
 
   private:
     struct Member {
         FieldColumn column;
-        std::vector<payload::JsonPath::Step> steps;
+        std::vector<std::string> keys;  // the steps of its path
     };
-    std::vector<Member> members_;  // empty unless all paths have a column
+    // These two return false if an index cannot tell. The first appends nothing for a missing
+    // value. The `members` of an object have their first `depth` keys in common.
+    static base::Result<bool> append_value(uint32_t row, Member& member, std::string& out);
+    base::Result<bool> append_object(uint32_t row, std::span<Member> members, size_t depth,
+                                     std::string& out);
+
+    std::vector<Member> members_;  // sorted; empty unless all paths have a column
+    // The keys and the values of the current object at each depth, kept for their memory.
+    std::vector<std::pair<std::string, std::string>> levels_;
 };
 
 }  // namespace grape::query::column

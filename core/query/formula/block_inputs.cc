@@ -71,7 +71,8 @@ Result<NumberRead> BlockInputs::read_one(Input& input, uint32_t row, std::string
     } else if (!input.check->needs_payload()) {
         part = payload::empty_payload();
     } else if (whole.empty()) {
-        GRAPE_ASSIGN(part, input.fields->read(row));
+        GRAPE_ASSIGN(const bool is_known, input.fields->read(row, part.emplace()));
+        if (!is_known) part.reset();
     }
     if (!part && whole.empty()) {
         GRAPE_ASSIGN(whole, shard_->payload(row));

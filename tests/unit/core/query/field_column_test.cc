@@ -16,8 +16,9 @@ TEST(FieldColumn, answers_from_memory_and_from_files_without_payloads) {
     shard.seal("n", false);
     shard.publish();
     const std::array paths = {index::field::path_of("a.b"), index::field::path_of("n")};
-    EXPECT_EQ(*ColumnPayloads(shard, paths).read(5),
-              index::field::payload_of(R"({"a":{"b":"x"},"n":2.0})"));
+    std::string part;
+    EXPECT_TRUE(*ColumnPayloads(shard, paths).read(5, part));
+    EXPECT_EQ(part, index::field::payload_of(R"({"a":{"b":"x"},"n":2.0})"));
     FieldColumn column(shard, paths[1]);
     EXPECT_EQ(formula::read_number({}, column, 5)->value_or(formula::NumberRead()).value, 2);
     EXPECT_EQ(shard.reads, 0u);

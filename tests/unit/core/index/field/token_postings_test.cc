@@ -70,7 +70,6 @@ TEST_F(TokenPostingsTest, reads_all_postings_up_to_a_row) {
         }
         while (row % 3 == 0) ++row;
         EXPECT_GE(row, end);
-        EXPECT_EQ(*a.next_row(), row < kRows ? row : TokenPostings::kEnd);
     }
     EXPECT_TRUE(postings("c").next(kRows)->rows.empty());
 }
