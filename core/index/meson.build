@@ -9,6 +9,7 @@ graph_sources = files(
   'recall/scale_choice.cc',
 )
 list_sources = files(
+  'field/check/column_check.cc',
   'field/packed/packed_block.cc',
   'flat_search.cc', 'max_sim.cc', 'stop_token.cc', 'top_k.cc', 'vector_file.cc', 'vector_memory_segment.cc',
   'vector_segment.cc', 'partition/candidates.cc', 'partition/centres.cc', 'partition/code_list.cc',

@@ -26,7 +26,7 @@ size_t candidates_wanted(const Nearest& query, uint64_t current) {
 constexpr uint64_t kScanPerRow = 8;
 // And as much as comparing this many codes of partitions, in memory and from a file.
 constexpr uint64_t kCodesPerRow = 64, kColdCodesPerRow = 256;
-// With at most this many rows, comparing their codes first does not pay off.
+// With at most this many rows, or twice the results, comparing their codes first does not pay off.
 constexpr uint64_t kCodesRowsMin = 128;
 // If a filter has to read payloads, it is applied to the candidates after the graph search, which
 // therefore keeps at least this many.
@@ -77,6 +77,10 @@ class Search {
         if (wanted() == 0) return true;
         if (!is_exact()) space_.note_search();
         const SearchWay first = way();
+        if (query_.filter != nullptr) {
+            query_.filter->prepare_for(
+                first == SearchWay::graph ? static_cast<uint64_t>(expected_visits()) : current_);
+        }
         if (const auto tenants = plan_tenants(first)) {
             GRAPE_ASSIGN(const bool found, try_tenants(*tenants));
             if (found) return true;
@@ -110,7 +114,7 @@ class Search {
         if (!uses_graph) return exact_way();
         if (query_.filter == nullptr) return SearchWay::graph;
         const uint64_t rows = query_.filter->count_max();
-        if (rows <= kCodesRowsMin) return SearchWay::rows;
+        if (rows <= std::max(kCodesRowsMin, 2 * wanted())) return SearchWay::rows;
         if (expected_visits() <= visits_like_rows()) return SearchWay::graph;
         if (has_codes()) return SearchWay::codes;
         return exact_way();
@@ -128,7 +132,10 @@ class Search {
         return {query_.vector.data(), &top_, query_.filter, space_.shard.stop()};
     }
     void forget_rows() { rows_.reset(); }
-    std::vector<Hit> hits() { return take_hits(top_, space_.shape.distance); }
+    base::Result<std::vector<Hit>> hits() {
+        if (query_.filter != nullptr) GRAPE_TRY(query_.filter->status());
+        return take_hits(top_, space_.shape.distance);
+    }
 
   private:
     index::TopK make_heap() const {
@@ -178,6 +185,7 @@ class Search {
     // Valid until the next call.
     const std::vector<uint32_t>& possible_rows() const {
         const RowFilter& filter = *query_.filter;
+        filter.complete();
         if (filter.few_rows() && filter.few_rows()->size() == filter.count_max())
             return *filter.few_rows();
         if (!rows_ || rows_->size() != filter.count_max())
@@ -507,7 +515,9 @@ base::Result<std::vector<std::vector<Hit>>> run_nearest(const SearchSpace& space
     if (!scans.empty()) GRAPE_TRY(index::flat_search(space.segments, space.shape, scans));
     std::vector<std::vector<Hit>> out;
     out.reserve(searches.size());
-    for (Search& search : searches) out.push_back(search.hits());
+    for (Search& search : searches) {
+        GRAPE_ASSIGN(out.emplace_back(), search.hits());
+    }
     return out;
 }
 

@@ -36,6 +36,26 @@ std::optional<Condition> ask_elements(const Condition& condition, const ShardSou
     return Nested{*array, element};
 }
 
+bool has_one_condition(const Filter& filter) {
+    if (filter.must.size() != 1 || !filter.should.empty() || !filter.must_not.empty() ||
+        filter.min_should) {
+        return false;
+    }
+    const auto* inner = std::get_if<SubFilter>(&filter.must.front());
+    return inner == nullptr || has_one_condition(*inner->filter);
+}
+
+// Returns the number of rows that the checks of one condition reject, if that is fast.
+Result<std::optional<uint64_t>> count_rejected(const ColumnChecks& checks) {
+    std::optional<uint64_t> sum = 0;
+    for (const index::field::check::ColumnCheck& each : checks) {
+        GRAPE_ASSIGN(const std::optional<uint64_t> count, each.count_rejected());
+        if (!count) return count;
+        *sum += *count;
+    }
+    return sum;
+}
+
 }  // namespace
 
 TextFields text_fields(const ShardSource& rows) {
@@ -46,12 +66,21 @@ TextFields text_fields(const ShardSource& rows) {
     };
 }
 
-Result<std::unique_ptr<RowFilter>> RowFilter::make(const Filter& given, const ShardSource& rows) {
+Result<std::unique_ptr<RowFilter>> RowFilter::make(const Filter& given, const ShardSource& rows,
+                                                   bool may_defer) {
     std::unique_ptr<RowFilter> out(new RowFilter(rows));
     out->replaced_ = replace_conditions(
         given, [&rows](const Condition& each) { return ask_elements(each, rows); });
     const Filter& filter = out->replaced_ == nullptr ? given : *out->replaced_;
-    GRAPE_ASSIGN(out->sets_, find_rows(filter, rows));
+    const bool defers = may_defer && has_one_condition(filter);
+    GRAPE_ASSIGN(out->sets_, find_rows(filter, rows, defers ? &out->deferred_ : nullptr));
+    if (!out->deferred_.empty() && out->sets_.exact()) {
+        GRAPE_DCHECK(!out->sets_.few);
+        GRAPE_ASSIGN(const std::optional<uint64_t> rejected, count_rejected(out->deferred_));
+        out->count_ = out->sets_.possible.count() - rejected.value_or(0);
+        if (rejected) return out;
+    }
+    GRAPE_TRY(apply_checks(std::exchange(out->deferred_, {}), out->sets_));
     out->count_ = out->sets_.few ? out->sets_.few->size() : out->sets_.possible.count();
     GRAPE_DCHECK(out->count_ == out->sets_.possible.count());
     sort_few(out->sets_);
@@ -61,7 +90,28 @@ Result<std::unique_ptr<RowFilter>> RowFilter::make(const Filter& given, const Sh
     return out;
 }
 
+bool RowFilter::passes_deferred(uint32_t row) const {
+    return std::ranges::none_of(deferred_, [&](const index::field::check::ColumnCheck& each) {
+        const Result<bool> is_rejected = each.rejects(row);
+        if (!is_rejected.ok()) status_ = is_rejected.status();
+        return !is_rejected.ok() || *is_rejected;
+    });
+}
+
+void RowFilter::prepare_for(uint64_t candidates) const {
+    if (candidates >= count_ / index::field::check::ColumnCheck::kListedPerCheck) complete();
+}
+
+void RowFilter::complete() const {
+    if (deferred_.empty()) return;
+    const Status applied = apply_checks(std::exchange(deferred_, {}), sets_);
+    if (!applied.ok()) status_ = applied;
+    // Callers rely on the count, which a damaged file may not agree with.
+    count_ = sets_.possible.count();
+}
+
 Result<bool> RowFilter::matches(uint32_t row) {
+    if (!deferred_.empty()) return may_match(row);
     if (sets_.surely().test(row)) return true;
     if (!sets_.possible.test(row)) return false;
     const payload::PointId id = rows_.id(row);
@@ -78,6 +128,7 @@ Result<bool> RowFilter::matches(uint32_t row) {
 }
 
 void RowFilter::exclude(const index::field::RowBitset& rows) {
+    complete();
     sets_.possible.and_not(rows);
     if (sets_.sure) sets_.sure->and_not(rows);
     if (sets_.few) std::erase_if(*sets_.few, [&rows](uint32_t row) { return rows.test(row); });
@@ -85,7 +136,8 @@ void RowFilter::exclude(const index::field::RowBitset& rows) {
 }
 
 Status RowFilter::settle() {
-    if (sets_.exact()) return {};
+    complete();
+    if (sets_.exact()) return status_;
     index::field::RowBitset open = sets_.possible;
     open.and_not(*sets_.sure);
     for (uint32_t row = open.next(0); row < open.size(); row = open.next(row + 1)) {

@@ -2,6 +2,9 @@
 // rows that match for certain, and rows that may match. A row that is only in the second set is
 // checked on its payload when it is first tested.
 //
+// For a search, one broad condition can be *deferred*: its rows are only counted, and may_match()
+// checks each candidate in the index's column. The sets are completed when they are first needed.
+//
 // Invariants: rows in the first set match, and rows outside the second set do not, whatever the
 // indexes contain. An index makes a filter faster but never changes its result.
 // Not thread-safe: belongs to one request.
@@ -41,20 +44,34 @@ class RowFilter final : public index::RowTest {
   public:
     // `given` and `rows` must outlive the result.
     static base::Result<std::unique_ptr<RowFilter>> make(const Filter& given,
-                                                         const ShardSource& rows);
+                                                         const ShardSource& rows,
+                                                         bool may_defer = false);
 
-    bool may_match(uint32_t row) const override { return sets_.possible.test(row); }
+    bool may_match(uint32_t row) const override {
+        return sets_.possible.test(row) && (deferred_.empty() || passes_deferred(row));
+    }
+    // With `may_defer`, results are valid only if this is ok afterwards.
+    const base::Status& status() const { return status_; }
+    // Completes the sets, unless it is faster to check so many candidates.
+    void prepare_for(uint64_t candidates) const;
+    void complete() const;
     // Reads the payload if the indexes do not decide, and remembers the result.
     base::Result<bool> matches(uint32_t row) override;
     uint64_t count_max() const override { return count_; }
     // Whether may_match() is already exact.
     bool is_exact() const { return sets_.exact(); }
 
-    const index::field::RowBitset& possible() const { return sets_.possible; }
+    const index::field::RowBitset& possible() const {
+        complete();
+        return sets_.possible;
+    }
     // The same rows in ascending order, if they are known without a pass over all rows. The list
     // keeps the rows that matches() rejects later.
     const std::optional<std::vector<uint32_t>>& few_rows() const { return sets_.few; }
-    const index::field::RowBitset& sure() const { return sets_.surely(); }
+    const index::field::RowBitset& sure() const {
+        complete();
+        return sets_.surely();
+    }
     void exclude(const index::field::RowBitset& rows);
     // Checks all undecided rows. Afterwards, possible() is the exact result.
     base::Status settle();
@@ -63,11 +80,14 @@ class RowFilter final : public index::RowTest {
 
   private:
     explicit RowFilter(const ShardSource& rows) : rows_(rows) {}
+    bool passes_deferred(uint32_t row) const;
 
     const ShardSource& rows_;
-    RowSets sets_;
+    mutable RowSets sets_;
+    mutable ColumnChecks deferred_;  // if there are any, `sets_` is exact apart from them
+    mutable base::Status status_;
     std::shared_ptr<const Filter> replaced_;  // what `check_` refers to, if not the given filter
-    uint64_t count_ = 0;                      // number of possible rows
+    mutable uint64_t count_ = 0;              // number of possible rows
     std::shared_ptr<const PayloadCheck> check_;
     uint64_t payload_reads_ = 0;
 };

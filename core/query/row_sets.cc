@@ -41,9 +41,10 @@ class Finder {
   public:
     explicit Finder(const ShardSource& rows) : rows_(rows) {}
 
-    Result<RowSets> find(const Filter& filter) const;
+    // These two may leave it to new checks in `deferred` to remove rows from their results.
+    Result<RowSets> find(const Filter& filter, ColumnChecks* deferred = nullptr) const;
     Status add_entries(const FieldIndex& field, const index::field::FieldLookup& lookup,
-                       RowSets& out) const;
+                       RowSets& out, ColumnChecks* deferred = nullptr) const;
 
     // FieldCondition, IsEmpty and IsNull.
     template <typename OnField>
@@ -100,15 +101,18 @@ class Finder {
         return out;
     }
 
-    Result<RowSets> answer(const FieldIndex& field, const FieldQuestion& question) const;
+    Result<RowSets> answer(const FieldIndex& field, const FieldQuestion& question,
+                           ColumnChecks* deferred = nullptr) const;
+    Result<RowSets> required(const Condition& of, ColumnChecks& deferred) const;
     Result<std::optional<RowBitset>> open_rows(const FieldIndex& field,
                                                const FieldQuestion& question) const;
     Status add_source(const index::field::FieldSource& source,
                       const index::field::FieldLookup& lookup, RowSets& out) const;
-    Result<std::shared_ptr<const RowBitset>> answer_of_segment(
-        const index::field::FieldSegment& segment, const index::field::FieldLookup& lookup) const;
+    Status add_segment(const index::field::FieldSegment& segment,
+                       const index::field::FieldLookup& lookup, RowSets& out,
+                       ColumnChecks* deferred) const;
     // `conditions` must not be empty.
-    Result<RowSets> all_of(const std::vector<Condition>& conditions) const;
+    Result<RowSets> all_of(const std::vector<Condition>& conditions, ColumnChecks& deferred) const;
     Result<RowSets> any_of(const std::vector<Condition>& conditions) const;
     Result<RowSets> at_least(const MinShould& part) const;
 
@@ -117,7 +121,7 @@ class Finder {
 
 // Adds the rows to `out` whose current index entry matches the lookup.
 Status Finder::add_entries(const FieldIndex& field, const index::field::FieldLookup& lookup,
-                           RowSets& out) const {
+                           RowSets& out, ColumnChecks* deferred) const {
     if (field.overlay != nullptr) {
         out.few.reset();
         field.overlay->find(lookup, out.possible);
@@ -125,16 +129,8 @@ Status Finder::add_entries(const FieldIndex& field, const index::field::FieldLoo
     for (const auto& source : field.sources) {
         if (field.overlay_replaces_memory && source->as_memory() != nullptr) continue;
         const index::field::FieldSegment* segment = source->as_segment();
-        std::shared_ptr<const RowBitset> known;
-        if (segment != nullptr && rows_.answers() != nullptr) {
-            GRAPE_ASSIGN(known, answer_of_segment(*segment, lookup));
-        }
-        if (known != nullptr) {
-            out.few.reset();
-            out.possible.or_with_both(*known, rows_.written_in(segment->interval()));
-        } else {
-            GRAPE_TRY(add_source(*source, lookup, out));
-        }
+        GRAPE_TRY(segment != nullptr ? add_segment(*segment, lookup, out, deferred)
+                                     : add_source(*source, lookup, out));
     }
     return {};
 }
@@ -157,22 +153,35 @@ Status Finder::add_source(const index::field::FieldSource& source,
                        });
 }
 
-// Returns all rows of the segment that match the lookup, current or not, from the cache if
-// possible. Returns null if only few rows match: looking them up again is as fast as reading a
-// cached bitset.
-Result<std::shared_ptr<const RowBitset>> Finder::answer_of_segment(
-    const index::field::FieldSegment& segment, const index::field::FieldLookup& lookup) const {
+// If only few rows match, looking them up again is as fast as reading a cached bitset.
+Status Finder::add_segment(const index::field::FieldSegment& segment,
+                           const index::field::FieldLookup& lookup, RowSets& out,
+                           ColumnChecks* deferred) const {
     constexpr uint64_t kRowsPerWord = 64;
-    const uint64_t file = segment.section().blob().identity().file_number;
-    const std::string key = base::cat(segment.id(), ":", index::field::lookup_bytes(lookup));
-    std::shared_ptr<const RowBitset> kept = rows_.answers()->find(file, key);
-    if (kept != nullptr) return kept;
-    GRAPE_ASSIGN(const index::field::FieldEstimate estimate, segment.estimate(lookup));
-    if (estimate.expected * kRowsPerWord < rows_.high()) return kept;
-    auto found = std::make_shared<RowBitset>(rows_.high());
-    GRAPE_TRY(segment.find(lookup, *found));
-    rows_.answers()->insert(file, key, found);
-    return std::shared_ptr<const RowBitset>(std::move(found));
+    const index::field::check::CachedAnswer answer(segment, lookup, rows_.answers());
+    std::shared_ptr<const RowBitset> found = answer.find();
+    if (found == nullptr) {
+        GRAPE_ASSIGN(const index::field::FieldEstimate estimate, segment.estimate(lookup));
+        if (estimate.expected * kRowsPerWord < rows_.high())
+            return add_source(segment, lookup, out);
+    }
+    out.few.reset();
+    const RowBitset& current = rows_.written_in(segment.interval());
+    if (found == nullptr && deferred != nullptr) {
+        const index::field::check::SegmentUse use{
+            &segment, &current, rows_.count_written_in(segment.interval()), rows_.answers()};
+        GRAPE_ASSIGN(auto check, index::field::check::ColumnCheck::make(use, lookup));
+        if (check) {
+            deferred->push_back(std::move(*check));
+            out.possible.or_with(current);
+            return {};
+        }
+    }
+    if (found == nullptr) {
+        GRAPE_ASSIGN(found, answer.list(rows_.high()));
+    }
+    out.possible.or_with_both(*found, current);
+    return {};
 }
 
 // Returns the rows that the index does not cover or cannot decide. Their payloads must be checked.
@@ -191,9 +200,11 @@ Result<std::optional<RowBitset>> Finder::open_rows(const FieldIndex& field,
     return out.any() ? std::optional(std::move(out.possible)) : std::nullopt;
 }
 
-Result<RowSets> Finder::answer(const FieldIndex& field, const FieldQuestion& question) const {
+Result<RowSets> Finder::answer(const FieldIndex& field, const FieldQuestion& question,
+                               ColumnChecks* deferred) const {
     RowSets out = nothing();
-    GRAPE_TRY(add_entries(field, question.lookup, out));
+    const bool is_plain = !question.negated && !question.sure_if && field.uncovered().empty();
+    GRAPE_TRY(add_entries(field, question.lookup, out, is_plain ? deferred : nullptr));
     if (question.sure_if) {
         RowSets sure = nothing();
         GRAPE_TRY(add_entries(field, *question.sure_if, sure));
@@ -211,11 +222,22 @@ Result<RowSets> Finder::answer(const FieldIndex& field, const FieldQuestion& que
     return out;
 }
 
-Result<RowSets> Finder::all_of(const std::vector<Condition>& conditions) const {
+// As condition(), for one that all results must meet.
+Result<RowSets> Finder::required(const Condition& of, ColumnChecks& deferred) const {
+    GRAPE_TRY(rows_.stop().check());
+    if (const auto* inner = std::get_if<SubFilter>(&of)) return find(*inner->filter, &deferred);
+    const auto* field = std::get_if<FieldCondition>(&of);
+    if (field == nullptr) return condition(of);
+    const std::optional<IndexQuestion> asked = ask(*field, rows_);
+    return asked ? answer(*asked->field, asked->question, &deferred) : unknown();
+}
+
+Result<RowSets> Finder::all_of(const std::vector<Condition>& conditions,
+                               ColumnChecks& deferred) const {
     std::optional<RowSets> out;
     for (const Condition& each : conditions) {
         if (is_tested_by_row(each)) continue;
-        GRAPE_ASSIGN(RowSets found, condition(each));
+        GRAPE_ASSIGN(RowSets found, required(each, deferred));
         narrow_sets(out, std::move(found));
         if (!out->any()) break;
     }
@@ -283,10 +305,11 @@ Result<RowSets> Finder::at_least(const MinShould& part) const {
     return out;
 }
 
-Result<RowSets> Finder::find(const Filter& filter) const {
+Result<RowSets> Finder::find(const Filter& filter, ColumnChecks* deferred) const {
     std::optional<RowSets> out;
+    ColumnChecks own;
     if (!filter.must.empty()) {
-        GRAPE_ASSIGN(out, all_of(filter.must));
+        GRAPE_ASSIGN(out, all_of(filter.must, deferred != nullptr ? *deferred : own));
     }
     if (!filter.should.empty()) {
         GRAPE_ASSIGN(RowSets found, any_of(filter.should));
@@ -300,7 +323,9 @@ Result<RowSets> Finder::find(const Filter& filter) const {
         GRAPE_ASSIGN(RowSets found, at_least(*filter.min_should));
         narrow_sets(out, std::move(found));
     }
-    return out ? std::move(*out) : everything();
+    if (!out) return everything();
+    GRAPE_TRY(apply_checks(own, *out));
+    return std::move(*out);
 }
 
 }  // namespace
@@ -345,8 +370,26 @@ void RowSets::widen(const RowSets& by) {
     }
 }
 
-Result<RowSets> find_rows(const Filter& filter, const ShardSource& rows) {
-    return Finder(rows).find(filter);
+Result<RowSets> find_rows(const Filter& filter, const ShardSource& rows, ColumnChecks* deferred) {
+    return Finder(rows).find(filter, deferred);
+}
+
+Status apply_checks(const ColumnChecks& checks, RowSets& sets) {
+    for (const index::field::check::ColumnCheck& check : checks) {
+        if (sets.few && check.pays_for(sets.few->size())) {
+            for (const uint32_t row : *sets.few) {
+                GRAPE_ASSIGN(const bool is_rejected, check.rejects(row));
+                if (is_rejected) sets.possible.clear(row);
+            }
+        } else {
+            GRAPE_ASSIGN(const RowBitset rejected, check.list_rejected());
+            sets.possible.and_not(rejected);
+        }
+        if (sets.sure) sets.sure->and_with(sets.possible);
+        if (sets.few)
+            std::erase_if(*sets.few, [&](uint32_t row) { return !sets.possible.test(row); });
+    }
+    return {};
 }
 
 Result<RowBitset> find_entries(const FieldIndex& field, const index::field::FieldLookup& lookup,

@@ -7,6 +7,7 @@
 
 #include <optional>
 
+#include "core/index/field/check/column_check.h"
 #include "core/query/shard_source.h"
 
 namespace grape::query {
@@ -33,7 +34,13 @@ struct RowSets {
     void widen(const RowSets& by);
 };
 
-base::Result<RowSets> find_rows(const Filter& filter, const ShardSource& rows);
+using ColumnChecks = std::vector<index::field::check::ColumnCheck>;
+
+// With `deferred`, the sets may still contain rows that one of the checks in it rejects.
+base::Result<RowSets> find_rows(const Filter& filter, const ShardSource& rows,
+                                ColumnChecks* deferred = nullptr);
+// Removes the rows that a check rejects.
+base::Status apply_checks(const ColumnChecks& checks, RowSets& sets);
 // The rows whose current entry in the index matches the lookup. Large answers of files are cached.
 base::Result<index::field::RowBitset> find_entries(const FieldIndex& field,
                                                    const index::field::FieldLookup& lookup,

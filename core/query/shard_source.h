@@ -81,6 +81,9 @@ class ShardSource : public index::RowOrder {
     virtual const index::field::RowBitset& live_rows() const = 0;
     virtual const index::field::RowBitset& written_in(
         index::field::VersionInterval interval) const = 0;
+    virtual uint32_t count_written_in(index::field::VersionInterval interval) const {
+        return written_in(interval).count();
+    }
     // The version of the shard in which the payload of a live row was written.
     virtual uint64_t written_at(uint32_t row) const = 0;
     // Returns null if the field has no index.

@@ -98,7 +98,11 @@ void TextRanking::read_terms() {
 
 Status TextRanking::read_segment(const FieldSegment& segment) {
     Segment out{&segment, &shard_.written_in(segment.interval()), {}};
-    GRAPE_ASSIGN(const index::field::TextTotals totals, segment.text_totals(*out.current));
+    index::field::TextTotals totals{segment.header().rows_with_values,
+                                    segment.header().text_length};
+    if (shard_.count_written_in(segment.interval()) != segment.entry_count()) {
+        GRAPE_ASSIGN(totals, segment.text_totals(*out.current));
+    }
     totals_.documents += totals.documents;
     totals_.length += totals.length;
     const bool all_current = totals.documents == segment.header().rows_with_values;

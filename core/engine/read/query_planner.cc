@@ -225,16 +225,19 @@ request::FilterPtr QueryPlanner::both(const request::FilterPtr& outer,
     return out;
 }
 
-Result<query::RowFilter*> QueryPlanner::prepare_filter(const request::FilterPtr& filter) {
+Result<query::RowFilter*> QueryPlanner::prepare_filter(const request::FilterPtr& filter,
+                                                       bool may_defer) {
     if ((filter == nullptr || filter->empty()) && !reader_.hides_rows())
         return static_cast<query::RowFilter*>(nullptr);
     std::unique_ptr<query::RowFilter>& prepared = filters_[filter.get()];
     if (prepared == nullptr) {
-        GRAPE_ASSIGN(prepared, reader_.filter(filter));
-        const uint64_t bytes = 2 * prepared->possible().heap_bytes();
+        GRAPE_ASSIGN(prepared, reader_.filter(filter, may_defer));
+        const uint64_t bytes = 2 * reader_.shard().live_rows().heap_bytes();
         GRAPE_TRY(reader_.take_memory(bytes));
         prepared_bytes_ += bytes;
     }
+    if (!may_defer) prepared->complete();
+    GRAPE_TRY(prepared->status());
     return prepared.get();
 }
 
@@ -320,7 +323,10 @@ Result<query::Stage> QueryPlanner::plan_search(const Request& request, uint64_t 
     }
     // The inputs have passed the filter already.
     if (!stage.inputs.empty()) return stage;
-    GRAPE_ASSIGN(stage.filter, prepare_filter(inner.filter));
+    const auto* nearest = std::get_if<query::ByDistance>(&stage.order);
+    const bool is_dense =
+        nearest != nullptr && nearest->field.shape.kind == vector::VectorKind::dense;
+    GRAPE_ASSIGN(stage.filter, prepare_filter(inner.filter, is_dense));
     return stage;
 }
 

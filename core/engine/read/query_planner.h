@@ -46,7 +46,8 @@ class QueryPlanner {
     base::Status plan_order(const Search& search, const request::FieldPath& at,
                             query::Stage& stage);
     // Returns the rows that pass both filters; null if there is none.
-    base::Result<query::RowFilter*> prepare_filter(const request::FilterPtr& filter);
+    base::Result<query::RowFilter*> prepare_filter(const request::FilterPtr& filter,
+                                                   bool may_defer = false);
     request::FilterPtr both(const request::FilterPtr& outer, const request::FilterPtr& inner);
 
     const snapshot::Services& services_;

@@ -80,12 +80,13 @@ ShardReader::ShardReader(const snapshot::Services& services, const ReadView& vie
     memory_ = std::make_shared<base::MemoryHold>(services.hold_for_request());
 }
 
-Result<std::unique_ptr<query::RowFilter>> ShardReader::filter(
-    const request::FilterPtr& filter) const {
+Result<std::unique_ptr<query::RowFilter>> ShardReader::filter(const request::FilterPtr& filter,
+                                                              bool may_defer) const {
     const bool is_empty = filter == nullptr || filter->empty();
     if (is_empty && !expired_) return std::unique_ptr<query::RowFilter>();
     const query::Filter all;  // the result is exact, and so does not refer to it
-    GRAPE_ASSIGN(auto rows, query::RowFilter::make(is_empty ? all : *filter, shard_));
+    GRAPE_ASSIGN(auto rows,
+                 query::RowFilter::make(is_empty ? all : *filter, shard_, may_defer && !expired_));
     if (expired_) rows->exclude(*expired_);
     return rows;
 }

@@ -30,7 +30,8 @@ class ShardReader {
     bool hides_rows() const { return expired_.has_value(); }
     base::Result<std::optional<uint32_t>> find_row(const payload::PointId& id) const;
     // Returns null if all rows match because the filter is empty.
-    base::Result<std::unique_ptr<query::RowFilter>> filter(const request::FilterPtr& filter) const;
+    base::Result<std::unique_ptr<query::RowFilter>> filter(const request::FilterPtr& filter,
+                                                           bool may_defer = false) const;
 
     // Fails with Code::invalid if the collection has no vector with one of these names.
     base::Status check(const request::WithVectors& with_vectors) const;

@@ -122,6 +122,7 @@ RowSetCache& RowSetCache::operator=(const RowSetCache& other) {
     const base::MutexLock lock(mutex_);
     shared_ = other.shared_;
     sets_.clear();
+    counts_.clear();
     return *this;
 }
 
@@ -134,6 +135,15 @@ const RowBitset& RowSetCache::written_in(VersionInterval interval, const RowTabl
     return get({interval.low, interval.high}, rows, published);
 }
 
+uint32_t RowSetCache::count_written_in(VersionInterval interval, const RowTable& rows,
+                                       bool published) const {
+    const RowBitset& set = written_in(interval, rows, published);
+    const base::MutexLock lock(mutex_);
+    const auto [place, is_new] = counts_.try_emplace({interval.low, interval.high});
+    if (is_new) place->second = set.count();
+    return place->second;
+}
+
 const RowBitset& RowSetCache::get(Key key, const RowTable& rows, bool published) const {
     const base::MutexLock lock(mutex_);
     if (const auto found = sets_.find(key); found != sets_.end()) return *found->second;
@@ -142,6 +152,7 @@ const RowBitset& RowSetCache::get(Key key, const RowTable& rows, bool published)
 
 void RowSetCache::update(const RowTable& rows, std::span<const uint32_t> changed) {
     const base::MutexLock lock(mutex_);
+    counts_.clear();
     for (const auto& [key, set] : sets_) {
         GRAPE_DCHECK(set.use_count() == 1);
         set->resize(rows.high());
@@ -155,6 +166,7 @@ void RowSetCache::update(const RowTable& rows, std::span<const uint32_t> changed
 void RowSetCache::clear() {
     const base::MutexLock lock(mutex_);
     sets_.clear();
+    counts_.clear();
 }
 
 size_t RowSetCache::heap_bytes() const {

@@ -37,6 +37,8 @@ class RowSetCache {
     const index::field::RowBitset& written_in(index::field::VersionInterval interval,
                                               const RowTable& rows, bool published) const
         GRAPE_EXCLUDES(mutex_);
+    uint32_t count_written_in(index::field::VersionInterval interval, const RowTable& rows,
+                              bool published) const GRAPE_EXCLUDES(mutex_);
     // Brings the sets of an unpublished table up to date after these rows have changed.
     void update(const RowTable& rows, std::span<const uint32_t> changed) GRAPE_EXCLUDES(mutex_);
     void clear() GRAPE_EXCLUDES(mutex_);
@@ -53,6 +55,7 @@ class RowSetCache {
     std::shared_ptr<Shared> shared_;
     mutable base::Mutex mutex_;
     mutable std::map<Key, Rows> sets_ GRAPE_GUARDED_BY(mutex_);
+    mutable std::map<Key, uint32_t> counts_ GRAPE_GUARDED_BY(mutex_);  // of some of the sets
 };
 
 }  // namespace grape::engine::snapshot

@@ -65,6 +65,9 @@ class ShardSnapshot final : public query::ShardSource {
         index::field::VersionInterval interval) const override {
         return state_.row_sets.written_in(interval, state_.rows, published());
     }
+    uint32_t count_written_in(index::field::VersionInterval interval) const override {
+        return state_.row_sets.count_written_in(interval, state_.rows, published());
+    }
     uint64_t written_at(uint32_t row) const override { return state_.rows.payload_version(row); }
     const query::FieldIndex* field(const payload::JsonPath& path) const override;
     const Sizes& sizes() const { return services_.sizes; }
